@@ -14,11 +14,7 @@ import type { Simulation } from './engine/simulation.ts';
 import { decisionsOf } from './scheduler/decisions/decision-scheduler.ts';
 import type { TallyReport } from './coverage/tally.ts';
 import { type CheckCounts, type CheckResult, checkResults } from './check/invariants/catalogue.ts';
-import { effectConsistency, peerContract } from './check/contract.ts';
-import { AUDIT_CHECKS } from './check/external-checks.ts';
-import { livenessAfterHeal } from './check/liveness/liveness.ts';
-import { economyAfterHeal } from './check/liveness/economy.ts';
-import { availabilityDuringFaults } from './check/liveness/availability.ts';
+import { CheckCounter } from './check-counter.ts';
 
 export interface RunOptions<M extends PeerMessage> {
   /** The invariants to check. Default: those that the configuration selects. */
@@ -119,28 +115,9 @@ export function summarise<S, M extends PeerMessage>(simulation: Simulation<S, M>
  * How often each enabled check has been evaluated so far. The contract is checked in every step.
  */
 export function checkCountsOf<S, M extends PeerMessage>(simulation: Simulation<S, M>): CheckCounts {
-  const { checker, config, liveness, nodes, peer, recovery } = simulation;
-  const evaluations: Record<string, number> = {};
-  checker.invariants.forEach(({ name }, i) => (evaluations[name] = checker.timesEvaluated(i)));
-  const count = (name: string, times: number): void => {
-    const isDisabled = config.without?.includes(name) ?? false;
-    if (isDisabled || checker.unwatched.some((each) => each.name === name)) return;
-    evaluations[name] = times;
-  };
-  const steps = nodes.reduce((sum, node) => sum + node.incarnation + node.steps, 0);
-  count(
-    livenessAfterHeal.name,
-    liveness === null || liveness.verdict === 'legitimately stuck' ? 0 : 1,
-  );
-  count(availabilityDuringFaults.name, recovery.wasPartial ? 1 : 0);
-  count(economyAfterHeal.name, recovery.isMetered ? 1 : 0);
-  count(peerContract.name, steps);
-  count(effectConsistency.name, steps);
-  if (peer.isAudited === true) for (const name of Object.keys(AUDIT_CHECKS)) count(name, steps);
-  const lacks = (['progress', 'configuration'] as const).filter(
-    (each) => checker.shows[each] === false,
-  );
-  return { evaluations, lacks };
+  const counter = new CheckCounter();
+  counter.add(simulation);
+  return counter.counts();
 }
 
 /** Returns the outcome of a simulation at its current position, without the counters. */

@@ -29,10 +29,13 @@ import type { DisabledCheck } from './disabled.ts';
 import { heldEntry } from './explain.ts';
 import type { Finding } from './finding.ts';
 import type { History } from './history.ts';
-import { indexHooks, type HooksByName } from './hooks.ts';
+import { indexHooks, type HooksByName, VIEW_CHANGES, HOOK_NUMBERS } from './hooks.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 import type { ProvisionalCommit } from './ledger.ts';
 import { violationOf, type Violation } from './violation.ts';
+import { float64s } from '../../lib/typed-arrays.ts';
+
+const HOOK_COUNT = Object.keys(HOOK_NUMBERS).length;
 
 /** Whether any server has shown each optional view member; null until one could have. */
 type ViewMembers = Record<NonNullable<Invariant['readsView']>, boolean | null>;
@@ -43,7 +46,7 @@ export interface CheckerImage {
   readonly expected: Violation | null;
   readonly excused: number;
   readonly shows: ViewMembers;
-  readonly evaluations: readonly number[];
+  readonly calls: readonly number[];
 }
 
 export class Checker {
@@ -54,11 +57,8 @@ export class Checker {
   /** The number of excused violations. */
   excused = 0;
   shows: ViewMembers = { progress: null, configuration: null };
-  /**
-   * Evaluation counts by position in `invariants`. An invariant is evaluated only when its subject
-   * changes.
-   */
-  readonly evaluations: Float64Array;
+  /** How often each kind of hook was due, by {@link HOOK_NUMBERS}. */
+  private readonly calls = float64s(HOOK_COUNT);
 
   readonly invariants: readonly Invariant[];
   readonly unwatched: readonly DisabledCheck[];
@@ -78,7 +78,20 @@ export class Checker {
     this.invariants = invariants;
     this.unwatched = unwatched;
     this.hooks = indexHooks(invariants);
-    this.evaluations = new Float64Array(invariants.length);
+  }
+
+  /**
+   * Evaluation counts by position in `invariants`. An invariant is evaluated only when its subject
+   * changes.
+   */
+  get evaluations(): Float64Array {
+    return Float64Array.from(this.invariants, (_, at) => this.callsOf(at));
+  }
+
+  private callsOf(at: number): number {
+    let sum = 0;
+    for (const number of this.hooks.numbersOf[at]!) sum += this.calls[number]!;
+    return sum;
   }
 
   /** Records a violation found elsewhere in the simulator, unless its check is disabled. */
@@ -90,7 +103,7 @@ export class Checker {
   /** Returns the evaluation count of invariant `at`, or 0 if the view lacks what it reads. */
   timesEvaluated(at: number): number {
     const { readsView } = this.invariants[at]!;
-    return readsView === undefined || this.shows[readsView] === true ? this.evaluations[at]! : 0;
+    return readsView === undefined || this.shows[readsView] === true ? this.callsOf(at) : 0;
   }
 
   /** Copies the checker's state between two events. The ledger is cloned separately. */
@@ -101,7 +114,7 @@ export class Checker {
       expected,
       excused,
       shows: { ...this.shows },
-      evaluations: [...this.evaluations],
+      calls: [...this.calls],
     };
   }
 
@@ -111,7 +124,7 @@ export class Checker {
     this.expected = image.expected;
     this.excused = image.excused;
     this.shows = { ...image.shows };
-    this.evaluations.set(image.evaluations);
+    this.calls.set(image.calls);
   }
 
   /** Checks a write of `entries` after index `after`. Call it before updating `node.memory`. */
@@ -119,6 +132,7 @@ export class Checker {
     const { memory } = node;
     // A write that leaves a gap or overlaps the snapshot is reported by the contract checks.
     if (!(after >= memory.snapshotIndex && after <= memory.lastIndex)) return;
+    this.calls[HOOK_NUMBERS.onAppend]!++;
     for (const hook of this.hooks.onAppend) {
       this.note(hook.at, node.id, hook.run(this.world, node, after, entries, before));
     }
@@ -142,6 +156,7 @@ export class Checker {
     stateDigest: number | undefined,
     isStored = true,
   ): void {
+    this.calls[HOOK_NUMBERS.onSnapshot]!++;
     for (const hook of this.hooks.onSnapshot) {
       this.note(
         hook.at,
@@ -168,11 +183,13 @@ export class Checker {
       term !== revealed.term ||
       (match !== 0 && (match > revealed.matchIndex || term !== revealed.matchTerm))
     ) {
+      this.calls[HOOK_NUMBERS.onSend]!++;
       for (const hook of this.hooks.onSend) {
         this.note(hook.at, node.id, hook.run(world, node, envelope, binding));
       }
     }
     if (vote !== NONE) {
+      this.calls[HOOK_NUMBERS.onVote]!++;
       for (const hook of this.hooks.onVote) {
         this.note(hook.at, node.id, hook.run(world, node, term, vote, envelope));
       }
@@ -186,19 +203,15 @@ export class Checker {
   stepped({ node, before, after, write }: Step): void {
     if (write !== null) this.checkWrite(node, before, after, write);
     if (before === after) return this.unchanged(node, after);
+    const changes = changesBetween(before, after);
     const reelected = after.role !== before.role || after.term !== before.term;
-    const committed = after.commitIndex !== before.commitIndex;
-    const progressChanged = after.progress !== before.progress;
     if (
+      changes !== 0 ||
       reelected ||
-      committed ||
-      progressChanged ||
-      after.lastApplied !== before.lastApplied ||
-      after.log !== before.log ||
       after.configuration !== before.configuration ||
       after.preCandidate !== before.preCandidate
     ) {
-      this.changed(node, before, after, reelected, progressChanged);
+      this.changed(node, before, after, reelected, changes);
     } else this.unchanged(node, after);
   }
 
@@ -209,6 +222,7 @@ export class Checker {
 
   /** Checks `work` that a peer passes to its service, which already has up to `handedIndex`. */
   handed(node: NodeFacts, work: ServiceWork, handedIndex: number): void {
+    this.calls[HOOK_NUMBERS.onHandOver]!++;
     for (const hook of this.hooks.onHandOver) {
       this.note(hook.at, node.id, hook.run(this.world, node, work, handedIndex));
     }
@@ -216,6 +230,7 @@ export class Checker {
 
   /** Checks that a service applied `entry` at `index`, reaching the state with `stateDigest`. */
   applied(node: NodeFacts, index: number, entry: LogEntry, stateDigest: number): void {
+    this.calls[HOOK_NUMBERS.onApply]!++;
     for (const hook of this.hooks.onApply) {
       this.note(hook.at, node.id, hook.run(this.world, node, index, entry, stateDigest));
     }
@@ -244,6 +259,7 @@ export class Checker {
       }
       this.answered(node, history);
     }
+    this.calls[HOOK_NUMBERS.onRead]!++;
     for (const { at, run } of this.hooks.onRead) {
       const finding = run(this.world, node, read, index);
       const invariant = this.invariants[at]!;
@@ -267,6 +283,7 @@ export class Checker {
 
   /** Checks `history`, which includes an answer that `node` has just given to a client. */
   answered(node: NodeFacts, history: History): void {
+    this.calls[HOOK_NUMBERS.onAnswer]!++;
     for (const hook of this.hooks.onAnswer) {
       this.noteStrictly(hook.at, node.id, hook.run(this.world, node, history));
     }
@@ -274,6 +291,7 @@ export class Checker {
 
   /** Checks the answer of `node` to a membership change. */
   changeAnswered(node: NodeFacts, answer: ChangeAnswer): void {
+    this.calls[HOOK_NUMBERS.onChangeAnswer]!++;
     for (const hook of this.hooks.onChangeAnswer) {
       this.note(hook.at, node.id, hook.run(this.world, node, answer));
     }
@@ -282,6 +300,7 @@ export class Checker {
   /** Checks a new incarnation before its first effects, while `node.memory` equals its disk. */
   restarted({ node, after }: Step): void {
     this.shows.configuration ||= after.configuration !== undefined;
+    this.calls[HOOK_NUMBERS.onRestart]!++;
     for (const hook of this.hooks.onRestart) {
       this.note(hook.at, node.id, hook.run(this.world, node, after));
     }
@@ -302,6 +321,7 @@ export class Checker {
 
   /** Checks a server that shuts down at its own request. */
   stopped(node: NodeFacts): void {
+    this.calls[HOOK_NUMBERS.onStop]!++;
     for (const hook of this.hooks.onStop) this.note(hook.at, node.id, hook.run(this.world, node));
   }
 
@@ -316,11 +336,11 @@ export class Checker {
     before: PeerView,
     after: PeerView,
     reelected: boolean,
-    progressChanged: boolean,
+    changes: number,
   ): void {
     if (after.role === 'leader') {
       if (reelected) this.elected(node, after.term);
-      if (progressChanged || reelected)
+      if (reelected || (changes & VIEW_CHANGES.progress) !== 0)
         this.compareMatch(node, reelected ? null : before.progress, after);
     }
     if (node.design['unstable-log']) this.advanceUnstableCommit(node, before, after);
@@ -329,14 +349,14 @@ export class Checker {
     }
     if (this.shows.configuration === false)
       this.shows.configuration = after.configuration !== undefined;
-    const { onStep } = this.hooks;
-    for (let i = 0; i < onStep.length; i++) {
-      const { at, run } = onStep[i]!;
-      this.note(at, node.id, run(this.world, node, before, after));
+    this.calls[HOOK_NUMBERS.onStep]!++;
+    for (const hook of this.hooks.onStepWith[changes]!) {
+      this.note(hook.at, node.id, hook.run(this.world, node, before, after));
     }
   }
 
   private elected(node: NodeFacts, term: number): void {
+    this.calls[HOOK_NUMBERS.onElected]!++;
     for (const hook of this.hooks.onElected) {
       this.note(hook.at, node.id, hook.run(this.world, node));
     }
@@ -353,6 +373,7 @@ export class Checker {
       if (now === was || now === null) continue;
       const matchBefore = was === null ? 0 : was.matchIndex;
       if (now.matchIndex === matchBefore) continue;
+      this.calls[HOOK_NUMBERS.onMatch]!++;
       for (const hook of this.hooks.onMatch) {
         this.note(hook.at, node.id, hook.run(this.world, node, id, matchBefore, now.matchIndex));
       }
@@ -396,10 +417,12 @@ export class Checker {
       // The index lies beyond the end of the log: Commit Within Log reports it.
       if (entry === undefined) return;
       if (entry === null) continue;
+      this.calls[HOOK_NUMBERS.onCommit]!++;
       for (const hook of this.hooks.onCommit) {
         this.note(hook.at, node.id, hook.run(this.world, node, index, entry));
       }
       if (first && index === to) {
+        this.calls[HOOK_NUMBERS.onFirstCommit]!++;
         for (const hook of this.hooks.onFirstCommit) {
           this.note(hook.at, node.id, hook.run(this.world, node, index));
         }
@@ -415,6 +438,7 @@ export class Checker {
     for (let index = Math.max(known, log.snapshotIndex) + 1; index <= last; index++) {
       const entry = log.entryAt(index);
       if (entry === undefined) continue;
+      this.calls[HOOK_NUMBERS.onCommit]!++;
       for (const hook of this.hooks.onCommit) {
         this.note(hook.at, node.id, hook.run(this.world, node, index, entry));
       }
@@ -431,6 +455,7 @@ export class Checker {
     { after, lastIndex, sharedIndex }: LogWrite,
   ): void {
     if (before.role === 'leader' && now.role === 'leader' && before.term === now.term) {
+      this.calls[HOOK_NUMBERS.onLeaderWrite]!++;
       for (const hook of this.hooks.onLeaderWrite) {
         this.note(hook.at, node.id, hook.run(this.world, node, after, sharedIndex));
       }
@@ -438,10 +463,12 @@ export class Checker {
     if (after < lastIndex) this.world.ledger.revealed[node.id]!.recordCut(now.term, after);
   }
 
-  /** Counts one evaluation and keeps the first finding of the run, unless clocks excuse it. */
+  /** Keeps the first finding of the run, unless clocks excuse it. */
   private note(at: number, peer: PeerId, finding: Finding | null): void {
-    this.evaluations[at]!++;
-    if (finding === null) return;
+    if (finding !== null) this.found(at, peer, finding);
+  }
+
+  private found(at: number, peer: PeerId, finding: Finding): void {
     const invariant = this.invariants[at]!;
     const violation = violationOf(invariant, peer, finding);
     if (invariant.trustsClocks === true && this.leasesAreUnsafe()) this.excuse(violation);
@@ -450,7 +477,6 @@ export class Checker {
 
   /** Like {@link note}, but never excuses the finding. */
   private noteStrictly(at: number, peer: PeerId, finding: Finding | null): void {
-    this.evaluations[at]!++;
     if (finding !== null) this.violation ??= violationOf(this.invariants[at]!, peer, finding);
   }
 
@@ -458,6 +484,17 @@ export class Checker {
     this.expected ??= violation;
     this.excused++;
   }
+}
+
+/** The {@link VIEW_CHANGES} of a step, as a bit mask. */
+function changesBetween(before: PeerView, after: PeerView): number {
+  return (
+    (after.term === before.term ? 0 : VIEW_CHANGES.term) |
+    (after.commitIndex === before.commitIndex ? 0 : VIEW_CHANGES.commitIndex) |
+    (after.lastApplied === before.lastApplied ? 0 : VIEW_CHANGES.lastApplied) |
+    (after.progress === before.progress ? 0 : VIEW_CHANGES.progress) |
+    (after.log === before.log ? 0 : VIEW_CHANGES.log)
+  );
 }
 
 /** A leader that commits and steps down in one step committed in the term that it led. */

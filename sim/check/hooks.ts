@@ -9,17 +9,52 @@ import { violationOf } from './violation.ts';
 
 type HookName = keyof Hooks<Finding>;
 
-/** A hook of the invariant at position `at`, which indexes the counters without a Map lookup. */
-interface Hook<F> {
+/** A hook of the invariant at position `at`. */
+interface Hook<K extends HookName> {
   readonly at: number;
-  readonly run: F;
+  readonly run: NonNullable<Invariant[K]>;
 }
 
-function hooksNamed<K extends HookName>(
-  invariants: readonly Invariant[],
-  name: K,
-): readonly Hook<NonNullable<Invariant[K]>>[] {
-  const hooks: Hook<NonNullable<Invariant[K]>>[] = [];
+/** The members of a view that a step can change, each with its bit. */
+export const VIEW_CHANGES = {
+  term: 1,
+  commitIndex: 2,
+  lastApplied: 4,
+  progress: 8,
+  log: 16,
+} as const;
+const CHANGE_MASKS = 32;
+
+/** The position of each hook's call counter. */
+export const HOOK_NUMBERS = {
+  onStep: 0,
+  onElected: 1,
+  onAppend: 2,
+  onLeaderWrite: 3,
+  onCommit: 4,
+  onFirstCommit: 5,
+  onHandOver: 6,
+  onApply: 7,
+  onVote: 8,
+  onSend: 9,
+  onMatch: 10,
+  onSnapshot: 11,
+  onRead: 12,
+  onAnswer: 13,
+  onChangeAnswer: 14,
+  onRestart: 15,
+  onStop: 16,
+} as const satisfies Record<HookName, number>;
+
+export type HooksByName = { readonly [K in HookName]: readonly Hook<K>[] } & {
+  /** By a mask of {@link VIEW_CHANGES}, the `onStep` hooks that can find something in such a step. */
+  readonly onStepWith: readonly (readonly Hook<'onStep'>[])[];
+  /** By invariant, the {@link HOOK_NUMBERS} of its hooks. */
+  readonly numbersOf: readonly (readonly number[])[];
+};
+
+function hooksNamed<K extends HookName>(invariants: readonly Invariant[], name: K): Hook<K>[] {
+  const hooks: Hook<K>[] = [];
   invariants.forEach((invariant, at) => {
     const run = guardHook(invariant, name);
     if (run !== undefined) hooks.push({ at, run });
@@ -27,7 +62,10 @@ function hooksNamed<K extends HookName>(
   return hooks;
 }
 
-export type HooksByName = { readonly [K in HookName]: readonly Hook<NonNullable<Invariant[K]>>[] };
+function isConcerned(invariant: Invariant, changes: number): boolean {
+  const member = builtIn.has(invariant) ? invariant.onlyIfChanged : undefined;
+  return member === undefined || (changes & VIEW_CHANGES[member]) !== 0;
+}
 
 /**
  * Most runs share one list of invariants. Without this cache, indexing the hooks takes a tenth of a
@@ -39,8 +77,10 @@ const hookCache = new WeakMap<readonly Invariant[], HooksByName>();
 export function indexHooks(invariants: readonly Invariant[]): HooksByName {
   let hooks = hookCache.get(invariants);
   if (hooks === undefined) {
+    const onStep = hooksNamed(invariants, 'onStep');
+    const numbered = Object.entries(HOOK_NUMBERS) as [HookName, number][];
     hooks = {
-      onStep: hooksNamed(invariants, 'onStep'),
+      onStep,
       onElected: hooksNamed(invariants, 'onElected'),
       onAppend: hooksNamed(invariants, 'onAppend'),
       onLeaderWrite: hooksNamed(invariants, 'onLeaderWrite'),
@@ -57,6 +97,12 @@ export function indexHooks(invariants: readonly Invariant[]): HooksByName {
       onChangeAnswer: hooksNamed(invariants, 'onChangeAnswer'),
       onRestart: hooksNamed(invariants, 'onRestart'),
       onStop: hooksNamed(invariants, 'onStop'),
+      onStepWith: Array.from({ length: CHANGE_MASKS }, (_, changes) =>
+        onStep.filter(({ at }) => isConcerned(invariants[at]!, changes)),
+      ),
+      numbersOf: invariants.map((invariant) =>
+        numbered.filter(([name]) => invariant[name] !== undefined).map(([, number]) => number),
+      ),
     };
     hookCache.set(invariants, hooks);
   }

@@ -131,12 +131,12 @@ export class Ledger {
 
   constructor(peers: number, history?: History) {
     this.history = history ?? null;
-    this.revealed = Array.from({ length: peers + 1 }, () => new Revealed());
+    this.revealed = [];
+    for (let id = 0; id <= peers; id++) this.revealed.push(new Revealed());
   }
 
   private cell(index: number): Cell | undefined {
-    // A negative subscript would be looked up as a property name.
-    if (index <= this.base) return undefined;
+    if (index <= this.base || index > this.base + this.cells.length) return undefined;
     return this.cells[index - this.base - 1];
   }
 

@@ -47,6 +47,11 @@ export interface Property {
   /** The check reads this optional member of the view. */
   readonly readsView?: 'progress' | 'configuration';
   /**
+   * `onStep` finds nothing unless this member of the view has changed, so the call is skipped. It is
+   * ignored for custom invariants, which may have copied it along with another hook.
+   */
+  readonly onlyIfChanged?: 'term' | 'commitIndex' | 'lastApplied' | 'progress' | 'log';
+  /**
    * Peers with leases satisfy the check only while clocks stay within their bounds. If they do not,
    * a violation is excused: it is counted, and the run continues. In `onRead` and `onAnswer` that
    * applies only to a stale read that a deposed leader's lease could have allowed.

@@ -3,7 +3,7 @@
  * browsers, so it must not depend on Node.
  */
 import type { PeerMessage } from '../../../contract/peer.ts';
-import { checkCountsOf, type RunOutcome } from '../../../sim/run.ts';
+import { type RunOutcome } from '../../../sim/run.ts';
 import type { Simulation } from '../../../sim/engine/simulation.ts';
 import { addReports, Tally, type TallyReport } from '../../../sim/coverage/tally.ts';
 import {
@@ -12,6 +12,7 @@ import {
   NO_CHECK_COUNTS,
 } from '../../../sim/check/invariants/catalogue.ts';
 import { formatSeed } from '../../../sim/random/choose.ts';
+import { CheckCounter } from '../../../sim/check-counter.ts';
 
 export interface Totals extends CheckCounts {
   readonly runs: number;
@@ -64,19 +65,19 @@ export const NO_RUNS: Totals = {
 export class RunningTotals {
   private sums: Sums = NO_RUNS;
   private tally: Tally | null = null;
-  private checks = NO_CHECK_COUNTS;
+  private readonly checks = new CheckCounter();
 
   /** Adds a finished run. All runs must use the same peer. */
   add<S, M extends PeerMessage>(simulation: Simulation<S, M>, outcome: RunOutcome): void {
     this.sums = addSums(this.sums, sumsOf(simulation, outcome));
     this.tally ??= new Tally(simulation.tally.catalogue);
     this.tally.add(simulation.tally);
-    this.checks = addCheckCounts(this.checks, checkCountsOf(simulation));
+    this.checks.add(simulation);
   }
 
   totals(): Totals {
     const tally = (this.tally ?? new Tally()).report();
-    return { ...this.sums, tally, ...this.checks };
+    return { ...this.sums, tally, ...this.checks.counts() };
   }
 }
 

@@ -35,6 +35,7 @@ export const nextBeyondMatch = invariant({
   compares: 'own',
   readsView: 'progress',
   bookkeeping: true,
+  onlyIfChanged: 'progress',
   onStep: (world, node, before, after) => {
     const { progress, term } = after;
     if (progress === null || progress === before.progress) return null;
@@ -78,6 +79,7 @@ export const commitProgress = invariant({
   readsView: 'progress',
   bookkeeping: true,
   readsDisk: true,
+  onlyIfChanged: 'progress',
   onStep: (_world, { id: server, memory, configuration }, before, after) => {
     const { progress, term, commitIndex } = after;
     if (progress === null || before.progress === null || progress === before.progress) return null;
@@ -129,6 +131,7 @@ export const logAsWritten = invariant({
   compares: 'own',
   bookkeeping: true,
   readsDisk: true,
+  onlyIfChanged: 'log',
   onStep: (_world, { id: server, memory, design }, before, { log }) => {
     if (log === before.log || !memory.isWritten) return null;
     const startsAlike =

@@ -21,6 +21,7 @@ export const monotoneTerm = invariant({
     }),
   },
   compares: 'own',
+  onlyIfChanged: 'term',
   onStep: (_world, { id }, before, after) =>
     after.term >= before.term
       ? null
@@ -43,6 +44,7 @@ export const monotoneCommit = invariant({
     }),
   },
   compares: 'own',
+  onlyIfChanged: 'commitIndex',
   onStep: (_world, { id }, before, after) =>
     after.commitIndex >= before.commitIndex
       ? null
@@ -68,6 +70,7 @@ export const monotoneApplied = invariant({
     }),
   },
   compares: 'own',
+  onlyIfChanged: 'lastApplied',
   onStep: (_world, { id }, before, after) =>
     after.lastApplied >= before.lastApplied
       ? null

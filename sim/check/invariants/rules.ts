@@ -11,7 +11,7 @@ import type {
   OptionValues,
 } from '../../../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
-import type { RuleChoice } from '../../schedule/config.ts';
+import { isDefaultChoice, type RuleChoice } from '../../schedule/config.ts';
 import type { Checker } from '../checker.ts';
 import type { DisabledCheck } from '../disabled.ts';
 import { effectConsistency } from '../contract.ts';
@@ -63,6 +63,8 @@ export function optionalCheckNames(): readonly string[] {
 
 /** Most runs share one selection. Caching it also lets checkers reuse their hook index. */
 const ruleSetCache = new Map<string, RuleSet>();
+/** The same for the default selection, by peer, which needs no key. */
+let defaultRules = new WeakMap<CheckedPeer, RuleSet>();
 let knownInvariants = allInvariants;
 
 /**
@@ -72,8 +74,21 @@ let knownInvariants = allInvariants;
  */
 export function rulesFor(choice: RuleChoice, peer: CheckedPeer): RuleSet {
   argumentsOf('rulesFor').object('choice', choice).object('peer', peer, 'rules', 'inputs');
-  if (knownInvariants !== allInvariants) ruleSetCache.clear();
+  if (knownInvariants !== allInvariants) {
+    ruleSetCache.clear();
+    defaultRules = new WeakMap();
+  }
   knownInvariants = allInvariants;
+  if (!isDefaultChoice(choice)) return cachedRules(choice, peer);
+  let rules = defaultRules.get(peer);
+  if (rules === undefined) {
+    rules = cachedRules(choice, peer);
+    defaultRules.set(peer, rules);
+  }
+  return rules;
+}
+
+function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
   const { checks = '', without = [], with: asked = [] } = choice;
   const { rules: own, makesClaims, inputs, design, storage } = peer;
   const serves = peer.service !== undefined;

@@ -138,6 +138,13 @@ function bytesOf(value: unknown): number {
   if (typeof value !== 'object' || value === null) return 8;
   if (ArrayBuffer.isView(value)) return value.byteLength;
   let bytes = 0;
-  for (const field of Object.values(value)) bytes += bytesOf(field);
+  if (Array.isArray(value)) {
+    for (let i = 0; i < value.length; i++) bytes += bytesOf(value[i]);
+    return bytes;
+  }
+  // V8 compiles this form to reads by position, several times faster than `Object.values`.
+  for (const key in value) {
+    if (Object.prototype.hasOwnProperty.call(value, key)) bytes += bytesOf(value[key as never]);
+  }
   return bytes;
 }

@@ -23,6 +23,7 @@ import type { Ledger } from '../ledger.ts';
 import { isQuorum, membersOf } from '../quorum.ts';
 import { violationOf, type Violation, type Property } from '../violation.ts';
 import { describeObstacle, electionObstacles } from './electability.ts';
+import { serverIds } from '../../schedule/bootstrap.ts';
 
 /**
  * The number of leaders that may be elected in one heal phase. Correct clusters needed at most 4 in
@@ -213,8 +214,9 @@ export function longestRoundUs({ network, disk }: SimulationConfig): Us {
 
 /** The servers that are expected to recover. */
 function liveServers({ config, size }: RecoveringWorld): PeerId[] {
-  const ids = Array.from({ length: size }, (_, i) => i + 1);
-  return ids.filter((id) => config.lostForGood?.includes(id) !== true);
+  const { lostForGood } = config;
+  const ids = serverIds(size);
+  return lostForGood === undefined ? ids : ids.filter((id) => !lostForGood.includes(id));
 }
 
 /** The leader of the highest term, or 0. */
