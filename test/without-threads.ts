@@ -13,14 +13,14 @@ jest.mock('../campaign/engine/threads.ts', () => ({ createThreads }));
  * Replaces the thread pool: performs each task as a worker does, and clones what would cross to the
  * main thread.
  */
-function createThreads(): Threads<Task, object> {
+function createThreads(): Threads<Task> {
   return {
-    async perform(task): Promise<object> {
+    async perform<R>(task: Task): Promise<R> {
       // Yields to others, such as signals.
       await breathe();
       const { deliver, unpack } = await import('../campaign/engine/errors.ts');
       const { perform } = await import('../campaign/kinds/index.ts');
-      return unpack(structuredClone(await deliver(() => perform(task))));
+      return unpack(structuredClone(await deliver(() => perform(task)))) as R;
     },
     destroy: () => Promise.resolve(),
   };

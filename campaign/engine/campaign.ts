@@ -6,6 +6,8 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { FailureLog } from './failure-log.ts';
 import type { DivergentRun, LimitNote, Plan, Progress } from './kind.ts';
 import type { Workers } from './workers.ts';
+import { workInOrder, type OrderedWork } from './dispatcher.ts';
+import { catchUserError } from './errors.ts';
 
 /** How many runs that hit a simulator limit are listed in the report. The totals count all. */
 const MAX_LIMITS = 3;
@@ -91,6 +93,7 @@ export async function runCampaign<J, R extends object, F, Report>(
 
 class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   readonly jobs: number;
+  readonly isBatched: boolean;
   private readonly plan: Plan<J, R, F, Report>;
   private readonly options: CampaignOptions;
   private readonly workers: Workers<J, R>;
@@ -116,6 +119,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   ) {
     const { jobs, maxFailures = Infinity, from } = options;
     this.jobs = jobs;
+    this.isBatched = workers.runBatch !== undefined;
     this.plan = plan;
     this.options = options;
     this.workers = workers;
@@ -130,8 +134,9 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     return this.plan.jobAt(index);
   }
 
-  run(job: J): Promise<R> {
-    return this.workers.run(job);
+  async run(jobs: readonly J[]): Promise<readonly (R | RaftSimError)[]> {
+    const { workers } = this;
+    return workers.runBatch?.(jobs) ?? [await catchUserError(workers.run(jobs[0]!))];
   }
 
   isOver(): boolean {
@@ -210,86 +215,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     };
   }
 
-  private elapsedMs(): number {
+  elapsedMs(): number {
     return this.host.nowMs() - this.startMs;
-  }
-}
-
-/** Tasks in flight per worker: one running and one queued, so that no worker idles. */
-const TASKS_PER_WORKER = 2;
-
-/**
- * Tasks that run in parallel and whose results are processed in task order. `R` must not be
- * RaftSimError, which stands for the result of a task that failed.
- */
-export interface OrderedWork<T, R extends object> {
-  readonly jobs: number;
-  /** The task with this zero-based index; undefined after the last. */
-  taskAt(index: number): T | undefined;
-  /** A rejection with RaftSimError is processed like a result. Any other aborts the work. */
-  run(task: T): Promise<R>;
-  /** Whether to stop starting tasks. Tasks in flight are still processed. */
-  isOver(): boolean;
-  /** Called for each result as it arrives, in any order. */
-  onArrival(result: R): void;
-  /** Processes the next result in task order. Returns false to discard all later results. */
-  process(result: R | RaftSimError): Promise<boolean> | boolean;
-}
-
-/** Resolves when every task that was started has been processed. */
-async function workInOrder<T, R extends object>(work: OrderedWork<T, R>): Promise<void> {
-  const dispatcher = new Dispatcher(work);
-  await Promise.all(Array.from({ length: work.jobs * TASKS_PER_WORKER }, () => dispatcher.serve()));
-}
-
-class Dispatcher<T, R extends object> {
-  private readonly work: OrderedWork<T, R>;
-  private next = 0;
-  /** Results that arrived before their turn. */
-  private readonly waiting = new Map<number, R | RaftSimError>();
-  private processed = 0;
-  private isProcessing = false;
-  private isStopped = false;
-
-  constructor(work: OrderedWork<T, R>) {
-    this.work = work;
-  }
-
-  /** Runs one task after another until none are left. */
-  async serve(): Promise<void> {
-    const { work } = this;
-    while (!work.isOver()) {
-      const index = this.next;
-      const task = work.taskAt(index);
-      if (task === undefined) return;
-      this.next++;
-      const result = await catchUserError(work.run(task));
-      this.waiting.set(index, result);
-      if (!(result instanceof RaftSimError)) work.onArrival(result);
-      await this.processDue();
-    }
-  }
-
-  /** Processes all results that are due. Only one caller at a time does so, on behalf of all. */
-  private async processDue(): Promise<void> {
-    if (this.isProcessing) return;
-    this.isProcessing = true;
-    for (;;) {
-      const result = this.waiting.get(this.processed);
-      if (result === undefined || this.isStopped) break;
-      this.waiting.delete(this.processed);
-      this.processed++;
-      this.isStopped = !(await this.work.process(result));
-    }
-    this.isProcessing = false;
-  }
-}
-
-async function catchUserError<R>(running: Promise<R>): Promise<R | RaftSimError> {
-  try {
-    return await running;
-  } catch (error) {
-    if (error instanceof RaftSimError) return error;
-    throw error;
   }
 }

@@ -13,12 +13,11 @@ import {
   type LostRunRecovery,
 } from './kind.ts';
 import { isFrozen, isRepeated, type FirstSeed } from './seeds.ts';
+import { installTripwires, removeTripwires } from '../../sim/peer/purity-guard.ts';
 
-/**
- * Runs per job: enough to amortise the message (a run takes 10 to 100 times as long), and few
- * enough to stop promptly.
- */
+/** Runs per job. A campaign stops and resumes only between jobs, so journals depend on this. */
 export const CHUNK_SIZE = 4n;
+const RUNS_PER_CHUNK = Number(CHUNK_SIZE);
 
 /** Runs that one worker executes in sequence. */
 export interface Chunk<I extends RunId> {
@@ -65,7 +64,9 @@ export interface ChunkedKind<S extends FirstSeed, I extends RunId, F extends Run
   readonly name: string;
   /** Names a chunk in errors. */
   sourceOf(chunk: Chunk<I>): string;
-  /** Called by a worker once per job. */
+  /** Whether a worker may get several chunks at once, and return one result for them. */
+  readonly isBatched?: boolean;
+  /** Called by a worker once per job or batch. */
   createRunner(spec: S): Runner<I, F, T> | Promise<Runner<I, F, T>>;
   inspect(run: F): RunStatus;
   /**
@@ -113,13 +114,17 @@ export function chunkedKind<S extends FirstSeed, I extends RunId, F extends RunI
   return {
     name: kind.name,
     sourceOf: (chunk) => kind.sourceOf(chunk),
-    run: (spec, chunk) => runChunk(kind, spec, chunk),
+    run: async (spec, chunk) => (await runChunks(kind, spec, [chunk]))[0]!,
+    batches:
+      kind.isBatched === true
+        ? { runsPerJob: RUNS_PER_CHUNK, run: (spec, chunks) => runChunks(kind, spec, chunks) }
+        : undefined,
     frozen: {
       isDue: (spec, { runs }) => runs.some(({ seed }) => isFrozen(spec, seed)),
       async run(spec, { runs }): Promise<F[]> {
         const runner = await kind.createRunner(spec);
         const chosen = runs.filter(({ seed }) => isFrozen(spec, seed));
-        return runner.isPure ? repeatRuns(runner, runs, chosen, true) : [];
+        return runner.isPure ? repeatRuns(runner, runs, chosen, true, 0) : [];
       },
       merge: (chunk, result, again) => withRepeats(kind, chunk, result, again as F[]),
     },
@@ -128,32 +133,79 @@ export function chunkedKind<S extends FirstSeed, I extends RunId, F extends RunI
 }
 
 /**
- * Executes a chunk, then repeats some runs in reverse order to expose state that leaks between
- * runs.
+ * Executes consecutive chunks. After each, it repeats some of its runs in reverse order to expose
+ * state that leaks between runs. A result ends with each chunk that has a finding.
  */
-async function runChunk<S extends FirstSeed, I extends RunId, F extends RunId, T>(
+async function runChunks<S extends FirstSeed, I extends RunId, F extends RunId, T>(
   kind: ChunkedKind<S, I, F, T>,
   spec: S,
-  chunk: Chunk<I>,
-): Promise<ChunkResult<F, T>> {
+  chunks: readonly Chunk<I>[],
+): Promise<ChunkResult<F, T>[]> {
   const runner = await kind.createRunner(spec);
-  const sum = runner.sum();
-  const hashes: string[] = [];
-  const failures: F[] = [];
-  const limits: LimitNote[] = [];
-  for (const [place, id] of chunk.runs.entries()) {
-    beginRun(place);
-    const { hash, run } = await sum.run(id);
-    hashes.push(hash);
-    if (run === null) continue;
-    const { limit } = kind.inspect(run);
-    if (limit === null) failures.push(run);
-    else limits.push({ ...id, message: limit });
+  const results: ChunkResult<F, T>[] = [];
+  let series = new Series(kind, runner);
+  for (const [index, chunk] of chunks.entries()) {
+    // Each run would otherwise install and remove them itself.
+    if (kind.isBatched === true) installTripwires();
+    try {
+      await series.run(spec, chunk, index * RUNS_PER_CHUNK);
+    } finally {
+      if (kind.isBatched === true) removeTripwires();
+    }
+    if (!series.hasFindings && index < chunks.length - 1) continue;
+    results.push(series.result());
+    series = new Series(kind, runner);
   }
-  const totals = sum.totals();
-  const first = { hashes, totals, repeats: 0, failures, limits, divergences: [] };
-  const again = chunk.runs.filter(({ seed }) => isRepeated(spec, seed)).toReversed();
-  return withRepeats(kind, chunk, first, await repeatRuns(runner, chunk.runs, again, false));
+  return results;
+}
+
+/** Consecutive chunks that share one result. */
+class Series<S extends FirstSeed, I extends RunId, F extends RunId, T> {
+  hasFindings = false;
+  private readonly kind: ChunkedKind<S, I, F, T>;
+  private readonly runner: Runner<I, F, T>;
+  private readonly sum: RunSum<I, F, T>;
+  private readonly runs: I[] = [];
+  private readonly hashes: string[] = [];
+  private readonly failures: F[] = [];
+  private readonly limits: LimitNote[] = [];
+  private readonly repeated: F[] = [];
+
+  constructor(kind: ChunkedKind<S, I, F, T>, runner: Runner<I, F, T>) {
+    this.kind = kind;
+    this.runner = runner;
+    this.sum = runner.sum();
+  }
+
+  /** Executes a chunk. `offset` is the position of its first run in the worker's task. */
+  async run(spec: S, { runs }: Chunk<I>, offset: number): Promise<void> {
+    const { kind, runner, hashes } = this;
+    for (const [place, id] of runs.entries()) {
+      beginRun(offset + place);
+      const { hash, run } = await this.sum.run(id);
+      this.runs.push(id);
+      hashes.push(hash);
+      if (run === null) continue;
+      this.hasFindings = true;
+      const { limit } = kind.inspect(run);
+      if (limit === null) this.failures.push(run);
+      else this.limits.push({ ...id, message: limit });
+    }
+    const chosen = runs.filter(({ seed }) => isRepeated(spec, seed)).toReversed();
+    for (const run of await repeatRuns(runner, runs, chosen, false, offset)) {
+      const { hash, breaksContract } = kind.inspect(run);
+      const at = this.runs.findLastIndex((id) => isSameRun(id, run));
+      this.hasFindings ||= breaksContract || hash !== hashes[at];
+      this.repeated.push(run);
+    }
+  }
+
+  result(): ChunkResult<F, T> {
+    const { runs, hashes, failures, limits } = this;
+    const totals = this.sum.totals();
+    const first = { hashes, totals, repeats: 0, failures, limits, divergences: [] };
+    return withRepeats(this.kind, { runs }, first, this.repeated);
+  }
 }
 
 async function repeatRuns<I, F, T>(
@@ -161,10 +213,11 @@ async function repeatRuns<I, F, T>(
   all: readonly I[],
   chosen: readonly I[],
   strict: boolean,
+  offset: number,
 ): Promise<F[]> {
   const done: F[] = [];
   for (const id of chosen) {
-    beginRun(all.indexOf(id));
+    beginRun(offset + all.indexOf(id));
     done.push(await runner.repeat(id, strict));
   }
   return done;

@@ -45,3 +45,13 @@ export function strayError(error: unknown, source: string): RaftSimError | null 
     expected: 'a pure function, which leaves no promise or listener behind',
   });
 }
+
+/** Returns the result of `running`, or the RaftSimError with which it rejects. */
+export async function catchUserError<R>(running: Promise<R>): Promise<R | RaftSimError> {
+  try {
+    return await running;
+  } catch (error) {
+    if (error instanceof RaftSimError) return error;
+    throw error;
+  }
+}

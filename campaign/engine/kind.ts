@@ -18,6 +18,22 @@ export interface JobKind<S, J, R extends object> {
   readonly frozen?: FrozenRepeat<S, J, R>;
   /** Present if a job can complete without a run that was lost with its worker. */
   readonly recovery?: LostRunRecovery<J, R>;
+  /** Present if jobs are so short that a worker should get several in one message. */
+  readonly batches?: Batches<S, J, R> | undefined;
+}
+
+/**
+ * How a worker runs consecutive jobs at once. The size of a batch depends on the machine's speed,
+ * so the outcome of a campaign must not depend on it.
+ */
+export interface Batches<S, J, R> {
+  /** Run `place` of the batch's job `i` is run `i * runsPerJob + place` of the batch. */
+  readonly runsPerJob: number;
+  /**
+   * Returns results in job order. A result may sum several jobs, of which only the last has findings,
+   * so that a campaign can still stop right after that job.
+   */
+  run(spec: S, jobs: readonly J[]): Promise<R[]>;
 }
 
 /** How a job completes without the runs that hang or run out of memory. */

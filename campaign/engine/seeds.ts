@@ -2,7 +2,7 @@
  * The choices that depend only on a run's seed: its cluster size and whether it is repeated. This
  * makes the runs independent of the number of workers and of their order.
  */
-import { below, draw, parseSeed, streamKey, type Seed } from '../../sim/random/choose.ts';
+import { below, draw, streamKey, type Seed } from '../../sim/random/choose.ts';
 
 export { peersOf, type PeerRange } from '../../scenarios/recipes/sizes.ts';
 
@@ -16,9 +16,8 @@ const FREEZE_ONE_IN = 500;
 
 /** Converts a number to a seed. Throws RangeError unless it is in 0 .. {@link MAX_SEED}. */
 export function toSeed(value: bigint): Seed {
-  const seed = parseSeed(value.toString());
-  if (seed === undefined) throw new RangeError(`seed ${value} is out of range`);
-  return seed;
+  if (value < 0n || value > MAX_SEED) throw new RangeError(`seed ${value} is out of range`);
+  return { high: Number(value >> 32n) | 0, low: Number(value & 0xffffffffn) | 0 };
 }
 
 export interface FirstSeed {

@@ -7,20 +7,20 @@ import { startWatchdog, WorkerLost, type Loss } from '../watchdog/watchdog.ts';
 
 const WORKER_HEAP_MB = 2_048;
 
-export interface Threads<T, R> {
+export interface Threads<T> {
   /**
    * Performs a task on a free thread. `source` names the task in errors. Rejects with {@link
    * WorkerLost} if the task hangs or runs out of memory, which is not a violation, and with any
    * RaftSimError that the task throws.
    */
-  perform(task: T, source: string): Promise<R>;
+  perform<R>(task: T, source: string): Promise<R>;
   /** Terminates all threads immediately. */
   destroy(): Promise<void>;
 }
 
 /** Starts `count` threads that run kinds/worker.ts. */
-export function createThreads<T, R>(count: number): Threads<T, R> {
-  const threads = new Piscina<WatchedTask<T>, Delivery<R>>({
+export function createThreads<T>(count: number): Threads<T> {
+  const threads = new Piscina<WatchedTask<T>, Delivery<unknown>>({
     filename: workerUrl(),
     minThreads: count,
     maxThreads: count,
@@ -39,7 +39,7 @@ export interface WatchedTask<T> {
 }
 
 async function perform<T, R>(
-  threads: Piscina<WatchedTask<T>, Delivery<R>>,
+  threads: Piscina<WatchedTask<T>, Delivery<unknown>>,
   task: T,
   source: string,
 ): Promise<R> {
@@ -52,7 +52,7 @@ async function perform<T, R>(
     abort.abort();
   });
   try {
-    return unpack(await threads.run({ task, status }, { signal: abort.signal }));
+    return unpack(await threads.run({ task, status }, { signal: abort.signal })) as R;
   } catch (error) {
     if (isOutOfMemory(error)) loss ??= { stuckMs: null, location: null };
     if (loss !== null) throw new WorkerLost(source, readStatus(status).run, loss);

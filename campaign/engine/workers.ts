@@ -4,19 +4,27 @@ import { currentSetup, type Setup } from '../../project/config/under-test.ts';
 import { isSameRun, type JobKind, type LimitNote } from './kind.ts';
 import { describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
 import { createThreads, type Threads } from './threads.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { catchUserError } from './errors.ts';
 
 export interface Workers<J, R> {
   /** Runs a job on a free worker. Rejects with RaftSimError if the worker gives up. */
   run(job: J): Promise<R>;
+  /**
+   * Runs consecutive jobs, and returns their results or errors in order. One result may stand for
+   * several jobs (see `Batches`). Absent if jobs are sent one by one.
+   */
+  readonly runBatch?: ((jobs: readonly J[]) => Promise<readonly (R | RaftSimError)[]>) | undefined;
   /** Terminates all workers immediately. */
   destroy(): Promise<void>;
 }
 
-/** A job as sent to a worker. `isFrozen` selects the repeat with frozen values. */
+/** A job as sent to a worker. */
 export interface Task {
   readonly kind: string;
   readonly setup: Setup;
-  readonly isFrozen: boolean;
+  /** The job itself, its repeat with frozen values, or a batch, for which `job` is a list. */
+  readonly form: 'job' | 'frozen' | 'batches';
   readonly spec: unknown;
   readonly job: unknown;
 }
@@ -27,29 +35,65 @@ export function startThreads<S, J, R extends object>(
   spec: S,
   count: number,
 ): Workers<J, R> {
-  const runners = createThreads<Task, R>(count);
-  const { name, frozen } = kind;
-  const freezer = frozen === undefined ? null : createThreads<Task, object>(1);
+  const runners = createThreads<Task>(count);
+  const { name, frozen, batches } = kind;
+  const freezer = frozen === undefined ? null : createThreads<Task>(1);
+  const taskOf = (form: Task['form']): Omit<Task, 'job'> => {
+    return { kind: name, setup: currentSetup(), form, spec };
+  };
+  const isDue = (job: J): boolean => frozen?.isDue(spec, job) === true;
+
+  /** `loss` is a run of this job that was already lost in a batch. */
+  async function run(job: J, loss?: LostRun): Promise<R> {
+    const [first, again] = await Promise.all([
+      complete<J, R>(runners, kind, taskOf('job'), job, loss),
+      isDue(job) ? complete<J, object>(freezer!, kind, taskOf('frozen'), job) : null,
+    ]);
+    const result = withLost(kind, job, first.result, first.lost, true);
+    if (again === null) return result;
+    const merged = frozen!.merge(job, result, again.result);
+    const others = again.lost.filter((each) => !first.lost.some((lost) => isSameRun(lost, each)));
+    return withLost(kind, job, merged, others, false);
+  }
+
+  /** If the batch fails, its jobs run one by one, so that only the job at fault has the error. */
+  async function runTogether(jobs: readonly J[]): Promise<readonly (R | RaftSimError)[]> {
+    if (jobs.length === 1) return [await catchUserError(run(jobs[0]!))];
+    const task = { ...taskOf('batches'), job: jobs };
+    const results = await catchUserError(runners.perform<R[]>(task, kind.sourceOf(jobs[0]!)));
+    if (!(results instanceof RaftSimError)) return results;
+    const { runsPerJob } = batches!;
+    const lossIn = (index: number): LostRun | undefined =>
+      results instanceof WorkerLost && Math.floor(results.run / runsPerJob) === index
+        ? { run: results.run % runsPerJob, loss: results.loss }
+        : undefined;
+    return Promise.all(jobs.map((job, index) => catchUserError(run(job, lossIn(index)))));
+  }
+
+  async function runBatch(jobs: readonly J[]): Promise<readonly (R | RaftSimError)[]> {
+    return (await Promise.all(isolate(jobs, isDue).map(runTogether))).flat();
+  }
+
   return {
-    async run(job): Promise<R> {
-      const task = { kind: name, setup: currentSetup(), isFrozen: false, spec };
-      const source = kind.sourceOf(job);
-      const isDue = frozen?.isDue(spec, job) === true;
-      const [first, again] = await Promise.all([
-        complete(runners, kind, task, job, source),
-        isDue ? complete(freezer!, kind, { ...task, isFrozen: true }, job, source) : null,
-      ]);
-      const result = withLost(kind, job, first.result, first.lost, true);
-      if (again === null) return result;
-      const merged = frozen!.merge(job, result, again.result);
-      const others = again.lost.filter((each) => !first.lost.some((lost) => isSameRun(lost, each)));
-      return withLost(kind, job, merged, others, false);
-    },
+    run: (job) => run(job),
+    runBatch: batches && runBatch,
     async destroy(): Promise<void> {
       await Promise.all([runners.destroy(), freezer?.destroy()]);
     },
   };
 }
+
+/** Splits `jobs` into consecutive groups, so that each job that `isAlone` has its own. */
+function isolate<J>(jobs: readonly J[], isAlone: (job: J) => boolean): J[][] {
+  const groups: J[][] = [[]];
+  for (const job of jobs) {
+    if (isAlone(job)) groups.push([job], []);
+    else groups.at(-1)!.push(job);
+  }
+  return groups.filter((group) => group.length > 0);
+}
+
+type LostRun = Pick<WorkerLost, 'run' | 'loss'>;
 
 /** The result of a job, and the runs omitted from it because their worker was lost. */
 interface Completed<T> {
@@ -58,22 +102,27 @@ interface Completed<T> {
 }
 
 /** Runs a job. Whenever the worker is lost, retries without the run that was in progress. */
-async function complete<S, J, R extends object, T>(
-  threads: Threads<Task, T>,
-  { recovery }: JobKind<S, J, R>,
+async function complete<J, T>(
+  threads: Threads<Task>,
+  kind: Pick<JobKind<unknown, J, object>, 'sourceOf' | 'recovery'>,
   task: Omit<Task, 'job'>,
   job: J,
-  source: string,
+  earlier?: LostRun,
 ): Promise<Completed<T>> {
+  const { recovery } = kind;
   const lost: LimitNote[] = [];
-  for (let left = job; ;) {
+  let left = job;
+  const omit = ({ run, loss }: LostRun): void => {
+    lost.push({ ...recovery!.idAt(left, run), message: describeLoss(loss), isLost: true });
+    left = recovery!.omit(left, run);
+  };
+  if (earlier !== undefined && recovery !== undefined) omit(earlier);
+  for (;;) {
     try {
-      return { result: await threads.perform({ ...task, job: left }, source), lost };
+      return { result: await threads.perform<T>({ ...task, job: left }, kind.sourceOf(job)), lost };
     } catch (error) {
       if (!(error instanceof WorkerLost) || error.run < 0 || recovery === undefined) throw error;
-      const { run, loss } = error;
-      lost.push({ ...recovery.idAt(left, run), message: describeLoss(loss), isLost: true });
-      left = recovery.omit(left, run);
+      omit(error);
     }
   }
 }

@@ -3,7 +3,7 @@ import type { JobKind } from '../engine/kind.ts';
 import type { Task } from '../engine/workers.ts';
 import { useSetup } from '../../project/config/under-test.ts';
 
-type Doer = Pick<JobKind<never, never, object>, 'run' | 'frozen'>;
+type Doer = Pick<JobKind<never, never, object>, 'run' | 'frozen' | 'batches'>;
 
 /** Loaded lazily, so that a worker loads only the kind that it runs. */
 const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
@@ -14,12 +14,12 @@ const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   'crash-points': async () => (await import('./crash-points/runs.ts')).crashPointJobs,
 };
 
-/** In a worker: runs a job or its frozen repeat. */
+/** In a worker: runs a job, its frozen repeat, or a batch of jobs. */
 export async function perform(task: Task): Promise<object> {
-  const { kind: name, setup, isFrozen, spec, job } = task;
+  const { kind: name, setup, form, spec, job } = task;
   await useSetup(setup);
   const load = KINDS[name];
   if (load === undefined) throw new Error(`no kind '${name}' of campaigns`);
   const kind = await load();
-  return (isFrozen ? kind.frozen! : kind).run(spec as never, job as never);
+  return (form === 'job' ? kind : kind[form]!).run(spec as never, job as never);
 }

@@ -39,6 +39,7 @@ export function runCount(spec: FuzzSpec): bigint {
 
 export const fuzzRuns: ChunkedKind<FuzzSpec, RunId, SeedResult, Totals> = {
   name: 'fuzz',
+  isBatched: true,
   sourceOf: ({ runs }) => `seeds ${runs[0]!.seed}..${runs.at(-1)!.seed}`,
   createRunner: (spec) =>
     createFuzzRunner(withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {}), spec),
