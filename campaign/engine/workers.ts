@@ -34,10 +34,11 @@ export function startThreads<S, J, R extends object>(
   kind: JobKind<S, J, R>,
   spec: S,
   count: number,
+  create: (count: number) => Threads<Task> = createThreads,
 ): Workers<J, R> {
-  const runners = createThreads<Task>(count);
+  const runners = create(count);
   const { name, frozen, batches } = kind;
-  const freezer = frozen === undefined ? null : createThreads<Task>(1);
+  const freezer = frozen === undefined ? null : create(1);
   const taskOf = (form: Task['form']): Omit<Task, 'job'> => {
     return { kind: name, setup: currentSetup(), form, spec };
   };
@@ -67,7 +68,10 @@ export function startThreads<S, J, R extends object>(
       results instanceof WorkerLost && Math.floor(results.run / runsPerJob) === index
         ? { run: results.run % runsPerJob, loss: results.loss }
         : undefined;
-    return Promise.all(jobs.map((job, index) => catchUserError(run(job, lossIn(index)))));
+    const singly = await Promise.all(jobs.map((job, i) => catchUserError(run(job, lossIn(i)))));
+    // An error that depends on earlier runs may not recur, and must still be reported.
+    const isReported = singly.some((each, i) => each instanceof RaftSimError || lossIn(i));
+    return isReported ? singly : [...singly, results];
   }
 
   async function runBatch(jobs: readonly J[]): Promise<readonly (R | RaftSimError)[]> {

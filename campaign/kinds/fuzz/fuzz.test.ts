@@ -143,6 +143,40 @@ describe('a campaign', () => {
     },
   );
 
+  test.each([1, 100])(
+    'gives the same result in batches, up to %d failures',
+    async (maxFailures) => {
+      // The first failure comes after the batches have grown.
+      const faulty = short('bug-double-vote');
+      const scenario: Scenario = {
+        ...faulty,
+        draw: (seed, peers) => (seed.low < 38 ? short('calm') : faulty).draw(seed, peers),
+      };
+      const request = { scenario, spec: spec(1n, 70n), jobs: 1, maxFailures };
+      const failuresDirectory = temporaryFolder();
+      const { batches, frozen } = chunkedKind({
+        ...fuzzRuns,
+        createRunner: () => createFuzzRunner(scenario, request.spec),
+      });
+      const sizes: number[] = [];
+      const workers = localWorkers(scenario, request.spec);
+      const batched: FuzzWorkers = {
+        ...workers,
+        runBatch(chunks) {
+          if (chunks.some((chunk) => frozen!.isDue(request.spec, chunk)))
+            return Promise.all(chunks.map((chunk) => workers.run(chunk)));
+          sizes.push(chunks.length);
+          return batches!.run(request.spec, chunks);
+        },
+      };
+      const singly = await campaign({ ...request, failuresDirectory });
+      const together = await campaign({ ...request, failuresDirectory }, batched);
+      expect(Math.max(...sizes)).toBeGreaterThan(1);
+      expect(singly.failures).not.toEqual([]);
+      expect({ ...together, elapsedMs: 0 }).toEqual({ ...singly, elapsedMs: 0 });
+    },
+  );
+
   test('stops after its first failure, and covers all earlier seeds', async () => {
     const scenario = short('bug-double-vote');
     const outcome = await campaign({ scenario, spec: spec(1n, 400n), jobs: 3 });
