@@ -5,6 +5,7 @@ import { simulate } from '../sim/simulate.ts';
 import { bareLoop } from './bare-loop.ts';
 import { HEADER, measure, row } from './measure.ts';
 import { stubPeer } from './stub-peer.ts';
+import { alternate, ratios } from './rounds.ts';
 
 test('the bare loop does the same work each time', () => {
   expect(bareLoop(10_000)).toEqual(bareLoop(10_000));
@@ -34,6 +35,13 @@ test('a case whose checksum changes is rejected', () => {
   expect(row(measurement!, measurement!, '1').split('|')).toHaveLength(
     HEADER.split('\n')[0]!.split('|').length,
   );
+});
+
+test('measurements alternate, and are compared within each round', () => {
+  let calls = 0;
+  const [first, second] = alternate([() => ++calls, () => ++calls], 3);
+  expect(first).toEqual([1, 3, 5]);
+  expect(ratios(second!, first!)).toBe('1.33 (1.20..2.00)');
 });
 
 test('stub peers are not checked against the Raft invariants', () => {

@@ -2,15 +2,14 @@
  * The benchmarks for docs/benchmarks.md. Compare the ratios, which are measured within one
  * invocation. Absolute times apply only to the machine that ran them.
  *
- *     npm run bench              runs all benchmarks (about five minutes)
- *     npm run bench -- engine    runs the named ones; see `benches` below for the names
+ *     npm run bench                              runs all benchmarks (about half an hour)
+ *     npm run bench -- engine                    runs the named ones; see `benches` below
+ *     npm run bench -- campaigns --against REV   alternates with a git revision; so can `full`
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
-import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { raft, type PeerMessage } from '../raft/index.ts';
-import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
-import { runSchedule } from '../sim/run.ts';
 import { simulate } from '../sim/simulate.ts';
 import type { Simulation } from '../sim/engine/simulation.ts';
 import { CHAOS, chaosFaults, LOAD, SEED } from './cases.ts';
@@ -23,18 +22,40 @@ import { hostsCost } from './hosts.ts';
 import { HEADER, row, type Measurement } from './measure.ts';
 import { startupCost } from './startup.ts';
 import { strategyCost } from './strategies.ts';
+import { campaignMemory, campaignsCost } from './campaigns.ts';
+import { libraftCost } from './libraft.ts';
+import { buildRevision, ROOT, type Build } from './revision.ts';
+import { alternate, median, ratios } from './rounds.ts';
 
-/** Measures a case and the baseline in a separate process. */
-function measureInProcess(key: string): {
-  readonly base: Measurement;
-  readonly measurement: Measurement;
-} {
-  const script = fileURLToPath(new URL('one.ts', import.meta.url));
-  const output = execFileSync(process.execPath, [...process.execArgv, script, key], {
+/** Measures a case and the baseline in a separate process, from the sources in `directory`. */
+function measureInProcess(
+  key: string,
+  directory = ROOT,
+): { readonly base: Measurement; readonly measurement: Measurement } {
+  const output = execFileSync(process.execPath, [...process.execArgv, 'bench/one.ts', key], {
+    cwd: directory,
     encoding: 'utf8',
   });
+  // The second member has another name in old revisions.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- our own script printed it
-  return JSON.parse(output) as { readonly base: Measurement; readonly measurement: Measurement };
+  const [base, measurement] = Object.values(JSON.parse(output) as Record<string, Measurement>);
+  return { base: base!, measurement: measurement! };
+}
+
+/** Prints the speed of cases relative to `other`, from the fastest round of each process. */
+function compare(keys: readonly string[], other: Build): void {
+  console.log(`| case | ns/event | in ${other.name} | speed, relative | hash |`);
+  console.log('| --- | --- | --- | --- | --- |');
+  for (const key of keys) {
+    const measures = [ROOT, other.directory].map(
+      (directory) => (): Measurement => measureInProcess(key, directory).measurement,
+    );
+    const results = alternate(measures, 5);
+    const [ours, theirs] = results.map((each) => each.map(({ min }) => min));
+    const times = `${median(ours!).toFixed(0)} | ${median(theirs!).toFixed(0)}`;
+    const hashes = [...new Set(results.flat().map(({ checksum }) => checksum))].join(', ');
+    console.log(`| ${key} | ${times} | ${ratios(theirs!, ours!)} | ${hashes} |`);
+  }
 }
 
 function table(keys: readonly string[], targets: readonly string[]): void {
@@ -67,8 +88,7 @@ function logLength(): void {
     simulation.runTo(300);
     short.push(timed(simulation, 700));
   }
-  short.sort((a, b) => a - b);
-  const base = short[100]!;
+  const base = median(short);
   console.log('| log entries | ns/event | ratio to 10^2 | target |\n| --- | --- | --- | --- |');
   console.log(`| 10^2 | ${base.toFixed(0)} | 1.00 | |`);
   const simulation = simulate(options);
@@ -81,8 +101,8 @@ function logLength(): void {
       simulation.runTo(simulation.position + 2_000);
     }
     const windows = Array.from({ length: 5 }, () => timed(simulation, 20_000));
-    const median = windows.sort((a, b) => a - b)[2]!;
-    console.log(`| ${length} | ${median.toFixed(0)} | ${(median / base).toFixed(2)} | ${target} |`);
+    const time = median(windows);
+    console.log(`| ${length} | ${time.toFixed(0)} | ${(time / base).toFixed(2)} | ${target} |`);
   }
 }
 
@@ -110,30 +130,6 @@ function memory(): void {
   console.log(`peak resident: ${(process.resourceUsage().maxRSS / 1024).toFixed(0)} MiB`);
 }
 
-/** Measures the throughput of chaos seeds on one core. */
-function campaign(): void {
-  let events = 0;
-  let simulatedUs = 0;
-  const start = performance.now();
-  const seeds = 500;
-  for (let low = 1; low <= seeds; low++) {
-    const seed = { high: 0, low };
-    const result = runSchedule(raft, {
-      scenario: 'chaos',
-      seed,
-      ...drawSwarm(seed, 5, EVERYTHING),
-    });
-    events += result.events;
-    simulatedUs += result.simulatedUs;
-  }
-  const seconds = (performance.now() - start) / 1000;
-  console.log(
-    `${seeds} seeds of the chaos scenario on one core: ${(seeds / seconds).toFixed(0)} seeds/s, ` +
-      `${Math.round(events / seconds).toLocaleString('en')} events/s, ${Math.round(events / seeds)} events per seed, ` +
-      `${Math.round(simulatedUs / 1e6 / seconds).toLocaleString('en')} simulated seconds per second`,
-  );
-}
-
 /** Measures the cost of recording decisions. Each time is relative to its process's baseline. */
 function recording(): void {
   const off = measureInProcess('chaos');
@@ -145,9 +141,17 @@ function recording(): void {
   );
 }
 
+const FULL = ['idle', 'load', 'chaos'];
+
+/** The benchmarks that accept `--against`. */
+const comparisons: Record<string, (other: Build) => void> = {
+  full: (other) => compare(FULL, other),
+  campaigns: campaignsCost,
+};
+
 const benches: Record<string, () => void | Promise<void>> = {
   engine: () => table(['stub-4'], ['0.70']),
-  full: () => table(['idle', 'load', 'chaos'], ['0.35', '0.12', '0.12']),
+  full: () => table(FULL, ['0.35', '0.12', '0.12']),
   recording,
   coverage: coverageCost,
   strategies: strategyCost,
@@ -164,20 +168,29 @@ const benches: Record<string, () => void | Promise<void>> = {
   clients: clientsCost,
   conformance: conformanceCost,
   histories: historiesCost,
-  campaign,
+  campaigns: campaignsCost,
+  'campaign-memory': campaignMemory,
+  libraft: libraftCost,
   startup: startupCost,
 };
 
-const wanted = process.argv.slice(2);
-const unknown = wanted.filter((name) => !Object.hasOwn(benches, name));
+const { values, positionals: wanted } = parseArgs({
+  options: { against: { type: 'string' } },
+  allowPositionals: true,
+});
+const names = Object.keys(values.against === undefined ? benches : comparisons);
+const unknown = wanted.filter((name) => !names.includes(name));
 if (unknown.length > 0) {
-  console.error(`unknown: ${unknown.join(', ')}; there are ${Object.keys(benches).join(', ')}`);
+  const kind = values.against === undefined ? 'unknown' : 'not available with --against';
+  console.error(`${kind}: ${unknown.join(', ')}; there are ${names.join(', ')}`);
   process.exit(2);
 }
+const other = values.against === undefined ? null : buildRevision(values.against);
 console.log(`Node ${process.version}, ${cpus()[0]?.model ?? 'unknown CPU'}, ${process.arch}\n`);
-for (const [name, run] of Object.entries(benches)) {
+for (const name of names) {
   if (wanted.length > 0 && !wanted.includes(name)) continue;
   console.log(`## ${name}\n`);
-  await run();
+  if (other === null) await benches[name]!();
+  else comparisons[name]!(other);
   console.log();
 }

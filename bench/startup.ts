@@ -1,8 +1,8 @@
 /** Measures the wall time of short commands, in multiples of Node's start-up time. */
 import { execFileSync } from 'node:child_process';
-import { resolve } from 'node:path';
+import { buildWorkingTree, ROOT } from './revision.ts';
+import { median } from './rounds.ts';
 
-const ROOT = resolve(import.meta.dirname, '..');
 const ROUNDS = 15;
 
 /** The first command is the baseline. */
@@ -20,14 +20,11 @@ function wallMs(command: string): number {
   return performance.now() - start;
 }
 
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1]!;
-}
-
 /** Builds the package, runs the commands in turn, and prints the medians. */
 export function startupCost(): void {
+  buildWorkingTree();
   // The first round fills the caches.
-  for (const command of ['npm run -s build', ...COMMANDS]) wallMs(command);
+  for (const command of COMMANDS) wallMs(command);
   const rounds = Array.from({ length: ROUNDS }, () => COMMANDS.map(wallMs));
   console.log('| command | ms | / node -e 0 |\n| --- | --- | --- |');
   COMMANDS.forEach((command, i) => {
