@@ -57,7 +57,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'sim/node',
     'sim/world',
   ],
-  'sim/scheduler': ['contract', 'sim/node', 'sim/schedule', 'sim/world'],
+  'sim/scheduler': ['contract', 'lib', 'sim/node', 'sim/schedule', 'sim/world'],
   'sim/faults': [
     'contract',
     'lib',

@@ -11,9 +11,10 @@ import {
 } from '../../project/config/reporter.ts';
 import { describeSkipped } from '../../record/format/checks.ts';
 import { shorten } from './format.ts';
+import type * as XmlBuilder from 'xmlbuilder2';
 import { lazyRequire } from './lazy-require.ts';
 
-const xmlBuilder = lazyRequire<typeof import('xmlbuilder2')>('xmlbuilder2');
+const xmlBuilder = lazyRequire<typeof XmlBuilder>('xmlbuilder2');
 
 interface Case {
   readonly name: string;

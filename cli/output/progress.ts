@@ -2,9 +2,10 @@
 import type { SingleBar } from 'cli-progress';
 import { formatDuration } from './format.ts';
 import type { Terminal } from './terminal.ts';
+import type * as CliProgress from 'cli-progress';
 import { lazyRequire } from './lazy-require.ts';
 
-const cliProgress = lazyRequire<typeof import('cli-progress')>('cli-progress');
+const cliProgress = lazyRequire<typeof CliProgress>('cli-progress');
 
 const LINE_EVERY_MS = 5_000;
 

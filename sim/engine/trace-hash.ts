@@ -47,8 +47,11 @@ export class TraceHash {
 
 export function hex(word: number): string {
   // Numbers of 31 bits or more take a slow path, so convert the halves.
-  const half = (bits: number): string => (0x10000 + bits).toString(16).slice(1);
-  return half(word >>> 16) + half(word & 0xffff);
+  return hex16(word >>> 16) + hex16(word & 0xffff);
+}
+
+function hex16(bits: number): string {
+  return (0x10000 + bits).toString(16).slice(1);
 }
 
 /** The bits of a time above the lowest 32. */

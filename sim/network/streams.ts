@@ -80,6 +80,7 @@ export class Streams {
   clone(): Streams {
     const copy = new Streams(this.stride - 1, this.kinds, this.seed);
     copy.counts.set(this.counts);
+    copy.keys.set(this.keys);
     copy.undeclared = this.undeclared && new Set(this.undeclared);
     return copy;
   }

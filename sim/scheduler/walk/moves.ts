@@ -39,7 +39,6 @@ import {
 } from '../named-events.ts';
 import { requestsOf } from '../requests.ts';
 import { mayEmptyDisk, predatesDisk } from '../../world/empty-disk.ts';
-import type { ConnectionNetwork } from '../../network/connection-network.ts';
 import { serverIds } from '../../schedule/bootstrap.ts';
 
 /** The number of recently delivered messages that can be duplicated. */
@@ -301,8 +300,10 @@ export class Moves<S, M extends PeerMessage> {
 
 const NOTHING: readonly SimEvent[] = [];
 
+type InFlight = NonNullable<World<unknown, PeerMessage>['network']['connections']>['inFlight'];
+
 /** Drops the messages that were lost when the connection broke, and lists the next one. */
-function headOf(link: SimEvent[], inFlight: ConnectionNetwork['inFlight']): readonly SimEvent[] {
+function headOf(link: SimEvent[], inFlight: InFlight): readonly SimEvent[] {
   while (link.length > 0 && !inFlight.isNext(link[0]!.envelope!)) removeAt(link, 0);
   return link.slice(0, 1);
 }
