@@ -267,6 +267,7 @@ export class Timers {
     const copy = new Timers(this.key, this.askMeaning);
     copy.names.push(...this.names);
     copy.meanings.push(...this.meanings);
+    Object.assign(copy.qualifiedNames, this.qualifiedNames);
     copy.keys.push(...this.keys);
     copy.ties.push(...this.ties);
     copy.deadlines = this.deadlines.slice();
