@@ -1,7 +1,7 @@
 // @isolated: it waits for processes, which would hold up a batch.
 /** Runs the `sh` blocks of the manual. test/installed/tutorial.ts runs those of the tutorial. */
 import { availableParallelism } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { AT_MILESTONE, runKilled } from '../kill.ts';
 import { runProgramAlone, type Ended } from '../program.ts';
@@ -54,7 +54,9 @@ async function follow(page: string): Promise<(Ended | null)[]> {
       await runKilled({ args, cwd, kill: AT_MILESTONE, files, milestone: /\.journal$/ });
     }
     const isRunHere = runElsewhere(command) === undefined;
-    outcomes.push(isRunHere ? await runProgramAlone(argumentsOf(command), { cwd }) : null);
+    const ended = isRunHere ? await runProgramAlone(argumentsOf(command), { cwd }) : null;
+    // The manual's commands run in the clone, and print the paths of its sources relative to it.
+    outcomes.push(ended && { ...ended, out: ended.out.replaceAll(`${relative(cwd, '.')}/`, '') });
   }
   return outcomes;
 }
