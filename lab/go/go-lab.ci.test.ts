@@ -143,6 +143,19 @@ describeWithGo('a solution in Go', () => {
     expect(expected.slice(20).join()).toContain('RequestVote');
   });
 
+  test('a goroutine pauses between critical sections, but only until the next input', () => {
+    const guest = solutionOf(make)!.create({});
+    const disk = { state: new Uint8Array(), snapshot: new Uint8Array() };
+    guest.run(
+      { kind: 'boot', me: 0, servers: 3, ...disk, pausesPerMille: 1000, watch: null },
+      0,
+      1,
+    );
+    const body = GOB_SNAPSHOTS.encode(50);
+    expect(guest.run({ kind: 'request', id: 7, method: 'Locks', body }, 0, 2)).toEqual([]);
+    expect(guest.run({ kind: 'advance' }, 1000, 3)).toMatchObject([{ kind: 'reply', id: 7 }]);
+  });
+
   test('endless recursion is reported, and the next run is unaffected', async () => {
     const before = await trigger('nothing');
     expect((await trigger('recursion')).report.failure).toMatch(/stack overflow.* recurse/);

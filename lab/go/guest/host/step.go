@@ -147,6 +147,8 @@ func Step(kind int, a, b int, size int, nowNs int64, seed uint32) unsafe.Pointer
 	}
 	if len(resumed) > 0 {
 		settle(0)
+		// The server catches up now. Further pauses would add up to a delay that no machine has.
+		mayPause = false
 		for _, each := range resumed {
 			close(each)
 		}

@@ -8,6 +8,7 @@ import (
 	"math/rand"
 	"os"
 	"reflect"
+	"slices"
 	"time"
 
 	"6.5840/labgob"
@@ -67,6 +68,14 @@ func (rf *Raft) trigger(command interface{}) {
 		}
 	case "codec":
 		compareWithGob()
+	}
+}
+
+// Locks is an RPC handler with many critical sections.
+func (rf *Raft) Locks(count int, _ *int) {
+	for range count {
+		rf.mu.Lock()
+		rf.mu.Unlock()
 	}
 }
 
@@ -144,6 +153,27 @@ func compareWithGob() {
 				!reflect.DeepEqual(read.Interface(), expected.Interface()) {
 				panic(fmt.Sprintf("labgob decodes another value for %#v from %d bytes", value, size))
 			}
+		}
+	}
+	// gob replaces a number and a short slice, but decodes into the items of a slice that is long enough.
+	for _, length := range []int{0, 1, len(entries), 9} {
+		var stream bytes.Buffer
+		encoder := gob.NewEncoder(&stream)
+		_, _, _ = encoder.Encode(0), encoder.Encode(entries), encoder.Encode(Entry{})
+		var read [2]struct {
+			number int
+			items  []Entry
+			item   Entry
+		}
+		for i, decoder := range []interface{ Decode(interface{}) error }{
+			labgob.NewDecoder(bytes.NewReader(stream.Bytes())), gob.NewDecoder(&stream),
+		} {
+			old := &read[i]
+			old.number, old.items, old.item = -1, slices.Repeat([]Entry{{7, 8}}, length), Entry{5, 6}
+			_, _, _ = decoder.Decode(&old.number), decoder.Decode(&old.items), decoder.Decode(&old.item)
+		}
+		if !reflect.DeepEqual(read[0], read[1]) {
+			panic(fmt.Sprintf("labgob leaves %v in its targets, and gob %v", read[0], read[1]))
 		}
 	}
 	// A long log is encoded from a memo, which must notice every change.
