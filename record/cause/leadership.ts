@@ -117,7 +117,10 @@ export function traceIsolatedLeader(steps: Steps, leader: PeerId): Lead[] {
   const missed =
     contact?.meaning === 'vote reply' && first !== undefined ? [first, ...checks] : checks;
   const isBlamed = steps.recording.violation?.code === 'not-stepped-down';
-  if (missed.length < 2 && !isBlamed) return [];
+  // Several quiet ticks pass between any two heartbeats.
+  const isQuietTick = (step: ServerStep): boolean =>
+    steps.timerOf(step) === 'tick' && step.event.sent.length === 0;
+  if (missed.filter((step) => !isQuietTick(step)).length < 2 && !isBlamed) return [];
   const callers = new Set(since.flatMap(({ arrived }) => arrived?.from ?? []));
   const from = callers.size === 0 ? 'no server' : `only ${namesOf(callers)}`;
   return [

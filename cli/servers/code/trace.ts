@@ -53,9 +53,10 @@ const MAX_PAUSES = 3_000;
 /** Variables are copied to this depth. Deeper values show their state at the end of the step. */
 const COPIED_LEVELS = 4;
 /** The simulator's own folders, whose frames are omitted. */
-const SIMULATOR_FOLDERS = /^(?:sim|lib|host|record|campaign|deprecated)[/\\]/;
+const SIMULATOR_FOLDERS =
+  /^(?:sim|lib|host|record|campaign|deprecated|lab[/\\](?:api|bridge|go))[/\\]/;
 /** Code that runs a peer in another process or in WebAssembly, and calls no JavaScript of it. */
-const FOREIGN_HOSTS = /^host[/\\](?:lines|wasm)[/\\]/;
+const FOREIGN_HOSTS = /^(?:host[/\\](?:lines|wasm)|lab[/\\]go)[/\\]/;
 
 /** Traces event `number` through its peer's code. This takes a few milliseconds for each line. */
 export function traceCode(
