@@ -70,9 +70,11 @@ export function grantsVote(reply: unknown): boolean {
   return named.length === 1 && named[0]![1] === true;
 }
 
+const KIND_DIGESTS = new Map(Object.keys(KINDS).map((kind) => [kind, hashName(kind)]));
+
 export function callDigest({ type, call, life, body }: CallMessage): number {
   const content = body instanceof Uint8Array ? bytesDigest(body) : structuralDigest(body);
-  return mix32(mix32(mix32(hashName(type), call), life), content);
+  return mix32(mix32(mix32(KIND_DIGESTS.get(type)!, call), life), content);
 }
 
 /** `AppendEntries {Term: 2, ...}`, or `AppendEntries returns {...}`. */

@@ -11,7 +11,13 @@ import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { LabEvent } from '../acts/act.ts';
 import { brief } from '../acts/brief.ts';
-import { parseAppendRequest, Evaluations, type MonitorViolation, type Monitor } from './monitor.ts';
+import {
+  parseAppendRequest,
+  Evaluations,
+  SentRange,
+  type MonitorViolation,
+  type Monitor,
+} from './monitor.ts';
 
 /** Converts an entry to a violation fact, with its command as the test proposed it. */
 export function toEntryFact(index: number, { term, command }: LogEntry): EntryFact {
@@ -31,8 +37,11 @@ export class LogMonitor implements Monitor, Logs {
   private readonly ledger: Ledger;
   /** For each index, one entry per term, newest last. */
   private readonly sent = new Map<number, LogEntry[]>();
-  /** The indexes already checked, by server and term. Leaders resend the same entries often. */
-  private readonly known = new Map<string, Set<number>>();
+  /** The indexes already checked, by server and term. */
+  private readonly known = new Map<
+    string,
+    { readonly all: Set<number>; readonly range: SentRange }
+  >();
 
   /** By index: the command that the newest leader has sent for it, and that leader's term. */
   private readonly newest = new Map<number, { readonly term: number; readonly command: unknown }>();
@@ -60,17 +69,16 @@ export class LogMonitor implements Monitor, Logs {
 
   onEvent(event: LabEvent): MonitorViolation | null {
     const sent = event.kind === 'call' ? parseAppendRequest(event.args) : null;
-    if (sent === null) return null;
+    if (sent === null || sent.entries.length === 0) return null;
     const leadership = `${event.server} ${sent.term}`;
-    const known = this.known.get(leadership) ?? new Set();
+    const known = this.known.get(leadership) ?? { all: new Set(), range: new SentRange() };
     this.known.set(leadership, known);
-    let prevTerm = sent.prevLogTerm;
-    for (const [i, { term, command }] of sent.entries.entries()) {
+    for (let i = known.range.add(sent); i < sent.entries.length; i++) {
       const index = sent.prevLogIndex + 1 + i;
-      const before = prevTerm;
-      prevTerm = term;
-      if (known.has(index)) continue;
-      known.add(index);
+      if (known.all.has(index)) continue;
+      known.all.add(index);
+      const { term, command } = sent.entries[i]!;
+      const before = i === 0 ? sent.prevLogTerm : sent.entries[i - 1]!.term;
       const entry: LogEntry = { term, command };
       const violation =
         this.checkMatching(event.server, index, entry, before) ??

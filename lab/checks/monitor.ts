@@ -77,7 +77,7 @@ function readAppendRequest(args: object): AppendRequest | null {
   const prevLogTerm = integerField(args, 'prevLogTerm');
   const entries = ownField(args, 'entries');
   if (term === null || prevLogIndex === null || prevLogTerm === null) return null;
-  if (!Array.isArray(entries) || !entries.every(isEntry)) return null;
+  if (!Array.isArray(entries) || !areEntries(entries)) return null;
   return {
     term,
     prevLogIndex,
@@ -87,9 +87,32 @@ function readAppendRequest(args: object): AppendRequest | null {
   };
 }
 
-function isEntry(value: unknown): value is LogEntry {
-  // A no-op may have no command.
-  return integerField(value, 'term') !== null;
+/** A no-op may have no command. Go's structs of one type have the same fields. */
+function areEntries(values: readonly unknown[]): values is LogEntry[] {
+  const [first] = values;
+  const type = first instanceof WireStruct ? first.constructor : WireStruct;
+  const isLikeFirst = (value: unknown): boolean =>
+    type !== WireStruct && (value as object | null)?.constructor === type;
+  return values.every(
+    (value, i) => (i > 0 && isLikeFirst(value)) || integerField(value, 'term') !== null,
+  );
+}
+
+/** A range of indexes that a leader has sent in one term. Leaders resend the same entries often. */
+export class SentRange {
+  private first = 0;
+  private next = 0;
+
+  /** Adds a request. Returns a number of its first entries that have certainly been sent before. */
+  add({ prevLogIndex, entries: { length } }: AppendRequest): number {
+    const from = prevLogIndex + 1;
+    if (length === 0) return 0;
+    const isJoined = from <= this.next && from + length >= this.first;
+    const repeated = isJoined && from >= this.first ? Math.min(length, this.next - from) : 0;
+    this.first = isJoined ? Math.min(this.first, from) : from;
+    this.next = isJoined ? Math.max(this.next, from + length) : from + length;
+    return repeated;
+  }
 }
 
 export function integerField(value: unknown, name: string): number | null {

@@ -17,6 +17,7 @@ import {
   ownField,
   integerField,
   Evaluations,
+  SentRange,
   type AppendRequest,
   type MonitorViolation,
   type Monitor,
@@ -46,6 +47,7 @@ export const commitOwnTerm = invariant({
 interface Leadership {
   /** The terms of the entries that it sent, by index. */
   readonly terms: Map<number, number>;
+  readonly sent: SentRange;
   /** Whether another server has acknowledged an entry of this term. */
   acknowledged: boolean;
 }
@@ -100,13 +102,14 @@ export class OwnTermMonitor implements Monitor {
 
   private checkRequest(server: PeerId, request: AppendRequest): MonitorViolation | null {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit: index } = request;
-    const { terms, acknowledged } = this.leadership(server, term);
+    const { terms, sent, acknowledged } = this.leadership(server, term);
     if (acknowledged) {
       this.learn(server, index ?? 0);
       return null;
     }
     terms.set(prevLogIndex, prevLogTerm);
-    for (const [i, entry] of entries.entries()) terms.set(prevLogIndex + 1 + i, entry.term);
+    for (let i = sent.add(request); i < entries.length; i++)
+      terms.set(prevLogIndex + 1 + i, entries[i]!.term);
     if (index === null || index <= (this.known.get(server) ?? 0)) return null;
     const entryTerm = terms.get(index);
     if (!this.evaluations.has(commitOwnTerm) || entryTerm === undefined || entryTerm >= term)
@@ -119,7 +122,7 @@ export class OwnTermMonitor implements Monitor {
     const key = `${server} ${term}`;
     let leadership = this.leaderships.get(key);
     if (leadership === undefined) {
-      leadership = { terms: new Map(), acknowledged: false };
+      leadership = { terms: new Map(), sent: new SentRange(), acknowledged: false };
       this.leaderships.set(key, leadership);
     }
     return leadership;

@@ -88,6 +88,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
           })
         : null;
     hub.attach(this);
+    this.driver.isTrusted = this.solution !== null;
     this.driver.onSettled = () => this.pollServerStates();
   }
 

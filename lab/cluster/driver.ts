@@ -19,6 +19,9 @@ import {
 const nextTick = process.nextTick.bind(process);
 const later = setImmediate;
 
+/** Even trusted code lets the event loop run this often, so that signals are handled. */
+const SETTLES_PER_TURN = 256;
+
 /** What the driver needs of a simulation. */
 export interface Drivable {
   readonly nowUs: number;
@@ -39,6 +42,9 @@ interface Wait {
 export class Driver {
   /** Called whenever all runnable code has run. */
   onSettled: () => void = () => undefined;
+  /** Whether all tasks are ours. They never wait for the host, so its event loop can be skipped. */
+  isTrusted = false;
+  private settles = 0;
   private readonly simulation: Drivable;
   /** The pending sleeps, by number. */
   private readonly waiting = new Map<number, Wait>();
@@ -120,7 +126,8 @@ export class Driver {
   }
 
   private async settle(): Promise<void> {
-    await drainMicrotasks();
+    const isQuick = this.isTrusted && ++this.settles % SETTLES_PER_TURN !== 0;
+    await (isQuick ? new Promise(afterMicrotasks) : drainMicrotasks());
     openTasks();
     this.onSettled();
     closeTasks();
@@ -133,8 +140,12 @@ export class Driver {
  */
 function drainMicrotasks(): Promise<void> {
   return new Promise((resolve) => {
-    // A tick requested from within a microtask runs after the last microtask.
-    void Promise.resolve().then(() => nextTick(closeTasks));
+    afterMicrotasks(closeTasks);
     later(resolve);
   });
+}
+
+/** A tick requested from within a microtask runs after the last microtask. */
+function afterMicrotasks(callback: (nothing?: unknown) => void): void {
+  void Promise.resolve().then(() => nextTick(callback));
 }

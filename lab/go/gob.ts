@@ -13,11 +13,26 @@ interface Field {
 }
 
 type Type =
-  | { readonly kind: 'struct'; readonly fields: readonly Field[]; readonly create: () => object }
+  | {
+      readonly kind: 'struct';
+      readonly fields: readonly Field[];
+      readonly create: () => object;
+      /** The latest long lists of this type, newest first. */
+      readonly lists: List[];
+    }
   | { readonly kind: 'list'; readonly item: number }
   | { readonly kind: 'map'; readonly key: number; readonly item: number }
   /** A type that encodes itself. */
   | { readonly kind: 'opaque' };
+
+/** The items of a decoded list, and their encoding. */
+interface List {
+  readonly items: readonly unknown[];
+  readonly bytes: Uint8Array;
+}
+
+/** A leader sends a lagging follower the same entries again and again, with more at the end. */
+const [LONG_LIST, KEPT_LISTS] = [8, 12];
 
 type Struct = Record<string, unknown>;
 
@@ -34,7 +49,7 @@ function struct(fields: readonly Field[]): Type {
   if (open.length === 1) alias('command', open[0]!.name);
   for (const { name } of fields)
     alias(name[0]!.toLowerCase() + name.slice(1).replace(/ID$/, 'Id'), name);
-  return { kind: 'struct', fields, create: () => new prototype() };
+  return { kind: 'struct', fields, create: () => new prototype(), lists: [] };
 }
 
 /** The types in which gob describes types. Their identifiers are ours, and occur in no stream. */
@@ -46,6 +61,7 @@ const described = (fields: Readonly<Record<string, number>>): Type => ({
   kind: 'struct',
   fields: Object.entries(fields).map(([name, id]) => ({ name, id })),
   create: () => ({}),
+  lists: [],
 });
 
 const DESCRIPTIONS: ReadonlyMap<number, Type> = new Map([
@@ -81,11 +97,17 @@ interface Description {
 /** Types by the bytes that describe them, because every message repeats its descriptions. */
 const knownTypes = new Map<string, Type>();
 
+/** The descriptions with which recent streams began. A solution has one for each kind of message. */
+const knownHeads: { readonly bytes: Uint8Array; readonly types: ReadonlyMap<number, Type> }[] = [];
+const KEPT_HEADS = 32;
+const NO_TYPES: ReadonlyMap<number, Type> = new Map();
+
 class Reader {
   private readonly bytes: Buffer;
-  private readonly types = new Map<number, Type>();
+  private types = NO_TYPES;
   private at = 0;
-  /** The end of the current message. */
+  /** The bounds of the current message. */
+  private start = 0;
   private end = 0;
 
   constructor(bytes: Uint8Array) {
@@ -98,15 +120,37 @@ class Reader {
 
   /** Reads the next value, and the descriptions before it. */
   next(): unknown {
-    return this.whole(this.typeId());
+    return this.whole(this.at === 0 ? this.firstTypeId() : this.typeId());
+  }
+
+  private firstTypeId(): number {
+    const head = knownHeads.find(({ bytes }) => this.continuesWith(bytes));
+    if (head !== undefined) [this.types, this.at] = [head.types, head.bytes.length];
+    const id = this.typeId();
+    if (this.types !== (head?.types ?? NO_TYPES)) {
+      const bytes = new Uint8Array(this.bytes.subarray(0, this.start));
+      if (knownHeads.unshift({ bytes, types: this.types }) > KEPT_HEADS) knownHeads.pop();
+    }
+    return id;
+  }
+
+  private continuesWith(expected: Uint8Array): boolean {
+    const { bytes, at } = this;
+    const { length } = expected;
+    // Most comparisons fail at once, which is not worth a call into Node.
+    for (let i = 0; i < length && i < 16; i++) if (bytes[at + i] !== expected[i]) return false;
+    return at + length <= bytes.length && bytes.compare(expected, 0, length, at, at + length) === 0;
   }
 
   private typeId(): number {
     for (;;) {
-      if (this.at >= this.end) this.end = this.uint() + this.at;
+      if (this.at >= this.end) {
+        this.start = this.at;
+        this.end = this.uint() + this.at;
+      }
       const id = this.int();
       if (id >= 0) return id;
-      this.types.set(-id, this.describe());
+      this.types = new Map(this.types).set(-id, this.describe());
       // Within an interface value, a description may be followed by the length of what comes next.
       if (this.at < this.end) this.uint();
     }
@@ -162,11 +206,8 @@ class Reader {
     switch (type.kind) {
       case 'struct':
         return this.struct(type);
-      case 'list': {
-        const items: unknown[] = [];
-        for (let left = this.uint(); left > 0; left--) items.push(this.value(type.item));
-        return items;
-      }
+      case 'list':
+        return this.list(type.item);
       case 'map': {
         const pairs: [string, unknown][] = [];
         for (let left = this.uint(); left > 0; left--) {
@@ -178,6 +219,27 @@ class Reader {
       case 'opaque':
         return this.value(BYTES);
     }
+  }
+
+  /** Long lists of structs share the items that they have in common, so nobody may change those. */
+  private list(id: number): unknown[] {
+    const count = this.uint();
+    const { types, at: from } = this;
+    const type = count < LONG_LIST ? undefined : types.get(id);
+    const lists = type?.kind === 'struct' ? type.lists : null;
+    const position =
+      lists?.findIndex(({ items, bytes }) => items.length <= count && this.continuesWith(bytes)) ??
+      -1;
+    const [known] = position < 0 ? [] : lists!.splice(position, 1);
+    const items = known?.items.slice() ?? [];
+    this.at += known?.bytes.length ?? 0;
+    while (items.length < count) items.push(this.value(id));
+    // Items that describe further types cannot be skipped.
+    if (lists !== null && this.types === types) {
+      lists.unshift({ items, bytes: this.bytes.subarray(from, this.at) });
+      if (lists.length > KEPT_LISTS) lists.pop();
+    }
+    return items;
   }
 
   private typeOf(id: number): Type {
@@ -245,7 +307,7 @@ class Reader {
   }
 }
 
-/** Returns the values of a gob stream. Throws RangeError if it is not one. */
+/** Returns the values of a gob stream, which must never change. Throws RangeError if it is not one. */
 export function decodeGob(bytes: Uint8Array): readonly unknown[] {
   const reader = new Reader(bytes);
   const values: unknown[] = [];

@@ -203,9 +203,45 @@ const (
 
 func indirect(v reflect.Value) reflect.Value {
 	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
+		dependOn(v)
 		v = v.Elem()
 	}
 	return v
+}
+
+// A word is a part of the memory from which the last reading was made, with its value at that time.
+type word struct {
+	at    *uint64
+	value uint64
+}
+
+var (
+	// While these words and the last applied index are the same, so is the reading.
+	words       []word
+	readApplied int
+	// hasAllWords is false if the reading includes a value with parts elsewhere.
+	hasAllWords bool
+)
+
+// dependOn records the words of v. A value without an address is within an interface, and constant.
+func dependOn(v reflect.Value) {
+	if !v.CanAddr() {
+		return
+	}
+	from := v.UnsafeAddr()
+	for at, end := from&^7, from+v.Type().Size(); at < end; at += 8 {
+		address := (*uint64)(unsafe.Add(nil, at))
+		words = append(words, word{address, *address})
+	}
+}
+
+func isReadingCurrent() bool {
+	for _, each := range words {
+		if *each.at != each.value {
+			return false
+		}
+	}
+	return hasAllWords && readApplied == lastApplied
 }
 
 // in returns the zero Value if a pointer on the path is nil.
@@ -230,7 +266,12 @@ func (w *watch) in(v reflect.Value) reflect.Value {
 		v = indirect(v.Field(w.indexes[depth]))
 	}
 	if v.Kind() == reflect.Struct && v.Type().PkgPath() == "sync/atomic" {
-		return v.FieldByName("v")
+		v = v.FieldByName("v")
+	}
+	dependOn(v)
+	// The caller reads the entries of the log through other watches.
+	if kind := v.Kind(); kind > reflect.Complex128 && kind != reflect.String && w != watched[watchLog] {
+		hasAllWords = false
 	}
 	return v
 }
@@ -254,9 +295,10 @@ func integer(v reflect.Value) int {
 // emitReading reports [vote, [index, term, command]...] as JSON, if it has changed. The entries are
 // those that have not been applied, and at least the last.
 func emitReading() {
-	if watched == nil {
+	if watched == nil || isReadingCurrent() {
 		return
 	}
+	words, readApplied, hasAllWords = words[:0], lastApplied, true
 	server := reflect.ValueOf(raft)
 	data := appendValue(append(reading[:0], '['), watched[watchVote].in(server), 0)
 	if log := watched[watchLog].in(server); log.Kind() == reflect.Slice && log.Len() > 0 {

@@ -100,9 +100,15 @@ func NewDecoder(r io.Reader) *LabDecoder { return &LabDecoder{in: r} }
 
 func (d *LabDecoder) Decode(target any) error {
 	c := decoderOf(reflect.ValueOf(target))
-	if buffer, ok := d.in.(*bytes.Buffer); ok && c != nil && d.slow == nil {
-		if size := d.tryToRead(c, buffer.Bytes(), reflect.ValueOf(target)); size > 0 {
-			d.read = append(d.read, buffer.Next(size)...)
+	if c != nil && d.slow == nil {
+		data := unread(d.in)
+		if size := d.tryToRead(c, data, reflect.ValueOf(target)); size > 0 {
+			d.read = append(d.read, data[:size]...)
+			if buffer, ok := d.in.(*bytes.Buffer); ok {
+				buffer.Next(size)
+			} else {
+				_, _ = d.in.(*bytes.Reader).Seek(int64(size), io.SeekCurrent)
+			}
 			d.seen = append(d.seen, c.ids...)
 			d.values++
 			return nil
@@ -114,17 +120,34 @@ func (d *LabDecoder) Decode(target any) error {
 	return d.slow.Decode(target)
 }
 
-// tryToRead changes the target only if it succeeds, and only a target that is zero.
+// unread returns what is left of a source in memory, without consuming it, and otherwise nil.
+func unread(in io.Reader) []byte {
+	switch in := in.(type) {
+	case *bytes.Buffer:
+		return in.Bytes()
+	case *bytes.Reader:
+		data := make([]byte, in.Len())
+		_, _ = in.ReadAt(data, in.Size()-int64(len(data)))
+		return data
+	}
+	return nil
+}
+
+// tryToRead changes the target only if it succeeds. It gives up if gob would keep a part of the
+// target's old value.
 func (d *LabDecoder) tryToRead(c *codec, data []byte, target reflect.Value) (size int) {
-	if !target.Elem().IsZero() {
+	old := target.Elem()
+	if len(data) == 0 || old.Kind() == reflect.Struct && !old.IsZero() {
 		return 0
 	}
-	defer func() {
-		if recover(); size == 0 {
-			target.Elem().SetZero()
-		}
-	}()
-	return c.readStream(data, target.UnsafePointer(), d.seen)
+	defer func() { _ = recover() }()
+	fresh := reflect.New(old.Type())
+	count := c.readStream(data, fresh.UnsafePointer(), d.seen)
+	if count == 0 || old.Kind() == reflect.Slice && !old.IsNil() && old.Cap() >= fresh.Elem().Len() {
+		return 0
+	}
+	old.Set(fresh.Elem())
+	return count
 }
 
 // resume returns a gob decoder that knows which types the stream has described.
@@ -133,12 +156,16 @@ func (d *LabDecoder) resume() *gob.Decoder {
 		return gob.NewDecoder(d.in)
 	}
 	// A decoder reads ahead unless its source can read single bytes.
-	in := &struct{ *bytes.Buffer }{bytes.NewBuffer(d.read)}
+	type source interface {
+		io.Reader
+		io.ByteReader
+	}
+	in := &struct{ source }{bytes.NewBuffer(d.read)}
 	decoder := gob.NewDecoder(in)
 	for i := 0; i < d.values; i++ {
 		_ = decoder.Decode(nil)
 	}
-	in.Buffer = d.in.(*bytes.Buffer)
+	in.source = d.in.(source)
 	return decoder
 }
 
