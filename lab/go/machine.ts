@@ -57,7 +57,8 @@ const [HEADER_BYTES, RECORD_BYTES] = [32, 24];
 const SLAB_BYTES = 16_384;
 const PAGE = 65_536;
 /** An image is divided into blocks, and its zeros are checked in runs of at most this size. */
-const [BLOCK_BYTES, ZEROS] = [4_096, Buffer.alloc(16_384)];
+const [BLOCK_BYTES, ZEROS] = [4_096, Buffer.alloc(131_072)];
+const PIECE_BYTES = 32_768;
 const NO_BYTES = new Uint8Array();
 const NO_OUTPUTS: readonly GuestOutput[] = [];
 
@@ -84,8 +85,15 @@ export interface Image {
    * The memory that may change, in order. Most of it is zero and is never written. Reading such
    * pages is fast, because the operating system maps them all to one.
    */
-  readonly parts: readonly { readonly from: number; to: number; readonly isZero: boolean }[];
+  readonly parts: readonly Part[];
   readonly globals: readonly (number | bigint)[];
+}
+
+interface Part {
+  readonly from: number;
+  readonly to: number;
+  /** Null for zeros. */
+  readonly content: Uint8Array | null;
 }
 
 /** What a step reports besides its outputs. */
@@ -175,11 +183,12 @@ export class Machine {
     if (missing > 0) this.exports.memory.grow(Math.ceil(missing / PAGE));
     const view = this.memory;
     if (!this.isUsed) view.set(memory.subarray(0, parts[0]!.from));
-    for (const { from, to, isZero } of parts) {
-      if (!isZero) view.set(memory.subarray(from, to), from);
-      else if (view.compare(ZEROS, 0, to - from, from, to) !== 0) view.fill(0, from, to);
+    for (const { from, to, content } of parts) {
+      if (content !== null) view.set(content, from);
+      else if (view.compare(ZEROS, 0, to - from, from, to) !== 0) this.clear(from, to);
     }
-    if (top > end) view.fill(0, end, top);
+    if (this.hasCrashed) this.clear(end, top);
+    else if (top > end) view.fill(0, end, top);
     for (const [i, global] of this.globals.entries()) global.value = globals[i]!;
     this.capacity = 0;
     this.isUsed = true;
@@ -190,6 +199,15 @@ export class Machine {
       (...numbers) => this.call(...numbers),
     );
     this.wasi.takeOutput();
+  }
+
+  /** Writes only to the pieces that are not zero, so that the others stay unmapped. */
+  private clear(from: number, to: number): void {
+    const { view } = this;
+    for (let at = from; at < to; at += PIECE_BYTES) {
+      const end = Math.min(to, at + PIECE_BYTES);
+      if (view.compare(ZEROS, 0, end - at, at, end) !== 0) view.fill(0, at, end);
+    }
   }
 
   /** Runs one step, and updates `observed`. Throws GoCrash. */
@@ -409,7 +427,7 @@ export class Machine {
 }
 
 function partsOf(memory: Uint8Array, bottom: number): Image['parts'] {
-  const parts: Image['parts'][number][] = [];
+  const parts: { readonly from: number; to: number; readonly isZero: boolean }[] = [];
   for (let from = bottom - (bottom % BLOCK_BYTES); from < memory.length; from += BLOCK_BYTES) {
     const to = Math.min(memory.length, from + BLOCK_BYTES);
     const isZero = ZEROS.compare(memory, from, to, 0, to - from) === 0;
@@ -417,7 +435,11 @@ function partsOf(memory: Uint8Array, bottom: number): Image['parts'] {
     if (last?.isZero === isZero && !(isZero && to - last.from > ZEROS.length)) last.to = to;
     else parts.push({ from, to, isZero });
   }
-  return parts;
+  return parts.map(({ from, to, isZero }) => ({
+    from,
+    to,
+    content: isZero ? null : memory.subarray(from, to),
+  }));
 }
 
 /** A value that no test proposes, such as nil, becomes a text that shows it. */

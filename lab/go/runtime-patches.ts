@@ -13,7 +13,7 @@ export interface Toolchain {
 }
 
 /** The releases with which the patches were tested. */
-export const TESTED_RELEASES = 'Go 1.26';
+export const TESTED_RELEASES = 'Go 1.24 to 1.26';
 
 /** Text that must occur exactly once in a file, and what replaces it. `$&` is that text. */
 type Patch = readonly [anchor: string, replacement: string];
@@ -38,6 +38,19 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
       'func stealWork(now int64) (gp *g, inheritTime bool, rnow, pollUntil int64, newWork bool) {',
       '$& if SimStarted { rnow = now; return };',
     ],
+  ],
+  // V8 counts each growth as a new buffer of the whole size, and soon collects all its garbage.
+  'runtime/mem_wasm.go': [
+    [
+      'grow := (bl + n - blocMax) / physPageSize',
+      'grow := max(bl+n-blocMax, min(2*blocMax, 64<<20)) / physPageSize',
+    ],
+    ['blocMax = bl + n', 'blocMax += grow * physPageSize'],
+  ],
+  // Unused memory must be checked at each start of a server.
+  'runtime/malloc.go': [
+    ['persistentChunkSize = 256 << 10', 'persistentChunkSize = 64 << 10'],
+    ['maxBlock = 64 << 10', 'maxBlock = 48 << 10'],
   ],
   'runtime/traceback.go': [['func isSystemGoroutine(', 'func uncachedIsSystemGoroutine(']],
   'runtime/select.go': [['cheaprandn(', 'SimOrder.Below(']],

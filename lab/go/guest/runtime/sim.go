@@ -134,7 +134,7 @@ func SimTop() uintptr { return bloc }
 
 // SimHasGarbage reports whether the heap has grown enough to be worth a collection.
 func SimHasGarbage() bool {
-	return gcController.heapLive.Load() > 2*gcController.heapMarked+6<<20
+	return gcController.heapLive.Load() > 2*gcController.heapMarked+12<<20
 }
 
 // SimExit reports a call of os.Exit, such as that of log.Fatal, with a stack trace.
