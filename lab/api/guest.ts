@@ -27,7 +27,10 @@ export type GuestInput =
       readonly servers: number;
       readonly state: Uint8Array;
       readonly snapshot: Uint8Array;
-      /** How often a goroutine stops between two critical sections until the next input. */
+      /**
+       * How often a goroutine stops between two critical sections until the next input. Before its
+       * first one, it stops half as often.
+       */
       readonly pausesPerMille: number;
       /** The fields to report in `reading` outputs, if any. */
       readonly watch: Layout | null;

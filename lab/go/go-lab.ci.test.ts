@@ -156,6 +156,22 @@ describeWithGo('a solution in Go', () => {
     expect(guest.run({ kind: 'advance' }, 1000, 3)).toMatchObject([{ kind: 'reply', id: 7 }]);
   });
 
+  test('a goroutine may also pause before its first critical section', () => {
+    const guest = solutionOf(make)!.create({});
+    const disk = { state: new Uint8Array(), snapshot: new Uint8Array() };
+    guest.run(
+      { kind: 'boot', me: 0, servers: 3, ...disk, pausesPerMille: 1000, watch: null },
+      0,
+      1,
+    );
+    const body = GOB_SNAPSHOTS.encode(1);
+    const answered = Array.from({ length: 40 }, (_, id) => {
+      guest.run({ kind: 'advance' }, 0, id);
+      return guest.run({ kind: 'request', id, method: 'Locks', body }, 0, id).length;
+    });
+    expect(new Set(answered)).toEqual(new Set([0, 1]));
+  });
+
   test('endless recursion is reported, and the next run is unaffected', async () => {
     const before = await trigger('nothing');
     expect((await trigger('recursion')).report.failure).toMatch(/stack overflow.* recurse/);

@@ -12,7 +12,8 @@ import (
 
 var (
 	// pausesPerMille is how often a goroutine that has passed a point stops at the next one until
-	// the server's next input. That lets a message in between two critical sections.
+	// the server's next input. That lets a message in between two critical sections. It stops less
+	// often at its first point, which lets the goroutines of a later message overtake it.
 	pausesPerMille uint32
 	mayPause       bool
 	paused         []chan struct{}
@@ -30,10 +31,13 @@ func Point() {
 	if id == observerID || !runtime.SimStarted {
 		return
 	}
-	isSecond := id == lastAtPoint && lastInstant == runtime.SimInstant
+	rate := pausesPerMille
+	if id != lastAtPoint || lastInstant != runtime.SimInstant {
+		rate /= 2
+	}
 	lastAtPoint, lastInstant = id, runtime.SimInstant
 	draw := runtime.SimOrder.Below(1000)
-	if isSecond && draw < pausesPerMille && mayPause {
+	if draw < rate && mayPause {
 		resume := make(chan struct{})
 		paused = append(paused, resume)
 		<-resume
