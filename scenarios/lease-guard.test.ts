@@ -25,19 +25,20 @@ ciTest.each([
 });
 
 ciTest(
-  "a report gives the scenario's size and does not offer to shrink a run that must be timed",
+  "a report gives the scenario's size and offers to shrink a run that must be timed",
   async () => {
     const args = [
       '--scenario',
       'bug-read-in-limbo',
       '--seeds',
       '1..1',
+      '--no-shrink',
       '--failures',
       temporaryFolder(),
     ];
     const { out } = await run('fuzz', ...args);
     expect(out).toContain('Scenario bug-read-in-limbo, 3 servers');
     expect(out).toContain('  Replay  ');
-    expect(out).not.toContain('  Shrink  ');
+    expect(out).toContain('  Shrink  ');
   },
 );
