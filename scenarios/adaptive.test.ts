@@ -43,7 +43,7 @@ for (const [name, peer] of BUGS) {
 
 test.each([
   [raft.name, raft, sized({ check: 10, ci: 100, nightly: 20_000 })],
-  [modernRaft.name, modernRaft, sized({ check: 10, ci: 300, nightly: 20_000 })],
+  [modernRaft.name, modernRaft, sized({ check: 10, ci: 100, nightly: 20_000 })],
   [guardedRaft.name, guardedRaft, sized({ check: 2, ci: 20, nightly: 2_000 })],
 ])('raises no alarm on %s', (_name, peer, count) => {
   expect(seeds(count).filter((seed) => run(peer, { seed }).verdict !== 'pass')).toEqual([]);

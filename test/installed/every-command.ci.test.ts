@@ -100,6 +100,13 @@ const LOADING: Readonly<Record<string, Row>> = {
 };
 const ON_OTHERS = tierOf() === 'nightly' ? PURE : LOADING;
 
+/** CI runs the commands that load a class differently: to test it, fuzz it and open its failure. */
+const CLASS_LOADING = ['lab', 'fuzz', 'replay', 'step', 'explore'];
+
+function isRun(table: object, command: string): boolean {
+  return table !== CLASS || tierOf() === 'nightly' || CLASS_LOADING.includes(command);
+}
+
 let user: User;
 
 beforeAll(async () => {
@@ -147,7 +154,9 @@ describe.each([
     expect(new Set(Object.keys(known))).toEqual(new Set(names));
   });
 
-  test.each(Object.entries(table))('%s', (command, [args, exit, says]) => {
+  const rows = Object.entries(table).filter(([command]) => isRun(table, command));
+
+  test.each(rows)('%s', (command, [args, exit, says]) => {
     const file = (): string => join('failures', failuresIn(join(folder(), 'failures'))[0]!);
     const words = args.replaceAll('FILE', () => file());
     const option = command in WITHOUT_PEER ? '' : ` --peer '../${peer}'`;

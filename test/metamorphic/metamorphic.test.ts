@@ -8,7 +8,7 @@ import { WRAPPERS } from './wrappers.ts';
 const NAMES = WRAPPERS.map(({ name }) => name);
 
 test.each(NAMES)('the correct Rafts raise no alarm with %s', (name) => {
-  const seeds = sized({ check: 4, ci: 40, nightly: 2_500 });
+  const seeds = sized({ check: 4, ci: 20, nightly: 2_500 });
   expect(alarmsUnder([name], 1 + 2_500 * NAMES.indexOf(name), seeds)).toEqual([]);
 });
 

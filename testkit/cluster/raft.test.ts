@@ -100,7 +100,7 @@ function perform(cluster: RaftCluster, [kind, choice]: readonly [string, number]
 }
 
 describe('after lost, duplicated and late messages, crashes and compaction', () => {
-  test.each(leading([2, 3, 5], 1))('%i servers converge', (size) => {
+  test.each(leading([2, 3, 5], 1, 2))('%i servers converge', (size) => {
     const moves = fc.array(move, { minLength: 100, maxLength: 400, size: 'max' });
     const property = fc.property(moves, (script) => {
       const cluster = newCluster(size);
