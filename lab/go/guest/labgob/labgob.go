@@ -163,7 +163,7 @@ func (d *LabDecoder) resume() *gob.Decoder {
 	in := &struct{ source }{bytes.NewBuffer(d.read)}
 	decoder := gob.NewDecoder(in)
 	for i := 0; i < d.values; i++ {
-		_ = decoder.Decode(nil)
+		_ = decoder.DecodeValue(reflect.Value{})
 	}
 	in.source = d.in.(source)
 	return decoder
