@@ -1,5 +1,5 @@
 /** Builds the working tree and other git revisions, so that benchmarks can compare them. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -15,8 +15,8 @@ export interface Build {
   readonly directory: string;
 }
 
-function run(directory: string, program: string, ...args: string[]): string {
-  return execFileSync(program, args, { cwd: directory, encoding: 'utf8' });
+function run(directory: string, program: string, ...args: string[]): void {
+  execFileSync(program, args, { cwd: directory, stdio: 'inherit' });
 }
 
 let workingTree: Build | undefined;
@@ -32,8 +32,10 @@ export function buildWorkingTree(): Build {
  * git does not know the revision or it does not build.
  */
 export function buildRevision(revision: string): Build {
-  const spec = ['--verify', '--end-of-options', `${revision}^{commit}`];
-  const commit = run(ROOT, 'git', 'rev-parse', ...spec).trim();
+  const args = ['rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`];
+  const { status, stdout } = spawnSync('git', args, { cwd: ROOT, encoding: 'utf8' });
+  if (status !== 0) throw new Error(`git knows no revision '${revision}'`);
+  const commit = stdout.trim();
   const directory = join(CACHE, commit);
   const marker = join(directory, '.built');
   if (!existsSync(marker)) {
