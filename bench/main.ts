@@ -2,17 +2,16 @@
  * The benchmarks for docs/benchmarks.md. Compare the ratios, which are measured within one
  * invocation. Absolute times apply only to the machine that ran them.
  *
- *     npm run bench                              runs all benchmarks (about half an hour)
+ *     npm run bench                              runs all benchmarks (about an hour)
  *     npm run bench -- engine                    runs the named ones; see `benches` below
  *     npm run bench -- campaigns --against REV   alternates with a git revision; so can `full`
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { raft, type PeerMessage } from '../raft/index.ts';
+import { raft } from '../raft/index.ts';
 import { simulate } from '../sim/simulate.ts';
-import type { Simulation } from '../sim/engine/simulation.ts';
-import { CHAOS, chaosFaults, LOAD, SEED } from './cases.ts';
+import { CHAOS, chaosFaults, SEED } from './cases.ts';
 import { coverageCost } from './coverage.ts';
 import { adapterCost, blameCost, debuggerCost } from './debugger.ts';
 import { explorerCost } from './explorer.ts';
@@ -26,6 +25,7 @@ import { campaignMemory, campaignsCost } from './campaigns.ts';
 import { libraftCost } from './libraft.ts';
 import { buildRevision, ROOT, type Build } from './revision.ts';
 import { alternate, median, ratios } from './rounds.ts';
+import { logLengthCost } from './log-length.ts';
 
 /** Measures a case and the baseline in a separate process, from the sources in `directory`. */
 function measureInProcess(
@@ -36,9 +36,10 @@ function measureInProcess(
     cwd: directory,
     encoding: 'utf8',
   });
-  // The second member has another name in old revisions.
+  // Old revisions have other names for the second member and for the checksum.
+  const text = output.replaceAll('"proof":', '"checksum":');
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- our own script printed it
-  const [base, measurement] = Object.values(JSON.parse(output) as Record<string, Measurement>);
+  const [base, measurement] = Object.values(JSON.parse(text) as Record<string, Measurement>);
   return { base: base!, measurement: measurement! };
 }
 
@@ -65,45 +66,6 @@ function table(keys: readonly string[], targets: readonly string[]): void {
     if (i === 0) console.log(row(base, base, ''));
     console.log(row(measurement, base, targets[i] ?? ''));
   });
-}
-
-/** Runs `events` more events and returns the nanoseconds per event. */
-function timed<S, M extends PeerMessage>(simulation: Simulation<S, M>, events: number): number {
-  const from = simulation.position;
-  const start = performance.now();
-  simulation.runTo(from + events);
-  return ((performance.now() - start) * 1e6) / events;
-}
-
-/** Measures the time per event as the log grows, in a run that never compacts. */
-function logLength(): void {
-  const service = { ...LOAD.service, snapshotEvery: 0 };
-  // The heal phase is disabled because it stops the clients, and so the growth of the log.
-  const unbounded = { ...LOAD, service, durationUs: 1e11, healAtUs: 1e11 };
-  const options = { peer: raft, seed: SEED, faults: [], config: unbounded };
-  simulate(options).runTo(1_000_000);
-  const short: number[] = [];
-  for (let i = 0; i < 200; i++) {
-    const simulation = simulate(options);
-    simulation.runTo(300);
-    short.push(timed(simulation, 700));
-  }
-  const base = median(short);
-  console.log('| log entries | ns/event | ratio to 10^2 | target |\n| --- | --- | --- | --- |');
-  console.log(`| 10^2 | ${base.toFixed(0)} | 1.00 | |`);
-  const simulation = simulate(options);
-  for (const [length, target] of [
-    [1_000, ''],
-    [10_000, ''],
-    [100_000, '<= 1.2'],
-  ] as const) {
-    while (simulation.ledger.committedIndex < length && !simulation.ended) {
-      simulation.runTo(simulation.position + 2_000);
-    }
-    const windows = Array.from({ length: 5 }, () => timed(simulation, 20_000));
-    const time = median(windows);
-    console.log(`| ${length} | ${time.toFixed(0)} | ${(time / base).toFixed(2)} | ${target} |`);
-  }
 }
 
 function mib(bytes: number): string {
@@ -156,7 +118,7 @@ const benches: Record<string, () => void | Promise<void>> = {
   coverage: coverageCost,
   strategies: strategyCost,
   size: () => table(['load-3', 'load-5', 'load-7', 'load-9', 'load-15'], []),
-  log: logLength,
+  log: logLengthCost,
   pending: () => table(['stub-4', 'stub-40', 'stub-1000'], []),
   memory,
   debugger: debuggerCost,
