@@ -23,7 +23,7 @@ type LabEncoder struct {
 	sent []int64
 	// encoded lists the types of the values so far.
 	encoded []reflect.Type
-	// slow takes over for good at the first value that has no fast encoding.
+	// slow handles the first value that has no fast encoding, and all later ones.
 	slow *gob.Encoder
 }
 
@@ -92,7 +92,7 @@ type LabDecoder struct {
 	read   []byte
 	values int
 	seen   []int64
-	// slow takes over for good at the first value that has no fast encoding.
+	// slow handles the first value that has no fast encoding, and all later ones.
 	slow *gob.Decoder
 }
 
