@@ -23,6 +23,22 @@ export function signatureOf(violation: Violation): string {
   return `${property}: ${[code, ...parts].join(' ')}`;
 }
 
+/**
+ * The part of a failure's identity that needs no recording: its signature, the kind of a liveness
+ * violation, and the place at which the peer threw. The place holds a line number, so a symptom
+ * may be compared only with those of the same code.
+ */
+export function symptomOf(violation: Violation): string {
+  const { kind, code, message } = violation;
+  const signature = signatureOf(violation);
+  if (kind === 'liveness') return `${signature}: ${code}`;
+  const place = kind === 'contract' ? PLACE.exec(message)?.[1] : undefined;
+  return place === undefined ? signature : `${signature} at ${place}`;
+}
+
+/** The file and line in the message of a contract violation. Directories differ between machines. */
+const PLACE = /, at (?!the line |the reply )(?:[^,]*?[/\\])?([^/\\,]+?:[0-9]+(?::[0-9]+)?)/;
+
 /** Masks numbers and digests in text from the peer, such as error messages and timer names. */
 function withoutNumbers(text: string): string {
   return text.replaceAll(/\b[0-9a-f]{8}\b|[0-9]+/g, '#');
