@@ -1,0 +1,155 @@
+/**
+ * Decides whether a run, a search or a campaign has passed. Every entry point collects evidence,
+ * calls {@link decide} and renders the result. A pass needs evidence: the absence of a violation is
+ * not enough. This module is pure, and also runs in browsers.
+ */
+import type { RaftSimError } from '../lib/errors.ts';
+import { ExitCode, exitCodeFor } from '../lib/exit-codes.ts';
+import { plural } from '../record/format/format.ts';
+import type { CheckResult } from '../sim/check/invariants/catalogue.ts';
+import type { RunOutcome } from '../sim/run.ts';
+
+/** What happened. Absent counts are 0, and absent lists are empty. */
+export interface Evidence {
+  /** All runs, however they ended. `failed`, `known` and `limited` count disjoint parts of them. */
+  readonly runs: number;
+  /** Runs with a violation that is not a known failure. */
+  readonly failed?: number;
+  /** Runs that ended in a known failure. */
+  readonly known?: number;
+  /** Runs that were cut short. */
+  readonly limited?: number;
+  /** Whether a limited run hung or ran out of memory. */
+  readonly isLost?: boolean;
+  /** Whether the repeat of a run differed from it. */
+  readonly isDiverged?: boolean;
+  /** The error that ended the work. */
+  readonly error?: Pick<RaftSimError, 'code'> | null;
+  /** Whether a result that was asked for could not be written. */
+  readonly isUnwritten?: boolean;
+  /** Whether a signal ended the work early. */
+  readonly isInterrupted?: boolean;
+  /** Whether this is a shard to which no run was assigned. Nothing else passes without a run. */
+  readonly isEmptyShard?: boolean;
+  /** The status of every check. Omit it if the runs have assertions of their own, or no counts. */
+  readonly checks?: readonly CheckResult[] | undefined;
+  /** Give this only if a correct peer would have committed an entry. */
+  readonly progress?: { readonly elected: boolean; readonly committed: boolean } | undefined;
+  /** A sentence for each schedule that no longer reaches the bug that it was saved for. */
+  readonly stale?: readonly string[];
+  /** Names the shards that have no result. */
+  readonly missing?: string | null;
+  /** A sentence for each other thing that had to be tested and was not, as with `--strict`. */
+  readonly gaps?: readonly string[];
+}
+
+/** The outcomes, worst first. Only `passed` has the exit code 0. */
+export type Outcome =
+  | 'diverged'
+  | 'failed'
+  | 'error'
+  | 'lost'
+  | 'limited'
+  | 'nothing'
+  | 'untested'
+  | 'passed';
+
+export interface Verdict {
+  readonly verdict: Outcome;
+  readonly exitCode: ExitCode;
+  /** Everything that prevents a pass, worst first. Empty for a pass. */
+  readonly reasons: readonly string[];
+  /** The verdict and its first reason: `UNKNOWN: no run was finished`. */
+  readonly summary: string;
+}
+
+/** The terms of one kind of work. They never affect the outcome. */
+export interface Wording {
+  /** What determines a run. */
+  readonly input: string;
+  /** The title and the reason of a failure. */
+  readonly failed: readonly [title: string, reason: string];
+  readonly passed: string;
+}
+
+const TITLES: Readonly<Record<Exclude<Outcome, 'failed'>, string>> = {
+  diverged: 'NOT DETERMINISTIC',
+  error: 'UNKNOWN',
+  lost: 'FAILED',
+  limited: 'UNKNOWN',
+  nothing: 'UNKNOWN',
+  untested: 'INCOMPLETE',
+  passed: 'PASS',
+};
+
+type Objection = readonly [verdict: Outcome, exitCode: ExitCode, reason: string];
+
+/** Returns the verdict that the evidence supports. */
+export function decide(evidence: Evidence, wording: Partial<Wording> = {}): Verdict {
+  const { runs, failed = 0, known = 0 } = evidence;
+  const words: Wording = {
+    input: 'schedule',
+    failed: ['VIOLATED', `${plural(failed, 'run')} violated an invariant`],
+    passed: 'no invariant was violated',
+    ...wording,
+  };
+  const all = [...objections(evidence, words)];
+  const passed =
+    known > 0
+      ? `no new failure, but ${plural(known, 'run')} ended in a known one`
+      : runs === 0
+        ? 'this shard has no runs'
+        : words.passed;
+  const [verdict, exitCode, reason] = all[0] ?? (['passed', ExitCode.Pass, passed] as const);
+  const title = verdict === 'failed' ? words.failed[0] : TITLES[verdict];
+  return { verdict, exitCode, reasons: all.map((each) => each[2]), summary: `${title}: ${reason}` };
+}
+
+/** Yields everything that prevents a pass, worst first. */
+function* objections(evidence: Evidence, words: Wording): Generator<Objection> {
+  const { runs, failed = 0, limited = 0, error = null, missing = null } = evidence;
+  const errorCode = error === null ? null : exitCodeFor(error);
+  if (evidence.isDiverged === true || errorCode === ExitCode.Divergence) {
+    yield ['diverged', ExitCode.Divergence, `the same ${words.input} ran in two ways`];
+  }
+  if (failed > 0) yield ['failed', ExitCode.Violation, words.failed[1]];
+  if (errorCode !== null && errorCode !== ExitCode.Divergence) {
+    yield ['error', errorCode, 'the campaign could not continue'];
+  }
+  if (evidence.isUnwritten === true) yield ['error', ExitCode.Usage, 'a result was not written'];
+  if (evidence.isLost === true) {
+    yield ['lost', ExitCode.Limit, 'the code under test hung or ran out of memory'];
+  } else if (limited > 0) {
+    const reason = `${plural(limited, 'run')} reached a limit, so nothing is known about them`;
+    yield ['limited', ExitCode.Limit, reason];
+  }
+  const isExplained = evidence.isEmptyShard === true || error !== null || missing !== null;
+  if (runs === 0 && !isExplained) yield ['nothing', ExitCode.Limit, 'no run was finished'];
+  if (evidence.isInterrupted === true) {
+    yield ['untested', ExitCode.Interrupted, 'a signal stopped the work before its end'];
+  }
+  for (const reason of untested(evidence)) yield ['untested', ExitCode.Untested, reason];
+}
+
+function* untested(evidence: Evidence): Generator<string> {
+  const { runs, failed = 0, known = 0, limited = 0, checks, progress, missing = null } = evidence;
+  if (missing !== null) yield `${missing}: no finished result`;
+  // A violation or a limit already explains why runs did not get far.
+  if (runs > 0 && failed === 0 && limited === 0) {
+    if (known === runs) yield 'every run ended in a known failure, so none was completed';
+    // The contract is checked in every step, even of a peer that does nothing.
+    if (checks?.every(({ group, times }) => group === 'contract' || times === 0) === true) {
+      yield 'no invariant was evaluated';
+    }
+    if (progress?.committed === false) {
+      yield `${progress.elected ? '' : 'no leader was elected and '}no entry was committed`;
+    }
+  }
+  yield* evidence.stale ?? [];
+  yield* evidence.gaps ?? [];
+}
+
+/** The evidence of a single run. Add `checks`, `progress` or `stale` where they are required. */
+export function evidenceOfRun({ verdict }: Pick<RunOutcome, 'verdict'>): Evidence {
+  return { runs: 1, failed: Number(verdict === 'violation'), limited: Number(verdict === 'limit') };
+}
