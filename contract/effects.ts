@@ -2,6 +2,7 @@
 import type { RequestId, WriteToken } from './inputs.ts';
 import type { LogEntry, PeerId, Snapshot } from './log.ts';
 import type { PeerMessage } from './messages.ts';
+import type { SourceNote } from './source.ts';
 
 /** Data that can be appended to a blob: text, bytes, or a list of records. */
 export type BlobPiece = string | Uint8Array | readonly unknown[];
@@ -146,6 +147,11 @@ export type Effect<M extends PeerMessage = PeerMessage> =
 export interface StepResult<S, M extends PeerMessage = PeerMessage> {
   readonly state: S;
   readonly effects: readonly Effect<M>[];
+  /**
+   * The lines that acted in this step, in the order of execution. It is read only if
+   * `PeerConfig.sources` is set. JavaScript peers omit it, because the simulator traces them.
+   */
+  readonly sources?: readonly SourceNote[] | undefined;
 }
 
 /** A duration or an instant in virtual microseconds; always a non-negative safe integer. */

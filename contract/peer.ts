@@ -23,6 +23,7 @@ export type * from './effects.ts';
 export * from './inputs.ts';
 export * from './log.ts';
 export type * from './messages.ts';
+export * from './source.ts';
 export * from './view.ts';
 
 /** The content of a server's disk at start-up: the result of exactly the writes that survived. */
@@ -119,6 +120,11 @@ export interface PeerConfig {
    * effects and `PeerView.state` cost. Nothing else may depend on it.
    */
   readonly diagnostics?: boolean;
+  /**
+   * True if the run is repeated to find the lines that a report names. A peer whose code is not
+   * JavaScript may then return `StepResult.sources`. Nothing else may depend on it.
+   */
+  readonly sources?: boolean;
 }
 
 /**
@@ -168,6 +174,11 @@ export interface Peer<
    * Availability During Faults. Default: false.
    */
   readonly stableLeader?: boolean | OptionValues | undefined;
+  /**
+   * The number by which the peer's own code knows n1, such as 0 in the 6.824 lab. Reports then state
+   * the offset, because messages and states show the peer's own numbers. Default: 1.
+   */
+  readonly firstServerNumber?: number | undefined;
   /** Custom options, by name. Schedules store their values, and `config.options` provides them. */
   readonly options?: OptionSpecs;
   /**

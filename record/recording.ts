@@ -2,7 +2,7 @@
  * A recorded run, which the debuggers navigate. At position k, events 0 to k-1 have been executed
  * and event k comes next. Positions range from 0 to `length`.
  */
-import type { Peer, PeerId, PeerMessage, PeerView } from '../contract/peer.ts';
+import type { Peer, PeerId, PeerMessage, PeerView, SourceNote } from '../contract/peer.ts';
 import { countBelow } from '../lib/arrays.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import type { Violation } from '../sim/check/violation.ts';
@@ -42,6 +42,10 @@ export interface KeptRun<S, M extends PeerMessage> {
   readonly result: RunResult;
   /** Reaches any position. Null if the run is read-only. */
   readonly travel: TimeTravel<S, M> | null;
+  /** Returns the lines that acted in each of `events`, for a run that a script drove. */
+  readonly sources?:
+    | ((events: readonly number[]) => readonly (readonly SourceNote[])[])
+    | undefined;
 }
 
 export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
@@ -52,6 +56,8 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   readonly events: readonly RunEvent<S, M>[];
   readonly messages: readonly RunMessage<M>[];
   readonly result: RunResult;
+  /** See {@link KeptRun.sources}. */
+  readonly sources: KeptRun<S, M>['sources'];
   private readonly keeper: FullRecorder<S, M>;
   private readonly travel: TimeTravel<S, M> | null;
   private known: {
@@ -78,6 +84,7 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     this.events = keeper.events;
     this.messages = keeper.messages;
     this.result = result;
+    this.sources = run?.sources;
     this.keeper = keeper;
     this.travel = travel;
   }

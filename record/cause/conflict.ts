@@ -9,6 +9,7 @@ import { printable } from '../../lib/errors.ts';
 import { wrap } from '../../lib/wrap.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Recording } from '../recording.ts';
+import type { Locator } from '../source.ts';
 import { traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
 import { findIrregularities } from './irregularities.ts';
@@ -61,6 +62,17 @@ export function conflictOf(recording: Recording): Conflict | null {
   const conflict = known.get(recording) ?? explain(recording, violation);
   known.set(recording, conflict);
   return conflict;
+}
+
+/** Like {@link conflictOf}, with the user's line for the cause or for each suspect. */
+export function withSources(recording: Recording, locate: Locator): Conflict | null {
+  const conflict = conflictOf(recording);
+  if (conflict?.suspects === undefined) return conflict;
+  const sources = locate(recording, conflict.suspects);
+  const located = <T extends Side>(side: T, at: number): T =>
+    sources[at] == null ? side : { ...side, source: sources[at] };
+  const misstep = conflict.misstep && located(conflict.misstep, 0);
+  return { ...conflict, misstep, suspects: conflict.suspects.map(located) };
 }
 
 function explain(recording: Recording, violation: Violation): Conflict {

@@ -12,6 +12,7 @@ import type { Reference } from '../../sim/check/finding.ts';
 import { describeCommand } from '../../sim/node/clients.ts';
 import type { RunMessage } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
+import type { Focus, SourceExcerpt } from '../source.ts';
 
 /** A fact about a run, and the event that established it. */
 export interface Side {
@@ -20,6 +21,10 @@ export interface Side {
   readonly node: PeerId;
   /** A main clause: `n1 was elected leader of term 2`. */
   readonly text: string;
+  /** What was wrong in the event, to choose among its lines. */
+  readonly focus?: Focus | undefined;
+  /** The user's line, if it has been looked for and found. */
+  readonly source?: SourceExcerpt | undefined;
 }
 
 /** What a server did in an event. */

@@ -13,6 +13,7 @@ import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Conflict } from '../cause/conflict.ts';
 import { compactLog, formatMicros } from '../format/format.ts';
+import type { Locator } from '../source.ts';
 import { diagnosisOf, type Diagnosis } from './diagnosis.ts';
 import { lostMessages, type Necessity, type NecessityVerdict } from './necessity.ts';
 import { recordSteps, type Exchange, type RunRecord } from './record.ts';
@@ -131,6 +132,8 @@ export interface CounterexampleTrace {
 export interface CounterexampleOptions {
   /** What {@link findNecessity} found for the same schedule. */
   readonly necessity?: Necessity | undefined;
+  /** Finds the user's line for the cause or each suspect. Default: no lines. */
+  readonly locate?: Locator | undefined;
 }
 
 /**
@@ -140,7 +143,7 @@ export interface CounterexampleOptions {
 export function buildCounterexample<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
-  { necessity }: CounterexampleOptions = {},
+  { necessity, locate }: CounterexampleOptions = {},
 ): CounterexampleTrace {
   const settled = normalise(peer, schedule);
   const count = settled.decisions.length;
@@ -156,7 +159,7 @@ export function buildCounterexample<S, M extends PeerMessage>(
   return {
     header: buildHeader(record),
     conflict: conflictBySteps(record),
-    diagnosis: diagnosisOf(record.recording),
+    diagnosis: diagnosisOf(record.recording, locate),
     steps: record.steps.map((step, at) => ({
       number: at + 1,
       node: step.node,

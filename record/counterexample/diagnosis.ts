@@ -2,8 +2,9 @@
 import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
 import { countBelow } from '../../lib/arrays.ts';
 import type { ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { conflictOf, type Side } from '../cause/conflict.ts';
+import { conflictOf, withSources, type Side } from '../cause/conflict.ts';
 import { Recording } from '../recording.ts';
+import type { Locator, SourceExcerpt } from '../source.ts';
 import { stepEvents } from './settle.ts';
 
 /** A place in a run. */
@@ -19,6 +20,8 @@ export interface Pointer extends RunPlace {
   readonly node: PeerId;
   /** The evidence, as a sentence without a full stop. */
   readonly text: string;
+  /** The user's line, if it has been looked for and found. */
+  readonly source?: SourceExcerpt | undefined;
 }
 
 export interface Diagnosis {
@@ -43,8 +46,8 @@ export function diagnose<S, M extends PeerMessage>(
 }
 
 /** Like {@link diagnose}, for a run that is already recorded. */
-export function diagnosisOf(recording: Recording): Diagnosis | null {
-  const conflict = conflictOf(recording);
+export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis | null {
+  const conflict = locate === undefined ? conflictOf(recording) : withSources(recording, locate);
   if (conflict === null) return null;
   const { misstep, suspects = [], detection } = conflict;
   const starts = stepEvents(recording);

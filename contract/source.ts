@@ -1,0 +1,44 @@
+/** Source locations, with which a hosted peer tells reports what line of its code acted. */
+import type { PeerId } from './log.ts';
+
+/** A line of the user's code. */
+export interface SourceLocation {
+  /** An absolute path, or one relative to the working directory. */
+  readonly file: string;
+  /** From 1. */
+  readonly line: number;
+  /** The name of the enclosing function. */
+  readonly function?: string | undefined;
+}
+
+/**
+ * What a line can do.
+ *
+ * - `handle`: the line begins the function that handles the step's input.
+ * - `send`, `write`, `apply`, `answer`: it sends a message or a reply, writes to the disk, passes
+ *   entries or a snapshot to the service, or answers a client.
+ * - `term`, `votedFor`, `role`, `log`, `commitIndex`, `progress`: it changes that member of the view.
+ */
+export const SOURCE_ACTIONS = [
+  'handle',
+  'send',
+  'write',
+  'apply',
+  'answer',
+  'term',
+  'votedFor',
+  'role',
+  'log',
+  'commitIndex',
+  'progress',
+] as const;
+export type SourceAction = (typeof SOURCE_ACTIONS)[number];
+
+/** One action of a step, and where it happened. */
+export interface SourceNote {
+  readonly action: SourceAction;
+  /** The receiver of a `send`. */
+  readonly to?: PeerId | undefined;
+  /** The line and its callers, innermost first, without adapters, libraries and generated code. */
+  readonly stack: readonly SourceLocation[];
+}

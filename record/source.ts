@@ -1,0 +1,33 @@
+/** The user's line for an event, as plain data. project/source/ finds it. */
+import type { PeerId, SourceAction, SourceLocation } from '../contract/peer.ts';
+import type { Recording } from './recording.ts';
+
+/** The actions of a step that a finding is about. */
+export interface Focus {
+  /** Most relevant first. */
+  readonly actions: readonly SourceAction[];
+  /** The receiver, if a message to one server is meant. */
+  readonly to?: PeerId | undefined;
+}
+
+/** A line of the user's code. Its `file` is relative to the working directory, if it is inside. */
+export interface SourceExcerpt extends SourceLocation {
+  /** What the line did. */
+  readonly action: SourceAction;
+  /** The lines that led to it, innermost first. */
+  readonly callers: readonly SourceLocation[];
+  /** The text around the line, from line `first` on. Null if the file cannot be read. */
+  readonly code: { readonly first: number; readonly lines: readonly string[] } | null;
+}
+
+/** An event whose line is wanted. Without a focus, its most important action is chosen. */
+export interface SourceRequest {
+  readonly event: number;
+  readonly focus?: Focus | undefined;
+}
+
+/** Returns the line for each request, or null where it is unknown. It never throws. */
+export type Locator = (
+  recording: Recording,
+  requests: readonly SourceRequest[],
+) => readonly (SourceExcerpt | null)[];
