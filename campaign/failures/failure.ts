@@ -188,3 +188,8 @@ export function conflictOfRun(peer: Peer, schedule: Schedule, result: RunResult)
   if (result.events > MAX_RECORDED_EVENTS || peer.states === 'unrepeatable') return null;
   return conflictOf(new Recording(peer, schedule, { strict: false }));
 }
+
+/** Completes a report after it has been announced. {@link reportFailure} leaves nothing to do. */
+export function confirmFailure(_scenario: Scenario, _report: FailureReport): Promise<void> {
+  return Promise.resolve();
+}
