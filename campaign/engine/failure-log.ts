@@ -35,8 +35,15 @@ export class FailureLog<R> {
     return this.signatures.size >= this.max;
   }
 
-  /** Triages a failure unless it is a duplicate or the log is full. Stores a RaftSimError. */
-  async add(signature: string, triage: () => R | Promise<R>): Promise<void> {
+  /**
+   * Triages a failure unless it is a duplicate or the log is full. `confirm` completes the report
+   * after its announcement. Stores a RaftSimError.
+   */
+  async add(
+    signature: string,
+    triage: () => R | Promise<R>,
+    confirm?: (report: R) => Promise<void> | undefined,
+  ): Promise<void> {
     if (this.error !== null) return;
     if (this.signatures.has(signature) || this.isFull) {
       this.further++;
@@ -47,6 +54,7 @@ export class FailureLog<R> {
       const report = await triage();
       this.reports.push(report);
       this.onFailure(report);
+      await confirm?.(report);
     } catch (error) {
       if (!(error instanceof RaftSimError)) throw error;
       this.error = error;
@@ -56,5 +64,14 @@ export class FailureLog<R> {
 
 /** The stored form of a signature. Its length does not depend on text from the peer. */
 export function signatureDigest(violation: Violation): string {
-  return createHash('sha256').update(signatureOf(violation)).digest('hex').slice(0, 16);
+  return digestOf(signatureOf(violation));
+}
+
+/** The stored form of an identity. It never equals the digest of a signature. */
+export function identityDigest(identity: string): string {
+  return digestOf(`identity ${identity}`);
+}
+
+function digestOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }

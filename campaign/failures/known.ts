@@ -4,15 +4,19 @@
  */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { Peer } from '../../contract/peer.ts';
-import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import { NONE, type Peer } from '../../contract/peer.ts';
+import { describeValue, printable } from '../../lib/errors.ts';
 import {
   otherPeerError,
   readForAnyPeer,
   scheduleFilesIn,
 } from '../../project/files/read-schedule.ts';
+import { identityOf } from '../../record/identity.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { signatureDigest } from '../engine/failure-log.ts';
+import { runToEnd, type RunResult } from '../../sim/run.ts';
+import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
+import { identityDigest, signatureDigest } from '../engine/failure-log.ts';
 import { replay } from './replay.ts';
 
 /** Plain data. */
@@ -21,47 +25,71 @@ export interface KnownFailure {
   readonly name: string;
   /** The check that it violates. */
   readonly property: string;
-  /** Its {@link knownSignature}. A run fails in the same way if its violation has this one too. */
+  /** The digest of its identity. In a journal before version 5, a {@link releasedKnownSignature}. */
   readonly signature: string;
 }
 
 /**
  * Replays the schedule file `path`, or those directly in the directory `path`, with `peer`. Returns
- * one failure per signature, in the order of the names.
+ * one failure per identity, in the order of the names. Throws as reading and replaying a schedule do.
  *
- * Throws RaftSimError E_USAGE if a file does not fail, because the bug may be fixed and its return
- * must not go unnoticed. Also throws as reading and replaying a schedule do.
+ * A file that no longer fails as it did is skipped, because it would hide the return of its bug or
+ * another one. `onSkipped` receives a sentence about each.
  */
-export function readKnownFailures(path: string, peer: Peer): readonly KnownFailure[] {
+export function readKnownFailures(
+  path: string,
+  peer: Peer,
+  onSkipped?: (message: string) => void,
+): readonly KnownFailure[] {
   const paths = isDirectory(path) ? scheduleFilesIn(path, 'a directory of known failures') : [path];
-  const all = paths.map((each) => readKnownFailure(each, peer));
-  return all.filter(
-    (each, i) => all.findIndex((first) => first.signature === each.signature) === i,
-  );
-}
-
-function readKnownFailure(path: string, peer: Peer): KnownFailure {
-  const { file } = readForAnyPeer(path);
-  if (file.peer.name !== peer.name) throw otherPeerError(file.peer, describeValue(peer.name), path);
-  const { violation } = replay(peer, file.schedule, path).result;
-  const recorded = file.expect?.property ?? null;
-  if (violation === null || (recorded !== null && violation.property !== recorded)) {
-    throw new RaftSimError('E_USAGE', {
-      source: path,
-      found: violation === null ? 'no violation' : `a violation of ${violation.property}`,
-      expected: `a known failure${recorded === null ? '' : ` that violates ${recorded}`}`,
-      hint: 'If the bug is fixed, move the file to the regressions. Otherwise replace it with a run that still fails.',
-    });
+  const known = new Map<string, KnownFailure>();
+  for (const each of paths) {
+    const { file } = readForAnyPeer(each);
+    if (file.peer.name !== peer.name)
+      throw otherPeerError(file.peer, describeValue(peer.name), each);
+    const { result } = replay(peer, file.schedule, each);
+    const { violation, events } = result;
+    const change = describeChange(peer, file, result);
+    if (violation === null || change !== null) {
+      const advice =
+        violation === null
+          ? 'If its bug is fixed, move it to the regressions'
+          : 'Replace it with a shrunk run of its bug';
+      onSkipped?.(printable(`Skipped the known failure ${each}, which ${change}. ${advice}.`));
+      continue;
+    }
+    const signature = identityDigest(identityOf(peer, file.schedule, { violation, events }));
+    if (known.has(signature)) continue;
+    known.set(signature, { name: basename(each), property: violation.property, signature });
   }
-  const { property } = violation;
-  return { name: basename(path), property, signature: knownSignature(violation) };
+  return [...known.values()];
 }
 
-/**
- * The digest by which a violation matches a known failure. All violations of a liveness check share
- * a signature, which would let one known failure hide the others, so their codes count too.
- */
-export function knownSignature(violation: Violation): string {
+/** How a run differs from the failure that its file recorded; null if it is that failure. */
+function describeChange(
+  peer: Peer,
+  { expect, schedule }: ScheduleFile,
+  { violation, events, hash }: RunResult,
+): string | null {
+  if (violation === null) return 'no longer fails';
+  if (expect?.property == null) return null;
+  const { property, kind } = violation;
+  if (property !== expect.property) return `now violates ${property}, not ${expect.property}`;
+  const { decisions } = schedule;
+  if (hash === expect.hash || (decisions !== undefined && kind === 'liveness')) return null;
+  // Decisions survive a change of the code, and lead to the failure with the last of them.
+  const done = decisions && decisionsOf(runToEnd(peer, schedule))!;
+  const isAtEnd =
+    done === undefined
+      ? events === expect.position
+      : done.applied.length + done.inapplicable.length >= decisions!.length;
+  return isAtEnd && violation.peer === (expect.peer ?? NONE)
+    ? null
+    : `now violates ${property} at another step`;
+}
+
+/** The digest by which journals before version 5 match a violation with a known failure. */
+export function releasedKnownSignature(violation: Violation): string {
   const { kind, property, code } = violation;
   return signatureDigest(
     kind === 'liveness' ? { ...violation, property: `${property}: ${code}` } : violation,

@@ -18,7 +18,7 @@ import { CHUNK_SIZE, endsChunk, NO_HASH } from '../../engine/chunk.ts';
 import { addDigests } from '../../engine/run-digest.ts';
 import { hasSeed, seedCount } from '../../engine/seed-set.ts';
 import { MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
-import { triage, type FailureReport } from '../../failures/failure.ts';
+import { confirmFailure, triage, type FailureReport } from '../../failures/failure.ts';
 import { addKnownCounts, countKnown } from '../../failures/known.ts';
 import {
   bySeed,
@@ -44,7 +44,9 @@ import {
   checkSeedSet,
 } from '../../journal/fields.ts';
 import {
+  addSeedGroups,
   toFailureNote,
+  withoutReported,
   EMPTY_STATE,
   type FailureNote,
   type FuzzOutcome,
@@ -137,6 +139,7 @@ const doneSchema = z
     elapsedMs: count,
     furtherFailures: count,
     knownRuns: z.record(text(16), count).optional(),
+    failing: longList(z.strictObject({ identity: hex(16), seeds: longList(seed) })).optional(),
     limits,
     totals: totalsSchema,
     failures: longList(
@@ -146,6 +149,7 @@ const doneSchema = z
         kind: oneOf(['end-to-end', 'local', 'liveness', 'contract']),
         hash: hex(16),
         signature: hex(16),
+        identity: hex(16).optional(),
       }),
     ),
   })
@@ -163,8 +167,8 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
     elapsedMs: Math.round(elapsedMs),
     totals: { ...sums, tally: { ...sums.tally, cells: Object.entries(sums.tally.cells) } },
     // File paths are not stored. They follow from the journal's directory.
-    failures: found.map(({ seed: value, property, kind, hash, signature }) => {
-      return { seed: value, property, kind, hash, signature };
+    failures: found.map(({ seed: value, property, kind, hash, signature, identity }) => {
+      return { seed: value, property, kind, hash, signature, identity };
     }),
   }),
   validate,
@@ -187,6 +191,7 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       digest: addDigests(sum.digest, more.digest),
       found,
       knownRuns,
+      failing: addSeedGroups(sum.failing, more.failing),
       furtherFailures: added.violations - found.length - countKnown(knownRuns),
       limits: firstLimits(sum.limits, more.limits, bySeed),
       elapsedMs: sum.elapsedMs + more.elapsedMs,
@@ -197,6 +202,8 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
     const failures = await triageAll(state.found, host, (note) =>
       reproduceFailure(scenario, spec, note, note.directory ?? '.'),
     );
+    for (const report of failures) await confirmFailure(scenario, report);
+    const identities = new Map(state.found.map((note) => [note.seed, note.identity]));
     return {
       ...mergedOutcome(failures, state),
       spec,
@@ -204,7 +211,11 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       totals: state.totals,
       knownRuns: state.knownRuns,
       hash: state.digest.slice(0, 16),
-      found: failures.map((report) => toFailureNote(report)),
+      found: failures.map((report) => ({
+        ...toFailureNote(report),
+        identity: identities.get(report.seed),
+      })),
+      counted: withoutReported(state.failing, state.found),
       shards: { done: shards - missing.length, count: shards },
     };
   },
@@ -253,11 +264,11 @@ function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck
   const most = Math.max(0, state.totals.violations - unknown);
   check(knownCount <= most, 'done.knownRuns', knownCount, `at most ${most} runs`);
   const signatures = new Set<string>();
-  state.found.forEach(({ seed: value, signature }, i) => {
+  state.found.forEach(({ seed: value, signature, identity = signature }, i) => {
     const path = `done.failures[${i}]`;
     check(isIn(value, last), `${path}.seed`, value, `a seed from ${first} to ${last}`);
-    check(!signatures.has(signature), `${path}.signature`, signature, 'each kind of failure once');
-    signatures.add(signature);
+    check(!signatures.has(identity), `${path}.signature`, signature, 'each kind of failure once');
+    signatures.add(identity);
   });
 }
 

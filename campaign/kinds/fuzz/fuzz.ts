@@ -1,6 +1,8 @@
 /** A fuzz campaign: runs the schedules that a scenario generates from a range of seeds. */
+import { RaftSimError } from '../../../lib/errors.ts';
 import type { RunDivergence } from '../../../record/divergence.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { symptomOf } from '../../../sim/check/signature.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
 import {
   runCampaign,
@@ -9,20 +11,29 @@ import {
   type Outcome,
   type EngineState,
 } from '../../engine/campaign.ts';
-import { chunkAt, type Chunk, type ChunkResult } from '../../engine/chunk.ts';
-import { signatureDigest } from '../../engine/failure-log.ts';
+import { chunkAt, type Chunk } from '../../engine/chunk.ts';
+import { identityDigest, signatureDigest } from '../../engine/failure-log.ts';
 import type { JobFindings, Plan, Progress, RunId, LimitNote } from '../../engine/kind.ts';
 import { addRun, NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.ts';
 import { rankOf, seedAt } from '../../engine/seed-set.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
-import { triage, type FailureReport, type SeedResult } from '../../failures/failure.ts';
-import { addKnownCounts, knownSignature, type KnownCounts } from '../../failures/known.ts';
+import { confirmFailure, triage, type FailureReport } from '../../failures/failure.ts';
+import { addKnownCounts, releasedKnownSignature, type KnownCounts } from '../../failures/known.ts';
 import { findDivergence } from '../../failures/nondeterminism.ts';
-import { generateRun, fuzzJobs, runSeed, seedsOf, type FuzzSpec } from './runs.ts';
+import {
+  generateRun,
+  fuzzJobs,
+  runSeed,
+  seedsOf,
+  type FailingSeed,
+  type FuzzJob,
+  type FuzzResult,
+  type FuzzSpec,
+} from './runs.ts';
 import { addTotals, NO_RUNS, type Totals } from './totals.ts';
 
-export type FuzzResult = ChunkResult<SeedResult, Totals>;
-export type FuzzWorkers = Workers<Chunk<RunId>, FuzzResult>;
+export type { FuzzResult };
+export type FuzzWorkers = Workers<FuzzJob, FuzzResult>;
 
 export interface FuzzRequest {
   readonly spec: FuzzSpec;
@@ -50,6 +61,8 @@ export interface FuzzOutcome
   readonly hash: string;
   /** The distinct failures, including those found before an interruption. */
   readonly found: readonly FailureNote[];
+  /** The seeds of the failing runs that are not in `found`. */
+  readonly counted?: readonly SeedGroup[] | undefined;
   /** For a merged campaign: the numbers of completed shards and of all shards. */
   readonly shards?: { readonly done: number; readonly count: number };
 }
@@ -66,10 +79,49 @@ export async function runFuzz(
   const onState = (engine: EngineState, isUrgent: boolean): void =>
     journal?.note(plan.state(engine), isUrgent);
   const options: CampaignOptions = { jobs, timeMs, maxFailures, from, onState };
-  const outcome = await runCampaign(plan, options, workers, host);
-  const { lastSeed, totals, digest, knownRuns } = plan.sums;
+  // A campaign that stops at its first failure compares it with no other, and reports it at once.
+  const compares = maxFailures > 1 || spec.known !== undefined || spec.shard !== undefined;
+  const outcome = await runCampaign(plan, options, compares ? diagnosing(workers) : workers, host);
+  const { lastSeed, totals, digest, knownRuns, failing } = plan.sums;
   const { found } = plan;
-  return { ...outcome, spec, lastSeed, totals, knownRuns, hash: digest.slice(0, 16), found };
+  const counted = withoutReported(failing, found);
+  return {
+    ...outcome,
+    spec,
+    lastSeed,
+    totals,
+    knownRuns,
+    hash: digest.slice(0, 16),
+    found,
+    counted,
+  };
+}
+
+/**
+ * Has the failures of each result diagnosed. That is a job of its own, so that a peer which hangs
+ * in it loses no violation. From then on failures keep only their symptoms, and so count as new.
+ */
+function diagnosing(workers: FuzzWorkers): FuzzWorkers {
+  let isBroken = false;
+  async function diagnose(result: FuzzResult): Promise<FuzzResult> {
+    if (isBroken || result.failures.length === 0) return result;
+    return workers.run({ runs: [], diagnose: result }).catch(() => {
+      isBroken = true;
+      return result;
+    });
+  }
+  async function runBatch(jobs: readonly FuzzJob[]): Promise<(FuzzResult | RaftSimError)[]> {
+    const results = [];
+    for (const each of await workers.runBatch!(jobs)) {
+      results.push(each instanceof RaftSimError ? each : await diagnose(each));
+    }
+    return results;
+  }
+  return {
+    run: async (job) => diagnose(await workers.run(job)),
+    runBatch: workers.runBatch && runBatch,
+    destroy: () => workers.destroy(),
+  };
 }
 
 /** Reruns a failing seed and builds its report. Throws as {@link triage} does. */
@@ -83,11 +135,11 @@ export function triageSeed(
 }
 
 function engineState({ found, furtherFailures, limits, elapsedMs }: FuzzState): EngineState {
-  const signatures = found.map(({ signature }) => signature);
+  const signatures = found.map(({ identity, signature }) => identity ?? signature);
   return { signatures, furtherFailures, limits, elapsedMs };
 }
 
-class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureReport> {
+class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureReport> {
   sums: Sums;
   readonly found: FailureNote[];
   private readonly request: FuzzRequest;
@@ -96,9 +148,9 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
 
   constructor(request: FuzzRequest) {
     const { spec, from = EMPTY_STATE } = request;
-    const { lastSeed, firstHash, lastHash, totals, digest, knownRuns, found } = from;
+    const { lastSeed, firstHash, lastHash, totals, digest, knownRuns, failing, found } = from;
     this.request = request;
-    this.sums = { lastSeed, firstHash, lastHash, totals, digest, knownRuns };
+    this.sums = { lastSeed, firstHash, lastHash, totals, digest, knownRuns, failing };
     this.found = [...found];
     this.first = rankOf(spec, lastSeed === null ? seedsOf(spec).first : lastSeed + 1n);
   }
@@ -117,22 +169,24 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
     return { done: runs, events, simulatedUs, faultsApplied, found: violations };
   }
 
-  add(chunk: FuzzResult): JobFindings<SeedResult> {
+  add(chunk: FuzzResult): JobFindings<FailingSeed> {
     const { hashes, totals, repeats } = chunk;
     const { lastSeed, firstHash, lastHash, digest } = this.sums;
     const { spec } = this.request;
     const start = lastSeed === null ? this.first : rankOf(spec, lastSeed + 1n);
     const seedOf = (place: number): bigint => seedAt(spec, start + BigInt(place));
-    let { knownRuns } = this.sums;
-    const failures: SeedResult[] = [];
+    let { knownRuns, failing } = this.sums;
+    const failures: FailingSeed[] = [];
     for (const failure of chunk.failures) {
-      const signature = knownSignature(failure.result.violation!);
-      if (this.request.spec.known?.some((known) => known.signature === signature) === true) {
-        knownRuns = addKnownCounts(knownRuns, { [signature]: 1 });
+      const identity = this.signatureOf(failure);
+      failing = addSeedGroups(failing, [{ identity, seeds: [failure.seed] }]);
+      if (spec.known?.some(({ signature }) => signature === identity) === true) {
+        knownRuns = addKnownCounts(knownRuns, { [identity]: 1 });
       } else failures.push(failure);
     }
     this.sums = {
       knownRuns,
+      failing,
       lastSeed: seedOf(hashes.length - 1),
       firstHash: firstHash ?? hashes[0] ?? null,
       lastHash: hashes.at(-1) ?? lastHash,
@@ -142,15 +196,29 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
     return { ...chunk, failures };
   }
 
-  signatureOf({ result }: SeedResult): string {
-    return signatureDigest(result.violation!);
+  /** The digest of a failure's identity, unless a journal from before version 5 has a match. */
+  signatureOf({ result, identity }: FailingSeed): string {
+    const violation = result.violation!;
+    const [known, found] = [releasedKnownSignature(violation), signatureDigest(violation)];
+    if (this.request.spec.known?.some((each) => each.signature === known) === true) return known;
+    if (this.found.some((each) => (each.identity ?? each.signature) === found)) return found;
+    return identityDigest(identity ?? symptomOf(violation));
   }
 
-  triage(finding: SeedResult): FailureReport {
+  triage(finding: FailingSeed): FailureReport {
     const { scenario, failuresDirectory } = this.request;
     const report = triage(scenario, finding, failuresDirectory);
-    this.found.push(toFailureNote(report));
+    this.found.push({ ...toFailureNote(report), identity: this.signatureOf(finding) });
     return report;
+  }
+
+  async confirm(report: FailureReport): Promise<void> {
+    try {
+      await confirmFailure(this.request.scenario, report);
+    } finally {
+      // Confirming can change the violation, the hash and the path.
+      this.found.push({ ...this.found.pop(), ...toFailureNote(report) });
+    }
   }
 
   findDivergence({ seed }: RunId): RunDivergence | null {
@@ -174,6 +242,41 @@ export interface Sums {
   readonly digest: RunDigest;
   /** Those of `totals.violations` that are known failures. Undefined if there are none. */
   readonly knownRuns?: KnownCounts | undefined;
+  /** The seeds of all failing runs. Journals before version 5 do not have them. */
+  readonly failing?: readonly SeedGroup[] | undefined;
+}
+
+/** The seeds of runs that failed in the same way. */
+export interface SeedGroup {
+  /** The `identity` of a reported failure, the `signature` of a known one, or neither. */
+  readonly identity: string;
+  readonly seeds: readonly bigint[];
+}
+
+export function addSeedGroups(
+  a: readonly SeedGroup[] = [],
+  b: readonly SeedGroup[] = [],
+): readonly SeedGroup[] {
+  const sum = new Map(a.map((group) => [group.identity, group]));
+  for (const { identity, seeds } of b) {
+    sum.set(identity, { identity, seeds: (sum.get(identity)?.seeds ?? []).concat(seeds) });
+  }
+  return [...sum.values()];
+}
+
+/** The failing runs that were only counted, in the order of their seeds. */
+export function withoutReported(
+  failing: readonly SeedGroup[] = [],
+  found: readonly FailureNote[] = [],
+): readonly SeedGroup[] {
+  const reported = new Set(found.map(({ seed }) => seed));
+  return failing
+    .map(({ identity, seeds }) => {
+      const others = seeds.filter((seed) => !reported.has(seed));
+      return { identity, seeds: others.toSorted((a, b) => Number(a - b)) };
+    })
+    .filter(({ seeds }) => seeds.length > 0)
+    .toSorted((a, b) => Number(a.seeds[0]! - b.seeds[0]!));
 }
 
 /** Everything needed to resume a campaign as if it had not been interrupted. Plain data. */
@@ -194,8 +297,10 @@ export interface FailureNote {
   readonly kind: Violation['kind'];
   /** The hash of the run. */
   readonly hash: string;
-  /** A digest of the failure's signature, to recognise duplicates. */
+  /** A digest of the failure's signature, by which trends follow it across changes of the code. */
   readonly signature: string;
+  /** A digest of its identity, to recognise duplicates. Journals before version 5 have none. */
+  readonly identity?: string | undefined;
   /** The path of the schedule file; null if it could not be written. */
   readonly artefact: string | null;
   /** The directory of the failure's files. Set by merging. */

@@ -1,11 +1,18 @@
 /** The worker side of a fuzz campaign: generates and executes its runs. */
+import { identityOf } from '../../../record/identity.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { outcomeOf, runSchedule, runToEnd, summarise, type RunResult } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { chunkedKind, type Runner, type ChunkedKind } from '../../engine/chunk.ts';
-import type { RunId } from '../../engine/kind.ts';
+import {
+  chunkedKind,
+  type Chunk,
+  type ChunkResult,
+  type Runner,
+  type ChunkedKind,
+} from '../../engine/chunk.ts';
+import type { JobKind, RunId } from '../../engine/kind.ts';
 import { seedAt, seedCount, type SeedSet } from '../../engine/seed-set.ts';
 import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
 import type { SeedResult } from '../../failures/failure.ts';
@@ -41,8 +48,7 @@ export const fuzzRuns: ChunkedKind<FuzzSpec, RunId, SeedResult, Totals> = {
   name: 'fuzz',
   isBatched: true,
   sourceOf: ({ runs }) => `seeds ${runs[0]!.seed}..${runs.at(-1)!.seed}`,
-  createRunner: (spec) =>
-    createFuzzRunner(withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {}), spec),
+  createRunner: (spec) => createFuzzRunner(scenarioOf(spec), spec),
   inspect({ result: { verdict, hash, violation, limit } }) {
     return {
       hash,
@@ -58,7 +64,37 @@ export const fuzzRuns: ChunkedKind<FuzzSpec, RunId, SeedResult, Totals> = {
   }),
 };
 
-export const fuzzJobs = chunkedKind(fuzzRuns);
+/** A failing run. `identity` is absent until it has been diagnosed. */
+export type FailingSeed = SeedResult & { readonly identity?: string };
+
+export type FuzzResult = ChunkResult<FailingSeed, Totals>;
+
+/** Runs to execute, or no runs and an earlier result whose failures are to be diagnosed. */
+export interface FuzzJob extends Chunk<RunId> {
+  readonly diagnose?: FuzzResult;
+}
+
+const chunks = chunkedKind(fuzzRuns);
+
+export const fuzzJobs: JobKind<FuzzSpec, FuzzJob, FuzzResult> = {
+  ...chunks,
+  sourceOf: (job) => chunks.sourceOf({ runs: job.diagnose?.failures ?? job.runs }),
+  run: (spec, job) => (job.diagnose ? withIdentities(spec, job.diagnose) : chunks.run(spec, job)),
+};
+
+function withIdentities(spec: FuzzSpec, chunk: FuzzResult): FuzzResult {
+  const scenario = scenarioOf(spec);
+  const failures = chunk.failures.map(({ seed, peers, result }) => {
+    const { schedule } = generateRun(scenario, spec, seed);
+    const run = { violation: result.violation!, events: result.events };
+    return { seed, peers, result, identity: identityOf(scenario.peer, schedule, run) };
+  });
+  return { ...chunk, failures };
+}
+
+function scenarioOf({ scenario, rules = {} }: FuzzSpec): Scenario {
+  return withCheckChoice(registeredScenario(scenario), rules);
+}
 
 /** Executes the runs of `scenario`. */
 export function createFuzzRunner(
