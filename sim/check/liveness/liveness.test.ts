@@ -117,3 +117,21 @@ test('a server that catches up at the last moment gets time to learn of the comm
   expect(closing(now.stored)).toBe(false);
   expect(closing(now.stored.map((index) => index - 1))).toBe(true);
 });
+
+test('a cluster that has elected leaders since the faults is not said to have had none', () => {
+  const config = { ...SHORT, healAtUs: 0 };
+  const codes = [0, 1, 20].map((elected) => {
+    const world = simulate({ peer: raft, seed: { high: 0, low: 1 }, config, faults: [] });
+    const atHeal = recoveryProgress(world);
+    for (let term = 1; term <= elected; term++) world.ledger.leaders.set(term, 1);
+    const { size, nodes, ledger } = world;
+    const end = { config, size, nodes, ledger, nowUs: config.durationUs };
+    const extended = recoveryProgress(world, atHeal);
+    return [atHeal, extended].map((each) => checkLiveness(end, 0, each, 0, 0).violation?.code);
+  });
+  expect(codes).toEqual([
+    ['no-leader', 'no-leader'],
+    ['leader-lost', 'leader-lost'],
+    ['leaders-change', 'leader-lost'],
+  ]);
+});

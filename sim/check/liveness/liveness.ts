@@ -9,6 +9,7 @@
  */
 import {
   NONE,
+  type Peer,
   type PeerId,
   type Us,
   type Configuration,
@@ -46,6 +47,7 @@ export interface RecoveringWorld {
   readonly size: number;
   readonly nowUs: Us;
   readonly ledger: Ledger;
+  readonly peer?: Pick<Peer, 'storage'>;
   /** By peer id; slot 0 is a placeholder. */
   readonly nodes: readonly (NodeFacts & {
     readonly service: { readonly appliedIndex: number };
@@ -57,16 +59,20 @@ export interface Progress {
   readonly committed: number;
   /** The number of terms that have had a leader. */
   readonly leaderships: number;
+  /** That number when the faults stopped. */
+  readonly leadershipsAtHeal: number;
   /** Applied indices, by peer id. */
   readonly applied: readonly number[];
   /** Last indices on disk, by peer id. */
   readonly stored: readonly number[];
 }
 
-export function recoveryProgress(world: RecoveringWorld): Progress {
+/** `earlier` is the previous progress in this heal phase, if there is one. */
+export function recoveryProgress(world: RecoveringWorld, earlier?: Progress): Progress {
   return {
     committed: world.ledger.committedIndex,
     leaderships: world.ledger.leaders.size,
+    leadershipsAtHeal: earlier?.leadershipsAtHeal ?? world.ledger.leaders.size,
     applied: world.nodes.map((node) => node.service.appliedIndex),
     stored: world.nodes.map(storedIndex),
   };
@@ -117,9 +123,16 @@ function whatIsMissing(
   const ids = liveServers(world);
   const afterMs = Math.round((world.nowUs - healedUs) / 1000);
   const leader = findLeader(world);
+  const leaderships = ledger.leaders.size - earlier.leadershipsAtHeal;
+  // What else is missing while leaders keep changing depends on the moment at which the run ends.
+  const unstable: Missing | null =
+    ledger.leaders.size - earlier.leaderships > MAX_LEADERSHIPS
+      ? { code: 'leaders-change', facts: { afterMs, leaderships } }
+      : null;
   if (leader === 0) {
     const facts = { afterMs, servers: serverStates(world) };
-    return { missing: { code: 'no-leader', facts }, closing: false };
+    if (leaderships === 0) return lacking({ code: 'no-leader', facts });
+    return lacking(unstable ?? { code: 'leader-lost', facts: { ...facts, leaderships } });
   }
   if (index === 0) {
     // A leader must replicate its inherited tail before it can commit, so growing logs count as
@@ -131,7 +144,7 @@ function whatIsMissing(
     const progresses = (id: PeerId): boolean => changing.includes(id) || complete.includes(id);
     const facts = { afterMs, leader, servers: serverStates(world) };
     return {
-      missing: { code: 'not-committed', facts },
+      missing: unstable ?? { code: 'not-committed', facts },
       closing:
         ledger.committedIndex > earlier.committed ||
         (changing.length > 0 && isQuorum(configuration, progresses)),
@@ -144,18 +157,16 @@ function whatIsMissing(
     (id) => members.includes(id) && nodes[id]!.service.appliedIndex < index,
   );
   if (behind.length === 0) {
-    const leaderships = ledger.leaders.size - earlier.leaderships;
-    const isSteady = leaderships <= MAX_LEADERSHIPS;
     // A joint configuration is only an intermediate step, which the leader must complete.
     const isJoint = configuration.outgoing.length > 0;
-    if (!isSteady) return lacking({ code: 'leaders-change', facts: { afterMs, leaderships } });
+    if (unstable !== null) return lacking(unstable);
     if (isJoint) return lacking({ code: 'still-joint', facts: { afterMs, leader, configuration } });
     return { missing: null, closing: false };
   }
   const { committedIndex } = ledger;
   const facts = { afterMs, behind, index, committedIndex, servers: serverStates(world) };
   return {
-    missing: { code: 'not-applied', facts },
+    missing: unstable ?? { code: 'not-applied', facts },
     // A long log may be fully replicated a moment before any of it is known to be committed.
     closing: behind.every((id) => {
       const node = nodes[id]!;
@@ -231,12 +242,13 @@ export function findLeader(world: RecoveringWorld): number {
   return leader;
 }
 
-function serverStates({ config, nodes }: RecoveringWorld): ServerState[] {
+function serverStates({ config, nodes, peer }: RecoveringWorld): ServerState[] {
   const { lostForGood = [] } = config;
   return nodes.slice(1).map(({ id, up, view: { role, term, votedFor, commitIndex, log } }) => {
     const { lastIndex, lastTerm } = log;
     const does = lostForGood.includes(id) ? 'lost for good' : up ? role : 'down';
-    return { id, does, term, votedFor, lastIndex, lastTerm, commitIndex };
+    const state = { id, does, term, votedFor, lastIndex, lastTerm, commitIndex } as const;
+    return peer?.storage === 'hidden' ? { ...state, isHidden: true } : state;
   });
 }
 
@@ -249,6 +261,8 @@ export interface ServerState {
   readonly lastIndex: number;
   readonly lastTerm: number;
   readonly commitIndex: number;
+  /** Set if the view shows only applied entries, and possibly no vote. */
+  readonly isHidden?: true;
 }
 
 /** The ways in which a cluster can fail to recover within `afterMs` of the last fault. */
@@ -256,6 +270,10 @@ const MISSING = {
   'no-leader': breach<{ afterMs: number; servers: readonly ServerState[] }>({
     words: ({ afterMs, servers }) =>
       `no leader ${afterMs} ms after all faults had stopped (${describeServers(servers)})`,
+  }),
+  'leader-lost': breach<{ afterMs: number; leaderships: number; servers: readonly ServerState[] }>({
+    words: ({ afterMs, leaderships, servers }) =>
+      `${leaderships === 1 ? 'a leader was' : `${leaderships} leaders were`} elected after all faults had stopped, but none was in office ${afterMs} ms after the last fault (${describeServers(servers)})`,
   }),
   'not-committed': breach<{
     afterMs: number;
@@ -329,10 +347,12 @@ export const livenessAfterHeal: Property = {
 
 function describeServers(servers: readonly ServerState[]): string {
   return servers
-    .map(({ id, does, term, votedFor, lastIndex, lastTerm, commitIndex }) => {
+    .map(({ id, does, term, votedFor, lastIndex, lastTerm, commitIndex, isHidden }) => {
       if (does === 'lost for good') return `${peerName(id)} lost for good`;
+      if (isHidden) return `${peerName(id)} ${does} t${term} applied ${lastIndex}`;
+      const last = lastIndex > 0 && lastTerm === 0 ? lastIndex : `${lastIndex}/${lastTerm}`;
       const vote = votedFor === NONE ? 'no vote' : `vote ${peerName(votedFor)}`;
-      return `${peerName(id)} ${does} t${term} ${vote} last ${lastIndex}/${lastTerm} commit ${commitIndex}`;
+      return `${peerName(id)} ${does} t${term} ${vote} last ${last} commit ${commitIndex}`;
     })
     .join('; ');
 }
