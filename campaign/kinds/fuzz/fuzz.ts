@@ -12,6 +12,7 @@ import {
   type EngineState,
 } from '../../engine/campaign.ts';
 import { chunkAt, type Chunk } from '../../engine/chunk.ts';
+import { catchUserError } from '../../engine/errors.ts';
 import { identityDigest, signatureDigest } from '../../engine/failure-log.ts';
 import type { JobFindings, Plan, Progress, RunId, LimitNote } from '../../engine/kind.ts';
 import { addRun, NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.ts';
@@ -105,10 +106,12 @@ function diagnosing(workers: FuzzWorkers): FuzzWorkers {
   let isBroken = false;
   async function diagnose(result: FuzzResult): Promise<FuzzResult> {
     if (isBroken || result.failures.length === 0) return result;
-    return workers.run({ runs: [], diagnose: result }).catch(() => {
+    const done = await catchUserError(workers.run({ runs: [], diagnose: result.failures }));
+    if (done instanceof RaftSimError) {
       isBroken = true;
       return result;
-    });
+    }
+    return { ...result, failures: result.failures.map((each, i) => done.failures[i] ?? each) };
   }
   async function runBatch(jobs: readonly FuzzJob[]): Promise<(FuzzResult | RaftSimError)[]> {
     const results = [];

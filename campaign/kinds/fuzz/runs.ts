@@ -69,27 +69,33 @@ export type FailingSeed = SeedResult & { readonly identity?: string };
 
 export type FuzzResult = ChunkResult<FailingSeed, Totals>;
 
-/** Runs to execute, or no runs and an earlier result whose failures are to be diagnosed. */
+/** Runs to execute, or no runs and earlier failures to return with their identities. */
 export interface FuzzJob extends Chunk<RunId> {
-  readonly diagnose?: FuzzResult;
+  readonly diagnose?: readonly SeedResult[];
 }
 
 const chunks = chunkedKind(fuzzRuns);
 
 export const fuzzJobs: JobKind<FuzzSpec, FuzzJob, FuzzResult> = {
   ...chunks,
-  sourceOf: (job) => chunks.sourceOf({ runs: job.diagnose?.failures ?? job.runs }),
-  run: (spec, job) => (job.diagnose ? withIdentities(spec, job.diagnose) : chunks.run(spec, job)),
+  sourceOf: ({ runs, diagnose }) => chunks.sourceOf({ runs: diagnose ?? runs }),
+  async run(spec, job) {
+    const result = await chunks.run(spec, job);
+    return {
+      ...result,
+      failures: job.diagnose?.map((each) => withIdentity(spec, each)) ?? result.failures,
+    };
+  },
 };
 
-function withIdentities(spec: FuzzSpec, chunk: FuzzResult): FuzzResult {
+function withIdentity(spec: FuzzSpec, failure: SeedResult): FailingSeed {
   const scenario = scenarioOf(spec);
-  const failures = chunk.failures.map(({ seed, peers, result }) => {
-    const { schedule } = generateRun(scenario, spec, seed);
-    const run = { violation: result.violation!, events: result.events };
-    return { seed, peers, result, identity: identityOf(scenario.peer, schedule, run) };
-  });
-  return { ...chunk, failures };
+  const { schedule } = generateRun(scenario, spec, failure.seed);
+  const { violation, events } = failure.result;
+  return {
+    ...failure,
+    identity: identityOf(scenario.peer, schedule, { violation: violation!, events }),
+  };
 }
 
 function scenarioOf({ scenario, rules = {} }: FuzzSpec): Scenario {

@@ -64,12 +64,12 @@ ciTest('merged shards count the same known failures as one campaign', async () =
   expect(merged.code).toBe(0);
 });
 
-test('a known failure that no longer fails is an error', async () => {
+test('a known failure that no longer fails is reported and skipped', async () => {
   const fixed = join(folder, 'fixed');
   mkdirSync(fixed);
   const file = JSON.parse(readFileSync(join(found, files[0]!), 'utf8'));
   writeFileSync(join(fixed, 'gone.json'), JSON.stringify({ ...file, decisions: [] }));
-  const { code, err } = await fuzz('--known', fixed);
-  expect(err.replaceAll(/\s+/g, ' ')).toContain('gone.json: found no violation');
-  expect(code).toBe(2);
+  const { code, out, err } = await fuzz('--known', fixed);
+  expect((out + err).replaceAll(/\s+/g, ' ')).toContain('gone.json, which no longer fails');
+  expect(code).toBe(1);
 });
