@@ -1,0 +1,43 @@
+/**
+ * What all threads of this process know about their waits for external programs. A thread that
+ * waits is blocked in a system call, where no message, inspector or `terminate()` reaches it.
+ */
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+
+const KEY = 'raft-sim program waits';
+const MAX_INT32 = 2 ** 31 - 1;
+
+// Threads inherit the environment data of the thread that starts them.
+const cells =
+  (getEnvironmentData(KEY) as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(12));
+setEnvironmentData(KEY, cells);
+
+/** The timeout that the command line gives, in milliseconds; 0 if it gives none. */
+const patience = cells.subarray(0, 1);
+
+/**
+ * One counter, which advances while some thread waits for a program. Such a wait has its own
+ * timeout, so a watchdog must count it as progress.
+ */
+export const programWaitTicks = cells.subarray(1, 2);
+
+/** One counter, which {@link abandonProgramWaits} advances. */
+export const abandonedWaits = cells.subarray(2, 3);
+
+/** Overrides the timeouts of all programs. 0 waits forever, and undefined restores their own. */
+export function setProgramPatience(ms: number | undefined): void {
+  patience[0] = ms === undefined ? 0 : Math.min(Math.ceil(ms) || MAX_INT32, MAX_INT32);
+}
+
+/** The timeout that overrides those of all programs, in milliseconds; undefined if none does. */
+export function programPatienceMs(): number | undefined {
+  return patience[0] || undefined;
+}
+
+/**
+ * Kills every program that a thread is waiting for, within a second, so that the thread can be
+ * terminated. The results of all jobs that are running must be discarded.
+ */
+export function abandonProgramWaits(): void {
+  Atomics.add(abandonedWaits, 0, 1);
+}
