@@ -1,13 +1,14 @@
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { exportNamed } from '../../record/exports/index.ts';
 import { traceOf } from '../../record/exports/trace/from-recording.ts';
 import { recordingOfTrace } from '../../record/exports/trace/stored/recording.ts';
 import { Recording } from '../../record/recording.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { runProgramAlone } from '../program.ts';
+import { PACKAGE, runProgramAlone, SOURCES } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 test.each([
@@ -37,4 +38,33 @@ test("a user's peer keeps its code digest, on which merge and --since depend", a
   expect(peerIn(join(cwd, 'failures', name!))).toEqual(
     peerIn(new URL('stored/f7a05a6/lab-run.json', import.meta.url)),
   );
+});
+
+describe('the project of 57d5cfd6', () => {
+  function copyProject(): string {
+    const cwd = temporaryFolder();
+    cpSync(new URL('stored/57d5cfd6/project', import.meta.url), cwd, { recursive: true });
+    mkdirSync(join(cwd, 'node_modules'));
+    symlinkSync(PACKAGE, join(cwd, 'node_modules/raft-sim'));
+    return cwd;
+  }
+
+  test('its saved test fails with the bug, and passes after the fix', () => {
+    const cwd = copyProject();
+    const args = [...SOURCES.slice(0, 2), 'regressions/votes-twice.test.ts'];
+    const runTest = () => spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+    expect(runTest()).toMatchObject({ status: 1, stdout: expect.stringMatching(/violation/i) });
+    const peer = join(cwd, 'peer.ts');
+    writeFileSync(peer, readFileSync(peer, 'utf8').replace('mayVoteFor: () => true', ''));
+    expect(runTest()).toMatchObject({ status: 0, stdout: expect.stringContaining('pass 1') });
+  });
+
+  test('its shards merge', async () => {
+    const cwd = copyProject();
+    const args = ['merge', 'results', '--peer', 'peer.ts', '--regressions', temporaryFolder()];
+    expect(await runProgramAlone(args, { cwd })).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('4 runs'),
+    });
+  });
 });

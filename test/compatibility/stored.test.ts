@@ -22,6 +22,7 @@ import { ENGINE_SEMANTICS, FORMAT_VERSION } from '../../sim/schedule/file/schedu
 import { edit } from '../journals.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { tierOf } from '../tier.ts';
+import { ciTest } from '../tiered-test.ts';
 import { withoutSpeed } from '../timeless.ts';
 import make from './stored/idle-raft.ts';
 
@@ -34,7 +35,7 @@ const NO_CORPUS = ['--regressions', temporaryFolder()];
 const stored = (name: string) => join(STORED, name);
 const named = (pattern: RegExp) => FILES.filter((name) => pattern.test(name));
 /** The check tier skips these files, which take thousands of events to replay. */
-const SLOW = /^f7a05a6.(start|window|schedule)|^(0489697|cb26ade).schedule/;
+const SLOW = /^(f7a05a6|57d5cfd6).(start|window|schedule)|^(0489697|cb26ade).schedule/;
 const sampled = (pattern: RegExp) =>
   named(pattern).filter((name) => tierOf() !== 'check' || !SLOW.test(name));
 const read = (path: string) => readFileSync(path, 'utf8');
@@ -253,43 +254,46 @@ describe('campaigns with older engine semantics', () => {
   });
 });
 
-describe('campaigns of f7a05a6', () => {
+describe.each([
+  ['f7a05a6', '0.1.0', '--scenario portfolio ', test],
+  ['57d5cfd6', '0.4.0', '', ciTest],
+])('campaigns of %s', (release, version, scenario, test) => {
   test('a journal resumes to the report of the uninterrupted campaign', async () => {
-    const folder = copyOf('f7a05a6/interrupted');
+    const folder = copyOf(`${release}/interrupted`);
     const { out } = await cli(
       'fuzz --jobs 1 --reporter json --resume --failures',
       folder,
       ...NO_CORPUS,
     );
-    const old = json(stored('f7a05a6/report.json'));
+    const old = json(stored(`${release}/report.json`));
     expect(JSON.parse(out)).toMatchObject({ hash: old.hash, counts: old.counts, exitCode: 1 });
     expectFieldsOf(old, JSON.parse(out));
   });
 
   test.each([
     ['fuzz', `${CANARY} --seeds 1..4`, 1, /Vote Once.*4 runs/s],
-    ['coverage', '--scenario portfolio --peers 3 --seeds 1..4', 0, /4 runs/],
+    ['coverage', `${scenario}--peers 3 --seeds 1..4`, 0, /4 runs/],
     ['lab', 'TestInitialElection2A --seeds 1..2', 0, /2 runs/],
     ['bugs', 'double-vote --strategy uniform --repeat 2', 0, /double-vote/],
     ['crash-points', '1 --scenario calm --peers 3 --decisions 20 --limit 2', 0, /2 of/],
   ])('%s shards merge, also after one is run again', async (kind, flags, code, text) => {
-    const folder = copyOf(`f7a05a6/shards/${kind}`);
+    const folder = copyOf(`${release}/shards/${kind}`);
     const corpus = kind === 'fuzz' ? NO_CORPUS : [];
     const before = await cli('merge', folder, ...corpus);
     expect(before).toMatchObject({ code, out: expect.stringMatching(text) });
     await cli(`${kind} ${flags} --shard 2/2 --results`, folder, ...corpus);
     const versions = journalsIn(folder).map((path) => String(json(path).engine.version));
-    expect(versions.toSorted()).toEqual(['0.1.0', packageVersion()]);
+    expect(versions.toSorted()).toEqual([version, packageVersion()]);
     const after = await cli('merge', folder, ...corpus);
     const untimed = (out: string) => withoutSpeed(out).replace(/Seconds a hunt.*/, '');
     expect([after.code, untimed(after.out)]).toEqual([code, untimed(before.out)]);
   });
 
   test('trends reads the history as before, and --since continues it', async () => {
-    const folder = copyOf('f7a05a6/history');
+    const folder = copyOf(`${release}/history`);
     const path = join(folder, 'trends.json');
     await cli('trends --json', path, folder);
-    const old = json(stored('f7a05a6/trends.json'));
+    const old = json(stored(`${release}/trends.json`));
     expect(JSON.parse(read(path).replaceAll(folder, 'history'))).toMatchObject(old);
     const { err } = await cli(`fuzz ${CANARY} --max-failures 1 --since`, folder, ...NO_CORPUS);
     expect(err).toContain('from seed 5 (earlier seeds were tested with the same code)');

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Usage: write.sh CLONE NAME
-# Writes the fixtures in NAME/ with the raft-sim in CLONE, which must have its dependencies.
+# Writes the fixtures in NAME/ with the raft-sim in CLONE, which must have its dependencies,
+# and from 57d5cfd6 on must be built.
 set -eu
 clone=$(cd "$1" && pwd)
 name=$2
@@ -8,9 +9,10 @@ stored=$(cd "$(dirname "$0")" && pwd)
 mkdir "$stored/$name"
 # Outside a repository, results do not record an unrelated commit.
 work=$(mktemp -d)
-trap 'rm -f "$work/idle-raft.ts"; cp -r "$work/." "$stored/$name"; rm -r "$work"' EXIT
+trap 'rm -rf "$work/idle-raft.ts" "$work/project/node_modules"; cp -r "$work/." "$stored/$name"; rm -r "$work"' EXIT
 cd "$work"
 program=(node --import "$clone/node_modules/tsx/dist/loader.mjs" "$clone/cli/main.ts")
+[ ! -f "$clone/dist/cli/main.js" ] || program=(node "$clone/dist/cli/main.js")
 
 # Exit code 1 is a violation, which most of these commands are meant to find.
 sim() { "${program[@]}" "$@" || [ $? = 1 ]; }
@@ -65,4 +67,24 @@ done
 sim fuzz "${canary[@]}" --jobs 1 --max-failures 1 --since history
 sim trends history --json trends.json
 sim fuzz "${canary[@]}" --jobs 1 --seeds 1..60 --max-failures 100 --failures found --reporter json=report.json
+rm -r found
+[ "$name" != f7a05a6 ] || exit 0
+
+# A user's project: a saved regression with its test, and passing results of the user's own peer.
+mkdir -p project/node_modules
+cd project
+ln -s "$clone" node_modules/raft-sim
+echo '{ "type": "module" }' > package.json
+cat > peer.ts <<'END'
+import { createRaftPeer } from 'raft-sim/raft';
+
+export default createRaftPeer({});
+export const votesTwice = createRaftPeer({ mayVoteFor: () => true });
+END
+own=(--scenario portfolio --peers 3 --jobs 1)
+for shard in 1/2 2/2; do
+  sim fuzz --peer peer.ts "${own[@]}" --seeds 1..4 --shard $shard
+done
+sim fuzz --peer peer.ts#votesTwice "${own[@]}" --seeds 1..20 --failures found
+sim save found/.shrunk/*.json --peer peer.ts#votesTwice --as votes-twice --directory regressions
 rm -r found
