@@ -13,5 +13,6 @@ export default function buildProgram(): void {
   copyFileSync('package.json', join(folder, 'package.json'));
   cpSync('cli/templates', join(folder, 'cli/templates'), { recursive: true });
   cpSync('host/go', join(folder, 'host/go'), { recursive: true });
+  cpSync('lab/go/guest', join(folder, 'lab/go/guest'), { recursive: true });
   process.env['TEST_PROGRAM'] = folder;
 }

@@ -26,17 +26,19 @@ export interface ProgramOptions {
   readonly cwd?: string;
   /** Runs the sources through tsx, which takes seconds to start. */
   readonly fromSources?: boolean;
+  /** Variables in addition to PATH, TMPDIR and NO_COLOR. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 export type Program = ChildProcessByStdio<null, Readable, Readable>;
 
 /** Starts `raft-sim ...args`, without colours and without anything on stdin. */
 export function startProgram(args: readonly string[], options: ProgramOptions = {}): Program {
-  const { cwd, fromSources } = options;
+  const { cwd, fromSources, env } = options;
   const program = fromSources === true ? SOURCES : [MAIN];
   return spawn(process.execPath, [...program, ...args], {
     ...(cwd === undefined ? {} : { cwd }),
-    env: { PATH: process.env['PATH'] ?? '', TMPDIR: process.env['TMPDIR'], NO_COLOR: '1' },
+    env: { PATH: process.env['PATH'] ?? '', TMPDIR: process.env['TMPDIR'], NO_COLOR: '1', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
 }

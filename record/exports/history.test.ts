@@ -93,9 +93,9 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
     if (!isWalk) expect(ok).toBe(answers.length);
   });
 
-  test('the log order is consistent with what clients observed', () => {
-    // This need not hold for a broken peer.
-    if (recording.violation !== null) return;
+  // This need not hold for a broken peer.
+  const testIfPassed = recording.violation === null ? test : test.skip;
+  testIfPassed('the log order is consistent with what clients observed', () => {
     expect(contradictions(operations)).toEqual([]);
     for (const { end, index } of operations) {
       if (end === 'ok') expect(index).toBeGreaterThan(0);

@@ -6,6 +6,9 @@ import { temporaryFolder } from '../../../test/temporary-folder.ts';
 const version = spawnSync('go', ['env', 'GOVERSION', 'GOCACHE'], { encoding: 'utf8' });
 const [release = '', goCache = ''] = (version.stdout ?? '').split('\n');
 
+/** Lets a process without a home directory use Go's cache. */
+export const GO_ENVIRONMENT = { GOCACHE: goCache };
+
 /** With GO_LAB_TESTS set, a missing Go makes the tests fail instead. */
 export const describeWithGo =
   Number(/go1\.(\d+)/.exec(release)?.[1]) >= 24 || process.env['GO_LAB_TESTS']
