@@ -9,9 +9,8 @@ import { argumentsOf, isObject } from '../lib/arguments.ts';
 import { printable, RaftSimError } from '../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
 import { printCounterexample } from '../record/counterexample/print.ts';
-import { buildCounterexample } from '../record/counterexample/counterexample.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
-import { shrink } from '../search/shrink/shrink.ts';
+import { DEFAULT_BUDGET, shrinkIfPossible } from '../search/shrink/driver.ts';
 import { checkResults, type CheckResult } from '../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../sim/check/invariants/rules.ts';
 import { signatureOf } from '../sim/check/signature.ts';
@@ -79,7 +78,6 @@ export interface Counterexample {
 }
 
 const DEFAULT_RUNS = 100;
-const DEFAULT_SHRINK_RUNS = 400;
 
 /**
  * Runs `peer` with many seeds, each as `run` does, and shrinks the failures. It is synchronous and
@@ -101,7 +99,7 @@ export function fuzz<S, M extends PeerMessage>(
   const check = argumentsOf('fuzz').integer('maxFailures', maxFailures, 1);
   const isBudget = typeof budget === 'boolean' || (Number.isInteger(budget) && budget >= 1);
   check.that('shrink', budget, isBudget, 'true, false or an integer of at least 1');
-  const shrinkRuns = budget === true ? DEFAULT_SHRINK_RUNS : Number(budget);
+  const shrinkRuns = budget === true ? undefined : Number(budget);
   const seeds = chosenSeeds(options);
   return withScenario('fuzz', peer, options, (scenario) => {
     const result = runSeeds(scenario, options, { seeds, maxFailures, shrinkRuns });
@@ -139,8 +137,8 @@ function* range(first: bigint, last: bigint): Generator<bigint> {
 interface Campaign {
   readonly seeds: Iterable<bigint>;
   readonly maxFailures: number;
-  /** 0 disables shrinking. */
-  readonly shrinkRuns: number;
+  /** 0 disables shrinking; undefined selects the default budget. */
+  readonly shrinkRuns: number | undefined;
 }
 
 type Findings = Omit<FuzzResult, 'summary'>;
@@ -172,7 +170,7 @@ function runSeeds(
     violations++;
     const signature = signatureOf(violation);
     if (failures.has(signature)) continue;
-    const canShrink = shrinkRuns > 0 && outcome.violation !== null;
+    const canShrink = shrinkRuns !== 0 && outcome.violation !== null;
     const shrunk = canShrink ? shrinkFailure(peer, schedule, shrinkRuns) : null;
     failures.set(signature, { seed, violation, schedule, shrunk });
     if (failures.size >= maxFailures) break;
@@ -221,21 +219,11 @@ function repeat(
   });
 }
 
-function shrinkFailure(peer: Peer, failing: Schedule, maxRuns: number): Counterexample | null {
-  try {
-    const result = shrink(peer, failing, maxRuns);
-    if (result === null) return null;
-    const { schedule, violation } = result.best;
-    return {
-      schedule,
-      violation,
-      text: printCounterexample(buildCounterexample(peer, schedule)).join('\n'),
-    };
-  } catch (error) {
-    // The violation must be reported even if it cannot be shrunk.
-    if (error instanceof RaftSimError) return null;
-    throw error;
-  }
+function shrinkFailure(peer: Peer, failing: Schedule, runs?: number): Counterexample | null {
+  const shrunk = shrinkIfPossible(peer, failing, runs === undefined ? DEFAULT_BUDGET : { runs });
+  if (shrunk === null) return null;
+  const { schedule, violation } = shrunk.result.best;
+  return { schedule, violation, text: printCounterexample(shrunk.story).join('\n') };
 }
 
 function formatSummary(result: Findings, scenario: Scenario, options: ScenarioOptions): string {

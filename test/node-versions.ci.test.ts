@@ -2,7 +2,8 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { shrinkFailure } from '../campaign/failures/shrink-failure.ts';
+import { saveRun } from '../project/files/recorded-run.ts';
+import { shrink } from '../search/shrink/shrink.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { parseSeed } from '../sim/random/choose.ts';
 import { nodeBinary } from './node-binaries.ts';
@@ -27,22 +28,13 @@ const FAILING = leading(
 const directory = temporaryFolder();
 const fileOf = (scenario: string): string => join(directory, `${scenario}.json`);
 
-beforeAll(async () => {
+beforeAll(() => {
   for (const [scenarioName, digits] of FAILING) {
     const scenario = scenarioNamed(scenarioName)!;
     const seed = parseSeed(digits)!;
-    await shrinkFailure(
-      {
-        scenario,
-        schedule: { scenario: scenarioName, seed, ...scenario.draw(seed, 5) },
-        source: scenarioName,
-        output: fileOf(scenarioName),
-        maxRuns: 300,
-        timeMs: undefined,
-        resume: false,
-      },
-      { nowMs: () => 0, interrupt: new AbortController().signal, onProgress: () => undefined },
-    );
+    const schedule = { scenario: scenarioName, seed, ...scenario.draw(seed, 5) };
+    const { best } = shrink(scenario.peer, schedule, 300)!;
+    saveRun(scenario.peer, best.schedule, fileOf(scenarioName));
   }
 });
 

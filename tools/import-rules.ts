@@ -156,6 +156,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'record',
     'search',
     'debugger',
+    'explorer',
     'scenarios',
     'lab',
     'deprecated/scenarios',

@@ -3,6 +3,7 @@
  * order but are processed in job order, so the outcome does not depend on the number of workers.
  */
 import { RaftSimError } from '../../lib/errors.ts';
+import { Abandoned } from '../watchdog/watchdog.ts';
 import { FailureLog } from './failure-log.ts';
 import type { DivergentRun, LimitNote, Plan, Progress } from './kind.ts';
 import type { Workers } from './workers.ts';
@@ -50,6 +51,8 @@ export interface CampaignHost<Report = never> {
   onProgress(progress: Progress): void;
   /** Called in job order. */
   onFailure?(report: Report): void;
+  /** Called after `onFailure`, once the report has the details that a rerun gives. */
+  onConfirmed?(report: Report): void;
 }
 
 /** The result of a campaign, including the work done before an interruption. */
@@ -161,6 +164,10 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   }
 
   async process(result: R | RaftSimError): Promise<boolean> {
+    if (result instanceof Abandoned) {
+      this.endedBy ??= 'interrupt';
+      return false;
+    }
     if (result instanceof RaftSimError) this.failures.error ??= result;
     else await this.add(result);
     if (this.failures.error !== null) this.endedBy = 'error';
@@ -177,7 +184,8 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     if (this.limits.filter(({ isLost }) => isLost).length >= MAX_LOST) this.endedBy ??= 'failures';
     if (divergences.length > 0) await this.addDivergences(divergences);
     for (const failure of found) {
-      await failures.add(plan.signatureOf(failure), () => plan.triage(failure));
+      await failures.add(plan.signatureOf(failure), () => plan.triage(failure), async (report) => {
+ await plan.confirm?.(report).finally(() => this.host.onConfirmed?.(report)); });
       if (failures.isFull) this.endedBy ??= 'failures';
     }
     const isSound = failures.error === null && this.divergences.length === 0;

@@ -122,6 +122,8 @@ export interface Plan<J, R, F, Report> {
   signatureOf(failure: F): string;
   /** Reruns a failure and builds its report. Rejects with RaftSimError if it does not reproduce. */
   triage(failure: F): Report | Promise<Report>;
+  /** Completes a report after it has been announced, by running the peer again. */
+  confirm?(report: Report): Promise<void>;
   /** Finds the first output that differs between two runs. For kinds that repeat runs. */
   findDivergence?(run: RunId): RunDivergence | null | Promise<RunDivergence | null>;
 }

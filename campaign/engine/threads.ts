@@ -1,19 +1,28 @@
 /** The pool of worker threads, each under a watchdog. */
+import { setMaxListeners } from 'node:events';
+import { BroadcastChannel } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import { workerUrl } from '../../project/config/library.ts';
 import { unpack, strayError, type Delivery } from './errors.ts';
 import { createStatus, readStatus, type WorkerStatus } from '../watchdog/status.ts';
-import { startWatchdog, WorkerLost, type Loss } from '../watchdog/watchdog.ts';
+import {
+  Abandoned,
+  abandonSignal,
+  startWatchdog,
+  WorkerLost,
+  type Loss,
+  type RunBounds,
+} from '../watchdog/watchdog.ts';
 
 const WORKER_HEAP_MB = 2_048;
 
 export interface Threads<T> {
   /**
    * Performs a task on a free thread. `source` names the task in errors. Rejects with {@link
-   * WorkerLost} if the task hangs or runs out of memory, which is not a violation, and with any
-   * RaftSimError that the task throws.
+   * WorkerLost} if the task hangs or runs out of memory, which is not a violation, with {@link
+   * Abandoned} after an interrupt, and with any RaftSimError that the task throws.
    */
-  perform<R>(task: T, source: string): Promise<R>;
+  perform<R>(task: T, source: string, bounds?: RunBounds): Promise<R>;
   /** Terminates all threads immediately. */
   destroy(): Promise<void>;
 }
@@ -27,9 +36,25 @@ export function createThreads<T>(count: number): Threads<T> {
     resourceLimits: { maxOldGenerationSizeMb: WORKER_HEAP_MB },
   });
   return {
-    perform: (task, source) => perform(threads, task, source),
-    destroy: () => threads.destroy(),
+    perform: (task, source, bounds) => perform(threads, task, source, bounds),
+    destroy() {
+      const ids = threads.threads.map(({ threadId }) => threadId);
+      const destroyed = threads.destroy();
+      for (const id of ids) killPrograms(id);
+      return destroyed;
+    },
   };
+}
+
+/**
+ * A thread that waits for the answer of a program cannot be terminated until that program ends. Its
+ * supervisor (host/process/supervisor.ts) listens on this channel.
+ */
+function killPrograms(threadId: number): void {
+  const channel = new BroadcastChannel('raft-sim: terminating thread');
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is no window
+  channel.postMessage(threadId);
+  channel.close();
 }
 
 /** The message that a worker receives. */
@@ -42,22 +67,35 @@ async function perform<T, R>(
   threads: Piscina<WatchedTask<T>, Delivery<unknown>>,
   task: T,
   source: string,
+  bounds: RunBounds | undefined,
 ): Promise<R> {
+  const abandoned = abandonSignal();
+  if (abandoned.aborted) throw new Abandoned(source);
   const status = createStatus();
   const abort = new AbortController();
-  let loss: Loss | null = null;
-  const stopWatchdog = startWatchdog(status, (found) => {
-    loss = found;
-    // This terminates the worker, and the pool starts another.
+  const terminate = (): void => {
+    // The pool starts another worker.
     abort.abort();
-  });
+    const { threadId } = readStatus(status);
+    if (threadId !== 0) killPrograms(threadId);
+  };
+  let loss: Loss | null = null;
+  const onLost = (found: Loss): void => {
+    loss = found;
+    terminate();
+  };
+  const stopWatchdog = startWatchdog(status, onLost, bounds);
+  setMaxListeners(0, abandoned);
+  abandoned.addEventListener('abort', terminate);
   try {
     return unpack(await threads.run({ task, status }, { signal: abort.signal })) as R;
   } catch (error) {
+    if (abandoned.aborted) throw new Abandoned(source);
     if (isOutOfMemory(error)) loss ??= { stuckMs: null, location: null };
     if (loss !== null) throw new WorkerLost(source, readStatus(status).run, loss);
     throw strayError(error, source) ?? error;
   } finally {
+    abandoned.removeEventListener('abort', terminate);
     stopWatchdog();
   }
 }

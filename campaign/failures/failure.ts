@@ -1,32 +1,23 @@
 /**
- * Triages a failing run. Reruns it with recording, collects the last events and the active faults,
- * checks whether a local violation leads to an end-to-end one, and writes the schedule file.
+ * The report of a failing run. It is made, and its file written, without running the peer again, so
+ * that it can be announced whatever the peer does next. A rerun in a worker then completes it.
  */
-import type { Peer } from '../../contract/peer.ts';
+import { join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
-import {
-  decidedRun,
-  fileOfRun,
-  recordRun,
-  type RecordedRun,
-} from '../../project/files/recorded-run.ts';
-import { conflictOf, type Conflict } from '../../record/cause/conflict.ts';
-import { TraceLines } from '../../record/format/trace-lines.ts';
-import { Recording } from '../../record/recording.ts';
+import { fileOfRun, type DecidedRun } from '../../project/files/recorded-run.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
 import type { RunResult } from '../../sim/run.ts';
-import { withRules, type SimulationConfig } from '../../sim/schedule/config.ts';
+import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { catchUserError } from '../engine/errors.ts';
 import { toSeed } from '../engine/seeds.ts';
-import { findDivergence, nondeterminismError } from './nondeterminism.ts';
-
-const LINES_KEPT = 12;
+import { nondeterminismError } from './nondeterminism.ts';
+import { describeRerunError, rerun } from './rerun.ts';
 
 /** The result of one seed's run. Plain data. */
 export interface SeedResult {
@@ -35,39 +26,35 @@ export interface SeedResult {
   readonly result: RunResult;
 }
 
-/** The outcome of the same schedule when only end-to-end invariants are checked. */
-export interface EndToEndView {
-  /** The end-to-end (or liveness, or contract) violation, or null if the run ends without one. */
-  readonly violation: Violation | null;
-  readonly events: number;
-  readonly simulatedUs: number;
-}
-
+/** Plain data. {@link confirmFailure} sets the members that are not read-only. */
 export interface FailureReport {
   readonly scenario: string;
   readonly seed: bigint;
   /** The name of the regression that failed; undefined for a generated run. */
   readonly regression?: string | undefined;
+  /** Names the run in errors. */
+  readonly source: string;
   readonly peers: number;
   readonly schedule: Schedule;
-  readonly result: RunResult;
-  readonly violation: Violation;
-  /** The events that contradict each other, if any. */
-  readonly conflict: Conflict | null;
-  /** The last events, one line each. */
-  readonly lines: readonly string[];
-  /** The faults active at the end, from the timeline or from adversaries. */
-  readonly faultsInEffect: readonly Fault[];
   /** The configured conditions of the network, disks and clocks, described for the report. */
   readonly conditions: readonly string[];
-  /** Only for local violations. */
-  readonly endToEnd: EndToEndView | null;
+  readonly directory: string;
+  result: RunResult;
+  violation: Violation;
+  /** The violation that was found, if frozen values then showed that the peer is impure. */
+  replaces: Violation | null;
+  /** Why the run has not been repeated with the same result; null if it has. */
+  unconfirmed: string | null;
+  /** The last events, one line each. */
+  lines: readonly string[];
+  /** The faults active at the end, from the timeline or from adversaries. */
+  faultsInEffect: readonly Fault[];
   /** The path of the schedule file, or the reason why it could not be written. */
-  readonly artefact: string | null;
-  readonly artefactError: RaftSimError | null;
+  artefact: string | null;
+  artefactError: RaftSimError | null;
 }
 
-/** Triages a seed's failure. Throws as {@link reportFailure} does. */
+/** Reports a seed's failure, as {@link reportFailure} does. */
 export function triage(scenario: Scenario, finding: SeedResult, directory: string): FailureReport {
   const { peers, result } = finding;
   const seed = toSeed(finding.seed);
@@ -84,70 +71,93 @@ export interface FailingRun {
   readonly source: string;
 }
 
-/** Throws RaftSimError E_NONDETERMINISM if the rerun differs, and Error if the run did not fail. */
+/**
+ * Builds the report and writes its file. The file of a walk holds decisions, which only a rerun
+ * gives, so it is only named here. Throws Error if the run did not fail.
+ */
 export function reportFailure(
   scenario: Scenario,
-  run: FailingRun,
+  { schedule, result, source }: FailingRun,
   directory: string,
 ): FailureReport {
-  const { schedule, source } = run;
-  const trace = new TraceLines(completePeer(scenario.peer), { keep: LINES_KEPT });
-  const recorded = recordRun(scenario.peer, schedule, { trace });
-  // The rerun freezes values. A peer that mutates its input may have failed differently before.
-  const impure = recorded.result.violation?.kind === 'contract';
-  const result = impure ? recorded.result : run.result;
   const { violation } = result;
   if (violation === null) throw new Error('reportFailure: the run has no violation');
-  if (recorded.result.hash !== result.hash) {
-    throw nondeterminismError({
-      source,
-      first: describeOutcome(result),
-      second: describeOutcome(recorded.result),
-      parting: findDivergence(scenario.peer, schedule),
-    });
-  }
-  return {
+  const report: FailureReport = {
     scenario: scenario.name,
     seed: BigInt(formatSeed(schedule.seed)),
+    source,
     peers: schedule.config.peers,
     schedule,
+    conditions: describeConditions(schedule.config),
+    directory,
     result,
     violation,
-    conflict: conflictOfRun(scenario.peer, schedule, result),
-    lines: trace.lines(),
-    faultsInEffect: trace.faultsInEffect(),
-    conditions: describeConditions(schedule.config),
-    endToEnd: violation.kind === 'local' ? endToEndView(scenario, schedule) : null,
-    ...writeFailure(scenario, schedule, recorded, violation, directory),
+    replaces: null,
+    unconfirmed: 'it was not repeated',
+    lines: [],
+    faultsInEffect: [],
+    artefact: join(directory, failureFileName(violation.property, result.hash)),
+    artefactError: null,
   };
+  if (schedule.walk === undefined) {
+    write(scenario, report, { schedule, recorded: { result, checkpoints: [] } });
+  }
+  return report;
+}
+
+/**
+ * Repeats the run with frozen values, and completes `report` and its file. If the peer hangs or
+ * fails meanwhile, `report.unconfirmed` says so. Throws RaftSimError E_NONDETERMINISM if the rerun
+ * differs; the report and its file remain valid.
+ */
+export async function confirmFailure(scenario: Scenario, report: FailureReport): Promise<void> {
+  const { schedule, source, result: found } = report;
+  const subject = { scenario, source, events: found.events };
+  const again = await catchUserError(rerun(subject, 'record', schedule));
+  if (again instanceof RaftSimError) report.unconfirmed = describeRerunError(again);
+  else {
+    const { result } = again.recorded;
+    // A peer that mutates its input may have failed differently without frozen values.
+    if (result.violation?.kind === 'contract' && result.hash !== found.hash) {
+      Object.assign(report, { result, violation: result.violation, replaces: found.violation });
+    }
+    const isSame = result.hash === report.result.hash;
+    report.unconfirmed = isSame ? null : 'a second run differed';
+    if (isSame) Object.assign(report, again.end);
+    if (isSame && schedule.walk === undefined) write(scenario, report, again);
+  }
+  if (schedule.walk !== undefined) {
+    const strict = report.unconfirmed === null;
+    const run = { schedule, result: report.result, strict };
+    const decided = await catchUserError(rerun(subject, 'decide', run));
+    if (decided instanceof RaftSimError) {
+      Object.assign(report, { artefact: null, artefactError: decided });
+    } else write(scenario, report, decided);
+  }
+  if (again instanceof RaftSimError || report.unconfirmed === null) return;
+  const parting = await catchUserError(rerun(subject, 'findDivergence', schedule));
+  throw nondeterminismError({
+    source,
+    first: describeOutcome(found),
+    second: describeOutcome(again.recorded.result),
+    parting: parting instanceof RaftSimError ? null : parting,
+  });
 }
 
 function describeOutcome({ hash, events }: RunResult): string {
   return `hash ${hash} after ${events} events`;
 }
 
-function endToEndView(scenario: Scenario, schedule: Schedule): EndToEndView {
-  const config = withRules(schedule.config, { checks: 'end-to-end' });
-  const { result } = recordRun(scenario.peer, { ...schedule, config });
-  const { violation, events, simulatedUs } = result;
-  return { violation, events, simulatedUs };
-}
-
-function writeFailure(
-  scenario: Scenario,
-  schedule: Schedule,
-  recorded: RecordedRun,
-  violation: Violation,
-  directory: string,
-): Pick<FailureReport, 'artefact' | 'artefactError'> {
+function write({ peer }: Scenario, report: FailureReport, run: DecidedRun): void {
   try {
-    const run = decidedRun(scenario.peer, schedule, recorded);
-    const text = printScheduleFile(fileOfRun(scenario.peer, run.schedule, run.recorded));
-    const name = failureFileName(violation.property, run.recorded.result.hash);
-    return { artefact: writeArtefact(directory, name, text), artefactError: null };
+    const text = printScheduleFile(fileOfRun(peer, run.schedule, run.recorded));
+    const name = failureFileName(report.violation.property, report.result.hash);
+    report.artefact = writeArtefact(report.directory, name, text);
+    report.artefactError = null;
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
-    return { artefact: null, artefactError: error };
+    report.artefact = null;
+    report.artefactError = error;
   }
 }
 
@@ -173,23 +183,4 @@ function describeConditions(config: SimulationConfig): readonly string[] {
 
 function share(ppm: number): string {
   return `${ppm / 10_000} %`;
-}
-
-/** A recording holds every state, and a report must not run out of memory for it. */
-const MAX_RECORDED_EVENTS = 200_000;
-
-/**
- * Records the run that ended in `result` and finds the conflicting events. Null if there are none,
- * or if the run cannot be recorded.
- */
-export function conflictOfRun(peer: Peer, schedule: Schedule, result: RunResult): Conflict | null {
-  const kind = result.violation?.kind;
-  if (kind !== 'local' && kind !== 'end-to-end') return null;
-  if (result.events > MAX_RECORDED_EVENTS || peer.states === 'unrepeatable') return null;
-  return conflictOf(new Recording(peer, schedule, { strict: false }));
-}
-
-/** Completes a report after it has been announced. {@link reportFailure} leaves nothing to do. */
-export function confirmFailure(_scenario: Scenario, _report: FailureReport): Promise<void> {
-  return Promise.resolve();
 }

@@ -3,135 +3,103 @@
  * killed, that file is complete and fails.
  */
 import { existsSync } from 'node:fs';
-import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { runSchedule } from '../../sim/run.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import {
-  shrink,
-  shrinking,
-  type ShrinkProgress,
-  type ShrinkResult,
-} from '../../search/shrink/shrink.ts';
-import { signatureOf } from '../../sim/check/signature.ts';
-import type { Failing } from '../../search/shrink/trial.ts';
-import { findNecessity } from '../../record/counterexample/necessity.ts';
-import {
-  buildCounterexample,
-  type CounterexampleTrace,
-} from '../../record/counterexample/counterexample.ts';
 import { isReplaceable, writeArtefactTo } from '../../project/files/artefact.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
+import { locateEvents } from '../../project/source/locate.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { isShorter, shrinkWithin, type Shrunk } from '../../search/shrink/driver.ts';
+import { shrink, type ShrinkProgress } from '../../search/shrink/shrink.ts';
+import type { Failing } from '../../search/shrink/trial.ts';
+import { symptomOf } from '../../sim/check/signature.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { beginRun } from '../watchdog/status.ts';
 
-/** How often to yield to signal handlers and the progress bar. */
-const YIELD_MS = 50;
 /** How often the smallest schedule so far is written. */
 const WRITE_EVERY_MS = 2_000;
-/** The budget of runs for finding which steps of the result are necessary. */
-const NECESSITY_RUNS = 1_000;
-/** Longer counterexamples skip that analysis. */
-const MAX_ANALYSED_STEPS = 300;
-/** The analysis takes about this many runs per step, and gets at most this share of the time. */
-const NECESSITY_RUNS_PER_STEP = 2;
-const NECESSITY_SHARE = 0.25;
 
 export interface ShrinkRequest {
-  readonly scenario: Scenario;
   readonly schedule: Schedule;
   /** Names the schedule in errors. */
   readonly source: string;
-  /** The path of the result. */
-  readonly output: string;
-  readonly maxRuns: number;
-  /**
-   * Wall-clock time for the search and the analysis of its result, after which only the few runs
-   * that record the result remain; undefined for no limit.
-   */
-  readonly timeMs: number | undefined;
+  /** The path of the result; null to write no file. */
+  readonly output: string | null;
+  readonly runs: number;
+  readonly events?: number | undefined;
+  /** Wall-clock time for the search and the analysis of its result. Default: no limit. */
+  readonly timeMs?: number | undefined;
   /** Whether to continue from the output file, if it exists. */
-  readonly resume: boolean;
-}
-
-export interface ShrinkHost {
-  /** A monotonic clock. */
-  nowMs(): number;
-  /** Requests an early stop. The smallest schedule so far is kept. */
-  readonly interrupt: AbortSignal;
-  onProgress(progress: ShrinkProgress): void;
-}
-
-export interface ShrinkReport {
-  readonly result: ShrinkResult;
-  /** A recording of the shrunk run. */
-  readonly recorded: RecordedRun;
-  readonly story: CounterexampleTrace;
-  readonly interrupted: boolean;
-  /** Whether the time ran out before the budget of runs did. */
-  readonly timeIsUp: boolean;
-  /** Whether `result.best` comes from an earlier shrink, which got further than this one. */
-  readonly isEarlier: boolean;
+  readonly resume?: boolean;
 }
 
 /**
- * Throws RaftSimError: E_USAGE if the schedule does not fail, E_WRITE if the result cannot be
- * written.
+ * The indices of the counters that a shrink shares with the main thread. It publishes the runs of
+ * the search and the analysis, and the decisions left, and stops when the runs reach `stopAt`.
  */
-export async function shrinkFailure(
-  request: ShrinkRequest,
-  host: ShrinkHost,
-): Promise<ShrinkReport> {
-  const { scenario, maxRuns, timeMs = Infinity, source } = request;
-  const startMs = host.nowMs();
-  const isLate = (): boolean => host.nowMs() - startMs >= timeMs;
-  const schedule = request.resume ? resumed(request) : request.schedule;
-  const steps = shrinking(scenario.peer, schedule, maxRuns);
-  const keepsBest = isReplaceable(request.output);
-  const earlier = keepsBest ? earlierResult(request) : null;
-  let written: Schedule | null = null;
+export const COUNTERS = { runs: 0, decisions: 1, stopAt: 2 } as const;
+
+/** Plain data. */
+export interface ShrinkReport extends Shrunk {
+  /** A recording of the shrunk run. */
+  readonly recorded: RecordedRun;
+  /** The text of its schedule file. */
+  readonly text: string;
+}
+
+/**
+ * Throws RaftSimError: E_USAGE if the schedule does not fail, E_TIMING if its decisions do not, and
+ * E_WRITE if the result cannot be written.
+ */
+export function shrinkToFile(
+  scenario: Scenario,
+  { counters, ...request }: ShrinkRequest & { readonly counters: Int32Array },
+): ShrinkReport {
+  const { peer } = scenario;
+  const { output, runs, events, timeMs, source } = request;
+  const file = output !== null && isReplaceable(output) ? output : null;
+  const exists = file !== null && existsSync(file);
+  const schedule =
+    exists && request.resume === true ? resumed(scenario, request, file) : request.schedule;
+  const earlier = exists ? earlierResult(scenario, file) : null;
+  const record = (best: Failing): Pick<ShrinkReport, 'recorded' | 'text'> => {
+    const recorded = recordRun(peer, best.schedule);
+    return { recorded, text: printScheduleFile(fileOfRun(peer, best.schedule, recorded)) };
+  };
+  let written: Failing | null = null;
   let wroteMs = -Infinity;
-  let yieldedMs = host.nowMs();
-  let last: ShrinkProgress | null = null;
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) {
-      if (step.value === null) throw notFailing(source);
-      return finish(request, step.value, earlier, isLate, false);
-    }
-    last = step.value;
-    const now = host.nowMs();
-    const isDue = last.best.schedule !== written && now - wroteMs >= WRITE_EVERY_MS;
-    if (isDue && keepsBest && !isSmaller(earlier, last.best)) {
-      written = last.best.schedule;
-      wroteMs = now;
-      write(request, recordRun(scenario.peer, written), written);
-    }
-    if (now - yieldedMs < YIELD_MS) continue;
-    host.onProgress(last);
-    await new Promise((resolve) => {
-      setImmediate(resolve);
-    });
-    yieldedMs = host.nowMs();
-    const { aborted } = host.interrupt;
-    const elapsedMs = yieldedMs - startMs;
-    const reserveMs = Math.min(NECESSITY_SHARE * timeMs, analysisMs(last, elapsedMs));
-    if (!aborted && elapsedMs + reserveMs < timeMs) continue;
-    const { runs, best, first, eventsGiven } = last;
-    const result = { first, eventsGiven, best, runs, isMinimal: false };
-    return finish(request, result, earlier, isLate, aborted, !aborted);
-  }
+  const onProgress = ({ best }: ShrinkProgress): void => {
+    counters[COUNTERS.decisions] = best.decisions.length;
+    if (file === null || best === written || nowMs() - wroteMs < WRITE_EVERY_MS) return;
+    [written, wroteMs] = [best, nowMs()];
+    if (!isShorter(earlier, best)) writeArtefactTo(file, record(best).text, '--output');
+  };
+  const stops = (): boolean => {
+    const done = ++counters[COUNTERS.runs]!;
+    beginRun(done);
+    return done >= Atomics.load(counters, COUNTERS.stopAt);
+  };
+  const time = timeMs === undefined ? undefined : { ms: timeMs, nowMs };
+  const options = { runs, events, time, earlier, analyses: true, stops, onProgress };
+  const shrunk = shrinkWithin(peer, schedule, { ...options, locate: locateEvents });
+  if (shrunk === null) throw notFailing(source);
+  const report = { ...shrunk, ...record(shrunk.result.best) };
+  if (output !== null && !shrunk.isEarlier) writeArtefactTo(output, report.text, '--output');
+  return report;
 }
 
-/** Estimates the time that the analysis of the best result needs, from the runs so far. */
-function analysisMs({ best, runs }: ShrinkProgress, elapsedMs: number): number {
-  const steps = best.decisions.length;
-  return steps > MAX_ANALYSED_STEPS ? 0 : (NECESSITY_RUNS_PER_STEP * steps * elapsedMs) / runs;
+function nowMs(): number {
+  return performance.now();
 }
 
-/** The result of an earlier shrink, if there is one. It must fail with the same signature. */
-function resumed({ scenario, schedule, output, source }: ShrinkRequest): Schedule {
-  if (!existsSync(output)) return schedule;
+/** The result of an earlier shrink. It must fail with the same signature. */
+function resumed(
+  scenario: Scenario,
+  { schedule, source }: ShrinkRequest,
+  output: string,
+): Schedule {
   const { file } = readSchedule(output);
   const { peer } = scenario;
   const { scenario: name } = file.schedule;
@@ -140,7 +108,7 @@ function resumed({ scenario, schedule, output, source }: ShrinkRequest): Schedul
   const before = runSchedule(peer, schedule).violation;
   const after = runSchedule(peer, file.schedule).violation;
   if (before === null) throw notFailing(source);
-  if (after !== null && signatureOf(after) === signatureOf(before)) return file.schedule;
+  if (after !== null && symptomOf(after) === symptomOf(before)) return file.schedule;
   throw notResumable(
     output,
     after === null ? 'a run that violates no invariant' : `a violation of ${after.property}`,
@@ -154,8 +122,7 @@ function notResumable(source: string, found: string, expected: string): RaftSimE
 }
 
 /** The schedule in the output file, if it is of the same scenario and still fails. */
-function earlierResult({ scenario, output }: ShrinkRequest): Failing | null {
-  if (!existsSync(output)) return null;
+function earlierResult(scenario: Scenario, output: string): Failing | null {
   try {
     const { schedule } = readSchedule(output).file;
     if (schedule.scenario !== scenario.name || schedule.decisions === undefined) return null;
@@ -165,43 +132,6 @@ function earlierResult({ scenario, output }: ShrinkRequest): Failing | null {
     if (error instanceof RaftSimError) return null;
     throw error;
   }
-}
-
-/** Whether `earlier` is the same violation as `best`, with fewer decisions. */
-function isSmaller(earlier: Failing | null, best: Failing): earlier is Failing {
-  return (
-    earlier !== null &&
-    earlier.decisions.length < best.decisions.length &&
-    signatureOf(earlier.violation) === signatureOf(best.violation)
-  );
-}
-
-function finish(
-  request: ShrinkRequest,
-  found: ShrinkResult,
-  earlier: Failing | null,
-  isLate: () => boolean,
-  interrupted: boolean,
-  timeIsUp = false,
-): ShrinkReport {
-  const { peer } = request.scenario;
-  const isEarlier = isSmaller(earlier, found.best);
-  const result = isEarlier ? { ...found, best: earlier, isMinimal: false } : found;
-  const { schedule, decisions } = result.best;
-  const recorded = recordRun(peer, schedule);
-  if (!isEarlier) write(request, recorded, schedule);
-  const asked = decisions.length <= MAX_ANALYSED_STEPS && !interrupted;
-  const story = asked
-    ? buildCounterexample(peer, schedule, {
-        necessity: findNecessity(peer, schedule, NECESSITY_RUNS, isLate),
-      })
-    : buildCounterexample(peer, schedule);
-  return { result, recorded, story, interrupted, timeIsUp, isEarlier };
-}
-
-function write({ scenario, output }: ShrinkRequest, run: RecordedRun, schedule: Schedule): void {
-  const text = printScheduleFile(fileOfRun(scenario.peer, schedule, run));
-  writeArtefactTo(output, text, '--output');
 }
 
 function notFailing(source: string): RaftSimError {

@@ -12,6 +12,8 @@ const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   bugs: async () => (await import('./bugs/trial.ts')).trialJobs,
   ask: async () => (await import('./ask/runs.ts')).askJobs,
   'crash-points': async () => (await import('./crash-points/runs.ts')).crashPointJobs,
+  rerun: async () => (await import('../failures/reruns.ts')).rerunJobs,
+  'lab-rerun': async () => (await import('./lab/failure.ts')).labRerunJobs,
 };
 
 /** In a worker: runs a job, its frozen repeat, or a batch of jobs. */

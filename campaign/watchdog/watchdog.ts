@@ -1,7 +1,7 @@
 /**
  * Detects code under test that hangs in one step, and reports where it is. A run that keeps taking
- * steps is never interrupted, however long it takes, and the watchdog never affects the outcome of
- * a run that ends. It is disabled while a debugger is attached.
+ * steps is interrupted only if it has {@link RunBounds}, so the watchdog never affects the outcome
+ * of a campaign's run that ends. It is disabled while a debugger is attached.
  *
  * A thread that hangs cannot watch itself. The main thread watches each worker, and a monitor
  * thread (monitor.ts) watches the main thread. Both locate the hang with inspector.ts.
@@ -33,10 +33,39 @@ export function setPatience(ms: number): void {
   patienceMs = ms;
 }
 
+/** Limits on each whole run of a task, for runs that only explain a violation. */
+export interface RunBounds {
+  readonly steps: number;
+  /** The time that a run may take beyond the step timeout. */
+  readonly extraMs: number;
+}
+
+/** E_WORKER_LIMIT: a task was dropped, because the user interrupted the command. */
+export class Abandoned extends RaftSimError {
+  constructor(source: string) {
+    const message = `${source}: interrupted`;
+    super('E_WORKER_LIMIT', { source, found: 'an interrupt', expected: 'a result', message });
+  }
+}
+
+let abandonment = new AbortController();
+
+/** Aborted while all tasks of workers, running or new, must reject with {@link Abandoned}. */
+export function abandonSignal(): AbortSignal {
+  return abandonment.signal;
+}
+
+export function setAbandoned(isAbandoned: boolean): void {
+  if (isAbandoned) abandonment.abort();
+  else abandonment = new AbortController();
+}
+
 /** Why a thread was given up. */
 export interface Loss {
   /** How long it was stuck in one step; null if it ran out of memory. */
   readonly stuckMs: number | null;
+  /** Set if the run kept taking steps, and exceeded its {@link RunBounds}. */
+  readonly isEndless?: boolean;
   /** Null if the thread did not answer. */
   readonly location: StackLocation | null;
 }
@@ -60,7 +89,8 @@ export class WorkerLost extends RaftSimError {
 }
 
 /** For example, `n3 still busy with 'timer' after 30 s, at /home/me/raft.ts:12:7`. */
-export function describeLoss({ stuckMs, location }: Loss): string {
+export function describeLoss({ stuckMs, location, isEndless }: Loss): string {
+  if (isEndless === true) return 'a run that keeps taking steps and does not end';
   const [subject, input] =
     location === null || location.server === NONE
       ? ['the code under test', '']
@@ -119,9 +149,13 @@ function startMonitor(workerData: MonitorData): Worker {
  * memory use, which would abort the whole process. Calls `onLost` at most once, while the worker is
  * paused; the callback must terminate the worker.
  */
-export function startWatchdog(status: WorkerStatus, onLost: (loss: Loss) => void): () => void {
+export function startWatchdog(
+  status: WorkerStatus,
+  onLost: (loss: Loss) => void,
+  bounds?: RunBounds,
+): () => void {
   if (patienceMs === 0) return () => {};
-  const watchdog = new WorkerWatchdog(status, onLost);
+  const watchdog = new WorkerWatchdog(status, onLost, bounds);
   const timer = setInterval(() => watchdog.poll(), POLL_MS);
   return () => clearInterval(timer);
 }
@@ -141,7 +175,11 @@ const MAX_UNANSWERED_MB = 1_024;
 class WorkerWatchdog {
   private readonly status: WorkerStatus;
   private readonly onLost: (loss: Loss) => void;
+  private readonly bounds: RunBounds | undefined;
   private last: StatusSnapshot;
+  /** The time and the steps of the current run so far. */
+  private runMs = 0;
+  private runSteps = 0;
   private stuckMs = 0;
   /** The size of the process when the current run was last known to be within its limits. */
   private baselineMb = residentMb();
@@ -150,8 +188,9 @@ class WorkerWatchdog {
   /** Stays set once the worker is lost. */
   private isLocating = false;
 
-  constructor(status: WorkerStatus, onLost: (loss: Loss) => void) {
+  constructor(status: WorkerStatus, onLost: (loss: Loss) => void, bounds?: RunBounds) {
     this.status = status;
+    this.bounds = bounds;
     this.onLost = onLost;
     this.last = readStatus(status);
   }
@@ -162,12 +201,23 @@ class WorkerWatchdog {
     const isSameRun = now.run >= 0 && now.run === this.last.run;
     const isSameStep = isSameRun && now.steps === this.last.steps;
     this.stuckMs = isSameStep && !isDebugged() ? this.stuckMs + POLL_MS : 0;
+    this.runMs = isSameRun ? this.runMs + POLL_MS : 0;
+    this.runSteps = isSameRun ? this.runSteps + now.steps - this.last.steps : 0;
     this.last = now;
     if (!isSameRun) this.baselineMb = residentMb();
     if (!isSameStep) this.beforeStepMb = residentMb();
     const isStuck = this.stuckMs >= patienceMs;
     if (this.isLocating || isDebugged()) return;
     if (isStuck || residentMb() - this.baselineMb >= MAX_STEP_MB) this.locate(isStuck);
+    else if (!isSameStep && this.isOutOfBounds()) {
+      this.isLocating = true;
+      this.onLost({ stuckMs: this.runMs, location: null, isEndless: true });
+    }
+  }
+
+  private isOutOfBounds(): boolean {
+    const { steps = Infinity, extraMs = Infinity } = this.bounds ?? {};
+    return this.runSteps > steps || this.runMs > patienceMs + extraMs;
   }
 
   private hasGrown(): boolean {

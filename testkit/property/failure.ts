@@ -3,15 +3,14 @@
  * module does not depend on Node, because `raft-sim/testing` uses it; simulate.ts adds the files.
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import { printable, RaftSimError } from '../../lib/errors.ts';
+import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { printCounterexample } from '../../record/counterexample/print.ts';
-import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeFault } from '../../record/format/notes.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
-import { shrink } from '../../search/shrink/shrink.ts';
+import { shrinkIfPossible } from '../../search/shrink/driver.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 import type { Violation } from '../../sim/check/violation.ts';
@@ -235,8 +234,7 @@ const LONG_TAIL = 30;
 const SHORT_TAIL = 10;
 
 /** fast-check fails a property many times while it shrinks, so each failure gets a small budget. */
-const MAX_SHRINK_RUNS = 300;
-const MAX_SHRINK_EVENTS = 200_000;
+const BUDGET = { runs: 300, events: 200_000 };
 const MAX_STEPS_SHOWN = 40;
 
 /** The shrunk counterexample if it is short, or else the last `tail` events. Safe to print. */
@@ -245,38 +243,17 @@ function explain(
   result: RunResult,
   tail: number,
 ): { readonly shrunk: Failing | null; readonly lines: string[] } {
-  const shrunk = shrinkBriefly(origin, result);
-  if (shrunk === null) return { shrunk, lines: lastEvents(origin, tail) };
-  const title = `Shrunk from ${result.events} events to ${plural(shrunk.decisions.length, 'step')}:`;
-  return {
-    shrunk,
-    lines: [
-      title,
-      ...printCounterexample(
-        buildCounterexample(origin.peer, shrunk.schedule),
-        undefined,
-        WIDTH + 2,
-      ),
-    ],
-  };
-}
-
-function shrinkBriefly(
-  { peer, schedule, options }: Origin,
-  { violation, events }: RunResult,
-): Failing | null {
+  const { peer, schedule, options } = origin;
   // The shrinker checks the default invariants, and freezes nothing.
-  if (options.invariants !== undefined || options.strict === true) return null;
-  if (violation === null || violation.kind === 'liveness') return null;
-  const runs = Math.max(1, Math.min(MAX_SHRINK_RUNS, Math.floor(MAX_SHRINK_EVENTS / events)));
-  try {
-    const best = shrink(peer, schedule, runs)?.best ?? null;
-    return best !== null && best.decisions.length <= MAX_STEPS_SHOWN ? best : null;
-  } catch (error) {
-    // The violation must be reported even if it cannot be shrunk.
-    if (error instanceof RaftSimError) return null;
-    throw error;
+  const isPlain = options.invariants === undefined && options.strict !== true;
+  const isSafety = result.violation !== null && result.violation.kind !== 'liveness';
+  const found = isPlain && isSafety ? shrinkIfPossible(peer, schedule, BUDGET) : null;
+  if (found === null || found.result.best.decisions.length > MAX_STEPS_SHOWN) {
+    return { shrunk: null, lines: lastEvents(origin, tail) };
   }
+  const shrunk = found.result.best;
+  const title = `Shrunk from ${result.events} events to ${plural(shrunk.decisions.length, 'step')}:`;
+  return { shrunk, lines: [title, ...printCounterexample(found.story, undefined, WIDTH + 2)] };
 }
 
 function lastEvents({ peer, schedule, options }: Origin, keep: number): string[] {

@@ -17,7 +17,7 @@ import { signatureDigest } from '../../engine/failure-log.ts';
 import type { JobFindings, Plan, Progress } from '../../engine/kind.ts';
 import { jobsOfShard, type Shard } from '../../engine/shard.ts';
 import { inThisThread, startThreads } from '../../engine/workers.ts';
-import { reportFailure, type FailureReport } from '../../failures/failure.ts';
+import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
 import { crashPointJobs, type CrashResult } from './runs.ts';
 
 /** Enough to amortise replaying up to the first point, and few enough to balance the workers. */
@@ -153,22 +153,24 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
     return signatureDigest(violation);
   }
 
-  triage(finding: CrashFinding): CrashFailure {
+  triage(finding: CrashFinding): Promise<CrashFailure> {
     return triageCrash(this.request, finding);
   }
 }
 
-/** Triages a finding. Throws as `reportFailure` does. */
-export function triageCrash(
+/** Triages a finding. Throws as `confirmFailure` does. */
+export async function triageCrash(
   {
     scenario,
     source,
     failuresDirectory,
   }: Pick<CrashRequest, 'scenario' | 'source' | 'failuresDirectory'>,
   finding: CrashFinding,
-): CrashFailure {
+): Promise<CrashFailure> {
   const { schedule } = finding;
   const result = runSchedule(scenario.peer, schedule);
   const run = { schedule, result, source: `a crash inserted into ${source}` };
-  return { finding, report: reportFailure(scenario, run, failuresDirectory) };
+  const report = reportFailure(scenario, run, failuresDirectory);
+  await confirmFailure(scenario, report);
+  return { finding, report };
 }

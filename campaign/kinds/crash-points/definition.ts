@@ -146,7 +146,7 @@ function reproduceCrashFailure(
   { base, chosen }: CrashPlaces,
   { scenario, source }: { readonly scenario: Scenario; readonly source: string },
   { point: number, signature, directory = '.' }: CrashNote,
-): CrashFailure {
+): Promise<CrashFailure> {
   const point = chosen[number];
   const { findings } =
     point === undefined

@@ -1,17 +1,16 @@
 /**
- * Triages a failing lab run: reruns it with a trace, keeps the last events before the failure, and
- * writes a file that other commands can open. The file is a schedule if possible, and otherwise
- * names the test and the seed.
+ * The report of a failing lab run. Its first file names the test and the seed. A rerun in a worker
+ * then adds the last events before the failure, and replaces the file with a schedule if possible.
  */
 import { createHash } from 'node:crypto';
-import { NONE, type PeerMessage, type Peer } from '../../../contract/peer.ts';
+import { NONE, type PeerMessage } from '../../../contract/peer.ts';
 import { LAB_RAFT, labConfig } from '../../../lab/cluster/simulated-cluster.ts';
 import { violationIn } from '../../../lab/record.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
-import { RaftSimError } from '../../../lib/errors.ts';
+import { printable, RaftSimError } from '../../../lib/errors.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
-import { originOf } from '../../../project/config/under-test.ts';
+import { originOf, subjectUnderTest } from '../../../project/config/under-test.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
 import { printLabRunFile } from '../../../project/files/lab-run-file.ts';
 import { fileOfRun, recordRun, thisEngine } from '../../../project/files/recorded-run.ts';
@@ -23,7 +22,10 @@ import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { withRules } from '../../../sim/schedule/config.ts';
 import { DecisionRecorder } from '../../../sim/scheduler/decisions/decision-recorder.ts';
 import { withNonZeroLatency, withDecisions, toDecisions } from '../../../sim/to-decisions.ts';
+import { catchUserError } from '../../engine/errors.ts';
 import { toSeed } from '../../engine/seeds.ts';
+import { describeRerunError, inWorker } from '../../failures/rerun.ts';
+import { beginRun } from '../../watchdog/status.ts';
 import { registeredTest, type LabFinding, type LabRunId } from './runs.ts';
 import { requireSameRun, traceLab, type LabTraceSink } from './trace.ts';
 
@@ -32,33 +34,104 @@ const EVENTS_KEPT = 12;
 /** The same for lab-style peers, whose trace lines are smaller units: one call or one write. */
 const ACTS_KEPT = 24;
 
+/** {@link confirmLabFailure} sets the members that are not read-only. */
 export interface LabFailureReport {
   readonly test: LabTest;
   readonly seed: bigint;
-  readonly run: LabRun;
   /** The names of the disabled checks. */
   readonly without?: readonly string[];
-  /** The trace lines of the last events up to the failure. */
-  readonly lines: readonly string[];
+  run: LabRun;
+  /** The trace lines of the last events up to the failure, or why there are none. */
+  lines: readonly string[];
   /** The path of the failure's file; null if there is none. */
-  readonly artefact: string | null;
+  artefact: string | null;
   /** Whether the file holds a schedule, or only the test and the seed. */
-  readonly isSchedule: boolean;
+  isSchedule: boolean;
   /** Why a pure peer's schedule, or any file at all, could not be written. */
-  readonly artefactError: RaftSimError | null;
+  artefactError: RaftSimError | null;
+}
+
+/** Builds the report without running the peer. Writes its file, unless `directory` is null. */
+export function reportLabFailure(
+  subject: LabSubject,
+  { test: name, seed, run }: LabFinding,
+  directory: string | null,
+): LabFailureReport {
+  const test = registeredTest(name);
+  const report = { ...NOT_WRITTEN, test, seed, run, without: subject.disabled, lines: [] };
+  write(report, directory, labRunFile(subject, test, seed, run));
+  return report;
 }
 
 /**
- * Writes the failure's file to `directory`, unless that is null. Throws RaftSimError
- * E_NONDETERMINISM if the rerun differs.
+ * Repeats the run with a trace, and completes `report` and its file. Throws RaftSimError
+ * E_NONDETERMINISM if the rerun differs; the report and its file remain valid.
  */
+export async function confirmLabFailure(
+  subject: LabSubject,
+  report: LabFailureReport,
+  directory: string | null,
+): Promise<void> {
+  const { test, seed, run } = report;
+  const finding = { test: test.name, seed, run };
+  const source = `${test.name}, seed ${seed}`;
+  const { name, peer } = subjectUnderTest();
+  // A worker can load only the subject under test.
+  const call = <N extends keyof typeof LAB_RERUNS>(step: N, input: LabFinding) =>
+    catchUserError<object>(
+      name === subject.name && peer === subject.peer
+        ? inWorker('lab-rerun', subject.disabled, { step, input }, source, run.events)
+        : LAB_RERUNS[step](subject, input),
+    ) as Promise<Awaited<ReturnType<(typeof LAB_RERUNS)[N]>> | RaftSimError>;
+  const traced = await call('trace', finding);
+  if (traced instanceof RaftSimError) {
+    if (traced.code === 'E_NONDETERMINISM') throw traced;
+    report.lines = [`unknown, because the rerun failed: ${printable(describeRerunError(traced))}`];
+    return;
+  }
+  report.lines = traced.lines;
+  if (traced.run.hash !== run.hash) {
+    report.run = traced.run;
+    write(report, directory, labRunFile(subject, test, seed, traced.run));
+  }
+  if (directory === null || traced.decisions === null) return;
+  const file = await call('schedule', { ...finding, ...traced });
+  if (file instanceof RaftSimError) report.artefactError = file;
+  else report.isSchedule = write(report, directory, file.text);
+}
+
+/** Reports and confirms a failure. Throws as {@link confirmLabFailure} does. */
 export async function triageLabRun(
   subject: LabSubject,
   finding: LabFinding,
   directory: string | null,
 ): Promise<LabFailureReport> {
-  const { seed } = finding;
-  const test = registeredTest(finding.test);
+  const report = reportLabFailure(subject, finding, directory);
+  await confirmLabFailure(subject, report, directory);
+  return report;
+}
+
+interface TracedRun {
+  readonly run: LabRun;
+  readonly lines: readonly string[];
+  /** Null unless the peer is pure. */
+  readonly decisions: readonly Decision[] | null;
+}
+
+const LAB_RERUNS = { trace: traceFailure, schedule: labScheduleFile };
+
+/** The worker side of {@link confirmLabFailure}. */
+export const labRerunJobs = {
+  run(
+    without: readonly string[],
+    { step, input }: { readonly step: keyof typeof LAB_RERUNS; readonly input: LabFinding },
+  ): Promise<object> {
+    beginRun(0);
+    return LAB_RERUNS[step](subjectUnderTest().without(without), input);
+  },
+};
+
+async function traceFailure(subject: LabSubject, finding: LabFinding): Promise<TracedRun> {
   // A check may detect a failure after it happened, so omit later events. Times are exact to 1 us.
   const failedUs = Math.round((finding.run.report.failedAtMs ?? Infinity) * 1000);
   const kept = subject.peer === null ? ACTS_KEPT : EVENTS_KEPT;
@@ -68,22 +141,11 @@ export async function triageLabRun(
     if (last.length > kept) last.shift();
   };
   const { peer } = subject;
+  const test = registeredTest(finding.test);
   const recorder = peer === null ? null : new DecisionRecorder<PeerMessage>(completePeer(peer));
-  const recorded = await traceLab(subject, test, seed, sink, recorder ?? undefined);
+  const recorded = await traceLab(subject, test, finding.seed, sink, recorder ?? undefined);
   const run = await requireSameRun(subject, finding, finding.run, recorded);
-  const schedule = (): string | null =>
-    peer === null || recorder === null
-      ? null
-      : labScheduleFile(peer, test, seed, run, recorder.decisions, subject.disabled);
-  const labRun = (): string => labRunFile(subject, test, seed, run);
-  return {
-    test,
-    seed,
-    run,
-    without: subject.disabled,
-    lines: last.flat(),
-    ...(directory === null ? NOT_WRITTEN : write(directory, finding, run.hash, schedule, labRun)),
-  };
+  return { run, lines: last.flat(), decisions: recorder?.decisions ?? null };
 }
 
 /** What is stored of a failure in order to rerun it. Plain data. */
@@ -110,29 +172,18 @@ type Written = Pick<LabFailureReport, 'artefact' | 'isSchedule' | 'artefactError
 /** The file fields of a failure that has no file. */
 export const NOT_WRITTEN: Written = { artefact: null, isSchedule: false, artefactError: null };
 
-/** Writes the schedule, or if there is none, the test and the seed. */
-function write(
-  directory: string,
-  { test, seed }: LabRunId,
-  hash: string,
-  schedule: () => string | null,
-  labRun: () => string,
-): Written {
-  let artefactError: RaftSimError | null = null;
-  const attempt = (text: () => string | null): string | null => {
-    try {
-      const content = text();
-      if (content === null) return null;
-      return writeArtefact(directory, `${test}-${seed}-${hash}.json`, content);
-    } catch (error) {
-      if (!(error instanceof RaftSimError)) throw error;
-      artefactError = error;
-      return null;
-    }
-  };
-  const path = attempt(schedule);
-  if (path !== null) return { artefact: path, isSchedule: true, artefactError };
-  return { artefact: attempt(labRun), isSchedule: false, artefactError };
+/** Returns whether the file was written. */
+function write(report: LabFailureReport, directory: string | null, text: string): boolean {
+  if (directory === null) return false;
+  const { test, seed, run } = report;
+  try {
+    report.artefact = writeArtefact(directory, `${test.name}-${seed}-${run.hash}.json`, text);
+    return true;
+  } catch (error) {
+    if (!(error instanceof RaftSimError)) throw error;
+    report.artefactError = error;
+    return false;
+  }
 }
 
 /** The text of a file that identifies a failing run by its test and seed. */
@@ -179,14 +230,12 @@ const SCENARIO = 'calm';
  * A lab service may take a snapshot in the middle of applying a batch, whereas the schedule takes
  * it afterwards. Throws RaftSimError E_TIMING if the outcome depends on this difference.
  */
-function labScheduleFile(
-  peer: Peer,
-  test: LabTest,
-  seed: bigint,
-  run: LabRun,
-  decisions: readonly Decision[],
-  without: readonly string[] = [],
-): string {
+async function labScheduleFile(
+  subject: LabSubject,
+  { test: name, seed, run, ...traced }: LabFinding & Partial<TracedRun>,
+): Promise<{ readonly text: string }> {
+  const [peer, without, decisions] = [subject.peer!, subject.disabled, traced.decisions!];
+  const test = registeredTest(name);
   const config = withRules(withNonZeroLatency(labConfig(test.servers, LAB_RAFT)), { without });
   const world = { scenario: SCENARIO, seed: toSeed(seed), config, faults: [] };
   const decided = withDecisions(world, decisions, false);
@@ -205,7 +254,7 @@ function labScheduleFile(
   }
   // This drops the decisions that did not apply.
   const { schedule } = toDecisions(peer, decided);
-  return printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
+  return { text: printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule))) };
 }
 
 /** These decisions may not apply, because a redundant snapshot is neither taken nor written. */

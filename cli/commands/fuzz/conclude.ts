@@ -1,10 +1,11 @@
 /** Reports a finished or merged fuzz campaign: on the console, as pages, and to reporters. */
 import type { RegressionOutcome } from '../../../campaign/corpus/round.ts';
 import { findGaps, checksOf, rulesOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
-import type { FailureReport } from '../../../campaign/failures/failure.ts';
-import type { ShrinkHost } from '../../../campaign/failures/shrink-failure.ts';
+import { catchUserError } from '../../../campaign/engine/errors.ts';
+import { confirmFailure, type FailureReport } from '../../../campaign/failures/failure.ts';
+import type { ShrinkHost } from '../../../campaign/failures/rerun.ts';
+import { reproduceFailure } from '../../../campaign/kinds/fuzz/definition.ts';
 import {
-  triageSeed,
   EMPTY_STATE,
   type FuzzOutcome,
   type FailureNote,
@@ -29,7 +30,7 @@ import type { Reporters } from '../../options/reporters.ts';
 import { missingProblems, describeProblems, campaignVerdict } from '../../output/campaign.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
-import { formatDuration, grouped, isTimed, label, shellQuote } from '../../output/format.ts';
+import { formatDuration, grouped, isTimed, shellQuote } from '../../output/format.ts';
 import type { Pages } from '../../output/page-code.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { printCounterexamples } from './failure.ts';
@@ -88,47 +89,28 @@ export async function concludeFuzz(
   const terminal = wrapping(reporters.console);
   const shrinker = new Shrinker(scenario, host);
   if (reporters.hasConsole && reports.length > 0) {
-    const options = { shrinker: end.shrink === false ? null : shrinker, verbose: end.verbose };
-    await keepingViolation(terminal, () => printCounterexamples(terminal, reports, options));
+    const options = { shrinker, shrink: end.shrink !== false, verbose: end.verbose };
+    await printCounterexamples(terminal, reports, options);
   }
   const exitCode = print(end, terminal, gaps);
+  if (pages === null && reporters.areNone) return exitCode;
+  const resumed = earlier.map((note) => reproduceFailure(scenario, spec, note, directory));
+  for (const report of resumed) await catchUserError(confirmFailure(scenario, report));
+  const failures = [...resumed, ...reports];
   if (pages !== null) {
     const head = buildIndexHead(end, outcome, exitCode);
-    const request = { scenario, pages, reports, earlier, head };
-    await writeFuzzReport(terminal, request, shrinker);
+    await writeFuzzReport(terminal, { pages, reports: failures, head }, shrinker);
   }
   if (reporters.areNone) return exitCode;
-  const failures = [
-    ...earlier.map(({ seed }) => triageSeed(scenario, spec, seed, directory)),
-    ...reports,
-  ];
+  const wantsShrunk = reporters.wantStories && end.shrink !== false;
   const shrunk = new Map<string, ShrunkFailure>();
-  for (const failure of reporters.wantStories ? failures.slice(0, MAX_SHRUNK_FOR_REPORTERS) : []) {
+  for (const failure of wantsShrunk ? failures.slice(0, MAX_SHRUNK_FOR_REPORTERS) : []) {
     const small = await shrinker.shrinkForReporters(failure);
     if (small !== null) shrunk.set(failure.result.hash, small);
   }
   const problems = missingProblems(missing);
   const input = { scenario, outcome, regressions, gaps, exitCode, failures, shrunk, problems };
   return reporters.conclude(fuzzReport(input), exitCode);
-}
-
-/**
- * Runs `shrink`. Shrinking tries schedules that the campaign never ran, in which the peer may hang
- * or end the process. That must not turn a violation into "result unknown".
- */
-async function keepingViolation(terminal: Terminal, shrink: () => Promise<void>): Promise<void> {
-  const onExit = (): void => {
-    if (process.exitCode !== ExitCode.Limit) return;
-    terminal.out(`${label('Not shrunk')}the peer hung or exited; --no-shrink skips shrinking`);
-    terminal.out(`${label('Verdict')}${terminal.style('red', 'VIOLATED: see above')}`);
-    process.exitCode = ExitCode.Violation;
-  };
-  process.on('exit', onExit);
-  try {
-    await shrink();
-  } finally {
-    process.off('exit', onExit);
-  }
 }
 
 function print(end: FuzzConclusion, terminal: Terminal, gaps: Gaps): ExitCode {

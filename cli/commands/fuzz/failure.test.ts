@@ -3,7 +3,6 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
@@ -79,29 +78,3 @@ test('still reports the violation if shrinking fails', async () => {
   expect(out).toContain('VIOLATED: 1 run violated');
   expect(commandIn(out, 'Replay')).toEqual(commandIn(out, 'Original'));
 });
-
-/** Votes twice. In a cluster of two, which only shrinking tries, it hangs. */
-const FRAGILE_PEER = `
-import { createRaftPeer } from 'raft-sim/raft';
-const peer = createRaftPeer({ mayVoteFor: () => true });
-export default {
-  ...peer,
-  step(config, state, input) {
-    if (config.peers.length < 3) for (;;);
-    return peer.step(config, state, input);
-  },
-};`;
-
-ciTest(
-  'keeps exit code 1 if the peer hangs while it is shrunk',
-  async () => {
-    writeFileSync(join(folder, 'peer.ts'), FRAGILE_PEER);
-    const args =
-      'fuzz --peer peer.ts --strategy macros --peers 3 --seeds 1..8 --jobs 1 --patience 3s';
-    const { code, out } = await runProgramAlone(args.split(' '), { cwd: folder });
-    expect(out).toContain('VIOLATION of Vote Once');
-    expect(out).toContain('Not shrunk the peer hung or exited');
-    expect(code).toBe(1);
-  },
-  120_000,
-);

@@ -4,8 +4,10 @@
  * has ended, so shrinking takes nothing from its `--time`.
  */
 import { basename } from 'node:path';
-import type { EndToEndView, FailureReport } from '../../../campaign/failures/failure.ts';
-import { printable } from '../../../lib/errors.ts';
+import { catchUserError } from '../../../campaign/engine/errors.ts';
+import type { FailureReport } from '../../../campaign/failures/failure.ts';
+import { describeRerunError, rerun, type RerunSubject } from '../../../campaign/failures/rerun.ts';
+import { printable, RaftSimError } from '../../../lib/errors.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
@@ -16,13 +18,10 @@ import { grouped, isTimed, label, plural, shellQuote } from '../../output/format
 import { printUnwritten } from '../../output/campaign.ts';
 import { printDisabled, printConflict } from '../../output/violation.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import type { QuickShrink, Shrinker, Shrunk } from './shrinker.ts';
+import type { NotShrunk, Shrinker, Shrunk } from './shrinker.ts';
 
 /** Failures that get a counterexample. This bounds the effort when a campaign finds many. */
 const MAX_SHRUNK = 3;
-
-/** Of a longer counterexample only the end is printed. */
-const MAX_COUNTEREXAMPLE_LINES = 80;
 
 const KINDS: Readonly<Record<Violation['kind'], string>> = {
   'end-to-end': 'a guarantee that Raft gives its users',
@@ -34,7 +33,7 @@ const KINDS: Readonly<Record<Violation['kind'], string>> = {
 /** Announces a failure: what was violated, and how to replay the original run. */
 export function printFailure(output: Terminal, report: FailureReport): void {
   const terminal = wrapping(output);
-  const { violation, result, endToEnd, artefactError } = report;
+  const { violation, result } = report;
   const title = terminal.style('red', `VIOLATION of ${violation.property}`);
   const origin = `${describeOrigin(report)}, scenario ${report.scenario}, ${plural(report.peers, 'server')}`;
   terminal.out('');
@@ -43,16 +42,15 @@ export function printFailure(output: Terminal, report: FailureReport): void {
   terminal.out(
     `${label('When')}${describePosition(result.events, result.simulatedUs, violation.kind)}`,
   );
-  if (endToEnd !== null) terminal.out(`${label('End to end')}${describeEndToEnd(endToEnd)}`);
   originalTargets(report).forEach((target, i) => {
     terminal.out(`${label(i === 0 ? 'Original' : '')}${commandLine(`replay ${target}`)}`);
   });
-  if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
 }
 
 interface DetailOptions {
-  /** Null disables shrinking. */
-  readonly shrinker: Shrinker | null;
+  readonly shrinker: Shrinker;
+  /** False: explain the original runs instead. */
+  readonly shrink: boolean;
   /** Also print the conflict, the faults and the last events of each original run. */
   readonly verbose: boolean;
 }
@@ -61,21 +59,37 @@ interface DetailOptions {
 export async function printCounterexamples(
   terminal: Terminal,
   reports: readonly FailureReport[],
-  { shrinker, verbose }: DetailOptions,
+  { shrinker, shrink, verbose }: DetailOptions,
 ): Promise<void> {
+  for (const report of reports) {
+    const { replaces, artefactError } = report;
+    if (replaces !== null) {
+      printFailure(terminal, report);
+      terminal.out(
+        `${label('Replaces')}the violation of ${replaces.property}, which this may cause`,
+      );
+    }
+    if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
+  }
   const listedDisabled = new Set<string>();
   for (const [i, report] of (verbose ? reports : reports.slice(0, MAX_SHRUNK)).entries()) {
-    const shrunk: QuickShrink =
-      shrinker === null
-        ? { problem: '--no-shrink was given' }
-        : i < MAX_SHRUNK
-          ? await shrinker.shrinkQuickly(report)
-          : { problem: `only the first ${MAX_SHRUNK} failures are shrunk` };
-    if (verbose || 'problem' in shrunk) printOriginal(terminal, report, verbose);
-    if ('problem' in shrunk) terminal.out(`${label('Not shrunk')}${printable(shrunk.problem)}`);
-    else printShrunk(terminal, report, shrunk);
-    const handler = 'problem' in shrunk ? null : await shrinker!.stalledHandler(shrunk);
-    if (handler !== null) terminal.out(`${label('Handler')}${printable(handler)}`);
+    const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
+    const subject = shrinker.subjectOf(report);
+    const shrunk = !shrink
+      ? { problem: '--no-shrink was given' }
+      : i < MAX_SHRUNK
+        ? await shrinker.shrinkForConsole(report)
+        : { problem: `only the first ${MAX_SHRUNK} failures are shrunk` };
+    if (verbose || 'problem' in shrunk) await printOriginal(terminal, report, subject, verbose);
+    if ('problem' in shrunk) row('Not shrunk', shrunk.problem);
+    else {
+      printShrunk(terminal, report, shrunk);
+      if (shrunk.obstacle !== null) row('Stopped', `shrinking ended early: ${shrunk.obstacle}`);
+    }
+    if (report.unconfirmed !== null) row('Rerun', `not confirmed: ${report.unconfirmed}`);
+    else if (report.violation.kind === 'local') {
+      row('End to end', await describeEndToEnd(report, subject));
+    }
     const disabled = describeDisabled(report.result.unwatched);
     if (!listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);
     listedDisabled.add(disabled);
@@ -88,15 +102,23 @@ export async function printCounterexamples(
   );
 }
 
-function printOriginal(terminal: Terminal, report: FailureReport, verbose: boolean): void {
-  const { violation, faultsInEffect, conditions } = report;
+async function printOriginal(
+  terminal: Terminal,
+  report: FailureReport,
+  subject: RerunSubject,
+  verbose: boolean,
+): Promise<void> {
+  const { schedule, result, violation, faultsInEffect, conditions } = report;
   const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
   terminal.out('');
   terminal.out(terminal.style('bold', `Original run of ${describeOrigin(report)}`));
   row('Invariant', `${violation.statement} [${violation.source}]`);
   row('Kind', `${violation.kind}: ${KINDS[violation.kind]}`);
   for (const line of violation.drawing ?? []) row('', line);
-  printConflict(terminal, report.conflict);
+  const conflict = await catchUserError(rerun(subject, 'conflict', { schedule, result }));
+  if (conflict instanceof RaftSimError) row('Cause', `unknown: ${describeRerunError(conflict)}`);
+  else printConflict(terminal, conflict);
+  if (report.unconfirmed !== null) return;
   row('Faults', `${faultsInEffect.length === 0 ? 'none ' : ''}in effect at that moment`);
   for (const fault of faultsInEffect) terminal.out(`    ${printable(describeFault(fault))}`);
   if (conditions.length > 0) row('Throughout', conditions.join('; '));
@@ -119,16 +141,16 @@ function printShrunk(terminal: Terminal, report: FailureReport, { story }: Shrun
     terminal.style('bold', `Counterexample for ${describeOrigin(report)}, shrunk from ${sizes}`),
   );
   terminal.out('');
-  const omitted = lines.length - MAX_COUNTEREXAMPLE_LINES;
-  if (omitted > 0) terminal.out(`  (${plural(omitted, 'earlier line')} omitted)`);
-  for (const line of lines.slice(-MAX_COUNTEREXAMPLE_LINES)) {
-    terminal.out(line === '' ? '' : `  ${line}`);
-  }
+  for (const line of lines) terminal.out(line === '' ? '' : `  ${line}`);
   terminal.out('');
 }
 
 /** Prints commands that open the run just shown: the shrunk one if there is one. */
-function printNextCommands(terminal: Terminal, report: FailureReport, shrunk: QuickShrink): void {
+function printNextCommands(
+  terminal: Terminal,
+  report: FailureReport,
+  shrunk: Shrunk | NotShrunk,
+): void {
   const isShrunk = !('problem' in shrunk);
   const target = isShrunk ? shellQuote(shrunk.file) : originalTargets(report)[0];
   if (target === undefined) return;
@@ -175,8 +197,15 @@ export function describePosition(
   return events === 0 ? 'as the servers start' : `at event #${events - 1}${time}`;
 }
 
-function describeEndToEnd({ violation, events, simulatedUs }: EndToEndView): string {
-  if (violation === null) return 'the same run violates no end-to-end invariant';
+async function describeEndToEnd(
+  { schedule, result }: FailureReport,
+  subject: RerunSubject,
+): Promise<string> {
+  const view = await catchUserError(rerun(subject, 'endToEnd', { schedule, result }));
+  if (view instanceof RaftSimError) return `unknown: ${describeRerunError(view)}`;
+  const { violation, limit, events, simulatedUs } = view;
+  if (violation === null && limit !== null) return `unknown: ${limit.message}`;
+  if (violation === null) return 'the original run violates no end-to-end invariant';
   const where = describePosition(events, simulatedUs, violation.kind);
-  return `the same run later violates ${violation.property} (${violation.kind}) ${where}: ${printable(violation.message)}`;
+  return `the original run later violates ${violation.property} (${violation.kind}) ${where}: ${violation.message}`;
 }

@@ -3,18 +3,16 @@
  * file for each failure, both original and shrunk, and an index.
  */
 import { join } from 'node:path';
+import { catchUserError } from '../../../campaign/engine/errors.ts';
 import { failureFileName, type FailureReport } from '../../../campaign/failures/failure.ts';
-import type { FailureNote } from '../../../campaign/kinds/fuzz/fuzz.ts';
-import { MAX_PAGE_EVENTS, runPage } from '../../../explorer/run-page.ts';
+import { describeRerunError, rerun } from '../../../campaign/failures/rerun.ts';
+import type { PageRequest } from '../../../campaign/failures/reruns.ts';
+import { MAX_PAGE_EVENTS } from '../../../explorer/run-page.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
-import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
-import { Recording } from '../../../record/recording.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { commandsOfRun, fileTarget, seedTarget, commandLine } from '../../output/command-lines.ts';
 import { grouped, isTimed, label, plural } from '../../output/format.ts';
@@ -24,32 +22,22 @@ import type { Terminal } from '../../output/terminal.ts';
 import type { Shrinker } from './shrinker.ts';
 
 const OPTION = '--report';
-const SHRINK_MS = 60_000;
 
 export interface FuzzReportRequest {
-  readonly scenario: Scenario;
   readonly pages: Pages;
   readonly reports: readonly FailureReport[];
-  /** Failures found before the campaign was resumed. */
-  readonly earlier: readonly FailureNote[];
   readonly head: IndexHead;
 }
 
 /** Writes the directory. A write error is printed, not thrown, and earlier files are kept. */
 export async function writeFuzzReport(
   terminal: Terminal,
-  { scenario, pages, reports, earlier, head }: FuzzReportRequest,
+  { pages, reports, head }: FuzzReportRequest,
   shrinker: Shrinker,
 ): Promise<void> {
-  const failures = [
-    ...earlier.map((note) => earlierFailure(scenario, note)),
-    ...reports.map((report) => newFailure(report)),
-  ];
   try {
     const entries: IndexEntry[] = [];
-    for (const failure of failures) {
-      entries.push(await writeFailure(scenario, pages, failure, shrinker));
-    }
+    for (const report of reports) entries.push(await writeFailure(pages, report, shrinker));
     const index = fuzzReportIndex(head, entries);
     const path = writeArtefact(pages.directory, 'index.html', index, OPTION);
     terminal.out(`${label('Pages')}${printable(path)}, ${plural(entries.length, 'failure')}`);
@@ -59,128 +47,56 @@ export async function writeFuzzReport(
   }
 }
 
-/** A failure of this process, or what the journal knows about an earlier one. */
-interface Failure {
-  readonly property: string;
-  readonly kind: string;
-  /** The violation's message. The journal does not keep it. */
-  readonly message: string | null;
-  /** `seed 42`, `regression two-votes`. */
-  readonly origin: string;
-  readonly hash: string;
-  readonly artefact: string | null;
-  /** Null if the run cannot be shown. `problem` then gives the reason. */
-  readonly schedule: Schedule | null;
-  readonly problem: string | null;
-  /** The arguments that name the run without a file. Null if only a file can. */
-  readonly target: string | null;
-}
-
-function newFailure({ violation, seed, regression, scenario, ...rest }: FailureReport): Failure {
+async function writeFailure(
+  { directory, code }: Pages,
+  report: FailureReport,
+  shrinker: Shrinker,
+): Promise<IndexEntry> {
+  const { violation, seed, regression, scenario, schedule, artefact, peers: servers } = report;
   const { property, kind, message } = violation;
-  const { result, artefact, schedule } = rest;
-  return {
+  const { hash, events, simulatedUs } = report.result;
+  const fileName = (extension: string): string => failureFileName(property, hash, extension);
+  const content = artefact === null ? null : readTextFile(artefact, 'a schedule file');
+  const file =
+    content === null ? null : writeArtefact(directory, fileName('json'), content, OPTION);
+  const byFile = file === null ? '' : fileTarget(file);
+  const target = regression === undefined ? seedTarget(seed, scenario, schedule.config) : byFile;
+  const entry = {
     property,
     kind,
     message,
     origin: regression === undefined ? `seed ${seed}` : `regression ${regression}`,
-    hash: result.hash,
-    artefact,
-    ...withinPageLimit(schedule, result.events),
-    target: regression === undefined ? seedTarget(seed, scenario, schedule.config) : null,
-  };
-}
-
-/** Reads a failure from before the campaign was resumed. Only its file is left. */
-function earlierFailure(scenario: Scenario, note: FailureNote): Failure {
-  const { property, kind, seed, hash, artefact } = note;
-  const known = { property, kind, message: null, origin: `seed ${seed}`, hash, target: null };
-  try {
-    if (artefact === null) throw new Error('its schedule file could not be written');
-    const { schedule, expect } = readSchedule(artefact).file;
-    if (schedule.scenario !== scenario.name) throw new Error('its file holds another scenario');
-    return { ...known, artefact, ...withinPageLimit(schedule, expect?.position ?? 0) };
-  } catch (error) {
-    const words = error instanceof Error ? error.message : String(error);
-    return { ...known, artefact: null, schedule: null, problem: words };
-  }
-}
-
-function withinPageLimit(
-  schedule: Schedule,
-  events: number,
-): Pick<Failure, 'schedule' | 'problem'> {
-  if (events <= MAX_PAGE_EVENTS) return { schedule, problem: null };
-  const problem = `It has ${grouped(events)} events, more than a page can hold (${grouped(MAX_PAGE_EVENTS)}).`;
-  return { schedule: null, problem };
-}
-
-async function writeFailure(
-  scenario: Scenario,
-  pages: Pages,
-  failure: Failure,
-  shrinker: Shrinker,
-): Promise<IndexEntry> {
-  const { property, kind, message, origin, hash, artefact, schedule, problem } = failure;
-  const { directory, code } = pages;
-  const fileName = (extension: string): string => failureFileName(property, hash, extension);
-  let file: string | null = null;
-  if (artefact !== null) {
-    const content = readTextFile(artefact, 'a schedule file');
-    file = writeArtefact(directory, fileName('json'), content, OPTION);
-  }
-  const entry = { property, kind, message, origin, file: file === null ? null : fileName('json') };
-  if (schedule === null) {
-    return { ...entry, target: null, found: null, shrunk: null, problem };
-  }
-  const target = failure.target ?? (file === null ? '' : fileTarget(file));
-  const recording = new Recording(scenario.peer, schedule);
-  const html = await runPage(recording, { commands: commandsOfRun(target), code });
-  writeArtefact(directory, fileName('html'), html, OPTION);
-  return {
-    ...entry,
-    message: recording.violation?.message ?? message,
+    file: file === null ? null : fileName('json'),
     target,
-    found: {
-      page: fileName('html'),
-      events: recording.length,
-      servers: recording.size,
-      simulatedUs: recording.result.simulatedUs,
-    },
-    ...(await writeShrunk(scenario, pages, { hash, schedule, origin, fileName }, shrinker)),
+    found: null,
+    shrunk: null,
   };
-}
-
-interface Found {
-  readonly hash: string;
-  readonly schedule: Schedule;
-  readonly origin: string;
-  readonly fileName: (extension: string) => string;
-}
-
-async function writeShrunk(
-  scenario: Scenario,
-  { directory, code }: Pages,
-  { hash, schedule, origin, fileName }: Found,
-  shrinker: Shrinker,
-): Promise<Pick<IndexEntry, 'shrunk' | 'problem'>> {
-  const [page, file] = [fileName('shrunk.html'), fileName('shrunk.json')];
-  const output = join(directory, file);
-  try {
-    const request = { hash, schedule, source: origin, output, timeMs: SHRINK_MS };
-    const { result, story } = await shrinker.shrink(request);
-    const recording = new Recording(scenario.peer, result.best.schedule);
-    const commands = commandsOfRun(fileTarget(output));
-    const html = await runPage(recording, { commands, story, code });
+  /** Returns why the page is missing, or null. */
+  const writePage = async (page: string, run: PageRequest): Promise<string | null> => {
+    const html = await catchUserError(rerun(shrinker.subjectOf(report), 'page', { ...run, code }));
+    if (html instanceof RaftSimError) return `No page: ${describeRerunError(html)}`;
     writeArtefact(directory, page, html, OPTION);
-    const decisions = result.best.decisions.length;
-    const summary = { decisions, servers: recording.size, story: printCounterexample(story) };
-    return { shrunk: { page, file, ...summary }, problem: null };
-  } catch (error) {
-    // For example, the violation may depend on timing, which shrinking does not preserve.
-    if (!(error instanceof RaftSimError) || error.code === 'E_WRITE') throw error;
-    return { shrunk: null, problem: `Not shrunk: ${error.message}` };
-  }
+    return null;
+  };
+  const missing =
+    events > MAX_PAGE_EVENTS
+      ? `It has ${grouped(events)} events, more than a page can hold (${grouped(MAX_PAGE_EVENTS)}).`
+      : report.unconfirmed !== null
+        ? `No page: ${report.unconfirmed}`
+        : await writePage(fileName('html'), { schedule, commands: commandsOfRun(target) });
+  if (missing !== null) return { ...entry, problem: missing };
+  const listed = { ...entry, found: { page: fileName('html'), events, servers, simulatedUs } };
+  const [page, name] = [fileName('shrunk.html'), fileName('shrunk.json')];
+  const shrunk = await shrinker.shrink(report, join(directory, name));
+  if ('problem' in shrunk) return { ...listed, problem: `Not shrunk: ${shrunk.problem}` };
+  const { story, result } = shrunk;
+  const { schedule: small, decisions } = result.best;
+  const commands = commandsOfRun(fileTarget(shrunk.file));
+  const problem = await writePage(page, { schedule: small, commands, story });
+  if (problem !== null) return { ...listed, problem };
+  const size = { decisions: decisions.length, servers: small.config.peers };
+  const summary = { page, file: name, ...size, story: printCounterexample(story) };
+  return { ...listed, shrunk: summary, problem: null };
 }
 
 /** The summary at the top of the index. */

@@ -1,6 +1,6 @@
 /** `raft-sim replay`: runs a seed or a file again and reports whether the result is the same. */
 import type { Command } from 'commander';
-import { conflictOfRun } from '../../../campaign/failures/failure.ts';
+import { conflictOfRun } from '../../../campaign/failures/reruns.ts';
 import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
 import { openLabRun } from '../../../campaign/kinds/lab/open.ts';
 import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';

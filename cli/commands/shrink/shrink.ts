@@ -1,6 +1,10 @@
 /** `raft-sim shrink`: reduces a failing schedule and prints the resulting counterexample. */
 import type { Command } from 'commander';
-import { shrinkFailure, type ShrinkReport } from '../../../campaign/failures/shrink-failure.ts';
+import {
+  shrinkFailure,
+  type ShrinkOutcome,
+  type ShrinkStatus,
+} from '../../../campaign/failures/rerun.ts';
 import { printable } from '../../../lib/errors.ts';
 import { inlineCode, markdownText } from '../../../lib/markdown.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
@@ -8,8 +12,6 @@ import { requireWritable, writeArtefactTo } from '../../../project/files/artefac
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
-import { Recording } from '../../../record/recording.ts';
-import type { ShrinkProgress } from '../../../search/shrink/shrink.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
 import { fillHelp } from '../../output/help.ts';
 import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
@@ -22,7 +24,6 @@ import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation, formatDuration, label, plural, shellQuote } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { describeStalledHandler } from '../../servers/code/handler.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
 
 const SHRINK_HELP = fillHelp(`
@@ -78,9 +79,6 @@ export function addShrinkCommand(
     });
 }
 
-/** Of a longer counterexample, only this many last lines are printed. */
-const MAX_LINES = 500;
-
 async function shrinkTarget(
   terminal: Terminal,
   target: string,
@@ -101,27 +99,22 @@ async function shrinkTarget(
     const taken = [output, source];
     requireOther('--markdown', markdown, taken, 'another file than those of the schedules');
   }
+  const original = recordRun(scenario.peer, schedule);
   if (resolved.kind !== 'seed') {
-    const status = checkRun(resolved, recordRun(scenario.peer, schedule));
-    for (const note of acceptStatus(resolved, status)) terminal.out(note);
+    for (const note of acceptStatus(resolved, checkRun(resolved, original))) terminal.out(note);
   }
-  const display: Display<ShrinkProgress> = {
-    share: ({ runs }) => runs / maxRuns,
-    describe: ({ runs, pass, best }) =>
-      `${plural(runs, 'run')}, ${pass}: ${plural(best.decisions.length, 'decision')} left`,
+  const display: Display<ShrinkStatus> = {
+    share: ({ runs }) => Math.min(1, runs / maxRuns),
+    describe: ({ runs, decisions }) =>
+      `${plural(runs, 'run')}: ${plural(decisions, 'decision')} left`,
   };
   const startMs = nowMs();
   return withProgress(terminal, display, async (watch) => {
-    const request = { scenario, schedule, source, output, maxRuns, timeMs, resume };
-    const report = await shrinkFailure(request, watch);
+    const subject = { scenario, source, events: original.result.events };
+    const request = { schedule, output, runs: maxRuns, timeMs, resume };
+    const report = await shrinkFailure(subject, request, watch);
     watch.pause();
-    print(terminal, report, source, nowMs() - startMs);
-    const { best } = report.result;
-    if (best.violation.kind === 'liveness' && !report.interrupted) {
-      const recording = new Recording(scenario.peer, best.schedule, { strict: false });
-      const handler = await describeStalledHandler(recording);
-      if (handler !== null) terminal.out(`${label('Handler')}${printable(handler)}`);
-    }
+    print(terminal, report, source, nowMs() - startMs, watch.interrupt.aborted);
     const replay = commandLine(`replay ${output === '-' ? 'FILE' : shellQuote(output)}`);
     terminal.out(`${label('Replay')}${terminal.style('cyan', replay)}`);
     if (markdown !== undefined) {
@@ -135,9 +128,10 @@ async function shrinkTarget(
 
 function print(
   terminal: Terminal,
-  { result, recorded, story, interrupted, timeIsUp, isEarlier }: ShrinkReport,
+  { result, recorded, story, obstacle, timeIsUp, isEarlier }: ShrinkOutcome,
   source: string,
   elapsedMs: number,
+  interrupted: boolean,
 ): void {
   const { first, eventsGiven, best, runs, isMinimal } = result;
   const { violation } = recorded.result;
@@ -154,9 +148,10 @@ function print(
   }
   const minimal = isMinimal
     ? 'leaving out any one decision loses the violation'
-    : `not finished${interrupted ? '' : timeIsUp ? ': raise --time' : ': raise --runs'}; a smaller result may exist`;
+    : `not finished${interrupted || obstacle !== null ? '' : timeIsUp ? ': raise --time' : ': raise --runs'}; a smaller result may exist`;
   printDisabled(terminal, recorded.result.unwatched);
   row('Search', `${plural(runs, 'run')} in ${formatDuration(elapsedMs)}; ${minimal}`);
+  if (obstacle !== null) row('Stopped', `shrinking ended early: ${printable(obstacle)}`);
   out('');
   for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
   out('');
@@ -176,10 +171,7 @@ export function toMarkdown(story: CounterexampleTrace, replay: string): string {
 
 function counterexampleLines(terminal: Terminal, story: CounterexampleTrace): string[] {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
-  const lines = printCounterexample(story, (part, text) => terminal.style(colours[part], text));
-  if (lines.length <= MAX_LINES) return lines;
-  const left = lines.length - MAX_LINES;
-  return [`(${left} lines before; --markdown FILE writes all)`, ...lines.slice(-MAX_LINES)];
+  return printCounterexample(story, (part, text) => terminal.style(colours[part], text));
 }
 
 function describeSize({ decisions, schedule }: Failing): string {

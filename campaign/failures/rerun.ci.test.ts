@@ -1,0 +1,79 @@
+/** A violation survives whatever the peer does in the runs that follow it. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { leading } from '../../test/tier.ts';
+
+jest.setTimeout(300_000);
+
+/** A folder with a peer that votes twice, and runs `code` before each step. */
+function project(code: string): string {
+  const cwd = temporaryFolder();
+  const text = `import { createRaftPeer } from 'raft-sim/raft';
+const peer = createRaftPeer({ mayVoteFor: () => true });
+const { exit } = process;
+const kept = [];
+export default {
+  ...peer,
+  step(config, state, input) {
+    const isSmall = config.peers.length < 3;
+    const isFrozen = Object.isFrozen(input);
+    ${code}
+    return peer.step(config, state, input);
+  },
+};`;
+  writeFileSync(join(cwd, 'peer.mjs'), text);
+  return cwd;
+}
+
+const FUZZ = 'fuzz --peer peer.mjs --strategy macros --peers 3 --seeds 1..8 --jobs 1';
+const REPORTS =
+  '--reporter console --reporter json=r.json --reporter junit=r.xml --reporter github=r.md --report pages';
+
+function expectReports(cwd: string, out: string): void {
+  expect(out).toContain('VIOLATION of Vote Once');
+  expect(out).toContain('Verdict');
+  for (const file of ['r.xml', 'r.md', 'pages/index.html']) {
+    expect(readFileSync(join(cwd, file), 'utf8')).toContain('Vote Once');
+  }
+  const { failures } = JSON.parse(readFileSync(join(cwd, 'r.json'), 'utf8')) as {
+    failures: { file: string }[];
+  };
+  expect(failures.map(({ file }) => existsSync(join(cwd, file)))).toEqual([true]);
+}
+
+const PEERS: readonly (readonly [name: string, code: string, words: RegExp])[] = [
+  ['hangs in a candidate', 'if (isSmall) for (;;);', /ended early: n\d still busy .*peer\.mjs:10/],
+  ['exits in a candidate', 'if (isSmall) exit(0);', /ended early: .*exited/],
+  ['hangs when it is frozen', 'if (isFrozen) for (;;);', /not confirmed: n\d still busy/],
+  [
+    'leaks in a candidate',
+    'while (isSmall) kept.push(Array(1e5).fill(kept));',
+    /ended early: .*(?:out of memory|still busy)/,
+  ],
+];
+
+test.each(leading(PEERS, 2, 2))('a peer that %s', async (_, peer, words) => {
+  const cwd = project(peer);
+  const args = `${FUZZ} ${REPORTS} --patience 2s`.split(' ');
+  const { code, out } = await runProgramAlone(args, { cwd });
+  expect(out.replaceAll(/\s+/g, ' ')).toMatch(words);
+  expect(out).toMatch(/^ +Cause/m);
+  expectReports(cwd, out);
+  expect(code).toBe(1);
+});
+
+test('a signal ends a rerun that hangs, and all reports are written', async () => {
+  const cwd = project('if (isSmall) { writeSync(1, "stuck\\n"); for (;;); }');
+  const path = join(cwd, 'peer.mjs');
+  writeFileSync(path, `import { writeSync } from 'node:fs';\n${readFileSync(path, 'utf8')}`);
+  const child = startProgram(`${FUZZ} ${REPORTS} --patience 0s`.split(' '), { cwd });
+  const outcome = ended(child);
+  child.stdout.on('data', (text: string) => text.includes('stuck\n') && child.kill('SIGINT'));
+  const { code, out } = await outcome;
+  expect(out).toContain('Not shrunk interrupted');
+  expectReports(cwd, out);
+  expect(code).toBe(130);
+});

@@ -1,0 +1,139 @@
+/**
+ * Runs the peer again after a violation, in a worker that can be dropped. Confirming, explaining
+ * and shrinking a violation take the peer where the campaign never did. If it hangs, leaks or exits
+ * there, only the explanation is lost: the main thread still has the violation and reports it.
+ */
+import { RaftSimError } from '../../lib/errors.ts';
+import { currentSetup } from '../../project/config/under-test.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { describeThrown } from '../../sim/peer/thrown.ts';
+import { createThreads, type Threads } from '../engine/threads.ts';
+import type { Task } from '../engine/workers.ts';
+import { sharedCounters } from '../watchdog/status.ts';
+import { Abandoned, describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
+import type { RERUNS } from './reruns.ts';
+import { COUNTERS, type ShrinkReport, type ShrinkRequest } from './shrink-failure.ts';
+
+type Reruns = typeof RERUNS;
+
+/** The run that failed. */
+export interface RerunSubject {
+  readonly scenario: Scenario;
+  /** Names the run in errors. */
+  readonly source: string;
+  /** Its length, by which the bounds of a rerun grow. */
+  readonly events: number;
+}
+
+/** A rerun may take this many steps, and per event of the original this many more, and more time. */
+const BASE_STEPS = 2_000_000;
+const STEPS_PER_EVENT = 100;
+const MS_PER_EVENT = 1;
+
+/** One worker, started on first use. It does not keep the process alive. */
+let threads: Threads<Task> | undefined;
+
+/**
+ * Performs one of the functions of reruns.ts. Rejects only with RaftSimError: the function's own,
+ * or E_WORKER_LIMIT if it did not finish.
+ */
+export async function rerun<N extends keyof Reruns>(
+  { scenario, source, events }: RerunSubject,
+  name: N,
+  input: Parameters<Reruns[N]>[1],
+): Promise<Awaited<ReturnType<Reruns[N]>>> {
+  const job = { name, input };
+  // A worker finds the peer by the scenario's name.
+  if (scenarioNamed(scenario.name)?.peer !== scenario.peer) {
+    return (await (await import('./reruns.ts')).RERUNS[name](scenario, input as never)) as never;
+  }
+  return (await inWorker<{ output: never }>('rerun', scenario.name, job, source, events)).output;
+}
+
+/** Performs a job of the worker's kind `kind`, within the bounds for a run of `events` events. */
+export async function inWorker<R>(
+  kind: string,
+  spec: unknown,
+  job: unknown,
+  source: string,
+  events: number,
+): Promise<R> {
+  const task: Task = { kind, setup: currentSetup(), form: 'job', spec, job };
+  const bounds = { steps: BASE_STEPS + STEPS_PER_EVENT * events, extraMs: MS_PER_EVENT * events };
+  try {
+    return await (threads ??= createThreads(1)).perform<R>(task, source, bounds);
+  } catch (error) {
+    if (error instanceof RaftSimError) throw error;
+    const found = describeThrown(error);
+    throw new RaftSimError('E_WORKER_LIMIT', { source, found, expected: 'a run that ends' });
+  }
+}
+
+/** Terminates the worker, and the programs that it has started. */
+export async function stopReruns(): Promise<void> {
+  const stopped = threads?.destroy();
+  threads = undefined;
+  await stopped;
+}
+
+/** Why a rerun has no result, as a clause. */
+export function describeRerunError(error: RaftSimError): string {
+  if (error instanceof Abandoned) return 'interrupted';
+  if (error instanceof WorkerLost) return describeLoss(error.loss);
+  return error.code === 'E_WORKER_LIMIT' ? error.found : error.message;
+}
+
+/** The runs so far, and the length of the best result. */
+export interface ShrinkStatus {
+  readonly runs: number;
+  readonly decisions: number;
+}
+
+export interface ShrinkHost {
+  /** Requests an early stop. The smallest schedule so far is kept. */
+  readonly interrupt: AbortSignal;
+  onProgress?(status: ShrinkStatus): void;
+}
+
+export interface ShrinkOutcome extends ShrinkReport {
+  /** Why shrinking stopped early, if the peer hung, leaked or exited in a candidate run. */
+  readonly obstacle: string | null;
+}
+
+const PROGRESS_EVERY_MS = 100;
+
+/** Shrinks in the worker. Rejects as {@link rerun} does, and as `shrinkToFile` throws. */
+export async function shrinkFailure(
+  subject: RerunSubject,
+  request: Omit<ShrinkRequest, 'source'>,
+  host: ShrinkHost,
+): Promise<ShrinkOutcome> {
+  const { interrupt } = host;
+  const counters = sharedCounters(3);
+  const read = (name: keyof typeof COUNTERS): number => Atomics.load(counters, COUNTERS[name]);
+  const stop = (): number => Atomics.store(counters, COUNTERS.stopAt, 0);
+  const attempt = (stopAt: number): Promise<ShrinkReport> => {
+    counters[COUNTERS.runs] = 0;
+    counters[COUNTERS.stopAt] = interrupt.aborted ? 0 : stopAt;
+    return rerun(subject, 'shrink', { ...request, source: subject.source, counters });
+  };
+  const timer = setInterval(() => {
+    if (read('runs') > 0) host.onProgress?.({ runs: read('runs'), decisions: read('decisions') });
+  }, PROGRESS_EVERY_MS);
+  interrupt.addEventListener('abort', stop);
+  try {
+    return { ...(await attempt(2 ** 31 - 1)), obstacle: null };
+  } catch (error) {
+    const runs = read('runs');
+    const isLost = error instanceof RaftSimError && error.code === 'E_WORKER_LIMIT';
+    if (!isLost || error instanceof Abandoned || runs === 0) throw error;
+    // The search is deterministic, so repeating it up to the lost run recovers its best result.
+    const hasLeaked = error instanceof WorkerLost && error.loss.stuckMs === null;
+    const report = await attempt(hasLeaked ? runs >> 1 : runs);
+    return { ...report, obstacle: describeRerunError(error) };
+  } finally {
+    interrupt.removeEventListener('abort', stop);
+    clearInterval(timer);
+  }
+}

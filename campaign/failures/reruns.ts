@@ -1,0 +1,105 @@
+/** The worker side of rerun.ts: everything that runs the peer again after a violation. */
+import type { Peer } from '../../contract/peer.ts';
+import type { PageOptions } from '../../explorer/run-page.ts';
+import { decidedRun, recordRun, type DecidedRun } from '../../project/files/recorded-run.ts';
+import { locateConflict } from '../../project/source/locate.ts';
+import type { Conflict } from '../../record/cause/conflict.ts';
+import { TraceLines } from '../../record/format/trace-lines.ts';
+import { Recording } from '../../record/recording.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import type { RunOutcome, RunResult } from '../../sim/run.ts';
+import { withRules } from '../../sim/schedule/config.ts';
+import type { Fault } from '../../sim/schedule/fault.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
+import { beginRun } from '../watchdog/status.ts';
+import { findDivergence } from './nondeterminism.ts';
+import { shrinkToFile } from './shrink-failure.ts';
+
+const LINES_KEPT = 12;
+
+/** How far the end-to-end view looks beyond a local violation. */
+const MAX_FURTHER_EVENTS = 200_000;
+
+interface FailedRun {
+  readonly schedule: Schedule;
+  readonly result: RunResult;
+}
+
+/** A run with frozen values, and the state in which it ended. */
+interface Recorded extends DecidedRun {
+  readonly end: { readonly lines: readonly string[]; readonly faultsInEffect: readonly Fault[] };
+}
+
+export interface PageRequest extends PageOptions {
+  readonly schedule: Schedule;
+}
+
+/** Each takes the scenario and plain data, and returns plain data. */
+export const RERUNS = {
+  record({ peer }: Scenario, schedule: Schedule): Recorded {
+    const trace = new TraceLines(completePeer(peer), { keep: LINES_KEPT });
+    const recorded = recordRun(peer, schedule, { trace });
+    const end = { lines: trace.lines(), faultsInEffect: trace.faultsInEffect() };
+    return { schedule, recorded, end };
+  },
+
+  /** Converts a walk to decisions. Throws RaftSimError E_TIMING as `decidedRun` does. */
+  decide({ peer }: Scenario, run: FailedRun & { readonly strict: boolean }): DecidedRun {
+    const { schedule, result, strict } = run;
+    if (strict) return decidedRun(peer, schedule, { result, checkpoints: [] });
+    // The frozen run failed, so record the decisions in a run like the original.
+    return {
+      schedule: toDecisions(peer, schedule).schedule,
+      recorded: { result, checkpoints: [] },
+    };
+  },
+
+  findDivergence: ({ peer }: Scenario, schedule: Schedule) => findDivergence(peer, schedule),
+
+  conflict: ({ peer }: Scenario, { schedule, result }: FailedRun) =>
+    conflictOfRun(peer, schedule, result),
+
+  /** The outcome of the same schedule when only end-to-end invariants are checked. */
+  endToEnd({ peer }: Scenario, { schedule, result }: FailedRun): RunOutcome {
+    const config = withRules(schedule.config, { checks: 'end-to-end' });
+    const maxEvents = Math.min(config.limits.maxEvents, result.events + MAX_FURTHER_EVENTS);
+    const limits = { ...config.limits, maxEvents };
+    return recordRun(peer, { ...schedule, config: { ...config, limits } }).result;
+  },
+
+  shrink: shrinkToFile,
+
+  /** The HTML of the explorer. */
+  async page({ peer }: Scenario, { schedule, ...options }: PageRequest): Promise<string> {
+    const { runPage } = await import('../../explorer/run-page.ts');
+    return runPage(new Recording(peer, schedule), options);
+  },
+};
+
+export interface RerunJob {
+  readonly name: keyof typeof RERUNS;
+  readonly input: unknown;
+}
+
+export const rerunJobs = {
+  async run(scenario: string, { name, input }: RerunJob): Promise<{ readonly output: unknown }> {
+    beginRun(0);
+    return { output: await RERUNS[name](scenarioNamed(scenario)!, input as never) };
+  },
+};
+
+/** A recording holds every state, and a report must not run out of memory for it. */
+const MAX_RECORDED_EVENTS = 200_000;
+
+/**
+ * Records the run that ended in `result` and finds the conflicting events. Null if there are none,
+ * or if the run cannot be recorded.
+ */
+export function conflictOfRun(peer: Peer, schedule: Schedule, result: RunResult): Conflict | null {
+  if (result.violation === null || result.violation.kind === 'contract') return null;
+  if (result.events > MAX_RECORDED_EVENTS || peer.states === 'unrepeatable') return null;
+  return locateConflict(new Recording(peer, schedule, { strict: false }));
+}

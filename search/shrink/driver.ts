@@ -1,0 +1,123 @@
+/** Turns a failing schedule into a counterexample: shrinks it within a budget, and explains it. */
+import type { Peer } from '../../contract/peer.ts';
+import {
+  buildCounterexample,
+  type CounterexampleTrace,
+} from '../../record/counterexample/counterexample.ts';
+import { findNecessity } from '../../record/counterexample/necessity.ts';
+import type { Locator } from '../../record/source.ts';
+import { symptomOf } from '../../sim/check/signature.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { shrinking, type ShrinkProgress, type ShrinkResult } from './shrink.ts';
+import type { Failing } from './trial.ts';
+
+/** The search ends at the first limit that it reaches. */
+export interface ShrinkBudget {
+  readonly runs: number;
+  /** The events of all runs, which bound the effort for long runs. Default: no limit. */
+  readonly events?: number | undefined;
+  /** Time for the search and the analysis. The result then depends on the machine. */
+  readonly time?: { readonly ms: number; nowMs(): number } | undefined;
+}
+
+/** The budget for a failure that the user did not ask to shrink. */
+export const DEFAULT_BUDGET = { runs: 400, events: 200_000 } as const satisfies ShrinkBudget;
+
+export interface ShrinkOptions extends ShrinkBudget {
+  /** Whether to find out which steps of the result are necessary. Default: false. */
+  readonly analyses?: boolean;
+  /** Finds the user's lines for the diagnosis. */
+  readonly locate?: Locator;
+  /** The result of an earlier shrink. It is kept if it is the same failure, and shorter. */
+  readonly earlier?: Failing | null;
+  /** Called between runs. Once it returns true, only the runs that record the result remain. */
+  readonly stops?: () => boolean;
+  /** Called after each run of the search. */
+  readonly onProgress?: (progress: ShrinkProgress) => void;
+}
+
+/** Plain data. */
+export interface Shrunk {
+  readonly result: ShrinkResult;
+  readonly story: CounterexampleTrace;
+  /** Whether the time ran out before the rest of the budget did. */
+  readonly timeIsUp: boolean;
+  /** Whether `result.best` is the earlier result. */
+  readonly isEarlier: boolean;
+}
+
+/** The analysis gets at most this many runs, and this share of the events and of the time. */
+const ANALYSIS_RUNS = 1_000;
+const ANALYSIS_SHARE = 0.25;
+/** It takes about this many runs per step, and is skipped for more steps than this. */
+const ANALYSIS_RUNS_PER_STEP = 2;
+const MAX_ANALYSED_STEPS = 300;
+
+/** Returns null if `schedule` does not fail. Throws RaftSimError E_TIMING as `shrink` does. */
+export function shrinkWithin(
+  peer: Peer,
+  schedule: Schedule,
+  options: ShrinkOptions,
+): Shrunk | null {
+  const { events = Infinity, time, earlier = null, stops = (): boolean => false } = options;
+  const startMs = time?.nowMs() ?? 0;
+  const spentShare = (): number => (time === undefined ? 0 : (time.nowMs() - startMs) / time.ms);
+  const steps = shrinking(peer, schedule, options.runs);
+  let found: ShrinkResult | null;
+  let timeIsUp = false;
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done === true) {
+      found = value;
+      break;
+    }
+    options.onProgress?.(value);
+    const { first, eventsGiven, best, runs } = value;
+    const spent = spentShare();
+    const reserved = (ANALYSIS_RUNS_PER_STEP * analysedSteps(best, options) * spent) / runs;
+    timeIsUp = spent + Math.min(ANALYSIS_SHARE, reserved) >= 1;
+    found = { first, eventsGiven, best, runs, isMinimal: false };
+    if (stops() || timeIsUp || value.events >= events) break;
+  }
+  if (found === null) return null;
+  const isEarlier = isShorter(earlier, found.best);
+  const result = isEarlier ? { ...found, best: earlier, isMinimal: false } : found;
+  const { best } = result;
+  const runs = Math.min(ANALYSIS_RUNS, Math.floor((ANALYSIS_SHARE * events) / best.events));
+  const isOver = (): boolean => stops() || spentShare() >= 1;
+  const analysis =
+    analysedSteps(best, options) === 0
+      ? {}
+      : { necessity: findNecessity(peer, best.schedule, runs, isOver) };
+  const story = buildCounterexample(peer, best.schedule, { ...analysis, locate: options.locate });
+  return { result, story, timeIsUp, isEarlier };
+}
+
+/**
+ * Like {@link shrinkWithin}, but returns null instead of throwing: a violation must be reported
+ * even if it cannot be shrunk.
+ */
+export function shrinkIfPossible(
+  peer: Peer,
+  schedule: Schedule,
+  options: ShrinkOptions,
+): Shrunk | null {
+  try {
+    return shrinkWithin(peer, schedule, options);
+  } catch {
+    return null;
+  }
+}
+
+function analysedSteps({ decisions: { length } }: Failing, { analyses }: ShrinkOptions): number {
+  return analyses === true && length <= MAX_ANALYSED_STEPS ? length : 0;
+}
+
+/** Whether `earlier` is the same failure as `best`, with fewer decisions. */
+export function isShorter(earlier: Failing | null, best: Failing): earlier is Failing {
+  return (
+    earlier !== null &&
+    earlier.decisions.length < best.decisions.length &&
+    symptomOf(earlier.violation) === symptomOf(best.violation)
+  );
+}
