@@ -80,6 +80,13 @@ test('replaces no file: names all conflicts, and writes nothing', async () => {
 });
 
 describe('an existing package.json', () => {
+  test('may start with a byte order mark', async () => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'package.json'), '\uFEFF{\r\n  "name": "x"\r\n}\r\n');
+    expect((await run('init', 'pure', '--directory', folder)).code).toBe(0);
+    expect(packageOf(folder)).toMatchObject({ name: 'x', type: 'module' });
+  });
+
   test('keeps its fields, and gains the missing ones', async () => {
     const folder = temporaryFolder();
     const theirs = {

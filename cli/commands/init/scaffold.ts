@@ -207,7 +207,7 @@ export function readManifest(path: string | null): Manifest | null {
 function parseManifest(text: string, source: string): Manifest {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = JSON.parse(text.replace(/^\uFEFF/, ''));
   } catch {
     throw new RaftSimError('E_SYNTAX', { source, found: 'no JSON', expected: 'a package.json' });
   }
