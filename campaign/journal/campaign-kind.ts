@@ -118,6 +118,8 @@ export function mergedOutcome<Report>(
 export interface StoredFailure {
   /** Failures with equal signatures are duplicates. */
   readonly signature: string;
+  /** Replaces the signature in that comparison. Since version 5. */
+  readonly identity?: string | undefined;
   /** The directory of the failure's files. Set by merging. */
   readonly directory?: string | undefined;
 }
@@ -131,11 +133,12 @@ export function firstOfEach<F extends StoredFailure>(
   directory: string,
   order: Order<F>,
 ): readonly F[] {
-  const first = new Map(known.map((each) => [each.signature, each]));
+  const first = new Map(known.map((each) => [each.identity ?? each.signature, each]));
   for (const each of more) {
-    const before = first.get(each.signature);
+    const key = each.identity ?? each.signature;
+    const before = first.get(key);
     if (before === undefined || order(each, before) < 0) {
-      first.set(each.signature, { ...each, directory: each.directory ?? directory });
+      first.set(key, { ...each, directory: each.directory ?? directory });
     }
   }
   return [...first.values()].toSorted(order);
