@@ -1,13 +1,14 @@
 /** Gates the tests that need Go. They are reported as skipped on a machine without it. */
 import { spawnSync } from 'node:child_process';
+import { homedir } from 'node:os';
 import { afterAll, beforeAll, describe } from '@jest/globals';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 
 const version = spawnSync('go', ['env', 'GOVERSION', 'GOCACHE'], { encoding: 'utf8' });
 const [release = '', goCache = ''] = (version.stdout ?? '').split('\n');
 
-/** Lets a process without a home directory use Go's cache. */
-export const GO_ENVIRONMENT = { GOCACHE: goCache };
+/** What Go needs in a process that does not inherit the environment. */
+export const GO_ENVIRONMENT = { HOME: homedir(), GOCACHE: goCache };
 
 /** With GO_LAB_TESTS set, a missing Go makes the tests fail instead. */
 export const describeWithGo =
