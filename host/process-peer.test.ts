@@ -1,5 +1,5 @@
 /** Tests subprocesses as servers: a Raft in Python, and programs that misbehave in various ways. */
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,6 +19,8 @@ import { leading, sized } from '../test/tier.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { startServer } from './lines/testing/one-server.ts';
 import { releaseIdle } from './process/idle.ts';
+import { setProgramPatience } from '../lib/program-waits.ts';
+import { getSupervisor } from './process/supervisor.ts';
 import { processPeer } from './process-peer.ts';
 import { ciTest } from '../test/tiered-test.ts';
 
@@ -141,6 +143,17 @@ describe('blames a program that', () => {
     const hanging = program('if (n > 1) for (;;); console.log("{}")', 1);
     const { violation } = runSchedule(hanging, drawn('timed', 3));
     expect(violation?.message).toMatch(/did not answer in time and was killed/);
+  });
+
+  ciTest('never answers, and waits its full time only once', () => {
+    const startTimeout = jest.spyOn(getSupervisor(), 'startTimeout');
+    const silent = program('');
+    setProgramPatience(600);
+    const [first, second] = [1, 2].map(() => runSchedule(silent, drawn('timed', 3)));
+    setProgramPatience(undefined);
+    expect(startTimeout.mock.calls.map(([, ms]) => ms)).toEqual([600, 250]);
+    expect(first!.violation?.message).toMatch(/did not answer.*flush its output.*"type":"init"/);
+    expect([second!.hash, second!.violation]).toEqual([first!.hash, first!.violation]);
   });
 });
 

@@ -11,6 +11,7 @@ import { linePeer, type LineOptions } from './lines/line-peer.ts';
 import { ProgramPool } from './lines/program-pool.ts';
 import { PROTOCOLS, type Server } from './lines/server.ts';
 import { releaseWhenIdle, startIdleTimer } from './process/idle.ts';
+import { Patience } from './process/patience.ts';
 import { ChildProgram } from './process/program.ts';
 
 /** The declarations that need lines which version 1 of the protocol lacks. */
@@ -46,7 +47,7 @@ export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends Lin
   readonly multiplexes?: boolean;
   /**
    * The timeout of an answer, in seconds, after which the program is killed. The first answer gets
-   * at least 30. Default: 10.
+   * at least 30. `--patience` overrides both. After one timeout, later ones are shorter. Default: 10.
    */
   readonly patienceS?: number;
 }
@@ -83,12 +84,13 @@ export function processPeer<M extends PeerMessage>(options: ProcessOptions<M>): 
   const cwd = directory instanceof URL ? fileURLToPath(directory) : directory;
   // Without a fixed hash seed, Python orders its sets differently in each process.
   const variables = { ...process.env, PYTHONHASHSEED: '0', ...env };
+  const patience = new Patience(JSON.stringify([command, cwd, env]), patienceS);
   const peer = linePeer('processPeer', { ...declarations, name }, PROTOCOLS[protocol], ({ id }) =>
     programs.open(id),
   );
   const programs: ProgramPool = new ProgramPool(
     (pool) => {
-      const program = new ChildProgram({ command, cwd, env: variables, patienceS });
+      const program = new ChildProgram({ command, cwd, env: variables, patience });
       releaseWhenIdle(pool);
       return program;
     },

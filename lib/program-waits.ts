@@ -2,6 +2,7 @@
  * What all threads of this process know about their waits for external programs. A thread that
  * waits is blocked in a system call, where no message, inspector or `terminate()` reaches it.
  */
+// oxlint-disable-next-line no-restricted-imports -- pure code never imports this module
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 
 const KEY = 'raft-sim program waits';
@@ -9,7 +10,7 @@ const MAX_INT32 = 2 ** 31 - 1;
 
 // Threads inherit the environment data of the thread that starts them.
 const cells =
-  (getEnvironmentData(KEY) as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(12));
+  (getEnvironmentData(KEY) as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(8));
 setEnvironmentData(KEY, cells);
 
 /** The timeout that the command line gives, in milliseconds; 0 if it gives none. */
@@ -21,9 +22,6 @@ const patience = cells.subarray(0, 1);
  */
 export const programWaitTicks = cells.subarray(1, 2);
 
-/** One counter, which {@link abandonProgramWaits} advances. */
-export const abandonedWaits = cells.subarray(2, 3);
-
 /** Overrides the timeouts of all programs. 0 waits forever, and undefined restores their own. */
 export function setProgramPatience(ms: number | undefined): void {
   patience[0] = ms === undefined ? 0 : Math.min(Math.ceil(ms) || MAX_INT32, MAX_INT32);
@@ -32,12 +30,4 @@ export function setProgramPatience(ms: number | undefined): void {
 /** The timeout that overrides those of all programs, in milliseconds; undefined if none does. */
 export function programPatienceMs(): number | undefined {
   return patience[0] || undefined;
-}
-
-/**
- * Kills every program that a thread is waiting for, within a second, so that the thread can be
- * terminated. The results of all jobs that are running must be discarded.
- */
-export function abandonProgramWaits(): void {
-  Atomics.add(abandonedWaits, 0, 1);
 }

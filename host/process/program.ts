@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
 import { crashError, ProgramError, truncate } from '../lines/program-error.ts';
 import type { Program } from '../lines/program-pool.ts';
+import type { Patience } from './patience.ts';
 import { getSupervisor } from './supervisor.ts';
 
 export interface Command {
@@ -22,12 +23,9 @@ export interface Command {
   readonly command: readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The timeout of an answer, in seconds. The first answer gets at least {@link START_S}. */
-  readonly patienceS: number;
+  readonly patience: Patience;
 }
 
-/** Starting an interpreter can be slow on a loaded machine. */
-const START_S = 30;
 /** No legitimate answer, or error output of one step, comes near this size. */
 const MAX_BYTES = 64 * 1024 * 1024;
 const TRIM_EVERY = 256;
@@ -50,13 +48,13 @@ export class ChildProgram implements Program {
    * output of a step when the answer arrives.
    */
   readonly #errors: number;
-  readonly #patienceS: number;
+  readonly #patience: Patience;
   /** The error output that was last removed from that file. */
   #earlier = '';
   #answers = 0;
 
   /** Throws RaftSimError E_USAGE if there is no such program. */
-  constructor({ command, cwd, env, patienceS }: Command) {
+  constructor({ command, cwd, env, patience }: Command) {
     const { input, output, errors } = makeStreams();
     this.#into = input.into;
     this.#from = output.from;
@@ -77,7 +75,7 @@ export class ChildProgram implements Program {
       });
     }
     this.#pid = started.pid;
-    this.#patienceS = patienceS;
+    this.#patience = patience;
   }
 
   ask(line: string): string {
@@ -85,18 +83,15 @@ export class ChildProgram implements Program {
     if (this.#answers % TRIM_EVERY === TRIM_EVERY - 1)
       this.#earlier = this.#takeErrors() || this.#earlier;
     const supervisor = getSupervisor();
-    supervisor.startTimeout(
-      this.#pid,
-      this.#answers > 0 ? this.#patienceS : Math.max(this.#patienceS, START_S),
-    );
+    supervisor.startTimeout(this.#pid, this.#patience.timeoutMs(this.#answers === 0));
     let answer: string | BadAnswer;
     try {
       answer = this.#write(line) ? this.#read() : { kind: 'end', half: '' };
     } finally {
       supervisor.stopTimeout();
     }
-    this.#answers++;
     if (typeof answer !== 'string') throw this.#fail(line, answer);
+    if (this.#answers++ === 0) this.#patience.onAnswer();
     return answer;
   }
 
@@ -127,7 +122,13 @@ export class ChildProgram implements Program {
     const half = answer.half === '' ? '' : `, with half a line written: ${truncate(answer.half)}`;
     // The output of a hanging program depends on the machine, so the message omits it.
     if (killedFor === 'time') {
-      return new ProgramError(`did not answer in time and was killed${half}`, line, stderr);
+      this.#patience.onTimeout();
+      const hint = 'it must answer every line with one line, and then flush its output';
+      return new ProgramError(
+        `did not answer in time and was killed${half}; ${hint}`,
+        line,
+        stderr,
+      );
     }
     if (killedFor === 'stderr') {
       const message = `wrote more than ${MAX_BYTES} bytes to stderr and was killed`;

@@ -4,11 +4,14 @@
  * for an answer. A step costs the second thread nothing: it only polls a few shared numbers.
  */
 import {
+  BroadcastChannel,
   MessageChannel,
   receiveMessageOnPort,
+  threadId,
   Worker,
   type MessagePort,
 } from 'node:worker_threads';
+import { programWaitTicks } from '../../lib/program-waits.ts';
 
 export interface Start {
   readonly command: readonly string[];
@@ -37,6 +40,9 @@ const REQUEST_COUNT = 2;
 const TIMEOUT_MS = 3;
 const MAX_INT32 = 2 ** 31 - 1;
 
+/** The channel that names each thread about to be terminated. The main thread stands for all. */
+const TERMINATING = 'raft-sim: terminating thread';
+
 class Supervisor {
   readonly #shared = new Int32Array(new SharedArrayBuffer(16));
   readonly #port: MessagePort;
@@ -46,7 +52,7 @@ class Supervisor {
   constructor() {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    const workerData = { port: port2, shared: this.#shared };
+    const workerData = { port: port2, shared: this.#shared, owner: threadId, programWaitTicks };
     const thread = new Worker(THREAD_SOURCE, {
       eval: true,
       workerData,
@@ -79,12 +85,12 @@ class Supervisor {
     this.#send({ stop: pid });
   }
 
-  /** Starts the timeout of an answer. The process is killed after `patienceS` seconds. */
-  startTimeout(pid: number, patienceS: number): void {
+  /** Starts the timeout of an answer. The process is killed after `timeoutMs`. */
+  startTimeout(pid: number, timeoutMs: number): void {
     // Plain stores suffice, and cost less than atomic ones: this is the only writer, and the other
     // thread acts only on values that have not changed for a whole interval.
     const shared = this.#shared;
-    shared[TIMEOUT_MS] = Math.min(1_000 * patienceS, MAX_INT32);
+    shared[TIMEOUT_MS] = Math.min(timeoutMs, MAX_INT32);
     shared[REQUEST_COUNT]!++;
     shared[AWAITED_PID] = pid;
   }
@@ -95,6 +101,10 @@ class Supervisor {
 
   /** Kills all processes, and waits until they have ended. */
   #killAll(): void {
+    const channel = new BroadcastChannel(TERMINATING);
+    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is no window
+    channel.postMessage(threadId);
+    channel.close();
     if (this.#running.size === 0) return;
     const replies = Atomics.load(this.#shared, REPLY_COUNT);
     this.#send({ stopAll: true });
@@ -128,7 +138,7 @@ export function getSupervisor(): Supervisor {
  * The indices into `shared` are the constants at the top of this file.
  */
 const THREAD_SOURCE = `
-const { workerData: { port, shared } } = require('node:worker_threads');
+const { workerData: { port, shared, owner, programWaitTicks } } = require('node:worker_threads');
 const { spawn } = require('node:child_process');
 const { fstatSync } = require('node:fs');
 
@@ -221,6 +231,12 @@ port.on('message', (message) => {
   else stopAll();
 });
 
+// A thread that waits for an answer cannot be terminated until its guest has ended.
+new BroadcastChannel('${TERMINATING}').onmessage = ({ data }) => {
+  if (data !== owner && data !== 0) return;
+  for (const [pid, { end }] of programs) if (end === null) kill(pid);
+};
+
 // The other thread may have closed the file since its answer arrived.
 function sizeOf(file) {
   try { return fstatSync(file).size; } catch { return 0; }
@@ -236,6 +252,7 @@ setInterval(() => {
   lastRequest = request;
   const program = programs.get(pid);
   if (program === undefined || program.end !== null || ticks === 0) return;
+  Atomics.add(programWaitTicks, 0, 1);
   if (ticks * TICK_MS >= Atomics.load(shared, 3)) program.killedFor ??= 'time';
   else if (sizeOf(program.stderr) > program.maxStderr) program.killedFor ??= 'stderr';
   if (program.killedFor !== null) kill(pid);
