@@ -184,8 +184,13 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     if (this.limits.filter(({ isLost }) => isLost).length >= MAX_LOST) this.endedBy ??= 'failures';
     if (divergences.length > 0) await this.addDivergences(divergences);
     for (const failure of found) {
-      await failures.add(plan.signatureOf(failure), () => plan.triage(failure), async (report) => {
- await plan.confirm?.(report).finally(() => this.host.onConfirmed?.(report)); });
+      await failures.add(
+        plan.signatureOf(failure),
+        () => plan.triage(failure),
+        async (report) => {
+          await plan.confirm?.(report).finally(() => this.host.onConfirmed?.(report));
+        },
+      );
       if (failures.isFull) this.endedBy ??= 'failures';
     }
     const isSound = failures.error === null && this.divergences.length === 0;

@@ -4,6 +4,7 @@
  */
 import { writeSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
+import { programWaitTicks } from '../../lib/program-waits.ts';
 import { locateMainThread } from './inspector.ts';
 
 /** Each array holds one counter, which the main thread increments. */
@@ -46,7 +47,8 @@ function printProgress(seconds: number): void {
 }
 
 const silentSeconds = idleTimer(heartbeats, lines);
-const stuckSeconds = idleTimer(heartbeats, steps);
+// A wait for a program has its own timeout.
+const stuckSeconds = idleTimer(heartbeats, steps, programWaitTicks);
 
 setInterval(() => {
   const silent = silentSeconds();

@@ -11,6 +11,7 @@ import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { NONE } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import { programWaitTicks } from '../../lib/program-waits.ts';
 import { workerUrl } from '../../project/config/library.ts';
 import { countStepsIn } from '../../sim/peer/purity-guard.ts';
 import { locateWorker, type StackLocation } from './inspector.ts';
@@ -177,9 +178,10 @@ class WorkerWatchdog {
   private readonly onLost: (loss: Loss) => void;
   private readonly bounds: RunBounds | undefined;
   private last: StatusSnapshot;
-  /** The time and the steps of the current run so far. */
+  /** The steps of the current run so far, and the time in which it has taken them. */
   private runMs = 0;
   private runSteps = 0;
+  private waitTicks = Atomics.load(programWaitTicks, 0);
   private stuckMs = 0;
   /** The size of the process when the current run was last known to be within its limits. */
   private baselineMb = residentMb();
@@ -200,8 +202,12 @@ class WorkerWatchdog {
     // Loading the code under test has no timeout: the main thread has already loaded it once.
     const isSameRun = now.run >= 0 && now.run === this.last.run;
     const isSameStep = isSameRun && now.steps === this.last.steps;
-    this.stuckMs = isSameStep && !isDebugged() ? this.stuckMs + POLL_MS : 0;
-    this.runMs = isSameRun ? this.runMs + POLL_MS : 0;
+    // A wait for a program has its own timeout.
+    const waitTicks = Atomics.load(programWaitTicks, 0);
+    const isWaiting = waitTicks !== this.waitTicks;
+    this.waitTicks = waitTicks;
+    this.stuckMs = isSameStep && !isWaiting && !isDebugged() ? this.stuckMs + POLL_MS : 0;
+    this.runMs = isSameRun ? this.runMs + (isSameStep ? 0 : POLL_MS) : 0;
     this.runSteps = isSameRun ? this.runSteps + now.steps - this.last.steps : 0;
     this.last = now;
     if (!isSameRun) this.baselineMb = residentMb();

@@ -14,7 +14,7 @@ import { originOf, subjectUnderTest } from '../../../project/config/under-test.t
 import { writeArtefact } from '../../../project/files/artefact.ts';
 import { printLabRunFile } from '../../../project/files/lab-run-file.ts';
 import { fileOfRun, recordRun, thisEngine } from '../../../project/files/recorded-run.ts';
-import { signatureOf } from '../../../sim/check/signature.ts';
+import { symptomOf } from '../../../sim/check/signature.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import type { Decision } from '../../../sim/schedule/decision.ts';
@@ -214,7 +214,7 @@ function labRunFile(subject: LabSubject, test: LabTest, seed: bigint, run: LabRu
  * failed expectation is specific to its test.
  */
 export function labSignatureOf({ test, run }: LabFinding): string {
-  if (run.violation !== null) return signatureOf(run.violation);
+  if (run.violation !== null) return symptomOf(run.violation);
   const words = (run.report.failure ?? '').replaceAll(/"[^"]*"/g, '#').replaceAll(/[0-9]+/g, '#');
   return `${test}: ${words}`;
 }
