@@ -164,6 +164,13 @@ export interface Peer<
    */
   readonly rules?: readonly string[] | undefined;
   /**
+   * The checks that an adapter cannot support, by name, each with the reason that reports give. They
+   * do not run.
+   *
+   * @internal
+   */
+  readonly unchecked?: Readonly<Record<string, string>> | undefined;
+  /**
    * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
    */
   readonly design?: readonly DesignChoice[] | undefined;

@@ -63,4 +63,15 @@ export interface PeerView {
    * `PeerConfig.diagnostics`.
    */
   readonly state?: unknown;
+  /**
+   * For an adapter whose log has no terms: an entry of an earlier term that the server, as leader,
+   * has announced as committed before any server acknowledged an entry of its own term. Null if there
+   * is none, and absent if the adapter cannot tell.
+   *
+   * @internal
+   */
+  readonly countedCommit?:
+    | { readonly index: number; readonly entryTerm: number }
+    | null
+    | undefined;
 }

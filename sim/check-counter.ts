@@ -8,6 +8,8 @@ import { economyAfterHeal } from './check/liveness/economy.ts';
 import { livenessAfterHeal } from './check/liveness/liveness.ts';
 import type { Simulation } from './engine/simulation.ts';
 
+const VIEW_PARTS = ['progress', 'configuration', 'entry terms', 'leader'] as const;
+
 export class CheckCounter {
   private readonly evaluations = new Map<string, number>();
   private readonly lacks = new Set<Lack>();
@@ -33,8 +35,7 @@ export class CheckCounter {
     if (peer.isAudited === true) {
       for (const name of Object.keys(AUDIT_CHECKS)) countIfEnabled(name, steps);
     }
-    if (shows.progress === false) this.lacks.add('progress');
-    if (shows.configuration === false) this.lacks.add('configuration');
+    for (const part of VIEW_PARTS) if (shows[part] === false) this.lacks.add(part);
   }
 
   private count(name: string, times: number): void {

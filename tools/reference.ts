@@ -73,7 +73,6 @@ const GROUPS: readonly (readonly [heading: string, belongs: (check: Check) => bo
   ['Local invariants', ({ group, kind }) => group === 'invariant' && kind !== 'end-to-end'],
   ['Liveness', ({ group }) => group === 'liveness'],
   ['The peer interface', ({ group }) => group === 'contract'],
-  ['Only in the lab', ({ group }) => group === 'lab'],
   ['Only in the audit', ({ group }) => group === 'audit'],
 ];
 

@@ -1,7 +1,7 @@
 /**
  * Checks invariants on lab-style servers. Their state is hidden, so the checks use only what they
  * apply, what they persist, and the fields of their RPCs that have the paper's names. This covers a
- * subset of the simulator's invariants, plus Commit Own Term.
+ * subset of the simulator's invariants.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
@@ -14,12 +14,12 @@ import type { LabEvent } from '../acts/act.ts';
 import type { Edition } from '../api/guest.ts';
 import { ApplyMonitor } from './applies.ts';
 import { LogMonitor } from './logs.ts';
-import { OwnTermMonitor, commitOwnTerm } from './own-term.ts';
+import { OwnTermMonitor } from './own-term.ts';
 import { VoteMonitor, type DecodeState } from './votes.ts';
 import type { Monitor } from './monitor.ts';
 import { applyOrder, stateMachineSafety } from '../../sim/check/invariants/state-machine.ts';
 import { logMatching } from '../../sim/check/invariants/log.ts';
-import { leaderCompleteness } from '../../sim/check/invariants/commit.ts';
+import { commitOwnTerm, leaderCompleteness } from '../../sim/check/invariants/commit.ts';
 import { restartTruth, effectOrdering } from '../../sim/check/invariants/durability.ts';
 import {
   type CheckCounts,

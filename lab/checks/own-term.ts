@@ -8,9 +8,7 @@
  * before its election, or a server has acknowledged an entry of its term.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import { peerName } from '../../sim/check/explain.ts';
-import { breach } from '../../sim/check/finding.ts';
-import { invariant } from '../../sim/check/invariant.ts';
+import { commitOwnTerm } from '../../sim/check/invariants/commit.ts';
 import type { LabEvent } from '../acts/act.ts';
 import {
   parseAppendRequest,
@@ -22,26 +20,6 @@ import {
   type MonitorViolation,
   type Monitor,
 } from './monitor.ts';
-import { LAB_CHECKS } from '../../sim/check/external-checks.ts';
-
-export const commitOwnTerm = invariant({
-  name: 'Commit Own Term',
-  kind: 'local',
-  ...LAB_CHECKS['Commit Own Term'],
-  breaches: {
-    'counted-older-entry': breach<{
-      server: PeerId;
-      term: number;
-      index: number;
-      entryTerm: number;
-    }>({
-      words: ({ server, term, index, entryTerm }) =>
-        `${peerName(server)}, leader of term ${term}, committed index ${index}, an entry of term ${entryTerm}, before any server had acknowledged an entry of term ${term}.`,
-      refersTo: ({ server, term }) => [{ kind: 'elected', server, term }],
-    }),
-  },
-  compares: 'own',
-});
 
 /** What has been observed of one leader in one term. */
 interface Leadership {

@@ -67,11 +67,13 @@ export function printItf(recording: AnyRecording, options: ExportOptions = {}): 
     }
     states.push(stateAt(number - from + 1, number));
   }
+  // An old run is exported as the version that recorded it would have exported it.
+  const unwatched = result.unwatched.filter(({ why }) => why !== 'newer-than-file');
   const head = {
     '#meta': {
       format: 'ITF',
       source: 'raft-sim',
-      ...(result.unwatched.length > 0 ? { unwatched: result.unwatched } : {}),
+      ...(unwatched.length > 0 ? { unwatched } : {}),
     },
     vars: ['event', 'action', 'node', ...VARS],
   };

@@ -31,6 +31,7 @@ import type { Finding } from './finding.ts';
 import type { History } from './history.ts';
 import { indexHooks, type HooksByName, VIEW_CHANGES, HOOK_NUMBERS } from './hooks.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
+import { commitOwnTerm, olderEntryCommitted } from './invariants/commit.ts';
 import type { ProvisionalCommit } from './ledger.ts';
 import { violationOf, type Violation } from './violation.ts';
 import { float64s } from '../../lib/typed-arrays.ts';
@@ -56,7 +57,7 @@ export class Checker {
   expected: Violation | null = null;
   /** The number of excused violations. */
   excused = 0;
-  shows: ViewMembers = { progress: null, configuration: null };
+  shows: ViewMembers = { progress: null, configuration: null, 'entry terms': null, leader: null };
   /** How often each kind of hook was due, by {@link HOOK_NUMBERS}. */
   private readonly calls = float64s(HOOK_COUNT);
 
@@ -203,6 +204,7 @@ export class Checker {
   stepped({ node, before, after, write }: Step): void {
     if (write !== null) this.checkWrite(node, before, after, write);
     if (before === after) return this.unchanged(node, after);
+    if (after.countedCommit !== undefined) this.checkCountedCommit(node, after);
     const changes = changesBetween(before, after);
     const reelected = after.role !== before.role || after.term !== before.term;
     if (
@@ -213,6 +215,14 @@ export class Checker {
     ) {
       this.changed(node, before, after, reelected, changes);
     } else this.unchanged(node, after);
+  }
+
+  /** Checks Commit Own Term for a peer whose adapter has done the counting. */
+  private checkCountedCommit({ id }: NodeFacts, { countedCommit, term }: PeerView): void {
+    if (countedCommit == null) return;
+    const at = this.invariants.indexOf(commitOwnTerm);
+    const { index, entryTerm } = countedCommit;
+    if (at >= 0) this.note(at, id, olderEntryCommitted(id, term, index, entryTerm));
   }
 
   /** A finished write can make earlier commits count without any change of the view. */
@@ -300,6 +310,9 @@ export class Checker {
   /** Checks a new incarnation before its first effects, while `node.memory` equals its disk. */
   restarted({ node, after }: Step): void {
     this.shows.configuration ||= after.configuration !== undefined;
+    // The server may have begun an election as it started.
+    if (after.votedFor === node.id)
+      this.world.ledger.recordTermEnd(node.id, after.term - 1, after.log);
     this.calls[HOOK_NUMBERS.onRestart]!++;
     for (const hook of this.hooks.onRestart) {
       this.note(hook.at, node.id, hook.run(this.world, node, after));
@@ -338,8 +351,14 @@ export class Checker {
     reelected: boolean,
     changes: number,
   ): void {
+    if ((changes & VIEW_CHANGES.term) !== 0) {
+      this.world.ledger.recordTermEnd(node.id, before.term, before.log);
+    }
+    if ((changes & VIEW_CHANGES.commitIndex) !== 0 && after.role === 'follower') {
+      this.shows.leader ||= after.leader !== NONE;
+    }
     if (after.role === 'leader') {
-      if (reelected) this.elected(node, after.term);
+      if (reelected) this.elected(node, after.term, before);
       if (reelected || (changes & VIEW_CHANGES.progress) !== 0)
         this.compareMatch(node, reelected ? null : before.progress, after);
     }
@@ -355,10 +374,10 @@ export class Checker {
     }
   }
 
-  private elected(node: NodeFacts, term: number): void {
+  private elected(node: NodeFacts, term: number, before?: PeerView): void {
     this.calls[HOOK_NUMBERS.onElected]!++;
     for (const hook of this.hooks.onElected) {
-      this.note(hook.at, node.id, hook.run(this.world, node));
+      this.note(hook.at, node.id, hook.run(this.world, node, before));
     }
     this.world.ledger.recordElected(term, node.id);
   }
@@ -422,6 +441,7 @@ export class Checker {
         this.note(hook.at, node.id, hook.run(this.world, node, index, entry));
       }
       if (first && index === to) {
+        this.shows['entry terms'] ||= entry.term > 0 || node.view.countedCommit !== undefined;
         this.calls[HOOK_NUMBERS.onFirstCommit]!++;
         for (const hook of this.hooks.onFirstCommit) {
           this.note(hook.at, node.id, hook.run(this.world, node, index));

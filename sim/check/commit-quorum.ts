@@ -2,11 +2,11 @@
 import type { Configuration, LogEntry, PeerId } from '../../contract/peer.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { NodeFacts } from '../node/node.ts';
-import { usableConfigurations } from './configurations.ts';
+import { configurationsFrom, usableConfigurations } from './configurations.ts';
 import { heldEntry } from './explain.ts';
 import type { InvariantContext } from './invariant.ts';
 import type { ProvisionalCommit } from './ledger.ts';
-import { isQuorum } from './quorum.ts';
+import { isQuorum, quorumsOverlap } from './quorum.ts';
 
 export function holdsDurably(
   { durable: { log } }: NodeFacts,
@@ -26,8 +26,8 @@ export function provisionalCommitOf(
 }
 
 /**
- * Lists the configurations by which a server may have committed `index`. With the design
- * `applied-configurations` it may have switched to a newer one in the same step.
+ * Lists the configurations by which a server may have committed `index`. It may have switched to a
+ * newer one in the same step.
  */
 export function countingConfigurations(
   world: InvariantContext,
@@ -38,9 +38,24 @@ export function countingConfigurations(
     node.configuration,
     ...(node.design['applied-configurations']
       ? usableConfigurations(world.ledger, node, index - 1)
-      : []),
+      : loggedConfigurations(node, index)),
     ...(provisionalCommitOf(world, node)?.configurations ?? []),
   ];
+}
+
+/**
+ * A commit by the configuration at `index` is as safe as if it had preceded the later changes.
+ *
+ * The entry that changes a single voter may also be committed by the previous configuration, as when
+ * a sole voter adds a second: each quorum of either configuration then has a server that holds it.
+ */
+function loggedConfigurations(node: NodeFacts, index: number): Configuration[] {
+  const logged = configurationsFrom(node, index);
+  const [previous, next] = [node.configurationAt(index - 1), logged[0]!];
+  const isSimple = previous.outgoing.length === 0 && next.outgoing.length === 0;
+  return previous !== next && isSimple && quorumsOverlap(previous, next)
+    ? [previous, ...logged]
+    : logged;
 }
 
 /**

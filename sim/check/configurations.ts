@@ -1,6 +1,7 @@
 /** Questions about the configurations that a run has committed. */
 import type { Configuration, PeerId } from '../../contract/peer.ts';
 import type { NodeFacts } from '../node/node.ts';
+import { heldEntry } from './explain.ts';
 import type { Ledger } from './ledger.ts';
 import { membersOf } from './quorum.ts';
 
@@ -30,4 +31,14 @@ export function wasRemoved(
     membersOf(each).includes(id),
   );
   return isMember.includes(true) && isMember.includes(false, isMember.indexOf(true));
+}
+
+/** Lists the configuration at `index` of a server's log, and those of all later entries. */
+export function configurationsFrom(node: NodeFacts, index: number): Configuration[] {
+  const found = [node.configurationAt(index)];
+  for (let at = index + 1; at <= node.view.log.lastIndex; at++) {
+    const entry = heldEntry(node, at);
+    if (entry?.kind === 'config') found.push(entry.configuration);
+  }
+  return found;
 }

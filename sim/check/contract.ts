@@ -129,7 +129,7 @@ export const effectConsistency: Property = {
   name: 'Effect Consistency',
   kind: 'contract',
   statement:
-    'A peer answers each request once, reports transfers truthfully, sends only to other servers, and drops log entries only by a write.',
+    'A peer answers each request once, reports transfers truthfully, sends only to other servers, and drops log entries without a write only if they can conflict with its leader’s.',
   source: 'contract/peer.ts',
   breaches: CONSISTENCY_BREACHES,
   compares: 'own',
@@ -146,5 +146,6 @@ export function contractViolation(peer: PeerId, finding: ContractFinding, place 
   const violation = violationOf(property, peer, finding);
   const subject = peer === NONE ? '' : `${peerName(peer)} `;
   const at = place === '' ? '' : `, at ${place}`;
-  return { ...violation, message: `${subject}${violation.message}${at}` };
+  const message = `${subject}${violation.message}${at}`;
+  return { ...violation, message, ...(place === '' ? {} : { place }) };
 }

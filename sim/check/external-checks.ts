@@ -70,11 +70,3 @@ export const AUDIT_CHECKS = {
     source: 'Raft figure 2, §7; dissertation §10.2.1',
   },
 } as const;
-
-/** Checks for servers written against the lab's class API, implemented in lab/. */
-export const LAB_CHECKS = {
-  'Commit Own Term': {
-    statement: 'A leader commits entries of earlier terms only together with one of its own term.',
-    source: 'Raft §5.4.2',
-  },
-} as const;

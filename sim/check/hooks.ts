@@ -4,7 +4,7 @@
  */
 import { NONE } from '../../contract/peer.ts';
 import type { Finding } from './finding.ts';
-import type { Hooks, Invariant } from './invariant.ts';
+import { checkHooks, type Hooks, type Invariant } from './invariant.ts';
 import { violationOf } from './violation.ts';
 
 type HookName = keyof Hooks<Finding>;
@@ -73,10 +73,11 @@ function isConcerned(invariant: Invariant, changes: number): boolean {
  */
 const hookCache = new WeakMap<readonly Invariant[], HooksByName>();
 
-/** Returns the hooks of `invariants`, grouped by hook name. */
+/** Returns the hooks of `invariants`, grouped by hook name. Throws as `checkHooks` does. */
 export function indexHooks(invariants: readonly Invariant[]): HooksByName {
   let hooks = hookCache.get(invariants);
   if (hooks === undefined) {
+    for (const each of invariants) if (!builtIn.has(each)) checkHooks(each, 'invariants');
     const onStep = hooksNamed(invariants, 'onStep');
     const numbered = Object.entries(HOOK_NUMBERS) as [HookName, number][];
     hooks = {

@@ -14,6 +14,7 @@ import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import type { Property } from './violation.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { describeValue, didYouMean, editDistance, RaftSimError } from '../../lib/errors.ts';
 
 /** The part of the simulation that hooks may read. */
 export interface InvariantContext {
@@ -36,8 +37,11 @@ export interface Hooks<F extends Finding> {
     before: PeerView,
     after: PeerView,
   ) => F | null;
-  /** Called when a peer becomes leader of `node.view.term`. */
-  readonly onElected?: (world: InvariantContext, node: NodeFacts) => F | null;
+  /**
+   * Called when a peer becomes leader of `node.view.term`. `before` is the view before the step, and
+   * absent if the peer starts as leader.
+   */
+  readonly onElected?: (world: InvariantContext, node: NodeFacts, before?: PeerView) => F | null;
   /**
    * Called when a peer writes entries after index `after`, which lies within its log. `node.memory`
    * is the log before the write, `before` is the view before the step, and `node.view` is the view
@@ -218,12 +222,48 @@ export function checkInvariant(given: object, source: string): void {
   const { name, kind } = given as Invariant;
   check.text('name', name);
   check.that('kind', kind, kind === 'end-to-end' || kind === 'local', "'end-to-end' or 'local'");
+  checkHooks(given, source);
+}
+
+/** Throws RaftSimError E_USAGE if a hook is no function, or if another member looks like a hook. */
+export function checkHooks(given: object, source: string): void {
   const hooks = Object.keys(HOOK_NAMES);
-  for (const [key, value] of Object.entries(given)) {
+  const hasHook = hooks.some((hook) => Reflect.get(given, hook) !== undefined);
+  for (const key of membersOf(given)) {
+    const value: unknown = Reflect.get(given, key);
     if (value === undefined) continue;
-    if (hooks.includes(key)) check.function(key, value);
-    else if (/^on[A-Z]/.test(key) && !hooks.some((hook) => hook in given)) {
-      check.that(key, value, false, `a hook with one of these names: ${hooks.join(', ')}`);
+    if (hooks.includes(key)) argumentsOf(source).function(key, value);
+    else if ((typeof value === 'function' || !hasHook) && looksLikeHook(key, hooks)) {
+      throw new RaftSimError('E_USAGE', {
+        source,
+        path: key,
+        found: describeValue(value),
+        expected: `a hook with one of these names: ${hooks.join(', ')}`,
+        hint: didYouMean(
+          key,
+          hooks,
+          'If it is a helper, give it a name that does not begin with "on".',
+        ),
+      });
     }
   }
+}
+
+/** Includes the methods of a class. */
+function membersOf(given: object | null): string[] {
+  if (given === null || given === Object.prototype) return [];
+  return [...Object.getOwnPropertyNames(given), ...membersOf(Object.getPrototypeOf(given))];
+}
+
+/** Accepts `onComit`, `on_commit`, `oncomit` and `noCommit`, but not `once`, `online` or `commit`. */
+function looksLikeHook(key: string, hooks: readonly string[]): boolean {
+  if (/^[oO]n[A-Z_]/.test(key)) return true;
+  const word = key.toLowerCase();
+  return hooks.some((hook) => {
+    const name = hook.toLowerCase();
+    const isSwapped = word === `no${name.slice(2)}`;
+    return (
+      isSwapped || (editDistance(word, name) <= (name.length > 8 ? 2 : 1) && word !== name.slice(2))
+    );
+  });
 }

@@ -3,7 +3,13 @@
  * can be checked in constant time. Only the checker writes it, from effects and messages. Indices
  * that every disk has compacted are discarded, so memory use stays flat in long runs.
  */
-import { NONE, type Configuration, type LogEntry, type PeerId } from '../../contract/peer.ts';
+import {
+  NONE,
+  type Configuration,
+  type LogEntry,
+  type LogView,
+  type PeerId,
+} from '../../contract/peer.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { History } from './history.ts';
 import type { RequestId } from '../../contract/index.ts';
@@ -104,6 +110,23 @@ export interface ProvisionalCommit {
   readonly configurations: readonly Configuration[];
 }
 
+/** The last entry of `term` that a server held when it left that term. */
+export interface TermEnd {
+  readonly server: PeerId;
+  readonly term: number;
+  readonly index: number;
+}
+
+/** Messages of a leader that a server has received in a row, and neither answered nor obeyed. */
+export interface Unheeded {
+  readonly server: PeerId;
+  readonly leader: PeerId;
+  readonly term: number;
+  readonly count: number;
+  /** The timers that might make the server read the last of them, and have yet to fire. */
+  readonly awaited: readonly string[];
+}
+
 export class Ledger {
   /** `cells[i]` describes index `base + 1 + i`. */
   base = 0;
@@ -118,6 +141,10 @@ export class Ledger {
   configurations: readonly CommittedConfiguration[] = [];
   /** At most one for each server. */
   provisional: readonly ProvisionalCommit[] = [];
+  /** Only those beyond {@link committedIndex} are kept. */
+  termEnds: readonly TermEnd[] = [];
+  /** At most one for each server. */
+  unheeded: readonly Unheeded[] = [];
   /** The highest index whose effect a client has seen, through an answered command or a read. */
   answeredIndex = 0;
   /** For each read that no server has served yet, `answeredIndex` at its first attempt. */
@@ -198,6 +225,14 @@ export class Ledger {
     if (term > this.newestLeaderTerm) this.newestLeaderTerm = term;
   }
 
+  /** Records that `server` may have ended `term` with this log. */
+  recordTermEnd(server: PeerId, term: number, { lastIndex, lastTerm }: LogView): void {
+    if (lastTerm !== term || lastIndex <= this.committedIndex) return;
+    const kept = this.termEnds.filter(({ index }) => index > this.committedIndex);
+    kept.push({ server, term, index: lastIndex });
+    this.termEnds = kept;
+  }
+
   /**
    * Returns the index that read `id` must reflect. A retry keeps the index of the first attempt.
    */
@@ -268,6 +303,8 @@ export class Ledger {
     copy.newestLeaderTerm = this.newestLeaderTerm;
     copy.committedIndex = this.committedIndex;
     copy.provisional = this.provisional;
+    copy.termEnds = this.termEnds;
+    copy.unheeded = this.unheeded;
     copy.answeredIndex = this.answeredIndex;
     copy.openReads = new Map(this.openReads);
     copy.retriableReads = this.retriableReads && new Map(this.retriableReads);

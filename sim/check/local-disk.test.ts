@@ -291,7 +291,7 @@ describe('Restart Truth', () => {
     cluster.send(2, 3, { type: 'VoteReply', term: 1, vote: 3 });
     cluster.restart(2);
     expect(cluster.checker.violation?.message).toBe(
-      'n2 restarted in term 1 with votedFor 0 after it had voted for n3.',
+      'n2 restarted in term 1 with no vote after it had voted for n3.',
     );
   });
 

@@ -87,10 +87,13 @@ describe('which checks are enabled', () => {
     expect(rulesFor(asked, completePeer(foreign)).unwatched).toEqual([]);
     const silent = rulesFor(asked, completePeer(terse)).unwatched;
     expect(silent.map(({ name, why }) => [name, why])).toEqual(
-      ['Vote Once', 'Acknowledged Kept', 'Effect Ordering'].map((name) => [
-        name,
-        'nothing-claimed',
-      ]),
+      [
+        'Vote Once',
+        'Acknowledged Kept',
+        'Effect Ordering',
+        'Election Restriction',
+        'Leader Heeded',
+      ].map((name) => [name, 'nothing-claimed']),
     );
   });
 

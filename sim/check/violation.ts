@@ -30,6 +30,13 @@ export interface Property {
    * enabled only if the peer (`Peer.rules`) or the run requests it.
    */
   readonly bookkeeping?: true;
+  /**
+   * For a built-in check, the `checksVersion` from which it is a default. Default: 1. Give a new check
+   * the next number, unless the highest has not been released yet.
+   */
+  readonly since?: number;
+  /** The check must recognise a leader's messages, so it needs `Peer.kinds`. */
+  readonly readsKinds?: true;
   /** The check reads the claims of messages, so it needs `Peer.claims`. */
   readonly judgesClaims?: true;
   /** The check applies only to peers that list this input in `Peer.inputs`. */
@@ -44,8 +51,8 @@ export interface Property {
   readonly readsDisk?: true;
   /** The check reads unapplied entries in the view, so it is disabled for `hidden` storage. */
   readonly readsLog?: true;
-  /** The check reads this optional member of the view. */
-  readonly readsView?: 'progress' | 'configuration';
+  /** The check reads this part of the view, which a peer may leave out. */
+  readonly readsView?: 'progress' | 'configuration' | 'entry terms' | 'leader';
   /**
    * `onStep` finds nothing unless this member of the view has changed, so the call is skipped. It is
    * ignored for custom invariants, which may have copied it along with another hook.
@@ -73,6 +80,8 @@ export interface Violation extends Pick<Property, 'kind' | 'statement' | 'source
   /** The lines of a text diagram, if there is one. */
   readonly drawing?: readonly string[];
   readonly peer: PeerId;
+  /** For a contract violation, the location in the peer's code, if known. */
+  readonly place?: string;
 }
 
 /** Builds the violation of `property` by `peer`. Throws if the finding's code is undeclared. */

@@ -51,13 +51,18 @@ export function countMessage(
   if (catalogue.cells[cell]?.status !== 'impossible') cells[cell]!++;
 }
 
-/** Counts a timer that fires. */
+/**
+ * Counts a timer that fires. A peer may share one timer between the roles, or never cancel its
+ * timers, so a timer that has no use in the server's role reaches no cell.
+ */
 export function countTimer(
   { catalogue, cells }: Tally,
   { view }: { readonly view: PeerView },
   meaning: TimerMeaning | null,
 ): void {
-  if (catalogue !== null) cells[catalogue.ofTimer(meaning, placeOf(view.role))]!++;
+  if (catalogue === null) return;
+  const cell = catalogue.ofTimer(meaning, placeOf(view.role));
+  if (catalogue.cells[cell]?.status !== 'impossible') cells[cell]!++;
 }
 
 /**

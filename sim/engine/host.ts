@@ -17,6 +17,7 @@ import {
 } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { contractViolation, type Blame, type ContractFinding } from '../check/contract.ts';
+import { trackUnheeded } from '../check/unheeded.ts';
 import { ServiceRunner, type ServiceRunnerImage } from '../clients/service-runner.ts';
 import { countInput, countMessage, countOther, RESTART } from '../coverage/count.ts';
 import { restarted, roleChanged, committed, messageHandled } from '../coverage/situations.ts';
@@ -109,6 +110,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const step = new Step(node, null, null, node.view, effects);
     if (node.incarnation > 1) restarted(this.world, node);
     this.world.checker.restarted(step);
+    trackUnheeded(this.world, step, this.peer.meanings);
     enterStep(node.id, 'init');
     this.effects.perform(step);
     leaveStep();
@@ -246,6 +248,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const { world } = this;
     const { node, before, after } = step;
     world.checker.stepped(step);
+    trackUnheeded(world, step, this.peer.meanings);
     if (before.role !== after.role || before.term !== after.term) {
       if (!ROLES.includes(after.role)) {
         const role = describeValue(after.role);
@@ -267,10 +270,31 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const { view, memory } = node;
     checkChanged(view, before);
     memory.compare(view.log);
+    if (view.log.lastIndex < memory.sharedIndex) this.checkDrop(node, before);
+  }
+
+  /**
+   * A server may drop entries from memory first, and from its disk with the next write, if they can
+   * conflict with its leader's log: they are of an earlier term, and it has neither committed them
+   * nor acknowledged them to that leader.
+   */
+  private checkDrop({ id, view, memory }: Node<S, M>, before: PeerView): void {
+    const { lastIndex } = view.log;
     const { sharedIndex } = memory;
-    if (view.log.lastIndex < sharedIndex) {
-      const facts = { first: view.log.lastIndex + 1, last: sharedIndex };
-      this.blame(node.id, { code: 'dropped-entries', facts });
+    const revealed = this.world.ledger.revealed[id]!;
+    const mayConflict =
+      view.role !== 'leader' &&
+      memory.termAt(sharedIndex) < view.term &&
+      lastIndex >= Math.max(before.commitIndex, memory.snapshotIndex) &&
+      (revealed.matchTerm < view.term || revealed.matchIndex <= lastIndex);
+    if (mayConflict) {
+      memory.shareUpTo(lastIndex);
+      revealed.recordCut(view.term, lastIndex);
+    } else {
+      this.blame(id, {
+        code: 'dropped-entries',
+        facts: { first: lastIndex + 1, last: sharedIndex },
+      });
     }
   }
 

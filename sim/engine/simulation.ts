@@ -571,7 +571,11 @@ function dispatchNodeEvent<S, M extends PeerMessage>(
       if (node.view.role === 'candidate' && meaning === 'election') {
         electionSplit(world.tally, node, world.nodes);
       }
-      countTimer(world.tally, node, meaning);
+      const isShared =
+        meaning === 'election' &&
+        node.view.role === 'leader' &&
+        node.timers.running('heartbeat') === undefined;
+      countTimer(world.tally, node, isShared ? 'heartbeat' : meaning);
       world.host.fireTimer(node, slot);
       return true;
     }

@@ -259,7 +259,7 @@ export class Recovery<S, M extends PeerMessage> {
       const mayRecover =
         liveness.closing || (liveness.verdict !== 'recovered' && settledUs > this.endUs);
       if (mayRecover && this.endUs < this.healedUs + (1 + MAX_EXTENSIONS) * phaseUs) {
-        this.progress = recoveryProgress(world);
+        this.progress = recoveryProgress(world, earlier);
         this.meter = null;
         this.endUs += phaseUs;
         if (this.isBrief) this.pollUntil(this.endUs);

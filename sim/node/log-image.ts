@@ -57,7 +57,7 @@ export class LogImage {
 
   /**
    * The index up to which the written log equals the log in the peer's view. It is below
-   * `lastIndex` while the peer has replaced entries without writing them, because it delays writes
+   * `lastIndex` while the peer has replaced or dropped entries without a write, because it delays writes
    * or because one failed.
    */
   get sharedIndex(): number {
@@ -134,7 +134,7 @@ export class LogImage {
 
   /**
    * Lowers {@link sharedIndex} to where this log and `shown` agree. Unless a write failed, only a
-   * replaced entry counts: Raft never shortens a log without appending in its place.
+   * replaced entry counts; see {@link shareUpTo} for a log that is merely shorter.
    */
   compare(shown: LogView): void {
     const { isRefused, lastIndex, snapshotIndex } = this;
@@ -149,6 +149,11 @@ export class LogImage {
     let index = end;
     while (index > start && shown.entryAt(index)?.term !== this.termAt(index)) index--;
     if (isRefused || index < end) this.shared = index;
+  }
+
+  /** Notes that the peer has dropped the entries after `index` from memory only. */
+  shareUpTo(index: number): void {
+    this.shared = index;
   }
 
   copyFrom(other: LogImage): void {

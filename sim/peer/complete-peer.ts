@@ -85,6 +85,10 @@ export class Traits {
   readonly savesStates: boolean;
   /** See {@link Audited}. */
   readonly isAudited?: boolean | undefined;
+  /** See `Peer.unchecked`. */
+  readonly unchecked?: Readonly<Record<string, string>> | undefined;
+  /** See `Peer.firstServerNumber`. */
+  readonly firstServerNumber?: number | undefined;
 
   constructor(traits: Traits) {
     this.name = traits.name;
@@ -104,6 +108,8 @@ export class Traits {
     this.states = traits.states;
     this.savesStates = traits.savesStates;
     this.isAudited = traits.isAudited;
+    this.unchecked = traits.unchecked;
+    this.firstServerNumber = traits.firstServerNumber;
   }
 }
 
@@ -129,6 +135,8 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     states,
     savesStates: states === 'immutable' || peer.save !== undefined,
     isAudited: (peer as Audited).isAudited,
+    unchecked: peer.unchecked,
+    firstServerNumber: peer.firstServerNumber,
   };
 }
 

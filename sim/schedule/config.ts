@@ -106,6 +106,12 @@ export interface RuleChoice {
   readonly without?: readonly string[] | undefined;
   /** The names of checks to enable in addition to the defaults, `checks` and `Peer.rules`. */
   readonly with?: readonly string[] | undefined;
+  /**
+   * Leaves out the checks that became defaults after this version, unless `with` names them, so that
+   * a stored run ends as it did when it was recorded. Releases up to 0.4.0 have version 1. Default:
+   * the current version.
+   */
+  readonly checksVersion?: number | undefined;
 }
 
 /** The initial voters and learners. A server in neither list starts outside the cluster. */
@@ -214,15 +220,16 @@ export interface AdversaryConfig {
 }
 
 /** Whether a selection leaves the default checks unchanged. */
-export function isDefaultChoice({ checks, without = [], with: asked = [] }: RuleChoice): boolean {
-  return checks === undefined && without.length === 0 && asked.length === 0;
+export function isDefaultChoice(choice: RuleChoice): boolean {
+  const { checks, checksVersion, without = [], with: asked = [] } = choice;
+  return (checks ?? checksVersion) === undefined && without.length === 0 && asked.length === 0;
 }
 
 /** Merges a selection of checks into `config`. On a conflict, `choice` wins. */
 export function withRules(config: SimulationConfig, choice: RuleChoice): SimulationConfig {
   if (isDefaultChoice(choice)) return config;
   const { checks: ownChecks, without: ownWithout = [], with: ownWith = [], ...rest } = config;
-  const { checks = ownChecks, without = [], with: asked = [] } = choice;
+  const { checks = ownChecks, checksVersion, without = [], with: asked = [] } = choice;
   const off = new Set([...ownWithout.filter((name) => !asked.includes(name)), ...without]);
   const on = new Set([...ownWith.filter((name) => !without.includes(name)), ...asked]);
   return {
@@ -231,6 +238,7 @@ export function withRules(config: SimulationConfig, choice: RuleChoice): Simulat
     ...(checks === undefined ? {} : { checks }),
     ...(off.size === 0 ? {} : { without: [...off] }),
     ...(on.size === 0 ? {} : { with: [...on] }),
+    ...(checksVersion === undefined ? {} : { checksVersion }),
   };
 }
 
@@ -287,6 +295,7 @@ export function uniformConfig(config: SimulationConfig): SimulationConfig {
     checks: config.checks,
     without: config.without,
     with: config.with,
+    checksVersion: config.checksVersion,
   };
 }
 

@@ -61,7 +61,14 @@ function inputsOf(run: string): [Peer, Schedule] {
   }
   const scenario = scenarioNamed(name);
   if (scenario === undefined) throw new Error(`${run}: the scenario no longer exists`);
-  const schedule = { scenario: name, seed, ...scenario.draw(seed, peers) };
+  const drawn = scenario.draw(seed, peers);
+  // A check that was added after a hash may end the run of a planted bug earlier.
+  const schedule = {
+    scenario: name,
+    seed,
+    ...drawn,
+    config: { ...drawn.config, checksVersion: 1 },
+  };
   if (shrunk === undefined) return [scenario.peer, schedule];
   const result = shrink(scenario.peer, schedule, SHRINK_RUNS);
   if (result === null) throw new Error(`${run}: the seed no longer fails`);

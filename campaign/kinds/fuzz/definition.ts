@@ -389,7 +389,9 @@ export function corpusDigest(regressions: readonly Regression[]): string {
   const digest = createHash('sha256');
   for (const { name, file } of regressions) {
     // Journals store this digest, so it must not change with the version that files are printed in.
-    const printed = printScheduleFile(file).replace(/(?<="formatVersion": )[0-9]+/, '3');
+    const printed = printScheduleFile(file)
+      .replace(/(?<="formatVersion": )[0-9]+/, '3')
+      .replace(/,\n *"checksVersion": 1\n/, '\n');
     digest.update(JSON.stringify([name, printed]));
   }
   return digest.digest('hex').slice(0, 16);

@@ -3,7 +3,7 @@
  * from it, so that a check that never ran cannot look like one that passed.
  */
 import { effectConsistency, peerContract } from '../contract.ts';
-import { AUDIT_CHECKS, LAB_CHECKS } from '../external-checks.ts';
+import { AUDIT_CHECKS } from '../external-checks.ts';
 import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
 import type { DisabledCheck } from '../disabled.ts';
@@ -12,6 +12,7 @@ import { allInvariants } from './index.ts';
 import type { CheckedPeer } from './rules.ts';
 import { availabilityDuringFaults } from '../liveness/availability.ts';
 
+/** No check is in the group `lab` any more, but stored reports have it. */
 export type CheckGroup = 'invariant' | 'liveness' | 'contract' | 'audit' | 'lab';
 
 /** Anything that can fail a run. */
@@ -19,7 +20,7 @@ export interface Check extends Omit<Property, 'breaches'> {
   readonly group: CheckGroup;
 }
 
-/** Lists every check: invariants (including custom ones), liveness, contract, audit and lab. */
+/** Lists every check: invariants (including custom ones), liveness, contract and audit. */
 export function allChecks(): readonly Check[] {
   return [
     ...allInvariants.map((each) => inGroup('invariant', each)),
@@ -29,7 +30,6 @@ export function allChecks(): readonly Check[] {
     inGroup('contract', peerContract),
     inGroup('contract', effectConsistency),
     ...declared('audit', AUDIT_CHECKS),
-    ...declared('lab', LAB_CHECKS),
   ];
 }
 
@@ -54,6 +54,8 @@ const LACKS = {
   progress: 'the view of a leader must have `progress`',
   configuration: 'the view must have `configuration`',
   'log indexes': 'commands must be applied at the indexes at which AppendEntries carries them',
+  'entry terms': 'the entries in the view must have their terms',
+  leader: 'the view of a follower must show its `leader`',
 } as const;
 
 export type Lack = keyof typeof LACKS;
@@ -115,6 +117,11 @@ const SKIPPED: Readonly<Record<DisabledCheck['why'], Skipped>> = {
     'never triggered',
     "no call or stored state had the paper's field names for it",
   ],
+  'newer-than-file': ['disabled', 'it is newer than the recorded run: use --with'],
+  'kinds-undeclared': [
+    'not applicable',
+    "the peer's `kinds` must include an append or a heartbeat",
+  ],
 };
 
 export function lacking(lack: Lack): Skipped {
@@ -155,8 +162,8 @@ export function checkResults(
     if (group === 'audit' && peer.isAudited !== true) {
       return ['not applicable', 'the peer must be the built-in Raft of scenario audit'];
     }
-    if (group === 'lab')
-      return ['not applicable', "the peer must be a server in the lab's own style"];
+    const reason = peer.unchecked?.[name];
+    if (reason !== undefined) return ['not applicable', reason];
     if (judges !== undefined && !peer.inputs.includes(judges)) {
       return ['not applicable', `the peer must have '${judges}' in its \`inputs\``];
     }

@@ -1,11 +1,11 @@
 /** Invariants about when an entry is committed and who must then hold it. */
-import type { LogEntry, PeerId, PeerView } from '../../../contract/peer.ts';
+import type { Configuration, LogEntry, PeerId, PeerView } from '../../../contract/peer.ts';
 import { sameEntry } from '../../node/commands.ts';
 import type { NodeFacts } from '../../node/node.ts';
 import { countingConfigurations, holdsDurably } from '../commit-quorum.ts';
 import { entryFact, entryName, heldEntry, peerName, type EntryFact } from '../explain.ts';
 import { breach } from '../finding.ts';
-import { invariant } from '../invariant.ts';
+import { invariant, type InvariantContext } from '../invariant.ts';
 import { electorateOf, isQuorum } from '../quorum.ts';
 
 /**
@@ -146,6 +146,97 @@ export const commitDurability = invariant({
     };
   },
 });
+
+/**
+ * An older entry that is committed by counting its replicas can still be overwritten (Raft figure
+ * 8). That takes a rare sequence of crashes, but the commit itself is visible at once.
+ *
+ * A leader may advance its commit index to an older entry if:
+ *
+ * - another server has committed the entry before;
+ * - every voter holds it (Raft §5.4.2), which includes the case of a sole voter;
+ * - a quorum holds a later entry of the leader's term, so that the commit index merely lags; or
+ * - its view has no `progress`, and the entry was committed in an earlier term although no view
+ *   showed that. An adapter that cannot read match indices may know only the applied index.
+ */
+export const commitOwnTerm = invariant({
+  name: 'Commit Own Term',
+  kind: 'local',
+  statement: 'A leader commits entries of earlier terms only together with one of its own term.',
+  source: 'Raft §5.4.2',
+  breaches: {
+    'counted-older-entry': breach<{
+      server: PeerId;
+      term: number;
+      index: number;
+      entryTerm: number;
+    }>({
+      words: ({ server, term, index, entryTerm }) =>
+        `${peerName(server)}, leader of term ${term}, committed index ${index}, an entry of term ${entryTerm}, before a majority had acknowledged an entry of term ${term}.`,
+      refersTo: ({ server, term }) => [{ kind: 'elected', server, term }],
+      offence: ({ index }) => ({ index }),
+    }),
+  },
+  compares: 'own',
+  since: 2,
+  readsLog: true,
+  readsView: 'entry terms',
+  onFirstCommit: (world, node, index) => {
+    const { role, term, progress } = node.view;
+    const entry = heldEntry(node, index) ?? null;
+    // Term 0 stands for an unknown term, or for an entry that the cluster starts with.
+    if (role !== 'leader' || entry === null || entry.term >= term || entry.term === 0) return null;
+    const configurations = [...countingConfigurations(world, node, index)];
+    if (node.view.configuration !== undefined) configurations.push(node.view.configuration);
+    const holds = (id: PeerId): boolean => mayHold(world.nodes[id]!, index, entry.term);
+    if (configurations.some((each) => electorateOf(each).every(holds))) return null;
+    const oldestTerm = progress === null ? entry.term : term;
+    if (isReplicatedInItsTerm(world, node, configurations, index, oldestTerm)) return null;
+    return olderEntryCommitted(node.id, term, index, entry.term);
+  },
+});
+
+/** The finding of Commit Own Term. */
+export function olderEntryCommitted(
+  server: PeerId,
+  term: number,
+  index: number,
+  entryTerm: number,
+) {
+  return { code: 'counted-older-entry', facts: { server, term, index, entryTerm } } as const;
+}
+
+/** Whether a server has the entry of `term` at `index` in memory, on disk or in a snapshot. */
+function mayHold(node: NodeFacts, index: number, term: number): boolean {
+  const held = heldEntry(node, index);
+  return held === null || held?.term === term || node.durable.log.termAt(index) === term;
+}
+
+/**
+ * Whether the log of `leader` has an entry, at `first` or later and of `oldestTerm` or later, that a
+ * quorum held during the entry's term. That is the paper's definition of a commit (§5.3).
+ */
+function isReplicatedInItsTerm(
+  { ledger, nodes }: InvariantContext,
+  leader: NodeFacts,
+  configurations: readonly Configuration[],
+  first: number,
+  oldestTerm: number,
+): boolean {
+  let previousTerm = oldestTerm - 1;
+  for (let index = first; index <= leader.view.log.lastIndex; index++) {
+    const term = heldEntry(leader, index)?.term ?? 0;
+    // The first entry of each term has the most replicas.
+    if (term <= previousTerm) continue;
+    previousTerm = term;
+    const isOwn = term === leader.view.term;
+    const held = (id: PeerId): boolean =>
+      ((isOwn || nodes[id]!.view.term === term) && mayHold(nodes[id]!, index, term)) ||
+      ledger.termEnds.some((end) => end.server === id && end.term === term && end.index >= index);
+    if (configurations.some((each) => isQuorum(each, held))) return true;
+  }
+  return false;
+}
 
 /**
  * A leader that overestimates `matchIndex` commits too early (Raft figure 2). Its own slot

@@ -143,7 +143,7 @@ export const restartTruth = invariant({
     }),
     'disk-holds-other-term-or-vote': breach<Loaded & { storedTerm: number; storedVote: PeerId }>({
       words: ({ storedTerm, storedVote, ...loaded }) =>
-        `${describeRestart(loaded)}, but its disk holds term ${storedTerm}, votedFor ${storedVote}.`,
+        `${describeRestart(loaded)}, but its disk holds term ${storedTerm} and ${voteName(storedVote)}.`,
       refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
     }),
     'disk-holds-other-range': breach<{ server: PeerId; loaded: Range; stored: Range }>({
@@ -174,7 +174,11 @@ function rangeName([first, last]: Range): string {
 }
 
 function describeRestart({ server, term, votedFor }: Loaded): string {
-  return `${peerName(server)} restarted in term ${term} with votedFor ${votedFor}`;
+  return `${peerName(server)} restarted in term ${term} with ${voteName(votedFor)}`;
+}
+
+function voteName(vote: PeerId): string {
+  return vote === NONE ? 'no vote' : `a vote for ${peerName(vote)}`;
 }
 
 function checkRevealed({ id: server, durable }: NodeFacts, view: PeerView, revealed: Revealed) {

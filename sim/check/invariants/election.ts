@@ -1,8 +1,11 @@
 /** Invariants about elections and votes. */
-import type { PeerId } from '../../../contract/peer.ts';
+import { NONE, type Configuration, type LogView, type PeerId } from '../../../contract/peer.ts';
+import { describeConfiguration } from '../../node/clients.ts';
+import { configurationsFrom, wasRemoved } from '../configurations.ts';
 import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { invariant } from '../invariant.ts';
+import { electorateOf, isQuorum } from '../quorum.ts';
 
 /** Two leaders of one term could commit different entries at the same index (Raft figure 3). */
 export const electionSafety = invariant({
@@ -55,6 +58,158 @@ export const voteOnce = invariant({
     const first = world.ledger.revealed[server]!.votes.get(term);
     if (first === undefined || first === vote) return null;
     return { code: 'second-vote', facts: { server, term, vote, first } };
+  },
+});
+
+/** The index and term of a log's last entry. */
+type LogEnd = Pick<LogView, 'lastIndex' | 'lastTerm'>;
+
+/**
+ * Such votes can elect a leader that lacks a committed entry (Raft §5.4.1).
+ *
+ * A vote may be sent long after it was granted, so only votes in a term without a leader are checked:
+ * until then neither log can change. The voter must be ahead both in memory and on disk, because
+ * designs differ in which they compare.
+ */
+export const electionRestriction = invariant({
+  name: 'Election Restriction',
+  kind: 'local',
+  statement: 'A server votes only for a candidate whose log is at least as up-to-date as its own.',
+  source: 'Raft §5.4.1',
+  breaches: {
+    'voted-for-older-log': breach<{
+      server: PeerId;
+      term: number;
+      vote: PeerId;
+      own: LogEnd;
+      other: LogEnd;
+    }>({
+      words: ({ server, term, vote, own, other }) =>
+        `${peerName(server)} voted for ${peerName(vote)} in term ${term}, whose log ends at ${other.lastIndex}/${other.lastTerm}, although its own ends at ${own.lastIndex}/${own.lastTerm}.`,
+      refersTo: ({ server, vote, term }) => [
+        { kind: 'last-write', server, of: 'log' },
+        { kind: 'first-of-term', server: vote, term },
+      ],
+      offence: ({ server, term, vote, own }) => ({
+        at: { kind: 'first-vote', server, term, vote },
+        index: own.lastIndex,
+      }),
+    }),
+  },
+  compares: 'own',
+  since: 2,
+  judgesClaims: true,
+  readsDisk: true,
+  onVote: ({ ledger, nodes }, { id: server, view, durable }, term, vote) => {
+    const candidate = nodes[vote];
+    if (vote === server || ledger.newestLeaderTerm >= term || candidate === undefined) return null;
+    const { log } = candidate.view;
+    if (!isAhead(view.log, log) || !isAhead(durable.log, log)) return null;
+    // The candidate's log must still be the one that it described in its request.
+    if (!candidate.up || candidate.view.role !== 'candidate' || candidate.view.term !== term)
+      return null;
+    const facts = { server, term, vote, own: endOf(view.log), other: endOf(log) };
+    return { code: 'voted-for-older-log', facts };
+  },
+});
+
+function endOf({ lastIndex, lastTerm }: LogEnd): LogEnd {
+  return { lastIndex, lastTerm };
+}
+
+function isAhead(a: LogEnd, b: LogEnd): boolean {
+  return a.lastTerm === b.lastTerm ? a.lastIndex > b.lastIndex : a.lastTerm > b.lastTerm;
+}
+
+/**
+ * A miscount rarely gives a term two leaders, because the candidate is usually the only one.
+ *
+ * Messages need not claim their votes, so a server counts as a supporter unless the run proves the
+ * opposite: it has not reached the term, has not voted in it, or has sent another vote. Any
+ * configuration in the leader's log may have decided the election.
+ */
+export const electedByMajority = invariant({
+  name: 'Elected By Majority',
+  kind: 'local',
+  statement:
+    'A candidate becomes leader of a term only if a majority has voted for it in that term.',
+  source: 'Raft §5.2',
+  breaches: {
+    'too-few-votes': breach<{
+      server: PeerId;
+      term: number;
+      votes: number;
+      configuration: Configuration;
+    }>({
+      words: ({ server, term, votes, configuration }) =>
+        `${peerName(server)} became leader of term ${term} with at most ${votes} ${votes === 1 ? 'vote' : 'votes'}, which is no majority of ${describeConfiguration(configuration)}.`,
+      refersTo: ({ server, term }) => [{ kind: 'first-of-term', server, term }],
+    }),
+  },
+  compares: 'own',
+  since: 2,
+  readsDisk: true,
+  onElected: ({ ledger, nodes }, node, before) => {
+    const { id: server, view, configuration, bootstrap } = node;
+    const { term } = view;
+    // A server may be appointed without an election, or resume a term that it has won before.
+    if (before?.role !== 'candidate' || ledger.leaders.has(term)) return null;
+    const showsVotes = view.votedFor === server;
+    const mayHaveVoted = (id: PeerId): boolean => {
+      const revealed = ledger.revealed[id]!.votes.get(term);
+      const { term: reached, votedFor } = nodes[id]!.view;
+      if (id === server || revealed === server || reached > term) return true;
+      if (reached < term) return false;
+      // A server that votes twice shows only its last vote, and Vote Once is the check for that.
+      return votedFor === NONE ? !showsVotes : votedFor !== revealed;
+    };
+    if (isQuorum(configuration, mayHaveVoted)) return null;
+    const configurations = [
+      ...configurationsFrom(node, node.memory.snapshotIndex),
+      before.configuration ?? configuration,
+      view.configuration ?? configuration,
+    ];
+    // A removed server may have lost its disk, and with it the evidence of its vote.
+    const counts = (id: PeerId): boolean => mayHaveVoted(id) || wasRemoved(ledger, bootstrap, id);
+    if (configurations.some((each) => isQuorum(each, counts))) return null;
+    const votes = electorateOf(configuration).filter(counts).length;
+    return { code: 'too-few-votes', facts: { server, term, votes, configuration } };
+  },
+});
+
+/** One or two messages may be dropped for any reason, as the network may drop them too. */
+const MIN_UNHEEDED = 3;
+
+/**
+ * A server that ignores the leader of its term times out and deposes it, so that the cluster needs
+ * one more election (Raft figure 2, rules for candidates and followers). See ../unheeded.ts for the
+ * messages that count.
+ */
+export const leaderHeeded = invariant({
+  name: 'Leader Heeded',
+  kind: 'local',
+  statement:
+    'A server does not keep ignoring the leader of its term, or of a later one, until it starts an election.',
+  source: 'Raft figure 2',
+  breaches: {
+    'ignored-leader': breach<{ server: PeerId; leader: PeerId; term: number; count: number }>({
+      words: ({ server, leader, term, count }) =>
+        `${peerName(server)} started an election after it had ignored ${count} messages in a row from ${peerName(leader)}, leader of term ${term}: it neither answered nor followed ${peerName(leader)}.`,
+      refersTo: ({ leader, term }) => [{ kind: 'elected', server: leader, term }],
+    }),
+  },
+  compares: 'own',
+  since: 2,
+  judgesClaims: true,
+  readsKinds: true,
+  readsView: 'leader',
+  onlyIfChanged: 'term',
+  onStep: ({ ledger }, { id }, before, after) => {
+    if (after.role !== 'candidate' || after.term <= before.term) return null;
+    const unheeded = ledger.unheeded.find(({ server }) => server === id);
+    if (unheeded === undefined || unheeded.count < MIN_UNHEEDED) return null;
+    const { server, leader, term, count } = unheeded;
+    return { code: 'ignored-leader', facts: { server, leader, term, count } };
   },
 });
 

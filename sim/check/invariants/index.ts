@@ -8,7 +8,13 @@ import {
   snapshotTruth,
   stateMachineSafety,
 } from './state-machine.ts';
-import { commitDurability, commitWithinLog, leaderCompleteness, matchTruth } from './commit.ts';
+import {
+  commitDurability,
+  commitOwnTerm,
+  commitWithinLog,
+  leaderCompleteness,
+  matchTruth,
+} from './commit.ts';
 import { commitProgress, logAsWritten, nextBeyondMatch } from './bookkeeping.ts';
 import {
   configurationTruth,
@@ -18,7 +24,14 @@ import {
   stopAfterRemoval,
 } from './membership.ts';
 import { effectOrdering, restartTruth } from './durability.ts';
-import { electionSafety, preVoteKeepsTerm, voteOnce } from './election.ts';
+import {
+  electedByMajority,
+  electionRestriction,
+  electionSafety,
+  leaderHeeded,
+  preVoteKeepsTerm,
+  voteOnce,
+} from './election.ts';
 import { checkInvariant, type Invariant } from '../invariant.ts';
 import { freshReads, linearizability } from './clients.ts';
 import { monotoneApplied, monotoneCommit, monotoneMatch, monotoneTerm } from './monotone.ts';
@@ -64,6 +77,10 @@ export let localInvariants: readonly Invariant[] = [
   changeAnswerTruth,
   stopAfterRemoval,
   preVoteKeepsTerm,
+  commitOwnTerm,
+  electionRestriction,
+  electedByMajority,
+  leaderHeeded,
 ];
 
 export let allInvariants: readonly Invariant[] = [...endToEndInvariants, ...localInvariants];

@@ -105,7 +105,8 @@ type Change = { readonly server: PeerId; readonly term: number; readonly index: 
 
 /**
  * Changing a single voter, or using a joint configuration, ensures that old and new majorities
- * overlap (dissertation §4.1, §4.3).
+ * overlap (dissertation §4.1, §4.3). An entry that keeps the voters changes no quorum, so it may
+ * overlap with any other change.
  *
  * A leader may change a single voter only after committing an entry of its own term. Otherwise two
  * leaders can each make a change without knowing of the other's (D. Ongaro, raft-dev, 10 July
@@ -119,7 +120,7 @@ export const oneChangeAtATime = invariant({
   name: 'One Change at a Time',
   kind: 'local',
   statement:
-    'A leader changes the configuration only after the previous change is committed, and either uses a joint configuration or changes one voter after committing an entry of its own term. If configurations take effect when applied, a leader is instead never two changes behind its log.',
+    'A leader changes the voters only after their previous change is committed, and either uses a joint configuration or changes one voter after committing an entry of its own term. If configurations take effect when applied, a leader is instead never two changes behind its log.',
   source: 'dissertation §4.1',
   breaches: {
     'change-pending': breach<Change & { pending: number; commitIndex: number }>({
@@ -171,13 +172,18 @@ export const oneChangeAtATime = invariant({
     const { term, role, commitIndex } = view;
     if (role !== 'leader') return null;
     let before = node.configurationAt(prevIndex);
-    let pending = memory.changedAt(prevIndex);
+    let pending = -1;
     for (let i = 0; i < entries.length; i++) {
       const entry = entries[i]!;
       if (entry.kind !== 'config' || entry.term !== term) continue;
       const index = prevIndex + 1 + i;
       const change = { server, term, index };
       const after = entry.configuration;
+      if (hasSameVoters(before, after)) {
+        before = after;
+        continue;
+      }
+      if (pending < 0) pending = votersChangedAt(node, prevIndex);
       if (pending > commitIndex) {
         return { code: 'change-pending', facts: { ...change, pending, commitIndex } };
       }
@@ -187,7 +193,7 @@ export const oneChangeAtATime = invariant({
       if (changed > 1) return { code: 'several-voters', facts: { ...change, before, after } };
       if (node.design['applied-configurations']) {
         const used = node.configuration;
-        if (!isSameConfiguration(used, before) && !isSameConfiguration(used, after)) {
+        if (!hasSameVoters(used, before) && !hasSameVoters(used, after)) {
           return { code: 'change-not-applied', facts: { ...change, used, before } };
         }
       } else if (changed === 1 && committedTerm >= 0 && committedTerm !== term) {
@@ -211,6 +217,19 @@ export const oneChangeAtATime = invariant({
     return { code: 'elected-behind', facts: { server, term: view.term, used, newer } };
   },
 });
+
+function hasSameVoters(a: Configuration, b: Configuration): boolean {
+  return difference(a.voters, b.voters) === 0 && difference(a.outgoing, b.outgoing) === 0;
+}
+
+/** Returns the last index up to `last` that changes the voters, or 0 if a snapshot covers it. */
+function votersChangedAt(node: NodeFacts, last: number): number {
+  const { memory } = node;
+  for (let at = memory.changedAt(last); at > memory.snapshotIndex; at = memory.changedAt(at - 1)) {
+    if (!hasSameVoters(node.configurationAt(at - 1), node.configurationAt(at))) return at;
+  }
+  return 0;
+}
 
 function describeChange({ server, term, index }: Change): string {
   return `${peerName(server)}, leader of term ${term}, changed the configuration at ${index}`;

@@ -5,6 +5,7 @@
  */
 import type {
   DesignChoice,
+  MessageMeaning,
   OptionalInput,
   Service,
   Storage,
@@ -20,7 +21,9 @@ import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
-import { AUDIT_CHECKS, LAB_CHECKS } from '../external-checks.ts';
+import { commitOwnTerm } from './commit.ts';
+import { AUDIT_CHECKS } from '../external-checks.ts';
+import { isFromLeader } from '../unheeded.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 import { availabilityDuringFaults } from '../liveness/availability.ts';
 
@@ -42,7 +45,12 @@ export interface CheckedPeer {
   readonly service: Service | undefined;
   readonly stableLeader?: boolean | OptionValues | undefined;
   readonly isAudited?: boolean | undefined;
+  readonly meanings?: readonly (MessageMeaning | null)[] | undefined;
+  readonly unchecked?: Readonly<Record<string, string>> | undefined;
 }
+
+/** The version of the default checks. See `RuleChoice.checksVersion`. */
+export const CHECKS_VERSION = Math.max(...allRules().map(({ since = 1 }) => since));
 
 /** Lists the simulator's checks that can be enabled or disabled by name. */
 export function allRules(): readonly Property[] {
@@ -58,7 +66,7 @@ export function allRules(): readonly Property[] {
 /** The names that `without` and `with` accept: every check but Peer Contract. */
 export function optionalCheckNames(): readonly string[] {
   const names = allRules().map(({ name }) => name);
-  return [...names, ...Object.keys(AUDIT_CHECKS), ...Object.keys(LAB_CHECKS)];
+  return [...names, ...Object.keys(AUDIT_CHECKS)];
 }
 
 /** Most runs share one selection. Caching it also lets checkers reuse their hook index. */
@@ -89,11 +97,12 @@ export function rulesFor(choice: RuleChoice, peer: CheckedPeer): RuleSet {
 }
 
 function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
-  const { checks = '', without = [], with: asked = [] } = choice;
+  const { checks = '', checksVersion, without = [], with: asked = [] } = choice;
   const { rules: own, makesClaims, inputs, design, storage } = peer;
   const serves = peer.service !== undefined;
   const key = JSON.stringify([
     checks,
+    checksVersion,
     without,
     asked,
     own,
@@ -102,6 +111,8 @@ function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
     design,
     storage,
     serves,
+    peer.meanings?.some(isFromLeader),
+    Object.keys(peer.unchecked ?? {}),
   ]);
   let rules = ruleSetCache.get(key);
   if (rules === undefined) {
@@ -135,17 +146,22 @@ function appliesTo(
 }
 
 function whyDisabled(
-  { name, kind, bookkeeping, judgesClaims, readsDisk, readsLog }: Property,
-  { checks, without = [], with: asked = [] }: RuleChoice,
-  { rules, makesClaims, storage }: CheckedPeer,
+  { name, kind, bookkeeping, since = 1, judgesClaims, readsKinds, readsDisk, readsLog }: Property,
+  { checks, checksVersion = Infinity, without = [], with: asked = [] }: RuleChoice,
+  { rules, makesClaims, meanings = [], storage, unchecked = {} }: CheckedPeer,
 ): DisabledCheck['why'] | null {
   if (without.includes(name)) return 'left-out';
   if (judgesClaims === true && !makesClaims) return 'nothing-claimed';
   if (readsDisk === true && storage !== undefined && storage !== 'log') return 'log-in-blobs';
-  if (readsLog === true && storage === 'hidden') return 'log-not-shown';
+  // An adapter that lists Commit Own Term provides `PeerView.countedCommit` in place of the log.
+  const isAdapted = name === commitOwnTerm.name && rules.includes(name);
+  if (readsLog === true && storage === 'hidden' && !isAdapted) return 'log-not-shown';
+  if (Object.hasOwn(unchecked, name)) return 'state-hidden';
+  if (readsKinds === true && !meanings.some(isFromLeader)) return 'kinds-undeclared';
   if (asked.includes(name)) return null;
   const isGuarantee = kind !== 'local' && kind !== 'contract' && bookkeeping !== true;
   if (checks === 'end-to-end' && !isGuarantee) return 'no-promise';
+  if (since > checksVersion) return 'newer-than-file';
   return bookkeeping === true && !rules.includes(name) ? 'not-asked-for' : null;
 }
 

@@ -25,7 +25,7 @@ export function captureView(
   state?: unknown,
 ): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
-  const { preCandidate, tickLease } = view;
+  const { preCandidate, tickLease, countedCommit } = view;
   const log = CapturedLog.of(view.log, last === null ? null : last.log, last?.commitIndex);
   const progress = captureProgress(view.progress, last === null ? null : last.progress);
   const configuration = captureConfiguration(view.configuration, last?.configuration);
@@ -42,10 +42,17 @@ export function captureView(
     last.lastApplied === lastApplied &&
     last.preCandidate === preCandidate &&
     last.tickLease === tickLease &&
+    last.countedCommit?.index === countedCommit?.index &&
+    (last.countedCommit === undefined) === (countedCommit === undefined) &&
     last.state === state;
   if (isLast) return last;
   // Literals, because V8 is many times slower to extend an object that was made by spreading.
-  if (preCandidate !== undefined || tickLease !== undefined || state !== undefined) {
+  if (
+    preCandidate !== undefined ||
+    tickLease !== undefined ||
+    state !== undefined ||
+    countedCommit !== undefined
+  ) {
     return {
       role,
       term,
@@ -59,6 +66,7 @@ export function captureView(
       preCandidate,
       tickLease,
       state,
+      countedCommit,
     };
   }
   return configuration === undefined

@@ -11,7 +11,7 @@ import { formatSeed, parseSeed } from '../../random/choose.ts';
 import { describeValue, jsonText, RaftSimError } from '../../../lib/errors.ts';
 import { withRules, type SimulationConfig } from '../config.ts';
 import type { Decision } from '../decision.ts';
-import { allRules } from '../../check/invariants/rules.ts';
+import { allRules, CHECKS_VERSION } from '../../check/invariants/rules.ts';
 import type { Violation } from '../../check/violation.ts';
 import type { Schedule } from '../schedule.ts';
 import { checkConsistency } from './checks.ts';
@@ -28,7 +28,7 @@ import {
 import { MAX_PEERS } from './fields.ts';
 
 export const SCHEDULE_FORMAT = 'raft-sim/schedule';
-export const FORMAT_VERSION = 4;
+export const FORMAT_VERSION = 5;
 /**
  * Incremented whenever the trace hash of any schedule changes. Hashes are comparable only between
  * runs with the same semantics.
@@ -106,11 +106,16 @@ export function parseScheduleFile(text: string, source: string): ScheduleFile {
     data.decisions == null ? null : each('decisions', data.decisions, decisionSchema);
   const { engine, peer, scenario, expect } = data;
   checkConsistency({ ...data, faults, decisions }, source);
-  const config = enableViolatedCheck(data);
+  const config = withRecordedChecks(enableViolatedCheck(data));
   const seed = parseSeed(data.seed)!;
   const drawn = { scenario, seed, config, faults };
   const schedule = decisions === null ? drawn : { ...drawn, decisions };
   return { engine, peer, schedule, expect };
+}
+
+/** A file states the version of its checks, but a configuration in memory omits the current one. */
+function withRecordedChecks({ checksVersion = 1, ...config }: SimulationConfig): SimulationConfig {
+  return checksVersion === CHECKS_VERSION ? config : { ...config, checksVersion };
 }
 
 /**
@@ -136,6 +141,7 @@ export function printScheduleFile(file: ScheduleFile): string {
   // A walk depends on its strategy's code, so files store the resulting decisions instead.
   if (schedule.walk !== undefined)
     throw new Error('printScheduleFile: a walk must be written down as decisions first');
+  const { checksVersion = CHECKS_VERSION, ...config } = schedule.config;
   const fields: readonly (readonly [string, string])[] = [
     ['format', jsonText(SCHEDULE_FORMAT)],
     ['formatVersion', String(FORMAT_VERSION)],
@@ -143,7 +149,7 @@ export function printScheduleFile(file: ScheduleFile): string {
     ['peer', jsonText(peer)],
     ['scenario', jsonText(schedule.scenario)],
     ['seed', jsonText(formatSeed(schedule.seed))],
-    ['config', indent(jsonText(schedule.config, 2))],
+    ['config', indent(jsonText({ ...config, checksVersion }, 2))],
     ['faults', list(schedule.faults, '  ')],
     [
       'decisions',

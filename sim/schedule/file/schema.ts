@@ -56,6 +56,8 @@ export const ruleChoice = z.strictObject({
   without: ruleNames.optional(),
   /** Since version 3. */
   with: ruleNames.optional(),
+  /** Since version 5. */
+  checksVersion: int(1, 1_000_000).optional(),
 }) satisfies z.ZodType<RuleChoice>;
 
 const optionValue = z.custom<OptionValue>(
