@@ -5,7 +5,14 @@
  * preceding event, which woke them, so an event is recorded only when the next one begins. Their
  * actions are recorded as the effects of a pure peer: blob writes, applies and messages.
  */
-import { NONE, type Effect, type LogEntry, type PeerId, type PeerView } from '../contract/peer.ts';
+import {
+  NONE,
+  type Effect,
+  type LogEntry,
+  type PeerId,
+  type PeerView,
+  type SourceNote,
+} from '../contract/peer.ts';
 import { FullRecorder, type RecordedWorld } from '../record/recorder/run-recorder.ts';
 import type { Aside, Touch, MessageNamer } from '../record/recorder/run-event.ts';
 import type { SendOutcome } from '../sim/network/network.ts';
@@ -45,6 +52,10 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
   private offered: LabCommand | undefined;
   private readonly accepted = new Map<string, LabCommand>();
 
+  /** The lines that have acted since the held event began, and those of each event by its number. */
+  private heldSources: Extract<LabEvent, { kind: 'sources' }>[] = [];
+  private readonly sources = new Map<number, readonly SourceNote[]>();
+
   constructor(peer: MessageNamer<RpcMessage>, decode?: Decode) {
     super(peer);
     this.decode = decode;
@@ -76,6 +87,10 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
   readonly onAct = (act: LabEvent): void => {
     this.begin();
     const { server } = act;
+    if (act.kind === 'sources') {
+      this.heldSources.push(act);
+      return;
+    }
     // A kill is an action of the test, not of the server.
     if (act.kind !== 'kill') this.actor = server;
     this.setState(server, stateAfter(this.servers[server]!.state, act, this.decode));
@@ -89,6 +104,10 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
       if (act.snapshot !== null) this.write('snapshot', act.snapshot);
     }
   };
+
+  /** Returns the lines that acted in each of `events`, at that event's server. */
+  readonly sourcesOf = (events: readonly number[]): (readonly SourceNote[])[] =>
+    events.map((number) => this.sources.get(number) ?? []);
 
   override onSend(envelope: Envelope<RpcMessage>, fate: SendOutcome): void {
     this.begin();
@@ -143,6 +162,10 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
     if (held === null) return;
     this.effects = this.heldEffects;
     super.onEvent(held.happening);
+    const { number, node } = this.events.at(-1)!;
+    const notes = this.heldSources.flatMap((each) => (each.server === node ? each.notes : []));
+    if (notes.length > 0) this.sources.set(number, notes);
+    this.heldSources = [];
     this.held = null;
     this.heldEffects = [];
     this.actor = NONE;

@@ -91,7 +91,12 @@ async function record<S, M extends PeerMessage>(
     }),
   };
   const recording = new Recording(simulation.peer, schedule, {
-    run: { keeper: recorder, result, travel: null },
+    run: {
+      keeper: recorder,
+      result,
+      travel: null,
+      sources: recorder instanceof ClassRecorder ? recorder.sourcesOf : undefined,
+    },
   });
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- readers ignore the state type
   return { run, recording: recording as unknown as Recording };

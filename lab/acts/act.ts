@@ -3,7 +3,7 @@
  * events of a simulation, so those events do not show everything. Traces print these actions, and
  * the lab's invariants check them.
  */
-import type { PeerId } from '../../contract/peer.ts';
+import type { PeerId, SourceNote } from '../../contract/peer.ts';
 import type { SendOutcome } from '../../sim/network/network.ts';
 import type { ApplyMsg, LabCommand, StartResult } from '../api/api.ts';
 
@@ -71,7 +71,9 @@ export type LabEvent =
   /** A Go server prints a line. */
   | { readonly kind: 'print'; readonly server: PeerId; readonly text: string }
   /** The fields of a Go server after it has run. Only recordings get this. */
-  | { readonly kind: 'fields'; readonly server: PeerId; readonly fields: unknown };
+  | { readonly kind: 'fields'; readonly server: PeerId; readonly fields: unknown }
+  /** The lines of a server that have just acted. Only recordings get this. */
+  | { readonly kind: 'sources'; readonly server: PeerId; readonly notes: readonly SourceNote[] };
 
 export type LabEventListener = (act: LabEvent) => void;
 

@@ -4,7 +4,7 @@
  *
  * Servers are numbered from 0, as in the course. Times are microseconds on the guest's own clock.
  */
-import type { Us } from '../../contract/peer.ts';
+import type { SourceNote, Us } from '../../contract/peer.ts';
 import type { ApplyMsg, LabCommand, MakeRaft, StartResult, StateResult } from './api.ts';
 
 /**
@@ -37,7 +37,14 @@ export type GuestInput =
     }
   /** Runs the timers that are due. */
   | { readonly kind: 'advance' }
-  | { readonly kind: 'request'; readonly id: number; readonly method: string; readonly body: Body }
+  | {
+      readonly kind: 'request';
+      readonly id: number;
+      readonly method: string;
+      readonly body: Body;
+      /** The caller, for {@link Guest.sources}. */
+      readonly from?: number;
+    }
   /** Ends the guest's call `id`. A null body means that it failed. */
   | { readonly kind: 'reply'; readonly id: number; readonly body: Body }
   /** Calls `Start`. With `isAlone`, the tasks that it wakes wait for the next input. */
@@ -84,6 +91,11 @@ export type GuestOutput =
   | { readonly kind: 'installed'; readonly agrees: boolean }
   | { readonly kind: 'warning'; readonly text: string };
 
+/** Returns the lines that an error of a guest names, such as that of a panic. */
+export function sourcesOf(error: unknown): readonly SourceNote[] {
+  return (error as { readonly sources?: readonly SourceNote[] } | null)?.sources ?? [];
+}
+
 /** One incarnation of a server. Its behaviour depends only on the arguments of `run`. */
 export interface Guest {
   /** Its clock, which may be slightly ahead of the last input's time. */
@@ -101,6 +113,11 @@ export interface Guest {
    * what the server's code throws.
    */
   run(input: GuestInput, nowUs: Us, seed: number): readonly GuestOutput[];
+  /**
+   * Returns the lines that acted in the last `run`, whose input was `input`. Call it after the outputs
+   * have been used. Absent for JavaScript, which the simulator traces itself.
+   */
+  sources?(input: GuestInput): readonly SourceNote[];
   /** Returns and clears what the server has printed. */
   takePrinted(): string;
   /** Returns the server's fields as plain data, without changing the run. */
@@ -164,8 +181,11 @@ export interface Solution {
   readonly fields: NamedFields;
   /** The digest of the compiled code and the compiler's version, if it is compiled. */
   readonly origin?: { readonly code: string; readonly toolchain: string };
-  /** Creates a guest. An earlier guest with the same `owner` is unlikely to be used again. */
-  create(owner: object): Guest;
+  /**
+   * Creates a guest. An earlier guest with the same `owner` is unlikely to be used again. Only with
+   * `isTraced` does it have `sources`.
+   */
+  create(owner: object, isTraced?: boolean): Guest;
   /** Returns the fields of a body, under the solution's own names. */
   decode(body: Body): unknown;
 }

@@ -7,7 +7,8 @@ import type { Us } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { LabCommand, StartResult } from '../api/api.ts';
 import type { Guest, GuestInput, GuestOutput, Layout, Solution } from '../api/guest.ts';
-import { asksForVote, grantsVote, kindOfMethod } from './messages.ts';
+import { readAppend } from './counted-commit.ts';
+import { asksForVote, fieldsOf, grantsVote, kindOfMethod } from './messages.ts';
 import { NO_LAYOUT, valueAt } from './readings.ts';
 
 const SERVERS = 3;
@@ -52,6 +53,14 @@ interface Server {
 class Script {
   readonly votes: VoteSample[] = [];
   readonly logs: LogSample[] = [];
+  /** Whether any RPC could be read as each of these. */
+  readonly understood = { ballot: false, grant: false, append: false };
+  /** The last call or reply of each kind, as `RequestVote {Term, From}`. */
+  readonly examples = new Map<string, string>();
+  /** Whether to wait for a leader that sends new entries only with its heartbeats. */
+  private readonly isPatient: boolean;
+  /** The server that gets no replies, and the servers that it has called since. */
+  private deaf: { readonly server: Server; readonly called: Set<number> } | null = null;
   private readonly solution: Solution;
   private readonly servers: readonly Server[];
   private readonly log: Entry[] = [];
@@ -63,7 +72,8 @@ class Script {
   private failed: typeof this.queue = [];
   private readonly requests: { guest: Guest; from: number; id: number; isBallot: boolean }[] = [];
 
-  constructor(solution: Solution) {
+  constructor(solution: Solution, isPatient: boolean) {
+    this.isPatient = isPatient;
     this.solution = solution;
     this.servers = Array.from({ length: SERVERS }, (): Server => {
       const [owner, none] = [{}, new Uint8Array()];
@@ -86,13 +96,17 @@ class Script {
     // The next leader inherits an entry that is not known to be committed, for which some solutions
     // append a hidden no-op.
     const first = this.leader();
+    const called = new Set<number>();
+    this.deaf = { server: first, called };
     this.log.push(this.propose(first));
-    this.drain((server, input) => server !== first || input.kind !== 'reply');
+    this.drain();
+    if (this.isPatient) this.until('no entry was sent', () => called.size >= SERVERS - 1);
+    this.deaf = null;
     first.isCut = true;
     const stale = [...this.log, this.propose(first), this.propose(first)];
     this.drain();
     this.logs.push({ fields: first.guest.fields(), log: stale, compacted: 0 });
-    this.until(() => this.leader() !== first);
+    this.until('no leader was elected', () => this.leader() !== first);
     this.commit(2);
     if (this.solution.edition.tests.some((name) => name.endsWith('2D'))) this.compact();
     this.commit(2);
@@ -130,7 +144,7 @@ class Script {
         ({ guest: { status } }) =>
           status.isLeader && this.connected.every(({ guest }) => guest.status.term === status.term),
       );
-    this.until(() => find() !== undefined);
+    this.until('no leader was elected', () => find() !== undefined);
     return find()!;
   }
 
@@ -138,9 +152,9 @@ class Script {
     const command = 1000 + this.inputs;
     server.started = null;
     this.run(server, { kind: 'start', command, isAlone: false });
-    this.until(() => server.started !== null);
+    this.until('Start did not return', () => server.started !== null);
     const { term, isLeader } = server.started!;
-    if (!isLeader) throw new GaveUp();
+    if (!isLeader) throw new GaveUp('the leader refused a command');
     return { term, command };
   }
 
@@ -149,7 +163,9 @@ class Script {
     for (let i = 0; i < count; i++) log.push(this.propose(this.leader()));
     const hasLog = ({ commands }: Server): boolean =>
       log.every(({ command }, i) => commands[i + 1] === command);
-    this.until(() => this.connected.every(hasLog));
+    this.until('a command was not applied at the expected index', () =>
+      this.connected.every(hasLog),
+    );
     this.sample();
   }
 
@@ -170,9 +186,9 @@ class Script {
         this.logs.push({ fields: guest.fields(), log: [...this.log], compacted });
   }
 
-  private until(isDone: () => boolean): void {
+  private until(failure: string, isDone: () => boolean): void {
     for (const endUs = this.nowUs + PATIENCE_US; !isDone(); this.drain()) {
-      if ((this.nowUs += STEP_US) > endUs) throw new GaveUp();
+      if ((this.nowUs += STEP_US) > endUs) throw new GaveUp(failure);
       this.queue.push(...this.failed.splice(0));
       for (const server of this.servers)
         if (server.guest.nextUs <= this.nowUs) this.send(server, { kind: 'advance' });
@@ -183,15 +199,15 @@ class Script {
     this.queue.push([server.guest, server, input]);
   }
 
-  /** Runs the queued inputs, and drops those that `admits` rejects. */
-  private drain(admits = (_server: Server, _input: GuestInput): boolean => true): void {
+  private drain(): void {
     for (const [guest, server, input] of this.queue)
-      if (guest === server.guest && admits(server, input)) this.run(server, input);
+      if (guest === server.guest && (server !== this.deaf?.server || input.kind !== 'reply'))
+        this.run(server, input);
     this.queue = [];
   }
 
   private run(server: Server, input: GuestInput): void {
-    if (++this.inputs > MAX_INPUTS) throw new GaveUp();
+    if (++this.inputs > MAX_INPUTS) throw new GaveUp('the servers made calls without end');
     for (const output of server.guest.run(input, this.nowUs, this.inputs))
       this.carryOut(server, output);
   }
@@ -204,9 +220,12 @@ class Script {
       case 'call': {
         const { id, method, body } = output;
         const to = servers[output.to]!;
-        const isBallot =
-          kindOfMethod(method) === 'RequestVote' &&
-          asksForVote(solution.decode(body), guest.status.term);
+        const [kind, args] = [kindOfMethod(method), solution.decode(body)];
+        const isBallot = kind === 'RequestVote' && asksForVote(args, guest.status.term);
+        this.understood.ballot ||= isBallot;
+        this.understood.append ||= (readAppend(args)?.terms.length ?? 0) > 1;
+        this.examples.set(kind, `${method} ${describeFields(args)}`);
+        if (server === this.deaf?.server && to !== server) this.deaf.called.add(output.to);
         if (isBallot && !guest.isBlocked) this.votes.push({ fields: guest.fields(), vote: me });
         if (server.isCut || to.isCut)
           this.failed.push([guest, server, { kind: 'reply', id, body: null }]);
@@ -218,7 +237,10 @@ class Script {
       }
       case 'reply': {
         const { guest: caller, from, id, isBallot } = this.requests[output.id]!;
-        if (isBallot && !guest.isBlocked && grantsVote(solution.decode(output.body)))
+        const reply = isBallot ? solution.decode(output.body) : null;
+        if (isBallot) this.examples.set('RequestVoteReply', describeFields(reply));
+        this.understood.grant ||= grantsVote(reply);
+        if (!guest.isBlocked && grantsVote(reply))
           this.votes.push({ fields: guest.fields(), vote: from });
         this.queue.push([caller, servers[from]!, { kind: 'reply', id, body: output.body }]);
         break;
@@ -256,6 +278,12 @@ class Script {
       default:
     }
   }
+}
+
+function describeFields(value: unknown): string {
+  return `{${fieldsOf(value)
+    .map(([name]) => name)
+    .join(', ')}}`;
 }
 
 /** Lists the paths of the fields in `value` that satisfy `isWanted`, shortest first. */
@@ -325,36 +353,94 @@ function agrees(layout: Layout, { fields, log, compacted }: LogSample): boolean 
   );
 }
 
+interface Trial {
+  readonly script: Script;
+  /** Why the script ended early, or null. The runs themselves report what is wrong with a solution. */
+  readonly failure: string | null;
+  readonly layout: Layout | undefined;
+}
+
+function runTrial(solution: Solution, isPatient: boolean): Trial {
+  const script = new Script(solution, isPatient);
+  const { log } = solution.fields;
+  try {
+    script.play();
+  } catch (error) {
+    const failure =
+      error instanceof GaveUp ? error.message : `a server failed with ${String(error)}`;
+    return { script, failure: `in a trial run, ${failure}`, layout: undefined };
+  }
+  const { logs } = script;
+  const layouts = log === false ? [] : [...logLayouts(logs[0]!, log)];
+  const layout = layouts.find((each) => logs.every((sample) => agrees(each, sample)));
+  return { script, failure: null, layout };
+}
+
+export interface Calibration extends Layout {
+  /** Why a check cannot be made, by its name. */
+  readonly unchecked: Readonly<Record<string, string>>;
+  /** Sentences about the checks that are off or reduced, unless the user has chosen that. */
+  readonly warnings: readonly string[];
+}
+
 /**
  * Returns the readings that could be verified. Throws RaftSimError E_SCHEMA if the user has named a
  * field that could not.
  */
-export function calibrate(solution: Solution): Layout {
+export function calibrate(solution: Solution): Calibration {
   const { votedFor, log } = solution.fields;
-  const script = new Script(solution);
-  let isComplete = true;
-  try {
-    script.play();
-  } catch {
-    // The runs themselves will report whatever is wrong with the solution.
-    isComplete = false;
-  }
-  const { votes, logs } = script;
-  const vote = votedFor === false ? undefined : findVote(votes, votedFor);
-  const layouts = log === false || !isComplete ? [] : [...logLayouts(logs[0]!, log)];
-  const layout = layouts.find((each) => logs.every((sample) => agrees(each, sample)));
+  const first = runTrial(solution, false);
+  const trial = first.failure === null ? first : runTrial(solution, true);
+  const { script, failure } = trial;
+  const vote = votedFor === false ? undefined : findVote(first.script.votes, votedFor);
+  // Walks depend on the log, so reading one that earlier releases did not would change a seed's run.
+  const layout = typeof log === 'string' ? trial.layout : first.layout;
   for (const [name, path, found] of [
     ['votedFor', votedFor, vote],
     ['log', log, layout],
   ] as const) {
-    if (typeof path !== 'string' || found !== undefined || !isComplete) continue;
+    if (typeof path !== 'string' || found !== undefined || failure !== null) continue;
     throw new RaftSimError('E_SCHEMA', {
       source: 'the configuration',
       path: `fields.${name}`,
       found: JSON.stringify(path),
       expected: `a field that holds the server's ${name === 'log' ? 'log' : 'vote'} throughout a trial run`,
-      hint: `The server has: ${pathsIn(logs[0]!.fields, name === 'log' ? Array.isArray : isNumber).join(', ')}`,
+      hint: `The server has: ${pathsIn(script.logs[0]!.fields, name === 'log' ? Array.isArray : isNumber).join(', ')}`,
     });
   }
-  return { ...(layout ?? NO_LAYOUT), vote: vote ?? '' };
+  const unchecked = unreadRpcs(script);
+  if (layout === undefined && log !== false) unchecked['Leader Completeness'] = whyNoLog(trial);
+  const warnings = Object.entries(unchecked).map(([name, why]) => `${name} is not checked: ${why}`);
+  if (vote === undefined && votedFor !== false) {
+    const why = unchecked['Vote Once'] === undefined ? whyNoVote(trial) : 'no vote is recognised';
+    warnings.push(`Restart Truth checks the term but not the vote: ${why}`);
+  }
+  return { ...(layout ?? NO_LAYOUT), vote: vote ?? '', unchecked, warnings };
+}
+
+/** Returns the checks whose RPCs occurred in the script but could not be read, with the reasons. */
+function unreadRpcs({ understood, examples, logs }: Script): Record<string, string> {
+  const unchecked: Record<string, string> = {};
+  // Without a commit, the RPCs may not have occurred.
+  if (logs.length === 0) return unchecked;
+  const [request, reply] = [examples.get('RequestVote'), examples.get('RequestVoteReply')];
+  if (request === undefined) unchecked['Vote Once'] = 'no RPC has "Vote" in its name';
+  else if (!understood.ballot)
+    unchecked['Vote Once'] =
+      `${request} may be a pre-vote; a vote request has its sender's term in a field named Term, and no flag`;
+  else if (!understood.grant)
+    unchecked['Vote Once'] = `the reply ${reply} has no single flag named like VoteGranted`;
+  if (!understood.append)
+    unchecked['Commit Own Term'] =
+      `${examples.get('AppendEntries')} lacks fields named like Term, PrevLogIndex, PrevLogTerm, Entries and LeaderCommit`;
+  return unchecked;
+}
+
+function whyNoLog({ failure, layout }: Trial): string {
+  if (layout === undefined) return failure ?? 'no field held the log throughout a trial run';
+  return `the log of a leader that sends entries only with heartbeats is read if goLab is given fields: { log: '${layout.log}' }`;
+}
+
+function whyNoVote({ failure }: Trial): string {
+  return failure ?? 'no number with "vot" in its name held the vote throughout a trial run';
 }

@@ -46,13 +46,13 @@ export function kindOfMethod(method: string): RequestKind {
   return kind;
 }
 
-function fieldsOf(value: unknown): readonly (readonly [string, unknown])[] {
+export function fieldsOf(value: unknown): readonly (readonly [string, unknown])[] {
   return typeof value === 'object' && value !== null ? Object.entries(value) : [];
 }
 
 /**
  * Whether these arguments ask for a binding vote in `term`, the sender's own. A pre-vote names the
- * next term, or has a flag.
+ * next term, or has a flag. Any other term in a request is that of an entry, and so is lower.
  */
 export function asksForVote(args: unknown, term: number): boolean {
   const fields = fieldsOf(args);
@@ -60,7 +60,8 @@ export function asksForVote(args: unknown, term: number): boolean {
   const hasFlag = fields.some(
     ([name, value]) => typeof value === 'boolean' || /^(?:is_?)?pre(?!v(?!ote))/i.test(name),
   );
-  return !hasFlag && terms.length === 1 && terms[0]![1] === term;
+  const newest = terms.filter(([, value]) => !(Number(value) < term));
+  return !hasFlag && newest.length === 1 && newest[0]![1] === term;
 }
 
 /** Whether this reply to a vote request certainly grants the vote. */

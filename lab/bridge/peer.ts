@@ -1,27 +1,31 @@
 /** Presents a lab-style solution as a peer, for `fuzz`, `shrink` and the debuggers. */
 import type { Peer } from '../../contract/index.ts';
 import type { Solution } from '../api/guest.ts';
-import { calibrate } from './calibration.ts';
+import { calibrate, type Calibration } from './calibration.ts';
 import { callDigest, describeCall, KINDS, type CallMessage } from './messages.ts';
 import { BridgedServer } from './server.ts';
 
-/**
- * Runs the solution briefly, to find the fields that invariants may read. Throws RaftSimError
- * E_SCHEMA if the user has named a wrong one.
- */
-export function bridgedPeer(solution: Solution): Peer<BridgedServer, CallMessage> {
-  const layout = calibrate(solution);
+/** `layout` says which fields invariants may read. By default, it throws as `calibrate` does. */
+export function bridgedPeer(
+  solution: Solution,
+  layout: Calibration = calibrate(solution),
+): Peer<BridgedServer, CallMessage> {
   return {
     name: solution.name,
     states: 'mutable',
     storage: layout.log === '' ? 'hidden' : 'blobs',
     needs: ['chance'],
     kinds: KINDS,
+    firstServerNumber: 0,
     init(config, durable) {
       const state = new BridgedServer(solution, layout, config, durable);
-      return { state, effects: state.boot() };
+      return { state, effects: state.boot(), sources: state.sources };
     },
-    step: (config, state, input) => ({ state, effects: state.step(config, input) }),
+    step: (config, state, input) => ({
+      state,
+      effects: state.step(config, input),
+      sources: state.sources,
+    }),
     view: (state) => state.view,
     claims: (message) => message.claims,
     digest: callDigest,

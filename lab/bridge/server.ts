@@ -12,6 +12,7 @@ import {
   type PeerId,
   type PeerView,
   type RequestId,
+  type SourceNote,
   type Us,
 } from '../../contract/index.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
@@ -26,9 +27,10 @@ import {
   type Reading,
   type Solution,
 } from '../api/guest.ts';
+import { Leadership } from './counted-commit.ts';
 import { asksForVote, grantsVote, kindOfMethod, type CallMessage } from './messages.ts';
 import { logView, toLabCommand, voteIn } from './readings.ts';
-import { BridgedService } from './service.ts';
+import { ApplyError, BridgedService } from './service.ts';
 
 /** How far a tick advances the guest's clock. */
 const TICK_US: Us = 20_000;
@@ -61,6 +63,8 @@ type Effects = Effect<CallMessage>[];
 
 export class BridgedServer {
   view!: PeerView;
+  /** The lines that acted in the last step, if they are wanted and the guest knows them. */
+  sources: SourceNote[] | undefined;
   readonly #solution: Solution;
   readonly #layout: Layout;
   readonly #guest: Guest;
@@ -76,6 +80,7 @@ export class BridgedServer {
   #ballot: Ballot;
   #storedBallot: Ballot;
   #candidateTerm = 0;
+  #leadership: Leadership | null = null;
   /** When each of the guest's open calls fails, by number. */
   readonly #calls = new Map<number, Us>();
   /** The requests whose handlers have not returned. */
@@ -103,7 +108,8 @@ export class BridgedServer {
     this.#solution = solution;
     this.#layout = layout;
     this.#config = config;
-    this.#guest = solution.create(config);
+    this.#guest = solution.create(config, config.sources);
+    if (config.sources === true && this.#guest.sources !== undefined) this.sources = [];
     this.#service = new BridgedService(solution);
     this.#life = config.chance!.word();
     this.#disk = (blobs?.['persister'] as Disk | undefined) ?? {
@@ -151,6 +157,7 @@ export class BridgedServer {
   step(config: PeerConfig, input: Input<CallMessage>): Effects {
     this.#config = config;
     this.#effects = [];
+    this.sources &&= [];
     switch (input.type) {
       case 'timer':
         this.#tick();
@@ -194,13 +201,16 @@ export class BridgedServer {
   #receive(from: PeerId, message: CallMessage): void {
     const { type, call, life, method, body, claims } = message;
     if (type.endsWith('Reply')) {
-      if (life === this.#life) this.#endCall(call, body);
+      if (life !== this.#life) return;
+      if (this.#leadership?.isSettled === false && from !== this.#config.id)
+        this.#leadership.received(from, this.#solution.decode(body), !type.includes('Vote'));
+      this.#endCall(call, body);
       return;
     }
     if (claims !== null) this.#note(claims.term, { leader: from });
     const id = this.#nextRequest++;
     this.#requests.set(id, { from, message });
-    this.#queue.push({ kind: 'request', id, method, body });
+    this.#queue.push({ kind: 'request', id, method, body, from: from - 1 });
   }
 
   #note(term: number, news: Partial<Ballot>): void {
@@ -235,7 +245,16 @@ export class BridgedServer {
       const outputs = guest.run(input, this.#nowUs, chance!.word());
       hasActed ||= outputs.length > 0;
       if (diagnostics === true) this.#print(guest.takePrinted());
-      for (const output of outputs) this.#carryOut(output);
+      try {
+        for (const output of outputs) this.#carryOut(output);
+      } catch (error) {
+        if (error instanceof ApplyError && this.sources !== undefined)
+          error.sources = [...this.sources, ...guest.sources!(input)].filter(
+            ({ action }) => action === 'apply',
+          );
+        throw error;
+      }
+      this.sources?.push(...guest.sources!(input));
     }
     this.#queue = [];
     return hasActed;
@@ -339,6 +358,7 @@ export class BridgedServer {
       type === 'RequestVote' && !isBlocked && asksForVote(this.#solution.decode(body), term);
     if (isBallot) this.#candidateTerm = term;
     const claims = status.isLeader && !isBlocked ? { term } : null;
+    if (type === 'AppendEntries') this.#watchCommit(body);
     this.#calls.set(call, this.#nowUs + CALL_TIMEOUTS_US[chance!.below(CALL_TIMEOUTS_US.length)]!);
     this.#send(to + 1, {
       type,
@@ -349,6 +369,16 @@ export class BridgedServer {
       ballot: isBallot ? term : 0,
       claims,
     });
+  }
+
+  #watchCommit(body: Body): void {
+    const { status, isBlocked } = this.#guest;
+    if (this.#leadership?.term !== status.term)
+      this.#leadership = new Leadership(status.term, this.#config.peers.length);
+    // The call cannot be assigned to a term.
+    if (isBlocked || !status.isLeader) this.#leadership.isSettled = true;
+    if (!this.#leadership.isSettled)
+      this.#leadership.sent(this.#solution.decode(body), this.#service.applied.length);
   }
 
   #reply(request: number, body: Body): void {

@@ -2,7 +2,7 @@
  * The service behind a bridged server's `applyCh`, with the rules of the course's tester. A snapshot
  * holds every applied command, so the simulator sees a log that is never compacted.
  */
-import type { Effect, LogEntry, RequestId } from '../../contract/index.ts';
+import type { Effect, LogEntry, RequestId, SourceNote } from '../../contract/index.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { GuestInput, Solution } from '../api/guest.ts';
@@ -11,6 +11,8 @@ import { toEntry } from './readings.ts';
 /** A mistake in what a server gives its service, which no invariant describes. */
 export class ApplyError extends PlacedError {
   override readonly name = 'applyCh';
+  /** The lines that sent an ApplyMsg in this step, if they are wanted and known. */
+  sources: readonly SourceNote[] | undefined;
 
   constructor(message: string) {
     super(message, '');

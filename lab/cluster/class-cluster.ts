@@ -45,7 +45,7 @@ export interface ClassClusterOptions extends ClusterOptions<RpcMessage> {
   readonly make: MakeRaft;
   /** Receives every observable action of the servers as it happens. */
   readonly onAct?: LabEventListener | undefined;
-  /** Whether `onAct` also receives the fields of Go servers, which is slow. Default: false. */
+  /** Whether `onAct` also receives the fields of Go servers and the lines that act, which is slow. Default: false. */
   readonly showsFields?: boolean | undefined;
 }
 

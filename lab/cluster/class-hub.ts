@@ -84,6 +84,9 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
       show: world.wants.fields
         ? (fields) => world.notice({ kind: 'fields', server, fields })
         : null,
+      trace: world.wants.fields
+        ? (notes) => notes.length > 0 && world.notice({ kind: 'sources', server, notes })
+        : null,
     };
   }
 
@@ -162,7 +165,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     const called: Call = { call, from, to: server.id, method, args };
     this.world.notice({ kind: 'handle', server: server.id, ...called });
     this.calls.served(call, () => server.dead);
-    const handler = server.handler(method);
+    const handler = server.handler(method, from);
     if (handler === null) {
       this.world.blame(server.id, { code: 'lacks-method', facts: { method, caller: from } });
       return;

@@ -93,9 +93,9 @@ export class ClassServer {
   }
 
   /** Returns the bound method of this name, or null if there is none. */
-  handler(method: string): ((args: unknown) => unknown) | null {
+  handler(method: string, from: PeerId): ((args: unknown) => unknown) | null {
     const { raft } = this;
-    if (raft instanceof GuestRaft) return (args) => raft.serve(method, args);
+    if (raft instanceof GuestRaft) return (args) => raft.serve(method, args, from - 1);
     for (const object of [this.service, this.raft]) {
       const found = object === null ? undefined : (Reflect.get(object, method) as unknown);
       if (typeof found === 'function') return (args) => Reflect.apply(found, object, [args]);

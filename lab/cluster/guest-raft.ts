@@ -1,9 +1,10 @@
 /** Runs a guest, such as a Go server, as one server of the lab. */
-import type { Us } from '../../contract/peer.ts';
+import type { SourceNote, Us } from '../../contract/peer.ts';
 import type { ApplyMsg, LabCommand, LabRaft, StartResult, StateResult } from '../api/api.ts';
 import type { LabRandom } from '../api/cluster.ts';
 import { Deadlock, DEADLOCK_US, DeadlockTimer } from '../api/deadlock.ts';
 import {
+  sourcesOf,
   WireStruct,
   type Body,
   type Guest,
@@ -31,6 +32,7 @@ export interface GuestWorld {
   /** These are null if nobody reads the run. */
   readonly print: ((text: string) => void) | null;
   readonly show: ((fields: unknown) => void) | null;
+  readonly trace: ((notes: readonly SourceNote[]) => void) | null;
 }
 
 /**
@@ -79,7 +81,7 @@ export class GuestRaft implements LabRaft {
   constructor(solution: Solution, world: GuestWorld) {
     this.solution = solution;
     this.world = world;
-    this.guest = solution.create(world.owner);
+    this.guest = solution.create(world.owner, world.trace !== null);
     const { me, servers, persister } = world;
     const [state, snapshot] = [persister.readRaftState(), persister.readSnapshot()];
     this.run({ kind: 'boot', me, servers, state, snapshot, pausesPerMille: 0, watch: null });
@@ -131,11 +133,11 @@ export class GuestRaft implements LabRaft {
   }
 
   /** Returns the reply, or a promise of it if the handler blocks. */
-  serve(method: string, args: unknown): unknown {
+  serve(method: string, args: unknown, from: number): unknown {
     const id = this.requests++;
     let result: unknown = null;
     this.handlers.set(id, (reply) => (result = reply));
-    this.run({ kind: 'request', id, method, body: WireStruct.bytesOf(args) });
+    this.run({ kind: 'request', id, method, body: WireStruct.bytesOf(args), from });
     return result ?? new Promise((resolve) => this.handlers.set(id, resolve));
   }
 
@@ -155,12 +157,14 @@ export class GuestRaft implements LabRaft {
       outputs = guest.run(input, nowUs, world.random.int(2 ** 31));
     } catch (error) {
       this.isDead = this.isGone = true;
+      world.trace?.(sourcesOf(error));
       throw error;
     }
     this.isStale = input.kind === 'start' || (input.kind === 'advance' && outputs.length === 0);
     if (world.print !== null)
       for (const line of guest.takePrinted().split('\n')) if (line.trim() !== '') world.print(line);
     for (const output of outputs) this.carryOut(output);
+    world.trace?.(guest.sources?.(input) ?? []);
     const hasActed = outputs.length > 0 || status !== guest.status;
     if (world.show !== null && (hasActed || input.kind !== 'advance')) world.show(guest.fields());
     this.deadlock.check(guest, world.nowUs(), this.hasBooted, this.openCalls.size);

@@ -23,6 +23,7 @@ import { restructure } from './control-flow.ts';
 import { patchedLibrary, unsupportedGo, type Toolchain } from './runtime-patches.ts';
 import { displayPath, readSources, requireSolution } from './sources.ts';
 import { GENERATED, OURS, stage, type Staged } from './stage.ts';
+import type { SourceIndex } from './trace.ts';
 
 /** A compiled solution. It is plain data, so workers can receive it. */
 export interface GoBuild {
@@ -35,6 +36,7 @@ export interface GoBuild {
   readonly edition: Edition;
   /** What reports call the student's files, by their paths in the staged module. */
   readonly names: Readonly<Record<string, string>>;
+  readonly index: SourceIndex;
 }
 
 /** `go:wasmexport` needs Go 1.24. */
@@ -66,7 +68,7 @@ export async function buildGo(directory: string): Promise<GoBuild> {
   const sources = readSources(directory, toolchain.root);
   const guest = guestDirectory();
   const library = patchedLibrary(toolchain, guest);
-  const staged = stage(sources, guest, true);
+  const staged = stage(sources, guest, 'all');
   const key = digest(
     JSON.stringify([REVISION, toolchain.version, [...library], [...staged.files]]),
   );
@@ -74,20 +76,25 @@ export async function buildGo(directory: string): Promise<GoBuild> {
   // A dependency may be a local directory, whose changes only Go's own cache notices.
   if (!existsSync(module) || sources.hasDependencies) {
     const progress = new Progress(directory, toolchain, !existsSync(module));
-    const failure = await compile(toolchain, library, staged, module, progress);
-    if (failure !== null) {
+    if ((await compile(toolchain, library, staged, module, progress)) !== null) {
       // Without our insertions, the compiler's messages are about the student's own text.
-      const plain = stage(sources, guest, false);
+      const plain = stage(sources, guest, 'none');
       const own = await compile(toolchain, library, plain, null, progress);
+      const untraced = stage(sources, guest, 'scheduling');
+      const failure = own ?? (await compile(toolchain, library, untraced, module, progress));
       progress.end();
-      throw compileError(directory, toolchain, own ?? failure, plain, own === null);
+      if (failure !== null) throw compileError(directory, toolchain, failure, plain, own === null);
+      process.stderr.write(
+        'warning: reports will not name the lines that change fields or apply entries, because the solution does not compile with the calls that trace them. This is a bug in raft-sim.\n',
+      );
     }
     progress.end();
   }
   const names = Object.fromEntries([...staged.origins].map(([path, { name }]) => [path, name]));
   const code = digest(readFileSync(module));
   touch(module);
-  return { module, code, toolchain: toolchain.version, edition: sources.edition, names };
+  const { edition } = sources;
+  return { module, code, toolchain: toolchain.version, edition, names, index: staged.index };
 }
 
 function digest(content: string | Uint8Array): string {

@@ -31,7 +31,12 @@ const IN = {
   watch: 9,
   fields: 10,
   stacks: 11,
+  trace: 12,
+  frame: 13,
 } as const;
+
+/** Added to an input whose actions are to be recorded. */
+const TRACED = 256;
 
 /** The outputs, in the order of step.go. */
 const OUT = {
@@ -211,7 +216,13 @@ export class Machine {
   }
 
   /** Runs one step, and updates `observed`. Throws GoCrash. */
-  run(input: GuestInput, nowUs: Us, seed: number, observed: Observed): readonly GuestOutput[] {
+  run(
+    input: GuestInput,
+    nowUs: Us,
+    seed: number,
+    observed: Observed,
+    isTraced: boolean,
+  ): readonly GuestOutput[] {
     let a = 0;
     let b = 0;
     let data: Uint8Array = NO_BYTES;
@@ -258,7 +269,7 @@ export class Machine {
         break;
       default:
     }
-    const at = this.step(IN[input.kind], a, b, prefix, data, nowUs, seed);
+    const at = this.step(IN[input.kind] + (isTraced ? TRACED : 0), a, b, prefix, data, nowUs, seed);
     const { numbers } = this;
     observed.nextUs = Math.ceil(numbers.getFloat64(at + 8, true) / 1000);
     observed.nowUs = Math.floor(numbers.getFloat64(at + 16, true) / 1000);
@@ -266,9 +277,12 @@ export class Machine {
     return this.outputs(at, observed);
   }
 
-  /** Returns the server's fields as JSON, or the stacks of all goroutines. */
-  inspect(what: 'fields' | 'stacks', observed: Observed): string {
-    this.outputs(this.call(IN[what], 0, 0, 0, 0, 0), observed);
+  /**
+   * Returns the server's fields as JSON, the stacks of all goroutines, the trace of the last step, or
+   * the frame of a return address.
+   */
+  inspect(what: 'fields' | 'stacks' | 'trace' | 'frame', observed: Observed, address = 0): string {
+    this.outputs(this.call(IN[what], address, 0, 0, 0, 0), observed);
     return this.text;
   }
 

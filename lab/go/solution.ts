@@ -5,7 +5,7 @@
  * ended. A guest that has lost its machine and is used again repeats its inputs on another.
  */
 import { readFileSync } from 'node:fs';
-import type { Us } from '../../contract/peer.ts';
+import type { SourceNote, Us } from '../../contract/peer.ts';
 import { exposeGlobals } from '../../host/wasm/module/rewrite.ts';
 import { Module } from '../../host/wasm/module/web-assembly.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -24,6 +24,7 @@ import { decodeGob, GOB_SNAPSHOTS } from './gob.ts';
 import { InputLog } from './input-log.ts';
 import { Machine, type GoProgram, type Image } from './machine.ts';
 import { describeWaits, GoCrash } from './stacks.ts';
+import { Symbols, Tracer } from './trace.ts';
 
 /** Enough for two runs of five servers at once, such as one run with and without recording. */
 const MAX_MACHINES = 10;
@@ -37,6 +38,7 @@ interface Slot {
 
 class Pool {
   readonly program: GoProgram;
+  readonly symbols: Symbols;
   private readonly image: Image;
   private readonly slots: Slot[];
   /** Few machines stay in the processor's caches. It grows when a guest returns to find its own taken. */
@@ -44,7 +46,8 @@ class Pool {
   uses = 0;
 
   /** Throws GoCrash if a package's initialisation fails. */
-  constructor(program: GoProgram) {
+  constructor(program: GoProgram, symbols: Symbols) {
+    this.symbols = symbols;
     this.program = program;
     const machine = new Machine(program);
     this.image = machine.initialise();
@@ -80,15 +83,28 @@ class GoGuest implements Guest {
   readonly #pool: Pool;
   #slot: Slot | null = null;
   readonly #log = new InputLog();
+  readonly #tracer: Tracer | null;
 
-  constructor(pool: Pool, owner: object) {
+  constructor(pool: Pool, owner: object, isTraced: boolean) {
+    this.#tracer = isTraced ? new Tracer(pool.symbols) : null;
     this.#pool = pool;
     this.owner = owner;
   }
 
   run(input: GuestInput, nowUs: Us, seed: number): readonly GuestOutput[] {
     if (input.kind === 'boot') this.servers = input.servers;
-    return this.#machine().run(input, nowUs, seed, this);
+    try {
+      return this.#machine().run(input, nowUs, seed, this, this.#tracer !== null);
+    } catch (error) {
+      if (error instanceof GoCrash) error.sources = this.#tracer?.notesOfCrash(error);
+      throw error;
+    }
+  }
+
+  sources(input: GuestInput): readonly SourceNote[] {
+    const machine = this.#machine();
+    const lookUp = (address: number): string => machine.inspect('frame', this, address);
+    return this.#tracer?.notesOf(input, machine.inspect('trace', this), lookUp) ?? [];
   }
 
   takePrinted(): string {
@@ -116,14 +132,15 @@ class GoGuest implements Guest {
  */
 export function loadGo(source: string, build: GoBuild, fields: NamedFields = {}): GuestMake {
   const { bytes, names: globals } = exposeGlobals(readFileSync(build.module))!;
-  const pool = startPool(source, { module: new Module(bytes), globals, names: build.names });
+  const program = { module: new Module(bytes), globals, names: build.names };
+  const pool = startPool(source, program, new Symbols(build.index));
   const solution: Solution = {
     name: 'go',
     edition: build.edition,
     snapshots: GOB_SNAPSHOTS,
     fields,
     origin: { code: build.code, toolchain: build.toolchain },
-    create: (owner) => new GoGuest(pool, owner),
+    create: (owner, isTraced = false) => new GoGuest(pool, owner, isTraced),
     decode: (body) => decodeGob(body as Uint8Array)[0],
   };
   // oxlint-disable-next-line unicorn/consistent-function-scoping -- each solution needs its own
@@ -133,9 +150,9 @@ export function loadGo(source: string, build: GoBuild, fields: NamedFields = {})
   return Object.assign(Object.defineProperty(make, 'name', { value: solution.name }), { solution });
 }
 
-function startPool(source: string, program: GoProgram): Pool {
+function startPool(source: string, program: GoProgram, symbols: Symbols): Pool {
   try {
-    return new Pool(program);
+    return new Pool(program, symbols);
   } catch (error) {
     if (!(error instanceof GoCrash)) throw error;
     const found = `${error.name}: ${error.message}`;

@@ -1,4 +1,5 @@
 /** Reads Go's stack traces, and describes them by the lines of the student's files. */
+import type { SourceNote } from '../../contract/index.ts';
 import { findCrash, splitLines } from '../../host/lines/crash-report.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
 
@@ -8,9 +9,14 @@ export type FileNames = Readonly<Record<string, string>>;
 /** A panic, a fatal error or a call of `os.Exit`. */
 export class GoCrash extends PlacedError {
   override readonly name: string;
+  /** The student's frames, innermost first. */
+  readonly frames: readonly Frame[];
+  /** The same for reports, if the guest is traced. */
+  sources: readonly SourceNote[] | undefined;
 
-  constructor(name: string, message: string, place: string) {
-    super(message, place);
+  constructor(name: string, message: string, frames: readonly Frame[] = []) {
+    super(message, describeFrames(frames));
+    this.frames = frames;
     this.name = name;
     // Without a place, reports would otherwise show a line of the host.
     this.stack = `${name}: ${message}`;
@@ -22,6 +28,9 @@ interface Frame {
   readonly function: string;
   /** Such as `raft.go:120`. */
   readonly place: string;
+  /** The file's path in the staged module. */
+  readonly path: string;
+  readonly line: number;
 }
 
 /** Returns the student's frames in the trace of one goroutine, innermost first. */
@@ -31,7 +40,7 @@ function ownFrames(lines: readonly string[], names: FileNames): readonly Frame[]
     const call = lines[i - 1] ?? '';
     if (!Object.hasOwn(names, path) || call.startsWith('created by ')) return [];
     const name = call.replace(/^lab\/p\d+\./, '').replace(/\([^()]*\)$/, '');
-    return [{ function: name, place: `${names[path]}:${number}` }];
+    return [{ function: name, place: `${names[path]}:${number}`, path, line: Number(number) }];
   });
 }
 
@@ -63,15 +72,15 @@ export function toGoCrash(printed: string, error: unknown, names: FileNames): Go
   );
   const isExit = crash.reason.endsWith('os.Exit was called') && crash.start > 0;
   const said = isExit ? ` after printing "${lines[crash.start - 1]}"` : '';
-  return new GoCrash(name, `${rest.join(': ')}${said}`, describeFrames(frames));
+  return new GoCrash(name, `${rest.join(': ')}${said}`, frames);
 }
 
 /** Deep recursion overflows the engine's stack before Go's own. */
 function engineCrash(error: unknown): GoCrash {
-  if (!(error instanceof RangeError)) return new GoCrash('fatal error', String(error), '');
+  if (!(error instanceof RangeError)) return new GoCrash('fatal error', String(error));
   const name = /\blab[/_]p\d+\.(\S+)/.exec(error.stack ?? '')?.[1];
   const where = name === undefined ? '' : ` in ${name.replace(/^__(\w+)_\./, '(*$1).')}`;
-  return new GoCrash('fatal error', `stack overflow${where}`, '');
+  return new GoCrash('fatal error', `stack overflow${where}`);
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync, existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import type { SourceLocation } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { HOST, importEdit, persisterEdits, schedulingEdits } from './instrument.ts';
 import {
@@ -14,6 +15,8 @@ import {
   type Sources,
 } from './sources.ts';
 import { applyEdits, closing, type Edit } from './tokens.ts';
+import { traceEdits } from './trace-points.ts';
+import type { SourceIndex } from './trace.ts';
 
 /** Every staged module has this name, so that our packages are compiled once for all solutions. */
 export const MODULE = 'lab';
@@ -27,18 +30,23 @@ export interface Staged {
   readonly files: ReadonlyMap<string, string>;
   /** For each of the student's files, by that path: where it came from, and what reports call it. */
   readonly origins: ReadonlyMap<string, { readonly path: string; readonly name: string }>;
+  readonly index: SourceIndex;
 }
 
+/** What is inserted: nothing, scheduling points, or also the calls that trace the solution. */
+export type Insertions = 'none' | 'scheduling' | 'all';
+
 /**
- * `guest` is the directory of our Go sources. Without `isScheduled`, no scheduling points are
- * inserted, so compile errors have their true columns. Throws RaftSimError E_SCHEMA if the solution
- * has no usable Persister or ApplyMsg.
+ * `guest` is the directory of our Go sources. Without insertions, compile errors have their true
+ * columns. Throws RaftSimError E_SCHEMA if the solution has no usable Persister or ApplyMsg.
  */
-export function stage(sources: Sources, guest: string, isScheduled: boolean): Staged {
+export function stage(sources: Sources, guest: string, insertions: Insertions): Staged {
   const { packages } = sources;
   const raft = packages[0]!;
   const files = new Map<string, string>();
   const origins = new Map<string, { path: string; name: string }>();
+  const traced: Record<string, string> = {};
+  const functions: Record<string, SourceLocation> = {};
   // Numbering keeps packages apart whatever their names, and independent of where the solution is.
   const folderOf = (directory: string): string =>
     `p${packages.findIndex((each) => each.directory === directory)}`;
@@ -51,14 +59,24 @@ export function stage(sources: Sources, guest: string, isScheduled: boolean): St
       if (directory === persister.directory) hooks.push(...persisterEdits(file.tokens, fields));
       // The persister's lock must not make a write interruptible.
       const isPersister = file === persister.file && !/\bfunc Make \(/.test(file.code);
-      if (isScheduled && !isPersister) hooks.push(...schedulingEdits(file.tokens, name));
+      const path = `${folderOf(directory)}/${basename(file.path)}`;
+      if (insertions !== 'none' && !isPersister) {
+        const trace = traceEdits(file.tokens);
+        // A mark at the start of a branch must precede a scheduling point there.
+        if (insertions === 'all') hooks.push(...trace.edits);
+        hooks.push(...schedulingEdits(file.tokens, name));
+        traced[path] = file.path;
+        for (const { name: full, line } of directory === raft.directory ? trace.functions : []) {
+          const own = full.replace('(*Raft).', '');
+          functions[own] = { file: file.path, line, function: full };
+        }
+      }
       if (hooks.length > 0) hooks.push(importEdit(file.tokens, `${MODULE}/${OURS}/host`));
       const imports = file.imports.map(([{ at, text }, target]): Edit => {
         const folder =
           'replaced' in target ? `${OURS}/${target.replaced}` : folderOf(target.directory);
         return { at, length: text.length, text: `"${MODULE}/${folder}"` };
       });
-      const path = `${folderOf(directory)}/${basename(file.path)}`;
       files.set(path, applyEdits(file.text, [...hooks, ...imports]));
       origins.set(path, { path: file.path, name });
     }
@@ -85,7 +103,7 @@ export function stage(sources: Sources, guest: string, isScheduled: boolean): St
       files.set(`${OURS}/${folder}/${name}`, readFileSync(join(guest, folder, name), 'utf8'));
   }
   for (const [name, text] of moduleFiles(sources)) files.set(name, text);
-  return { files, origins };
+  return { files, origins, index: { files: traced, functions } };
 }
 
 interface Declaration {
@@ -211,6 +229,7 @@ func init() {
 	}
 	${HOST}.Make = func(peers []*${HOST}.ClientEnd, me int, state, snapshot []byte) ${HOST}.Server {
 		applyCh := make(chan messages.ApplyMsg)
+		${HOST}.ApplyCh = applyCh
 		server := raft.Make(peers, me, storage.RaftSimPersister(state, snapshot), applyCh)
 		start := func(command any) (int, int, bool) {
 			index, term, isLeader := server.Start(command)

@@ -1,8 +1,12 @@
 /** Gives lab-style servers the peer contract. It is loaded only for them. */
+import { isMainThread } from 'node:worker_threads';
 import type { Peer } from '../../contract/index.ts';
 import type { MakeRaft } from '../../lab/api/api.ts';
+import type { Solution } from '../../lab/api/guest.ts';
+import { calibrate } from '../../lab/bridge/calibration.ts';
 import { classSolution } from '../../lab/bridge/class-solution.ts';
 import { bridgedPeer } from '../../lab/bridge/peer.ts';
+import { printable } from '../../lib/errors.ts';
 import type { Config } from './config.ts';
 import type { LabSubject } from './lab-subject.ts';
 import { loadModule, toFactory, type Export } from './load-peer.ts';
@@ -17,16 +21,24 @@ interface Source {
 
 /**
  * Returns the peer for lab-style servers. A class is loaded a second time, from `stepped`, which is
- * returned for the workers. Throws RaftSimError as `loadPeer` and `bridgedPeer` do.
+ * returned for the workers. Throws RaftSimError as `loadPeer` and `calibrate` do.
  */
 export async function bridge(
   { solution }: LabSubject,
   source: Source,
 ): Promise<{ readonly peer: Peer; readonly stepped?: UserModule }> {
-  if (solution != null) return { peer: bridgedPeer(solution) };
+  if (solution != null) return { peer: toPeer(solution) };
   const { config, peer } = source;
   const stepped = source.stepped ?? (await transpile((peer?.module ?? config!).path, true));
   const exports = await loadModule(stepped);
   const exported = peer === null ? (exports['default'] as Config).peer : exports[peer.name];
-  return { peer: bridgedPeer(classSolution(toFactory(exported as MakeRaft))), stepped };
+  return { peer: toPeer(classSolution(toFactory(exported as MakeRaft))), stepped };
+}
+
+/** Says on standard error which checks cannot read the solution. */
+function toPeer(solution: Solution): Peer {
+  const calibration = calibrate(solution);
+  if (isMainThread)
+    for (const each of calibration.warnings) process.stderr.write(`warning: ${printable(each)}\n`);
+  return bridgedPeer(solution, calibration);
 }

@@ -33,6 +33,10 @@ func inspect(kind, a int, data []byte) {
 	case inStacks:
 		text := make([]byte, 1<<20)
 		emit(outText, 0, 0, text[:runtime.Stack(text, true)])
+	case inTrace:
+		emit(outText, 0, 0, trace)
+	case inFrame:
+		emit(outText, 0, 0, appendFrame(nil, uintptr(a)))
 	}
 }
 

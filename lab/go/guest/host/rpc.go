@@ -40,8 +40,14 @@ func (e *ClientEnd) Call(method string, args any, reply any) bool {
 	output = binary.LittleEndian.AppendUint32(output, uint32(len(name)))
 	output = append(append(output, name...), request...)
 	end(at)
+	if Tracing {
+		record("call", e.to, "", 0)
+	}
 
 	data := <-done
+	if Tracing {
+		record("resume", 0, "", 0)
+	}
 	if len(data) == 0 {
 		return false
 	}
@@ -128,10 +134,16 @@ func serve(id int, name string, data []byte) {
 	if err := labgob.Read(data, args); err != nil {
 		Warn("labrpc cannot decode the arguments of " + name + ": " + err.Error())
 	}
+	if Tracing {
+		openHandler(id, reply)
+	}
 	if h.direct != nil {
 		h.direct(receiver.UnsafePointer(), args.UnsafePointer(), reply.UnsafePointer())
 	} else {
 		h.method.Call([]reflect.Value{receiver, args.Elem(), reply})
+	}
+	if Tracing {
+		closeHandler(id)
 	}
 	encoded, err := labgob.Append(scratch[:0], reply)
 	if err != nil {

@@ -31,7 +31,12 @@ const (
 	inWatch
 	inFields
 	inStacks
+	inTrace
+	inFrame
 )
+
+// traced is added to an input whose actions are to be recorded.
+const traced = 1 << 8
 
 // Outputs.
 const (
@@ -118,12 +123,13 @@ func Input(size int) unsafe.Pointer {
 // the address of a header, which the outputs follow.
 func Step(kind int, a, b int, size int, nowNs int64, seed uint32) unsafe.Pointer {
 	output = output[:headerSize]
+	Tracing, kind = kind&traced != 0, kind&^traced
 	if kind >= inWatch {
 		inspect(kind, a, input[:size])
 		return finish()
 	}
 	runtime.SimSeed(seed)
-	hasApplied = false
+	hasApplied, trace = false, trace[:0]
 	for ; len(emitted) > 0; emitted = emitted[:len(emitted)-1] {
 		emitted[len(emitted)-1] = nil
 	}
@@ -288,7 +294,7 @@ func boot(me, size int, data []byte) {
 	}
 	made = Make(peers, me, bytes.Clone(storedState), bytes.Clone(storedSnapshot))
 	PrepareHandlers(reflect.TypeOf(made.Raft))
-	raft = made.Raft
+	raft, root = made.Raft, made.Raft
 	close(booted)
 	emit(outBooted, 0, 0, nil)
 	go observer()
@@ -322,6 +328,9 @@ func Stored(state, snapshot []byte) {
 	}
 	if newState || newSnapshot {
 		emit(outStored, 0, 0, nil)
+		if Tracing {
+			record("store", 0, "", 0)
+		}
 	}
 }
 

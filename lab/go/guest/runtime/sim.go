@@ -126,6 +126,9 @@ func SimYield() {
 // SimGoroutine identifies the calling goroutine.
 func SimGoroutine() uint64 { return getg().goid }
 
+// SimCreator returns the address after the go statement that started the calling goroutine.
+func SimCreator() uintptr { return getg().gopc }
+
 // SimBottom returns the address of the first variable. The memory before it is constant.
 func SimBottom() uintptr { return firstmoduledata.noptrdata }
 

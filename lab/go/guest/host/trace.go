@@ -1,0 +1,172 @@
+//go:build go1.21
+
+// Records which lines of the solution act, for ../../trace.ts. It must not change the run, so it
+// has a buffer of its own, never blocks, and neither creates nor iterates over a map: both draw
+// random numbers.
+
+package host
+
+import (
+	"fmt"
+	"reflect"
+	"runtime"
+	"strconv"
+	"time"
+)
+
+var (
+	// Tracing guards the calls that ../../trace-points.ts inserts.
+	Tracing bool
+	// ApplyCh is set by generated code.
+	ApplyCh any
+
+	// trace has one line for each action of this step.
+	trace []byte
+	// root is the server, which is known before Make returns.
+	root    any
+	fields  tracked
+	replies []*openReply
+)
+
+// record appends "kind goroutine number name line pc...". A line other than 0 replaces that of the
+// solution's innermost frame. The last address is that of the go statement.
+func record(kind string, number int, name string, line int) {
+	trace = append(append(trace, kind...), ' ')
+	trace = append(strconv.AppendUint(trace, runtime.SimGoroutine(), 10), ' ')
+	trace = append(strconv.AppendInt(trace, int64(number), 10), ' ')
+	trace = append(append(trace, name...), ' ')
+	trace = strconv.AppendInt(trace, int64(line), 10)
+	var stack [17]uintptr
+	depth := runtime.Callers(2, stack[:len(stack)-1])
+	stack[depth] = runtime.SimCreator()
+	for _, pc := range stack[:depth+1] {
+		trace = strconv.AppendUint(append(trace, ' '), uint64(pc), 10)
+	}
+	trace = append(trace, '\n')
+}
+
+// appendFrame appends the file, the line and the function of a return address.
+func appendFrame(data []byte, pc uintptr) []byte {
+	frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+	return fmt.Appendf(data, "%s\n%d\n%s", frame.File, frame.Line, frame.Function)
+}
+
+// Made wraps each expression that allocates a Raft.
+func Made(server any) any {
+	if root == nil {
+		root = server
+	}
+	return server
+}
+
+// Wrote follows each statement that may change the server or a reply.
+func Wrote(line int) {
+	fields.compare(reflect.ValueOf(root), "field", 0, line, 0)
+	for _, each := range replies {
+		each.fields.compare(each.value, "answer", each.id, line, 0)
+	}
+}
+
+// Sent follows each channel send.
+func Sent(channel any, line int) {
+	if reflect.ValueOf(channel).UnsafePointer() == reflect.ValueOf(ApplyCh).UnsafePointer() {
+		record("apply", 0, "", line)
+	}
+}
+
+// Returns precedes each return statement without results.
+func Returns() { record("return", 0, "", 0) }
+
+// An openReply is the reply of a handler that has not returned.
+type openReply struct {
+	id     int
+	value  reflect.Value
+	fields tracked
+}
+
+func openHandler(id int, reply reflect.Value) {
+	replies = append(replies, &openReply{id: id, value: reply})
+}
+
+func closeHandler(id int) {
+	for i, each := range replies {
+		if each.id == id {
+			replies = append(replies[:i], replies[i+1:]...)
+			break
+		}
+	}
+	record("reply", id, "", 0)
+}
+
+// A tracked value is a struct with tracked fields, or any other value with its last digest.
+type tracked struct {
+	path   string
+	index  int
+	typ    reflect.Type
+	fields []tracked
+	digest uint64
+}
+
+const (
+	maxTrackedDepth = 4
+	// Only so many items at the end of a list are compared.
+	maxTrackedItems = 16
+)
+
+// compare records each field that has changed since the last call, or from its zero value.
+func (t *tracked) compare(v reflect.Value, kind string, number, line, depth int) {
+	for hops := 0; hops < 2 && (v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface); hops++ {
+		v = v.Elem()
+	}
+	if v.Kind() != reflect.Struct || depth == maxTrackedDepth || v.Type().PkgPath() == "sync/atomic" {
+		if digest := digestOf(v, 0); digest != t.digest {
+			t.digest = digest
+			record(kind, number, t.path, line)
+		}
+		return
+	}
+	if typ := v.Type(); typ != t.typ {
+		t.typ, t.fields = typ, nil
+		for i := 0; i < typ.NumField(); i++ {
+			if f := typ.Field(i); isState(f.Type) && f.Type != reflect.TypeOf(time.Time{}) {
+				t.fields = append(t.fields, tracked{path: t.path + "." + f.Name, index: i})
+			}
+		}
+	}
+	for i := range t.fields {
+		t.fields[i].compare(v.Field(t.fields[i].index), kind, number, line, depth+1)
+	}
+}
+
+// digestOf returns 0 for a zero value.
+func digestOf(v reflect.Value, depth int) (digest uint64) {
+	const prime = 1099511628211
+	switch kind := v.Kind(); {
+	case depth > maxTrackedDepth:
+	case kind == reflect.Bool:
+		return uint64(bit(v.Bool()))
+	case v.CanInt() || v.CanUint():
+		return uint64(integer(v))
+	case kind == reflect.String:
+		text := v.String()
+		for i := 0; i < min(len(text), maxTrackedItems); i++ {
+			digest = digest*prime + uint64(text[i])
+		}
+	case kind == reflect.Map:
+		return uint64(v.Len())
+	case kind == reflect.Pointer || kind == reflect.Interface:
+		return digestOf(v.Elem(), depth+1)
+	case kind == reflect.Slice || kind == reflect.Array:
+		if kind == reflect.Slice {
+			digest = uint64(v.Len())
+		}
+		for i := max(0, v.Len()-maxTrackedItems); i < v.Len(); i++ {
+			digest = digest*prime + digestOf(v.Index(i), depth+1)
+		}
+	case kind == reflect.Struct && v.Type() != reflect.TypeOf(time.Time{}):
+		for i := 0; i < v.NumField(); i++ {
+			digest = digest*prime + digestOf(v.Field(i), depth+1)
+		}
+	}
+	return digest
+}

@@ -1,0 +1,178 @@
+/** Turns what guest/host/trace.go records about one server into the lines that reports name. */
+import type { SourceAction, SourceLocation, SourceNote } from '../../contract/index.ts';
+import type { GuestInput, Layout } from '../api/guest.ts';
+import type { GoCrash } from './stacks.ts';
+
+/** The student's code, by the paths of the staged module. It omits the persister's file. */
+export interface SourceIndex {
+  /** The absolute path of each file. */
+  readonly files: Readonly<Record<string, string>>;
+  /** Where the functions of the package with `Make` begin, by their names without a receiver. */
+  readonly functions: Readonly<Record<string, SourceLocation>>;
+}
+
+type Stack = readonly SourceLocation[];
+
+/** Resolves return addresses, which are the same in every instance of a module. */
+export class Symbols {
+  readonly index: SourceIndex;
+  private readonly frames = new Map<string, SourceLocation | null>();
+  private readonly stacks = new Map<string, Stack>();
+
+  constructor(index: SourceIndex) {
+    this.index = index;
+  }
+
+  /** `text` is a line number and addresses. `lookUp` returns an address's file, line and function. */
+  stackOf(text: string, lookUp: (address: number) => string): Stack {
+    let stack = this.stacks.get(text);
+    if (stack !== undefined) return stack;
+    const [line, ...addresses] = text.split(' ');
+    stack = addresses
+      .flatMap((address) => {
+        if (!this.frames.has(address)) this.frames.set(address, this.parse(lookUp(+address)));
+        return this.frames.get(address) ?? [];
+      })
+      .map((frame, i) => (i === 0 && line !== '0' ? { ...frame, line: Number(line) } : frame));
+    this.stacks.set(text, stack);
+    return stack;
+  }
+
+  private parse(frame: string): SourceLocation | null {
+    const [path = '', line, symbol = ''] = frame.split('\n');
+    return this.locate(path.replace(/^lab\//, ''), Number(line), symbol);
+  }
+
+  /** Returns null for a frame that is not the student's. */
+  locate(path: string, line: number, symbol: string): SourceLocation | null {
+    const file = this.index.files[path];
+    if (file === undefined || /\(\*Persister\)/.test(symbol)) return null;
+    // A function literal counts as part of the function that contains it.
+    const name = symbol
+      .replace(/^lab\/p\d+\./, '')
+      .replace(/(?:\.(?:func|gowrap|deferwrap)?\d+|-range\d+|-fm)+$/, '')
+      .replace(/^.*\.(?=\(\*)/, '');
+    return { file, line, function: name };
+  }
+}
+
+/** The functions that handle inputs other than requests and replies. */
+const ENTRY_POINTS: Partial<Record<GuestInput['kind'], string>> = {
+  boot: 'Make',
+  start: 'Start',
+  snapshot: 'Snapshot',
+  condInstall: 'CondInstallSnapshot',
+};
+
+/** What a field holds, by its path in the server. The first match counts. */
+const FIELD_ACTIONS: readonly (readonly [RegExp, SourceAction | null])[] = [
+  [/(?:time|tick|elapsed|appl)[^.]*$/i, null],
+  [/vote?d?_?(?:for|to)[^.]*$|\.voted?$/i, 'votedFor'],
+  [/commit[^.]*$/i, 'commitIndex'],
+  [/next|match|progress|tracker/i, 'progress'],
+  [/log(?!ger)|entr(?:y|ies)|snap|includ/i, 'log'],
+  [/\.(?:cur|my)?[^.]{0,5}term$/i, 'term'],
+  [/(?:role|state|status|identity|is_?leader|leads)$/i, 'role'],
+];
+
+/** A write to a reply that is further than this before the `return` only sets a default. */
+const MAX_LINES_TO_RETURN = 8;
+
+interface Handler {
+  readonly to: number;
+  readonly entry: SourceLocation | undefined;
+  /** The last write to a field of the reply other than its term. */
+  written?: Stack;
+}
+
+export class Tracer {
+  private readonly symbols: Symbols;
+  private watch: Layout | null = null;
+  /** The handlers that have not returned, by request. */
+  private readonly handlers = new Map<number, Handler>();
+
+  constructor(symbols: Symbols) {
+    this.symbols = symbols;
+  }
+
+  /** Returns the notes of the step that handled `input` and recorded `trace`. */
+  notesOf(input: GuestInput, trace: string, lookUp: (address: number) => string): SourceNote[] {
+    const notes: SourceNote[] = [];
+    const name = input.kind === 'request' ? input.method : ENTRY_POINTS[input.kind];
+    const { functions } = this.symbols.index;
+    const entry =
+      name !== undefined && Object.hasOwn(functions, name) ? functions[name] : undefined;
+    if (entry !== undefined) notes.push({ action: 'handle', stack: [entry] });
+    if (input.kind === 'boot') this.watch = input.watch;
+    if (input.kind === 'request')
+      this.handlers.set(input.id, { to: (input.from ?? -1) + 1, entry });
+    /** The `return` statements of each goroutine, and the note of each that a reply has woken. */
+    const returns = new Map<string, Stack[]>();
+    const woken = new Map<string, number>();
+    for (const [, kind, goroutine = '', number, path = '', rest = ''] of trace.matchAll(
+      /^(\w+) (\d+) (\d+) (\S*) (.*)$/gm,
+    )) {
+      const stack = this.symbols.stackOf(rest, lookUp);
+      const handler = this.handlers.get(Number(number));
+      switch (kind) {
+        case 'field': {
+          const action = this.actionOf(path);
+          const last = notes.at(-1);
+          if (action !== null && (last?.action !== action || last.stack !== stack))
+            notes.push({ action, stack });
+          break;
+        }
+        case 'answer':
+          if (handler !== undefined && !/^\.(?:cur\w*|reply)?term$/i.test(path))
+            handler.written = stack;
+          break;
+        case 'reply':
+          if (handler !== undefined) notes.push(replyNote(handler, returns.get(goroutine) ?? []));
+          this.handlers.delete(Number(number));
+          break;
+        case 'resume':
+          woken.set(goroutine, notes.push({ action: 'handle', stack }) - 1);
+          break;
+        case 'return': {
+          returns.set(goroutine, [...(returns.get(goroutine) ?? []), stack]);
+          // Where it gave up says more about an ignored reply than where it called.
+          const at = woken.get(goroutine);
+          if (at !== undefined) notes[at] = { action: 'handle', stack };
+          break;
+        }
+        case 'call':
+          notes.push({ action: 'send', to: Number(number) + 1, stack });
+          break;
+        default:
+          notes.push({ action: kind === 'apply' ? 'apply' : 'write', stack });
+      }
+    }
+    return notes.filter(({ stack }) => stack.length > 0);
+  }
+
+  notesOfCrash({ frames }: GoCrash): SourceNote[] {
+    const stack = frames.flatMap(
+      (each) => this.symbols.locate(each.path, each.line, each.function) ?? [],
+    );
+    return [{ action: 'handle', stack }];
+  }
+
+  private actionOf(path: string): SourceAction | null {
+    const { vote, log, offset } = this.watch ?? {};
+    if (path === `.${vote}`) return 'votedFor';
+    if (path === `.${log}` || path === `.${offset}`) return 'log';
+    return FIELD_ACTIONS.find(([pattern]) => pattern.test(path))?.[1] ?? null;
+  }
+}
+
+/** Names the line that decided a reply: its last write, else the `return`, else the handler. */
+function replyNote({ to, entry, written }: Handler, returns: readonly Stack[]): SourceNote {
+  const returned = returns.findLast(([own]) => own?.function === entry?.function);
+  const [write, exit] = [written?.[0], returned?.[0]];
+  const isDefault =
+    write !== undefined &&
+    write.function === exit?.function &&
+    exit!.line - write.line > MAX_LINES_TO_RETURN;
+  const stack = (isDefault ? returned : (written ?? returned)) ?? (entry ? [entry] : []);
+  return { action: 'send', to, stack };
+}
