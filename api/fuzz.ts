@@ -3,17 +3,20 @@
  * of `raft-sim fuzz`, but no workers, files or clock, so it also works in a browser.
  */
 import { isFrozen, isRepeated } from '../campaign/engine/seeds.ts';
+import { fuzzEvidence } from '../campaign/kinds/fuzz/evidence.ts';
 import { RunningTotals } from '../campaign/kinds/fuzz/totals.ts';
+import { decide } from '../campaign/verdict.ts';
 import type { Peer, PeerMessage } from '../contract/index.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
 import { printable, RaftSimError } from '../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
 import { printCounterexample } from '../record/counterexample/print.ts';
+import { summariseChecks } from '../record/format/checks.ts';
+import { identityOf } from '../record/identity.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
 import { DEFAULT_BUDGET, shrinkIfPossible } from '../search/shrink/driver.ts';
 import { checkResults, type CheckResult } from '../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../sim/check/invariants/rules.ts';
-import { signatureOf } from '../sim/check/signature.ts';
 import type { Violation } from '../sim/check/violation.ts';
 import { completePeer } from '../sim/peer/complete-peer.ts';
 import { formatSeed, seedOf, type SeedLike } from '../sim/random/choose.ts';
@@ -37,8 +40,13 @@ export interface FuzzOptions extends ScenarioOptions {
 }
 
 export interface FuzzResult {
-  /** `limit`: no violation was found, but some runs were cut short and prove nothing. */
+  /**
+   * `limit`: no violation was found, but that proves nothing. Some runs were cut short, no invariant
+   * was evaluated, or the peer made no progress.
+   */
   readonly verdict: 'pass' | 'violation' | 'limit';
+  /** Everything that prevents a pass, worst first. */
+  readonly reasons: readonly string[];
   /** The runs executed: `passed + violations + limits.length`. */
   readonly runs: number;
   readonly passed: number;
@@ -101,10 +109,9 @@ export function fuzz<S, M extends PeerMessage>(
   check.that('shrink', budget, isBudget, 'true, false or an integer of at least 1');
   const shrinkRuns = budget === true ? undefined : Number(budget);
   const seeds = chosenSeeds(options);
-  return withScenario('fuzz', peer, options, (scenario) => {
-    const result = runSeeds(scenario, options, { seeds, maxFailures, shrinkRuns });
-    return { ...result, summary: formatSummary(result, scenario, options) };
-  });
+  return withScenario('fuzz', peer, options, (scenario) =>
+    runSeeds(scenario, options, { seeds, maxFailures, shrinkRuns }),
+  );
 }
 
 /** Validates `runs` and `seeds`. The result has at least one seed. */
@@ -147,7 +154,7 @@ function runSeeds(
   scenario: Scenario,
   options: ScenarioOptions,
   { seeds, maxFailures, shrinkRuns }: Campaign,
-): Findings {
+): FuzzResult {
   const { peer } = scenario;
   const running = new RunningTotals();
   const failures = new Map<string, FuzzFailure>();
@@ -168,7 +175,9 @@ function runSeeds(
       continue;
     }
     violations++;
-    const signature = signatureOf(violation);
+    // A diagnosis costs several runs, and the first failure needs none.
+    const signature =
+      maxFailures === 1 ? '' : identityOf(peer, schedule, { violation, events: outcome.events });
     if (failures.has(signature)) continue;
     const canShrink = shrinkRuns !== 0 && outcome.violation !== null;
     const shrunk = canShrink ? shrinkFailure(peer, schedule, shrinkRuns) : null;
@@ -181,8 +190,12 @@ function runSeeds(
   const complete = completePeer(peer);
   const { unwatched: disabled } = rulesFor(config, complete);
   const checks = checkResults(complete, totals, disabled, config.without);
-  return {
-    verdict: violations > 0 ? 'violation' : limits.length > 0 ? 'limit' : 'pass',
+  const { verdict, reasons } = decide(
+    fuzzEvidence({ ...totals, violations, limits: limits.length }, checks),
+  );
+  const result: Findings = {
+    verdict: verdict === 'passed' ? 'pass' : verdict === 'failed' ? 'violation' : 'limit',
+    reasons,
     runs,
     passed: runs - violations - limits.length,
     violations,
@@ -193,6 +206,7 @@ function runSeeds(
     undecided,
     events,
   };
+  return { ...result, summary: formatSummary(result, checks, scenario, options) };
 }
 
 /**
@@ -226,48 +240,47 @@ function shrinkFailure(peer: Peer, failing: Schedule, runs?: number): Counterexa
   return { schedule, violation, text: printCounterexample(shrunk.story).join('\n') };
 }
 
-function formatSummary(result: Findings, scenario: Scenario, options: ScenarioOptions): string {
-  const { verdict, runs, passed, violations, limits, failures, notChecked } = result;
+function formatSummary(
+  result: Findings,
+  checks: readonly CheckResult[],
+  scenario: Scenario,
+  options: ScenarioOptions,
+): string {
+  const { verdict, reasons, runs, passed, violations, limits, excused, undecided } = result;
   const { peersMin, peersMax } = defaultSizes(scenario);
   const sizes = peersMin === peersMax ? peersMin : `${peersMin} to ${peersMax}`;
   const servers = scenario.size ?? options.servers ?? sizes;
   const title = { pass: 'PASS', violation: 'FAIL', limit: 'INCONCLUSIVE' }[verdict];
-  const skipped = (label: string, status: CheckResult['status']): string[] => {
-    const names = notChecked.filter((each) => each.status === status).map(({ name }) => name);
-    return rowIf(names.length, label, names.join(', '));
-  };
   // The checks of the audit and the lab never apply here, so listing them would only be noise.
-  const inapplicable = notChecked
-    .filter(
-      ({ status, group }) => status === 'not applicable' && group !== 'audit' && group !== 'lab',
-    )
-    .map(({ name }) => name);
+  const named = (wanted: CheckResult['status']): string =>
+    checks
+      .filter(({ status, group }) => status === wanted && group !== 'audit' && group !== 'lab')
+      .map(({ name }) => name)
+      .join(', ');
+  const inapplicable = named('not applicable');
+  const rows = [
+    ['Because', verdict === 'limit' && reasons.join('; ')],
+    ['Tested', `${scenario.peer.name}, scenario ${scenario.name}, servers: ${servers}`],
+    ['Checks', summariseChecks(checks)],
+    ['Not reached', named('never triggered')],
+    ['Disabled', named('disabled')],
+    ['Not tested', inapplicable && `not applicable to this peer: ${inapplicable}`],
+    ['Excused', excused > 0 && `${excused} violations, due to clock drift`],
+    ['Undecided', undecided > 0 && `${undecided} client histories`],
+    ...limits
+      .slice(0, 3)
+      .map(({ seed, message }) => ['Limit', `seed ${seed}: ${message}`] as const),
+  ] as const;
   return [
     `${title}: ${passed} of ${runs} runs passed, ${violations} failed, ${limits.length} reached a limit`,
-    ...row('Tested', `${scenario.peer.name}, scenario ${scenario.name}, servers: ${servers}`),
-    ...skipped('Not reached', 'never triggered'),
-    ...skipped('Disabled', 'disabled'),
-    ...rowIf(
-      inapplicable.length,
-      'Not tested',
-      `not applicable to this peer: ${inapplicable.join(', ')}`,
+    ...rows.flatMap(([label, text]) =>
+      text ? wrapBelow(`  ${label.padEnd(12)}${printable(text)}`, 14, COLUMNS) : [],
     ),
-    ...rowIf(result.excused, 'Excused', `${result.excused} violations, due to clock drift`),
-    ...rowIf(result.undecided, 'Undecided', `${result.undecided} client histories`),
-    ...limits.slice(0, 3).flatMap(({ seed, message }) => row('Limit', `seed ${seed}: ${message}`)),
-    ...failures.flatMap(({ seed, violation: { property, message }, shrunk }) => [
+    ...result.failures.flatMap(({ seed, violation: { property, message }, shrunk }) => [
       '',
       ...(shrunk === null
         ? wrapBelow(printable(`Seed ${seed} violates ${property}: ${message}`), 2, COLUMNS)
         : [`Seed ${seed}, shrunk:`, shrunk.text]),
     ]),
   ].join('\n');
-}
-
-function row(label: string, text: string): string[] {
-  return wrapBelow(`  ${label.padEnd(12)}${printable(text)}`, 14, COLUMNS);
-}
-
-function rowIf(count: number, label: string, text: string): string[] {
-  return count > 0 ? row(label, text) : [];
 }

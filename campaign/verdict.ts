@@ -124,7 +124,8 @@ function* objections(evidence: Evidence, words: Wording): Generator<Objection> {
     yield ['limited', ExitCode.Limit, reason];
   }
   const isExplained = evidence.isEmptyShard === true || error !== null || missing !== null;
-  if (runs === 0 && !isExplained) yield ['nothing', ExitCode.Limit, 'no run was finished'];
+  if (runs === 0 && failed === 0 && !isExplained)
+    yield ['nothing', ExitCode.Limit, 'no run was finished'];
   if (evidence.isInterrupted === true) {
     yield ['untested', ExitCode.Interrupted, 'a signal stopped the work before its end'];
   }

@@ -17,3 +17,9 @@ export function removeAt(list: unknown[], place: number): void {
   for (let i = place + 1; i < list.length; i++) list[i - 1] = list[i];
   list.pop();
 }
+
+/** Joins the first `max` names, and counts the others. */
+export function abridge(names: readonly (string | number)[], max: number): string {
+  const rest = names.length - max;
+  return `${names.slice(0, max).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+}

@@ -9,7 +9,7 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { findGaps, hasGaps } from '../coverage/gaps.ts';
+import { findGaps, listGaps } from '../coverage/gaps.ts';
 import type { FailureReport } from '../failures/failure.ts';
 import { replayRegression } from '../regression.ts';
 import { replayRegressions, type RegressionOutcome } from './round.ts';
@@ -158,7 +158,9 @@ describe('a campaign', () => {
     expect(cured.totals.blind).toEqual(['two-votes-in-a-term']);
     const seen = { ...NO_RUNS, violations: 1 };
     expect(findGaps(canary, seen, cured.totals).blindRegressions).toEqual(['two-votes-in-a-term']);
-    expect(hasGaps({ ...findGaps(scenarioNamed('calm')!, seen), invariants: [] })).toBe(false);
+    expect(listGaps({ ...findGaps(scenarioNamed('calm')!, seen), invariants: [] }, 'calm')).toEqual(
+      [],
+    );
   });
 
   test('counts runs that reach a limit as inconclusive', async () => {

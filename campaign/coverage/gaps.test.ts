@@ -9,7 +9,7 @@ import { raft } from '../../raft/index.ts';
 import { situationsOf } from '../../sim/coverage/tally.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { cutOff, edit, halfWay } from '../../test/journals.ts';
-import { findGaps, hasGaps, isExpected } from './gaps.ts';
+import { findGaps, isExpected, listGaps } from './gaps.ts';
 import { COVERAGE_RATES, RATE_RUNS } from './rates.ts';
 import { openJournal } from '../kinds/fuzz/journal.ts';
 import type { FuzzState } from '../kinds/fuzz/fuzz.ts';
@@ -94,7 +94,7 @@ describe('the gate', () => {
       };
       const gaps = findGaps(holed, run(holed, 50));
       expect(gaps.cells.some((name) => missing.test(name))).toBe(true);
-      expect(hasGaps(gaps)).toBe(true);
+      expect(listGaps(gaps, 'chaos')).not.toEqual([]);
     },
     60_000,
   );
@@ -126,7 +126,7 @@ describe('the gate', () => {
     const counts = { ...totals.tally.cells, [wrong]: 1 };
     const gaps = findGaps(chaos, { ...totals, tally: { ...totals.tally, cells: counts } });
     expect(gaps.contradicted).toEqual([wrong]);
-    expect(hasGaps(gaps)).toBe(true);
+    expect(listGaps(gaps, 'chaos')).not.toEqual([]);
   });
 });
 

@@ -2,6 +2,9 @@
  * Finds what a campaign should have tested but did not: faults that never took effect, coverage
  * points and cells never reached, and invariants never evaluated. Such gaps weaken a pass.
  */
+import { abridge } from '../../lib/arrays.ts';
+import { printable } from '../../lib/errors.ts';
+import { plural } from '../../record/format/format.ts';
 import type { Scenario, ScenarioFeature } from '../../scenarios/recipes/scenario.ts';
 import { ownRaft } from '../../scenarios/subject.ts';
 import { catalogueOf } from '../../sim/coverage/catalogue.ts';
@@ -132,6 +135,55 @@ function checksOnlySnapshots(rule: Invariant): boolean {
   return Object.keys(rule).every((name) => !name.startsWith('on') || name === 'onSnapshot');
 }
 
-export function hasGaps({ plantedBugMissed, undecided, ...names }: Gaps): boolean {
-  return plantedBugMissed || undecided > 0 || Object.values(names).some((list) => list.length > 0);
+/** One kind of gap. */
+export interface Gap {
+  /** `2 faults`. */
+  readonly count: string;
+  /** A sentence that names them. */
+  readonly text: string;
+  /** Set if the peer lacks a feature, so that more seeds would not help. */
+  readonly isOfPeer?: true;
+}
+
+/** How many cells a gap names. The others are only counted. */
+const MAX_CELLS_NAMED = 5;
+
+/** Returns an entry for each kind of gap that there is. */
+export function listGaps(gaps: Gaps, scenario: string): readonly Gap[] {
+  const list: Gap[] = [];
+  const add = (unit: string, what: string, names: readonly string[], max = Infinity): void => {
+    const text = `${what}: ${printable(abridge(names, max))}`;
+    if (names.length > 0) list.push({ count: plural(names.length, unit), text });
+  };
+  const { features, undecided } = gaps;
+  if (features.length > 0) {
+    const inputs = features.filter((feature) => feature !== 'snapshots');
+    const lacks = [
+      ...(inputs.length > 0 ? [`the peer must have ${inputs.join(', ')} in its inputs`] : []),
+      ...(features.includes('snapshots') ? ['no server installed a snapshot'] : []),
+    ];
+    const text = `scenario ${scenario} was not exercised in full: ${lacks.join('; ')}`;
+    list.push({ count: plural(features.length, 'feature'), text, isOfPeer: true });
+  }
+  add('fault', 'faults that never took effect', gaps.faults);
+  add('situation', 'situations never reached', gaps.situations);
+  add('cell', 'cells that this many runs should reach and did not', gaps.cells, MAX_CELLS_NAMED);
+  const { contradicted } = gaps;
+  add(
+    'impossible cell',
+    'cells declared impossible that were reached',
+    contradicted,
+    MAX_CELLS_NAMED,
+  );
+  add('invariant', 'invariants never evaluated', gaps.invariants);
+  add('regression', 'regressions that no longer show the planted bug', gaps.blindRegressions);
+  if (undecided > 0) {
+    const text = `runs whose client history may not have been checked completely: ${undecided}`;
+    list.push({ count: plural(undecided, 'client history', 'client histories'), text });
+  }
+  if (gaps.plantedBugMissed) {
+    const text = `the planted bug of scenario ${scenario} was not found`;
+    list.push({ count: 'the planted bug', text });
+  }
+  return list;
 }

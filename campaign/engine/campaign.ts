@@ -10,9 +10,6 @@ import type { Workers } from './workers.ts';
 import { workInOrder, type OrderedWork } from './dispatcher.ts';
 import { catchUserError } from './errors.ts';
 
-/** How many runs that hit a simulator limit are listed in the report. The totals count all. */
-const MAX_LIMITS = 3;
-
 /** A campaign stops after this many runs hang or run out of memory, as each costs a timeout. */
 const MAX_LOST = 3;
 
@@ -37,7 +34,7 @@ export interface EngineState {
   readonly signatures: readonly string[];
   /** The number of failures that were not triaged: duplicates, or beyond `maxFailures`. */
   readonly furtherFailures: number;
-  /** The first runs that were cut short. */
+  /** The runs that were cut short. */
   readonly limits: readonly LimitNote[];
   readonly elapsedMs: number;
 }
@@ -61,7 +58,7 @@ export interface Outcome<Report> {
   readonly failures: readonly Report[];
   /** The number of failures that were not triaged: duplicates, or beyond `maxFailures`. */
   readonly furtherFailures: number;
-  /** The first runs that were cut short. */
+  /** The runs that were cut short. */
   readonly limits: readonly LimitNote[];
   readonly divergences: readonly DivergentRun[];
   /** The error that stopped the campaign, if any. */
@@ -72,11 +69,6 @@ export interface Outcome<Report> {
 
 /** What ended a campaign. */
 export type Ending = 'done' | 'time' | 'failures' | 'divergence' | 'interrupt' | 'error';
-
-/** Whether a run that was cut short is listed after those in `before`, or only counted. */
-export function isListed({ isLost }: LimitNote, before: readonly LimitNote[]): boolean {
-  return isLost === true || before.length < MAX_LIMITS;
-}
 
 /** Runs a campaign and then stops its workers. Rejects only on internal errors. */
 export async function runCampaign<J, R extends object, F, Report>(
@@ -180,7 +172,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     const before = failures.reports.length;
     const { failures: found = [], further = 0, limits = [], divergences = [] } = plan.add(result);
     failures.further += further;
-    for (const note of limits) if (isListed(note, this.limits)) this.limits.push(note);
+    this.limits.push(...limits);
     if (this.limits.filter(({ isLost }) => isLost).length >= MAX_LOST) this.endedBy ??= 'failures';
     if (divergences.length > 0) await this.addDivergences(divergences);
     for (const failure of found) {

@@ -4,8 +4,7 @@
  * for all kinds, and is the rest of this folder.
  */
 import type { z } from 'zod';
-import { isListed, type Outcome } from '../engine/campaign.ts';
-import type { LimitNote } from '../engine/kind.ts';
+import type { Outcome } from '../engine/campaign.ts';
 import type { Shard } from '../engine/shard.ts';
 import type { ProcessId } from './ownership.ts';
 
@@ -142,17 +141,6 @@ export function firstOfEach<F extends StoredFailure>(
     }
   }
   return [...first.values()].toSorted(order);
-}
-
-/** Of the runs that were cut short, those that one machine would have listed. */
-export function firstLimits(
-  known: readonly LimitNote[],
-  more: readonly LimitNote[],
-  order: Order<LimitNote>,
-): readonly LimitNote[] {
-  const kept: LimitNote[] = [];
-  for (const note of [...known, ...more].toSorted(order)) if (isListed(note, kept)) kept.push(note);
-  return kept;
 }
 
 export function bySeed(a: { readonly seed: bigint }, b: { readonly seed: bigint }): number {

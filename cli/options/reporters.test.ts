@@ -25,11 +25,11 @@ beforeAll(async () => {
 });
 
 test('json has everything, and the terminal only the verdict and the files', () => {
-  expect(ended.err).toContain(`raft-sim: FAILED; see ${path('r.json')}, ${path('r.xml')}`);
+  expect(ended.err).toContain(`violated an invariant; see ${path('r.json')}, ${path('r.xml')}`);
   expect([ended.code, ended.out]).toEqual([1, '']);
   expect(report).toMatchObject({
     format: 'raft-sim/report',
-    formatVersion: 2,
+    formatVersion: 3,
     scenario: 'canary@uniform',
     verdict: 'failed',
     exitCode: 1,

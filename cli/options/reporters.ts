@@ -2,13 +2,14 @@
 import { resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { Option } from 'commander';
+import { decide } from '../../campaign/verdict.ts';
 import { isReplaceable, STDOUT, writeArtefactTo } from '../../project/files/artefact.ts';
 import type { CampaignReport, Reporter } from '../../project/config/reporter.ts';
 import { jsonText, printable, RaftSimError } from '../../lib/errors.ts';
 import { outputFile, requireOther } from './output.ts';
 import { usage } from './parse.ts';
 import { printUnwritten } from '../output/campaign.ts';
-import { ExitCode } from '../output/exit-codes.ts';
+import type { ExitCode } from '../output/exit-codes.ts';
 import type { Terminal } from '../output/terminal.ts';
 import {
   formatAnnotation,
@@ -50,17 +51,6 @@ const BUILT_IN: Readonly<Record<string, (file: string | null, terminal: Terminal
 
 /** The console is not a `Reporter`, because it prints during the campaign as well. */
 const NAMES = [CONSOLE, ...Object.keys(BUILT_IN)];
-
-const VERDICTS: Readonly<Record<CampaignReport['verdict'], string>> = {
-  passed: 'PASS',
-  failed: 'FAILED',
-  diverged: 'NOT DETERMINISTIC',
-  lost: 'FAILED (the code under test hung or ran out of memory)',
-  error: 'UNKNOWN (the campaign could not continue)',
-  limited: 'UNKNOWN (a limit was reached)',
-  nothing: 'UNKNOWN (no run was finished)',
-  untested: 'INCOMPLETE (something was not tested)',
-};
 
 function fileReporter(
   file: string | null,
@@ -118,6 +108,8 @@ export class Reporters {
   /** The files that built-in reporters write. */
   private readonly files: string[] = [];
   private readonly reporters: readonly Reporter[];
+  /** The built-in reporters that have written, or will write, a file that can be replaced. */
+  private readonly rewritable = new Set<Reporter>();
 
   /** Throws RaftSimError as {@link checkReporter} does, and E_USAGE if two share a file. */
   constructor(terminal: Terminal, choices: readonly ReporterChoice[] = defaultReporters()) {
@@ -144,8 +136,12 @@ export class Reporters {
         requireOther(OPTION, file, this.files, 'another file for each reporter');
       }
       if (!isPrinted(file)) this.files.push(file!);
-      if (name !== CONSOLE) return [BUILT_IN[name]!(file, terminal)];
-      return isPrinted(file) ? [] : [fileReporter(file, terminal, () => lines.join(''))];
+      if (name === CONSOLE) {
+        return isPrinted(file) ? [] : [fileReporter(file, terminal, () => lines.join(''))];
+      }
+      const reporter = BUILT_IN[name]!(file, terminal);
+      if (!isPrinted(file) && isReplaceable(file!)) this.rewritable.add(reporter);
+      return [reporter];
     });
   }
 
@@ -158,16 +154,20 @@ export class Reporters {
     return this.reporters.some(({ wantsStories }) => wantsStories === true);
   }
 
-  /** Calls all reporters and returns `exitCode`. If a reporter fails, a pass becomes an error. */
-  async conclude(report: CampaignReport, exitCode: ExitCode): Promise<ExitCode> {
+  /** Calls all reporters and returns the exit code. If a reporter fails, a pass becomes an error. */
+  async conclude(report: CampaignReport): Promise<ExitCode> {
     const succeeded = await this.end(report);
-    if (!this.printsConsole) {
-      // Without the console, nothing else explains the exit code.
+    const isSpoilt = !succeeded && report.verdict === 'passed';
+    const final = isSpoilt ? { ...report, ...decide({ runs: 1, isUnwritten: true }) } : report;
+    // The files that were written must not keep a pass that the exit code contradicts.
+    if (isSpoilt) for (const reporter of this.rewritable) await reporter.onEnd(final);
+    if (!this.printsConsole || isSpoilt) {
+      // Nothing else explains the exit code.
       const files = succeeded ? this.files.map((file) => printable(file)) : [];
       const see = files.length === 0 ? '' : `; see ${files.join(', ')}`;
-      this.terminal.err(`raft-sim: ${VERDICTS[report.verdict]}${see}`);
+      this.terminal.err(`raft-sim: ${printable(final.summary ?? final.verdict)}${see}`);
     }
-    return succeeded || exitCode !== ExitCode.Pass ? exitCode : ExitCode.Usage;
+    return final.exitCode as ExitCode;
   }
 
   /** Calls all reporters. If one fails, prints the error, continues, and returns false. */
@@ -178,6 +178,7 @@ export class Reporters {
         await reporter.onEnd(report);
       } catch (error) {
         succeeded = false;
+        this.rewritable.delete(reporter);
         if (error instanceof RaftSimError) printUnwritten(this.terminal, 'report', error);
         else this.terminal.err(`raft-sim: a reporter failed: ${String(error)}`);
       }

@@ -1,7 +1,10 @@
 /** Formats numbers, durations, labels and shell words. Nothing here depends on the locale. */
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { printable } from '../../lib/errors.ts';
+import { shellQuote } from '../../lib/shell.ts';
+import { plural } from '../../record/format/format.ts';
+
+export { plural, shellQuote };
 
 /** `1234567` as `1,234,567`. */
 export function grouped(value: number | bigint): string {
@@ -38,11 +41,6 @@ export function describeRate(
   return `${grouped(done)} ${unit} (${perSecond(done, ms)}/s), ${perSecond(events, ms)} events/s`;
 }
 
-/** `3 servers`, `1 server`. */
-export function plural(count: number | bigint, word: string): string {
-  return `${grouped(count)} ${word}${BigInt(count) === 1n ? '' : 's'}`;
-}
-
 /** `text`, or its start and end with a note on how much is omitted if it exceeds `max` characters. */
 export function shorten(text: string, max: number): string {
   if (text.length <= max) return text;
@@ -59,16 +57,6 @@ export function capitalise(words: string): string {
 /** Pads the label of a report row to its column: `  Events     `. */
 export function label(text: string): string {
   return `  ${text.padEnd(11)}`;
-}
-
-/** Quotes `path` as one shell word that cannot be mistaken for an option. */
-export function shellQuote(path: string): string {
-  const safe = path.startsWith('-') ? `./${path}` : path;
-  if (/^[A-Za-z0-9_./@%+=:,-]+$/.test(safe)) return safe;
-  if (printable(safe) === safe) return `'${safe.replaceAll("'", "'\\''")}'`;
-  // Control characters must not reach the terminal, so every byte is escaped.
-  const bytes = [...Buffer.from(safe)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`);
-  return `$'${bytes.join('')}'`;
 }
 
 /**

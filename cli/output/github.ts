@@ -3,12 +3,7 @@
  * See https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
  */
 import { appendFileSync, statSync } from 'node:fs';
-import {
-  describeExcused,
-  describeKnown,
-  type CampaignReport,
-  type ReportedFailure,
-} from '../../project/config/reporter.ts';
+import type { CampaignReport, ReportedFailure } from '../../project/config/reporter.ts';
 import { printable, systemErrorCode } from '../../lib/errors.ts';
 import { codeBlock, htmlText, markdownText } from '../../lib/markdown.ts';
 import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
@@ -52,17 +47,17 @@ const OMITTED = 'Some of this summary is omitted, because GitHub limits its size
 
 /** Formats the job summary as Markdown, omitting the blocks that would exceed `maxBytes`. */
 export function formatJobSummary(report: CampaignReport, maxBytes = MAX_SUMMARY_BYTES): string {
-  const { title, verdict, failures, furtherFailures, problems, gaps, counts, hash } = report;
+  const { title, verdict, failures, furtherFailures, problems, counts, hash } = report;
   const { runs = 0, events = 0 } = counts;
+  const { summary = verdict, reasons = [], facts = [] } = report;
   const rest = failures.length - MAX_FAILURES;
-  const missed = verdict === 'untested' ? gaps : [];
-  const excused = report.excused == null ? [] : [`Excused: ${describeExcused(report.excused)}`];
-  const known = (report.known ?? []).map((each) => `Known: ${describeKnown(each)}`);
+  const rows = facts.map(([name, text]) => (name === '' ? text : `${name}: ${text}`));
   const blocks = [
     ...failures.slice(0, MAX_FAILURES).flatMap((failure) => formatFailure(failure)),
     rest > 0 ? [`And ${rest} failures of other kinds.`] : [],
     furtherFailures > 0 ? [`${furtherFailures} further runs failed.`] : [],
-    ...[...problems, ...missed, ...known, ...excused].map((text) => [`- ${escapeText(text)}`]),
+    ...[summary, ...reasons.slice(1), ...problems].map((text) => [`- ${escapeText(text)}`]),
+    rows.map((text) => `- ${escapeText(text)}`),
     checkTable(report.catalogue ?? []),
   ]
     .filter((lines) => lines.length > 0)

@@ -3,12 +3,7 @@
  * fails if a run broke it, and is skipped if it never ran. The file follows Jenkins's schema.
  */
 import { hostname } from 'node:os';
-import {
-  describeExcused,
-  describeKnown,
-  type CampaignReport,
-  type ReportedFailure,
-} from '../../project/config/reporter.ts';
+import type { CampaignReport, ReportedFailure } from '../../project/config/reporter.ts';
 import { describeSkipped } from '../../record/format/checks.ts';
 import { shorten } from './format.ts';
 import type * as XmlBuilder from 'xmlbuilder2';
@@ -29,7 +24,9 @@ interface Case {
 export function formatJunit(report: CampaignReport, startedAt: Date): string {
   const { title, scenario, problems, engine, peer, hash, elapsedMs, verdict } = report;
   const cases = buildCases(report);
-  const isUndecided = !['passed', 'failed'].includes(verdict);
+  const failing = cases.filter(({ failures }) => failures.length > 0).length;
+  // Whatever is not a pass must show as a failure or an error, even if no case explains it.
+  const isUndecided = verdict !== 'passed' && (verdict !== 'failed' || failing === 0);
   const seconds = (elapsedMs / 1_000).toFixed(3);
   const xml = xmlBuilder().create({
     version: '1.0',
@@ -43,26 +40,20 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
     timestamp: startedAt.toISOString().slice(0, 19),
     hostname: attribute(hostname()),
     tests: cases.length + (isUndecided ? 1 : 0),
-    failures: cases.filter(({ failures }) => failures.length > 0).length,
+    failures: failing,
     errors: isUndecided ? 1 : 0,
     skipped: cases.filter(({ skipped }) => skipped !== null).length,
     time: seconds,
   });
   const properties = suite.ele('properties');
-  const { excused, known = [] } = report;
-  const facts = {
-    title,
-    version: engine.version,
-    hash,
-    ...(known.length > 0 && { known: known.map((each) => describeKnown(each)).join('; ') }),
-    ...(excused != null && { excused: describeExcused(excused) }),
-    ...Object.fromEntries(
-      cases.flatMap(({ name, times }) =>
-        times > 0 ? [[`evaluated: ${name}`, String(times)] as const] : [],
-      ),
+  const rows = (report.facts ?? []).filter(([name]) => name !== '' && name !== 'Hash');
+  for (const [name, value] of [
+    ...Object.entries({ title, version: engine.version, hash }),
+    ...rows.map(([label, text]) => [label.toLowerCase(), text] as const),
+    ...cases.flatMap((each) =>
+      each.times > 0 ? [[`evaluated: ${each.name}`, String(each.times)] as const] : [],
     ),
-  };
-  for (const [name, value] of Object.entries(facts)) {
+  ]) {
     properties.ele('property', { name: attribute(name), value: attribute(value) });
   }
   for (const { name, kind, failures, skipped } of cases) {
@@ -80,11 +71,11 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
       .txt(content(`\n${text}\n`));
   }
   if (isUndecided) {
-    const [message = 'no run was finished'] = [...problems, ...report.gaps];
+    const { summary: message = verdict, reasons = [] } = report;
     suite
       .ele('testcase', { name: 'campaign', classname: 'raft-sim', time: seconds })
       .ele('error', { message: attribute(message), type: verdict })
-      .txt(content([...problems, ...report.gaps].join('\n')));
+      .txt(content([...new Set([...reasons, ...problems])].join('\n')));
   }
   suite.ele('system-out');
   suite.ele('system-err');

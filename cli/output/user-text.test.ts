@@ -84,7 +84,11 @@ test('--reporter NAME=FILE writes the file for the console and GitHub too', asyn
   const [text, summary] = ['out.txt', 'summary.md'].map((name) => join(temporaryFolder(), name));
   const lab = ['lab', 'TestInitialElection2A', '--reporter', `console=${text}`];
   const { code, out, err } = await run(...lab, '--reporter', `github=${summary}`);
-  expect([code, out, err]).toEqual([0, '', `raft-sim: PASS; see ${text}, ${summary}`]);
+  expect([code, out, err]).toEqual([
+    0,
+    '',
+    `raft-sim: PASS: every run passed; see ${text}, ${summary}`,
+  ]);
   expect(readFileSync(text!, 'utf8')).toContain('Passed');
   expect(readFileSync(summary!, 'utf8')).toMatch(/^### ✅ raft-sim: /);
   expect((await run(...lab, '--reporter', `json=${text}`)).err).toContain('another file for each');

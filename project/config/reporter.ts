@@ -2,12 +2,11 @@
  * The result of a campaign as plain data. Reporters receive it, and `--reporter json` prints it.
  * See docs/reference/formats.md.
  */
-import { printable } from '../../lib/errors.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 
 export const REPORT_FORMAT = 'raft-sim/report';
-export const REPORT_VERSION = 2;
+export const REPORT_VERSION = 3;
 
 export interface CampaignReport {
   readonly format: typeof REPORT_FORMAT;
@@ -29,7 +28,20 @@ export interface CampaignReport {
     | 'nothing'
     | 'passed'
     | 'untested';
+  /** 0 if and only if the verdict is `passed`. */
   readonly exitCode: number;
+  /** Everything that prevents a pass, worst first. From format version 3 on, like the next three. */
+  readonly reasons?: readonly string[];
+  /** The verdict as the console prints it: `PASS: no invariant was violated`. */
+  readonly summary?: string;
+  /** The console's rows on what was tested, for people to read. */
+  readonly facts?: readonly (readonly [label: string, text: string])[];
+  /** The runs that were cut short. `test` is set in a lab campaign. */
+  readonly limits?: readonly {
+    readonly seed: string;
+    readonly test?: string;
+    readonly message: string;
+  }[];
   /** A digest of all runs. */
   readonly hash: string;
   /** Totals, such as `runs`, `violations` and `events`. */
@@ -39,6 +51,8 @@ export interface CampaignReport {
     readonly name: string;
     readonly kind: ReportedFailure['kind'];
     readonly times: number;
+    /** For a lab test, every seed with which it failed. From format version 3 on. */
+    readonly failedSeeds?: readonly string[];
   }[];
   /** The disabled invariants, each with the reason. */
   readonly unwatched: readonly { readonly name: string; readonly why: string }[];
@@ -52,6 +66,8 @@ export interface CampaignReport {
   readonly failures: readonly ReportedFailure[];
   /** The number of failing runs that are not in `failures`. */
   readonly furtherFailures: number;
+  /** The seeds of failures beyond `--max-failures`, a list for each. From format version 3 on. */
+  readonly otherFailingSeeds?: readonly (readonly string[])[];
   /**
    * One sentence for each run that was cut short or was not repeatable, each error and each missing
    * shard.
@@ -74,11 +90,6 @@ export interface ExcusedViolations {
   readonly replay: string;
 }
 
-export function describeExcused({ count, seed }: ExcusedViolations): string {
-  const violations = count === 1 ? '1 violation' : `${count} violations`;
-  return `${violations} under a lease while clocks were outside their bounds, first in seed ${seed}`;
-}
-
 export interface ReportedFailure {
   /** The name of the invariant, such as `Vote Once`, or of the lab test. */
   readonly property: string;
@@ -92,6 +103,8 @@ export interface ReportedFailure {
   readonly message: string;
   /** Decimal. */
   readonly seed: string;
+  /** The other seeds of a fuzz campaign that failed in this way. From format version 3 on. */
+  readonly furtherSeeds?: readonly string[];
   /** The regression schedule that failed, or null if the run was generated from the seed. */
   readonly regression: string | null;
   readonly servers: number;
@@ -142,8 +155,6 @@ export interface KnownFailureRuns {
   /** The check that it violates. */
   readonly property: string;
   readonly runs: number;
-}
-
-export function describeKnown({ file, property, runs }: KnownFailureRuns): string {
-  return `${runs} ${runs === 1 ? 'run' : 'runs'} violated ${property} like ${printable(file)}`;
+  /** The seeds of those runs. From format version 3 on. */
+  readonly seeds?: readonly string[];
 }

@@ -8,7 +8,13 @@ import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
 import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { checkLiveness, recoveryProgress } from '../../sim/check/liveness/liveness.ts';
+import { CheckCounter } from '../../sim/check-counter.ts';
+import { addCheckCounts, type CheckCounts } from '../../sim/check/invariants/catalogue.ts';
+import {
+  checkLiveness,
+  livenessAfterHeal,
+  recoveryProgress,
+} from '../../sim/check/liveness/liveness.ts';
 import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -68,6 +74,9 @@ export class CrashTrials<S, M extends PeerMessage> {
   private readonly script: Decision[] = [];
   private readonly start: Place;
   private here: Place;
+  private readonly checks = new CheckCounter();
+  /** The runs that were ended because they had recovered, before their own liveness check. */
+  private recoveries = 0;
   /** Whether the inserted crash has happened in the current run. */
   private hasCrashed = false;
   /** For each server, the positions of the decisions that changed its term or its log. */
@@ -108,6 +117,16 @@ export class CrashTrials<S, M extends PeerMessage> {
     return outcome;
   }
 
+  /** How often each check was evaluated, over all runs so far. */
+  checkCounts(): CheckCounts {
+    const { config, checker } = this.simulation;
+    const { name } = livenessAfterHeal;
+    const isDisabled =
+      config.without?.includes(name) || checker.unwatched.some((each) => each.name === name);
+    const evaluations = isDisabled ? {} : { [name]: this.recoveries };
+    return addCheckCounts(this.checks.counts(), { evaluations, lacks: [] });
+  }
+
   private withRun(
     before: CrashOutcome,
     point: CrashPoint,
@@ -117,7 +136,8 @@ export class CrashTrials<S, M extends PeerMessage> {
     if (from === null || !this.crash(point, continuation)) return before;
     const rest = this.given.slice(point.position, point.position + MAX_REPLAYED_DECISIONS);
     for (const decision of rest) this.driver.offer(decision);
-    this.recover();
+    if (this.recover()) this.recoveries++;
+    this.checks.add(this.simulation);
     const { violation, limit, position } = this.simulation;
     const findings =
       violation === null
@@ -175,8 +195,8 @@ export class CrashTrials<S, M extends PeerMessage> {
     return true;
   }
 
-  /** Runs to the end, or until the cluster has recovered from the crash. */
-  private recover(): void {
+  /** Runs to the end, or returns true as soon as the cluster has recovered from the crash. */
+  private recover(): boolean {
     const { simulation } = this;
     while (!simulation.ended) {
       simulation.runTo(simulation.position + RECOVERY_CHECK_INTERVAL);
@@ -185,9 +205,10 @@ export class CrashTrials<S, M extends PeerMessage> {
       const { nowUs } = simulation;
       const progress = recoveryProgress(simulation);
       if (checkLiveness(simulation, probeIndex, progress, nowUs, nowUs).verdict === 'recovered') {
-        return;
+        return simulation.liveness === null;
       }
     }
+    return false;
   }
 
   /** Returns a checkpoint at `position`, starting from `known` unless that is later. */

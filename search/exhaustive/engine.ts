@@ -3,23 +3,25 @@
  * in the state's servers and ledger. Only the servers that the move can affect are copied.
  */
 import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
 import { ANY_INCARNATION, arrivalEvent, EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { Node } from '../../sim/node/node.ts';
+import { summarise } from '../../sim/run.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import { eventForChoice } from '../../sim/scheduler/choice.ts';
 import { leaseEndBefore } from '../../sim/scheduler/named-events.ts';
 import type { Scheduler, PendingMessage, Reason } from '../../sim/world/scheduler.ts';
 import type { World } from '../../sim/world/world.ts';
-import { canonical } from './canonical.ts';
 import { carriedBy, load, isElection, serverOfMove, type Move } from './moves.ts';
 import { endless, type SearchOptions } from './options.ts';
 import {
   orphanHeldReplies,
   GONE,
   isDeliverable,
+  ledgerText,
   messageText,
   nodeText,
   type State,
@@ -31,6 +33,7 @@ const SEED = { high: 0, low: 0 };
 export class Engine<S, M extends PeerMessage> {
   readonly nodes = new Interner<Node<S, M>>();
   readonly messages = new Interner<InFlightMessage<M>>();
+  readonly reached = { elected: false, committed: false };
   private readonly ledgers = new Interner<Ledger>();
   private readonly simulation: Simulation<S, M>;
   private readonly queue: OneMove<S, M>;
@@ -40,8 +43,7 @@ export class Engine<S, M extends PeerMessage> {
   constructor(peer: Peer<S, M>, given: SimulationConfig, options: SearchOptions) {
     const config = endless(given);
     const { invariants } = options;
-    // Record no client history, because it would make all states distinct.
-    const start = { peer, config, faults: [], seed: SEED, invariants, machine: null };
+    const start = { peer, config, faults: [], seed: SEED, invariants };
     // Boot the servers once, so that an error in `init` is thrown here.
     const order = (world: World<S, M>): Scheduler => new OneMove(world);
     void new Simulation<S, M>({ ...start, order });
@@ -61,7 +63,7 @@ export class Engine<S, M extends PeerMessage> {
     const nodes = simulation.nodes.slice(1);
     const state = {
       nodes: nodes.map((node) => this.nodes.number(nodeText(node), node)),
-      ledger: this.ledgers.number(canonical(simulation.ledger), simulation.ledger),
+      ledger: this.ledgers.number(ledgerText(simulation.ledger), simulation.ledger),
       ...this.carried({ messages: this.addSent(queue.sent, []), arrived: [] }),
       crashes: 0,
       proposals: 0,
@@ -86,6 +88,10 @@ export class Engine<S, M extends PeerMessage> {
     queue.due = [this.eventOf(state, move, node)];
     this.drain();
     return { state: this.captureState(state, move, node), violation: simulation.violation };
+  }
+
+  checks(): readonly CheckResult[] {
+    return summarise(this.simulation).checks!;
   }
 
   /** Whether messages travel over connections, which preserve their order. */
@@ -130,6 +136,8 @@ export class Engine<S, M extends PeerMessage> {
   private captureState(before: State, move: Move, node: Node<S, M>): State {
     const { simulation, queue } = this;
     const { ledger } = simulation;
+    this.reached.elected ||= ledger.newestLeaderTerm > 0;
+    this.reached.committed ||= ledger.committedIndex > 0;
     let { messages, arrived } = before;
     if (move.do === 'deliver' && !move.again) {
       messages = without(messages, move.message);
@@ -155,7 +163,7 @@ export class Engine<S, M extends PeerMessage> {
     const isTouched = this.options.interchangeable !== false;
     return {
       nodes,
-      ledger: this.ledgers.number(canonical(ledger), ledger),
+      ledger: this.ledgers.number(ledgerText(ledger), ledger),
       ...this.carried({
         messages: queue.sent.length === 0 ? messages : this.addSent(queue.sent, messages),
         arrived,

@@ -8,6 +8,7 @@
  * nothing is skipped, because it enables nothing new.
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import { ANY_INCARNATION } from '../../sim/node/events.ts';
@@ -57,6 +58,9 @@ export interface SearchProgress {
   /** The number of decisions up to which every path has been tried. */
   readonly depth: number;
   readonly levels: readonly number[];
+  /** Whether a leader was elected, and an entry committed, in any state. */
+  readonly elected: boolean;
+  readonly committed: boolean;
 }
 
 /** States expanded between two reports of progress. */
@@ -125,7 +129,12 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
 
   get progress(): SearchProgress {
     const { keys, transitions, depth, levels } = this;
-    return { states: keys.length, transitions, depth, levels };
+    return { states: keys.length, transitions, depth, levels, ...this.engine.reached };
+  }
+
+  /** The status of every check, over all moves so far. */
+  checks(): readonly CheckResult[] {
+    return this.engine.checks();
   }
 
   /** Expands one batch of states. */

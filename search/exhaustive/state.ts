@@ -16,6 +16,7 @@
  * randomness and peers see no clock. The current incarnation is renamed to 1 and earlier ones to 0.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
 import type { Disk } from '../../sim/node/disk.ts';
 import { ANY_INCARNATION } from '../../sim/node/events.ts';
@@ -85,6 +86,16 @@ export function messageText<M extends PeerMessage>(travelling: InFlightMessage<M
   return `${from}>${to} ${incarnation} ${fromIncarnation} ${canonicalState(message)}`;
 }
 
+/**
+ * Until a client has an answer, all operations are concurrent, so the order in which they began
+ * does not distinguish states.
+ */
+export function ledgerText(ledger: Ledger): string {
+  const operations = ledger.history?.operations ?? [];
+  const isAnswered = operations.some(({ output }) => output !== undefined);
+  return canonical({ ...ledger, history: isAnswered ? operations : null });
+}
+
 export function nodeText<S, M extends PeerMessage>(node: Node<S, M>): string {
   const { timers } = node;
   const stored = diskText(node.disk);
@@ -108,7 +119,8 @@ export function nodeText<S, M extends PeerMessage>(node: Node<S, M>): string {
     node.handedIndex,
     running.sort().join(),
     ...leaseTexts(timers),
-    canonical(node.service),
+    // The machine is the same everywhere, and its last reply has been checked already.
+    canonical({ ...node.service, machine: null, lastReply: null }),
   ].join(' ');
 }
 

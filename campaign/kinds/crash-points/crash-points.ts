@@ -10,6 +10,11 @@ import {
   type CrashPoint,
 } from '../../../search/crash-points/find.ts';
 import type { CrashFinding } from '../../../search/crash-points/trials.ts';
+import {
+  addCheckCounts,
+  NO_CHECK_COUNTS,
+  type CheckCounts,
+} from '../../../sim/check/invariants/catalogue.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
@@ -71,6 +76,20 @@ export interface CrashTotals {
   readonly events: number;
   /** Runs that were cut short by a limit. */
   readonly limited: number;
+  /** Absent if some runs are from a version that did not count checks. */
+  readonly checks?: CheckCounts | undefined;
+}
+
+export const NO_CRASHES = { tried: 0, runs: 0, events: 0, limited: 0, checks: NO_CHECK_COUNTS };
+
+export function addCrashTotals(a: CrashTotals, b: CrashTotals): CrashTotals {
+  return {
+    tried: a.tried + b.tried,
+    runs: a.runs + b.runs,
+    events: a.events + b.events,
+    limited: a.limited + b.limited,
+    checks: a.checks && b.checks && addCheckCounts(a.checks, b.checks),
+  };
 }
 
 /** Deterministic. */
@@ -120,7 +139,7 @@ export async function searchCrashPoints(
 }
 
 class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding, CrashFailure> {
-  totals: CrashTotals = { tried: 0, runs: 0, events: 0, limited: 0 };
+  totals: CrashTotals = NO_CRASHES;
   private readonly request: CrashRequest;
   private readonly points: readonly CrashPoint[];
 
@@ -138,14 +157,8 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
     return { done: points, events, found: findings.length + further };
   }
 
-  add({ points, runs, events, limits, findings, further }: CrashResult): JobFindings<CrashFinding> {
-    const { totals } = this;
-    this.totals = {
-      tried: totals.tried + points,
-      runs: totals.runs + runs,
-      events: totals.events + events,
-      limited: totals.limited + limits,
-    };
+  add({ points, limits, findings, further, ...more }: CrashResult): JobFindings<CrashFinding> {
+    this.totals = addCrashTotals(this.totals, { ...more, tried: points, limited: limits });
     return { failures: findings, further };
   }
 

@@ -11,6 +11,8 @@ import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import {
+  addCrashTotals,
+  NO_CRASHES,
   triageCrash,
   findCrashPlaces,
   type CrashFailure,
@@ -19,7 +21,15 @@ import {
 } from './crash-points.ts';
 import { divergedError } from '../../journal/compatibility.ts';
 import { knownScenario, MAX_FAILURES } from '../fuzz/definition.ts';
-import { amount, count, hex, name as nameField, seed, shard } from '../../journal/fields.ts';
+import {
+  amount,
+  checkCounts,
+  count,
+  hex,
+  name as nameField,
+  seed,
+  shard,
+} from '../../journal/fields.ts';
 import {
   firstOfEach,
   mergedOutcome,
@@ -48,6 +58,7 @@ const stateSchema = z.strictObject({
   runs: count,
   events: count,
   limited: count,
+  checks: z.strictObject(checkCounts).optional(),
   failed: count,
   // `point` is the zero-based index among the chosen crash points.
   found: longList(z.strictObject({ point: count, signature: hex(16) })).readonly(),
@@ -55,7 +66,7 @@ const stateSchema = z.strictObject({
 });
 
 export type StoredCrashRequest = z.infer<typeof requestSchema>;
-type CrashState = z.infer<typeof stateSchema>;
+type CrashState = Omit<z.infer<typeof stateSchema>, 'checks'> & Pick<CrashSearch, 'checks'>;
 type CrashNote = CrashState['found'][number] & StoredFailure;
 
 export const crashPointsKind: CampaignKind<
@@ -78,12 +89,9 @@ export const crashPointsKind: CampaignKind<
   withShard: (request, selected) => ({ ...request, shard: selected }),
   // The number of points is known only after executing the run.
   sizeOf: () => null,
-  emptyState: { tried: 0, runs: 0, events: 0, limited: 0, failed: 0, found: [], elapsedMs: 0 },
+  emptyState: { ...NO_CRASHES, failed: 0, found: [], elapsedMs: 0 },
   add: (sum, more, { directory }) => ({
-    tried: sum.tried + more.tried,
-    runs: sum.runs + more.runs,
-    events: sum.events + more.events,
-    limited: sum.limited + more.limited,
+    ...addCrashTotals(sum, more),
     failed: sum.failed + more.failed,
     found: firstOfEach(sum.found, more.found, directory, (a, b) => a.point - b.point),
     elapsedMs: sum.elapsedMs + more.elapsedMs,
@@ -132,6 +140,7 @@ export function toCrashState(search: CrashSearch): CrashState {
     runs,
     events,
     limited,
+    checks: search.checks,
     failed: failures.length + furtherFailures,
     found: failures.map(({ finding }) => ({
       point: points.indexOf(jsonText(finding.point)),

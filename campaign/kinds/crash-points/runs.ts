@@ -1,6 +1,7 @@
 /** The worker side of `crash-points`: tries a batch of crash points. */
 import type { CrashPoint } from '../../../search/crash-points/find.ts';
 import { CrashTrials, type CrashFinding } from '../../../search/crash-points/trials.ts';
+import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import type { JobKind } from '../../engine/kind.ts';
@@ -12,6 +13,7 @@ export interface CrashResult {
   readonly runs: number;
   readonly events: number;
   readonly limits: number;
+  readonly checks: CheckCounts;
   /** The first failure of each signature, in the order of the points. */
   readonly findings: readonly CrashFinding[];
   /** The number of duplicates. */
@@ -41,6 +43,7 @@ export const crashPointJobs: JobKind<Schedule, readonly CrashPoint[], CrashResul
       }
     }
     const findings = [...firsts.values()];
-    return { points: points.length, ...sums, findings, further: found - findings.length };
+    const further = found - findings.length;
+    return { points: points.length, ...sums, checks: trials.checkCounts(), findings, further };
   },
 };

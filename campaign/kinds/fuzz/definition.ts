@@ -22,7 +22,6 @@ import { confirmFailure, triage, type FailureReport } from '../../failures/failu
 import { addKnownCounts, countKnown } from '../../failures/known.ts';
 import {
   bySeed,
-  firstLimits,
   firstOfEach,
   mergedOutcome,
   triageAll,
@@ -193,7 +192,7 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       knownRuns,
       failing: addSeedGroups(sum.failing, more.failing),
       furtherFailures: added.violations - found.length - countKnown(knownRuns),
-      limits: firstLimits(sum.limits, more.limits, bySeed),
+      limits: [...sum.limits, ...more.limits].toSorted(bySeed),
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
   },

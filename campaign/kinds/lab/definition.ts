@@ -32,7 +32,6 @@ import {
 } from '../../journal/fields.ts';
 import {
   bySeed,
-  firstLimits,
   firstOfEach,
   mergedOutcome,
   triageAll,
@@ -46,7 +45,7 @@ export interface StoredLabRequest extends LabSpec {
 export interface LabState {
   readonly sums: LabSums;
   readonly found: readonly LabFailureNote[];
-  /** The first runs that were cut short. */
+  /** The runs that were cut short. */
   readonly limits: readonly LimitNote[];
   readonly elapsedMs: number;
 }
@@ -77,6 +76,7 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
           runs: count,
           failed: count,
           limits: count,
+          failedSeeds: longList(seed).optional(),
           seconds: amounts,
           rpcs: amounts,
           bytes: amounts,
@@ -90,20 +90,22 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
   validate(request, { sums, found }, check) {
     const { tests } = request;
     checkSeedSet(request, check);
-    sums.tests.forEach(({ test: name, runs, failed, limits: cut, ...passed }, i) => {
-      const path = `done.sums.tests[${i}]`;
-      const isNew = sums.tests.findIndex((each) => each.test === name) === i;
-      check(isNew && tests.includes(name), `${path}.test`, name, 'each test of the request once');
-      for (const [field, { length }] of Object.entries(passed)) {
-        const ok = length === runs - failed - cut;
-        check(
-          ok,
-          `${path}.${field}`,
-          passed.seconds,
-          `one for each of ${runs - failed - cut} runs`,
-        );
-      }
-    });
+    sums.tests.forEach(
+      ({ test: name, runs, failed, limits: cut, failedSeeds: _, ...passed }, i) => {
+        const path = `done.sums.tests[${i}]`;
+        const isNew = sums.tests.findIndex((each) => each.test === name) === i;
+        check(isNew && tests.includes(name), `${path}.test`, name, 'each test of the request once');
+        for (const [field, { length }] of Object.entries(passed)) {
+          const ok = length === runs - failed - cut;
+          check(
+            ok,
+            `${path}.${field}`,
+            passed.seconds,
+            `one for each of ${runs - failed - cut} runs`,
+          );
+        }
+      },
+    );
     const runs = sums.tests.reduce((all, each) => all + each.runs, 0);
     const max = labRunCount(request);
     check(BigInt(runs) <= max, 'done.sums.tests', runs, `${max} runs or less`);
@@ -128,7 +130,7 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
     return {
       sums: addLabSums(sum.sums, more.sums),
       found: firstOfEach(sum.found, more.found, directory, order),
-      limits: firstLimits(sum.limits, more.limits, order),
+      limits: [...sum.limits, ...more.limits].toSorted(order),
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
   },

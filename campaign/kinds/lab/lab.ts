@@ -65,7 +65,7 @@ export async function runLabCampaign(
   workers: LabWorkers = startThreads(labJobs, request.spec, request.jobs),
 ): Promise<LabOutcome> {
   const { spec, subject, failuresDirectory } = request;
-  const counter = new LabCounter(spec);
+  let sums = NO_LAB_RUNS;
   const { first, last } = labRunRange(spec);
   const plan: Plan<Chunk<LabRunId>, LabResult, LabFinding, LabFailureReport> = {
     jobAt: (index) => chunkAt(index, last - first + 1n, (number) => labRunAt(spec, first + number)),
@@ -76,7 +76,7 @@ export async function runLabCampaign(
       found: totals.filter(({ verdict }) => verdict === 'failed').length,
     }),
     add(result) {
-      counter.add(result);
+      sums = addLabRuns(sums, result);
       return result;
     },
     signatureOf: labSignatureOf,
@@ -84,7 +84,6 @@ export async function runLabCampaign(
     findDivergence: ({ test = '', seed }) => findLabDivergence(subject, { test, seed }),
   };
   const outcome = await runCampaign(plan, request, workers, host);
-  const sums = counter.sums();
   return { ...outcome, spec, sums, ...labTotalsOf(spec, sums) };
 }
 
@@ -92,7 +91,7 @@ export async function runLabCampaign(
 export function labTotalsOf({ tests }: LabSpec, sums: LabSums): LabTotals {
   const { repeats, events, seconds, digest } = sums;
   const totals = tests.map((test) =>
-    testTotalsOf(sums.tests.find((each) => each.test === test) ?? new LabTestCounter(test).sums()),
+    testTotalsOf(sums.tests.find((each) => each.test === test) ?? sumsOfTest(test, [])),
   );
   return {
     runs: sum(totals.map(({ runs }) => runs)),
@@ -106,34 +105,36 @@ export function labTotalsOf({ tests }: LabSpec, sums: LabSums): LabTotals {
   };
 }
 
-class LabCounter {
-  private readonly counters: ReadonlyMap<string, LabTestCounter>;
-  private readonly counts = { repeats: 0, events: 0, seconds: 0 };
-  private digest = NO_RUN_DIGEST;
-  private checks = NO_CHECK_COUNTS;
+/** Adds runs to `sums`. `totals` and `hashes` describe the same runs in the same order. */
+export function addLabRuns(
+  sums: LabSums,
+  { totals, hashes, repeats }: Pick<LabResult, 'totals' | 'hashes' | 'repeats'>,
+): LabSums {
+  return totals.reduce(
+    (all, tally, i) => {
+      const { test, seed, events, seconds, checkCounts = NO_CHECK_COUNTS } = tally;
+      const digest = addRun(NO_RUN_DIGEST, `${test} ${seed}`, hashes[i]!);
+      const tests = [sumsOfTest(test, [tally])];
+      return addLabSums(all, { ...checkCounts, repeats: 0, events, seconds, digest, tests });
+    },
+    { ...sums, repeats: sums.repeats + repeats },
+  );
+}
 
-  constructor({ tests }: LabSpec) {
-    this.counters = new Map(tests.map((test) => [test, new LabTestCounter(test)]));
-  }
-
-  /** `totals` and `hashes` describe the same runs in the same order. */
-  add({ totals, hashes, repeats }: LabResult): void {
-    totals.forEach((tally, i) => {
-      const { test, seed, events, seconds } = tally;
-      this.counters.get(test)!.add(tally);
-      this.checks = addCheckCounts(this.checks, tally.checkCounts ?? NO_CHECK_COUNTS);
-      this.counts.events += events;
-      this.counts.seconds += seconds;
-      this.digest = addRun(this.digest, `${test} ${seed}`, hashes[i]!);
-    });
-    this.counts.repeats += repeats;
-  }
-
-  sums(): LabSums {
-    const tests = [...this.counters.values()].map((counter) => counter.sums());
-    const { counts, digest } = this;
-    return { ...counts, ...this.checks, digest, tests: tests.filter(({ runs }) => runs > 0) };
-  }
+function sumsOfTest(test: string, tallies: readonly LabTally[]): LabTestSums {
+  const having = (verdict: LabTally['verdict']): readonly LabTally[] =>
+    tallies.filter((each) => each.verdict === verdict);
+  const [passed, failed] = [having('passed'), having('failed')];
+  return {
+    test,
+    runs: tallies.length,
+    failed: failed.length,
+    limits: having('limit').length,
+    failedSeeds: failed.map(({ seed }) => seed),
+    seconds: passed.map(({ seconds }) => seconds),
+    rpcs: passed.map(({ rpcs }) => rpcs),
+    bytes: passed.map(({ bytes }) => bytes),
+  };
 }
 
 function sum(values: readonly number[]): number {
@@ -154,6 +155,8 @@ export interface LabTestSums {
   readonly failed: number;
   /** Runs that were cut short. */
   readonly limits: number;
+  /** In ascending order. Results of earlier versions do not list them. */
+  readonly failedSeeds?: readonly bigint[] | undefined;
   /** The cost of each passing run, in any order. Seconds are simulated. */
   readonly seconds: readonly number[];
   readonly rpcs: readonly number[];
@@ -207,13 +210,14 @@ function addTests(a: LabTestSums, b: LabTestSums): LabTestSums {
     runs: a.runs + b.runs,
     failed: a.failed + b.failed,
     limits: a.limits + b.limits,
-    seconds: [...a.seconds, ...b.seconds],
-    rpcs: [...a.rpcs, ...b.rpcs],
-    bytes: [...a.bytes, ...b.bytes],
+    failedSeeds: [...(a.failedSeeds ?? []), ...(b.failedSeeds ?? [])].sort((x, y) => Number(x - y)),
+    seconds: a.seconds.concat(b.seconds),
+    rpcs: a.rpcs.concat(b.rpcs),
+    bytes: a.bytes.concat(b.bytes),
   };
 }
 
-export interface LabTestTotals extends Pick<LabTestSums, 'test' | 'runs' | 'failed' | 'limits'> {
+export interface LabTestTotals extends Omit<LabTestSums, 'seconds' | 'rpcs' | 'bytes'> {
   /** The cost of the passing runs; null if none passed. Seconds are simulated. */
   readonly seconds: Spread | null;
   readonly rpcs: Spread | null;
@@ -227,36 +231,6 @@ function testTotalsOf({ seconds, rpcs, bytes, ...counts }: LabTestSums): LabTest
     rpcs: spreadOf(rpcs),
     bytes: spreadOf(bytes),
   };
-}
-
-/** Adds up the runs of one test, one by one. */
-class LabTestCounter {
-  private readonly test: string;
-  private runs = 0;
-  private failed = 0;
-  private limits = 0;
-  private readonly seconds: number[] = [];
-  private readonly rpcs: number[] = [];
-  private readonly bytes: number[] = [];
-
-  constructor(test: string) {
-    this.test = test;
-  }
-
-  add({ verdict, seconds, rpcs, bytes }: LabTally): void {
-    this.runs++;
-    if (verdict === 'failed') this.failed++;
-    if (verdict === 'limit') this.limits++;
-    if (verdict !== 'passed') return;
-    this.seconds.push(seconds);
-    this.rpcs.push(rpcs);
-    this.bytes.push(bytes);
-  }
-
-  sums(): LabTestSums {
-    const { test, runs, failed, limits, seconds, rpcs, bytes } = this;
-    return { test, runs, failed, limits, seconds, rpcs, bytes };
-  }
 }
 
 /** Null for no values. */

@@ -113,7 +113,7 @@ export function labVerdict({ report, violation, limit }: LabRun): LabVerdict {
   return violation === null && limit !== null ? 'limit' : 'failed';
 }
 
-function tallyOf({ test, seed, run }: LabFinding): LabTally {
+export function tallyOf({ test, seed, run }: LabFinding): LabTally {
   const { seconds, rpcs, bytes } = run.report;
   return {
     test,

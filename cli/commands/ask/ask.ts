@@ -4,7 +4,7 @@ import type { Progress } from '../../../campaign/engine/kind.ts';
 import { seedCount } from '../../../campaign/engine/seed-set.ts';
 import { askRuns, parseQuestion, type QueryTally } from '../../../campaign/kinds/ask/ask.ts';
 import { recordSeed, type Question } from '../../../campaign/kinds/ask/runs.ts';
-import { printable } from '../../../lib/errors.ts';
+import { decide } from '../../../campaign/verdict.ts';
 import { PREDICATE_HELP, requirePlaces } from '../../../record/predicates/predicate.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
@@ -29,9 +29,11 @@ import {
   resolvePopulation,
 } from '../../options/scenario.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
-import { ExitCode } from '../../output/exit-codes.ts';
-import { grouped, label, plural, describeRate } from '../../output/format.ts';
-import { wrapping, type Terminal } from '../../output/terminal.ts';
+import { subjectRows } from '../../output/campaign.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { grouped, plural, describeRate } from '../../output/format.ts';
+import { LINE, printRows, verdictRows, type Row } from '../../output/report.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
 
 /** Its runs are timed, which `within` needs. */
@@ -95,36 +97,44 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
     watch.pause();
     if (error !== null) throw error;
     requirePlaces({ nowhere: () => tally.nowhere }, 'ask');
-    report(wrapping(terminal), question, tally);
-    return ExitCode.Pass;
+    const { runs, matching, cut } = tally;
+    // "No run matches" is not an answer if no run got to its end.
+    const gaps = runs > 0 && matching === 0 && cut === runs ? ['every run was cut short'] : [];
+    const verdict = decide({ runs, gaps, isInterrupted: watch.interrupt.aborted });
+    printRows(terminal, [
+      [LINE, query, 'bold'],
+      ...subjectRows(scenario.peer, null),
+      ...answerRows(question, tally),
+      ...(verdict.verdict === 'passed' ? [] : verdictRows(verdict)),
+    ]);
+    return verdict.exitCode;
   });
 }
 
-function report(terminal: Terminal, question: Question, tally: QueryTally): void {
+function answerRows(question: Question, tally: QueryTally): readonly Row[] {
   const { runs, matching, cut, untimed, first } = tally;
-  const { query, scenario } = question;
-  const row = (name: string, text: string): void =>
-    terminal.out(`${label(name)}${printable(text)}`);
-  terminal.out(terminal.style('bold', printable(query)));
+  const { scenario } = question;
   const share = ((100 * matching) / Math.max(1, runs)).toFixed(1);
-  row(
-    'Matches',
-    `${grouped(matching)} of ${plural(runs, 'run')} of scenario ${scenario} (${share} %)`,
-  );
-  if (cut > 0) row('Cut short', `${plural(cut, 'run')}, by a violation or a limit: see fuzz`);
-  if (untimed > 0)
-    row(
+  const counts: readonly Row[] = [
+    [
+      'Matches',
+      `${grouped(matching)} of ${plural(runs, 'run')} of scenario ${scenario} (${share} %)`,
+    ],
+    ['Cut short', cut > 0 && `${plural(cut, 'run')}, by a violation or a limit: see fuzz`],
+    [
       'No clock',
-      `${plural(untimed, 'walk')}, in which 'within' holds only after the faults stop`,
-    );
-  if (first[0] === undefined) return;
-  row(
-    'Seeds',
-    `${first.map(({ seed }) => seed).join(', ')}${matching > first.length ? ', ...' : ''}`,
-  );
+      untimed > 0 &&
+        `${plural(untimed, 'walk')}, in which 'within' holds only after the faults stop`,
+    ],
+  ];
+  if (first[0] === undefined) return counts;
   const { seed, match } = first[0];
   const recording = recordSeed(question, seed);
-  match!.forEach((event, i) => row(i === 0 ? 'First' : '', sentenceOf(recording, event)));
   const target = seedTarget(seed, scenario, recording.schedule.config);
-  row('Step', commandLine(`step ${target} --at ${match![0] ?? 0}`));
+  return [
+    ...counts,
+    ['Seeds', first.map((each) => each.seed).join(', ') + (matching > first.length ? ', ...' : '')],
+    ...match!.map((event, i): Row => [i === 0 ? 'First' : '', sentenceOf(recording, event)]),
+    ['Step', commandLine(`step ${target} --at ${match![0] ?? 0}`)],
+  ];
 }

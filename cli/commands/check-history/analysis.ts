@@ -1,4 +1,5 @@
 /** Checks a history file, shrinks its violation, and notes the assumptions that the verdict rests on. */
+import { shellWord } from '../../../lib/shell.ts';
 import {
   check,
   partsOf,
@@ -151,9 +152,8 @@ function suggestInitial(
   );
   if (initial === undefined) return [];
   const text = formatValue(initial);
-  const word = /^[\w:.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
   return [
-    `An initial value of ${text} would explain this. If it is right, pass --initial ${word}.`,
+    `An initial value of ${text} would explain this. If it is right, pass --initial ${shellWord(text)}.`,
   ];
 }
 

@@ -157,7 +157,7 @@ describe('raft-sim coverage', () => {
 
 describe('names that a peer chose', () => {
   test('are escaped in HTML', () => {
-    const page = coverageHtml({ headline: '<i>', reached: '', scenario: hostile, totals: NO_RUNS });
+    const page = coverageHtml({ headline: '<i>', facts: [], scenario: hostile, totals: NO_RUNS });
     expect(page).not.toMatch(/<img|<i>|<b>/);
     // oxlint-disable-next-line no-control-regex -- they are what must not get through
     expect(page).not.toMatch(/[\u001b\u202e]/);
@@ -168,7 +168,7 @@ describe('names that a peer chose', () => {
       name: 'x',
       peer: { ...chaos.peer, kinds: kindsNamed(['a', 'b', 'c']) },
     };
-    const other = coverageHtml({ headline: 'x', reached: '', scenario: harmless, totals: NO_RUNS });
+    const other = coverageHtml({ headline: 'x', facts: [], scenario: harmless, totals: NO_RUNS });
     expect(tags(page)).toBe(tags(other));
     expect(escapeHtml(`"'&<>`)).toBe('&quot;&#39;&amp;&lt;&gt;');
   });

@@ -11,7 +11,7 @@ import { ROLES } from '../../../contract/index.ts';
 import { matrixOf } from '../../../sim/coverage/matrix.ts';
 import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tally.ts';
 import { LEGEND, markOf, short } from './table.ts';
-import { htmlPage, wideHtml } from '../../output/html-page.ts';
+import { htmlPage, htmlText, wideHtml } from '../../output/html-page.ts';
 import { grouped } from '../../output/format.ts';
 
 const STYLE = `
@@ -28,19 +28,18 @@ td.text:last-child { min-width: 16rem; } p.note { max-width: 60rem; }
 export interface CoveragePage {
   /** For example, `Scenario chaos, 5 servers, seeds 1..40: 40 runs`. */
   readonly headline: string;
-  /** The numbers of coverage points and cells that were reached. */
-  readonly reached: string;
+  /** The verdict, the peer and the totals. */
+  readonly facts: readonly (readonly [name: string, text: string])[];
   readonly scenario: Scenario;
   readonly totals: Totals;
 }
 
-export function coverageHtml({ headline, reached, scenario, totals }: CoveragePage): string {
+export function coverageHtml({ headline, facts, scenario, totals }: CoveragePage): string {
   const { cells, situations, faults } = totals.tally;
   const matrix = matrixOf(catalogueOf(completePeer(scenario.peer)));
   const roleHeads = ROLES.map(
     (role) => `<th scope="colgroup" colspan="${LOG_RELATIONS.length}">${role}</th>`,
   ).join('');
-  const logHeads = ROLES.flatMap(() => LOG_RELATIONS.map((log) => `<th scope="col">${log}</th>`));
   const messages = matrix.messages.map(
     ({ event, term, cells: row }) =>
       `<tr><th scope="row">${escapeHtml(event)}</th><td class="text">${term ?? ''}</td>${cellsOf(row, cells)}</tr>`,
@@ -59,51 +58,28 @@ export function coverageHtml({ headline, reached, scenario, totals }: CoveragePa
     (name) =>
       `<tr><th scope="row">${name}</th>${countOf(faults[name].attempted)}${countOf(faults[name].applied)}</tr>`,
   );
-  const legend = LEGEND.map((line) => escapeHtml(line)).join(' ');
+  const heads = (...names: readonly string[]): string =>
+    names.map((name) => `<th scope="col">${name}</th>`).join('');
+  const text = (name: string, more = ''): string =>
+    `<th${more} class="text" scope="col">${name}</th>`;
+  const twoRows = ' rowspan="2"';
+  const messageHeads = `${text('message', twoRows)}${text('term', twoRows)}${roleHeads}</tr>\n<tr>${heads(...LOG_RELATIONS).repeat(ROLES.length)}`;
   return htmlPage({
     title: ` coverage: ${scenario.name}`,
     style: STYLE,
     body: `<h1>${escapeHtml(headline)}</h1>
-<p>Reached: ${escapeHtml(reached)}. Events: ${grouped(totals.events)}.</p>
-<h2>Messages</h2>
-${wideHtml(
-  'Messages',
-  `<table>
-<thead><tr><th rowspan="2" class="text" scope="col">message</th><th rowspan="2" class="text" scope="col">term</th>${roleHeads}</tr>
-<tr>${logHeads.join('')}</tr></thead>
-<tbody>
-${messages.join('\n')}
-</tbody></table>`,
-)}
-<p class="note">${legend} Hover over an impossible cell to see the reason.</p>
-<h2>Other events</h2>
-${wideHtml(
-  'Other events',
-  `<table>
-<thead><tr><th class="text" scope="col">event</th>${ROLES.map((role) => `<th scope="col">${role}</th>`).join('')}</tr></thead>
-<tbody>
-${others.join('\n')}
-</tbody></table>`,
-)}
-<h2>Coverage points</h2>
-${wideHtml(
-  'Coverage points',
-  `<table>
-<thead><tr><th class="text" scope="col">coverage point</th><th scope="col">times</th><th class="text" scope="col">meaning</th></tr></thead>
-<tbody>
-${named.join('\n')}
-</tbody></table>`,
-)}
-<h2>Faults</h2>
-${wideHtml(
-  'Faults',
-  `<table>
-<thead><tr><th class="text" scope="col">fault</th><th scope="col">attempted</th><th scope="col">applied</th></tr></thead>
-<tbody>
-${struck.join('\n')}
-</tbody></table>`,
-)}`,
+<p>${facts.map(([name, value]) => htmlText(name === '' ? value : `${name}: ${value}`)).join('<br>')}</p>
+${table('Messages', messageHeads, messages)}
+<p class="note">${escapeHtml(LEGEND.join(' '))} Hover over an impossible cell to see the reason.</p>
+${table('Other events', text('event') + heads(...ROLES), others)}
+${table('Coverage points', text('coverage point') + heads('times') + text('meaning'), named)}
+${table('Faults', text('fault') + heads('attempted', 'applied'), struck)}`,
   });
+}
+
+function table(title: string, heads: string, rows: readonly string[]): string {
+  const html = `<table>\n<thead><tr>${heads}</tr></thead>\n<tbody>\n${rows.join('\n')}\n</tbody></table>`;
+  return `<h2>${title}</h2>\n${wideHtml(title, html)}`;
 }
 
 function cellsOf(row: readonly Cell[], counts: Readonly<Record<string, number>>): string {

@@ -1,5 +1,4 @@
 /** `raft-sim crash-points`: crashes the servers of one run at every point where it can matter. */
-import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import type { Command } from 'commander';
 import { jobsOption, parseInteger } from '../../options/parse.ts';
 import { outputDirectory } from '../../options/output.ts';
@@ -13,10 +12,7 @@ import { isCompleted, writeResult } from '../../../campaign/journal/writer.ts';
 import { searchCrashPoints } from '../../../campaign/kinds/crash-points/crash-points.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
-import { rulesFor } from '../../../sim/check/invariants/rules.ts';
-import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
-import { nowMs } from '../../output/progress.ts';
 import { grouped, describeRate, invocation } from '../../output/format.ts';
 import { concludeCrashSearch, printCrashFailure } from './report.ts';
 import {
@@ -156,7 +152,6 @@ async function crashPoints(
   { jobs, failures }: CrashPointsFlags,
   results: string | null,
 ): Promise<ExitCode> {
-  const startMs = nowMs();
   let all = 0;
   const display: Display<Progress> = {
     share: ({ done }) => done / Math.max(1, all),
@@ -194,16 +189,6 @@ async function crashPoints(
       const state = toCrashState(search);
       writeResult(results, crashPointsKind, { peer: scenario.peer, request, state });
     }
-    const unwatched = disabledInSearch({ scenario, schedule });
-    const elapsedMs = nowMs() - startMs;
-    return concludeCrashSearch(terminal, search, { source, unwatched, elapsedMs, missing: null });
+    return concludeCrashSearch(terminal, search, { source, peer: scenario.peer, missing: null });
   });
-}
-
-/** The checks that are disabled in the run. */
-export function disabledInSearch({
-  scenario,
-  schedule,
-}: Pick<TargetRun, 'scenario' | 'schedule'>): readonly DisabledCheck[] {
-  return rulesFor(schedule.config, completePeer(scenario.peer)).unwatched;
 }

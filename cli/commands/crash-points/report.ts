@@ -6,67 +6,56 @@ import type {
 import { describeContinuation } from '../../../search/crash-points/continuation.ts';
 import { describeCrashPoint } from '../../../search/crash-points/find.ts';
 import type { Ending } from '../../../campaign/engine/campaign.ts';
-import { printable } from '../../../lib/errors.ts';
+import { jobsOfShard, sizeOf } from '../../../campaign/engine/shard.ts';
+import { decide } from '../../../campaign/verdict.ts';
+import type { Peer } from '../../../contract/peer.ts';
+import { checkResults } from '../../../sim/check/invariants/catalogue.ts';
+import { rulesFor } from '../../../sim/check/invariants/rules.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import {
-  verdictExitCode,
+  engineEvidence,
+  missingRow,
   printUnwritten,
-  campaignVerdict,
-  printMissing,
+  problemRows,
+  subjectRows,
+  type Circumstances,
 } from '../../output/campaign.ts';
-import { printDisabled } from '../../output/violation.ts';
-import type { DisabledCheck } from '../../../sim/check/disabled.ts';
-import { ExitCode } from '../../output/exit-codes.ts';
-import {
-  formatDuration,
-  grouped,
-  label,
-  perSecond,
-  plural,
-  shellQuote,
-} from '../../output/format.ts';
-import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { commandLine } from '../../output/command-lines.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { formatDuration, grouped, perSecond, plural, shellQuote } from '../../output/format.ts';
+import { ITEM, printRows, titleRows, verdictRows, type Row } from '../../output/report.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 export function printCrashFailure(
-  output: Terminal,
+  terminal: Terminal,
   { finding, report }: CrashFailure,
   source: string,
 ): void {
-  const terminal = wrapping(output);
-  const { point, continuation, schedule } = finding;
+  const { point, continuation, schedule, beforeCrash } = finding;
   const { violation, artefact, artefactError } = report;
-  const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
-  const title = terminal.style('red', `VIOLATION of ${violation.property}`);
-  const place = `scenario ${schedule.scenario}, ${plural(schedule.config.peers, 'server')}`;
-  terminal.out('');
-  terminal.out(
-    `${title} (${violation.kind}) ${finding.beforeCrash ? 'before' : 'after'} a crash inserted into ${printable(source)}, ${place}`,
-  );
-  line('Invariant', `${printable(violation.statement)} [${printable(violation.source)}]`);
-  line('Violation', terminal.style('bold', printable(violation.message)));
-  line('Crash', describeCrashPoint(point));
-  line('Then', describeContinuation(point.node, continuation));
-  if (finding.beforeCrash) {
-    line('', 'but the violation occurs before the crash, as soon as the others reply');
-  }
-  line('Events', 'the last ones, position/term for log entries, w1, w2, ... for writes to disk:');
-  for (const each of report.lines) terminal.out(`    ${each}`);
-  if (artefact !== null) {
-    const file = shellQuote(artefact);
-    line('Replay', terminal.style('cyan', commandLine(`replay ${file}`)));
-    line('Shrink', commandLine(`shrink ${file}`));
-  }
-  if (artefactError !== null) {
-    printUnwritten(terminal, 'schedule file', artefactError);
-  }
+  const title = `VIOLATION of ${violation.property} (${violation.kind})`;
+  const place = `${source}, scenario ${schedule.scenario}, ${plural(schedule.config.peers, 'server')}`;
+  printRows(terminal, [
+    ...titleRows(
+      `${title} ${beforeCrash ? 'before' : 'after'} a crash inserted into ${place}`,
+      'red',
+    ),
+    ['Invariant', `${violation.statement} [${violation.source}]`],
+    ['Violation', violation.message, 'bold'],
+    ['Crash', describeCrashPoint(point)],
+    ['Then', describeContinuation(point.node, continuation)],
+    ['', beforeCrash && 'but the violation occurs before the crash, as soon as the others reply'],
+    ['Events', 'the last ones, position/term for log entries, w1, w2, ... for writes to disk:'],
+    ...report.lines.map((line): Row => [ITEM, line]),
+    ['Replay', artefact && commandLine(`replay ${shellQuote(artefact)}`), 'cyan'],
+    ['Shrink', artefact && commandLine(`shrink ${shellQuote(artefact)}`)],
+  ]);
+  if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
 }
 
-export interface CrashSummaryOptions {
+export interface CrashSummaryOptions extends Omit<Circumstances, 'work'> {
   readonly source: string;
-  readonly unwatched: readonly DisabledCheck[];
-  readonly elapsedMs: number;
-  /** A description of the shards without a result; null if there are none. */
-  readonly missing: string | null;
+  readonly peer: Peer;
 }
 
 /** Prints the summary of a search or a merge. Returns the exit code. */
@@ -75,44 +64,50 @@ export function concludeCrashSearch(
   search: CrashSearch,
   options: CrashSummaryOptions,
 ): ExitCode {
-  printCrashSearch(wrapping(terminal), search, options);
-  const { base, failures, limited, tried } = search;
-  const failed = failures.length + (base.violation === null ? 0 : 1);
-  const code = verdictExitCode(campaignVerdict({ runs: tried, failed, limited }, search), search);
-  return code === ExitCode.Pass && options.missing !== null ? ExitCode.Untested : code;
-}
-
-function printCrashSearch(
-  terminal: Terminal,
-  search: CrashSearch,
-  { source, unwatched, elapsedMs, missing }: CrashSummaryOptions,
-): void {
-  const { base, runs, events, tried, limited, error } = search;
+  const {
+    base,
+    chosen,
+    shard,
+    failures,
+    furtherFailures,
+    runs,
+    events,
+    tried,
+    limited,
+    elapsedMs,
+  } = search;
   const { scenario, config, decisions = [] } = base.schedule;
-  const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
-  const what = `${plural(decisions.length, 'decision')}, ${plural(config.peers, 'server')}`;
-  terminal.out('');
-  const title = `Crash points of ${printable(source)}, scenario ${scenario}: ${what}`;
-  terminal.out(terminal.style('bold', title));
-  if (base.violation !== null) {
-    const { property, message } = base.violation;
-    line(
+  const { violation } = base;
+  const peer = completePeer(options.peer);
+  const { unwatched } = rulesFor(config, peer);
+  const checks = search.checks && checkResults(peer, search.checks, unwatched, config.without);
+  const verdict = decide({
+    ...engineEvidence(search, options),
+    runs,
+    failed: failures.length + furtherFailures + (violation === null ? 0 : 1),
+    limited,
+    checks,
+    isEmptyShard: chosen.length > 0 && sizeOf(jobsOfShard(BigInt(chosen.length), shard)) === 0n,
+  });
+  const size = `${plural(decisions.length, 'decision')}, ${plural(config.peers, 'server')}`;
+  const speed = `${perSecond(tried, elapsedMs)} points/s, ${perSecond(events, elapsedMs)} events/s`;
+  printRows(terminal, [
+    ...titleRows(`Crash points of ${options.source}, scenario ${scenario}: ${size}`),
+    ...subjectRows(options.peer, runs > 0 ? (checks ?? []) : null),
+    [
       'Original',
-      `the run violates ${property} without an inserted crash: ${printable(message)}`,
-    );
-  }
-  line('Points', describePoints(search));
-  line('Runs', `${grouped(runs)} with ${plural(events, 'event')}`);
-  line('Failures', describeFailures(search));
-  printDisabled(terminal, unwatched);
-  printMissing(terminal, missing);
-  if (limited > 0) line('Limits', `${plural(limited, 'run')} cut short by a limit`);
-  if (error !== null) line('Error', `${error.code}: ${error.message}`);
-  const speeds = [
-    `${perSecond(tried, elapsedMs)} points/s`,
-    `${perSecond(events, elapsedMs)} events/s`,
-  ];
-  line('Speed', `${speeds.join(', ')} in ${formatDuration(elapsedMs)}`);
+      violation &&
+        `the run violates ${violation.property} without an inserted crash: ${violation.message}`,
+    ],
+    ['Points', describePoints(search)],
+    ['Runs', `${grouped(runs)} with ${plural(events, 'event')}`],
+    ['Failures', describeFailures(search)],
+    ['Speed', `${speed} in ${formatDuration(elapsedMs)}`],
+    missingRow(options.missing),
+    ...verdictRows(verdict),
+    ...problemRows({ ...search, furtherFailures: 0 }, 'failures'),
+  ]);
+  return verdict.exitCode;
 }
 
 function describePoints({

@@ -1,9 +1,10 @@
-/** Reports a finished or merged fuzz campaign: on the console, as pages, and to reporters. */
-import type { RegressionOutcome } from '../../../campaign/corpus/round.ts';
-import { findGaps, checksOf, rulesOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
+/** Conducts a fuzz campaign or its merge, and reports it: on the console, as pages, and to reporters. */
+import type { Regression } from '../../../campaign/corpus/regressions.ts';
+import { replayRegressions } from '../../../campaign/corpus/round.ts';
+import { rulesOf } from '../../../campaign/coverage/gaps.ts';
+import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { catchUserError } from '../../../campaign/engine/errors.ts';
 import { confirmFailure, type FailureReport } from '../../../campaign/failures/failure.ts';
-import type { ShrinkHost } from '../../../campaign/failures/rerun.ts';
 import { reproduceFailure } from '../../../campaign/kinds/fuzz/definition.ts';
 import {
   EMPTY_STATE,
@@ -12,210 +13,190 @@ import {
 } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { seedsOf, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
 import { printable } from '../../../lib/errors.ts';
-import {
-  describeExcused,
-  describeKnown,
-  REPORT_FORMAT,
-  REPORT_VERSION,
-  type ShrunkFailure,
-  type CampaignReport,
-  type ReportedFailure,
-} from '../../../project/config/reporter.ts';
-import { originOf } from '../../../project/config/under-test.ts';
+import type { ShrunkFailure, ReportedFailure } from '../../../project/config/reporter.ts';
 import { commitUnderTest } from '../../../project/files/commit.ts';
-import { thisEngine } from '../../../project/files/recorded-run.ts';
-import { summariseChecks } from '../../../record/format/checks.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Reporters } from '../../options/reporters.ts';
-import { missingProblems, describeProblems, campaignVerdict } from '../../output/campaign.ts';
-import { commandLine, seedTarget } from '../../output/command-lines.ts';
-import { ExitCode } from '../../output/exit-codes.ts';
-import { formatDuration, grouped, isTimed, shellQuote } from '../../output/format.ts';
+import { commonFields, missingRow, speedRow, type Circumstances } from '../../output/campaign.ts';
+import { commandLine, ruleOptions, seedTarget } from '../../output/command-lines.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { shellQuote } from '../../output/format.ts';
 import type { Pages } from '../../output/page-code.ts';
-import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { printCounterexamples } from './failure.ts';
-import { writeFuzzReport, type IndexHead } from './pages.ts';
+import { factsOf, printRows, titleRows, type Row } from '../../output/report.ts';
+import { wrapping } from '../../output/terminal.ts';
+import type { ProgressHost } from '../../output/watch.ts';
+import { printCounterexamples, printFailure } from './failure.ts';
+import { writeFuzzReport } from './pages.ts';
 import { Shrinker } from './shrinker.ts';
-import {
-  printEndedByRegressions,
-  describeCoverage,
-  fuzzExitCode,
-  fuzzVerdict,
-  headline,
-  printSummary,
-  findExcused,
-  findKnown,
-  countRuns,
-  describeGaps,
-} from './summary.ts';
+import { countedSeeds, gapRows, summariseFuzz, tableRows, type FuzzSummary } from './summary.ts';
 
-export interface FuzzConclusion {
+export interface FuzzCampaign extends Circumstances {
   readonly scenario: Scenario;
   readonly spec: FuzzSpec;
-  /** Null if failing regressions ended the campaign before its first seed. */
-  readonly outcome: FuzzOutcome | null;
-  readonly regressions: RegressionOutcome;
-  /** The failures that this process has announced. */
-  readonly reports: readonly FailureReport[];
-  /** Failures found before the campaign was resumed. Their files are in `directory`. */
+  /** Replayed before the seeds. */
+  readonly regressions: readonly Regression[];
+  readonly maxFailures: number;
+  /** Failures found before the campaign was resumed. */
   readonly earlier: readonly FailureNote[];
-  readonly directory: string;
-  readonly work: string;
+  readonly failuresDirectory: string;
   readonly strict: boolean;
   readonly verbose: boolean;
-  /** False: print no shrunk counterexamples. */
-  readonly shrink?: boolean;
-  readonly journal: string | null;
+  /** Whether failures are shrunk for the console and the reporters. */
+  readonly shrink: boolean;
   /** Null if no report pages are wanted. */
   readonly pages: Pages | null;
-  /** Names the shards that have no result. Null if none is missing. */
-  readonly missing: string | null;
   /** Whether running the same command again continues after these seeds (`--since`). */
   readonly continuesHistory?: boolean;
+  /** Runs or merges the seeds, which may add up to `maxFailures` distinct failures. */
+  seeds(maxFailures: number, onFailure: (report: FailureReport) => void): Promise<SeedsEnd>;
+}
+
+export interface SeedsEnd extends Pick<Circumstances, 'isUnwritten'> {
+  readonly outcome: FuzzOutcome;
+  /** The journal to resume from, if the campaign was interrupted. */
+  readonly journal?: string | null;
 }
 
 /** Failures that are shrunk for reporters. Each takes a few seconds. */
 const MAX_SHRUNK_FOR_REPORTERS = 5;
 
-/** Prints and writes all reports. Returns the exit code. */
-export async function concludeFuzz(
-  end: FuzzConclusion,
+/** Replays the regressions, runs the seeds, and writes all reports. Returns the exit code. */
+export async function conductFuzz(
+  campaign: FuzzCampaign,
   reporters: Reporters,
-  host: ShrinkHost,
+  watch: Omit<ProgressHost<never>, 'onProgress'>,
 ): Promise<ExitCode> {
-  const { scenario, spec, directory, regressions, reports, earlier, pages, missing } = end;
-  const outcome = end.outcome ?? emptyOutcome(end);
-  const gaps = findGaps(scenario, outcome.totals, regressions.totals);
+  const { scenario, spec, failuresDirectory, earlier, pages, missing, verbose } = campaign;
+  const { interrupt } = watch;
   const terminal = wrapping(reporters.console);
-  const shrinker = new Shrinker(scenario, host);
+  const reports: FailureReport[] = [];
+  const onFailure = (report: FailureReport): void => {
+    watch.pause();
+    printFailure(terminal, report);
+    reports.push(report);
+  };
+  const regressions = await replayRegressions(campaign, { ...watch, onFailure });
+  const { error } = regressions;
+  const left = campaign.maxFailures - regressions.failures.length;
+  const unstarted = { ...EMPTY_STATE, spec, hash: '0'.repeat(16), failures: [], divergences: [] };
+  const end: SeedsEnd =
+    error === null && left > 0
+      ? await campaign.seeds(left, onFailure)
+      : { outcome: { ...unstarted, error, endedBy: error === null ? 'failures' : 'error' } };
+  watch.pause();
+
+  const shrinker = new Shrinker(scenario, { ...watch, onProgress() {} });
   if (reporters.hasConsole && reports.length > 0) {
-    const options = { shrinker, shrink: end.shrink !== false, verbose: end.verbose };
-    await printCounterexamples(terminal, reports, options);
+    await printCounterexamples(terminal, reports, { shrinker, shrink: campaign.shrink, verbose });
   }
-  const exitCode = print(end, terminal, gaps);
-  if (pages === null && reporters.areNone) return exitCode;
-  const resumed = earlier.map((note) => reproduceFailure(scenario, spec, note, directory));
+  const { outcome } = end;
+  const { lastSeed, totals, hash } = outcome;
+  const summary = summariseFuzz(outcome, { ...campaign, ...end, regressions, interrupt });
+  const { title, verdict, rows, checks, gaps, known, excused } = summary;
+  const { runs, events, simulatedUs } = totals;
+  const speed = runs > 0 ? [speedRow(outcome, campaign.work, { runs, events }, simulatedUs)] : [];
+  printRows(terminal, [
+    ...titleRows(title),
+    ...rows,
+    ...speed,
+    ...(runs > 0 ? detailRows(outcome, summary, campaign) : []),
+    ...nextRows(campaign, end),
+    ...summary.ending,
+  ]);
+  if (pages === null && reporters.areNone) return verdict.exitCode;
+  const resumed = earlier.map((note) => reproduceFailure(scenario, spec, note, failuresDirectory));
   for (const report of resumed) await catchUserError(confirmFailure(scenario, report));
-  const failures = [...resumed, ...reports];
+  reports.unshift(...resumed);
   if (pages !== null) {
-    const head = buildIndexHead(end, outcome, exitCode);
-    await writeFuzzReport(terminal, { pages, reports: failures, head }, shrinker);
+    const date = `${new Date().toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+    const more: Row[] = [missingRow(missing), ['Commit', commitUnderTest()], ['Date', date]];
+    const also = verdict.reasons.slice(1).map((reason): Row => ['Also', reason]);
+    const facts = factsOf([...also, ...rows, ...speed, ...more]);
+    const head = {
+      title,
+      hasPassed: verdict.verdict === 'passed',
+      verdict: verdict.summary,
+      facts,
+    };
+    await writeFuzzReport(terminal, { pages, reports, head }, shrinker);
   }
-  if (reporters.areNone) return exitCode;
-  const wantsShrunk = reporters.wantStories && end.shrink !== false;
-  const shrunk = new Map<string, ShrunkFailure>();
-  for (const failure of wantsShrunk ? failures.slice(0, MAX_SHRUNK_FOR_REPORTERS) : []) {
-    const small = await shrinker.shrinkForReporters(failure);
-    if (small !== null) shrunk.set(failure.result.hash, small);
+  if (reporters.areNone) return verdict.exitCode;
+
+  const failures: ReportedFailure[] = [];
+  for (const failure of reports) {
+    const isShrunk =
+      campaign.shrink && reporters.wantStories && failures.length < MAX_SHRUNK_FOR_REPORTERS;
+    const shrunk = isShrunk ? await shrinker.shrinkForReporters(failure) : null;
+    const note = outcome.found.find((each) => each.hash === failure.result.hash);
+    const furtherSeeds = note?.identity === undefined ? [] : countedSeeds(outcome, note.identity);
+    failures.push({ ...toReportedFailure(failure, shrunk), furtherSeeds });
   }
-  const problems = missingProblems(missing);
-  const input = { scenario, outcome, regressions, gaps, exitCode, failures, shrunk, problems };
-  return reporters.conclude(fuzzReport(input), exitCode);
-}
-
-function print(end: FuzzConclusion, terminal: Terminal, gaps: Gaps): ExitCode {
-  const { scenario, outcome, regressions, strict, missing } = end;
-  if (outcome === null) return printEndedByRegressions(terminal, regressions, scenario, end.spec);
-  printSummary(terminal, outcome, { ...end, gaps });
-  const code = fuzzExitCode(outcome, regressions.totals, gaps, strict);
-  return code === ExitCode.Pass && missing !== null ? ExitCode.Untested : code;
-}
-
-function buildIndexHead(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: ExitCode): IndexHead {
-  const { scenario, regressions, work, missing } = end;
-  const { totals, hash, elapsedMs } = outcome;
-  const { events, simulatedUs } = totals;
-  const time = isTimed(events, simulatedUs)
-    ? ` in ${formatDuration(simulatedUs / 1_000)} of cluster time`
-    : '';
-  const excused = findExcused(outcome, scenario);
-  const facts: [string, string | undefined][] = [
-    ['Peer', scenario.peer.name],
-    ['Commit', commitUnderTest()],
-    ['Date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
-    ['Events', grouped(events) + time],
-    ['Reached', describeCoverage(totals, scenario)],
-    ['Checks', summariseChecks(checksOf(scenario, totals))],
-    ['Excused', excused == null ? undefined : describeExcused(excused)],
-    ...findKnown(outcome).map((known): [string, string] => ['Known', describeKnown(known)]),
-    ['Hash', hash],
-    ['Took', `${formatDuration(elapsedMs)} with ${work}`],
-    ['Missing', missing ?? undefined],
-  ];
-  return {
-    title: headline(outcome, scenario),
-    hasPassed: exitCode === ExitCode.Pass,
-    verdict: fuzzVerdict(outcome, regressions.totals, exitCode === ExitCode.Untested)[1],
-    facts: facts.flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const])),
-  };
-}
-
-function emptyOutcome({ spec, regressions }: FuzzConclusion): FuzzOutcome {
-  const { lastSeed, totals, digest, found, furtherFailures, limits, elapsedMs } = EMPTY_STATE;
-  return {
-    spec,
-    lastSeed,
-    totals,
-    hash: digest.slice(0, 16),
-    found,
-    failures: [],
-    furtherFailures,
-    limits,
-    divergences: [],
-    error: regressions.error,
-    endedBy: 'failures',
-    elapsedMs,
-  };
-}
-
-/** The input of the report that reporters get. */
-interface FuzzReportInput {
-  readonly scenario: Scenario;
-  readonly outcome: FuzzOutcome;
-  readonly regressions: RegressionOutcome;
-  readonly gaps: Gaps;
-  readonly exitCode: ExitCode;
-  /** Failures of the corpus and of the seeds, in order. */
-  readonly failures: readonly FailureReport[];
-  /** The failures that were shrunk, by the hash of the original run. */
-  readonly shrunk: ReadonlyMap<string, ShrunkFailure>;
-  /** Further problems, as sentences. */
-  readonly problems: readonly string[];
-}
-
-function fuzzReport(end: FuzzReportInput): CampaignReport {
-  const { scenario, outcome, regressions, gaps, exitCode, failures, shrunk } = end;
-  const { spec, lastSeed, totals, hash, furtherFailures, elapsedMs } = outcome;
   const { tally: _, lacks: _lacks, excusedSeed: _seed, evaluations, ...counts } = totals;
+  const listed = [
+    ...outcome.found.map((each) => each.identity),
+    ...(spec.known ?? []).map((each) => each.signature),
+  ];
+  const others = (outcome.counted ?? []).filter(({ identity }) => !listed.includes(identity));
   const { invariants, unwatched } = rulesOf(scenario);
-  const failed = countRuns(outcome, regressions.totals).failed;
-  const verdict = campaignVerdict({ runs: totals.runs, failed, limited: totals.limits }, outcome);
-  return {
-    format: REPORT_FORMAT,
-    formatVersion: REPORT_VERSION,
-    engine: thisEngine(),
-    peer: originOf(scenario.peer),
+  return reporters.conclude({
+    ...commonFields(scenario.peer, verdict, outcome, rows, { missing, interrupt }),
     scenario: scenario.name,
-    title: headline(outcome, scenario),
+    title,
     seeds:
       lastSeed === null ? null : { first: String(seedsOf(spec).first), last: String(lastSeed) },
-    verdict: exitCode === ExitCode.Untested ? 'untested' : verdict,
-    exitCode,
     hash,
     counts: { ...counts, regressions: regressions.totals.replayed },
     checks: invariants.map(({ name, kind }) => ({ name, kind, times: evaluations[name] ?? 0 })),
     unwatched,
-    catalogue: checksOf(scenario, totals),
-    excused: findExcused(outcome, scenario) ?? null,
-    known: findKnown(outcome),
-    failures: failures.map((failure) =>
-      toReportedFailure(failure, shrunk.get(failure.result.hash) ?? null),
-    ),
-    furtherFailures,
-    problems: [...describeProblems(outcome), ...end.problems],
-    gaps: describeGaps(gaps, scenario),
-    elapsedMs,
+    catalogue: checks,
+    excused,
+    known,
+    failures,
+    otherFailingSeeds: others.map(({ seeds }) => seeds.map(String)),
+    gaps: gaps.map(({ text }) => text),
+  });
+}
+
+/** The tables and the gaps, or by default only the number of gaps. */
+function detailRows(
+  { totals }: FuzzOutcome,
+  { checks, gaps }: FuzzSummary,
+  { verbose, strict }: FuzzCampaign,
+): readonly Row[] {
+  if (verbose || strict) {
+    return [...(verbose ? tableRows(totals, checks) : []), ...gapRows(gaps, strict)];
+  }
+  const counts = gaps.map(({ count }) => count).join(', ');
+  return [
+    ['Not tested', gaps.length > 0 && `${counts}; --verbose names them, --strict fails`],
+    ['', gaps.find(({ isOfPeer }) => isOfPeer)?.text],
+  ];
+}
+
+/** How to continue with the remaining seeds, if there are any. */
+function nextRows(
+  { spec, scenario, maxFailures, continuesHistory }: FuzzCampaign,
+  { outcome: { lastSeed, endedBy }, journal }: SeedsEnd,
+): readonly Row[] {
+  const { peersMin, peersMax } = spec;
+  const peers = peersMin === peersMax ? peersMin : `${peersMin}..${peersMax}`;
+  const again = (options: string): readonly Row[] => {
+    const rules = ruleOptions(spec.rules ?? {});
+    const words = `fuzz --scenario ${scenario.name} --peers ${peers}${rules} ${options}`;
+    return [
+      ['Continue', commandLine(words)],
+      ['', spec.known && 'with the same --known'],
+    ];
   };
+  if (lastSeed === null && endedBy === 'failures')
+    return again(`--max-failures ${maxFailures + 1}`);
+  if (continuesHistory === true) {
+    return [['Next', 'run the same command again to continue after these seeds']];
+  }
+  if (journal != null) return [['Continue', commandLine(`fuzz --resume ${shellQuote(journal)}`)]];
+  const isCutShort = endedBy === 'time' || endedBy === 'interrupt';
+  if (!isCutShort || lastSeed === null || lastSeed >= spec.lastSeed || spec.shard) return [];
+  return again(`--seeds ${formatSeeds(spec, { first: lastSeed + 1n, last: spec.lastSeed })}`);
 }
 
 function toReportedFailure(failure: FailureReport, shrunk: ShrunkFailure | null): ReportedFailure {

@@ -6,12 +6,10 @@ import {
   watchedRegression,
   type Regression,
 } from '../../../campaign/corpus/regressions.ts';
-import { replayRegressions } from '../../../campaign/corpus/round.ts';
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
-import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import { corpusDigest, type CampaignRequest } from '../../../campaign/kinds/fuzz/definition.ts';
 import { FuzzJournal, type ResumableCampaign } from '../../../campaign/kinds/fuzz/journal.ts';
 import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
@@ -27,8 +25,7 @@ import { formatDuration, grouped, plural, describeRate } from '../../output/form
 import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
-import { concludeFuzz, type FuzzConclusion } from './conclude.ts';
-import { printFailure } from './failure.ts';
+import { conductFuzz, type FuzzCampaign } from './conclude.ts';
 
 export interface FuzzOptions {
   readonly scenario: Scenario;
@@ -75,12 +72,6 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
   };
   const reporters = new Reporters(terminal, options.reporters);
   return withProgress(terminal, display, async (watch) => {
-    const reports: FailureReport[] = [];
-    const onFailure = (report: FailureReport): void => {
-      watch.pause();
-      printFailure(reporters.console, report);
-      reports.push(report);
-    };
     const { failures: failuresDirectory } = options;
     if (resumed !== null) printResumed(terminal, resumed);
     else if (options.since !== null) printSince(terminal, options.since);
@@ -94,37 +85,32 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
       nowMs: watch.nowMs,
       onError: (error) => printUnwritten(terminal, error),
     });
-    // In a sharded campaign, `merge` replays the regressions.
-    const regressions = spec.shard === undefined ? corpus.regressions : [];
-    const corpusRequest = { scenario, regressions, maxFailures, failuresDirectory };
-    const first = await replayRegressions(corpusRequest, { ...watch, onFailure });
-    const isOver = first.error !== null || first.failures.length >= maxFailures;
-    const left = maxFailures - first.failures.length;
-    const fuzzRequest = { spec, scenario, jobs, timeMs, maxFailures: left, failuresDirectory };
-    const outcome = isOver
-      ? null
-      : await runFuzz({ ...fuzzRequest, from, journal }, { ...watch, onFailure });
-    watch.pause();
-    const kept = outcome === null ? null : journal.conclude(outcome.endedBy);
-    const end: FuzzConclusion = {
+    // In a sharded campaign, `merge` replays the regressions and applies --strict.
+    const isWhole = spec.shard === undefined;
+    const campaign: FuzzCampaign = {
       scenario,
       spec,
-      outcome,
-      regressions: first,
-      reports,
+      regressions: isWhole ? corpus.regressions : [],
+      maxFailures,
       earlier: from?.found ?? [],
-      directory: failuresDirectory,
+      failuresDirectory,
       work: plural(jobs, 'worker'),
-      // In a sharded campaign, `merge` applies --strict to the combined result.
-      strict: strict && spec.shard === undefined,
+      strict: strict && isWhole,
       verbose: options.verbose,
       shrink: options.shrink,
-      journal: kept,
       pages: options.report,
       missing: null,
       continuesHistory: options.since !== null,
+      async seeds(left, onFailure) {
+        const outcome = await runFuzz(
+          { spec, scenario, jobs, timeMs, maxFailures: left, failuresDirectory, from, journal },
+          { ...watch, onFailure },
+        );
+        watch.pause();
+        return { outcome, journal: journal.conclude(outcome.endedBy) };
+      },
     };
-    return concludeFuzz(end, reporters, { ...watch, onProgress() {} });
+    return conductFuzz(campaign, reporters, watch);
   });
 }
 

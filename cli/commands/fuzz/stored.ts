@@ -4,10 +4,12 @@ import { dirname, join } from 'node:path';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import { failureFileName } from '../../../campaign/failures/failure.ts';
 import { readLegacyCampaign, type LegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
+import { decide } from '../../../campaign/verdict.ts';
 import { printable } from '../../../lib/errors.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
-import { ExitCode } from '../../output/exit-codes.ts';
-import { formatDuration, grouped, label, plural } from '../../output/format.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { formatDuration, grouped, plural } from '../../output/format.ts';
+import { LINE, printRows, verdictRows, type Row } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
 interface StoredFlags {
@@ -27,70 +29,83 @@ export function reportStored(
 ): ExitCode {
   const campaigns = paths.map((path) => readLegacyCampaign(path));
   for (const campaign of campaigns) {
-    printCampaign(terminal, campaign);
-    if (flags.verbose === true) printCounters(terminal, campaign);
-    terminal.out('');
+    const counters = flags.verbose === true ? counterRows(campaign) : [];
+    printRows(terminal, [...campaignRows(campaign), ...counters, [LINE, '']]);
   }
   if (flags.report !== undefined || flags.reporter !== undefined) {
     terminal.err('raft-sim: --report and --reporter are skipped: they need to repeat the runs.');
   }
-  terminal.out(
-    `The campaign cannot be continued: this version has engine semantics ${ENGINE_SEMANTICS}, so the same seeds`,
-  );
-  terminal.out(
-    'give different runs. Nothing was run or changed. Start a new campaign, or finish this one',
-  );
-  terminal.out('with the version that started it.');
-  if (campaigns.some(({ done }) => done.totals.violations + done.failures.length > 0)) {
-    terminal.out(terminal.style('red', 'FAILED: the stored results contain a violation.'));
-    return ExitCode.Violation;
-  }
-  terminal.out(terminal.style('yellow', 'INCOMPLETE: no violation in the stored results.'));
-  return campaigns.some(({ done }) => done.totals.limits > 0) ? ExitCode.Limit : ExitCode.Untested;
+  const sum = (count: (done: LegacyCampaign['done']) => number): number =>
+    campaigns.reduce((all, { done }) => all + count(done), 0);
+  const verdict = decide({
+    runs: sum(({ totals }) => totals.runs),
+    failed: sum(({ totals, failures }) => Math.max(totals.violations, failures.length)),
+    limited: sum(({ totals }) => totals.limits),
+    gaps: ['the current code was not tested'],
+  });
+  printRows(terminal, [
+    [
+      LINE,
+      `The campaign cannot be continued: this version has engine semantics ${ENGINE_SEMANTICS}, so the same seeds give different runs. Nothing was run or changed. Start a new campaign, or finish this one with the version that started it.`,
+    ],
+    ...verdictRows(verdict),
+  ]);
+  return verdict.exitCode;
 }
 
-function printCampaign(terminal: Terminal, campaign: LegacyCampaign): void {
-  const { path, engine, peer, request, ended, done } = campaign;
+function campaignRows({
+  path,
+  engine,
+  peer,
+  request,
+  ended,
+  done,
+}: LegacyCampaign): readonly Row[] {
   const { scenario, peersMin, peersMax, firstSeed, lastSeed, shard } = request;
-  const { totals } = done;
-  const row = (name: string, text: string): void =>
-    terminal.out(label(name) + printable(text, 2_000));
+  const { runs, violations, limits, repeats, simulatedUs, events, ...totals } = done.totals;
   const servers =
     peersMin === peersMax ? plural(peersMin, 'server') : `${peersMin}..${peersMax} servers`;
   const seeds = `${firstSeed}..${lastSeed === MAX_SEED ? '' : lastSeed}`;
-  const first = done.lastSeed - BigInt(totals.runs) + 1n;
-  terminal.out(`Stored results of ${printable(path)}`);
-  row('Engine', `${engine.name} ${engine.version}, engine semantics ${engine.semantics}`);
-  row('Campaign', `scenario ${scenario}, peer ${peer.name}, ${servers}, seeds ${seeds}`);
-  if (shard !== undefined) row('Shard', `${shard.index} of ${shard.count}`);
-  row(
-    'Done',
-    `seeds ${first}..${done.lastSeed} in ${formatDuration(done.elapsedMs)}${ended ? '' : ', then interrupted'}`,
-  );
-  row(
-    'Runs',
-    `${plural(totals.runs, 'run')}, ${plural(totals.violations, 'violation')}, ${grouped(totals.limits)} cut short, ${grouped(totals.repeats)} repeated`,
-  );
-  row(
-    'Simulated',
-    `${formatDuration(totals.simulatedUs / 1_000)} of cluster time, ${plural(totals.events, 'event')}`,
-  );
-  row('Commands', `${grouped(totals.committed)} committed, ${grouped(totals.answered)} answered`);
-  row(
-    'Recovery',
-    `${grouped(totals.recovered)} of ${grouped(totals.judged)} recovered, ${grouped(totals.legitimatelyStuck)} legitimately stuck`,
-  );
-  row('Hash', done.digest.slice(0, 16));
-  for (const { seed, property, kind, hash } of done.failures) {
-    const file = join(dirname(path), failureFileName(property, hash));
-    row('Failure', `${property} (${kind}), seed ${seed}`);
-    row('', existsSync(file) ? file : `${file} is missing`);
-  }
-  if (done.furtherFailures > 0) row('', `and ${plural(done.furtherFailures, 'more failing run')}`);
-  for (const { seed, message } of done.limits) row('Limit', `seed ${seed}: ${message}`);
+  const finished = `seeds ${done.lastSeed - BigInt(runs) + 1n}..${done.lastSeed}`;
+  return [
+    [LINE, `Stored results of ${path}`],
+    ['Engine', `${engine.name} ${engine.version}, engine semantics ${engine.semantics}`],
+    ['Campaign', `scenario ${scenario}, peer ${peer.name}, ${servers}, seeds ${seeds}`],
+    ['Shard', shard && `${shard.index} of ${shard.count}`],
+    [
+      'Done',
+      `${finished} in ${formatDuration(done.elapsedMs)}${ended ? '' : ', then interrupted'}`,
+    ],
+    [
+      'Runs',
+      `${plural(runs, 'run')}, ${plural(violations, 'violation')}, ${grouped(limits)} cut short, ${grouped(repeats)} repeated`,
+    ],
+    [
+      'Simulated',
+      `${formatDuration(simulatedUs / 1_000)} of cluster time, ${plural(events, 'event')}`,
+    ],
+    ['Commands', `${grouped(totals.committed)} committed, ${grouped(totals.answered)} answered`],
+    [
+      'Recovery',
+      `${grouped(totals.recovered)} of ${grouped(totals.judged)} recovered, ${grouped(totals.legitimatelyStuck)} legitimately stuck`,
+    ],
+    ['Hash', done.digest.slice(0, 16)],
+    ...done.failures.flatMap(({ seed, property, kind, hash }): Row[] => {
+      const file = join(dirname(path), failureFileName(property, hash));
+      return [
+        ['Failure', `${property} (${kind}), seed ${seed}`],
+        ['', existsSync(file) ? file : `${file} is missing`],
+      ];
+    }),
+    ['', done.furtherFailures > 0 && `and ${plural(done.furtherFailures, 'more failing run')}`],
+    ...done.limits.map(({ seed, message }): Row => [
+      'Limit',
+      `seed ${seed}: ${printable(message, 2_000)}`,
+    ]),
+  ];
 }
 
-function printCounters(terminal: Terminal, { done }: LegacyCampaign): void {
+function counterRows({ done }: LegacyCampaign): readonly Row[] {
   const { tally, evaluations } = done.totals;
   const faults = Object.entries(tally.faults);
   const tables: Record<string, [string, number][]> = {
@@ -100,9 +115,8 @@ function printCounters(terminal: Terminal, { done }: LegacyCampaign): void {
     'Coverage cells': tally.cells,
     'Invariant checks': Object.entries(evaluations),
   };
-  for (const [title, rows] of Object.entries(tables)) {
-    terminal.out(title);
-    for (const [name, count] of rows)
-      terminal.out(`${grouped(count).padStart(13)}  ${printable(name)}`);
-  }
+  return Object.entries(tables).flatMap(([title, rows]): Row[] => [
+    [LINE, title],
+    ...rows.map(([name, count]): Row => [LINE, `${grouped(count).padStart(13)}  ${name}`]),
+  ]);
 }

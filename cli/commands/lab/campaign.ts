@@ -14,39 +14,29 @@ import {
   type LabTestTotals,
   type Spread,
 } from '../../../campaign/kinds/lab/lab.ts';
-import {
-  labRunRange,
-  labRunAt,
-  labRunCount,
-  type LabSpec,
-} from '../../../campaign/kinds/lab/runs.ts';
+import { labRunCount, type LabSpec } from '../../../campaign/kinds/lab/runs.ts';
 import { LAB_TESTS } from '../../../lab/suite/index.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { nameUnderTest, subjectUnderTest } from '../../../project/config/under-test.ts';
-import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 import {
-  describeProblems,
-  campaignVerdict,
+  determinismRows,
   ENDINGS,
-  verdictExitCode,
-  describeHash,
-  printProblems,
-  printVerdict,
-  describeRepeats,
-  describeSpeed,
-  printCheckSummary,
-  missingProblems,
-  printMissing,
+  missingRow,
+  problemRows,
+  speedRow,
+  subjectRows,
+  type Circumstances,
 } from '../../output/campaign.ts';
 import type { Reporters } from '../../options/reporters.ts';
 import { commandLine, ruleOptions } from '../../output/command-lines.ts';
-import { ExitCode } from '../../output/exit-codes.ts';
-import { formatDuration, grouped, plural, describeRate, label } from '../../output/format.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { formatDuration, grouped, plural, describeRate } from '../../output/format.ts';
+import { ITEM, LINE, printRows, titleRows, verdictRows, type Row } from '../../output/report.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
 import { printLabDetails, printWarnings, replayCommand } from './failure.ts';
-import { toCampaignReport, type LabResults } from './lab-report.ts';
+import { decideLab, labChecks, labReport } from './lab-report.ts';
 
 export interface SeedRangeOptions {
   readonly subject: LabSubject;
@@ -86,48 +76,39 @@ export async function runSeedRange(
       const state = toLabState(outcome);
       writeResult(results, labKind, { peer: subject, request, state });
     }
-    return concludeLab(outcome, reporters, plural(jobs, 'worker'), null);
+    const end = { work: plural(jobs, 'worker'), missing: null, interrupt: watch.interrupt };
+    return concludeLab(outcome, reporters, end);
   });
 }
 
-/**
- * Prints and reports the outcome of a campaign or a merge. `missing` describes the shards that have
- * no result.
- */
-export async function concludeLab(
+/** Prints and reports the outcome of a campaign or a merge. Returns the exit code. */
+export function concludeLab(
   outcome: LabOutcome,
   reporters: Reporters,
-  work: string,
-  missing: string | null,
+  end: Circumstances,
 ): Promise<ExitCode> {
-  const exitCode = printLabSummary(wrapping(reporters.console), outcome, { work, missing });
-  return reporters.conclude(toCampaignReport(toLabResults(outcome, exitCode, missing)), exitCode);
-}
-
-/** Returns the first and last seed, or null if nothing ran or shards are missing. */
-function seedRange({ spec, runs }: LabOutcome, missing: string | null): LabResults['seeds'] {
-  if (runs === 0 || missing !== null) return null;
-  const { first } = labRunRange(spec);
-  const last = labRunAt(spec, first + BigInt(runs) - 1n);
-  return { first: labRunAt(spec, first).seed, last: last.seed };
-}
-
-function toLabResults(outcome: LabOutcome, exitCode: ExitCode, missing: string | null): LabResults {
-  const { tests, runs, failed, limited, repeats, events, hash, failures } = outcome;
-  return {
-    title: headline(outcome),
-    seeds: seedRange(outcome, missing),
-    verdict: exitCode === ExitCode.Untested ? 'untested' : campaignVerdict(outcome, outcome),
-    exitCode,
-    hash,
-    counts: { runs, violations: failed, limits: limited, repeats, events },
-    tests,
-    catalogue: labCheckResults(outcome),
-    failures,
-    furtherFailures: outcome.furtherFailures,
-    problems: [...describeProblems(outcome), ...missingProblems(missing)],
-    elapsedMs: outcome.elapsedMs,
-  };
+  const { spec, runs, seconds, failures, repeats, hash } = outcome;
+  const terminal = wrapping(reporters.console);
+  const verdict = decideLab(outcome, end);
+  const title = headline(outcome);
+  printRows(terminal, [
+    ...titleRows(title),
+    missingRow(end.missing),
+    ...verdictRows(verdict),
+    ...failures.map(({ test, seed, run }): Row => [
+      ITEM,
+      `${test.name}, seed ${seed}: ${run.report.failure}`,
+    ]),
+    ...problemRows(outcome, 'failures', (run) => replayCommand(run, spec.without)),
+    ...subjectRows(subjectUnderTest(), runs > 0 ? labChecks(outcome) : null),
+  ]);
+  if (runs > 0) {
+    printRows(terminal, determinismRows(repeats, hash, outcome));
+    printTable(terminal, outcome.tests);
+    const speed = speedRow(outcome, end.work, { runs }, seconds * 1_000_000);
+    printRows(terminal, [[LINE, ''], speed, ['Continue', nextCommand(outcome)]]);
+  }
+  return reporters.conclude(labReport(outcome, verdict, title, end));
 }
 
 function describe(progress: Progress, elapsedMs: number): string {
@@ -142,65 +123,17 @@ const NAME_WIDTH = 36;
 /** The width of the full table's columns after the name. */
 const WIDE_COLUMNS = 103;
 
-const INCOMPLETE = 'INCOMPLETE: every run passed, but shards are missing';
-
-export function printLabFailure(output: Terminal, report: LabFailureReport): void {
-  const terminal = wrapping(output);
+export function printLabFailure(terminal: Terminal, report: LabFailureReport): void {
   const { test, seed, run } = report;
-  terminal.out('');
-  terminal.out(
-    `${terminal.style('red', `FAILED ${test.name}`)} with seed ${seed}, ${plural(test.servers, 'server')}`,
-  );
-  const failure = printable(run.report.failure ?? '');
-  terminal.out(`${label('Failure')}${terminal.style('bold', failure)}`);
+  printRows(terminal, [
+    ...titleRows(`FAILED ${test.name} with seed ${seed}, ${plural(test.servers, 'server')}`, 'red'),
+    ['Failure', run.report.failure, 'bold'],
+  ]);
   printWarnings(terminal, run.report.warnings);
   printLabDetails(terminal, report);
 }
 
-/** Returns the exit code. */
-function printLabSummary(
-  terminal: Terminal,
-  outcome: LabOutcome,
-  { work, missing }: { readonly work: string; readonly missing: string | null },
-): ExitCode {
-  const { runs, failed, seconds } = outcome;
-  const out = (text: string): void => terminal.out(text);
-  const verdict = campaignVerdict(outcome, outcome);
-  out('');
-  out(terminal.style('bold', headline(outcome)));
-  printMissing(terminal, missing);
-  const isUntested = verdict === 'passed' && missing !== null;
-  if (isUntested) out(`${label('Verdict')}${terminal.style('yellow', INCOMPLETE)}`);
-  else {
-    printVerdict(terminal, verdict, outcome, {
-      same: 'seed',
-      failed: `FAILED: ${plural(failed, 'run')}`,
-      passed: 'every run passed',
-    });
-  }
-  for (const { test, seed, run } of outcome.failures) {
-    out(`    ${test.name}, seed ${seed}: ${printable(run.report.failure ?? '')}`);
-  }
-  printProblems(terminal, outcome, 'failures', (run) => [replayCommand(run, outcome.spec.without)]);
-  if (runs > 0) {
-    printCheckSummary(terminal, labCheckResults(outcome));
-    out(`${label('Repeated')}${describeRepeats(outcome.repeats, outcome)}`);
-    out(`${label('Hash')}${describeHash(outcome.hash, outcome)}`);
-    printTable(terminal, outcome.tests);
-    out('');
-    out(`${label('Speed')}${describeSpeed(outcome, work, { runs }, seconds * 1_000_000)}`);
-    printNext(terminal, outcome);
-  }
-  return isUntested ? ExitCode.Untested : verdictExitCode(verdict, outcome);
-}
-
-/** Empty if some runs are from a version that did not count checks. */
-function labCheckResults({ spec, sums }: LabOutcome): readonly CheckResult[] {
-  if (sums.isUncounted === true) return [];
-  return subjectUnderTest().without(spec.without).checkResults(sums);
-}
-
-export function headline({ spec, runs, endedBy }: LabOutcome): string {
+function headline({ spec, runs, endedBy }: LabOutcome): string {
   const peerFile = nameUnderTest();
   const { tests, shard } = spec;
   const part = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
@@ -208,7 +141,7 @@ export function headline({ spec, runs, endedBy }: LabOutcome): string {
   return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${formatSeeds(spec)}${part}: ${plural(runs, 'run')}${ENDINGS[endedBy]}`;
 }
 
-interface Row {
+interface TableRow {
   readonly name: string;
   readonly counts: readonly string[];
   readonly seconds: readonly string[];
@@ -229,7 +162,7 @@ export function printTable(
   const fullNameWidth = Math.max(NAME_WIDTH, longest + 5);
   const isNarrow = width < fullNameWidth + WIDE_COLUMNS;
   const nameWidth = isNarrow ? NAME_WIDTH : fullNameWidth;
-  const out = (row: Row): void => terminal.out(formatRow(row, nameWidth));
+  const out = (row: TableRow): void => terminal.out(formatRow(row, nameWidth));
   const heads = ['min', 'median', 'max'];
   const counts = ['runs', 'failed'];
   terminal.out('');
@@ -274,7 +207,7 @@ export function printTable(
   }
 }
 
-function formatRow({ name, counts, seconds, rpcs, bytes }: Row, nameWidth: number): string {
+function formatRow({ name, counts, seconds, rpcs, bytes }: TableRow, nameWidth: number): string {
   return [
     name.padEnd(nameWidth),
     formatCells(counts, 8),
@@ -295,15 +228,14 @@ function spread(values: Spread | null, format: (value: number) => string): reado
   return [values.min, values.median, values.max].map((value) => format(value));
 }
 
-/** Prints the command that resumes an interrupted campaign at its first incomplete seed. */
-function printNext(terminal: Terminal, { spec, runs, endedBy }: LabOutcome): void {
+/** The command that resumes an interrupted campaign at its first incomplete seed. */
+function nextCommand({ spec, runs, endedBy }: LabOutcome): string | null {
   const { tests, lastSeed, shard, without = [] } = spec;
   const next = seedAt(spec, BigInt(runs) / BigInt(tests.length));
   // A shard can only be rerun as a whole.
-  if (endedBy !== 'interrupt' || next > lastSeed || shard !== undefined) return;
+  if (endedBy !== 'interrupt' || next > lastSeed || shard !== undefined) return null;
   const isDefault = tests.join() === LAB_TESTS.map(({ name }) => name).join();
   const names = isDefault ? '' : ` ${tests.join(' ')}`;
   const seeds = formatSeeds(spec, { first: next, last: lastSeed });
-  const again = commandLine(`lab${names}${ruleOptions({ without })} --seeds ${seeds}`);
-  terminal.out(`${label('Continue')}${again}`);
+  return commandLine(`lab${names}${ruleOptions({ without })} --seeds ${seeds}`);
 }

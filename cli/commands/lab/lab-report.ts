@@ -1,73 +1,86 @@
-/** Converts the results of lab runs to the report that reporters receive. */
+/** The verdict and the report of lab runs, with one seed or many. */
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
-import { thisEngine } from '../../../project/files/recorded-run.ts';
-import {
-  REPORT_FORMAT,
-  REPORT_VERSION,
-  type CampaignReport,
-  type ReportedFailure,
-} from '../../../project/config/reporter.ts';
-import { originOf, subjectUnderTest } from '../../../project/config/under-test.ts';
+import type { LabOutcome } from '../../../campaign/kinds/lab/lab.ts';
+import { labRunAt, labRunCount, labRunRange } from '../../../campaign/kinds/lab/runs.ts';
+import { decide, type Verdict } from '../../../campaign/verdict.ts';
 import { printable } from '../../../lib/errors.ts';
-import { commandLine, ruleOptions } from '../../output/command-lines.ts';
-import { replayCommand } from './failure.ts';
+import type { CampaignReport, ReportedFailure } from '../../../project/config/reporter.ts';
+import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
+import {
+  commonFields,
+  engineEvidence,
+  subjectRows,
+  type Circumstances,
+} from '../../output/campaign.ts';
+import { plural } from '../../output/format.ts';
+import { replayCommand, runCommand } from './failure.ts';
 
-/** The results that single-seed runs and campaigns have in common. */
-export interface LabResults extends Pick<
-  CampaignReport,
-  'title' | 'verdict' | 'exitCode' | 'hash' | 'furtherFailures' | 'problems' | 'elapsedMs'
-> {
-  readonly seeds: { readonly first: bigint; readonly last: bigint } | null;
-  readonly counts: CampaignReport['counts'];
-  /** How often each test has run. */
-  readonly tests: readonly { readonly test: string; readonly runs: number }[];
-  readonly catalogue: readonly CheckResult[];
-  readonly failures: readonly LabFailureReport[];
+/** The checks are not evidence here, because each test has assertions of its own. */
+export function decideLab(outcome: LabOutcome, end: Omit<Circumstances, 'work'>): Verdict {
+  const { runs, failed, limited, spec } = outcome;
+  const isEmptyShard = spec.shard !== undefined && labRunCount(spec) === 0n;
+  return decide(
+    { ...engineEvidence(outcome, end), runs, failed, limited, isEmptyShard },
+    { input: 'seed', failed: ['FAILED', plural(failed, 'run')], passed: 'every run passed' },
+  );
 }
 
-export function toCampaignReport({ seeds, tests, failures, ...end }: LabResults): CampaignReport {
+/** Empty if some runs are from a version that did not count checks. */
+export function labChecks({ spec, sums }: LabOutcome): readonly CheckResult[] {
+  if (sums.isUncounted === true) return [];
+  return subjectUnderTest().without(spec.without).checkResults(sums);
+}
+
+export function labReport(
+  outcome: LabOutcome,
+  verdict: Verdict,
+  title: string,
+  end: Omit<Circumstances, 'work'>,
+): CampaignReport {
+  const { spec, tests, runs, failed, limited, repeats, events, hash, failures } = outcome;
+  const subject = subjectUnderTest();
+  const catalogue = labChecks(outcome);
+  const seedOfRun = (index: number): string =>
+    String(labRunAt(spec, labRunRange(spec).first + BigInt(index)).seed);
   return {
-    format: REPORT_FORMAT,
-    formatVersion: REPORT_VERSION,
-    engine: thisEngine(),
-    peer: originOf(subjectUnderTest()),
+    ...commonFields(subject, verdict, outcome, subjectRows(subject, catalogue), end),
     scenario: 'lab',
-    seeds: seeds === null ? null : { first: String(seeds.first), last: String(seeds.last) },
-    checks: tests.map(({ test: name, runs }) => ({ name, kind: 'lab', times: runs })),
+    title,
+    seeds:
+      runs > 0 && end.missing === null ? { first: seedOfRun(0), last: seedOfRun(runs - 1) } : null,
+    hash,
+    counts: { runs, violations: failed, limits: limited, repeats, events },
+    checks: tests.map(({ test: name, runs: times, failedSeeds = [] }) => {
+      return { name, kind: 'lab', times, failedSeeds: failedSeeds.map(String) };
+    }),
     unwatched: failures[0]?.run.unwatched ?? [],
+    catalogue,
     excused: null,
-    gaps: [],
-    ...end,
     failures: failures.map((failure) => toReportedFailure(failure)),
+    gaps: [],
   };
 }
 
-function toReportedFailure({
-  test,
-  seed,
-  run,
-  artefact,
-  without = [],
-}: LabFailureReport): ReportedFailure {
+function toReportedFailure(failure: LabFailureReport): ReportedFailure {
+  const { test, seed, run, artefact, without } = failure;
   const { report, events, hash, violation } = run;
-  const { name, catches, servers } = test;
-  const file = commandLine(`lab ${name} --seeds ${seed}${ruleOptions({ without })}`);
+  const id = { test: test.name, seed };
   return {
-    property: name,
+    property: test.name,
     kind: 'lab',
     ...(violation && { brokenCheck: violation.property }),
-    statement: violation?.statement ?? `catches ${catches}`,
+    statement: violation?.statement ?? `catches ${test.catches}`,
     source: violation?.source ?? 'the 6.824 lab',
     message: printable(report.failure ?? ''),
     seed: String(seed),
     regression: null,
-    servers,
+    servers: test.servers,
     events,
     timeUs: Math.round(report.seconds * 1_000_000),
     hash,
     file: artefact,
-    commands: { run: file, replay: replayCommand({ test: name, seed }, without) },
+    commands: { run: runCommand(id, without), replay: replayCommand(id, without) },
     shrunk: null,
   };
 }

@@ -1,6 +1,15 @@
 /** `lab` with one seed: runs the tests in sequence and prints results in the course's format. */
 import { createHash } from 'node:crypto';
-import { labVerdict } from '../../../campaign/kinds/lab/runs.ts';
+import type { LimitNote } from '../../../campaign/engine/kind.ts';
+import { mergedOutcome } from '../../../campaign/journal/campaign-kind.ts';
+import {
+  addLabRuns,
+  labTotalsOf,
+  NO_LAB_RUNS,
+  type LabOutcome,
+} from '../../../campaign/kinds/lab/lab.ts';
+import { labVerdict, tallyOf } from '../../../campaign/kinds/lab/runs.ts';
+import { decide } from '../../../campaign/verdict.ts';
 import {
   triageLabRun,
   NOT_WRITTEN,
@@ -12,15 +21,15 @@ import { toSeed } from '../../../campaign/engine/seeds.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import { formatLabHeading } from '../../../lab/report.ts';
 import type { LabRun } from '../../../lab/run.ts';
-import { ExitCode } from '../../output/exit-codes.ts';
+import { subjectRows } from '../../output/campaign.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
 import { printable } from '../../../lib/errors.ts';
-import { formatDuration, label, plural } from '../../output/format.ts';
-import { printRepeatedFailure, printLabDetails, printWarnings } from './failure.ts';
+import { formatDuration, plural } from '../../output/format.ts';
+import { colourOf, factsOf, printRows } from '../../output/report.ts';
+import { printLabDetails, printWarnings, runCommand } from './failure.ts';
 import type { Reporters } from '../../options/reporters.ts';
-import { toCampaignReport, type LabResults } from './lab-report.ts';
+import { decideLab, labChecks, labReport } from './lab-report.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { addCheckCounts, NO_CHECK_COUNTS } from '../../../sim/check/invariants/catalogue.ts';
-import { summariseChecks } from '../../../record/format/checks.ts';
 
 /** The name and width of each column of a result line. */
 const RESULT_COLUMNS = [
@@ -50,7 +59,11 @@ export async function runSingleSeed(
 ): Promise<ExitCode> {
   const { subject, tests, seed, failures } = options;
   const terminal = wrapping(reporters.console);
-  const totals = new Totals();
+  const spec = { tests: tests.map(({ name }) => name), firstSeed: seed, lastSeed: seed };
+  const digest = createHash('sha256');
+  const limits: LimitNote[] = [];
+  let sums = NO_LAB_RUNS;
+  let totalMs = 0;
   const reports: LabFailureReport[] = [];
   /** The first test that reported each kind of failure. */
   const firstReported = new Map<string, string>();
@@ -60,26 +73,50 @@ export async function runSingleSeed(
     const startMs = performance.now();
     const run = await subject.run(test, { seed: toSeed(seed) });
     const elapsedMs = performance.now() - startMs;
-    totals.add(run, elapsedMs);
+    const finding = { test: test.name, seed, run };
+    totalMs += elapsedMs;
+    digest.update(run.hash);
+    sums = addLabRuns(sums, { totals: [tallyOf(finding)], hashes: [run.hash], repeats: 0 });
     printReport(terminal, run, elapsedMs);
-    if (labVerdict(run) === 'failed') {
-      const report = await triageLabRun(subject, { test: test.name, seed, run }, failures);
-      reports.push(report);
-      const kind = failureKind(run);
-      const first = firstReported.get(kind);
-      if (first === undefined) printLabDetails(terminal, report);
-      else printRepeatedFailure(terminal, report, first);
-      firstReported.set(kind, first ?? test.name);
+    if (labVerdict(run) === 'limit') limits.push({ ...finding, message: run.limit!.message });
+    if (labVerdict(run) !== 'failed') continue;
+    const report = await triageLabRun(subject, finding, failures);
+    reports.push(report);
+    const kind = failureKind(run);
+    const first = firstReported.get(kind);
+    firstReported.set(kind, first ?? test.name);
+    if (first === undefined) printLabDetails(terminal, report);
+    else {
+      printRows(terminal, [
+        ['Same as', `${first} above; for details, run this test alone:`],
+        ['', runCommand(finding, subject.disabled)],
+      ]);
     }
   }
-  const catalogue = subject.checkResults(totals.checks);
-  terminal.out(`Checks: ${printable(summariseChecks(catalogue))}`);
-  totals.print(terminal);
+  const outcome: LabOutcome = {
+    ...mergedOutcome(reports, { furtherFailures: 0, limits, elapsedMs: totalMs }),
+    ...labTotalsOf(spec, sums),
+    spec: { ...spec, without: subject.disabled },
+    sums,
+    // Nothing claims that this hash is reproducible, because only a second run could show that.
+    hash: digest.digest('hex').slice(0, 16),
+  };
+  const { runs, failed, limited, seconds, hash } = outcome;
+  const verdict = decideLab(outcome, { missing: null });
+  const unknown = limited === 0 ? '' : `, ${limited} reached a limit and are inconclusive`;
+  const virtual = `${seconds.toFixed(1)} virtual seconds in ${formatDuration(totalMs)}`;
+  const factor = Math.round((seconds * 1_000) / Math.max(totalMs, 1));
+  const passed = terminal.style(
+    colourOf(verdict.verdict),
+    `${runs - failed - limited} of ${runs} passed`,
+  );
+  for (const [name, text] of factsOf(subjectRows(subject, labChecks(outcome)))) {
+    terminal.out(`${name}: ${printable(text)}`);
+  }
+  terminal.out(`${passed}${unknown}: ${virtual}, ${factor} times faster`);
+  terminal.out(`Hash ${hash}`);
   const title = `Lab, ${plural(tests.length, 'test')}, seed ${seed}`;
-  const ran = tests.map(({ name: test }) => ({ test, runs: 1 }));
-  const seeds = { first: seed, last: seed };
-  const end = { ...totals.facts(), title, seeds, tests: ran, catalogue, failures: reports };
-  return reporters.conclude(toCampaignReport(end), totals.exitCode());
+  return reporters.conclude(labReport(outcome, verdict, title, { missing: null }));
 }
 
 /**
@@ -110,10 +147,12 @@ export async function runTrace(
     const report = { ...NOT_WRITTEN, test, seed, run, without: subject.disabled, lines: [] };
     printLabDetails(wrapping(terminal), report);
   }
-  terminal.out(`${label('Hash')}${run.hash}, in two runs of ${run.events} events`);
-  const totals = new Totals();
-  totals.add(run, elapsedMs);
-  return totals.exitCode();
+  printRows(terminal, [
+    ...subjectRows(subject, null),
+    ['Hash', `${run.hash}, in two runs of ${run.events} events`],
+  ]);
+  const [failed, limited] = [labVerdict(run) === 'failed', labVerdict(run) === 'limit'];
+  return decide({ runs: 1, failed: Number(failed), limited: Number(limited) }).exitCode;
 }
 
 function printColumnNames(terminal: Terminal): void {
@@ -132,57 +171,4 @@ function printReport(terminal: Terminal, { report }: LabRun, elapsedMs: number):
     terminal.out(`      ${terminal.style('bold', printable(line))}`);
   }
   printWarnings(terminal, report.warnings);
-}
-
-class Totals {
-  private readonly counts = { passed: 0, failed: 0, limit: 0 };
-  checks = NO_CHECK_COUNTS;
-  private seconds = 0;
-  private elapsedMs = 0;
-  private readonly digest = createHash('sha256');
-
-  add(run: LabRun, elapsedMs: number): void {
-    this.counts[labVerdict(run)]++;
-    this.checks = addCheckCounts(this.checks, run.checkCounts ?? NO_CHECK_COUNTS);
-    this.seconds += run.report.seconds;
-    this.elapsedMs += elapsedMs;
-    this.digest.update(run.hash);
-  }
-
-  /** Makes no claim that the hash is reproducible, because only a second run could show that. */
-  print(terminal: Terminal): void {
-    const { passed, failed, limit } = this.counts;
-    const all = passed + failed + limit;
-    const virtual = `${this.seconds.toFixed(1)} virtual seconds in ${formatDuration(this.elapsedMs)}`;
-    const factor = Math.round((this.seconds * 1_000) / Math.max(this.elapsedMs, 1));
-    const words = `${passed} of ${all} passed`;
-    const unknown = limit === 0 ? '' : `, ${limit} reached a limit and are inconclusive`;
-    terminal.out(
-      `${terminal.style(passed === all ? 'green' : 'red', words)}${unknown}: ${virtual}, ${factor} times faster`,
-    );
-    terminal.out(`Hash ${this.hash()}`);
-  }
-
-  private hash(): string {
-    return this.digest.copy().digest('hex').slice(0, 16);
-  }
-
-  facts(): Omit<LabResults, 'title' | 'seeds' | 'tests' | 'catalogue' | 'failures'> {
-    const { passed, failed, limit } = this.counts;
-    const verdict = failed > 0 ? 'failed' : limit > 0 ? 'limited' : 'passed';
-    return {
-      verdict,
-      exitCode: this.exitCode(),
-      hash: this.hash(),
-      counts: { runs: passed + failed + limit, violations: failed, limits: limit },
-      furtherFailures: 0,
-      problems: limit === 0 ? [] : [`${plural(limit, 'run')} reached a limit`],
-      elapsedMs: this.elapsedMs,
-    };
-  }
-
-  exitCode(): ExitCode {
-    if (this.counts.failed > 0) return ExitCode.Violation;
-    return this.counts.limit > 0 ? ExitCode.Limit : ExitCode.Pass;
-  }
 }

@@ -1,7 +1,5 @@
 /** `raft-sim merge`: combines shard results into the report that one machine would have printed. */
 import type { Command } from 'commander';
-import { replayRegressions } from '../../../campaign/corpus/round.ts';
-import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import type {
   Merged,
   CampaignKind,
@@ -31,7 +29,7 @@ import { withCheckChoice } from '../../../scenarios/recipes/scenario.ts';
 import { fillHelp } from '../../output/help.ts';
 import { outputDirectory, outputFile } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
-import { describeMissingShards } from '../../output/campaign.ts';
+import { describeMissingShards, type Circumstances } from '../../output/campaign.ts';
 import { toPages } from '../../output/page-code.ts';
 import { reporterOption, Reporters, type ReporterChoice } from '../../options/reporters.ts';
 import { commandLine } from '../../output/command-lines.ts';
@@ -43,11 +41,9 @@ import { withProgress, type Display, type ProgressHost } from '../../output/watc
 import { checkPage } from '../bugs/page.ts';
 import { reportTrials } from '../bugs/report.ts';
 import { checkFiles, reportCoverage } from '../coverage/report.ts';
-import { disabledInSearch } from '../crash-points/crash-points.ts';
 import { concludeCrashSearch, printCrashFailure } from '../crash-points/report.ts';
-import { concludeFuzz, type FuzzConclusion } from '../fuzz/conclude.ts';
+import { conductFuzz, type FuzzCampaign } from '../fuzz/conclude.ts';
 import { loadCorpus, requireCorpus } from '../fuzz/fuzz.ts';
-import { printFailure } from '../fuzz/failure.ts';
 import { reportStored } from '../fuzz/stored.ts';
 import { concludeLab, printLabFailure } from '../lab/campaign.ts';
 
@@ -262,38 +258,27 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
   const scenario = withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {});
   const corpus = loadCorpus(scenario, flags.regressions, spec.rules);
   requireCorpus(corpus, merged.basis['corpus'] ?? '', flags.regressions);
-  const reporters = new Reporters(terminal, flags.reporter);
-  const reports: FailureReport[] = [];
-  const onFailure = (report: FailureReport): void => {
-    watch.pause();
-    printFailure(reporters.console, report);
-    reports.push(report);
-  };
-  const failuresDirectory = merged.state.found[0]?.directory ?? 'failures';
-  const regressions = await replayRegressions(
-    { scenario, regressions: corpus.regressions, maxFailures, failuresDirectory },
-    { ...watch, onFailure },
-  );
-  const isStopped = regressions.error !== null || regressions.failures.length >= maxFailures;
-  const outcome = isStopped ? null : await restore(request, fuzzKind, merged, onFailure);
-  watch.pause();
-  const end: FuzzConclusion = {
+  const campaign: FuzzCampaign = {
+    ...circumstances(merged),
     scenario,
     spec,
-    outcome,
-    regressions,
-    reports,
+    regressions: corpus.regressions,
+    maxFailures,
     earlier: [],
-    directory: failuresDirectory,
-    work: plural(merged.shards, 'shard'),
+    failuresDirectory: merged.state.found[0]?.directory ?? 'failures',
     strict: strict || flags.strict === true,
     verbose: flags.verbose === true,
     shrink: flags.shrink !== false,
-    journal: null,
     pages: toPages(flags),
-    missing: describeMissingShards(merged),
+    seeds: async (_, onFailure) => ({
+      outcome: await restore(request, fuzzKind, merged, onFailure),
+    }),
   };
-  return concludeFuzz(end, reporters, { ...watch, onProgress() {} });
+  return conductFuzz(campaign, new Reporters(terminal, flags.reporter), watch);
+}
+
+function circumstances(merged: Merged<unknown, unknown>): Circumstances {
+  return { work: plural(merged.shards, 'shard'), missing: describeMissingShards(merged) };
 }
 
 async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
@@ -316,12 +301,7 @@ async function mergeLab(request: MergeRequest): Promise<ExitCode> {
   const outcome = await restore(request, labKind, merged, (report) =>
     printLabFailure(reporters.console, report),
   );
-  return concludeLab(
-    outcome,
-    reporters,
-    plural(merged.shards, 'shard'),
-    describeMissingShards(merged),
-  );
+  return concludeLab(outcome, reporters, circumstances(merged));
 }
 
 async function mergeBugs(request: MergeRequest): Promise<ExitCode> {
@@ -333,8 +313,7 @@ async function mergeBugs(request: MergeRequest): Promise<ExitCode> {
     throw usage('--update', `results of ${bugs.join(' ')}`, 'those of all planted bugs');
   }
   return reportTrials(request.terminal, await restore(request, bugsKind, merged), {
-    work: plural(merged.shards, 'shard'),
-    missing: describeMissingShards(merged),
+    ...circumstances(merged),
     json,
     update,
   });
@@ -349,8 +328,7 @@ async function mergeCrashPoints(request: MergeRequest): Promise<ExitCode> {
   );
   return concludeCrashSearch(terminal, search, {
     source,
-    unwatched: disabledInSearch(resolveCrashRun(merged.request)),
-    elapsedMs: search.elapsedMs,
+    peer: resolveCrashRun(merged.request).scenario.peer,
     missing: describeMissingShards(merged),
   });
 }

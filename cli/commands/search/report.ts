@@ -1,20 +1,15 @@
-/** Prints the result of an exhaustive search: its extent and the shortest path to a violation. */
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+/** Reports the result of an exhaustive search: its extent and the shortest path to a violation. */
+import { decide, type Verdict } from '../../../campaign/verdict.ts';
 import { describeDecision } from '../../../record/format/events.ts';
-import { printable } from '../../../lib/errors.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { SearchProgress, SearchResult } from '../../../search/exhaustive/search.ts';
-import {
-  formatDuration,
-  grouped,
-  label,
-  perSecond,
-  plural,
-  shellQuote,
-} from '../../output/format.ts';
-import { printDisabled } from '../../output/violation.ts';
-import type { DisabledCheck } from '../../../sim/check/disabled.ts';
-import { wrapping, type Terminal } from '../../output/terminal.ts';
+import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
+import { subjectRows } from '../../output/campaign.ts';
 import { commandLine } from '../../output/command-lines.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { formatDuration, grouped, perSecond, plural, shellQuote } from '../../output/format.ts';
+import { colourOf, LINE, printRows, titleRows, type Row } from '../../output/report.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 /** The scenario and bounds of a search. */
 export interface SearchBounds {
@@ -25,6 +20,7 @@ export interface SearchBounds {
   readonly proposals: number;
   readonly timeouts: number;
   readonly limit: number;
+  readonly slow?: true;
 }
 
 export interface SearchReport extends SearchBounds {
@@ -33,54 +29,82 @@ export interface SearchReport extends SearchBounds {
   readonly progress: SearchProgress;
   /** The file that holds the failing schedule, or null if there is no violation. */
   readonly path: string | null;
-  readonly unwatched: readonly DisabledCheck[];
+  readonly checks: readonly CheckResult[];
   readonly elapsedMs: number;
 }
 
-export function printSearch(given: Terminal, report: SearchReport): void {
-  const terminal = wrapping(given);
-  const { scenario, result, progress, elapsedMs, crashes, proposals, timeouts } = report;
-  const { states, transitions, levels } = progress;
-  const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
-  const size = scenario.size ?? report.peers;
-  terminal.out('');
-  terminal.out(verdictOf(terminal, report));
-  line('Cluster', `scenario ${scenario.name}, ${plural(size, 'server')}`);
-  line(
-    'Bounds',
-    `at most ${grouped(crashes)} ${crashes === 1 ? 'crash' : 'crashes'}, ${plural(proposals, 'proposal')}, ${plural(timeouts, 'election timeout')}`,
-  );
-  line('States', `${grouped(states)}; by depth: ${levels.map(grouped).join(' ')}`);
-  printDisabled(terminal, report.unwatched);
-  line(
-    'Speed',
-    `${perSecond(states, elapsedMs)} states/s, ${perSecond(transitions, elapsedMs)} moves/s in ${formatDuration(elapsedMs)}`,
-  );
-  if (result?.violation === undefined || report.path === null) return;
-  const { property, statement, source, message } = result.violation;
-  line('Invariant', `${property}: ${printable(statement)} [${printable(source)}]`);
-  line('Violation', terminal.style('bold', printable(message)));
-  line('Decisions', '');
-  result.schedule?.decisions?.forEach((decision, i) => {
-    terminal.out(`  ${String(i + 1).padStart(4)}  ${printable(describeDecision(decision))}`);
+/** Prints the report and returns the exit code. */
+export function concludeSearch(terminal: Terminal, report: SearchReport): ExitCode {
+  const { scenario, result, progress, checks, path, elapsedMs } = report;
+  const { states, transitions, levels, elected, committed } = progress;
+  const verdict = decide({
+    runs: 1,
+    failed: Number(result?.verdict === 'violation'),
+    limited: Number(result?.verdict === 'limit'),
+    isInterrupted: result === null,
+    checks,
+    progress: isProgressDue(report) ? progress : undefined,
   });
-  const replay = commandLine(`replay ${shellQuote(report.path)}`);
-  line('Replay', terminal.style('cyan', replay));
+  const bounds = [
+    plural(report.crashes, 'crash', 'crashes'),
+    plural(report.proposals, 'proposal'),
+    plural(report.timeouts, 'election timeout'),
+  ];
+  const reached = `${elected ? 'a' : 'no'} leader was elected, ${committed ? 'an' : 'no'} entry was committed`;
+  printRows(terminal, [
+    ...titleRows(headline(report, verdict), colourOf(verdict.verdict)),
+    ['Cluster', `scenario ${scenario.name}, ${plural(scenario.size ?? report.peers, 'server')}`],
+    ...subjectRows(scenario.peer, checks),
+    ['Bounds', `at most ${bounds.join(', ')}`],
+    ['States', `${grouped(states)}; by depth: ${levels.map(grouped).join(' ')}`],
+    ['Reached', reached, committed ? undefined : 'yellow'],
+    [
+      'Speed',
+      `${perSecond(states, elapsedMs)} states/s, ${perSecond(transitions, elapsedMs)} moves/s in ${formatDuration(elapsedMs)}`,
+    ],
+    ...(result === null || path === null ? [] : violationRows(result, path)),
+  ]);
+  return verdict.exitCode;
 }
 
-function verdictOf(terminal: Terminal, report: SearchReport): string {
-  const { result, progress, depth, limit } = report;
-  switch (result?.verdict) {
-    case 'violation': {
-      const count = plural(result.schedule?.decisions?.length ?? 0, 'decision');
-      const title = terminal.style('red', `VIOLATION of ${result.violation?.property ?? '?'}`);
-      return `${title} with ${count}; none shorter within the bounds`;
-    }
-    case 'exhausted':
-      return terminal.style('green', `EXHAUSTED: no violation within ${plural(depth, 'decision')}`);
-    case 'limit':
-      return `LIMIT: stopped after ${plural(limit, 'state')}; no violation within ${plural(result.deepest, 'decision')}`;
-    case undefined:
-      return `INTERRUPTED: no violation within ${plural(progress.depth, 'decision')}`;
+/** Whether a search that saw no commit should have, so that it cannot pass. */
+function isProgressDue(report: SearchReport): boolean {
+  const { result, progress, depth, timeouts, proposals, slow } = report;
+  if (result === null || timeouts === 0) return false;
+  // If the states ran out before the depth did, no longer path would get further.
+  const isClosed = progress.levels.length <= depth;
+  if (progress.elected) return isClosed && proposals > 0 && timeouts > 1;
+  // A timeout, and for each other voter of a majority a pre-vote and a vote, each with its reply.
+  const voters = (report.scenario.size ?? report.peers) >> 1;
+  return isClosed || depth >= (1 + 4 * voters) * (slow === true ? 2 : 1) + 2;
+}
+
+function headline({ result, progress, depth, limit }: SearchReport, verdict: Verdict): string {
+  const none = (decisions: number): string =>
+    `no violation within ${plural(decisions, 'decision')}`;
+  if (result === null) return `INTERRUPTED: ${none(progress.depth)}`;
+  if (result.violation !== undefined) {
+    const count = plural(result.schedule!.decisions!.length, 'decision');
+    return `VIOLATION of ${result.violation.property} with ${count}; none shorter within the bounds`;
   }
+  if (result.verdict === 'limit') {
+    return `LIMIT: stopped after ${plural(limit, 'state')}; ${none(result.deepest)}`;
+  }
+  return verdict.verdict === 'passed'
+    ? `EXHAUSTED: ${none(depth)}`
+    : `INCOMPLETE: ${none(depth)}, but ${verdict.reasons.join('; ')}`;
+}
+
+function violationRows({ violation, schedule }: SearchResult, path: string): readonly Row[] {
+  const { property, statement, source, message } = violation!;
+  return [
+    ['Invariant', `${property}: ${statement} [${source}]`],
+    ['Violation', message, 'bold'],
+    ['Decisions', ''],
+    ...schedule!.decisions!.map((decision, i): Row => [
+      LINE,
+      `${String(i + 1).padStart(6)}  ${describeDecision(decision)}`,
+    ]),
+    ['Replay', commandLine(`replay ${shellQuote(path)}`), 'cyan'],
+  ];
 }

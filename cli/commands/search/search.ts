@@ -1,19 +1,17 @@
 /** `raft-sim search`: tries every order of events in a tiny cluster, up to a depth. */
-import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import type { PeerMessage } from '../../../contract/peer.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { ExitCode } from '../../output/exit-codes.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
 import { plainConfig } from '../../../search/exhaustive/options.ts';
 import {
   ExhaustiveSearch,
   type SearchProgress,
   type SearchResult,
 } from '../../../search/exhaustive/search.ts';
-import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import { withRules } from '../../../sim/schedule/config.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { nowMs } from '../../output/progress.ts';
@@ -28,7 +26,7 @@ import {
   type RuleFlags,
 } from '../../options/rules.ts';
 import { campaignScenarioOption } from '../../options/scenario.ts';
-import { printSearch, type SearchBounds } from './report.ts';
+import { concludeSearch, type SearchBounds } from './report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -41,7 +39,8 @@ leader's heartbeats. Servers that have not acted yet are treated as interchangea
 only the peer and its transport, not the faults.
 
 With 3 servers, the number of states roughly triples with each decision and reaches a million at about 12
-decisions. Each state takes about 400 bytes. The exit code is 5 if --limit is reached.
+decisions. Each state takes about 400 bytes. The exit code is 5 if --limit is reached, and 6 if no leader
+was elected or no entry committed although the bounds allow it.
 
 Examples
   ${invocation()} search --depth 9 --timeouts 3
@@ -56,7 +55,6 @@ interface SearchFlags extends SearchBounds, RuleFlags {
   readonly output?: string;
   readonly duplicates?: true;
   readonly snapshots?: true;
-  readonly slow?: true;
   readonly unhurried?: true;
   readonly noop: boolean;
 }
@@ -117,10 +115,8 @@ async function run(terminal: Terminal, flags: SearchFlags): Promise<ExitCode> {
     watch.pause();
     const { result, progress } = search;
     const path = result?.schedule === undefined ? null : write(scenario, result, flags.output);
-    const { unwatched } = rulesFor(toRuleChoice(flags), completePeer(scenario.peer));
-    const elapsedMs = nowMs() - startMs;
-    printSearch(terminal, { ...flags, result, progress, path, unwatched, elapsedMs });
-    return exitCodeOf(result);
+    const end = { result, progress, path, checks: search.checks(), elapsedMs: nowMs() - startMs };
+    return concludeSearch(terminal, { ...flags, ...end });
   });
 }
 
@@ -138,9 +134,4 @@ function write(scenario: Scenario, { schedule }: SearchResult, output: string | 
   const path = output ?? `failures/search-${scenario.name}.json`;
   const file = fileOfRun(scenario.peer, schedule!, recordRun(scenario.peer, schedule!));
   return writeArtefactTo(path, printScheduleFile(file), '--output');
-}
-
-function exitCodeOf(result: SearchResult | null): ExitCode {
-  if (result?.verdict === 'violation') return ExitCode.Violation;
-  return result?.verdict === 'exhausted' ? ExitCode.Pass : ExitCode.Limit;
 }
