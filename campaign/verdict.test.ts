@@ -1,3 +1,4 @@
+import { expect, test } from '@jest/globals';
 import type { CheckResult } from '../sim/check/invariants/catalogue.ts';
 import { decide, evidenceOfRun, type Evidence } from './verdict.ts';
 
