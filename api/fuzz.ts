@@ -22,7 +22,7 @@ import { completePeer } from '../sim/peer/complete-peer.ts';
 import { formatSeed, seedOf, type SeedLike } from '../sim/random/choose.ts';
 import { outcomeOf, runToEnd, type RunOutcome } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
-import { checkOptions, generateSchedule, withScenario, type ScenarioOptions } from './run.ts';
+import { checkOptions, generateSchedule, subjectOf, type ScenarioOptions } from './run.ts';
 import { defaultSizes } from '../scenarios/recipes/sizes.ts';
 
 export interface FuzzOptions extends ScenarioOptions {
@@ -109,9 +109,7 @@ export function fuzz<S, M extends PeerMessage>(
   check.that('shrink', budget, isBudget, 'true, false or an integer of at least 1');
   const shrinkRuns = budget === true ? undefined : Number(budget);
   const seeds = chosenSeeds(options);
-  return withScenario('fuzz', peer, options, (scenario) =>
-    runSeeds(scenario, options, { seeds, maxFailures, shrinkRuns }),
-  );
+  return runSeeds(subjectOf('fuzz', peer, options), options, { seeds, maxFailures, shrinkRuns });
 }
 
 /** Validates `runs` and `seeds`. The result has at least one seed. */

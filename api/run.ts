@@ -2,13 +2,11 @@
 import type { Peer, PeerMessage } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { describeValue, didYouMean, RaftSimError } from '../lib/errors.ts';
-import { scenarioNamed, scenarios, DEFAULT_SCENARIO } from '../scenarios/index.ts';
-import type { Scenario } from '../scenarios/recipes/scenario.ts';
-import { peerUnderTest, testPeer } from '../scenarios/subject.ts';
-import { checkPeer } from '../sim/peer/check-peer.ts';
+import { DEFAULT_SCENARIO } from '../scenarios/index.ts';
+import { resolveSubject, type Subject } from '../scenarios/resolve-subject.ts';
 import { seedOf, type Seed, type SeedLike } from '../sim/random/choose.ts';
 import { runSchedule, type RunResult } from '../sim/run.ts';
-import { withRules, type RuleChoice } from '../sim/schedule/config.ts';
+import type { RuleChoice } from '../sim/schedule/config.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { defaultSize } from '../scenarios/recipes/sizes.ts';
 
@@ -44,10 +42,9 @@ export interface SeedResult extends RunResult {
 export function run<S, M extends PeerMessage>(peer: Peer<S, M>, options: SeedOptions): SeedResult {
   checkOptions('run', options, ['seed']);
   const seed = seedOf(options.seed, 'run');
-  return withScenario('run', peer, options, (scenario) => {
-    const schedule = generateSchedule(scenario, seed, options);
-    return { ...runSchedule(scenario.peer, schedule), schedule };
-  });
+  const subject = subjectOf('run', peer, options);
+  const schedule = generateSchedule(subject, seed, options);
+  return { ...runSchedule(subject.peer, schedule), schedule };
 }
 
 const MAX_SERVERS = 15;
@@ -82,47 +79,16 @@ export function checkOptions(
   }
 }
 
-/**
- * Calls `use` with the chosen scenario while `peer` is the peer under test, as with `--peer`.
- * Scenarios adapt their schedules to that peer, so `use` must finish before it returns.
- */
-export function withScenario<T>(
-  source: string,
-  peer: unknown,
-  { scenario: name = DEFAULT_SCENARIO }: ScenarioOptions,
-  use: (scenario: Scenario) => T,
-): T {
-  const previous = peerUnderTest();
-  testPeer(checkPeer(peer, source, 'peer'));
-  try {
-    const scenario = scenarioNamed(name);
-    const place = { source, path: 'scenario', found: describeValue(name) };
-    if (scenario === undefined) {
-      const names = scenarios.map((each) => each.name);
-      const hint = didYouMean(name, names, 'See raft-sim list.');
-      throw new RaftSimError('E_USAGE', { ...place, expected: 'the name of a scenario', hint });
-    }
-    // Planted bugs and a few other scenarios bring their own peer, and would not test this one.
-    if (scenario.peer !== peerUnderTest() && scenario.peer !== peer) {
-      throw new RaftSimError('E_USAGE', {
-        ...place,
-        expected: 'a scenario that runs the given peer',
-        message: `${source}: scenario ${name} always runs its own peer, not the given one`,
-      });
-    }
-    return use(scenario);
-  } finally {
-    testPeer(previous);
-  }
+/** The subject that the options select. Throws as `resolveSubject` does. */
+export function subjectOf(source: string, peer: unknown, options: ScenarioOptions): Subject {
+  return resolveSubject({ source, peer, scenario: options.scenario, checks: options });
 }
 
-/** The schedule of one seed. Call it inside {@link withScenario}. */
+/** The schedule of one seed. */
 export function generateSchedule(
-  scenario: Scenario,
+  subject: Subject,
   seed: Seed,
-  options: ScenarioOptions,
+  { servers = defaultSize(subject, seed) }: ScenarioOptions,
 ): Schedule {
-  const generated = scenario.draw(seed, options.servers ?? defaultSize(scenario, seed));
-  const config = withRules(generated.config, options);
-  return { scenario: scenario.name, seed, ...generated, config };
+  return { scenario: subject.name, seed, ...subject.draw(seed, servers) };
 }

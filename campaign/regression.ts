@@ -3,26 +3,30 @@ import { fileURLToPath } from 'node:url';
 import type { Peer } from '../contract/peer.ts';
 import type { RunResult } from '../sim/run.ts';
 import { readForAnyPeer, readSchedule } from '../project/files/read-schedule.ts';
-import type { Config } from '../project/config/config.ts';
+import { withStaleness } from '../project/files/stale-schedule.ts';
+import { resolvePeer } from '../scenarios/resolve-subject.ts';
+import { checkConfig, type Config } from '../project/config/config.ts';
 import { transpileExport } from '../project/config/load-peer.ts';
 import { transpile } from '../project/config/transpile.ts';
 import { peerOfConfig, useSetup } from '../project/config/under-test.ts';
-import { peerUnderTest } from '../scenarios/subject.ts';
+import { ownRaft, peerUnderTest } from '../scenarios/subject.ts';
 import { readRegression, runRegression } from './corpus/regressions.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
 
 export interface RegressionReplay extends RunResult {
-  /** `pass`, or a description of the violation or the limit. */
+  /** `pass`, or why not: the violation, the limit, or why the schedule no longer applies. */
   readonly outcome: string;
 }
 
 /**
- * Runs the schedule in `file` against the current code. `tested` is a peer, or a configuration
- * (`raft-sim.config.ts`), whose scenarios and invariants are then registered. The default is the
- * peer of the file's scenario. Decisions that no longer apply are skipped and listed in
- * `inapplicable`.
+ * Runs the schedule in `file` against the current code, with the service that `fuzz` gives it.
+ * `tested` is a peer, or a configuration (`raft-sim.config.ts`), whose scenarios and invariants are
+ * then registered. Without a peer, the file must be one of a built-in peer.
  *
- * Throws RaftSimError if the file is invalid, or if a second run differs from the first.
+ * Decisions that no longer apply are skipped and listed in `inapplicable`. If the schedule then
+ * misses what it was saved for, as after a message is renamed, the verdict is `limit`.
+ *
+ * Throws RaftSimError if the file or `tested` is invalid, or if a second run differs from the first.
  */
 export function replayRegression(file: URL | string, tested?: Peer | Config): RegressionReplay {
   argumentsOf('replayRegression').that(
@@ -31,18 +35,25 @@ export function replayRegression(file: URL | string, tested?: Peer | Config): Re
     typeof file === 'string' || (isObject(file) && 'href' in file),
     'a path or a URL',
   );
-  if (tested !== undefined) argumentsOf('replayRegression').object('tested', tested);
   const path = typeof file === 'string' ? file : fileURLToPath(file);
-  const peer = tested === undefined || isPeer(tested) ? tested : peerOfConfig(tested);
-  const regression = readRegression(path, peer === undefined ? readSchedule : readForAnyPeer);
-  const { result } = runRegression(regression, peer ?? regression.scenario.peer);
+  const given = tested === undefined ? undefined : peerOf(tested);
+  const regression = readRegression(path, given === undefined ? readSchedule : readForAnyPeer);
+  const peer = given ?? regression.scenario.peer;
+  const result = withStaleness(peer, regression.file, runRegression(regression, peer).result);
   return { ...result, outcome: describeOutcome(result) };
+}
+
+function peerOf(tested: Peer | Config): Peer | undefined {
+  const source = 'replayRegression';
+  argumentsOf(source).object('tested', tested);
+  const isPeer = ['init', 'step', 'view'].some((member) => member in tested);
+  return isPeer ? resolvePeer(tested, source) : peerOfConfig(checkConfig(tested, source, 'tested'));
 }
 
 /**
  * Loads lab-style servers as a peer for {@link replayRegression}, and makes them the code under test.
  * `source` is a module, the directory of a solution in Go or, with `isConfig`, a configuration file.
- * `name` selects a module's export.
+ * `name` selects a module's export, and `config` a configuration file to use with a module.
  *
  * Rejects with RaftSimError if the servers cannot be built or loaded.
  */
@@ -51,20 +62,20 @@ export async function loadLabPeer(
   {
     name = 'default',
     isConfig = false,
-  }: { readonly name?: string; readonly isConfig?: boolean } = {},
+    config,
+  }: { readonly name?: string; readonly isConfig?: boolean; readonly config?: URL } = {},
 ): Promise<Peer> {
   const path = source instanceof URL ? fileURLToPath(source) : source;
   argumentsOf('loadLabPeer').text('source', path).text('name', name);
+  const configPath = isConfig ? path : config && fileURLToPath(config);
   await useSetup({
-    config: isConfig ? await transpile(path) : null,
-    isConfigNamed: isConfig,
+    config: configPath === undefined ? null : await transpile(configPath),
+    isConfigNamed: configPath !== undefined,
     peer: isConfig ? null : { ...(await transpileExport(path)), name },
   });
-  return peerUnderTest();
-}
-
-function isPeer(tested: Peer | Config): tested is Peer {
-  return 'step' in tested;
+  const peer = peerUnderTest();
+  // A configuration without a peer must not yield the built-in Raft.
+  return peer === ownRaft ? resolvePeer(undefined, path) : peer;
 }
 
 function describeOutcome({ violation, limit }: RunResult): string {
@@ -72,5 +83,6 @@ function describeOutcome({ violation, limit }: RunResult): string {
     const { property, kind, message } = violation;
     return `violation of ${property} (${kind}): ${message}`;
   }
-  return limit === null ? 'pass' : `unknown, a limit was reached: ${limit.message}`;
+  if (limit === null) return 'pass';
+  return limit.code === 'stale' ? limit.message : `unknown, a limit was reached: ${limit.message}`;
 }

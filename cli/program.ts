@@ -7,6 +7,7 @@ import { COLUMNS } from '../lib/wrap.ts';
 import { BISECT, forGit } from './commands/bisect/exit-code.ts';
 import { helpHeading, loadCommands, type AddCommand } from './commands.ts';
 import { environmentWarnings, addSetupOptions, loadSetupFor } from './options/setup.ts';
+import { usage } from './options/parse.ts';
 import { writesFileToStdout } from './options/output.ts';
 import { printError } from './output/errors.ts';
 import { createTerminal, type Terminal } from './output/terminal.ts';
@@ -39,6 +40,8 @@ Exit codes
   125, 128  'bisect': git should skip this commit, or abort
   130, 143  stopped by SIGINT or SIGTERM, after printing the summary so far`);
 
+const HELP_FLAGS = ['-h', '--help', '-V', '--version'];
+
 /** Runs the command line `args` and returns the exit code. Errors are printed, never thrown. */
 export async function runProgram(
   terminal: Terminal,
@@ -49,18 +52,24 @@ export async function runProgram(
   try {
     const commands = await loadCommands(args[0]);
     // Help must work even if the environment or the configuration file is broken.
-    const asksForHelp = args.some((arg) => /^(-h|--help|-V|--version|help)$/.test(arg));
+    const asksForHelp = args[0] === 'help' || args.some((arg) => HELP_FLAGS.includes(arg));
     if (!asksForHelp) {
       for (const warning of environmentWarnings(environment)) terminal.err(warning);
       await loadSetupFor(args);
     }
     const program = assembleProgram(terminal, commands, (code) => (exitCode = code));
+    // The flag was another option's value, and the command would run without the user's peer.
+    if (asksForHelp) program.hook('preAction', rejectHelpAsValue);
     await program.parseAsync(args, { from: 'user' });
     return exitCode;
   } catch (error) {
     const code = printError(terminal, error);
     return args[0] === BISECT ? forGit(code) : code;
   }
+}
+
+function rejectHelpAsValue(): never {
+  throw usage('the command line', HELP_FLAGS.join(', '), 'none of these as a value');
 }
 
 /** Returns the program with all its commands, for tools that inspect it instead of running it. */

@@ -50,7 +50,7 @@ function checkScenario(scenario: Scenario, source: string): void {
  * A copy of a built-in scenario holds the built-in Raft if it was made before the user's peer was
  * loaded, as in a configuration file. It must run the user's peer, like the original.
  */
-function withPeerUnderTest(name: string): Scenario | undefined {
+function registered(name: string): Scenario | undefined {
   const scenario = registry.get(name);
   const peer = peerUnderTest();
   if (scenario === undefined || peer === ownRaft) return scenario;
@@ -69,9 +69,8 @@ const DRAWN_BY = '@';
 export function scenarioNamed(name: string): Scenario | undefined {
   argumentsOf('scenarioNamed').text('name', name);
   const [base = '', by, more] = name.split(DRAWN_BY);
-  const scenario = withPeerUnderTest(base);
-  if (scenario === undefined || by === undefined || more !== undefined)
-    return withPeerUnderTest(name);
+  const scenario = registered(base);
+  if (scenario === undefined || by === undefined || more !== undefined) return registered(name);
   const strategy = strategyNamed(by);
   return strategy === undefined ? undefined : drawnBy(scenario, strategy);
 }

@@ -1,6 +1,7 @@
 /**
- * The peer under test, which most scenarios without a planted bug run. It is the built-in Raft
- * unless the user supplies a peer. A process tests one peer at a time.
+ * The peer that `Scenario.peer` and `Scenario.draw` see. They take no peer, and custom scenarios
+ * call those of built-in ones, so it cannot be passed as an argument. Other code uses the result of
+ * resolve-subject.ts.
  */
 import type { Peer } from '../contract/peer.ts';
 import { withMembers } from '../lib/with-members.ts';
@@ -19,6 +20,17 @@ export function peerUnderTest(): Peer {
 /** Sets the peer under test for this process. Default: the built-in Raft. */
 export function testPeer(peer?: Peer): void {
   underTest = peer === undefined ? ownRaft : withClients(peer);
+}
+
+/** Calls the synchronous function `use` while `peer` is the peer under test. */
+export function withPeerUnderTest<T>(peer: Peer, use: () => T): T {
+  const previous = underTest;
+  underTest = peer;
+  try {
+    return use();
+  } finally {
+    underTest = previous;
+  }
 }
 
 /**

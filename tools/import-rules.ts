@@ -182,7 +182,16 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   'testkit/conformance': ['contract', 'lib', 'sim/*', 'testkit/property', 'testkit/cluster'],
   // Runs unmodified Rafts in separate realms or processes.
   host: ['contract', 'lib', 'sim/node', 'sim/random'],
-  'testkit/property': ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'project'],
+  'testkit/property': [
+    'contract',
+    'lib',
+    'raft',
+    'sim/*',
+    'record',
+    'search',
+    'scenarios',
+    'project',
+  ],
   cli: [
     'campaign',
     'contract',

@@ -1,5 +1,5 @@
 /** Runs the seeds that `fuzz --peer FILE --scenario NAME` runs, until the first violation. */
-import { generateSchedule, withScenario } from '../../api/run.ts';
+import { generateSchedule, subjectOf } from '../../api/run.ts';
 import type { Peer } from '../../contract/index.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -18,14 +18,13 @@ export interface Search {
 
 /** Searches from seed `first` on, for at most `cap` events. */
 export function firstFailure(peer: Peer, scenario: string, first: number, cap: number): Search {
-  return withScenario('firstFailure', peer, { scenario }, (named) => {
-    let events = 0;
-    for (let seed = first; ; seed++) {
-      const schedule = generateSchedule(named, seedOf(seed), {});
-      const { violation, position } = runToEnd(named.peer, schedule);
-      events += Math.max(1, position);
-      if (events > cap) return { events: cap, failure: null };
-      if (violation !== null) return { events, failure: { seed, schedule, violation } };
-    }
-  });
+  const named = subjectOf('firstFailure', peer, { scenario });
+  let events = 0;
+  for (let seed = first; ; seed++) {
+    const schedule = generateSchedule(named, seedOf(seed), {});
+    const { violation, position } = runToEnd(named.peer, schedule);
+    events += Math.max(1, position);
+    if (events > cap) return { events: cap, failure: null };
+    if (violation !== null) return { events, failure: { seed, schedule, violation } };
+  }
 }

@@ -83,11 +83,14 @@ describe('in a test', () => {
     expect(replayRegression(new URL(`file://${path}`), raft).outcome).toBe('pass');
   });
 
-  test('decisions that no longer apply are skipped', () => {
+  test('a timer that the peer does not have is no pass', () => {
     const path = join(directory, 'x.json');
     writeFileSync(path, text.replace('"timer":"election"', '"timer":"gone"'));
     const { outcome, inapplicable } = replayRegression(path, raft);
-    expect([outcome, inapplicable.length]).toEqual(['pass', 2]);
+    expect([outcome, inapplicable.length]).toEqual([
+      'the schedule no longer applies: the peer has no timer "gone"',
+      2,
+    ]);
   });
 
   test('reaching a limit does not count as a pass', () => {

@@ -9,7 +9,12 @@ import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { scheduleFilesIn, readSchedule } from '../../project/files/read-schedule.ts';
+import { originOf } from '../../project/config/under-test.ts';
+import {
+  scheduleFilesIn,
+  readForAnyPeer,
+  readSchedule,
+} from '../../project/files/read-schedule.ts';
 import type { RecordedRun } from '../../project/files/recorded-run.ts';
 import { replay } from '../failures/replay.ts';
 
@@ -54,23 +59,25 @@ export function readRegression(path: string, read = readSchedule): Regression {
 export function readRegressions(directory: string, optional = false): readonly Regression[] {
   if (optional && !existsSync(directory)) return [];
   return scheduleFilesIn(directory, 'a directory with schedule files').map((path) =>
-    readRegression(path),
+    readRegression(path, readForAnyPeer),
   );
 }
 
 /**
- * The regressions that apply to `scenario`: those recorded with a peer of the same name or, for a
- * planted bug, those recorded in that scenario.
+ * The regressions that apply to `scenario`: for a planted bug, those recorded in that scenario, and
+ * otherwise those recorded with a peer of the same name or from the same module. The built-in Raft
+ * does not replay those of a user's peer.
  */
 export function regressionsFor(
   scenario: Scenario,
   all: readonly Regression[],
 ): readonly Regression[] {
-  return all.filter((each) =>
-    scenario.planted
-      ? each.scenario.name === scenario.name
-      : each.file.peer.name === scenario.peer.name,
-  );
+  const tested = originOf(scenario.peer);
+  return all.filter(({ file: { peer }, scenario: { name } }) => {
+    if (scenario.planted) return name === scenario.name && peer.file === undefined;
+    if (peer.file === undefined) return peer.name === tested.name;
+    return tested.file !== undefined && (peer.name === tested.name || peer.file === tested.file);
+  });
 }
 
 /** The same regression with a campaign's selection of checks. */

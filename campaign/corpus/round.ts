@@ -3,15 +3,14 @@
  * totals and the hash of the seeds must not depend on the corpus.
  */
 import { RaftSimError } from '../../lib/errors.ts';
-import { recordRun } from '../../project/files/recorded-run.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { signatureOf } from '../../sim/check/signature.ts';
+import { symptomOf } from '../../sim/check/signature.ts';
 import type { RunResult } from '../../sim/run.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { toDecisions } from '../../sim/to-decisions.ts';
 import { FailureLog } from '../engine/failure-log.ts';
-import { reportFailure, type FailureReport } from '../failures/failure.ts';
-import { runRegression, type Regression } from './regressions.ts';
+import { confirmFailure, reportFailure, type FailureReport } from '../failures/failure.ts';
+import { rerun } from '../failures/rerun.ts';
+import { Abandoned } from '../watchdog/watchdog.ts';
+import type { Regression } from './regressions.ts';
 
 export interface RegressionRequest {
   readonly scenario: Scenario;
@@ -38,6 +37,8 @@ export interface RegressionTotals {
   readonly limits: number;
   /** Names of schedules that should show a planted bug and do not. */
   readonly blind: readonly string[];
+  /** A sentence for each schedule that passed without reaching what it was saved for. */
+  readonly stale: readonly string[];
 }
 
 export interface RegressionOutcome {
@@ -54,10 +55,11 @@ export const NO_REGRESSIONS: RegressionTotals = {
   violations: 0,
   limits: 0,
   blind: [],
+  stale: [],
 };
 
 /**
- * Replays the regressions in this thread, as they are few and short. A planted bug must show again.
+ * Replays the regressions in a worker, so that one that hangs cannot lose the others. A planted bug must show again.
  * That does not count as a failure, because the seeds have to find the bug by themselves.
  */
 export async function replayRegressions(
@@ -67,22 +69,23 @@ export async function replayRegressions(
   const log = new FailureLog<FailureReport>(maxFailures, (report) => host.onFailure(report));
   let totals = NO_REGRESSIONS;
   for (const regression of regressions) {
-    // Yield, so that signal handlers can run.
-    await new Promise((resolve) => {
-      setImmediate(resolve);
-    });
     if (host.interrupt.aborted || log.error !== null) break;
     try {
-      const { result } = runRegression(regression, scenario.peer);
-      totals = addRegression(totals, scenario, regression, result);
-      const { violation } = result;
-      if (violation === null || scenario.planted) continue;
-      await log.add(signatureOf(violation), () =>
-        investigateRegression(scenario, regression, result, failuresDirectory),
+      const { file, path: source, name } = regression;
+      const subject = { scenario, source, events: regression.decisions.length };
+      const input = { file, source, asksWhyStale: !scenario.planted && !isDisabled(regression) };
+      const { schedule, result, ...more } = await rerun(subject, 'regression', input);
+      totals = addRegression(totals, scenario, regression, result, more);
+      if (result.violation === null || scenario.planted) continue;
+      const run = { schedule, result, source };
+      await log.add(
+        symptomOf(result.violation),
+        () => ({ ...reportFailure(scenario, run, failuresDirectory), regression: name }),
+        (report) => confirmFailure(scenario, report),
       );
     } catch (error) {
       if (!(error instanceof RaftSimError)) throw error;
-      log.error = error;
+      if (!(error instanceof Abandoned)) log.error = error;
     }
   }
   return { totals, failures: log.reports, error: log.error };
@@ -93,45 +96,30 @@ function addRegression(
   { planted }: Scenario,
   regression: Regression,
   result: RunResult,
+  { skipped, stale: why }: { readonly skipped: number; readonly stale: readonly string[] },
 ): RegressionTotals {
-  const { replayed, decisions, inapplicable, violations, limits, blind } = totals;
+  const { replayed, decisions, inapplicable, violations, limits, blind, stale } = totals;
   const isBlind = planted && !breaksAsRecorded(regression, result);
   return {
     replayed: replayed + 1,
     decisions: decisions + regression.decisions.length,
-    inapplicable: inapplicable + result.inapplicable.length,
+    inapplicable: inapplicable + skipped,
     violations: violations + (result.violation !== null && !planted ? 1 : 0),
     limits: limits + (result.verdict === 'limit' ? 1 : 0),
     blind: isBlind ? [...blind, regression.name] : blind,
+    stale: [...stale, ...why.map((reason) => `regression ${regression.name}: ${reason}`)],
   };
+}
+
+/** Whether the campaign's options disable the check that the regression violated. */
+function isDisabled({ file: { schedule, expect } }: Regression): boolean {
+  const { without = [], checks } = schedule.config;
+  return (
+    without.includes(expect?.property ?? '') || (checks !== undefined && expect?.kind === 'local')
+  );
 }
 
 function breaksAsRecorded({ file }: Regression, { violation }: RunResult): boolean {
   if (violation === null) return false;
   return file.expect === null || violation.property === file.expect.property;
-}
-
-/**
- * Builds the report of a regression that failed again with `result`. The file written to
- * `directory` holds the run of the current peer, so all of its decisions apply. Throws RaftSimError
- * E_NONDETERMINISM.
- */
-export function investigateRegression(
-  scenario: Scenario,
-  { path, name, file }: Regression,
-  result: RunResult,
-  directory: string,
-): FailureReport {
-  const recorded: Schedule = { ...file.schedule, scenario: scenario.name };
-  const { schedule } = toDecisions(scenario.peer, recorded);
-  const again = recordRun(scenario.peer, schedule).result;
-  // A peer that mutates its inputs behaves differently during recording, which freezes nothing.
-  const run = isSameFailure(again, result)
-    ? { schedule, result: again, source: path }
-    : { schedule: recorded, result, source: path };
-  return { ...reportFailure(scenario, run, directory), regression: name };
-}
-
-function isSameFailure({ violation: a }: RunResult, { violation: b }: RunResult): boolean {
-  return a !== null && b !== null && signatureOf(a) === signatureOf(b);
 }

@@ -9,10 +9,12 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { printScheduleFile, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import {
+  configUnderTest,
   currentSetup,
   exportUnderTest,
   subjectUnderTest,
 } from '../../project/config/under-test.ts';
+import type { Config } from '../../project/config/config.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 import { regressionTest, testFileName } from './test-file.ts';
@@ -48,6 +50,7 @@ export function saveRegression(request: SaveRequest): SavedRegression {
   const { source, file, scenario, name, directory, force } = request;
   const scheduleName = `${name}.json`;
   const tested = scenario.planted ? null : exportUnderTest();
+  const { config, peer } = currentSetup();
   const testName = testFileName(name, directory, tested);
   const paths = [scheduleName, testName].map((each) => join(directory, each));
   // A killed `save` may have left one of the two files. It is accepted if its text is the same.
@@ -62,10 +65,10 @@ export function saveRegression(request: SaveRequest): SavedRegression {
     scenario: scenario.name,
     planted: scenario.planted,
     tested,
+    config:
+      tested !== null && peer !== null && affectsRuns(configUnderTest()) ? config?.path : undefined,
     lab:
-      tested !== null && subjectUnderTest().peer === null
-        ? { isConfig: currentSetup().peer === null }
-        : undefined,
+      tested !== null && subjectUnderTest().peer === null ? { isConfig: peer === null } : undefined,
     directory,
   });
   const text = printScheduleFile(saved);
@@ -80,6 +83,10 @@ export function saveRegression(request: SaveRequest): SavedRegression {
     file: saved,
     result,
   };
+}
+
+function affectsRuns({ invariants, options, scenarios, strategies }: Config): boolean {
+  return (invariants ?? options ?? scenarios ?? strategies) !== undefined;
 }
 
 const OPTION = '--directory';

@@ -21,6 +21,8 @@ export interface RegressionTest {
   readonly planted: boolean;
   /** The user's module that exports the peer or the configuration; null for a built-in peer. */
   readonly tested: Export | null;
+  /** The path of the configuration file, if `tested` is a peer that was tested with one. */
+  readonly config?: string | undefined;
   /** Present if `tested` gives lab-style servers, which the test cannot simply import. */
   readonly lab?: { readonly isConfig: boolean } | undefined;
   /** The directory of the test. */
@@ -39,14 +41,17 @@ interface Environment {
  * code.
  */
 export function regressionTest(request: RegressionTest): string {
-  const { name, property, planted, tested, lab, directory } = request;
+  const { name, property, planted, tested, config, lab, directory } = request;
   const { helper, raft, runner } = detectEnvironment(directory);
+  const addsConfig = config !== undefined && lab === undefined;
   const imports = [
     ...RUNNERS[runner],
     ...(planted ? [`import { raft } from '${raft}';`] : []),
     `import { ${lab === undefined ? '' : 'loadLabPeer, '}replayRegression } from '${helper}';`,
-    ...(tested === null ? [] : [importStatement(tested, directory, lab)]),
+    ...(addsConfig ? [`import config from ${specifierOf(config, directory)};`] : []),
+    ...(tested === null ? [] : [importStatement(tested, request)]),
   ];
+  const subject = addsConfig ? '{ ...config, peer: tested }' : 'tested';
   const equals = (actual: string, expected: string): string =>
     runner === 'node'
       ? `  assert.equal(${actual}, ${expected});`
@@ -67,7 +72,7 @@ export function regressionTest(request: RegressionTest): string {
       ]
     : guard(
         `${name}: ${property} is not broken again`,
-        tested === null ? 'schedule' : 'schedule, tested',
+        tested === null ? 'schedule' : `schedule, ${subject}`,
       );
   return `${[...headerComment(request), '', ...imports, '', schedule, '', ...tests].join('\n')}\n`;
 }
@@ -75,22 +80,28 @@ export function regressionTest(request: RegressionTest): string {
 /** The import of the peer, or of the configuration that names it. */
 function importStatement(
   { module, name }: Export,
-  directory: string,
-  lab: RegressionTest['lab'],
+  { directory, config, lab }: RegressionTest,
 ): string {
-  const path = relative(realPath(directory), realPath(module.path)).split(sep).join('/');
-  const specifier = path.replace(/^(?!\.)/, './');
+  const specifier = specifierOf(module.path, directory);
   if (lab !== undefined) {
-    const options = lab.isConfig
-      ? ', { isConfig: true }'
-      : name === 'default'
-        ? ''
-        : `, { name: ${literal(name)} }`;
-    return `\nconst tested = await loadLabPeer(new URL(${literal(specifier)}, import.meta.url)${options});`;
+    const url = (path: string): string => `new URL(${path}, import.meta.url)`;
+    const options = [
+      ...(lab.isConfig ? ['isConfig: true'] : []),
+      ...(name === 'default' ? [] : [`name: ${literal(name)}`]),
+      ...(config === undefined ? [] : [`config: ${url(specifierOf(config, directory))}`]),
+    ];
+    const rest = options.length === 0 ? '' : `, { ${options.join(', ')} }`;
+    return `\nconst tested = await loadLabPeer(${url(specifier)}${rest});`;
   }
   const named = /^[\w$]+$/.test(name) ? name : literal(name);
   const binding = name === 'default' ? 'tested' : `{ ${named} as tested }`;
-  return `import ${binding} from ${literal(specifier)};`;
+  return `import ${binding} from ${specifier};`;
+}
+
+/** The literal by which a test in `directory` imports `path`. */
+function specifierOf(path: string, directory: string): string {
+  const steps = relative(realPath(directory), realPath(path)).split(sep).join('/');
+  return literal(steps.replace(/^(?!\.\.\/)/, './'));
 }
 
 const RUNNERS: Readonly<Record<Environment['runner'], readonly string[]>> = {

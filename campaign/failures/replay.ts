@@ -14,7 +14,7 @@ import {
   type ScheduleFile,
 } from '../../sim/schedule/file/schedule-file.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
-import { canonicalCode, originOf } from '../../project/config/under-test.ts';
+import { hasCodeChanged } from '../../project/config/under-test.ts';
 import {
   expectationOf,
   firstDifference,
@@ -106,10 +106,7 @@ export function compare(file: ScheduleFile, run: RecordedRun, source: string): C
   const sameHash = result.hash === expect.hash && result.events === expect.position;
   const recorded = JSON.stringify(inOrder(expect));
   if (JSON.stringify(inOrder(expectationOf(run))) === recorded) return { kind: 'same' };
-  const { code } = originOf(file.peer);
-  const isOtherCode =
-    file.peer.code !== undefined && code !== undefined && code !== canonicalCode(file.peer.code);
-  if (file.schedule.decisions !== undefined || isOtherCode) {
+  if (file.schedule.decisions !== undefined || hasCodeChanged(file.peer)) {
     return { kind: 'changed', outcome: changedOutcome(expect, result), sameSteps: sameHash };
   }
   const where = sameHash

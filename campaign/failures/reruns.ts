@@ -2,20 +2,24 @@
 import type { Peer } from '../../contract/peer.ts';
 import type { PageOptions } from '../../explorer/run-page.ts';
 import { decidedRun, recordRun, type DecidedRun } from '../../project/files/recorded-run.ts';
+import { whyStale } from '../../project/files/stale-schedule.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import type { Conflict } from '../../record/cause/conflict.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { Recording } from '../../record/recording.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { symptomOf } from '../../sim/check/signature.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import type { RunOutcome, RunResult } from '../../sim/run.ts';
 import { withRules } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
+import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { beginRun } from '../watchdog/status.ts';
 import { findDivergence } from './nondeterminism.ts';
+import { replay } from './replay.ts';
 import { shrinkToFile } from './shrink-failure.ts';
 
 const LINES_KEPT = 12;
@@ -31,6 +35,12 @@ interface FailedRun {
 /** A run with frozen values, and the state in which it ended. */
 interface Recorded extends DecidedRun {
   readonly end: { readonly lines: readonly string[]; readonly faultsInEffect: readonly Fault[] };
+}
+
+interface RegressionRequest {
+  readonly file: ScheduleFile;
+  readonly source: string;
+  readonly asksWhyStale: boolean;
 }
 
 export interface PageRequest extends PageOptions {
@@ -55,6 +65,27 @@ export const RERUNS = {
       schedule: toDecisions(peer, schedule).schedule,
       recorded: { result, checkpoints: [] },
     };
+  },
+
+  /**
+   * Replays a schedule of the corpus. If it fails, the returned one has only the decisions that
+   * apply to the current peer. Throws RaftSimError E_NONDETERMINISM.
+   */
+  regression(
+    { peer, name }: Scenario,
+    { file, source, asksWhyStale }: RegressionRequest,
+  ): FailedRun & { readonly skipped: number; readonly stale: readonly string[] } {
+    const schedule = { ...file.schedule, scenario: name };
+    const { result } = replay(peer, schedule, source);
+    const stale = asksWhyStale ? whyStale(peer, file, result) : [];
+    const replayed = { schedule, result, skipped: result.inapplicable.length, stale };
+    if (result.violation === null) return replayed;
+    const decided = toDecisions(peer, schedule).schedule;
+    const again = recordRun(peer, decided).result;
+    // A peer that mutates its inputs behaves differently during recording, which freezes nothing.
+    const isSame =
+      again.violation !== null && symptomOf(again.violation) === symptomOf(result.violation);
+    return isSame ? { ...replayed, schedule: decided, result: again } : replayed;
   },
 
   findDivergence: ({ peer }: Scenario, schedule: Schedule) => findDivergence(peer, schedule),

@@ -16,12 +16,14 @@ import { z } from 'zod';
 import { findDivergence, nondeterminismError } from '../../campaign/failures/nondeterminism.ts';
 import { compare, requireApplicable, type Comparison } from '../../campaign/failures/replay.ts';
 import { isLabRunFile, openLabRun, type OpenedLabRun } from '../../campaign/kinds/lab/open.ts';
-import { describeValue, didYouMean, printable, RaftSimError } from '../../lib/errors.ts';
-import { canonicalCode, configUnderTest, originOf } from '../../project/config/under-test.ts';
+import { printable, RaftSimError } from '../../lib/errors.ts';
+import { configUnderTest, hasCodeChanged } from '../../project/config/under-test.ts';
 import { requireHeap } from '../../project/files/heap.ts';
-import { labRunIsNoSchedule } from '../../project/files/read-schedule.ts';
+import { labRunIsNoSchedule, scenarioOfFile } from '../../project/files/read-schedule.ts';
+import { withRecordedPeer } from '../../project/files/recorded-peer.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
+import { whyStale } from '../../project/files/stale-schedule.ts';
 import { isTrace, parseTrace } from '../../record/exports/trace/parse.ts';
 import type { Trace } from '../../record/exports/trace/trace.ts';
 import { compareTrace, scheduleOfTrace } from '../../record/exports/trace/verify.ts';
@@ -29,7 +31,6 @@ import { describeDecision, sentenceOf } from '../../record/format/events.ts';
 import { formatMicros } from '../../record/format/format.ts';
 import { describeReason } from '../../record/format/notes.ts';
 import { Recording } from '../../record/recording.ts';
-import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { RunResult } from '../../sim/run.ts';
 import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
@@ -85,6 +86,8 @@ export interface FileStatus {
   readonly isStale: boolean;
   /** The E_DIVERGED error, if the run differs although no change of code explains it. */
   readonly divergence: RaftSimError | null;
+  /** Why a pass says nothing about the recorded violation. Only `replay` asks. */
+  readonly stale?: readonly string[];
 }
 
 export interface OpenedRun {
@@ -162,27 +165,15 @@ function rejectLabOptions(target: string, options: RunOptions): void {
 
 /**
  * The schedule of a resolved run. Throws RaftSimError: E_USAGE for a lab run, which has none, and
- * E_UNKNOWN_SCENARIO for a trace of an unknown scenario or of another peer.
+ * as `readSchedule` does for a trace of an unknown scenario or of another peer.
  */
 export function toRunnable(resolved: ResolvedRun): Runnable {
   if (resolved.kind === 'lab') throw labRunIsNoSchedule(resolved.source);
   if (resolved.kind !== 'trace') return resolved;
   const { header } = resolved.trace;
   const name = header.schedule.scenario;
-  const scenario = scenarioNamed(name);
-  if (scenario === undefined || scenario.peer.name !== header.peer.name) {
-    const names = scenarios.map((each) => each.name);
-    throw new RaftSimError('E_UNKNOWN_SCENARIO', {
-      source: resolved.source,
-      path: 'line 1.schedule.scenario',
-      found: describeValue(name),
-      expected: `the name of a scenario with the peer ${describeValue(header.peer.name)}, as shown by raft-sim list`,
-      hint:
-        scenario === undefined
-          ? didYouMean(name, names)
-          : 'Add --peer FILE, the module that exports this peer.',
-    });
-  }
+  const named = scenarioOfFile(name, resolved.source, 'line 1.schedule.scenario');
+  const scenario = withRecordedPeer(named, header.peer, resolved.source);
   const schedule = scheduleOfTrace(header, (seed, peers) => scenario.draw(seed, peers));
   return { scenario, schedule: applyRuleFlags(schedule, resolved.options) };
 }
@@ -272,11 +263,19 @@ export function checkRun(
   // A run that matches its file exactly skipped the same decisions when it was recorded.
   const isSame = comparison.kind === 'same';
   const isStrict = options.command === 'replay' && !options.lenient;
-  if (isStrict && !isSame && !hasCodeChanged(file)) requireApplicable(result, source);
+  if (isStrict && !isSame && !hasCodeChanged(file.peer)) requireApplicable(result, source);
   const { name } = resolved.scenario;
-  const scenario = ` --scenario ${shellQuote(name)} --peers ${file.schedule.config.peers}`;
-  const lines = hasOtherRules ? [OTHER_RULES] : describeComparison(comparison, file, result);
+  // With --peer, a file of a planted bug runs a peer that its scenario would not.
+  const isUsable = scenarioOfFile(name, source).peer === resolved.scenario.peer;
+  const scenario = `${isUsable ? ` --scenario ${shellQuote(name)}` : ''} --peers ${file.schedule.config.peers}`;
+  const stale = options.command === 'replay' ? whyStale(resolved.scenario.peer, file, result) : [];
+  const lines = hasOtherRules
+    ? [OTHER_RULES]
+    : stale.length > 0
+      ? [`NOT reproduced: it recorded ${describeOutcome(file.expect!)}`]
+      : describeComparison(comparison, file, result);
   return {
+    stale,
     rows: [
       ...labelled('File', lines),
       ...describeSkipped(file.schedule, result, options.command === 'replay'),
@@ -343,12 +342,6 @@ function diverged(divergence: RaftSimError): FileStatus {
 
 type Recorded = Pick<ScheduleFile, 'engine' | 'peer' | 'expect'>;
 
-/** False if either digest is unknown, as it is for the built-in peers. */
-function hasCodeChanged({ peer }: Recorded): boolean {
-  const { code } = originOf(peer);
-  return peer.code !== undefined && code !== undefined && code !== canonicalCode(peer.code);
-}
-
 const OTHER_RULES = 'not compared: it was recorded with other invariants enabled';
 
 function describeComparison(comparison: Comparison, file: Recorded, result: RunResult): string[] {
@@ -377,7 +370,7 @@ function describeComparison(comparison: Comparison, file: Recorded, result: RunR
       return [
         `${outcome}: it recorded ${describeOutcome(expect!)}`,
         ...(comparison.outcome === 'other' ? [`the run now ends in ${now}`] : []),
-        hasCodeChanged(file)
+        hasCodeChanged(file.peer)
           ? "the peer's code has changed since the file was written"
           : `the peer, the checks or the file has changed since ${version} recorded it`,
       ];

@@ -1,16 +1,11 @@
 /** The options that select what to run: the scenario, the strategy and the number of servers. */
 import { Option, type Command } from 'commander';
-import {
-  drawnBy as withStrategy,
-  scenarioNamed,
-  scenarios,
-  DEFAULT_SCENARIO,
-} from '../../scenarios/index.ts';
+import { drawnBy as withStrategy, scenarios, DEFAULT_SCENARIO } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { didYouMean } from '../../lib/errors.ts';
 import { allStrategies, strategyNamed } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
-import { invocation } from '../output/format.ts';
+import { subjectNamed } from '../../project/config/under-test.ts';
 import { parsePeerRange, parsePeers, usage, usageError, type PeerRange } from './parse.ts';
 import { labScenario } from '../../project/config/lab-scenario.ts';
 import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
@@ -103,12 +98,5 @@ function parseStrategy(name: string): Strategy {
 }
 
 function parseScenario(name: string): Scenario {
-  const scenario = scenarioNamed(name);
-  if (scenario !== undefined) return scenario;
-  const hint = didYouMean(
-    name,
-    scenarios.map((each) => each.name),
-    `See ${invocation()} list.`,
-  );
-  throw usage('--scenario', name, 'the name of a scenario', hint);
+  return subjectNamed(name);
 }

@@ -8,6 +8,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/watchdog.ts';
 import { printable } from '../../lib/errors.ts';
+import { setProgramPatience } from '../../lib/program-waits.ts';
 import { transpileExport } from '../../project/config/load-peer.ts';
 import { transpile } from '../../project/config/transpile.ts';
 import { configUnderTest, currentSetup, useSetup } from '../../project/config/under-test.ts';
@@ -111,6 +112,7 @@ export function addSetupOptions(program: Command): void {
 function applyConfig(command: Command): void {
   const name = command.name();
   if (name === INIT) return;
+  setProgramPatience(command.getOptionValue('patience') as number | undefined);
   setPatience((command.getOptionValue('patience') as number | undefined) ?? DEFAULT_PATIENCE_MS);
   const config = configUnderTest();
   const folder = dirname(currentSetup().config?.path ?? '.');

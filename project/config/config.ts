@@ -12,8 +12,7 @@ import { registerStrategy } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { registerInvariant } from '../../sim/check/invariants/index.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
-import { resolveOptions } from '../../sim/peer/peer-options.ts';
-import { withMembers } from '../../lib/with-members.ts';
+import { resolvePeer } from '../../scenarios/resolve-subject.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import type { Project } from '../../scenarios/project.ts';
 
@@ -82,15 +81,25 @@ const FIELDS: Readonly<Record<keyof Config, Kind>> = {
 };
 
 /**
- * Validates the default export of a configuration file. Throws RaftSimError E_SCHEMA for the first
+ * Validates a configuration, located by `source` and `at`. Throws RaftSimError E_SCHEMA for the first
  * field that is unknown or has the wrong type.
  */
-export function checkConfig(exported: unknown, source: string): Config {
+export function checkConfig(exported: unknown, source: string, at = 'export default'): Config {
   const fail = (path: string, found: string, expected: string, hint = ''): never => {
     throw new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
   };
   if (typeof exported !== 'object' || exported === null || Array.isArray(exported)) {
-    return fail('export default', describeValue(exported), 'what defineConfig returns');
+    return fail(at, describeValue(exported), 'what defineConfig returns');
+  }
+  // These have no fields, and would pass for an empty configuration.
+  if ('then' in exported || Symbol.iterator in exported) {
+    const isPromise = 'then' in exported;
+    const [found, hint] = isPromise ? ['a promise', 'Is an await missing?'] : ['a collection', ''];
+    return fail(at, found, 'what defineConfig returns', hint);
+  }
+  if ('peer' in exported && exported.peer === undefined) {
+    const hint = 'Check its import. To test the built-in Raft, leave the field out.';
+    return fail('peer', 'undefined', 'a peer', hint);
   }
   const names = Object.keys(FIELDS);
   for (const [name, value] of Object.entries(exported)) {
@@ -108,10 +117,11 @@ function hasKind(kind: Kind, value: unknown): boolean {
   return typeof value === 'object' || (kind === 'a peer' && typeof value === 'function');
 }
 
-/** The project that tests `peer` with a configuration. Throws as {@link withDefaults} does. */
+/** The project that tests `peer` with a configuration. Throws as `resolvePeer` does. */
 export function toProject(config: Config, peer: Peer | undefined): Project {
   const { invariants = [], scenarios = [], strategies = [], options } = config;
-  return { peer: peer && withDefaults(peer, options), invariants, scenarios, strategies };
+  const tested = peer && resolvePeer(peer, 'the configuration', options);
+  return { peer: tested, invariants, scenarios, strategies };
 }
 
 /**
@@ -122,18 +132,4 @@ export function registerAll({ invariants = [], strategies = [], scenarios = [] }
   invariants.forEach(registerInvariant);
   strategies.forEach(registerStrategy);
   scenarios.forEach(registerScenario);
-}
-
-/**
- * Returns the peer with new defaults for its options. Throws RaftSimError E_SCHEMA for an unknown
- * option or a value of the wrong type.
- */
-export function withDefaults(peer: Peer, values: OptionValues = {}): Peer {
-  if (Object.keys(values).length === 0) return peer;
-  const { name, options = {} } = peer;
-  resolveOptions({ name, options }, values);
-  const changed = Object.entries(options).map(([option, spec]) => {
-    return [option, { ...spec, default: values[option] ?? spec.default }] as const;
-  });
-  return withMembers(peer, { options: Object.fromEntries(changed) });
 }

@@ -39,6 +39,8 @@ export interface UserModule {
    * are here, and in a checkout with CRLF.
    */
   readonly formerCodes?: readonly string[];
+  /** The absolute paths of the user's files in the bundle. */
+  readonly sources?: readonly string[];
 }
 
 /** Builds `async` functions on promises that a step can run to completion (see lab/bridge). */
@@ -85,7 +87,12 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
     const sources = Object.keys(metafile.inputs)
       .filter((input) => !input.startsWith(`${SHARED}:`))
       .sort();
-    return { path, url: pathToFileURL(output).href, ...digestSources(dirname(file), sources) };
+    return {
+      path,
+      url: pathToFileURL(output).href,
+      ...digestSources(dirname(file), sources),
+      sources: sources.map((source) => resolve(dirname(file), source)),
+    };
   } catch (error) {
     throw toSyntaxError(path, error);
   }

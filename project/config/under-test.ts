@@ -3,11 +3,18 @@
  * thread sends its {@link Setup} to the workers.
  */
 import type { Peer } from '../../contract/index.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { printable, RaftSimError } from '../../lib/errors.ts';
 import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
-import { peerUnderTest, withClients } from '../../scenarios/subject.ts';
+import { BUILT_IN } from '../../scenarios/built-in.ts';
+import {
+  BUILT_IN_PEER,
+  resolvePeer,
+  resolveSubject,
+  type Subject,
+} from '../../scenarios/resolve-subject.ts';
+import { ownRaft, peerUnderTest } from '../../scenarios/subject.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
-import { checkConfig, registerAll, withDefaults, toProject, type Config } from './config.ts';
+import { checkConfig, registerAll, toProject, type Config } from './config.ts';
 import { labScenario } from './lab-scenario.ts';
 import { pureSubject, type LabSubject } from './lab-subject.ts';
 import { resolveExport, loadModule, loadPeer, toLabSubject, type Export } from './load-peer.ts';
@@ -82,6 +89,30 @@ async function load(next: Setup): Promise<void> {
 }
 
 /**
+ * The subject of a command that runs the scenario `name`. A peer from `--peer` must run. One from
+ * the configuration file gives way to that file's own scenarios and to planted bugs, so that a
+ * project can run the canary. Throws RaftSimError as `resolveSubject` does.
+ */
+export function subjectNamed(name: string, source = '--scenario'): Subject {
+  const peer = peerUnderTest();
+  if (subject === null && Object.keys(config.options ?? {}).length > 0) {
+    throw new RaftSimError('E_SCHEMA', {
+      source: current.config!.path,
+      path: 'options',
+      found: 'options without a peer',
+      expected: 'a peer that has them, in this file or from --peer',
+    });
+  }
+  return resolveSubject({
+    source,
+    peer: peer === ownRaft ? BUILT_IN_PEER : peer,
+    scenario: name,
+    mayBypass: ({ planted, peer: own }) =>
+      current.peer === null && (planted || !BUILT_IN.some((each) => each.peer === own)),
+  });
+}
+
+/**
  * Loads a second peer with the options of the one under test. Throws RaftSimError as `loadPeer`
  * does.
  */
@@ -89,7 +120,7 @@ export async function loadComparisonPeer(exported: Export): Promise<Peer> {
   const other = await loadPeer(exported);
   const setup = { ...EMPTY_SETUP, peer: await resolveExport(exported) };
   const peer = other.peer ?? (await (await import('./lab-bridge.ts')).bridge(other, setup)).peer;
-  return withClients(withDefaults(peer, config.options));
+  return resolvePeer(peer, exported.module.path, config.options);
 }
 
 const A_PURE_PEER = 'a pure peer: load lab-style servers with loadLabPeer';
@@ -97,15 +128,15 @@ const A_PURE_PEER = 'a pure peer: load lab-style servers with loadLabPeer';
 const registered = new WeakSet<Config>();
 
 /**
- * The pure peer of a configuration that the caller imported itself. Also registers the
- * configuration's invariants, strategies and scenarios. Throws RaftSimError.
+ * The pure peer of a configuration that the caller imported itself, if it has one. Also registers
+ * the configuration's invariants, strategies and scenarios. Throws RaftSimError.
  */
-export function peerOfConfig(given: Config): Peer {
+export function peerOfConfig(given: Config): Peer | undefined {
   if (!registered.has(given)) registerAll(given);
   registered.add(given);
-  if (given.peer === undefined) return peerUnderTest();
+  if (given.peer === undefined) return undefined;
   const { peer, name } = toLabSubject(given.peer, 'the configuration', 'peer');
-  if (peer !== null) return withDefaults(peer, given.options);
+  if (peer !== null) return resolvePeer(peer, 'the configuration', given.options);
   throw new RaftSimError('E_USAGE', {
     source: 'the configuration',
     path: 'peer',
@@ -151,6 +182,23 @@ export function originOf({ name }: Pick<Peer, 'name'>): PeerOrigin {
     code: module.code,
     ...subject.solution?.origin,
   };
+}
+
+/** Names a peer in a report: `mine, from peer.ts`, or `raft, built in`. */
+export function describePeer(peer: Pick<Peer, 'name'>): string {
+  const { name, file } = originOf(peer);
+  if (file !== undefined) return printable(`${name}, from ${file}`);
+  const isBuiltIn = BUILT_IN.some((each) => each.peer.name === name);
+  return printable(
+    `${name}, ${isBuiltIn ? 'built in' : `from ${current.config?.path ?? 'a scenario'}`}`,
+  );
+}
+
+/** Whether a file was recorded with other code than runs now. False if that is unknown. */
+export function hasCodeChanged({ name, code }: PeerOrigin): boolean {
+  if (current.peer !== null && subject?.name !== name) return true;
+  const now = originOf({ name }).code;
+  return code !== undefined && now !== undefined && now !== canonicalCode(code);
 }
 
 /** A stored digest, or today's if it is a former digest of a loaded module. */

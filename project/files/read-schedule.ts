@@ -2,20 +2,15 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeValue, didYouMean, RaftSimError, describeSystemError } from '../../lib/errors.ts';
-import { raft } from '../../raft/index.ts';
 import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import {
-  parseScheduleFile,
-  type PeerOrigin,
-  type ScheduleFile,
-} from '../../sim/schedule/file/schedule-file.ts';
+import { parseScheduleFile, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { requireHeap } from './heap.ts';
 import { isLabRun } from './lab-run-file.ts';
 import { unreadable, readTextFile } from './read-text.ts';
+import { withRecordedPeer } from './recorded-peer.ts';
 
-/** A module of this name is loaded with `--config` rather than `--peer`. */
-const CONFIG_FILE = /(?:^|[/\\])raft-sim\.config\.[cm]?[jt]s$/;
+export { otherPeerError } from './recorded-peer.ts';
 
 export interface LoadedSchedule {
   readonly file: ScheduleFile;
@@ -25,13 +20,12 @@ export interface LoadedSchedule {
 /**
  * Throws RaftSimError: E_FILE if the file cannot be read, E_USAGE for a lab run file,
  * E_TOO_LARGE if its decisions do not fit the heap,
- * E_UNKNOWN_SCENARIO, E_SCHEMA if the scenario runs another peer, and the errors of
+ * E_UNKNOWN_SCENARIO, E_SCHEMA if another peer is under test, and the errors of
  * `parseScheduleFile`.
  */
 export function readSchedule(path: string): LoadedSchedule {
-  const loaded = readForAnyPeer(path);
-  requireSamePeer(loaded, path);
-  return loaded;
+  const { file, scenario } = readForAnyPeer(path);
+  return { file, scenario: withRecordedPeer(scenario, file.peer, path) };
 }
 
 /** Like {@link readSchedule}, for callers that supply the peer themselves. */
@@ -40,15 +34,20 @@ export function readForAnyPeer(path: string): LoadedSchedule {
   if (isLabRun(text)) throw labRunIsNoSchedule(path);
   requireHeapForDecisions(text, path);
   const file = parseScheduleFile(text, path);
-  const scenario = scenarioNamed(file.schedule.scenario);
-  if (scenario !== undefined) return { file, scenario };
+  return { file, scenario: scenarioOfFile(file.schedule.scenario, path) };
+}
+
+/** The scenario that `source` names at `path`. Throws RaftSimError E_UNKNOWN_SCENARIO. */
+export function scenarioOfFile(name: string, source: string, path = 'scenario'): Scenario {
+  const scenario = scenarioNamed(name);
+  if (scenario !== undefined) return scenario;
   const names = scenarios.map((each) => each.name);
   throw new RaftSimError('E_UNKNOWN_SCENARIO', {
-    source: path,
-    path: 'scenario',
-    found: describeValue(file.schedule.scenario),
+    source,
+    path,
+    found: describeValue(name),
     expected: 'the name of a scenario, as shown by raft-sim list',
-    hint: didYouMean(file.schedule.scenario, names),
+    hint: didYouMean(name, names),
   });
 }
 
@@ -70,36 +69,6 @@ export function labRunIsNoSchedule(source: string): RaftSimError {
     expected: 'a schedule file',
     message: `${source} is a run of the lab, not a schedule file`,
     hint: 'A test script drives such a run, so it cannot be edited or shrunk. Open it with replay, step, explore or export.',
-  });
-}
-
-function requireSamePeer({ file, scenario }: LoadedSchedule, source: string): void {
-  const { name } = file.peer;
-  if (name === scenario.peer.name) return;
-  const expected = `${describeValue(scenario.peer.name)}, which runs in scenario ${scenario.name}`;
-  throw otherPeerError(file.peer, expected, source, scenario.planted);
-}
-
-/**
- * The error for a file that was recorded with another peer. The hint is omitted for the built-in
- * Raft and its planted bugs, which the user cannot supply.
- */
-export function otherPeerError(
-  { name, file }: PeerOrigin,
-  expected: string,
-  source: string,
-  isPlanted = false,
-): RaftSimError {
-  const option = file !== undefined && CONFIG_FILE.test(file) ? '--config' : '--peer';
-  const isOwn = isPlanted || name === raft.name;
-  return new RaftSimError('E_SCHEMA', {
-    source,
-    path: 'peer.name',
-    found: describeValue(name),
-    expected,
-    hint: isOwn
-      ? ''
-      : `A file never loads code by itself: add ${option} ${file ?? 'FILE'}, the module that exports this peer.`,
   });
 }
 

@@ -7,7 +7,8 @@ const MAX_PENDING = 200_000;
 
 /** Why a run stopped early, other than a violation. */
 export interface LimitReached {
-  readonly code: 'events' | 'zeno' | 'pending';
+  /** `stale`: a saved schedule ended without reaching what it was saved for. */
+  readonly code: 'events' | 'zeno' | 'pending' | 'stale';
   readonly message: string;
 }
 

@@ -4,10 +4,19 @@ import { writeArtefactTo } from '../../project/files/artefact.ts';
 import { scheduleFilesIn } from '../../project/files/read-schedule.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { fileOfRun, recordRun } from '../../project/files/recorded-run.ts';
+import { UNKNOWN_MODULE } from '../../project/files/recorded-peer.ts';
+import { raft } from '../../raft/index.ts';
+import { scenarios } from '../../scenarios/index.ts';
+import { resolvePeer } from '../../scenarios/resolve-subject.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import {
+  parseScheduleFile,
+  printScheduleFile,
+  type PeerOrigin,
+  type ScheduleFile,
+} from '../../sim/schedule/file/schedule-file.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
 
@@ -27,9 +36,18 @@ export function schedulesFrom(source: string | readonly string[]): Schedule[] {
     'a path or a list of paths',
   );
   const paths = typeof source === 'string' ? filesIn(source) : source;
-  return paths.map(
-    (path) => parseScheduleFile(readTextFile(path, 'a schedule file'), path).schedule,
-  );
+  return paths.map((path) => {
+    const file = parseScheduleFile(readTextFile(path, 'a schedule file'), path);
+    files.set(file.schedule, file);
+    return file.schedule;
+  });
+}
+
+const files = new WeakMap<ScheduleLike, ScheduleFile>();
+
+/** The file from which {@link schedulesFrom} read `schedule`, if it did. */
+export function fileOf(schedule: ScheduleLike): ScheduleFile | undefined {
+  return files.get(schedule);
 }
 
 function filesIn(directory: string): string[] {
@@ -59,6 +77,27 @@ function isFile(path: string): boolean {
 export function recordSchedule(path: string, peer: Peer, givenSchedule: ScheduleLike): void {
   argumentsOf('recordSchedule').text('path', path);
   const schedule = scheduleOf(givenSchedule, 'recordSchedule');
-  const text = printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
-  writeArtefactTo(path, text, 'recordSchedule');
+  const { peer: tested, origin } = resolveTested(peer, 'recordSchedule');
+  const file = { ...fileOfRun(tested, schedule, recordRun(tested, schedule)), peer: origin };
+  writeArtefactTo(path, printScheduleFile(file), 'recordSchedule');
+}
+
+/** A peer as the command line would run it, and as its files name it. */
+export interface Tested {
+  readonly peer: Peer;
+  readonly origin: PeerOrigin;
+  /** The name of its scenario, if it has a planted bug. */
+  readonly planted: string | undefined;
+}
+
+/**
+ * `module` is the user's file that exports `given`. A file of a user's peer always names one, so
+ * that it is never replayed with the built-in Raft. Throws RaftSimError E_SCHEMA for an invalid peer.
+ */
+export function resolveTested(given: unknown, source: string, module?: string): Tested {
+  const planted = scenarios.find((each) => each.planted && each.peer === given);
+  const peer = planted?.peer ?? resolvePeer(given, source);
+  const isBuiltIn = planted !== undefined || given === raft;
+  const file = module ?? (isBuiltIn ? undefined : UNKNOWN_MODULE);
+  return { peer, origin: { name: peer.name, ...(file && { file }) }, planted: planted?.name };
 }

@@ -6,15 +6,14 @@ import { argumentsOf } from '../../lib/arguments.ts';
 import { printable } from '../../lib/errors.ts';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
 import { fileOfRun, recordRun } from '../../project/files/recorded-run.ts';
-import { scenarios } from '../../scenarios/index.ts';
-import { withClients } from '../../scenarios/subject.ts';
+import { UNKNOWN_MODULE } from '../../project/files/recorded-peer.ts';
+import { withStaleness } from '../../project/files/stale-schedule.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
 import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
-import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { printScheduleFile, type PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { toDecisions } from '../../sim/to-decisions.ts';
 import {
   paragraph,
   runForTest,
@@ -22,6 +21,7 @@ import {
   type SaveFailure,
   type SimulatedRun,
 } from './failure.ts';
+import { fileOf, resolveTested, type Tested } from './recorded.ts';
 
 /** `checks`, `without` and `with` select checks, on top of what the schedule selects. */
 export interface SimulateOptions extends CheckOptions, RuleChoice {
@@ -37,8 +37,11 @@ export interface SimulateOptions extends CheckOptions, RuleChoice {
 }
 
 /**
- * Runs `schedule` with `peer` to its end or to the first violation, deterministically. A violation
- * is returned, not thrown. Throws RaftSimError for an invalid argument.
+ * Runs `schedule` with `peer` to its end or to the first violation, deterministically, with the
+ * service that `fuzz` gives it. A violation is returned, not thrown. If a failure from
+ * `schedulesFrom` no longer reaches what it was saved for, the verdict is `limit`.
+ *
+ * Throws RaftSimError for an invalid argument.
  */
 export function simulate<S, M extends PeerMessage>(
   peer: Peer<S, M>,
@@ -49,6 +52,7 @@ export function simulate<S, M extends PeerMessage>(
   const { failures = 'failures', peerModule } = options;
   if (failures !== null) check.text('failures', failures);
   if (peerModule !== undefined) check.text('peerModule', peerModule);
+  const tested = resolveTested(peer, 'simulate', peerModule);
   const given = scheduleOf(givenSchedule, 'simulate');
   const config = withRules(given.config, options);
   const schedule = config === given.config ? given : { ...given, config };
@@ -57,9 +61,12 @@ export function simulate<S, M extends PeerMessage>(
     const shared = fileNames.get(givenSchedule);
     const name = shared?.get(peer) ?? `property-${hash.slice(0, 8)}.json`;
     shared?.set(peer, name);
-    return saveFailure(peer, failing, violation, join(failures, name), peerModule);
+    return saveFailure(tested, failing, violation, join(failures, name));
   };
-  return runForTest(peer, schedule, options, save);
+  const result = runForTest(tested.peer, schedule, options, save);
+  // The caller's own selection of checks may leave out the recorded one.
+  const file = schedule === given && !options.invariants ? fileOf(givenSchedule) : undefined;
+  return file === undefined ? result : withStaleness(tested.peer, file, result);
 }
 
 /**
@@ -79,29 +86,22 @@ const SCENARIO = 'portfolio';
 
 /** Writes the file, and returns the lines that name it. An error must not hide the violation. */
 function saveFailure(
-  peer: Peer,
+  tested: Tested,
   failing: Schedule,
   violation: Violation,
   path: string,
-  peerModule: string | undefined,
 ): string[] {
-  const planted = scenarios.find((each) => each.planted && each.peer === peer);
-  // The command line gives a user's peer a default service, so record the run with that.
-  const tested = planted?.peer ?? withClients(peer);
-  const schedule = { ...failing, scenario: planted?.name ?? SCENARIO };
+  const { peer, origin, planted } = tested;
+  const schedule = { ...failing, scenario: planted ?? SCENARIO };
   try {
-    const reproduces = (candidate: Schedule): boolean => {
-      const again = recordRun(tested, candidate).result.violation;
-      return again !== null && signatureOf(again) === signatureOf(violation);
-    };
-    // With another service, clients send other requests. Decisions fix the requests.
-    const exact = reproduces(schedule) ? schedule : toDecisions(peer, schedule).schedule;
-    const canDebug = exact === schedule || reproduces(exact);
-    const [savedPeer, saved] = canDebug ? [tested, exact] : [peer, schedule];
-    const file = fileOfRun(savedPeer, saved, recordRun(savedPeer, saved));
+    const run = recordRun(peer, schedule);
+    const file = { ...fileOfRun(peer, schedule, run), peer: origin };
     writeArtefactTo(path, printScheduleFile(file), 'failures');
     const where = `Saved to ${printable(fromHere(path))}`;
-    if (canDebug) return [where, ...debugCommand(peer, path, peerModule, planted !== undefined)];
+    const again = run.result.violation;
+    if (again !== null && signatureOf(again) === signatureOf(violation)) {
+      return [where, ...debugCommand(origin, path)];
+    }
     const advice =
       'The command line does not reproduce this failure. To repeat it, load the file with ' +
       'schedulesFrom and pass it to simulate with the same options.';
@@ -111,26 +111,20 @@ function saveFailure(
   }
 }
 
-function debugCommand(
-  peer: Peer,
-  path: string,
-  peerModule: string | undefined,
-  isPlanted: boolean,
-): string[] {
+function debugCommand({ name, file }: PeerOrigin, path: string): string[] {
   const program = import.meta.url.endsWith('.ts')
     ? 'npm run -s raft-sim --'
     : 'npx --no -- raft-sim';
   const command = `  ${program} step ${shellWord(path)}`;
   const intro = 'Open it in the debugger:';
-  if (peerModule !== undefined)
-    return [intro, `${command} \\`, `    --peer ${shellWord(peerModule)}`];
-  if (isPlanted) return [intro, command];
+  if (file === undefined) return [intro, command];
+  if (file !== UNKNOWN_MODULE) return [intro, `${command} \\`, `    --peer ${shellWord(file)}`];
   const config = ['ts', 'mts', 'js', 'mjs']
     .map((extension) => `raft-sim.config.${extension}`)
     .find((name) => existsSync(name));
   const condition = config === undefined ? 'Add' : `Unless ${config} names this peer, add`;
   const advice =
-    `${condition} --peer FILE#EXPORT, the module that exports ${JSON.stringify(peer.name)}. ` +
+    `${condition} --peer FILE#EXPORT, the module that exports ${JSON.stringify(name)}. ` +
     'To have it printed here, pass it to simulate as peerModule.';
   return [intro, command, ...paragraph(advice)];
 }

@@ -1,10 +1,9 @@
 /** Opens a file that names a lab run: reruns and records it, and compares it with the file. */
 import type { LabRun } from '../../../lab/run.ts';
 import type { Recording } from '../../../record/recording.ts';
-import { describeValue } from '../../../lib/errors.ts';
 import { compare, type Comparison } from '../../failures/replay.ts';
 import { isLabRun, parseLabRunFile, type LabRunFile } from '../../../project/files/lab-run-file.ts';
-import { otherPeerError } from '../../../project/files/read-schedule.ts';
+import { requireRecordedPeer } from '../../../project/files/recorded-peer.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 
@@ -33,9 +32,7 @@ export function isLabRunFile(target: string): boolean {
 export async function openLabRun(path: string): Promise<OpenedLabRun> {
   const file = parseLabRunFile(readTextFile(path, 'a run of the lab'), path);
   const subject = subjectUnderTest();
-  if (subject.name !== file.peer.name) {
-    throw otherPeerError(file.peer, `${describeValue(subject.name)}, the peer under test`, path);
-  }
+  requireRecordedPeer(file.peer, subject.name, path);
   const { run, recording } = await subject.without(file.without).record(file.test, file.seed);
   const { result, schedule } = recording;
   const comparison = compare({ ...file, schedule }, { result, checkpoints: [] }, path);

@@ -1,15 +1,16 @@
 /** `raft-sim bisect`: reports to `git bisect run` whether a commit has a schedule file's bug. */
 import type { Command } from 'commander';
 import { replay } from '../../../campaign/failures/replay.ts';
+import { decide, evidenceOfRun } from '../../../campaign/verdict.ts';
+import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
-import { readForAnyPeer } from '../../../project/files/read-schedule.ts';
-import { completePeer, type CompletePeer } from '../../../sim/peer/complete-peer.ts';
+import { describePeer } from '../../../project/config/under-test.ts';
+import { readForAnyPeer, readSchedule } from '../../../project/files/read-schedule.ts';
+import { whyStale } from '../../../project/files/stale-schedule.ts';
 import type { RunResult } from '../../../sim/run.ts';
-import type { Decision } from '../../../sim/schedule/decision.ts';
+import type { ScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { fillHelp } from '../../output/help.ts';
-import { resolveRun, toRunnable } from '../../options/open-run.ts';
 import { usageError } from '../../options/parse.ts';
-import { isSeed } from '../../options/target.ts';
 import { commandLine, fileTarget } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
@@ -48,9 +49,8 @@ export function addBisectCommand(
 }
 
 function bisect(terminal: Terminal, path: string): ExitCode {
-  let property: string;
   try {
-    property = readViolatedInvariant(path);
+    requireViolation(path);
   } catch (error) {
     printError(terminal, error);
     // Scenarios and invariants may come from this commit's configuration file.
@@ -59,24 +59,16 @@ function bisect(terminal: Terminal, path: string): ExitCode {
     return isOfCommit ? ExitCode.Skip : ExitCode.Abort;
   }
   // Every commit has other code than the file, so the verdicts below replace the staleness check.
-  const resolved = resolveRun(isSeed(path) ? `./${path}` : path, { command: BISECT });
-  const {
-    scenario: { peer },
-    schedule,
-  } = toRunnable(resolved);
-  const { result } = replay(peer, schedule, path);
-  const { commit, because } = classifyCommit(
-    property,
-    schedule.decisions!,
-    completePeer(peer),
-    result,
-  );
+  const { file, scenario } = readSchedule(path);
+  const { peer } = scenario;
+  const { commit, because } = classifyCommit(peer, file, replay(peer, file.schedule, path).result);
   terminal.out(printable(`${commit}: ${because}`));
+  terminal.out(printable(`peer: ${describePeer(peer)}`));
   return CODES[commit];
 }
 
-/** The invariant whose violation the file recorded. Throws RaftSimError if it is unusable. */
-function readViolatedInvariant(path: string): string {
+/** Throws RaftSimError unless the file records a violation as decisions. */
+function requireViolation(path: string): void {
   const { expect, schedule } = readForAnyPeer(path).file;
   if (expect?.property == null) {
     throw usageError(`${path} records no violation`, {
@@ -85,7 +77,7 @@ function readViolatedInvariant(path: string): string {
       expected: 'a file that records a violation',
     });
   }
-  if (schedule.decisions !== undefined) return expect.property;
+  if (schedule.decisions !== undefined) return;
   const message = `${path} is a timed schedule, but bisect needs a schedule of decisions`;
   const hint = `Other code turns a timed schedule into another run, which may pass by luck. Shrink it first: ${commandLine(`shrink ${fileTarget(path)}`)}`;
   throw usageError(message, {
@@ -103,31 +95,28 @@ export interface BisectVerdict {
 }
 
 /**
- * Classifies a commit by the run of a schedule that once violated `property`.
- *
- * With correct code, the end of the schedule often does not apply: without a second leader, for
- * example, its messages do not exist. So a pass counts as good, unless most decisions are skipped
- * or they name a message kind that the peer lacks.
+ * Classifies a commit by its run of a failure file. A wrong "good" ruins a bisection and a skip costs
+ * little, so a pass also counts as a skip if most decisions do not apply.
  */
 export function classifyCommit(
-  property: string,
-  decisions: readonly Decision[],
-  { declaresKinds, messageKinds }: CompletePeer,
-  { verdict, violation, inapplicable }: RunResult,
+  peer: Peer,
+  file: Pick<ScheduleFile, 'schedule' | 'expect'>,
+  result: RunResult,
 ): BisectVerdict {
+  const property = file.expect!.property!;
+  const { violation, inapplicable } = result;
   if (violation?.property === property)
     return { commit: 'bad', because: `${property} is violated` };
   if (violation !== null)
     return { commit: 'skip', because: `${violation.property} is violated first` };
-  if (verdict === 'limit') return { commit: 'skip', because: 'the run reached a limit' };
-  const kinds = decisions.flatMap((each) => (each.do === 'deliver' ? each.kind : []));
-  const unknown = kinds.find((kind) => !messageKinds.includes(kind));
-  if (declaresKinds && unknown !== undefined) {
-    return { commit: 'skip', because: `the peer has no message ${unknown}` };
-  }
-  const applied = `${decisions.length - inapplicable.length} of ${decisions.length} decisions apply`;
-  if (2 * inapplicable.length > decisions.length)
-    return { commit: 'skip', because: `only ${applied}` };
+  const { length } = file.schedule.decisions!;
+  const applied = `${length - inapplicable.length} of ${length} decisions apply`;
+  const { verdict, reasons } = decide({
+    ...evidenceOfRun(result),
+    stale: whyStale(peer, file, result),
+    gaps: 2 * inapplicable.length > length ? [`only ${applied}`] : [],
+  });
+  if (verdict !== 'passed') return { commit: 'skip', because: reasons[0]! };
   return {
     commit: 'good',
     because: `${property} holds${inapplicable.length === 0 ? '' : `; ${applied}`}`,

@@ -2,20 +2,15 @@ import { expect, test } from '@jest/globals';
 import type { Peer } from '../../../contract/peer.ts';
 import { modernRaft, raft } from '../../../raft/index.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
-import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { runSchedule } from '../../../sim/run.ts';
-import { recordingOfBug } from '../../../test/marked-bugs.ts';
+import { fileOfBug } from '../../../test/marked-bugs.ts';
 import { classifyCommit } from './bisect.ts';
 import { leading } from '../../../test/tier.ts';
 
 function verdict(bug: string, peer: Peer): string {
-  const { schedule, violation } = recordingOfBug(bug);
-  const { commit, because } = classifyCommit(
-    violation!.property,
-    schedule.decisions!,
-    completePeer(peer),
-    runSchedule(peer, schedule),
-  );
+  const { file } = readSchedule(fileOfBug(bug));
+  const { commit, because } = classifyCommit(peer, file, runSchedule(peer, file.schedule));
   return `${commit}: ${because}`;
 }
 
@@ -37,6 +32,6 @@ test('a fix that invalidates the whole schedule looks like another protocol', ()
 });
 
 test('a schedule of another protocol is inconclusive', () => {
-  expect(verdict('pre-vote-counted', raft)).toBe('skip: the peer has no message PreVote');
+  expect(verdict('pre-vote-counted', raft)).toMatch(/^skip: .* no message "PreVote"$/);
   expect(verdict('double-vote', modernRaft)).toBe('skip: only 2 of 6 decisions apply');
 });

@@ -4,9 +4,10 @@ import { conflictOfRun } from '../../../campaign/failures/reruns.ts';
 import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
 import { openLabRun } from '../../../campaign/kinds/lab/open.ts';
 import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
+import { decide, evidenceOfRun, type Verdict } from '../../../campaign/verdict.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
-import { subjectUnderTest } from '../../../project/config/under-test.ts';
+import { describePeer, subjectUnderTest } from '../../../project/config/under-test.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { describeExpected } from '../../../record/format/checks.ts';
 import { formatMicros } from '../../../record/format/format.ts';
@@ -21,7 +22,7 @@ import { usageError, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { printCheckSummary } from '../../output/campaign.ts';
 import { printConflict } from '../../output/violation.ts';
-import { ExitCode } from '../../output/exit-codes.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
 import { invocation, grouped, label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { describeStalledHandler } from '../../servers/code/handler.ts';
@@ -98,11 +99,14 @@ async function replayTarget(
   const inspects = wantsInspector(flags);
   // Under a debugger, the trace is printed by the run that stops, as its events happen.
   const run = replay(peer, schedule, source, inspects ? undefined : sink);
-  const { rows, divergence } = checkRun(resolved, run);
+  const { rows, divergence, stale = [] } = checkRun(resolved, run);
   if (inspects) inspect(terminal, { peer, schedule, source, run }, flags, sink);
   const name = resolved.kind === 'seed' ? `Seed ${resolved.seed}` : printable(source);
   const explain = await explainRun(terminal, peer, schedule, run.result);
-  printResult(terminal, `${name}: ${describeSchedule(schedule)}`, schedule, run.result, explain);
+  const { result } = run;
+  const verdict = decide({ ...evidenceOfRun(result), checks: result.checks, stale });
+  const title = `${name}: ${describeSchedule(schedule)}`;
+  printResult(terminal, { title, peer, schedule, result, verdict }, explain);
   // Verifying the file is the purpose of this command, so --lenient does not excuse a divergence.
   if (divergence !== null) throw divergence;
   for (const row of rows) terminal.out(row);
@@ -111,7 +115,7 @@ async function replayTarget(
     // The seed may come from a release with another default, in which it failed.
     terminal.out(`${label('Note')}a seed from before version 0.4 needs --scenario portfolio`);
   }
-  return exitCodeForRun(run.result);
+  return verdict.exitCode;
 }
 
 async function replayLabRun(
@@ -139,11 +143,12 @@ async function replayLabRun(
   await requireSameRun(subject, { test: test.name, seed }, run, again);
   const { schedule, result } = recording;
   const title = `${printable(path)}: ${test.name}, seed ${seed}`;
-  printResult(terminal, title, schedule, result, () =>
+  const verdict = decide(evidenceOfRun(result));
+  printResult(terminal, { title, peer: subject, schedule, result, verdict }, () =>
     printConflict(terminal, conflictOf(recording)),
   );
   for (const row of checkLabRun(labRun).rows) terminal.out(row);
-  return exitCodeForRun(result);
+  return verdict.exitCode;
 }
 
 /** Prints the events that the flags select, if any. Throws E_USAGE for a reversed range. */
@@ -202,11 +207,17 @@ async function explainRun(
   };
 }
 
+interface Replayed {
+  readonly title: string;
+  readonly peer: Pick<Peer, 'name'>;
+  readonly schedule: Schedule;
+  readonly result: RunResult;
+  readonly verdict: Verdict;
+}
+
 function printResult(
   terminal: Terminal,
-  title: string,
-  schedule: Schedule,
-  result: RunResult,
+  { title, peer, schedule, result, verdict }: Replayed,
   explain: () => void,
 ): void {
   const row = (name: string, text: string): void => terminal.out(`${label(name)}${text}`);
@@ -214,7 +225,8 @@ function printResult(
   const isTimed = schedule.walk === undefined && schedule.decisions === undefined;
   const time = isTimed ? formatMicros(result.simulatedUs) : null;
   terminal.out(terminal.style('bold', title));
-  row('Verdict', describeVerdict(terminal, result));
+  row('Peer', describePeer(peer));
+  row('Verdict', describeVerdict(terminal, result, verdict));
   if (result.violation !== null) {
     const { statement, source, message } = result.violation;
     row('Invariant', `${printable(statement)} [${printable(source)}]`);
@@ -254,20 +266,14 @@ function describeRecovery(
   return printable(`${recovery}${why} (${servers})`);
 }
 
-function describeVerdict(terminal: Terminal, { verdict, violation, limit }: RunResult): string {
+function describeVerdict(
+  terminal: Terminal,
+  { violation, limit }: RunResult,
+  { verdict, summary }: Verdict,
+): string {
   if (violation !== null) {
     return terminal.style('red', `VIOLATION of ${violation.property} (${violation.kind})`);
   }
-  if (verdict === 'limit') {
-    return terminal.style(
-      'yellow',
-      `UNKNOWN: a limit was reached (${printable(limit?.message ?? '')})`,
-    );
-  }
-  return terminal.style('green', 'PASS: no invariant was violated');
-}
-
-function exitCodeForRun({ verdict }: RunResult): ExitCode {
-  if (verdict === 'violation') return ExitCode.Violation;
-  return verdict === 'limit' ? ExitCode.Limit : ExitCode.Pass;
+  const text = limit === null ? summary : `UNKNOWN: a limit was reached (${limit.message})`;
+  return terminal.style(verdict === 'passed' ? 'green' : 'yellow', printable(text));
 }

@@ -8,6 +8,9 @@ import {
   type SaveRequest,
 } from '../../../campaign/corpus/save.ts';
 import { testCommand } from '../../../campaign/corpus/test-file.ts';
+import { decide, evidenceOfRun } from '../../../campaign/verdict.ts';
+import { describePeer } from '../../../project/config/under-test.ts';
+import { whyStale } from '../../../project/files/stale-schedule.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { printable } from '../../../lib/errors.ts';
@@ -98,6 +101,7 @@ function print(terminal: Terminal, name: string, saved: SavedRegression): void {
   const title = `Saved ${name}: ${what}, ${servers}, ${plural(count, 'decision')}`;
   terminal.out(terminal.style('bold', title));
   if (result.violation !== null) prose('Violation', printable(result.violation.message));
+  prose('Peer', describePeer(scenario.peer));
   line('Schedule', printable(schedulePath));
   line('Test', printable(testPath));
   const command = `${testCommand(dirname(testPath))} ${shellQuote(testPath)}`;
@@ -120,7 +124,12 @@ function describeState({ scenario, file, result }: SavedRegression): string {
   if (scenario.planted) {
     return 'the test passes as long as the planted peer breaks it and the correct one does not';
   }
-  if (result.violation === null) return 'the test passes: the bug is fixed already';
+  if (result.violation === null) {
+    const stale = whyStale(scenario.peer, file, result);
+    const { verdict, reasons } = decide({ ...evidenceOfRun(result), stale });
+    if (verdict === 'passed') return 'the test passes: the bug is fixed already';
+    return printable(`the test fails, because ${reasons[0]}`);
+  }
   const other = result.violation.property === file.expect?.property ? '' : ', for another reason';
   return `the test fails${other}, and so does fuzz, until the bug is fixed`;
 }

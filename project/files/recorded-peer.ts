@@ -1,0 +1,85 @@
+/**
+ * Decides whether a stored run may be repeated with the peer under test. A file never loads code,
+ * and many peers are called `raft`, so a name alone must not select one: the run would pass with a
+ * peer that never had the bug.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { basename } from 'node:path';
+import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import { BUILT_IN } from '../../scenarios/built-in.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { peerUnderTest } from '../../scenarios/subject.ts';
+import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
+import { currentSetup, originOf } from '../config/under-test.ts';
+
+/** The `file` of a user's peer that was passed to the library as a value. */
+export const UNKNOWN_MODULE = 'FILE';
+
+/** A module of this name is loaded with `--config` rather than `--peer`. */
+const CONFIG_FILE = /(?:^|[/\\.])config\.[cm]?[jt]s$/;
+
+/**
+ * Returns `scenario` with the peer that repeats a run of `recorded`: that of `--peer`, or else the
+ * recorded one. Throws as {@link requireRecordedPeer} does.
+ */
+export function withRecordedPeer(
+  scenario: Scenario,
+  recorded: PeerOrigin,
+  source: string,
+): Scenario {
+  const peer = peerUnderTest();
+  const isUsers =
+    currentSetup().peer !== null ||
+    (recorded.file !== undefined && BUILT_IN.some((each) => each.peer === scenario.peer));
+  const chosen =
+    isUsers && scenario.peer !== peer ? { ...scenario, peer, planted: false } : scenario;
+  requireRecordedPeer(recorded, chosen.peer.name, source);
+  return chosen;
+}
+
+/**
+ * Throws RaftSimError E_SCHEMA unless the peer called `name` is the recorded one, or `--peer` has
+ * selected it.
+ */
+export function requireRecordedPeer(recorded: PeerOrigin, name: string, source: string): void {
+  if (currentSetup().peer !== null) return;
+  const now = originOf({ name });
+  if (recorded.name === name && isSameModule(recorded, now)) return;
+  throw otherPeerError(recorded, describeOrigin(now), source);
+}
+
+function isSameModule({ file, toolchain }: PeerOrigin, now: PeerOrigin): boolean {
+  if (file === undefined) return true;
+  if (now.file === undefined) return false;
+  // A solution in Go is not among the sources of the configuration that names it.
+  if (file === UNKNOWN_MODULE || (toolchain ?? now.toolchain) !== undefined) return true;
+  const { sources = [] } = currentSetup().config!;
+  // The path is relative to the directory in which the run was recorded.
+  return existsSync(file)
+    ? sources.some((each) => existsSync(each) && realpathSync(each) === realpathSync(file))
+    : sources.some((each) => basename(each) === basename(file));
+}
+
+function describeOrigin({ name, file }: PeerOrigin): string {
+  const module = file === undefined || file === UNKNOWN_MODULE ? '' : ` of ${file}`;
+  return describeValue(name) + module;
+}
+
+/** The error for a file that was recorded with another peer than `expected` describes. */
+export function otherPeerError(
+  recorded: PeerOrigin,
+  expected: string,
+  source: string,
+): RaftSimError {
+  const { file = UNKNOWN_MODULE } = recorded;
+  const option = CONFIG_FILE.test(file) ? '--config' : '--peer';
+  const found = describeOrigin(recorded);
+  return new RaftSimError('E_SCHEMA', {
+    source,
+    path: 'peer.name',
+    found,
+    expected,
+    message: `${source} was recorded with the peer ${found}, which is not under test`,
+    hint: `A file never loads code by itself: add ${option} ${file}, the module that exports this peer.`,
+  });
+}

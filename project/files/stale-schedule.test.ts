@@ -1,0 +1,74 @@
+import { expect, test } from '@jest/globals';
+import { replayRegression } from '../../campaign/regression.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
+import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
+import { fileOfBug } from '../../test/marked-bugs.ts';
+import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.ts';
+import { leading } from '../../test/tier.ts';
+import { expectSafe, schedulesFrom } from '../../testkit/property/index.ts';
+import { readSchedule } from './read-schedule.ts';
+
+const outcome = (bug: string, peer: Peer) => replayRegression(fileOfBug(bug), peer).outcome;
+
+test.each(leading(PLANTED_BUGS, 4))(
+  '$name fails with the bug and passes without',
+  ({ name, peer }) => {
+    expect(outcome(name, peer)).toMatch(/^violation/);
+    expect(outcome(name, peer.options === undefined ? raft : modernRaft)).toBe('pass');
+  },
+);
+
+test.each(leading(PLANTED_BUGS, 1, 3))('$name does not pass after a renaming', ({ name, peer }) => {
+  const { decisions } = readSchedule(fileOfBug(name)).file.schedule;
+  const kinds = new Set(decisions!.flatMap((each) => (each.do === 'deliver' ? each.kind : [])));
+  const timers = new Set(decisions!.flatMap((each) => (each.do === 'timeout' ? each.timer : [])));
+  const renamed = [
+    withRenamedMessages(peer),
+    ...[...kinds].map((kind) => withRenamedMessages(peer, kind)),
+    ...[...timers].map((timer) => withRenamedTimer(peer, timer)),
+  ];
+  for (const each of renamed) expect(outcome(name, each)).toMatch(/^violation|no longer applies/);
+});
+
+const doubleVote = createRaftPeer({ mayVoteFor: () => true });
+
+test('the outcome names what was renamed', () => {
+  expect(outcome('double-vote', withRenamedTimer(doubleVote, 'election'))).toBe(
+    'the schedule no longer applies: the peer has no timer "election"',
+  );
+  expect(outcome('double-vote', withRenamedMessages(doubleVote))).toMatch(/no message "Request/);
+});
+
+/** Campaigns only at every second election timeout, so the saved timeouts start no election. */
+function hesitant(peer: Peer<any>): Peer<any> {
+  return {
+    ...peer,
+    step(config, state, input) {
+      if (input.type !== 'timer' || input.timer !== 'election')
+        return peer.step(config, state, input);
+      if (state.hasWaited) return peer.step(config, { ...state, hasWaited: false }, input);
+      const again = { type: 'setTimer', timer: 'election', minUs: 1_000, maxUs: 2_000 } as const;
+      return { state: { ...state, hasWaited: true }, effects: [again] };
+    },
+  };
+}
+
+test('new steps that make the schedule miss the bug are added to it', () => {
+  expect(outcome('double-vote', hesitant(doubleVote))).toMatch(/other steps, and still violates/);
+  expect(outcome('double-vote', hesitant(raft))).toBe('pass');
+});
+
+test('a check that the peer no longer allows cannot pass', () => {
+  const { claims: _, ...mute } = createRaftPeer({});
+  const file = 'scenarios/regressions/two-votes-in-a-term.json';
+  expect(replayRegression(file, mute as Peer).outcome).toMatch(
+    /Vote Once is (not applicable|disabled)/,
+  );
+});
+
+test('a saved example of a property cannot pass by missing its bug', () => {
+  const [schedule] = schedulesFrom(fileOfBug('double-vote'));
+  expect(() => expectSafe(withRenamedMessages(doubleVote), schedule!)).toThrow('no longer applies');
+  expect(() => expectSafe(raft, schedule!)).not.toThrow();
+});

@@ -1,0 +1,187 @@
+/**
+ * Decides whether a schedule that once failed, and now passes, still tests what it was saved for.
+ *
+ * A real fix skips decisions too: without a second leader, its messages do not exist. So the share
+ * of skipped decisions says nothing. A pass counts unless there is a specific reason to doubt it.
+ * Only fields that every version of the format has are used.
+ */
+import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import { describeValue } from '../../lib/errors.ts';
+import { describeReason } from '../../record/format/notes.ts';
+import { drawAdaptive } from '../../scenarios/adaptive.ts';
+import type { Simulation } from '../../sim/engine/simulation.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { runToEnd, type RunResult } from '../../sim/run.ts';
+import { withRules } from '../../sim/schedule/config.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
+import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
+import type { Observer } from '../../sim/world/observer.ts';
+
+type Run = Simulation<unknown, PeerMessage>;
+
+/** The most generated runs in which to look for a name, and for the recorded violation. */
+const NAME_PROBES = 60;
+const VIOLATION_PROBES = 20;
+
+/** The most runs to spend on adapting a schedule, and the most rounds to insert in one place. */
+const MAX_ADAPTING_RUNS = 120;
+const MAX_ROUNDS = 4;
+
+/**
+ * Says why `result`, a run of `schedule` with `peer`, says nothing about the recorded violation.
+ * Empty if it does, if it is no pass, or if the file records no violation. Deterministic.
+ */
+export function whyStale(
+  peer: Peer,
+  file: Pick<ScheduleFile, 'schedule' | 'expect'>,
+  result: RunResult,
+): readonly string[] {
+  const reason = findReason(peer, file, result);
+  return reason === null ? [] : [`the schedule no longer applies: ${reason}`];
+}
+
+/** For library results, whose `verdict` must not be `pass` if {@link whyStale} has a reason. */
+export function withStaleness<R extends RunResult>(
+  peer: Peer,
+  file: Pick<ScheduleFile, 'schedule' | 'expect'>,
+  result: R,
+): R {
+  const [message] = whyStale(peer, file, result);
+  if (message === undefined) return result;
+  return Object.assign(result, { verdict: 'limit', limit: { code: 'stale', message } } as const);
+}
+
+function findReason(
+  peer: Peer,
+  { schedule, expect }: Pick<ScheduleFile, 'schedule' | 'expect'>,
+  { verdict, checks, inapplicable }: RunResult,
+): string | null {
+  if (verdict !== 'pass' || expect?.property == null) return null;
+  const { property } = expect;
+  const status = checks?.find(({ name }) => name === property)?.status;
+  if (status === undefined) return `${property} is not registered; load its configuration`;
+  if (status === 'disabled' || status === 'not applicable') return `${property} is ${status}`;
+  const unhandled = inapplicable.find(({ reason }) => reason.code === 'not-handled');
+  if (unhandled !== undefined) return describeReason(unhandled.reason);
+  const unused = findUnusedName(
+    peer,
+    schedule,
+    inapplicable.map(({ decision }) => decision),
+  );
+  if (unused !== null) return `the peer has no ${unused}`;
+  if (inapplicable.length === 0) return null;
+  if (failsWhenAdapted(peer, schedule, property)) {
+    return `the peer takes other steps, and still violates ${property} when they are added`;
+  }
+  if (2 * inapplicable.length <= schedule.decisions!.length) return null;
+  for (const probe of probes(peer, schedule, VIOLATION_PROBES)) {
+    if (runToEnd(peer, probe).violation?.property !== property) continue;
+    return `most decisions are skipped, and other runs still violate ${property}`;
+  }
+  return null;
+}
+
+/** Generates runs with the options and the checks of `schedule`. */
+function* probes(peer: Peer, { scenario, config }: Schedule, count: number): Generator<Schedule> {
+  const { options, peers } = config;
+  for (let low = 1; low <= count; low++) {
+    const seed = { high: 0, low };
+    const drawn = drawAdaptive(peer, seed, Math.max(3, peers));
+    const checked = withRules({ ...drawn.config, ...(options && { options }) }, config);
+    yield { ...drawn, scenario, seed, config: checked };
+  }
+}
+
+/** For example `timer "election"`. Null for a decision that does not depend on the peer's names. */
+function nameOf(decision: Decision): string | null {
+  if (decision.do === 'timeout') return `timer ${describeValue(decision.timer)}`;
+  return decision.do === 'deliver' ? `message ${describeValue(decision.kind)}` : null;
+}
+
+/**
+ * A message or timer of `skipped` that the peer uses neither in this schedule nor in generated runs.
+ * Its declarations are not enough, because they are optional and may list old names.
+ */
+function findUnusedName(
+  peer: Peer,
+  schedule: Schedule,
+  skipped: readonly Decision[],
+): string | null {
+  const { declaresKinds, messageKinds } = completePeer(peer);
+  const undeclared = skipped.find(
+    (each) => each.do === 'deliver' && !messageKinds.includes(each.kind),
+  );
+  if (declaresKinds && undeclared !== undefined) return nameOf(undeclared);
+  const unused = new Set(skipped.flatMap((each) => nameOf(each) ?? []));
+  const observer: Observer = {
+    onEvent() {},
+    onSend: ({ kind }) => void unused.delete(`message ${describeValue(messageKinds[kind])}`),
+    onStep({ effects }) {
+      for (const effect of effects) {
+        if (effect.type === 'setTimer') unused.delete(`timer ${describeValue(effect.timer)}`);
+      }
+    },
+  };
+  if (unused.size > 0) runToEnd(peer, schedule, { observer });
+  for (const probe of probes(peer, schedule, NAME_PROBES)) {
+    if (unused.size === 0) break;
+    runToEnd(peer, probe, { observer });
+  }
+  return [...unused][0] ?? null;
+}
+
+/**
+ * Whether `property` is violated once the schedule makes room for new steps of the peer, such as a
+ * pre-vote or a second write. Any schedule is valid, so this cannot blame a correct peer. It ends at
+ * the first skipped decision that no insertion helps, which is where a fix takes effect.
+ */
+function failsWhenAdapted(peer: Peer, schedule: Schedule, property: string): boolean {
+  const known = new Set(schedule.decisions!.map(nameOf));
+  const heals = schedule.config.healAtUs < schedule.config.durationUs;
+  let runs = 0;
+  const run = (decisions: readonly Decision[], toEnd: boolean): Run => {
+    runs++;
+    return runToEnd(peer, withDecisions(schedule, decisions, heals && toEnd));
+  };
+  let decisions = schedule.decisions!;
+  for (let rounds = 0, stuck: Decision | null = null; runs < MAX_ADAPTING_RUNS; rounds++) {
+    const whole = run(decisions, true);
+    if (whole.violation !== null) return whole.violation.property === property;
+    // A write that the peer no longer makes cannot hold up later decisions.
+    const skipped = decisionsOf(whole)!.inapplicable.find(({ decision }) => nameOf(decision));
+    if (skipped === undefined) return false;
+    if (skipped.decision !== stuck) [stuck, rounds] = [skipped.decision, 0];
+    const before = decisions.slice(0, skipped.at);
+    const longer = rounds < MAX_ROUNDS ? extend(before, run(before, false), stuck, known) : null;
+    if (longer === null) return false;
+    decisions = [...longer, ...decisions.slice(skipped.at)];
+  }
+  return false;
+}
+
+/**
+ * Adds to `decisions`, which led to `run`, a step that may enable `wanted`: a write, messages or a
+ * timer that are not among the `known` names, or else the server's last timeout once more.
+ */
+function extend(
+  decisions: readonly Decision[],
+  run: Run,
+  wanted: Decision,
+  known: ReadonlySet<string | null>,
+): readonly Decision[] | null {
+  const isNew = (each: Decision): boolean => !known.has(nameOf(each));
+  const node = wanted.do === 'deliver' ? wanted.from : wanted.node;
+  const { timers, disk } = run.nodes[node - 1]!;
+  if (disk.pendingWrites > 0) return [...decisions, { do: 'persist', node }];
+  const messages = [...decisionsOf(run)!.spare.keys()].filter(isNew);
+  if (messages.length > 0) return [...decisions, ...messages];
+  const timeout = timers.names
+    .map((timer): Decision => ({ do: 'timeout', node, timer }))
+    .find((each, slot) => timers.isRunning(slot) && isNew(each));
+  if (timeout !== undefined) return [...decisions, timeout];
+  const last = decisions.findLastIndex((each) => each.do === 'timeout' && each.node === node);
+  return last < 0 ? null : decisions.toSpliced(last, 0, { ...decisions[last]! });
+}

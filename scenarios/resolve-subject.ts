@@ -1,0 +1,96 @@
+/**
+ * Resolves what is under test. Every command and library function gets its peer from here, so all
+ * of them run the same service, options and checks, and none falls back to another peer.
+ */
+import type { OptionValues, Peer } from '../contract/index.ts';
+import { describeValue, didYouMean, RaftSimError } from '../lib/errors.ts';
+import { withMembers } from '../lib/with-members.ts';
+import { checkPeer } from '../sim/peer/check-peer.ts';
+import { resolveOptions } from '../sim/peer/peer-options.ts';
+import type { RuleChoice } from '../sim/schedule/config.ts';
+import { DEFAULT_SCENARIO, scenarioNamed, scenarios } from './index.ts';
+import { withCheckChoice, type Scenario } from './recipes/scenario.ts';
+import { ownRaft, withClients, withPeerUnderTest } from './subject.ts';
+
+/** Stands for no peer of the user's. `undefined` does not, because a wrong import gives that. */
+export const BUILT_IN_PEER: unique symbol = Symbol('the built-in Raft');
+
+export interface SubjectRequest {
+  /** Names the caller in errors. */
+  readonly source: string;
+  /** The user's peer, not validated yet, or {@link BUILT_IN_PEER}. */
+  readonly peer: unknown;
+  /** New defaults for the peer's options. */
+  readonly options?: OptionValues | undefined;
+  /** A scenario's name, or `NAME@STRATEGY`. Default: `adaptive-1`. */
+  readonly scenario?: string | undefined;
+  readonly checks?: RuleChoice | undefined;
+  /** Whether a scenario may run its own peer in place of the user's. Default: none may. */
+  readonly mayBypass?: ((scenario: Scenario) => boolean) | undefined;
+}
+
+/** A scenario that is bound to one peer. Nothing that happens later changes its peer or its runs. */
+export interface Subject extends Scenario {
+  /** Whether the user has a peer, but a planted bug runs in its place. That never is a pass. */
+  readonly bypassesPeer?: boolean;
+}
+
+/**
+ * Throws RaftSimError: E_SCHEMA for an invalid peer or option, and E_USAGE for an unknown scenario
+ * or one that would not run the peer.
+ */
+export function resolveSubject(request: SubjectRequest): Subject {
+  const { source, scenario: name = DEFAULT_SCENARIO, checks = {}, mayBypass } = request;
+  const isGiven = request.peer !== BUILT_IN_PEER;
+  const tested = isGiven ? resolvePeer(request.peer, source, request.options) : ownRaft;
+  const scenario = withPeerUnderTest(tested, () => copyScenario(name, source));
+  const isBypassed = isGiven && scenario.peer !== tested && scenario.peer !== request.peer;
+  if (isBypassed && mayBypass?.(scenario) !== true) {
+    throw new RaftSimError('E_USAGE', {
+      source,
+      path: 'scenario',
+      found: describeValue(name),
+      expected: 'a scenario that runs the given peer',
+      message: `${source}: scenario ${name} always runs its own peer, not the given one`,
+      hint: `It would not test ${describeValue(tested.name)}. Choose another scenario.`,
+    });
+  }
+  const bound: Subject = {
+    ...scenario,
+    ...(isBypassed && scenario.planted && { bypassesPeer: true }),
+    draw: (seed, peers) => withPeerUnderTest(tested, () => scenario.draw(seed, peers)),
+  };
+  return withCheckChoice(bound, checks);
+}
+
+/**
+ * The peer of a subject, for callers that have a schedule already: validated, with the given
+ * defaults for its options, and with a service. Throws RaftSimError E_SCHEMA.
+ */
+export function resolvePeer(peer: unknown, source: string, options?: OptionValues): Peer {
+  return withClients(withDefaults(checkPeer(peer, source, 'peer'), options));
+}
+
+/** The copy has a fixed `peer`, which is a getter in built-in scenarios. */
+function copyScenario(name: string, source: string): Scenario {
+  const scenario = scenarioNamed(name);
+  if (scenario !== undefined) return withMembers(scenario, {});
+  const names = scenarios.map((each) => each.name);
+  throw new RaftSimError('E_USAGE', {
+    source,
+    path: source.startsWith('--') ? '' : 'scenario',
+    found: describeValue(name),
+    expected: 'the name of a scenario',
+    hint: didYouMean(name, names, 'See raft-sim list.'),
+  });
+}
+
+function withDefaults(peer: Peer, values: OptionValues = {}): Peer {
+  if (Object.keys(values).length === 0) return peer;
+  const { name, options = {} } = peer;
+  resolveOptions({ name, options }, values);
+  const changed = Object.entries(options).map(([option, spec]) => {
+    return [option, { ...spec, default: values[option] ?? spec.default }] as const;
+  });
+  return withMembers(peer, { options: Object.fromEntries(changed) });
+}
