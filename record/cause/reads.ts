@@ -48,7 +48,8 @@ export function traceRead(steps: Steps, detection: number): Lead[] {
       each.type === 'readReady' && each.id === id ? each.index : [],
     )[0];
   const ready = own.findLast((step) => indexIn(step) !== undefined);
-  const asked = steps.all.find((step) => asksToRead(step, id));
+  const attempts = steps.all.filter((step) => asksToRead(step, id));
+  const [asked] = attempts;
   if (ready === undefined || asked === undefined) return [];
   const index = indexIn(ready)!;
   const sender = ready.before.role === 'leader' ? undefined : steps.senderOf(ready.arrived);
@@ -60,32 +61,33 @@ export function traceRead(steps: Steps, detection: number): Lead[] {
     60,
     (step) => `${allowed} on ${inputOf(step)}`,
   );
-  return [...checkGrant(steps, asked, grant, index, allowed, grant === ready), ...relayed];
+  return [...checkGrant(steps, attempts, grant, index, allowed, grant === ready), ...relayed];
 }
 
+/** `attempts` are the steps that received the read from its client, which retries it. */
 function checkGrant(
   steps: Steps,
-  asked: ServerStep,
+  attempts: readonly ServerStep[],
   grant: ServerStep,
   index: number,
   allowed: string,
   isOwnIndex: boolean,
 ): Lead[] {
   const { node, before, after } = grant;
+  const asked = attempts[0]!;
   const proof = (words: string): Lead[] => [
     { ...lead(grant, 100, `${allowed} ${words}`), rule: 'dissertation §6.4' },
   ];
   if (before.role !== 'leader' && after.role !== 'leader') {
-    if (grant === asked) return proof(`as a ${before.role}, without asking the leader`);
+    if (attempts.includes(grant)) return proof(`as a ${before.role}, without asking the leader`);
     return [lead(grant, 90, `${allowed} as a ${before.role}, on ${inputOf(grant)}`)];
   }
-  const first = steps.of(node, asked.number, grant.number)[0]!;
+  // Attempts that came before the server led this term were rejected or forwarded.
+  const leading = steps
+    .of(node, asked.number, grant.number)
+    .filter((step) => step === grant || (step.before.role === 'leader' && step.before.term === before.term));
   const received =
-    asked.node === node
-      ? asked
-      : (steps
-          .of(node, asked.number, grant.number)
-          .find((step) => steps.senderOf(step.arrived) === asked) ?? first);
+    leading.find((step) => attempts.some((each) => each === step || each === steps.senderOf(step.arrived))) ?? leading[0]!;
   const { commitIndex, log, term } = received.before;
   // The index is chosen when the read arrives, or when it is released.
   const choices = (words: string): Lead[] =>
