@@ -22,8 +22,13 @@ export interface FailedRun {
  * If that is impossible or gives another violation, returns the symptom alone.
  */
 export function identityOf(peer: Peer, schedule: Schedule, run: FailedRun): string {
+  const { kind, facts, place } = run.violation;
+  // A line that throws is one bug, whichever input reached it.
+  if (kind === 'contract') {
+    return symptomOf({ ...run.violation, facts: place ? { ...facts, during: undefined } : facts });
+  }
   const symptom = symptomOf(run.violation);
-  if (run.violation.kind === 'contract' || run.events > MAX_EVENTS) return symptom;
+  if (run.events > MAX_EVENTS) return symptom;
   try {
     const recording = new Recording(peer, schedule, { strict: false });
     if (recording.violation === null || symptomOf(recording.violation) !== symptom) return symptom;

@@ -11,9 +11,13 @@ import {
   readForAnyPeer,
   scheduleFilesIn,
 } from '../../project/files/read-schedule.ts';
-import { identityOf } from '../../record/identity.ts';
+import { conflictOf } from '../../record/cause/conflict.ts';
+import { identityOf, type FailedRun } from '../../record/identity.ts';
+import { Recording } from '../../record/recording.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { runToEnd, type RunResult } from '../../sim/run.ts';
+import { runSchedule, runToEnd, type RunResult } from '../../sim/run.ts';
+import { CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import { identityDigest, signatureDigest } from '../engine/failure-log.ts';
@@ -58,11 +62,28 @@ export function readKnownFailures(
       onSkipped?.(printable(`Skipped the known failure ${each}, which ${change}. ${advice}.`));
       continue;
     }
-    const signature = identityDigest(identityOf(peer, file.schedule, { violation, events }));
-    if (known.has(signature)) continue;
-    known.set(signature, { name: basename(each), property: violation.property, signature });
+    const { schedule } = file;
+    for (const run of [{ schedule, violation, events }, ...withNewerChecks(peer, schedule)]) {
+      const signature = identityDigest(identityOf(peer, run.schedule, run));
+      if (known.has(signature)) continue;
+      known.set(signature, { name: basename(each), property: run.violation.property, signature });
+    }
   }
   return [...known.values()];
+}
+
+/**
+ * A file replays with the checks of its release, whereas a newer check may stop further runs of its
+ * bug earlier. Returns that run, if it stops at the step that caused the recorded failure.
+ */
+function withNewerChecks(peer: Peer, old: Schedule): (FailedRun & { schedule: Schedule })[] {
+  const { checksVersion = CHECKS_VERSION, ...config } = old.config;
+  if (checksVersion === CHECKS_VERSION) return [];
+  const schedule = { ...old, config };
+  const { violation, events } = runSchedule(peer, schedule);
+  if (violation === null) return [];
+  const cause = conflictOf(new Recording(peer, old, { strict: false }))?.misstep?.event;
+  return cause === events - 1 ? [{ schedule, violation, events }] : [];
 }
 
 /** How a run differs from the failure that its file recorded; null if it is that failure. */

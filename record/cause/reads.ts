@@ -1,6 +1,6 @@
 /** Traces a stale read back to the step that allowed it, and to the lease behind that step. */
 import type { PeerId, RequestId } from '../../contract/peer.ts';
-import { isQuorum } from '../../sim/check/quorum.ts';
+import { electorateOf, isQuorum } from '../../sim/check/quorum.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
 import {
   inputOf,
@@ -39,7 +39,10 @@ export function confirmersOf(steps: Steps, asked: number, step: ServerStep): Set
 
 /** Returns the leads for the read that was answered in event `detection`; none if there is none. */
 export function traceRead(steps: Steps, detection: number): Lead[] {
-  const read = steps.recording.events[detection]?.asides.findLast((each) => each.kind === 'read');
+  const { events, violation } = steps.recording;
+  // One event may answer several reads.
+  const reads = events[detection]?.asides.filter((each) => each.kind === 'read') ?? [];
+  const read = reads.find((each) => each.id === violation?.facts['request']) ?? reads.at(-1);
   if (read === undefined) return [];
   const { node, id } = read;
   const own = steps.of(node, 0, detection);
@@ -55,13 +58,21 @@ export function traceRead(steps: Steps, detection: number): Lead[] {
   const sender = ready.before.role === 'leader' ? undefined : steps.senderOf(ready.arrived);
   // A follower serves a read at the index that the leader gave it.
   const grant = sender !== undefined && sender.number > asked.number ? sender : ready;
-  const allowed = `allowed read ${id} at index ${index}`;
+  const allowed = `allowed read ${id} at index ${index}${describeStanding(steps, grant)}`;
   const relayed = leadAt(
     grant === ready ? null : ready,
     60,
     (step) => `${allowed} on ${inputOf(step)}`,
   );
   return [...checkGrant(steps, attempts, grant, index, allowed, grant === ready), ...relayed];
+}
+
+/** Leaders tend to serve reads by other code if there is only one voter. */
+function describeStanding(steps: Steps, { node, before }: ServerStep): string {
+  const configuration = before.role === 'leader' ? steps.configurationOf(before) : null;
+  const voters = configuration === null ? [] : electorateOf(configuration);
+  if (voters.length !== 1) return '';
+  return voters[0] === node ? ' as the only voter' : ` while n${voters[0]} was the only voter`;
 }
 
 /** `attempts` are the steps that received the read from its client, which retries it. */
@@ -85,9 +96,14 @@ function checkGrant(
   // Attempts that came before the server led this term were rejected or forwarded.
   const leading = steps
     .of(node, asked.number, grant.number)
-    .filter((step) => step === grant || (step.before.role === 'leader' && step.before.term === before.term));
+    .filter(
+      (step) =>
+        step === grant || (step.before.role === 'leader' && step.before.term === before.term),
+    );
   const received =
-    leading.find((step) => attempts.some((each) => each === step || each === steps.senderOf(step.arrived))) ?? leading[0]!;
+    leading.find((step) =>
+      attempts.some((each) => each === step || each === steps.senderOf(step.arrived)),
+    ) ?? leading[0]!;
   const { commitIndex, log, term } = received.before;
   // The index is chosen when the read arrives, or when it is released.
   const choices = (words: string): Lead[] =>

@@ -29,15 +29,18 @@ export function signatureOf(violation: Violation): string {
  * may be compared only with those of the same code.
  */
 export function symptomOf(violation: Violation): string {
-  const { kind, code, message } = violation;
+  const { kind, code, place = '' } = violation;
   const signature = signatureOf(violation);
   if (kind === 'liveness') return `${signature}: ${code}`;
-  const place = kind === 'contract' ? PLACE.exec(message)?.[1] : undefined;
-  return place === undefined ? signature : `${signature} at ${place}`;
+  const line = SOURCE_LINE.exec(place.replace(/(?:^|, on )the (?:line|reply) .*/s, ''))?.[0];
+  return line === undefined ? signature : `${signature} at ${line}`;
 }
 
-/** The file and line in the message of a contract violation. Directories differ between machines. */
-const PLACE = /, at (?!the line |the reply )(?:[^,]*?[/\\])?([^/\\,]+?:[0-9]+(?::[0-9]+)?)/;
+/**
+ * The first file and line of a place, without the directories, which differ between machines. The
+ * place of a program's error goes on with its input and output, which differ between runs.
+ */
+const SOURCE_LINE = /[^/\\]+?:[0-9]+(?::[0-9]+)?/;
 
 /** Masks numbers and digests in text from the peer, such as error messages and timer names. */
 function withoutNumbers(text: string): string {

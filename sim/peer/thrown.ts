@@ -33,10 +33,13 @@ export function thrownAt(error: unknown): string {
   return own[0] ?? places.find((place) => isBuiltInRaft(place)) ?? '';
 }
 
-/** Lists the locations in a stack, innermost first, omitting those in packages. */
+/** The frame of a function that only throws for its callers, each of which is a place of its own. */
+const ASSERTION = /^ +at (?:\w+\.)?(?:assert\w*|invariant|ensure|fail|panic|unreachable) \(.*$/gm;
+
+/** Lists the locations in a stack, innermost first, omitting assertion helpers and packages. */
 function placesIn(error: unknown): readonly string[] {
   const stack = safely('', () => (isError(error) ? String(error.stack) : ''));
-  return framesOf(stack)
+  return framesOf(stack.replaceAll(ASSERTION, ''))
     .map((place) => originalLocation(place))
     .filter((place) => !/[/\\]node_modules[/\\]/.test(place));
 }

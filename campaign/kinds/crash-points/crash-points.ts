@@ -23,7 +23,7 @@ import type { JobFindings, Plan, Progress } from '../../engine/kind.ts';
 import { jobsOfShard, type Shard } from '../../engine/shard.ts';
 import { inThisThread, startThreads } from '../../engine/workers.ts';
 import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
-import { crashPointJobs, type CrashResult } from './runs.ts';
+import { crashPointJobs, type CrashResult, type DistinctFinding } from './runs.ts';
 
 /** Enough to amortise replaying up to the first point, and few enough to balance the workers. */
 const POINTS_PER_TASK = 25;
@@ -49,7 +49,7 @@ export interface CrashRequest {
 
 /** A crash that leads to a violation, with its report. */
 export interface CrashFailure {
-  readonly finding: CrashFinding;
+  readonly finding: DistinctFinding;
   readonly report: FailureReport;
 }
 
@@ -116,15 +116,15 @@ export async function searchCrashPoints(
   const { base, chosen } = places;
   const { first, last } = jobsOfShard(BigInt(chosen.length), shard);
   const points = chosen.slice(Number(first), Number(last) + 1);
-  const plan = new CrashPlan(request, points);
+  // A violation that the run has without any inserted crash is not a finding.
+  const signatures = base.violation === null ? [] : [signatureDigest(base.violation)];
+  const plan = new CrashPlan(request, points, signatures);
   const worth = Math.ceil(points.length / (POINTS_PER_TASK * TASKS_PER_WORKER));
   const threads = Math.min(jobs, worth);
   const workers =
     threads > 1
       ? startThreads(crashPointJobs, base.schedule, threads)
       : inThisThread(crashPointJobs, base.schedule);
-  // A violation that the run has without any inserted crash is not a finding.
-  const signatures = base.violation === null ? [] : [signatureDigest(base.violation)];
   const outcome = await runCampaign(
     plan,
     {
@@ -142,8 +142,10 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
   totals: CrashTotals = NO_CRASHES;
   private readonly request: CrashRequest;
   private readonly points: readonly CrashPoint[];
+  private readonly ignored: readonly string[];
 
-  constructor(request: CrashRequest, points: readonly CrashPoint[]) {
+  constructor(request: CrashRequest, points: readonly CrashPoint[], ignored: readonly string[]) {
+    this.ignored = ignored;
     this.request = request;
     this.points = points;
   }
@@ -162,8 +164,9 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
     return { failures: findings, further };
   }
 
-  signatureOf({ violation }: CrashFinding): string {
-    return signatureDigest(violation);
+  signatureOf({ violation, identity }: DistinctFinding): string {
+    const signature = signatureDigest(violation);
+    return this.ignored.includes(signature) ? signature : (identity ?? signature);
   }
 
   triage(finding: CrashFinding): Promise<CrashFailure> {
@@ -178,7 +181,7 @@ export async function triageCrash(
     source,
     failuresDirectory,
   }: Pick<CrashRequest, 'scenario' | 'source' | 'failuresDirectory'>,
-  finding: CrashFinding,
+  finding: DistinctFinding,
 ): Promise<CrashFailure> {
   const { schedule } = finding;
   const result = runSchedule(scenario.peer, schedule);

@@ -61,7 +61,9 @@ const stateSchema = z.strictObject({
   checks: z.strictObject(checkCounts).optional(),
   failed: count,
   // `point` is the zero-based index among the chosen crash points.
-  found: longList(z.strictObject({ point: count, signature: hex(16) })).readonly(),
+  found: longList(
+    z.strictObject({ point: count, signature: hex(16), identity: hex(16).optional() }),
+  ).readonly(),
   elapsedMs: amount,
 });
 
@@ -145,6 +147,7 @@ export function toCrashState(search: CrashSearch): CrashState {
     found: failures.map(({ finding }) => ({
       point: points.indexOf(jsonText(finding.point)),
       signature: signatureDigest(finding.violation),
+      identity: finding.identity,
     })),
     elapsedMs,
   };

@@ -1,11 +1,15 @@
 /** The worker side of `crash-points`: tries a batch of crash points. */
+import { identityOf } from '../../../record/identity.ts';
 import type { CrashPoint } from '../../../search/crash-points/find.ts';
 import { CrashTrials, type CrashFinding } from '../../../search/crash-points/trials.ts';
 import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { signatureDigest } from '../../engine/failure-log.ts';
+import { identityDigest } from '../../engine/failure-log.ts';
 import type { JobKind } from '../../engine/kind.ts';
 import { registeredScenario } from '../fuzz/runs.ts';
+
+/** A finding with the digest of its identity. */
+export type DistinctFinding = CrashFinding & { readonly identity?: string | undefined };
 
 /** Plain data, sent back by the worker. */
 export interface CrashResult {
@@ -14,8 +18,8 @@ export interface CrashResult {
   readonly events: number;
   readonly limits: number;
   readonly checks: CheckCounts;
-  /** The first failure of each signature, in the order of the points. */
-  readonly findings: readonly CrashFinding[];
+  /** The first failure of each identity, in the order of the points. */
+  readonly findings: readonly DistinctFinding[];
   /** The number of duplicates. */
   readonly further: number;
 }
@@ -25,8 +29,9 @@ export const crashPointJobs: JobKind<Schedule, readonly CrashPoint[], CrashResul
   name: 'crash-points',
   sourceOf: (points) => `crash points from decision ${points[0]!.position} on`,
   run(base, points) {
-    const trials = new CrashTrials(registeredScenario(base.scenario).peer, base);
-    const firsts = new Map<string, CrashFinding>();
+    const { peer } = registeredScenario(base.scenario);
+    const trials = new CrashTrials(peer, base);
+    const firsts = new Map<string, DistinctFinding>();
     let sums = { runs: 0, events: 0, limits: 0 };
     let found = 0;
     for (const point of points) {
@@ -38,8 +43,10 @@ export const crashPointJobs: JobKind<Schedule, readonly CrashPoint[], CrashResul
       };
       found += findings.length;
       for (const finding of findings) {
-        const signature = signatureDigest(finding.violation);
-        if (!firsts.has(signature)) firsts.set(signature, finding);
+        const { schedule, violation } = finding;
+        const run = { violation, events: schedule.decisions!.length };
+        const identity = identityDigest(identityOf(peer, schedule, run));
+        if (!firsts.has(identity)) firsts.set(identity, { ...finding, identity });
       }
     }
     const findings = [...firsts.values()];
