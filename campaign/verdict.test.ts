@@ -17,6 +17,7 @@ test.each<[Evidence, string, number]>([
   [{ runs: 0 }, 'nothing', 5],
   [{ runs: 3, known: 3 }, 'untested', 6],
   [{ runs: 3, checks: [check('contract', 9), check('invariant', 0)] }, 'untested', 6],
+  [{ runs: 3, bypassesPeer: true }, 'untested', 6],
   [{ runs: 3, progress: stalled }, 'untested', 6],
   [{ runs: 3, stale: ['a no longer applies'] }, 'untested', 6],
   [{ runs: 3, gaps: ['faults that never took effect: crash'] }, 'untested', 6],

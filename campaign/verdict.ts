@@ -35,6 +35,8 @@ export interface Evidence {
   readonly checks?: readonly CheckResult[] | undefined;
   /** Give this only if a correct peer would have committed an entry. */
   readonly progress?: { readonly elected: boolean; readonly committed: boolean } | undefined;
+  /** Whether a planted bug ran in place of the user's peer. */
+  readonly bypassesPeer?: boolean | undefined;
   /** A sentence for each schedule that no longer reaches the bug that it was saved for. */
   readonly stale?: readonly string[];
   /** Names the shards that have no result. */
@@ -146,6 +148,7 @@ function* untested(evidence: Evidence): Generator<string> {
       yield `${progress.elected ? '' : 'no leader was elected and '}no entry was committed`;
     }
   }
+  if (evidence.bypassesPeer === true) yield 'the peer of the configuration was not tested';
   yield* evidence.stale ?? [];
   yield* evidence.gaps ?? [];
 }

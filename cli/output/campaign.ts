@@ -11,7 +11,7 @@ import {
   REPORT_VERSION,
   type CampaignReport,
 } from '../../project/config/reporter.ts';
-import { exportUnderTest, originOf } from '../../project/config/under-test.ts';
+import { describePeer, exportUnderTest, originOf } from '../../project/config/under-test.ts';
 import { thisEngine } from '../../project/files/recorded-run.ts';
 import { summariseChecks } from '../../record/format/checks.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
@@ -63,9 +63,8 @@ export function subjectRows(
   peer: { readonly name: string },
   checks: readonly CheckResult[] | null,
 ): readonly Row[] {
-  const { name, file = 'built in' } = originOf(peer);
   return [
-    ['Peer', `${name} (${file})`],
+    ['Peer', describePeer(peer)],
     ['Checks', checks !== null && summariseChecks(checks)],
   ];
 }

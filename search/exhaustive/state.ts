@@ -93,7 +93,7 @@ export function messageText<M extends PeerMessage>(travelling: InFlightMessage<M
 export function ledgerText(ledger: Ledger): string {
   const operations = ledger.history?.operations ?? [];
   const isAnswered = operations.some(({ output }) => output !== undefined);
-  return canonical({ ...ledger, history: isAnswered ? operations : null });
+  return canonical(Object.assign({}, ledger, { history: isAnswered ? operations : null }));
 }
 
 export function nodeText<S, M extends PeerMessage>(node: Node<S, M>): string {
@@ -120,7 +120,7 @@ export function nodeText<S, M extends PeerMessage>(node: Node<S, M>): string {
     running.sort().join(),
     ...leaseTexts(timers),
     // The machine is the same everywhere, and its last reply has been checked already.
-    canonical({ ...node.service, machine: null, lastReply: null }),
+    canonical(Object.assign({}, node.service, { machine: null, lastReply: null })),
   ].join(' ');
 }
 

@@ -3,11 +3,11 @@ import { timelineOf } from '../../../debugger/event-facts.ts';
 import type { Vocabulary } from '../../../record/predicates/facts.ts';
 import { firstMatch, parseQuery } from '../../../record/predicates/query.ts';
 import { Recording } from '../../../record/recording.ts';
-import { scenarioNamed } from '../../../scenarios/index.ts';
 import { withCheckChoice } from '../../../scenarios/recipes/scenario.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { JobKind } from '../../engine/kind.ts';
-import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
+import type { PeerRange } from '../../engine/seeds.ts';
+import { generateRun, registeredScenario } from '../fuzz/runs.ts';
 
 /** The parameters that generate a run from a seed. Plain data. */
 export interface Population extends PeerRange {
@@ -41,14 +41,9 @@ export interface Replies {
 }
 
 export function recordSeed(population: Population, value: bigint): Recording {
-  const scenario = withCheckChoice(scenarioNamed(population.scenario)!, population.rules);
-  const seed = toSeed(value);
-  const drawn = scenario.draw(seed, peersOf(population, seed, scenario));
-  return new Recording(
-    scenario.peer,
-    { scenario: scenario.name, seed, ...drawn },
-    { strict: false },
-  );
+  const scenario = withCheckChoice(registeredScenario(population.scenario), population.rules);
+  const { schedule } = generateRun(scenario, population, value);
+  return new Recording(scenario.peer, schedule, { strict: false });
 }
 
 export const askJobs: JobKind<Question, Seeds, Replies> = {

@@ -11,9 +11,12 @@ const RUNS_WITH_PROGRESS = 20;
 export function fuzzEvidence(totals: Totals, checks: readonly CheckResult[], known = 0): Evidence {
   const { runs, violations, limits, judged, legitimatelyStuck, committed, tally } = totals;
   const elected = tally.situations['leader-elected'] > 0;
+  const isRecoveryDue = judged > legitimatelyStuck;
   // Disabling the liveness check is how a Raft without replication says that it cannot commit yet.
-  const hasCommitted = committed > 0 || (elected && !checksRecovery(checks));
-  const isProgressDue = judged > legitimatelyStuck || runs >= RUNS_WITH_PROGRESS;
+  const isCommitDue =
+    checksRecovery(checks) && (isRecoveryDue || (tally.cells['leader propose'] ?? 0) > 0);
+  const hasCommitted = committed > 0 || (elected && !isCommitDue);
+  const isProgressDue = isRecoveryDue || runs >= RUNS_WITH_PROGRESS;
   return {
     runs,
     failed: violations - known,

@@ -90,22 +90,15 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
   validate(request, { sums, found }, check) {
     const { tests } = request;
     checkSeedSet(request, check);
-    sums.tests.forEach(
-      ({ test: name, runs, failed, limits: cut, failedSeeds: _, ...passed }, i) => {
-        const path = `done.sums.tests[${i}]`;
-        const isNew = sums.tests.findIndex((each) => each.test === name) === i;
-        check(isNew && tests.includes(name), `${path}.test`, name, 'each test of the request once');
-        for (const [field, { length }] of Object.entries(passed)) {
-          const ok = length === runs - failed - cut;
-          check(
-            ok,
-            `${path}.${field}`,
-            passed.seconds,
-            `one for each of ${runs - failed - cut} runs`,
-          );
-        }
-      },
-    );
+    sums.tests.forEach(({ test: name, runs, failed, limits: cut, seconds, rpcs, bytes }, i) => {
+      const path = `done.sums.tests[${i}]`;
+      const isNew = sums.tests.findIndex((each) => each.test === name) === i;
+      check(isNew && tests.includes(name), `${path}.test`, name, 'each test of the request once');
+      for (const [field, { length }] of Object.entries({ seconds, rpcs, bytes })) {
+        const ok = length === runs - failed - cut;
+        check(ok, `${path}.${field}`, seconds, `one for each of ${runs - failed - cut} runs`);
+      }
+    });
     const runs = sums.tests.reduce((all, each) => all + each.runs, 0);
     const max = labRunCount(request);
     check(BigInt(runs) <= max, 'done.sums.tests', runs, `${max} runs or less`);

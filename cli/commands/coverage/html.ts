@@ -58,12 +58,8 @@ export function coverageHtml({ headline, facts, scenario, totals }: CoveragePage
     (name) =>
       `<tr><th scope="row">${name}</th>${countOf(faults[name].attempted)}${countOf(faults[name].applied)}</tr>`,
   );
-  const heads = (...names: readonly string[]): string =>
-    names.map((name) => `<th scope="col">${name}</th>`).join('');
-  const text = (name: string, more = ''): string =>
-    `<th${more} class="text" scope="col">${name}</th>`;
   const twoRows = ' rowspan="2"';
-  const messageHeads = `${text('message', twoRows)}${text('term', twoRows)}${roleHeads}</tr>\n<tr>${heads(...LOG_RELATIONS).repeat(ROLES.length)}`;
+  const messageHeads = `${textHead('message', twoRows)}${textHead('term', twoRows)}${roleHeads}</tr>\n<tr>${heads(...LOG_RELATIONS).repeat(ROLES.length)}`;
   return htmlPage({
     title: ` coverage: ${scenario.name}`,
     style: STYLE,
@@ -71,14 +67,22 @@ export function coverageHtml({ headline, facts, scenario, totals }: CoveragePage
 <p>${facts.map(([name, value]) => htmlText(name === '' ? value : `${name}: ${value}`)).join('<br>')}</p>
 ${table('Messages', messageHeads, messages)}
 <p class="note">${escapeHtml(LEGEND.join(' '))} Hover over an impossible cell to see the reason.</p>
-${table('Other events', text('event') + heads(...ROLES), others)}
-${table('Coverage points', text('coverage point') + heads('times') + text('meaning'), named)}
-${table('Faults', text('fault') + heads('attempted', 'applied'), struck)}`,
+${table('Other events', textHead('event') + heads(...ROLES), others)}
+${table('Coverage points', textHead('coverage point') + heads('times') + textHead('meaning'), named)}
+${table('Faults', textHead('fault') + heads('attempted', 'applied'), struck)}`,
   });
 }
 
-function table(title: string, heads: string, rows: readonly string[]): string {
-  const html = `<table>\n<thead><tr>${heads}</tr></thead>\n<tbody>\n${rows.join('\n')}\n</tbody></table>`;
+function heads(...names: readonly string[]): string {
+  return names.map((name) => `<th scope="col">${name}</th>`).join('');
+}
+
+function textHead(name: string, attributes = ''): string {
+  return `<th${attributes} class="text" scope="col">${name}</th>`;
+}
+
+function table(title: string, head: string, rows: readonly string[]): string {
+  const html = `<table>\n<thead><tr>${head}</tr></thead>\n<tbody>\n${rows.join('\n')}\n</tbody></table>`;
   return `<h2>${title}</h2>\n${wideHtml(title, html)}`;
 }
 

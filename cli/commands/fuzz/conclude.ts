@@ -35,6 +35,8 @@ export interface FuzzCampaign extends Circumstances {
   readonly spec: FuzzSpec;
   /** Replayed before the seeds. */
   readonly regressions: readonly Regression[];
+  /** Sentences on the files of the corpus or of `--known` that are not used. */
+  readonly skipped?: readonly string[];
   readonly maxFailures: number;
   /** Failures found before the campaign was resumed. */
   readonly earlier: readonly FailureNote[];

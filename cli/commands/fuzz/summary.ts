@@ -11,6 +11,7 @@ import { decide, type Verdict } from '../../../campaign/verdict.ts';
 import type { ExcusedViolations, KnownFailureRuns } from '../../../project/config/reporter.ts';
 import { describeSkipped } from '../../../record/format/checks.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import type { Subject } from '../../../scenarios/resolve-subject.ts';
 import { CHECK_STATUSES, type CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
 import { countCells } from '../../../sim/coverage/matrix.ts';
@@ -35,8 +36,10 @@ import { formatDuration, grouped, isTimed, plural } from '../../output/format.ts
 import { ITEM, LINE, verdictRows, type Row } from '../../output/report.ts';
 
 export interface SummaryOptions extends Omit<Circumstances, 'work'> {
-  readonly scenario: Scenario;
+  readonly scenario: Subject;
   readonly regressions: RegressionOutcome;
+  /** Files of the corpus or of `--known` that were not used. */
+  readonly skipped?: readonly string[];
   /** Whether gaps prevent a pass. */
   readonly strict: boolean;
 }
@@ -84,6 +87,7 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
       `${plural(runs, 'run')} violated ${property} like ${file}`,
     ]),
     ['Corpus', describeRegressions(regressions, scenario)],
+    ...(options.skipped ?? []).map((text): Row => ['Skipped', text, 'yellow']),
     ...(totals.runs > 0 ? numberRows(outcome, scenario, checks) : []),
   ];
   const ending = [
@@ -119,7 +123,7 @@ function decideFuzz(
   checks: readonly CheckResult[],
   gaps: readonly Gap[],
 ): Verdict {
-  const { violations, limits } = options.regressions.totals;
+  const { violations, limits, stale } = options.regressions.totals;
   const seeds = fuzzEvidence(outcome.totals, checks, countKnown(outcome.knownRuns));
   const { failed = 0, limited = 0 } = seeds;
   const violated = [
@@ -133,6 +137,8 @@ function decideFuzz(
       failed: failed + violations,
       limited: limited + limits,
       isEmptyShard: outcome.spec.shard !== undefined && runCount(outcome.spec) === 0n,
+      stale,
+      bypassesPeer: options.scenario.bypassesPeer,
       gaps: options.strict ? gaps.map(({ text }) => text) : [],
     },
     { failed: ['VIOLATED', `${violated.join(' and ')} violated an invariant`] },
@@ -172,9 +178,9 @@ function describeSeeds({ spec, lastSeed, shards }: FuzzOutcome): string {
 
 /** Null if no regression was replayed. */
 function describeRegressions({ totals }: RegressionOutcome, { planted }: Scenario): string | null {
-  const { replayed, decisions, inapplicable, violations, limits, blind } = totals;
+  const { replayed, decisions, inapplicable, violations, limits, blind, stale } = totals;
   if (replayed === 0) return null;
-  const kept = replayed - violations - limits - blind.length;
+  const kept = replayed - violations - limits - blind.length - stale.length;
   const verbs = planted ? ['shows the planted bug', 'show the planted bug'] : ['passes', 'pass'];
   const words = `${plural(replayed, 'regression')} replayed first, of which ${grouped(kept)} ${verbs[kept === 1 ? 0 : 1]}`;
   if (inapplicable === 0) return words;
@@ -229,15 +235,19 @@ export function gapRows(gaps: readonly Gap[], strict: boolean): readonly Row[] {
   ];
 }
 
+function line(name: string, ...cells: readonly string[]): string {
+  return name.padEnd(32) + cells.map((cell) => cell.padStart(14)).join('');
+}
+
+function row(name: string, ...counts: readonly number[]): string {
+  return line(`    ${name}`, ...counts.map((count) => grouped(count)));
+}
+
 /** The tables of faults, situations and checks. Faults and situations that never occurred are omitted. */
 export function tableRows(
   { tally: { faults, situations } }: Totals,
   checks: readonly CheckResult[],
 ): readonly Row[] {
-  const line = (name: string, ...cells: readonly string[]): string =>
-    name.padEnd(32) + cells.map((cell) => cell.padStart(14)).join('');
-  const row = (name: string, ...counts: readonly number[]): string =>
-    line(`    ${name}`, ...counts.map((count) => grouped(count)));
   const skipped = CHECK_STATUSES.slice(1).flatMap((status) =>
     checks.filter((each) => each.status === status),
   );

@@ -1,7 +1,7 @@
 /** Reports the result of an exhaustive search: its extent and the shortest path to a violation. */
 import { decide, type Verdict } from '../../../campaign/verdict.ts';
 import { describeDecision } from '../../../record/format/events.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import type { Subject } from '../../../scenarios/resolve-subject.ts';
 import type { SearchProgress, SearchResult } from '../../../search/exhaustive/search.ts';
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 import { subjectRows } from '../../output/campaign.ts';
@@ -13,7 +13,7 @@ import type { Terminal } from '../../output/terminal.ts';
 
 /** The scenario and bounds of a search. */
 export interface SearchBounds {
-  readonly scenario: Scenario;
+  readonly scenario: Subject;
   readonly peers: number;
   readonly depth: number;
   readonly crashes: number;
@@ -42,6 +42,7 @@ export function concludeSearch(terminal: Terminal, report: SearchReport): ExitCo
     failed: Number(result?.verdict === 'violation'),
     limited: Number(result?.verdict === 'limit'),
     isInterrupted: result === null,
+    bypassesPeer: scenario.bypassesPeer,
     checks,
     progress: isProgressDue(report) ? progress : undefined,
   });
@@ -79,9 +80,11 @@ function isProgressDue(report: SearchReport): boolean {
   return isClosed || depth >= (1 + 4 * voters) * (slow === true ? 2 : 1) + 2;
 }
 
+function none(decisions: number): string {
+  return `no violation within ${plural(decisions, 'decision')}`;
+}
+
 function headline({ result, progress, depth, limit }: SearchReport, verdict: Verdict): string {
-  const none = (decisions: number): string =>
-    `no violation within ${plural(decisions, 'decision')}`;
   if (result === null) return `INTERRUPTED: ${none(progress.depth)}`;
   if (result.violation !== undefined) {
     const count = plural(result.schedule!.decisions!.length, 'decision');
@@ -100,7 +103,7 @@ function violationRows({ violation, schedule }: SearchResult, path: string): rea
   return [
     ['Invariant', `${property}: ${statement} [${source}]`],
     ['Violation', message, 'bold'],
-    ['Decisions', ''],
+    ['Decisions', schedule!.decisions!.length === 0 ? 'none: the servers only start' : ''],
     ...schedule!.decisions!.map((decision, i): Row => [
       LINE,
       `${String(i + 1).padStart(6)}  ${describeDecision(decision)}`,
