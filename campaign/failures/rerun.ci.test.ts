@@ -5,6 +5,7 @@ import { expect, jest, test } from '@jest/globals';
 import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 jest.setTimeout(300_000);
 
@@ -55,7 +56,7 @@ const PEERS: readonly (readonly [name: string, code: string, words: RegExp])[] =
   ],
 ];
 
-test.each(leading(PEERS, 2, 2))('a peer that %s', async (_, peer, words) => {
+test.each(leading(PEERS, 1, 1))('a peer that %s', async (_, peer, words) => {
   const cwd = project(peer);
   const args = `${FUZZ} ${REPORTS} --patience 2s`.split(' ');
   const { code, out } = await runProgramAlone(args, { cwd });
@@ -76,4 +77,18 @@ test('a signal ends a rerun that hangs, and all reports are written', async () =
   expect(out).toContain('Not shrunk interrupted');
   expectReports(cwd, out);
   expect(code).toBe(130);
+});
+
+/** Hangs in every run that is frozen, as reruns are. */
+const FROZEN = 'if (isFrozen) for (;;);';
+
+nightlyTest.each([
+  ['lab TestReElection2A --seeds 2..200 --jobs 1', /FAILED TestReElection2A/],
+  ['crash-points 1 --scenario calm --limit 20', /VIOLATION of/],
+])('%s reports a failure whose rerun hangs', async (command, words) => {
+  const args = `${command} --peer peer.mjs --patience 2s`.split(' ');
+  const { code, out } = await runProgramAlone(args, { cwd: project(FROZEN) });
+  expect(out).toMatch(words);
+  expect(out).toMatch(/still\s+busy/);
+  expect(code).toBe(1);
 });

@@ -1,13 +1,13 @@
 /** The worker side of rerun.ts: everything that runs the peer again after a violation. */
 import type { Peer } from '../../contract/peer.ts';
 import type { PageOptions } from '../../explorer/run-page.ts';
+import { subjectNamed } from '../../project/config/under-test.ts';
 import { decidedRun, recordRun, type DecidedRun } from '../../project/files/recorded-run.ts';
 import { whyStale } from '../../project/files/stale-schedule.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import type { Conflict } from '../../record/cause/conflict.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { Recording } from '../../record/recording.ts';
-import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
@@ -118,7 +118,7 @@ export interface RerunJob {
 export const rerunJobs = {
   async run(scenario: string, { name, input }: RerunJob): Promise<{ readonly output: unknown }> {
     beginRun(0);
-    return { output: await RERUNS[name](scenarioNamed(scenario)!, input as never) };
+    return { output: await RERUNS[name](subjectNamed(scenario), input as never) };
   },
 };
 

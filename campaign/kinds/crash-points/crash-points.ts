@@ -15,13 +15,14 @@ import {
   NO_CHECK_COUNTS,
   type CheckCounts,
 } from '../../../sim/check/invariants/catalogue.ts';
+import { formatSeed } from '../../../sim/random/choose.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import type { JobFindings, Plan, Progress } from '../../engine/kind.ts';
 import { jobsOfShard, type Shard } from '../../engine/shard.ts';
-import { inThisThread, startThreads } from '../../engine/workers.ts';
+import { startThreads } from '../../engine/workers.ts';
 import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
 import { crashPointJobs, type CrashResult, type DistinctFinding } from './runs.ts';
 
@@ -120,11 +121,7 @@ export async function searchCrashPoints(
   const signatures = base.violation === null ? [] : [signatureDigest(base.violation)];
   const plan = new CrashPlan(request, points, signatures);
   const worth = Math.ceil(points.length / (POINTS_PER_TASK * TASKS_PER_WORKER));
-  const threads = Math.min(jobs, worth);
-  const workers =
-    threads > 1
-      ? startThreads(crashPointJobs, base.schedule, threads)
-      : inThisThread(crashPointJobs, base.schedule);
+  const workers = startThreads(crashPointJobs, base.schedule, Math.max(1, Math.min(jobs, worth)));
   const outcome = await runCampaign(
     plan,
     {
@@ -159,9 +156,11 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
     return { done: points, events, found: findings.length + further };
   }
 
-  add({ points, limits, findings, further, ...more }: CrashResult): JobFindings<CrashFinding> {
+  add(result: CrashResult): JobFindings<CrashFinding> {
+    const { points, limits, findings, further, lost = [], ...more } = result;
+    const seed = BigInt(formatSeed(this.request.schedule.seed));
     this.totals = addCrashTotals(this.totals, { ...more, tried: points, limited: limits });
-    return { failures: findings, further };
+    return { failures: findings, further, limits: lost.map((note) => ({ ...note, seed })) };
   }
 
   signatureOf({ violation, identity }: DistinctFinding): string {
@@ -169,24 +168,26 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
     return this.ignored.includes(signature) ? signature : (identity ?? signature);
   }
 
-  triage(finding: CrashFinding): Promise<CrashFailure> {
+  triage(finding: CrashFinding): CrashFailure {
     return triageCrash(this.request, finding);
+  }
+
+  confirm({ report }: CrashFailure): Promise<void> {
+    return confirmFailure(this.request.scenario, report);
   }
 }
 
-/** Triages a finding. Throws as `confirmFailure` does. */
-export async function triageCrash(
+/** Reports a finding, as `reportFailure` does. */
+export function triageCrash(
   {
     scenario,
     source,
     failuresDirectory,
   }: Pick<CrashRequest, 'scenario' | 'source' | 'failuresDirectory'>,
   finding: DistinctFinding,
-): Promise<CrashFailure> {
+): CrashFailure {
   const { schedule } = finding;
   const result = runSchedule(scenario.peer, schedule);
   const run = { schedule, result, source: `a crash inserted into ${source}` };
-  const report = reportFailure(scenario, run, failuresDirectory);
-  await confirmFailure(scenario, report);
-  return { finding, report };
+  return { finding, report: reportFailure(scenario, run, failuresDirectory) };
 }

@@ -8,6 +8,7 @@ import { longList } from '../../../sim/schedule/file/list.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { confirmFailure } from '../../failures/failure.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import {
@@ -154,7 +155,7 @@ export function toCrashState(search: CrashSearch): CrashState {
 }
 
 /** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
-function reproduceCrashFailure(
+async function reproduceCrashFailure(
   { base, chosen }: CrashPlaces,
   { scenario, source }: { readonly scenario: Scenario; readonly source: string },
   { point: number, signature, directory = '.' }: CrashNote,
@@ -167,5 +168,7 @@ function reproduceCrashFailure(
   const finding = findings.find(({ violation }) => signatureDigest(violation) === signature);
   if (finding === undefined)
     throw divergedError(source, `no failure ${signature} at point ${number}`);
-  return triageCrash({ scenario, source, failuresDirectory: directory }, finding);
+  const failure = triageCrash({ scenario, source, failuresDirectory: directory }, finding);
+  await confirmFailure(scenario, failure.report);
+  return failure;
 }

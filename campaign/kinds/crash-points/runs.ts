@@ -5,7 +5,8 @@ import { CrashTrials, type CrashFinding } from '../../../search/crash-points/tri
 import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { identityDigest } from '../../engine/failure-log.ts';
-import type { JobKind } from '../../engine/kind.ts';
+import type { JobKind, LimitNote } from '../../engine/kind.ts';
+import { beginRun } from '../../watchdog/status.ts';
 import { registeredScenario } from '../fuzz/runs.ts';
 
 /** A finding with the digest of its identity. */
@@ -22,6 +23,8 @@ export interface CrashResult {
   readonly findings: readonly DistinctFinding[];
   /** The number of duplicates. */
   readonly further: number;
+  /** Why the job was cut short, if a point hung. The points from it on count as limits. */
+  readonly lost?: readonly LimitNote[];
 }
 
 /** The specification is the run as applicable decisions. A job is points sorted by position. */
@@ -34,7 +37,8 @@ export const crashPointJobs: JobKind<Schedule, readonly CrashPoint[], CrashResul
     const firsts = new Map<string, DistinctFinding>();
     let sums = { runs: 0, events: 0, limits: 0 };
     let found = 0;
-    for (const point of points) {
+    for (const [index, point] of points.entries()) {
+      beginRun(index);
       const { runs, events, limits, findings } = trials.try(point);
       sums = {
         runs: sums.runs + runs,
@@ -52,5 +56,13 @@ export const crashPointJobs: JobKind<Schedule, readonly CrashPoint[], CrashResul
     const findings = [...firsts.values()];
     const further = found - findings.length;
     return { points: points.length, ...sums, checks: trials.checkCounts(), findings, further };
+  },
+  // The findings before a point that hangs must survive it.
+  recovery: {
+    idAt: () => ({ seed: 0n }),
+    omit: (points, index) => points.slice(0, index),
+    merge: ({ length }, result, lost) => {
+      return { ...result, points: length, limits: result.limits + length - result.points, lost };
+    },
   },
 };

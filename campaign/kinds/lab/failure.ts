@@ -74,16 +74,7 @@ export async function confirmLabFailure(
 ): Promise<void> {
   const { test, seed, run } = report;
   const finding = { test: test.name, seed, run };
-  const source = `${test.name}, seed ${seed}`;
-  const { name, peer } = subjectUnderTest();
-  // A worker can load only the subject under test.
-  const call = <N extends keyof typeof LAB_RERUNS>(step: N, input: LabFinding) =>
-    catchUserError<object>(
-      name === subject.name && peer === subject.peer
-        ? inWorker('lab-rerun', subject.disabled, { step, input }, source, run.events)
-        : LAB_RERUNS[step](subject, input),
-    ) as Promise<Awaited<ReturnType<(typeof LAB_RERUNS)[N]>> | RaftSimError>;
-  const traced = await call('trace', finding);
+  const traced = await rerunLab(subject, 'trace', finding);
   if (traced instanceof RaftSimError) {
     if (traced.code === 'E_NONDETERMINISM') throw traced;
     report.lines = [`unknown, because the rerun failed: ${printable(describeRerunError(traced))}`];
@@ -95,7 +86,7 @@ export async function confirmLabFailure(
     write(report, directory, labRunFile(subject, test, seed, traced.run));
   }
   if (directory === null || traced.decisions === null) return;
-  const file = await call('schedule', { ...finding, ...traced });
+  const file = await rerunLab(subject, 'schedule', { ...finding, ...traced });
   if (file instanceof RaftSimError) report.artefactError = file;
   else report.isSchedule = write(report, directory, file.text);
 }
@@ -118,13 +109,39 @@ interface TracedRun {
   readonly decisions: readonly Decision[] | null;
 }
 
-const LAB_RERUNS = { trace: traceFailure, schedule: labScheduleFile };
+const LAB_RERUNS = {
+  run: (subject: LabSubject, { test, seed }: LabRunId) =>
+    subject.run(registeredTest(test), { seed: toSeed(seed) }),
+  trace: traceFailure,
+  schedule: labScheduleFile,
+};
 
-/** The worker side of {@link confirmLabFailure}. */
+type LabReruns = typeof LAB_RERUNS;
+
+/** About the length of the longest tests. It sets the bounds of a rerun. */
+const MAX_TEST_EVENTS = 100_000;
+
+/** Runs a lab test in the worker that can be dropped. Returns the error if that fails. */
+export function rerunLab<N extends keyof LabReruns>(
+  subject: LabSubject,
+  step: N,
+  input: Parameters<LabReruns[N]>[1],
+): Promise<Awaited<ReturnType<LabReruns[N]>> | RaftSimError> {
+  const source = `${input.test}, seed ${input.seed}`;
+  const { name, peer } = subjectUnderTest();
+  // A worker can load only the subject under test.
+  return catchUserError(
+    name === subject.name && peer === subject.peer
+      ? inWorker('lab-rerun', subject.disabled, { step, input }, source, MAX_TEST_EVENTS)
+      : (LAB_RERUNS[step](subject, input as never) as never),
+  );
+}
+
+/** The worker side of {@link rerunLab}. */
 export const labRerunJobs = {
   run(
     without: readonly string[],
-    { step, input }: { readonly step: keyof typeof LAB_RERUNS; readonly input: LabFinding },
+    { step, input }: { readonly step: keyof LabReruns; readonly input: LabFinding },
   ): Promise<object> {
     beginRun(0);
     return LAB_RERUNS[step](subjectUnderTest().without(without), input);

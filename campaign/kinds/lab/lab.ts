@@ -10,7 +10,12 @@ import { chunkAt, type Chunk, type ChunkResult } from '../../engine/chunk.ts';
 import type { Plan } from '../../engine/kind.ts';
 import { addRun, NO_RUN_DIGEST, addDigests, type RunDigest } from '../../engine/run-digest.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
-import { triageLabRun, labSignatureOf, type LabFailureReport } from './failure.ts';
+import {
+  confirmLabFailure,
+  reportLabFailure,
+  labSignatureOf,
+  type LabFailureReport,
+} from './failure.ts';
 import {
   labJobs,
   labRunRange,
@@ -80,7 +85,8 @@ export async function runLabCampaign(
       return result;
     },
     signatureOf: labSignatureOf,
-    triage: (finding) => triageLabRun(subject, finding, failuresDirectory),
+    triage: (finding) => reportLabFailure(subject, finding, failuresDirectory),
+    confirm: (report) => confirmLabFailure(subject, report, failuresDirectory),
     findDivergence: ({ test = '', seed }) => findLabDivergence(subject, { test, seed }),
   };
   const outcome = await runCampaign(plan, request, workers, host);

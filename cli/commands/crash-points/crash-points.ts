@@ -14,7 +14,7 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { grouped, describeRate, invocation } from '../../output/format.ts';
-import { concludeCrashSearch, printCrashFailure } from './report.ts';
+import { concludeCrashSearch, printCrashDetails, printCrashFailure } from './report.ts';
 import {
   toRuleChoice,
   endToEndOption,
@@ -181,6 +181,10 @@ async function crashPoints(
         onFailure(failure): void {
           watch.pause();
           printCrashFailure(terminal, failure, source);
+        },
+        onConfirmed(failure): void {
+          watch.pause();
+          printCrashDetails(terminal, failure);
         },
       },
     );

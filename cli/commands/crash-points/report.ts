@@ -32,7 +32,7 @@ export function printCrashFailure(
   source: string,
 ): void {
   const { point, continuation, schedule, beforeCrash } = finding;
-  const { violation, artefact, artefactError } = report;
+  const { violation } = report;
   const title = `VIOLATION of ${violation.property} (${violation.kind})`;
   const place = `${source}, scenario ${schedule.scenario}, ${plural(schedule.config.peers, 'server')}`;
   printRows(terminal, [
@@ -45,7 +45,17 @@ export function printCrashFailure(
     ['Crash', describeCrashPoint(point)],
     ['Then', describeContinuation(point.node, continuation)],
     ['', beforeCrash && 'but the violation occurs before the crash, as soon as the others reply'],
-    ['Events', 'the last ones, position/term for log entries, w1, w2, ... for writes to disk:'],
+  ]);
+}
+
+/** Continues {@link printCrashFailure}, once the failure has been confirmed. */
+export function printCrashDetails(terminal: Terminal, { report }: CrashFailure): void {
+  const { unconfirmed, replaces, violation, artefact, artefactError } = report;
+  printRows(terminal, [
+    ['Frozen', replaces && `the same run violates ${violation.property}: ${violation.message}`],
+    unconfirmed === null
+      ? ['Events', 'the last ones, position/term for log entries, w1, w2, ... for writes to disk:']
+      : ['Rerun', `not confirmed: ${unconfirmed}`],
     ...report.lines.map((line): Row => [ITEM, line]),
     ['Replay', artefact && commandLine(`replay ${shellQuote(artefact)}`), 'cyan'],
     ['Shrink', artefact && commandLine(`shrink ${shellQuote(artefact)}`)],

@@ -68,6 +68,10 @@ export async function runSeedRange(
           watch.pause();
           printLabFailure(reporters.console, report);
         },
+        onConfirmed(report): void {
+          watch.pause();
+          printLabDetails(reporters.console, report);
+        },
       },
     );
     watch.pause();
@@ -130,7 +134,6 @@ export function printLabFailure(terminal: Terminal, report: LabFailureReport): v
     ['Failure', run.report.failure, 'bold'],
   ]);
   printWarnings(terminal, run.report.warnings);
-  printLabDetails(terminal, report);
 }
 
 function headline({ spec, runs, endedBy }: LabOutcome): string {

@@ -11,7 +11,9 @@ import {
 import { labVerdict, tallyOf } from '../../../campaign/kinds/lab/runs.ts';
 import { decide } from '../../../campaign/verdict.ts';
 import {
-  triageLabRun,
+  confirmLabFailure,
+  reportLabFailure,
+  rerunLab,
   NOT_WRITTEN,
   type LabFailureReport,
 } from '../../../campaign/kinds/lab/failure.ts';
@@ -23,7 +25,9 @@ import { formatLabHeading } from '../../../lab/report.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { subjectRows } from '../../output/campaign.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
-import { printable } from '../../../lib/errors.ts';
+import { catchUserError } from '../../../campaign/engine/errors.ts';
+import { printError } from '../../output/errors.ts';
+import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { formatDuration, plural } from '../../output/format.ts';
 import { colourOf, factsOf, printRows } from '../../output/report.ts';
 import { printLabDetails, printWarnings, runCommand } from './failure.ts';
@@ -52,7 +56,7 @@ export interface SingleSeedOptions {
   readonly failures: string | null;
 }
 
-/** Returns the exit code. Throws RaftSimError if a failure does not reproduce. */
+/** Returns the exit code. */
 export async function runSingleSeed(
   options: SingleSeedOptions,
   reporters: Reporters,
@@ -64,6 +68,7 @@ export async function runSingleSeed(
   const limits: LimitNote[] = [];
   let sums = NO_LAB_RUNS;
   let totalMs = 0;
+  let error: RaftSimError | null = null;
   const reports: LabFailureReport[] = [];
   /** The first test that reported each kind of failure. */
   const firstReported = new Map<string, string>();
@@ -71,7 +76,15 @@ export async function runSingleSeed(
   for (const test of tests) {
     terminal.out(formatLabHeading(test));
     const startMs = performance.now();
-    const run = await subject.run(test, { seed: toSeed(seed) });
+    // Once a test has failed, a later one that hangs must not take the report with it.
+    const run =
+      reports.length === 0
+        ? await subject.run(test, { seed: toSeed(seed) })
+        : await rerunLab(subject, 'run', { test: test.name, seed });
+    if (run instanceof RaftSimError) {
+      error = run;
+      break;
+    }
     const elapsedMs = performance.now() - startMs;
     const finding = { test: test.name, seed, run };
     totalMs += elapsedMs;
@@ -80,8 +93,9 @@ export async function runSingleSeed(
     printReport(terminal, run, elapsedMs);
     if (labVerdict(run) === 'limit') limits.push({ ...finding, message: run.limit!.message });
     if (labVerdict(run) !== 'failed') continue;
-    const report = await triageLabRun(subject, finding, failures);
+    const report = reportLabFailure(subject, finding, failures);
     reports.push(report);
+    error = (await catchUserError(confirmLabFailure(subject, report, failures))) ?? null;
     const kind = failureKind(run);
     const first = firstReported.get(kind);
     firstReported.set(kind, first ?? test.name);
@@ -92,12 +106,15 @@ export async function runSingleSeed(
         ['', runCommand(finding, subject.disabled)],
       ]);
     }
+    if (error !== null) break;
   }
+  if (error !== null) printError(terminal, error);
   const outcome: LabOutcome = {
     ...mergedOutcome(reports, { furtherFailures: 0, limits, elapsedMs: totalMs }),
     ...labTotalsOf(spec, sums),
     spec: { ...spec, without: subject.disabled },
     sums,
+    error,
     // Nothing claims that this hash is reproducible, because only a second run could show that.
     hash: digest.digest('hex').slice(0, 16),
   };

@@ -41,11 +41,16 @@ import { withProgress, type Display, type ProgressHost } from '../../output/watc
 import { checkPage } from '../bugs/page.ts';
 import { reportTrials } from '../bugs/report.ts';
 import { checkFiles, reportCoverage } from '../coverage/report.ts';
-import { concludeCrashSearch, printCrashFailure } from '../crash-points/report.ts';
+import {
+  concludeCrashSearch,
+  printCrashDetails,
+  printCrashFailure,
+} from '../crash-points/report.ts';
 import { conductFuzz, type FuzzCampaign } from '../fuzz/conclude.ts';
 import { loadCorpus, requireCorpus } from '../fuzz/fuzz.ts';
 import { reportStored } from '../fuzz/stored.ts';
 import { concludeLab, printLabFailure } from '../lab/campaign.ts';
+import { printLabDetails } from '../lab/failure.ts';
 
 const HELP = fillHelp(`
 Machines share a campaign by running the same command with different values of --shard. merge combines their --results. The
@@ -298,9 +303,10 @@ async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
 async function mergeLab(request: MergeRequest): Promise<ExitCode> {
   const merged = readResults(request, labKind);
   const reporters = new Reporters(request.terminal, request.flags.reporter);
-  const outcome = await restore(request, labKind, merged, (report) =>
-    printLabFailure(reporters.console, report),
-  );
+  const outcome = await restore(request, labKind, merged, (report) => {
+    printLabFailure(reporters.console, report);
+    printLabDetails(reporters.console, report);
+  });
   return concludeLab(outcome, reporters, circumstances(merged));
 }
 
@@ -323,9 +329,10 @@ async function mergeCrashPoints(request: MergeRequest): Promise<ExitCode> {
   const { terminal } = request;
   const merged = readResults(request, crashPointsKind);
   const { source } = merged.request;
-  const search = await restore(request, crashPointsKind, merged, (failure) =>
-    printCrashFailure(terminal, failure, source),
-  );
+  const search = await restore(request, crashPointsKind, merged, (failure) => {
+    printCrashFailure(terminal, failure, source);
+    printCrashDetails(terminal, failure);
+  });
   return concludeCrashSearch(terminal, search, {
     source,
     peer: resolveCrashRun(merged.request).scenario.peer,
