@@ -33,6 +33,7 @@ export function startLine(config: PeerConfig, durable: Durable): string {
     clockDriftPpm: config.clockDriftPpm,
     options: config.options ?? {},
     diagnostics: config.diagnostics === true,
+    ...(config.sources === true && { sources: true }),
     durable: encodeDurable(durable),
   });
 }

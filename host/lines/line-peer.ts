@@ -1,5 +1,5 @@
 /** Adapts servers that speak the line protocol to the peer interface. */
-import type { Effect, Peer, PeerConfig, PeerMessage } from '../../contract/index.ts';
+import type { Effect, Peer, PeerConfig, PeerMessage, StepResult } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { Server, type Channel, type Protocol } from './server.ts';
 
@@ -51,12 +51,18 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
     needs: [...new Set(['chance' as const, ...needs])],
     init(config, durable) {
       const state = new Server(protocol, open(config), config);
-      return { state, effects: state.start(config, durable) as readonly Effect<M>[] };
+      return resultOf(config, state, state.start(config, durable));
     },
-    step: (config, state, input) => ({
-      state,
-      effects: state.step(config, input, ignores) as readonly Effect<M>[],
-    }),
+    step: (config, state, input) => resultOf(config, state, state.step(config, input, ignores)),
     view: (state) => state.view,
   };
+}
+
+function resultOf<M extends PeerMessage, C extends Channel>(
+  { sources }: PeerConfig,
+  state: Server<C>,
+  all: readonly Effect[],
+): StepResult<Server<C>, M> {
+  const effects = all as readonly Effect<M>[];
+  return sources === true ? { state, effects, sources: state.takeSources() } : { state, effects };
 }

@@ -1,11 +1,13 @@
 /** The replies of the line protocol, version 2. docs/reference/lines.md describes each field. */
 import {
   ROLES,
+  SOURCE_ACTIONS,
   type Configuration,
   type Effect,
   type LogEntry,
   type PeerMessage,
   type Snapshot,
+  type SourceNote,
 } from '../../contract/index.ts';
 import { isObject } from '../../lib/arguments.ts';
 import {
@@ -188,11 +190,25 @@ const viewChange = named(
   }),
 );
 
+const source: Shape<SourceNote> = named(
+  'source',
+  converted(
+    record({
+      action: oneOf(SOURCE_ACTIONS),
+      dest: optional(server),
+      text: optional(text),
+      stack: list(record({ file: text, line: count, function: optional(text) })),
+    }),
+    ({ dest, ...note }) => ({ ...note, to: dest }),
+  ),
+);
+
 export const reply = named(
   'reply',
   record({
     effects: optional(list(named('effect', variants('type', EFFECTS)))),
     view: optional(viewChange),
+    sources: optional(list(source)),
     quietTicks: optional(count),
     quietWrites: optional(flag),
     panic: optional(record({ reason: text, at: optional(text), stack: optional(text) })),

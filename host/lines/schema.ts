@@ -54,6 +54,7 @@ const BODIES: Readonly<Record<'init' | Exclude<AnyInput['type'], 'message'>, Sha
     clockDriftPpm: count,
     options: pairs(text, anything),
     diagnostics: flag,
+    sources: optional(flag),
     durable,
   }),
   timer: record({ type: tag('timer'), timer: text }),

@@ -48,6 +48,7 @@ export class Server<C extends Channel = Channel> {
   readonly #protocol: Protocol;
   readonly #channel: C;
   readonly #mirror: Mirror;
+  #sources: Reply['sources'];
 
   constructor(protocol: Protocol, channel: C, config: PeerConfig) {
     this.#protocol = protocol;
@@ -76,6 +77,13 @@ export class Server<C extends Channel = Channel> {
     return this.#mirror.view.lastApplied;
   }
 
+  /** Returns and clears the source notes of the last reply. */
+  takeSources(): NonNullable<Reply['sources']> {
+    const sources = this.#sources ?? [];
+    this.#sources = undefined;
+    return sources;
+  }
+
   /** Sends the `init` line and returns the effects. Throws ProgramError as {@link step} does. */
   start(config: PeerConfig, durable: Durable): readonly Effect[] {
     this.#mirror.start(durable);
@@ -101,6 +109,7 @@ export class Server<C extends Channel = Channel> {
     const known = text.length > MAX_IDLE_LENGTH ? undefined : this.#protocol.idleReplies.get(text);
     const read = known ?? this.#read(text, line);
     this.#mirror.deferred.follow(input, read);
+    this.#sources = read.sources;
     const { effects = NO_EFFECTS } = read;
     const output = diagnostics === true ? this.#channel.takeOutput() : '';
     return output === '' ? effects : [...logEffects(output), ...effects];
