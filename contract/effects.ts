@@ -60,6 +60,11 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       /** Plain data or bytes. Do not modify the value afterwards. */
       readonly data: unknown;
       readonly append?: false;
+      /**
+       * What reports call the content, in place of its key and size. Null for an adapter's own
+       * record, which reports omit.
+       */
+      readonly says?: string | null | undefined;
     }
   /**
    * Appends to the blob named `key`, which must be absent or hold the same type of data. A crash

@@ -39,6 +39,8 @@ export interface SourceNote {
   readonly action: SourceAction;
   /** The receiver of a `send`. */
   readonly to?: PeerId | undefined;
+  /** What the line did, in the program's own names: `sets votedFor from 2 to -1`. */
+  readonly text?: string | undefined;
   /** The line and its callers, innermost first, without adapters, libraries and generated code. */
   readonly stack: readonly SourceLocation[];
 }

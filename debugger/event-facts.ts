@@ -2,6 +2,7 @@
 import type { LogView, PeerId, PeerMessage, PeerView, ProgressView, Us } from '../contract/peer.ts';
 import { describeEntry } from '../sim/node/clients.ts';
 import type { PredicateFacts, Vocabulary } from '../record/predicates/predicate.ts';
+import { formatPosition } from '../record/format/format.ts';
 import type { Recording } from '../record/recording.ts';
 import { lacksAt, placeAt, shownBy, type Shown } from '../record/server.ts';
 import { hasChange, type ChangeCode } from '../record/changes.ts';
@@ -114,7 +115,8 @@ function summariseLog(log: PeerView['log']): LogSummary {
     index++
   ) {
     const entry = log.entryAt(index);
-    if (entry !== undefined) newest.push(`${index}/${entry.term} ${describeEntry(entry)}`);
+    if (entry !== undefined)
+      newest.push(`${formatPosition(index, entry.term)} ${describeEntry(entry)}`);
   }
   return { snapshotIndex, snapshotTerm, lastIndex, lastTerm, newest };
 }

@@ -16,6 +16,7 @@ import {
   type RequestId,
   type StepResult,
 } from '../contract/index.ts';
+import { partText } from '../sim/node/values.ts';
 import { bundleGuest, type Stubs } from './bundle.ts';
 import { quickJsRealms } from './realm/quickjs-realm.ts';
 import { nodeRealms } from './realm/node-realm.ts';
@@ -53,6 +54,8 @@ export interface HostedMessage extends PeerMessage {
 export interface Hosted {
   readonly realm: Realm;
   shown: Shown;
+  /** A copy of the guest's own fields, if the run is recorded and they can be found. */
+  fields?: unknown;
   /** The applied entries. */
   readonly log: LogEntry[];
   /** Commands that clients wait for. */
@@ -111,6 +114,7 @@ export async function hostRaft(options: HostOptions): Promise<Peer<Hosted, Hoste
       }
     },
     view: toView,
+    describe: describeMessage,
     ...(images === undefined ? {} : saveAndRestore(images)),
   };
 }
@@ -138,6 +142,7 @@ const INITIAL_VIEW: Shown = { role: 'follower', term: 0 };
 function run(config: PeerConfig, state: Hosted, ask: GuestInput): Result {
   const { answers, shown }: TurnResult = state.realm.ask(ask);
   if (shown !== null) state.shown = shown;
+  if (config.diagnostics === true) state.fields = state.realm.copyState?.();
   return { state, effects: answers.flatMap((answer) => toEffects(config, state, answer)) };
 }
 
@@ -177,6 +182,23 @@ function unwrapMessage(message: HostedMessage): Json {
   return message.type === 'message' ? message.body! : (message as unknown as Json);
 }
 
+const MAX_VALUE_LENGTH = 60;
+
+/** Lists a message's fields. Those of a call or its reply stand for the envelope and its number. */
+function describeMessage(message: HostedMessage): string {
+  const { type, ...fields } = message as HostedMessage & Readonly<Record<string, Json>>;
+  const names = Object.keys(fields).join(',');
+  const isWrapped = names === 'call,request' || names === 'replyTo,reply' || type === 'message';
+  const body = isWrapped ? Object.values(fields).at(-1) : fields;
+  const parts =
+    typeof body !== 'object' || body === null || Array.isArray(body)
+      ? [partText(body, MAX_VALUE_LENGTH)]
+      : Object.entries(body)
+          .filter(([name, value]) => name !== 'type' || value !== type)
+          .map(([name, value]) => `${name} ${partText(value, MAX_VALUE_LENGTH)}`);
+  return `${type} ${parts.join(', ')}`.trim();
+}
+
 function dropRequest({ open, shown }: Hosted, id: RequestId): Effect<HostedMessage>[] {
   for (const [command, request] of open) if (request === id) open.delete(command);
   return [{ type: 'requestDropped', id, leader: shown.leader ?? NONE }];
@@ -195,7 +217,7 @@ function apply({ log, open }: Hosted, index: number, command: Json): Effect<Host
 }
 
 /** The view's log holds only the applied entries, because the rest is not exposed. */
-function toView({ shown, log }: Hosted): PeerView {
+function toView({ shown, log, fields }: Hosted): PeerView {
   const { role, term, votedFor = NONE, leader = NONE } = shown;
   const lastIndex = log.length;
   return {
@@ -213,5 +235,6 @@ function toView({ shown, log }: Hosted): PeerView {
       entryAt: (index) => log[index - 1],
     },
     progress: null,
+    state: fields,
   };
 }

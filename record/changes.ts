@@ -79,6 +79,8 @@ export type Change =
       readonly key: string;
       readonly size: number;
       readonly appends: boolean;
+      /** What the peer calls the content. */
+      readonly says?: string;
       readonly token: number;
     }
   | {
@@ -232,7 +234,10 @@ export function effectChanges<M extends PeerMessage>(
       }
       case 'saveBlob': {
         const { key, data, append: appends = false } = effect;
-        return [{ code: 'writes-blob', node, key, size: sizeOf(data), appends, token }];
+        const says = appends ? undefined : (effect as { readonly says?: string | null }).says;
+        if (says === null) return [];
+        const size = sizeOf(data);
+        return [{ code: 'writes-blob', node, key, size, appends, token, ...(says && { says }) }];
       }
       case 'apply':
         return [

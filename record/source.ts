@@ -14,10 +14,20 @@ export interface Focus {
 export interface SourceExcerpt extends SourceLocation {
   /** What the line did. */
   readonly action: SourceAction;
+  /** The same in the program's own names, such as `sets votedFor from 2 to -1`, if known. */
+  readonly text?: string | undefined;
+  /** The helpers through which the line acted, outermost first. */
+  readonly helpers: readonly SourceLocation[];
   /** The lines that led to it, innermost first. */
   readonly callers: readonly SourceLocation[];
+  /** The last function before it that returned true or false, at its `return`, if known. */
+  readonly condition?: Condition | undefined;
   /** The text around the line, from line `first` on. Null if the file cannot be read. */
   readonly code: { readonly first: number; readonly lines: readonly string[] } | null;
+}
+
+export interface Condition extends SourceLocation {
+  readonly returned: string;
 }
 
 /** An event whose line is wanted. Without a focus, its most important action is chosen. */

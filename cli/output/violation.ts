@@ -1,7 +1,7 @@
 /** Rows that the reports of violations share: the conflict, its cause or suspects, and the disabled checks. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
-import { describeSuspects, printSides, type Conflict } from '../../record/cause/conflict.ts';
+import { diagnosisRows, printSides, type Conflict } from '../../record/cause/conflict.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
@@ -12,9 +12,16 @@ export function printConflict(terminal: Terminal, conflict: Conflict | null): vo
   printSides(conflict, COLUMNS - label('').length).forEach((line, i) => {
     terminal.out(`${label(i === 0 ? 'Conflict' : '')}${line}`);
   });
-  for (const [name, text] of describeSuspects(conflict)) {
-    for (const line of wrapRow(label(name), text)) terminal.out(line);
-  }
+  for (const line of diagnosisLines(conflict)) terminal.out(line);
+}
+
+/** The rows of the cause or the suspects, with their lines of code. */
+export function diagnosisLines(conflict: Conflict): string[] {
+  const indent = label('');
+  return diagnosisRows(conflict).flatMap((row) => [
+    ...wrapRow(label(row.label), row.text),
+    ...row.below(COLUMNS - indent.length).map((line) => indent + line),
+  ]);
 }
 
 /** Prints the disabled checks, unless there are none worth naming. */

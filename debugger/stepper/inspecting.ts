@@ -2,7 +2,7 @@
 import type { PeerMessage, PeerView, PeerId } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS } from '../../lib/wrap.ts';
-import { describeSuspects, printSides, conflictOf } from '../../record/cause/conflict.ts';
+import { diagnosisRows, printSides, conflictOf } from '../../record/cause/conflict.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import { describeLogLine, sentenceOf } from '../../record/format/events.ts';
@@ -349,7 +349,7 @@ export function printConflict<S, M extends PeerMessage>({ session, io }: Steppin
   if (session.recording.violation?.kind !== 'liveness') {
     for (const line of printSides(conflict, Math.min(io.width, COLUMNS) - 2)) io.out(`  ${line}`);
   }
-  for (const [name, text] of describeSuspects(conflict)) io.out(`  ${name}: ${text}`);
+  for (const { label, text } of diagnosisRows(conflict)) io.out(`  ${label}: ${text}`);
 }
 
 /** The width of a cell of the log matrix. */

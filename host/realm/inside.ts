@@ -174,6 +174,7 @@ export function connect(adapter: Boot): void {
   boot = adapter;
   globals['raftSimAct'] = () => act(copyJson(raftSimInbox.ask) as unknown as GuestInput);
   globals['raftSimTake'] = take;
+  globals['raftSimGuest'] = () => guest;
   // For engines that share no objects with the host.
   globals['raftSimTell'] = (text: string) => act(JSON.parse(text) as GuestInput);
   globals['raftSimTakeText'] = () => JSON.stringify(take());

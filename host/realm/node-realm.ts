@@ -5,7 +5,9 @@
  * This is not a security sandbox. Only code that the user has named runs in it.
  */
 import { createContext, Script, type Context } from 'node:vm';
+import { held, HELD_GLOBAL } from '../../lib/held.ts';
 import { copyJson } from './copy.ts';
+import { GuestState } from './guest-state.ts';
 import {
   askInTurns,
   type GuestScript,
@@ -22,11 +24,12 @@ class NodeRealm implements Realm {
   private readonly context: Context;
   private readonly inbox: { ask: GuestInput | null } = { ask: null };
   private readonly take: () => TurnResult;
+  private state: GuestState | undefined;
 
   /** `word` supplies random numbers from 0 to 2^32 - 1. */
   constructor(guest: Script, word: () => number) {
     this.context = createContext(
-      { raftSimWord: word, raftSimInbox: this.inbox },
+      { raftSimWord: word, raftSimInbox: this.inbox, [HELD_GLOBAL]: held },
       { microtaskMode: 'afterEvaluate' },
     );
     guest.runInContext(this.context);
@@ -40,6 +43,11 @@ class NodeRealm implements Realm {
       ACT.runInContext(this.context);
       return copyJson(this.take()) as unknown as TurnResult;
     }, ask);
+  }
+
+  copyState(): unknown {
+    this.state ??= new GuestState(this.context['raftSimGuest'] as () => object | undefined);
+    return this.state.copy();
   }
 }
 

@@ -15,6 +15,8 @@ export interface GuestScript {
 export interface Realm {
   /** Handles one input, and all immediate callbacks that follow from it. */
   ask(ask: GuestInput): TurnResult;
+  /** Returns a copy of the guest's Raft state for display, or undefined if it cannot be found. */
+  copyState?(): unknown;
 }
 
 /** Creates realms for one guest. `word` supplies random numbers from 0 to 2^32 - 1. */

@@ -3,53 +3,101 @@ import type {
   AnyInput,
   Durable,
   PeerConfig,
+  PeerId,
   PeerMessage,
-  SourceNote,
   StepResult,
 } from '../../contract/index.ts';
 import type { Recording } from '../../record/recording.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { simulate } from '../../sim/simulate.ts';
+import type { SourceText } from './source-text.ts';
+import { StepTrace, type TracedNote } from './traced-notes.ts';
 
-/** Asks a peer for its sources, and keeps those of the watched server. */
+/** The pauses of the inspector that one step, and one request of any number of events, may take. */
+const MAX_STEP_PAUSES = 2_000;
+const MAX_PAUSES = 5_000;
+
+/** Asks a peer for its sources or traces it, in the steps of the watched server. */
 class Collector extends DecoratedPeer<unknown, PeerMessage> {
-  /** The server whose steps are collected, or null. */
-  watched: number | null = null;
-  notes: readonly SourceNote[] = [];
+  private readonly text: SourceText;
+  private watched: PeerId | null = null;
+  private reportsSources = false;
+  /** A tick timer may fire many times in one event, and only the last tick does anything. */
+  private skippedTicks = 0;
+  private notes: TracedNote[] = [];
+  pausesLeft = MAX_PAUSES;
+  /** The pauses that are kept for later events. */
+  reserved = 0;
+
+  constructor({ peer }: Recording, text: SourceText) {
+    super(peer);
+    this.text = text;
+  }
+
+  /** Returns the notes of the steps that `node` takes in `body`. */
+  watch(node: PeerId, ticks: number, body: () => void): TracedNote[] {
+    [this.watched, this.notes, this.skippedTicks] = [node, [], ticks - 1];
+    body();
+    this.watched = null;
+    return this.notes;
+  }
 
   override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<unknown> {
-    return this.keep(config, this.peer.init({ ...config, sources: true }, durable, incarnation));
+    const asking = { ...config, sources: true };
+    return this.collect(config.id, () => this.peer.init(asking, durable, incarnation));
   }
 
   override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
-    return this.keep(config, this.peer.step({ ...config, sources: true }, state, input));
+    const asking = { ...config, sources: true };
+    return this.collect(config.id, () => this.peer.step(asking, state, input));
   }
 
-  private keep({ id }: PeerConfig, result: StepResult<unknown>): StepResult<unknown> {
-    if (id === this.watched) this.notes = [...this.notes, ...(result.sources ?? [])];
+  private collect(id: PeerId, step: () => StepResult<unknown>): StepResult<unknown> {
+    const isWatched = id === this.watched && this.skippedTicks-- <= 0;
+    const pauses = Math.min(MAX_STEP_PAUSES, this.pausesLeft - this.reserved);
+    if (isWatched && !this.reportsSources && pauses > 0) return this.trace(step, pauses);
+    const result = step();
+    this.reportsSources ||= result.sources !== undefined;
+    if (isWatched) this.notes.push(...(result.sources ?? []));
     return result;
+  }
+
+  private trace(step: () => StepResult<unknown>, pauses: number): StepResult<unknown> {
+    const trace = new StepTrace(this.text, pauses);
+    try {
+      const result = trace.run(step);
+      this.notes.push(...(result.sources ?? trace.notes()));
+      return result;
+    } finally {
+      this.pausesLeft -= trace.pauses;
+    }
   }
 }
 
-/** Returns the notes of each of `events`. They are empty if the run cannot be repeated exactly. */
+/**
+ * Returns the notes of each of `events`. They are empty if the run cannot be repeated exactly. The
+ * first three events are traced even if the others use up the budget.
+ */
 export function collectNotes(
   recording: Recording,
   events: readonly number[],
-): (readonly SourceNote[])[] {
+  text: SourceText,
+): (readonly TracedNote[])[] {
   if (!recording.canResume) return [];
-  const collector = new Collector(recording.peer);
+  const collector = new Collector(recording, text);
   const simulation = simulate({ peer: collector, ...recording.schedule, strict: false });
-  const found = new Map<number, readonly SourceNote[]>();
+  const found = new Map<number, readonly TracedNote[]>();
   for (const number of [...new Set(events)].toSorted((a, b) => a - b)) {
     const event = recording.events[number];
     if (event === undefined) continue;
+    const waiting = events
+      .slice(0, Math.min(3, events.indexOf(number)))
+      .filter((each) => each > number);
+    collector.reserved = (waiting.length * MAX_PAUSES) / 4;
     simulation.runTo(number);
-    collector.watched = event.node;
-    collector.notes = [];
-    simulation.runTo(number + 1);
-    collector.watched = null;
+    const notes = collector.watch(event.node, event.ticks, () => simulation.runTo(number + 1));
     if (simulation.hash.digest() !== event.hash) break;
-    found.set(number, collector.notes);
+    found.set(number, notes);
   }
   return events.map((number) => found.get(number) ?? []);
 }

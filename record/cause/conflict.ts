@@ -9,11 +9,15 @@ import { printable } from '../../lib/errors.ts';
 import { wrap } from '../../lib/wrap.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Recording } from '../recording.ts';
-import type { Locator } from '../source.ts';
+import { printSource } from '../format/source.ts';
+import type { Locator, SourceRequest } from '../source.ts';
 import { traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
+import { focusOf } from './focus.ts';
 import { findIrregularities } from './irregularities.ts';
+import { findOwnIrregularities } from './own-state.ts';
 import { resolveReference, type Side } from './references.ts';
+import { describeRepetition } from './repetition.ts';
 import { traceStall } from './stalls.ts';
 import { inputOf, lead, Steps, type Lead, type ServerStep } from './steps.ts';
 
@@ -43,6 +47,10 @@ export interface Conflict {
   readonly detection: number;
   /** The disputed log index, or null. */
   readonly index: number | null;
+  /** For a liveness violation, a sentence on what repeats without progress, if anything does. */
+  readonly repeats?: string;
+  /** `Peer.firstServerNumber`, unless it is 1. */
+  readonly firstServerNumber?: number;
 }
 
 const known = new WeakMap<Recording, Conflict>();
@@ -59,16 +67,28 @@ export function conflictOf(recording: Recording): Conflict | null {
   argumentsOf('conflictOf').recording('recording', recording);
   const { violation } = recording;
   if (violation === null) return null;
-  const conflict = known.get(recording) ?? explain(recording, violation);
+  const { firstServerNumber = 1 } = recording.peer;
+  const conflict = known.get(recording) ?? {
+    ...explain(recording, violation),
+    ...(firstServerNumber !== 1 && { firstServerNumber }),
+  };
   known.set(recording, conflict);
   return conflict;
+}
+
+/** The suspects of a run, each with the actions whose line a report names. */
+export function suspectRequests(recording: Recording): SourceRequest[] {
+  return (conflictOf(recording)?.suspects ?? []).map(({ event, text, focus }) => ({
+    event,
+    focus: focus ?? focusOf(text, recording.violation!),
+  }));
 }
 
 /** Like {@link conflictOf}, with the user's line for the cause or for each suspect. */
 export function withSources(recording: Recording, locate: Locator): Conflict | null {
   const conflict = conflictOf(recording);
   if (conflict?.suspects === undefined) return conflict;
-  const sources = locate(recording, conflict.suspects);
+  const sources = locate(recording, suspectRequests(recording));
   const located = <T extends Side>(side: T, at: number): T =>
     sources[at] == null ? side : { ...side, source: sources[at] };
   const misstep = conflict.misstep && located(conflict.misstep, 0);
@@ -86,7 +106,9 @@ function explain(recording: Recording, violation: Violation): Conflict {
     const { misstep, suspects } = weigh(steps, steps.all, null, () => traceStall(steps, violation));
     const cause = suspects[0]?.event ?? earlier?.event ?? detection;
     const later = { ...offence, node: NONE };
-    return { earlier, later, misstep, suspects, cause, detection, index };
+    const repeats = describeRepetition(steps, suspects[0]?.event);
+    const conflict = { earlier, later, misstep, suspects, cause, detection, index };
+    return repeats === null ? conflict : { ...conflict, repeats };
   }
   const other = violation.refersTo
     .map((reference) =>
@@ -155,7 +177,15 @@ function weigh(
     if (deviation !== null) return proven(deviation);
   }
   if (local !== null) return proven(local);
-  const leads = [...findIrregularities(steps, candidates), ...trace()]
+  // What endangers safety seldom explains a lack of progress, or an exception.
+  const { kind, code } = steps.recording.violation!;
+  const discount = kind === 'liveness' ? 74 : code === 'threw' ? 30 : 0;
+  const own = (): Lead[] =>
+    findOwnIrregularities(steps, candidates).map((each) => ({
+      ...each,
+      weight: each.weight - discount,
+    }));
+  const leads = [...findIrregularities(steps, candidates), ...own(), ...trace()]
     .filter(({ event }) => event < steps.recording.length)
     .sort((a, b) => b.weight - a.weight || a.event - b.event);
   const [best] = leads;
@@ -166,8 +196,8 @@ function weigh(
   return { misstep: null, suspects: distinct.slice(0, MAX_SUSPECTS).map(sideOf) };
 }
 
-function sideOf({ event, node, text }: Side): Side {
-  return { event, node, text };
+function sideOf({ event, node, text, focus }: Side): Side {
+  return focus === undefined ? { event, node, text } : { event, node, text, focus };
 }
 
 function findOffence(recording: Recording, violation: Violation, detection: number): Side {
@@ -243,4 +273,40 @@ export function describeSuspects(
   if (cause !== null) return [['Cause', cause]];
   const { suspects = [] } = conflict;
   return suspects.map(({ event, text }) => ['Suspect', printable(`${name(event)}: ${text}`)]);
+}
+
+/** States how a peer's own numbers differ from the names of servers, or returns null. */
+export function describeNumbering(firstServerNumber = 1): string | null {
+  if (firstServerNumber === 1) return null;
+  return `In messages and code, n1 is server ${firstServerNumber}, n2 is ${firstServerNumber + 1}, and so on`;
+}
+
+/** A labelled row of a report. `below` returns its further lines for a width. */
+export interface DiagnosisRow {
+  readonly label: 'Repeats' | 'Cause' | 'Suspect' | 'Servers';
+  readonly text: string;
+  readonly below: (width: number) => string[];
+}
+
+/** Returns what repeats, the cause or each suspect with its line, and the peer's numbering. */
+export function diagnosisRows(
+  conflict: Pick<Conflict, 'misstep' | 'suspects' | 'repeats' | 'firstServerNumber'>,
+  name = NUMBERED,
+): DiagnosisRow[] {
+  const plain = (label: DiagnosisRow['label'], text: string | null | undefined): DiagnosisRow[] =>
+    text == null ? [] : [{ label, text: printable(text), below: () => [] }];
+  const sides = conflict.misstep === null ? (conflict.suspects ?? []) : [conflict.misstep];
+  const framed = sides.findIndex(({ source }) => source !== undefined);
+  return [
+    ...plain('Repeats', conflict.repeats),
+    ...describeSuspects(conflict, name).map(([label, text], at): DiagnosisRow => {
+      const { source } = sides[at]!;
+      return {
+        label,
+        text,
+        below: (width) => (source ? printSource(source, width, at === framed) : []),
+      };
+    }),
+    ...plain('Servers', describeNumbering(conflict.firstServerNumber)),
+  ];
 }

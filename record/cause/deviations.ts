@@ -33,22 +33,28 @@ export interface Misstep extends Side {
 /** Describes what the server did wrong, without naming it, or returns false. */
 export type StepRule = (step: ServerStep, steps: Steps) => string | false;
 
-const DEVIATIONS: readonly (readonly [rule: string, check: StepRule])[] = [
-  ['Raft figure 2', goesBack],
+/** Each with the invariants that check the same thing. Disabling any of them disables it. */
+const DEVIATIONS: readonly (readonly [
+  rule: string,
+  check: StepRule,
+  invariants?: readonly string[],
+])[] = [
+  ['Raft figure 2', lowersTerm, ['Monotone Term']],
+  ['Raft figure 2', lowersCommit, ['Monotone Commit']],
   ['Raft §5.1', obeysOlderTerm],
-  ['Raft §5.2', changesVote],
+  ['Raft §5.2', changesVote, ['Vote Once']],
   ['Raft §5.2', keepsVote],
-  ['Raft §5.2', leadsWithoutMajority],
+  ['Raft §5.2', leadsWithoutMajority, ['Elected By Majority']],
   ['Raft §5.3', appendsWithoutLeading],
-  ['Raft §5.3', dropsMatchingEntries],
-  ['Raft §5.3', inventsMatch],
-  ['Raft §5.3', commitsWithoutMajority],
-  ['Raft §5.4.1', votesForOlderLog],
-  ['Raft §5.4.2', commitsByCounting],
-  ['Raft §7', takesWrongSnapshot],
+  ['Raft §5.3', dropsMatchingEntries, ['Acknowledged Kept']],
+  ['Raft §5.3', inventsMatch, ['Match Truth']],
+  ['Raft §5.3', commitsWithoutMajority, ['Commit Durability']],
+  ['Raft §5.4.1', votesForOlderLog, ['Election Restriction']],
+  ['Raft §5.4.2', commitsByCounting, ['Commit Own Term']],
+  ['Raft §7', takesWrongSnapshot, ['Snapshot Truth', 'Snapshot Configuration']],
   ['Raft figure 13', keepsConflictingSuffix],
-  ['dissertation §4.2.1', campaignsWithoutVote],
-  ['dissertation §4.1', acceptsWithoutChange],
+  ['dissertation §4.2.1', campaignsWithoutVote, ['Only Voters Lead']],
+  ['dissertation §4.1', acceptsWithoutChange, ['Change Answer Truth']],
 ];
 
 /** Returns how a step deviates from Raft, or null if views and messages show no deviation. */
@@ -56,15 +62,20 @@ export function findDeviation(steps: Steps, step: ServerStep): Misstep | null {
   const { number: event, node } = step;
   // A server may take back whatever its disk refused.
   if (step.event.name === 'refused') return null;
-  for (const [rule, check] of DEVIATIONS) {
+  const { without = [] } = steps.recording.schedule.config;
+  for (const [rule, check, invariants] of DEVIATIONS) {
+    if (without.length > 0 && invariants?.some((name) => without.includes(name))) continue;
     const words = check(step, steps);
     if (words !== false) return { event, node, rule, text: `n${node} ${words}` };
   }
   return null;
 }
 
-function goesBack({ before, after }: ServerStep): string | false {
-  if (after.term < before.term) return `lowered its term from ${before.term} to ${after.term}`;
+function lowersTerm({ before, after }: ServerStep): string | false {
+  return after.term < before.term && `lowered its term from ${before.term} to ${after.term}`;
+}
+
+function lowersCommit({ before, after }: ServerStep): string | false {
   return (
     after.commitIndex < before.commitIndex &&
     `lowered its commit index from ${before.commitIndex} to ${after.commitIndex}`
@@ -206,6 +217,10 @@ function commitsWithoutMajority(step: ServerStep, steps: Steps): string | false 
     isSameConfiguration(entry.configuration, old) &&
     old.outgoing.length > 0;
   if (!isJoint && isQuorum(used, has)) return false;
+  // A sole voter is in every quorum of its own configuration and of one with a second voter.
+  const previous = steps.configurationAt(node, number, before.commitIndex);
+  const isSole = previous !== null && isQuorum(previous, (id) => id === node);
+  if (isSole && electorateOf(old).length <= 2) return false;
   // A new leader may learn from its voters what is committed.
   const isKnown = (id: PeerId): boolean =>
     steps.recording.touchAt(id, number).view.commitIndex >= commitIndex;

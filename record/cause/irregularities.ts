@@ -167,6 +167,12 @@ function leavesTermUnsaved(step: ServerStep, steps: Steps): string | false {
   if (term === before.term && votedFor === before.votedFor) return false;
   if ((steps.recording.peer.storage ?? 'log') !== 'log') return false;
   if (saves(step)) return false;
+  // With blocking writes, the disk changes before the memory does.
+  const written = steps
+    .of(node, 0, number)
+    .findLast(saves)
+    ?.event.effects.findLast((each) => each.type === 'saveHardState');
+  if (written?.term === term && (votedFor === NONE || written.votedFor === votedFor)) return false;
   // A design may write in a later step, but before it sends anything.
   const next = steps.of(node, number).find((each) => saves(each) || each.event.sent.length > 0);
   if (next !== undefined && saves(next)) return false;

@@ -7,9 +7,9 @@ import {
   type LogEntry,
   type LogView,
 } from '../../contract/peer.ts';
-import { entryFact, entryName } from '../../sim/check/explain.ts';
 import type { Reference } from '../../sim/check/finding.ts';
-import { describeCommand } from '../../sim/node/clients.ts';
+import { describeCommand, describeEntry } from '../../sim/node/clients.ts';
+import { formatPosition } from '../format/format.ts';
 import type { RunMessage } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import type { Focus, SourceExcerpt } from '../source.ts';
@@ -318,5 +318,6 @@ function lastPassedIndex(effect: Effect): number {
 
 /** `5/2 c1.7`, or `entry 5` if the log does not show it. */
 function describeEntryAt(index: number, entry: LogEntry | undefined): string {
-  return entry === undefined ? `entry ${index}` : entryName(entryFact(index, entry));
+  if (entry === undefined) return `entry ${index}`;
+  return `${formatPosition(index, entry.term)} ${describeEntry(entry)}`;
 }

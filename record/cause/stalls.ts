@@ -5,18 +5,11 @@
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { traceDeposition, traceIsolatedLeader } from './leadership.ts';
+import { traceRepetition } from './repetition.ts';
 import { traceElections } from './stalled-elections.ts';
-import { repeated, REPEATS, traceReplication } from './stalled-replication.ts';
+import { REPEATS, traceReplication } from './stalled-replication.ts';
 import { finalLeader, traceRequests } from './stalled-requests.ts';
-import {
-  inputOf,
-  leadAt,
-  stepsDown,
-  type Lead,
-  type Request,
-  type ServerStep,
-  type Steps,
-} from './steps.ts';
+import { stepsDown, type Lead, type Request, type ServerStep, type Steps } from './steps.ts';
 
 /** The kind of request that each kind of violation is about, unless its facts name an operation. */
 const REQUESTS: Readonly<Record<string, Request['type']>> = {
@@ -74,7 +67,7 @@ export function traceStall(steps: Steps, { code, facts }: Violation): Lead[] {
     ...(current === undefined ? [] : traceIsolatedLeader(steps, current)),
     ...(isLeaderless || isUnstable ? traceElections(steps, calm) : []),
     ...(isUnstable ? traceRepeatedDeposition(steps, depositions) : []),
-    ...mostRepeated(steps, healed),
+    ...traceRepetition(steps),
   ];
 }
 
@@ -86,25 +79,6 @@ function traceRepeatedDeposition(steps: Steps, depositions: readonly ServerStep[
   );
   const first = common[0]!;
   return traceDeposition(steps, first, first.node, first.before.term);
-}
-
-/** The last resort, which needs no meanings: the message that most often changes nothing. */
-function mostRepeated(steps: Steps, since: number): Lead[] {
-  const idle = steps.all.filter(
-    ({ number, arrived, meaning, before, after }) =>
-      number >= since &&
-      arrived !== null &&
-      meaning !== 'heartbeat' &&
-      (meaning !== 'append reply' || arrived.match === 0) &&
-      before.commitIndex === after.commitIndex &&
-      before.log.lastIndex === after.log.lastIndex,
-  );
-  return largestGroups(idle, ({ node, arrived }) => `${node} ${arrived!.from} ${arrived!.kind}`)
-    .filter(({ length }) => length >= REPEATS)
-    .slice(0, 2)
-    .flatMap((group) =>
-      leadAt(group[0], 20, (step) => `received ${inputOf(step)}${repeated(group)}`),
-    );
 }
 
 function largestGroups(

@@ -17,7 +17,8 @@ import { electorateOf } from '../../sim/check/quorum.ts';
 import { requestOf } from '../../sim/node/clients.ts';
 import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
 import { Causality } from '../causality.ts';
-import type { RunEvent, RunMessage } from '../recorder/run-event.ts';
+import { formatPosition, timerName } from '../format/format.ts';
+import type { RunEvent, RunMessage, Touch } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import type { Side } from './references.ts';
 
@@ -99,7 +100,7 @@ export class Steps {
       }
     }
     this.all = [...this.byNumber.values()];
-    this.showsLog = peer.storage !== 'hidden' && !this.all.some(hidesTerms);
+    this.showsLog = showsLog(recording);
   }
 
   private addStep(event: RunEvent): void {
@@ -225,10 +226,16 @@ export class Steps {
   }
 }
 
-/** No leader has term 0, so a command of that term comes from a view that cannot tell terms. */
-function hidesTerms({ after: { log } }: ServerStep): boolean {
-  const last = log.entryAt(log.lastIndex);
-  return last?.term === 0 && last.command !== undefined;
+/**
+ * Whether the views of a run show unapplied entries, with their terms. No leader has term 0, so a
+ * command of that term comes from a view that cannot tell terms.
+ */
+export function showsLog({ peer, events }: Recording): boolean {
+  const hidesTerms = ({ view: { log } }: Touch<unknown>): boolean => {
+    const last = log.entryAt(log.lastIndex);
+    return last?.term === 0 && last.command !== undefined;
+  };
+  return peer.storage !== 'hidden' && !events.some(({ touches }) => touches.some(hidesTerms));
 }
 
 /** The term of the entry at `index`, or undefined if the log does not show it. */
@@ -248,9 +255,9 @@ export function isUpToDate(log: LogView, other: LogView): boolean {
   return (log.lastTerm - other.lastTerm || log.lastIndex - other.lastIndex) >= 0;
 }
 
-/** `5/2`: the index and term of a log's last entry. */
+/** `5/2`: the index and term of a log's last entry, or its index if the term is unknown. */
 export function endOf({ lastIndex, lastTerm }: LogView): string {
-  return `${lastIndex}/${lastTerm}`;
+  return formatPosition(lastIndex, lastTerm);
 }
 
 /** The effects of a step, without the lines that it logs. */
@@ -276,7 +283,7 @@ export function isFromLeader(meaning: MessageMeaning | null): boolean {
 /** The input of a step, as a noun phrase: `RequestVote t2 last 0/0 from n3`. */
 export function inputOf({ arrived, event: { name, what } }: ServerStep): string {
   if (arrived !== null) return `${arrived.says} from n${arrived.from}`;
-  if (name === 'timer') return `its ${what} timer`;
+  if (name === 'timer') return `its ${timerName(what)}`;
   if (name === 'propose') return `the proposal ${what}`;
   if (name === 'ask') return `the request "${what}"`;
   if (name === 'sendFailed') return `the failure to send ${what}`;

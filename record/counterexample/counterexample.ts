@@ -5,13 +5,14 @@
  *
  * The text can include a peer's own description of its messages, so renderers must escape it.
  */
-import { votersOnly } from '../../contract/index.ts';
+import { NONE, votersOnly } from '../../contract/index.ts';
 import type { Configuration, Peer, PeerId, PeerMessage, Role, Us } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Conflict } from '../cause/conflict.ts';
+import { showsLog } from '../cause/steps.ts';
 import { compactLog, formatMicros } from '../format/format.ts';
 import type { Locator } from '../source.ts';
 import { diagnosisOf, type Diagnosis } from './diagnosis.ts';
@@ -38,6 +39,13 @@ export interface CounterexampleHeader {
   readonly messages: number;
   /** The initial configuration, or null if all servers vote throughout. */
   readonly begins: Configuration | null;
+  /** `Peer.firstServerNumber`, unless it is 1. */
+  readonly firstServerNumber?: number;
+  /**
+   * The members of {@link CounterexampleState} that the peer does not show. Without `log`, `commit`
+   * is the applied index. Absent if it shows all.
+   */
+  readonly hidden?: readonly ('log' | 'vote')[];
 }
 
 /** A server after a step. */
@@ -156,17 +164,21 @@ export function buildCounterexample<S, M extends PeerMessage>(
   const found = findWitnesses(record);
   const past = pastOfViolation(record, found);
   const arrivals = arrivalsByStep(record);
+  const header = buildHeader(record);
+  // Such a peer shows only what it has applied, not what it knows to be committed.
+  const worded = (text: string): string =>
+    header.hidden === undefined ? text : text.replace(/(^|[:,] )commits(?= \d)/, '$1applies');
   return {
-    header: buildHeader(record),
+    header,
     conflict: conflictBySteps(record),
     diagnosis: diagnosisOf(record.recording, locate),
     steps: record.steps.map((step, at) => ({
       number: at + 1,
       node: step.node,
       decision: step.decision,
-      what: `${describeTime(step.decision)}${describeStep(step, record.messages)}`,
+      what: `${describeTime(step.decision)}${worded(describeStep(step, record.messages))}`,
       state: stateAfter(step),
-      changes: describeStepChanges(step),
+      changes: describeStepChanges(step).map(worded),
       arrival: arrivals.get(at) ?? -1,
       sends: step.sent,
       necessary: necessity?.decisions[at] ?? 'unknown',
@@ -189,7 +201,9 @@ function describeTime({ atUs }: Decision): string {
 function buildHealing({ settled, aftermath }: RunRecord): CounterexampleHealing {
   const { schedule, violation } = settled;
   const { durationUs, healAtUs, lostForGood = [] } = schedule.config;
-  const isLeaderless = violation?.code === 'no-leader' || violation?.code === 'leaders-change';
+  const isLeaderless = ['no-leader', 'leader-lost', 'leaders-change'].includes(
+    violation?.code ?? '',
+  );
   return {
     forUs: durationUs - healAtUs,
     lost: lostForGood,
@@ -200,8 +214,12 @@ function buildHealing({ settled, aftermath }: RunRecord): CounterexampleHealing 
 /** Enough for the requests and rejections of two servers that block each other. */
 const MAX_EXCHANGES = 4;
 
-function buildHeader({ settled, servers, messages }: RunRecord): CounterexampleHeader {
+function buildHeader({ settled, servers, messages, recording }: RunRecord): CounterexampleHeader {
   const { schedule, decisions, violation } = settled;
+  const { firstServerNumber = 1 } = recording.peer;
+  const showsVote = recording.events.some(({ touches }) =>
+    touches.some(({ view }) => view.votedFor !== NONE),
+  );
   return {
     scenario: schedule.scenario,
     violation,
@@ -211,6 +229,8 @@ function buildHeader({ settled, servers, messages }: RunRecord): CounterexampleH
     proposals: decisions.filter((each) => each.do === 'propose').length,
     messages: messages.length,
     begins: initialConfiguration(schedule.config, decisions),
+    ...(firstServerNumber !== 1 && { firstServerNumber }),
+    ...(!showsLog(recording) && { hidden: showsVote ? ['log'] : ['log', 'vote'] }),
   };
 }
 

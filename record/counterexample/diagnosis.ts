@@ -31,6 +31,8 @@ export interface Diagnosis {
   readonly cause: (Pointer & { readonly rule: string }) | null;
   /** At most three steps, most likely first. If there is a cause, it is the only one. */
   readonly suspects: readonly Pointer[];
+  /** For a liveness failure, a sentence on what repeats without progress, if anything does. */
+  readonly repeats?: string;
 }
 
 /**
@@ -49,7 +51,7 @@ export function diagnose<S, M extends PeerMessage>(
 export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis | null {
   const conflict = locate === undefined ? conflictOf(recording) : withSources(recording, locate);
   if (conflict === null) return null;
-  const { misstep, suspects = [], detection } = conflict;
+  const { misstep, suspects = [], detection, repeats } = conflict;
   const starts = stepEvents(recording);
   const heal = recording.events.findIndex(({ name }) => name === 'heal');
   const end = recording.violation!.kind === 'liveness' && heal >= 0 ? heal : Infinity;
@@ -62,5 +64,6 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     detection: placeOf(detection),
     cause: misstep && placed(misstep),
     suspects: suspects.map(placed),
+    ...(repeats !== undefined && { repeats }),
   };
 }

@@ -1,13 +1,13 @@
 /** Renders a counterexample as text, one row per step in fixed-width columns, or as Markdown. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { describeSuspects, printSides } from '../cause/conflict.ts';
+import { diagnosisRows, printSides } from '../cause/conflict.ts';
+import { abridge } from './abridge.ts';
 import type {
   CounterexampleTrace,
   CounterexampleState,
   CounterexampleStep,
 } from './counterexample.ts';
-import type { Diagnosis } from './diagnosis.ts';
 import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';
 import {
@@ -23,6 +23,14 @@ export type CounterexampleStyle = (
   part: 'broken' | 'reference' | 'lost' | 'faint',
   text: string,
 ) => string;
+
+export interface PrintOptions {
+  /**
+   * Folds repeated exchanges, and omits steps in the middle if there are still more than this.
+   * The diagnosis and the steps that it names are always printed. Default: print every step.
+   */
+  readonly maxSteps?: number | undefined;
+}
 
 /** Reports indent a counterexample by this many columns. */
 const MARGIN = 2;
@@ -42,6 +50,7 @@ export function printCounterexample(
   counterexample: CounterexampleTrace,
   style: CounterexampleStyle = (_part, text) => text,
   columns = COLUMNS,
+  { maxSteps = Infinity }: PrintOptions = {},
 ): string[] {
   const width = Math.min(Math.max(columns, MIN_WIDTH), MAX_WIDTH) - MARGIN;
   const markFor = stepMarker(counterexample);
@@ -49,7 +58,12 @@ export function printCounterexample(
   const referred = new Set(counterexample.references.map(({ step }) => step));
   const lines = headLines(counterexample, style, width);
   if (counterexample.steps.length > 0) lines.push(...wrap(STEPS_HEADING, width));
-  for (const step of counterexample.steps) {
+  for (const step of abridge(counterexample, maxSteps)) {
+    if (!('number' in step)) {
+      const text = `... steps ${step.first}-${step.last} ${step.text}`;
+      lines.push(...wrap(text, width - 1).map((line) => style('faint', ` ${line}`)));
+      continue;
+    }
     const broken = isViolatingStep(counterexample, step);
     const part = broken ? 'broken' : referred.has(step.number) ? 'reference' : null;
     const paint = (text: string): string =>
@@ -90,23 +104,36 @@ function headLines(
 
 const stepName = (step: number): string => `step ${step}`;
 
-function conflictLines({ conflict, diagnosis }: CounterexampleTrace, width: number): string[] {
+function conflictLines(counterexample: CounterexampleTrace, width: number): string[] {
+  const { conflict } = counterexample;
+  const sides = conflict === null ? [] : printSides(conflict, width - 2, stepName);
   const lines = [
-    ...(conflict === null ? [] : printSides(conflict, width - 2, stepName)),
-    ...(diagnosis == null ? [] : diagnosisLines(diagnosis, width - 2)),
+    ...(sides.length > 0 ? sides : wrap(describeViolation(counterexample), width - 2)),
+    ...diagnosisLines(counterexample, width - 2),
   ];
-  return lines.length === 0 ? [] : [...lines.map((line) => `  ${line}`), ''];
+  return [...lines.map((line) => `  ${line}`), ''];
 }
 
-function diagnosisLines({ cause, suspects }: Diagnosis, width: number): string[] {
+function describeViolation({ header: { violation }, steps }: CounterexampleTrace): string {
+  const where = violation!.kind === 'liveness' ? 'In the end' : `Step ${steps.length}`;
+  return printable(`${where}: ${violation!.message}`);
+}
+
+function diagnosisLines({ diagnosis, header }: CounterexampleTrace, width: number): string[] {
+  if (diagnosis == null) return [];
   const name = (event: number): string => {
-    const { step } = suspects.find((each) => each.event === event)!;
+    const { step } = diagnosis.suspects.find((each) => each.event === event)!;
     return step === null ? `event #${event}, after the faults stop` : stepName(step);
   };
-  return describeSuspects({ misstep: cause, suspects }, name).flatMap(([label, text]) =>
-    wrapBelow(`${label}: ${text}`, 2, width),
+  return diagnosisRows({ ...header, ...diagnosis, misstep: diagnosis.cause }, name).flatMap(
+    ({ label, text, below }) => [
+      ...wrapBelow(`${label}: ${text}`, 2, width),
+      ...below(width - 2).map((line) => `  ${line}`),
+    ],
   );
 }
+
+type StateFormat = (state: CounterexampleState) => string;
 
 interface Layout {
   /** The column at which the text of a step begins. */
@@ -117,7 +144,8 @@ interface Layout {
   readonly width: number;
   /** The width of the text column. */
   readonly what: number;
-  readonly states: Readonly<Record<keyof CounterexampleState, number>>;
+  /** The columns of a server's state, each with its width. */
+  readonly states: readonly (readonly [format: StateFormat, width: number])[];
 }
 
 function computeLayout(
@@ -125,23 +153,22 @@ function computeLayout(
   markFor: (step: CounterexampleStep) => string,
   width: number,
 ): Layout {
-  const widest = (words: (state: CounterexampleState) => string): number =>
-    steps.reduce((max, { state }) => Math.max(max, words(state).length), 1);
-  const states = {
-    role: widest(formatRole),
-    term: widest(formatTerm),
-    vote: widest(formatVote),
-    commit: widest(formatCommit),
-    log: Math.min(
-      LOG_WIDTH,
-      widest(({ log }) => log),
-    ),
-  };
+  const { hidden = [] } = header;
+  const formats = [
+    formatRole,
+    formatTerm,
+    ...(hidden.includes('vote') ? [] : [formatVote]),
+    ...(hidden.includes('log') ? [formatApplied] : [formatCommit, formatLog]),
+  ];
+  const states = formats.map(
+    (format) =>
+      [format, steps.reduce((max, { state }) => Math.max(max, format(state).length), 1)] as const,
+  );
   const number = String(steps.length).length;
   const node = `n${header.servers}`.length;
   const mark = steps.reduce((max, step) => Math.max(max, markFor(step).length), 0);
   const indent = number + mark + node + (mark === 0 ? 4 : 5);
-  const right = Object.values(states).reduce((sum, each) => sum + each + 1, 2);
+  const right = states.reduce((sum, [, each]) => sum + each + 1, 2);
   return { indent, number, mark, node, width, what: width - indent - right, states };
 }
 
@@ -155,14 +182,10 @@ function stepLines(
   const marked = markWidth === 0 ? '' : `${mark.padEnd(markWidth)} `;
   const place = `n${step.node}`.padEnd(node);
   const head = `${String(step.number).padStart(number + 1)} ${marked}${place}  `;
-  const log = state.log.length > states.log ? `..${state.log.slice(2 - states.log)}` : state.log;
-  const columns = [
-    formatRole(state).padEnd(states.role),
-    formatTerm(state).padEnd(states.term),
-    formatVote(state).padEnd(states.vote),
-    formatCommit(state).padEnd(states.commit),
-    log,
-  ].join(' ');
+  const columns = states
+    .map(([format, size]) => format(state).padEnd(size))
+    .join(' ')
+    .trimEnd();
   if (what < MIN_TEXT_WIDTH) {
     const below = wrapBelow(`| ${columns}`, 2, width - indent).map(
       (line) => ' '.repeat(indent) + line,
@@ -181,6 +204,9 @@ const formatTerm = ({ term }: CounterexampleState): string => `t${term}`;
 const formatVote = ({ vote }: CounterexampleState): string => (vote === 0 ? '-' : `n${vote}`);
 const formatCommit = ({ commit }: CounterexampleState): string =>
   commit === null ? '-' : `c${commit}`;
+const formatApplied = ({ commit }: CounterexampleState): string => String(commit ?? '-');
+const formatLog = ({ log }: CounterexampleState): string =>
+  log.length > LOG_WIDTH ? `..${log.slice(2 - LOG_WIDTH)}` : log;
 
 /** Formats a remark below a step. */
 function asideLines(
@@ -219,10 +245,11 @@ function endLines(
   const { violation } = counterexample.header;
   const lines = describeHealing(counterexample).flatMap((text) => wrap(text, width));
   if (violation !== null) {
-    const where =
-      violation.kind === 'liveness' ? 'In the end' : `Step ${counterexample.steps.length}`;
-    const text = printable(`${where}: ${violation.message}`);
-    lines.push(...wrap(text, width).map((line) => style('broken', line)));
+    // Without two sides to show, the head has the message.
+    const text = counterexample.conflict?.earlier
+      ? wrap(describeViolation(counterexample), width)
+      : [];
+    lines.push(...text.map((line) => style('broken', line)));
     lines.push(...foldDrawing(violation.drawing ?? [], width - 2).map((line) => `  ${line}`));
   }
   for (const { step, text } of counterexample.references) {

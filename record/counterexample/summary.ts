@@ -62,13 +62,18 @@ function otherwise(verdict: NecessityVerdict | null): string {
 
 /** Returns the closing remarks, one or two sentences each. */
 export function closingRemarks(counterexample: CounterexampleTrace): string[] {
-  const { messages } = counterexample;
+  const { messages, header } = counterexample;
+  const { hidden = [] } = header;
+  const vote = hidden.includes('vote') ? '' : ' vote,';
+  const log = hidden.includes('log')
+    ? 'and the last index applied'
+    : 'commit index, and the terms of the log';
   const legend =
     messages.length === 0
       ? []
       : [
           '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
-          'On the right: role, term, vote, commit index, and the terms of the log.',
+          `On the right: role, term,${vote} ${log}.`,
         ];
   return [
     ...lossSummary(counterexample),

@@ -28,7 +28,9 @@ import {
   plural,
   formatBlob,
   formatEntries,
+  formatPosition,
   formatRange,
+  timerName,
   formatVotedFor,
   type TracedSend,
 } from './format.ts';
@@ -168,7 +170,7 @@ export function eventSubject({ name, what, notes, touches, happened }: RunEvent)
 export function eventPhrase(name: EventName, subject: string): string {
   switch (name) {
     case 'timer':
-      return `${subject} timer fires`;
+      return `${timerName(subject)} fires`;
     case 'persisted':
       return `write ${subject} is durable`;
     case 'refused':
@@ -275,15 +277,16 @@ export function describeServerChange(change: Change): string {
     case 'writes-entries':
       return `writes ${formatEntries(change.first, change.entries) || 'no entries'} (w${change.token})`;
     case 'writes-snapshot':
-      return `writes snapshot ${change.index}/${change.term} (w${change.token})`;
+      return `writes snapshot ${formatPosition(change.index, change.term)} (w${change.token})`;
     case 'writes-blob':
+      if (change.says !== undefined) return `writes ${change.says} (w${change.token})`;
       return `${change.appends ? 'appends' : 'writes'} ${formatBlob(change)} (w${change.token})`;
     case 'applies':
       return `passes ${formatRange(change.first, change.last)} to the service`;
     case 'applies-snapshot':
-      return `passes snapshot ${change.index}/${change.term} to the service`;
+      return `passes snapshot ${formatPosition(change.index, change.term)} to the service`;
     case 'accepts':
-      return `accepted at ${change.index}/${change.term}`;
+      return `accepted at ${formatPosition(change.index, change.term)}`;
     case 'allows-read':
       return `read ${change.id} is ready at index ${change.index}`;
     case 'refuses':

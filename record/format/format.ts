@@ -42,12 +42,26 @@ export function formatAside(text: string): string {
   return `${' '.repeat(22)}!! ${text}`;
 }
 
+/** `5/2`: an entry's index and term. No entry has term 0, which stands for an unknown term. */
+export function formatPosition(index: number, term: number): string {
+  return index > 0 && term === 0 ? String(index) : `${index}/${term}`;
+}
+
+/** `election timer`, or `timer 2` for one that has only a number. */
+export function timerName(name: string): string {
+  return /^[0-9]+$/.test(name) ? `timer ${name}` : `${name} timer`;
+}
+
 /** `follower t3 vote n1 commit 4 last 6/3`, and `disk 5/3` if the disk lags behind. */
 export function formatState(
   view: PeerView,
   stored: { readonly lastIndex: number; readonly lastTerm: number },
 ): string {
   const { role, term, votedFor, commitIndex, log } = view;
+  // A view without terms shows only the applied part of its log.
+  if (log.lastIndex > 0 && log.lastTerm === 0) {
+    return `${role} t${term} ${formatVotedFor(votedFor)} applied ${commitIndex}`;
+  }
   const last = `${log.lastIndex}/${log.lastTerm}`;
   const disk = `${stored.lastIndex}/${stored.lastTerm}`;
   const lag = disk === last ? '' : ` disk ${disk}`;
@@ -73,7 +87,7 @@ export function formatSends(sends: readonly TracedSend[]): string[] {
 export function formatEntries(first: number, entries: readonly LogEntry[]): string {
   if (entries.length <= 3) {
     return entries
-      .map((entry, i) => `${first + i}/${entry.term} ${describeEntry(entry)}`)
+      .map((entry, i) => `${formatPosition(first + i, entry.term)} ${describeEntry(entry)}`)
       .join(', ');
   }
   const terms = [...new Set(entries.map((entry) => entry.term))];

@@ -241,7 +241,8 @@ function describeWrites(groups: readonly WriteGroup[]): string {
 /** Describes the contents of writes: `(t2, vote n1; entry 1 of t2)`. */
 function describeEffects(effects: readonly Effect[]): string {
   const words = effects.map((effect) => describeEffect(effect)).filter((each) => each !== '');
-  return words.length === 0 ? '(from start-up)' : `(${words.join('; ')})`;
+  if (effects.length === 0) return '(from start-up)';
+  return `(${words.length === 0 ? 'by the adapter' : words.join('; ')})`;
 }
 
 function describeEffect(effect: Effect): string {
@@ -255,6 +256,7 @@ function describeEffect(effect: Effect): string {
     case 'saveSnapshot':
       return `snapshot up to ${effect.snapshot.index}`;
     case 'saveBlob': {
+      if (effect.append !== true && effect.says !== undefined) return effect.says ?? '';
       const { key, data, append: appends = false } = effect;
       return formatBlob({ key, size: sizeOf(data), appends });
     }

@@ -4,7 +4,8 @@ import { wilson } from '../../../campaign/kinds/bugs/statistics.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { conflictOf, describeSuspects, withLocalRules } from '../../../record/cause/conflict.ts';
+import { locateConflict } from '../../../project/source/locate.ts';
+import { conflictOf, withLocalRules } from '../../../record/cause/conflict.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { blame, type BlameOptions, type Blame } from '../../../search/blame/blame.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -16,6 +17,7 @@ import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { diagnosisLines } from '../../output/violation.ts';
 
 const HELP = fillHelp(`
 Starts random walks from points along the run. The share of walks that violate the same invariant estimates how likely the
@@ -106,9 +108,7 @@ export function blameLines(recording: Recording, curve: Blame, stepCommand?: str
   const then = recording.violation?.kind === 'liveness' ? ', then the faults stop' : '';
   return [
     `Blame for the violation of ${property}`,
-    ...describeSuspects(conflictOf(recording)!).flatMap(([name, text]) =>
-      wrapRow(label(name), text),
-    ),
+    ...diagnosisLines(locateConflict(recording)!),
     ...describeJump(recording, curve),
     ...(stepCommand === undefined ? [] : [`${label('Step')}${stepCommand}`]),
     '',
@@ -124,7 +124,10 @@ function describeJump(recording: Recording, { futures, jump }: Blame): string[] 
   const isClear = wilson(before, futures).high < wilson(after, futures).low;
   const doubt = isClear ? '' : '; that may be noise, so try more --futures';
   return [
-    `${label('Blame')}${describeRunEvent(recording, event)}`,
-    `${label('Rise')}from ${percent(before / futures)} % to ${percent(after / futures)} %${doubt}`,
+    ...wrapRow(label('Blame'), describeRunEvent(recording, event)),
+    ...wrapRow(
+      label('Rise'),
+      `from ${percent(before / futures)} % to ${percent(after / futures)} %${doubt}`,
+    ),
   ];
 }

@@ -21,7 +21,7 @@ import { enterStep, leaveStep, stepUnderWay } from '../../../sim/peer/purity-gua
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { simulate } from '../../../sim/simulate.ts';
 import { usageError, usage } from '../../options/parse.ts';
-import { breakOnCall } from '../../servers/code/own-inspector.ts';
+import { breakOnCall } from '../../../project/source/own-inspector.ts';
 import { label, plural, grouped } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import inspector from 'node:inspector';

@@ -15,7 +15,7 @@ export async function describeStalledHandler(recording: Recording): Promise<stri
   if (event === undefined) return null;
   try {
     // Only this needs the inspector, which is slow to load.
-    const { findHandler, traceCode } = await import('./trace.ts');
+    const { findHandler, traceCode } = await import('../../../project/source/trace.ts');
     const handler = findHandler(traceCode(recording, event));
     if (handler === null) return null;
     return `#${event} runs ${handler.name} at ${relative('.', handler.file)}:${handler.line}`;

@@ -9,8 +9,13 @@ import type { Debugger } from 'node:inspector';
 import { isDeepStrictEqual } from 'node:util';
 import type { Recording } from '../../../record/recording.ts';
 import { simulate } from '../../../sim/simulate.ts';
-import { inspectorSession, onPause, request, scripts } from './own-inspector.ts';
-import { canonicalPath, type Place } from './scripts.ts';
+import {
+  inspectorSession,
+  onPause,
+  request,
+  scripts,
+} from '../../../project/source/own-inspector.ts';
+import { canonicalPath, type Place } from '../../../project/source/scripts.ts';
 
 /** A source line that has code, with the arguments of `Debugger.setBreakpointByUrl` for it. */
 export interface SourceLine extends Place {

@@ -8,7 +8,7 @@ import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { describeRunEvent } from '../../options/open-run.ts';
 import { endOfInput, errorText, protocolOutput } from '../../output/protocol.ts';
-import { NO_CODE } from '../code/trace.ts';
+import { NO_CODE } from '../../../project/source/trace.ts';
 import {
   atScheduleLine,
   exceptionFilters,

@@ -19,9 +19,9 @@ import { allRules } from '../../../sim/check/invariants/rules.ts';
 import { textOf } from '../../../sim/node/values.ts';
 import { usageError } from '../../options/parse.ts';
 import { errorText } from '../../output/protocol.ts';
-import type { Place } from '../code/scripts.ts';
+import type { Place } from '../../../project/source/scripts.ts';
 import { eventsExecuting, findSourceLine, type SourceLine } from '../code/source-line.ts';
-import { traceCode, type TracedLine } from '../code/trace.ts';
+import { traceCode, type TracedLine } from '../../../project/source/trace.ts';
 import type { Frame, Debuggee } from './debuggee.ts';
 import { evaluateExpression } from './variables.ts';
 

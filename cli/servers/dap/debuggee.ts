@@ -12,7 +12,7 @@ import { QuietStepper } from '../../commands/step/io.ts';
 import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import { usage } from '../../options/parse.ts';
 import { loadSetup } from '../../options/setup.ts';
-import type { Call, TracedLine } from '../code/trace.ts';
+import type { Call, TracedLine } from '../../../project/source/trace.ts';
 import type { Conventions } from './conventions.ts';
 
 /** The thread of the whole cluster. Server k is thread k + 1, so this corresponds to NONE. */

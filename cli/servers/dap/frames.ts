@@ -11,8 +11,8 @@ import { countBelow } from '../../../lib/arrays.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { describeEventWithReason, describeActor } from '../../../record/format/events.ts';
-import { findHandler, callStack, traceCode, type Call } from '../code/trace.ts';
-import type { Place } from '../code/scripts.ts';
+import { findHandler, callStack, traceCode, type Call } from '../../../project/source/trace.ts';
+import type { Place } from '../../../project/source/scripts.ts';
 import { SCHEDULE_THREAD, type Debuggee, type Frame } from './debuggee.ts';
 
 export function listThreads({ session: { recording, position } }: Debuggee): Dap.Thread[] {

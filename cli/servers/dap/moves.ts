@@ -3,7 +3,12 @@ import { NONE, type PeerId } from '../../../contract/peer.ts';
 import type { Direction } from '../../../debugger/session.ts';
 import { countBelow } from '../../../lib/arrays.ts';
 import { findSendRequest } from '../../../record/cause/references.ts';
-import { findHandler, callStack, traceCode, type TracedLine } from '../code/trace.ts';
+import {
+  findHandler,
+  callStack,
+  traceCode,
+  type TracedLine,
+} from '../../../project/source/trace.ts';
 import type { Debuggee } from './debuggee.ts';
 
 /**

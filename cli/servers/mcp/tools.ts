@@ -18,8 +18,8 @@ import { partText } from '../../../sim/node/values.ts';
 import { blameLines } from '../../commands/blame/blame.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
 import { describeRunEvent, NamedRun, openNamedRun } from '../../options/open-run.ts';
-import type { Place } from '../code/scripts.ts';
-import { listCalls, findHandler, NO_CODE, traceCode } from '../code/trace.ts';
+import type { Place } from '../../../project/source/scripts.ts';
+import { listCalls, findHandler, NO_CODE, traceCode } from '../../../project/source/trace.ts';
 
 /** The state that the tools of one client share. */
 export interface ToolState {

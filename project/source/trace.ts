@@ -8,10 +8,10 @@
  */
 import type { Session, Debugger } from 'node:inspector';
 import { relative, resolve } from 'node:path';
-import { NONE, type Input } from '../../../contract/peer.ts';
-import { valueAt } from '../../../record/paths.ts';
-import type { Recording } from '../../../record/recording.ts';
-import { childrenOf, isLog, partText } from '../../../sim/node/values.ts';
+import { NONE, type Input } from '../../contract/peer.ts';
+import { valueAt } from '../../record/paths.ts';
+import type { Recording } from '../../record/recording.ts';
+import { childrenOf, isLog, partText } from '../../sim/node/values.ts';
 import {
   inspectorSession,
   onPause,
@@ -49,14 +49,17 @@ export interface CodeTrace {
   readonly isCut: boolean;
 }
 
+/** The name of a call whose function has none. */
+export const ANONYMOUS = '(anonymous)';
+
 const MAX_PAUSES = 3_000;
 /** Variables are copied to this depth. Deeper values show their state at the end of the step. */
 const COPIED_LEVELS = 4;
 /** The simulator's own folders, whose frames are omitted. */
 const SIMULATOR_FOLDERS =
-  /^(?:sim|lib|host|record|campaign|deprecated|lab[/\\](?:api|bridge|go))[/\\]/;
+  /^(?:(?:sim|lib|host|record|campaign|contract|project|deprecated|dist|node_modules[/\\]\.cache)[/\\]|lab[/\\](?!examples))(?!.*(?:\.test\.|testing))/;
 /** Code that runs a peer in another process or in WebAssembly, and calls no JavaScript of it. */
-const FOREIGN_HOSTS = /^(?:host[/\\](?:lines|wasm)|lab[/\\]go)[/\\]/;
+const FOREIGN_HOSTS = /^(?:host[/\\](?:lines|wasm|realm[/\\]quickjs)|lab[/\\]go[/\\])/;
 
 /** Traces event `number` through its peer's code. This takes a few milliseconds for each line. */
 export function traceCode(
@@ -72,24 +75,43 @@ export function traceCode(
   const world = recording.worldAt(Math.max(0, previous));
   world.runTo(number);
   const session = inspectorSession();
-  const tracer = new Tracer(session, locals);
+  const tracer = new Tracer(session, { locals });
   const entry = recording.events[number]!.name === 'restart' ? 'init' : 'step';
-  const breakpointId = breakOnCall(session, recording.peer[entry]);
-  const stopListening = onPause((frames) => tracer.pausedAt(frames));
-  try {
-    world.runTo(number + 1);
-  } finally {
-    stopListening();
-    request(session, 'Debugger.removeBreakpoint', { breakpointId });
-  }
+  tracer.breakpoints.push(breakOnCall(session, recording.peer[entry]));
+  tracer.during(() => world.runTo(number + 1));
   return { lines: tracer.lines, isCut: tracer.pauses > MAX_PAUSES };
 }
 
-class Tracer {
+/** A pause of a trace. */
+export interface Pause {
+  readonly frame: Debugger.CallFrame;
+  /** The line about to be executed, or null if a line of the peer has called the simulator. */
+  readonly line: TracedLine | null;
+  /** The line that was executed since the previous pause. */
+  readonly actor: TracedLine;
+  /** Whether the simulator has just called the peer. `actor` is then `line`. */
+  readonly isEntry: boolean;
+  /** The source file of the frame, which an installed package may lack. */
+  readonly source: string;
+}
+
+export interface TracerOptions {
+  /** Whether lines keep a copy of their variables. */
+  readonly locals?: boolean;
+  /** Sees each pause in the peer's code, and each call from there into the simulator. */
+  readonly watch?: (pause: Pause) => void;
+  readonly maxPauses?: number;
+}
+
+export class Tracer {
   readonly lines: TracedLine[] = [];
+  /** The ids of the breakpoints to remove at the end. */
+  readonly breakpoints: string[] = [];
   pauses = 0;
+  /** Whether the peer ran code that cannot be traced. */
+  isForeign = false;
   private readonly session: Session;
-  private readonly keepsLocals: boolean;
+  private readonly options: TracerOptions;
   /** Where the simulator calls the peer: the stack height, the library's root and the input. */
   private entry: {
     readonly height: number;
@@ -97,51 +119,116 @@ class Tracer {
     readonly input: Input | undefined;
   } | null = null;
   private hasEntered = false;
+  private isOver = false;
   /** The latest line of each active call, with the height of its frame. */
   private open: { readonly height: number; readonly line: TracedLine }[] = [];
+  /** The line that is being executed, and whether the last pause was in the peer's code. */
+  private actor: TracedLine | null = null;
+  private wasInPeer = false;
+  private readonly drivers = new Set<string>();
 
-  constructor(session: Session, keepsLocals: boolean) {
+  constructor(session: Session, options: TracerOptions) {
     this.session = session;
-    this.keepsLocals = keepsLocals;
+    this.options = options;
+  }
+
+  /** Runs `body`, and traces from its first pause until the function that paused is back. */
+  during<T>(body: () => T): T {
+    const stopListening = onPause((frames) => this.pausedAt(frames));
+    try {
+      return body();
+    } finally {
+      stopListening();
+      for (const breakpointId of this.breakpoints) {
+        request(this.session, 'Debugger.removeBreakpoint', { breakpointId });
+      }
+    }
+  }
+
+  /** Whether a file belongs to the simulator. */
+  isLibrary(source: string): boolean {
+    return SIMULATOR_FOLDERS.test(relative(this.entry!.root, source));
   }
 
   /** Records a pause and returns how to continue. */
-  pausedAt(frames: readonly Debugger.CallFrame[]): Resumption {
+  private pausedAt(frames: readonly Debugger.CallFrame[]): Resumption {
     const [frame, height] = [frames[0]!, frames.length];
+    const { watch, maxPauses = MAX_PAUSES } = this.options;
     const mapped = scripts.locate(frame.location);
-    // The breakpoint is in a file of sim/peer/, which locates the library's root.
+    // The first pause is in a file two folders deep, which locates the library's root.
     this.entry ??= {
       height,
       root: resolve(mapped!.source, '../../..'),
       input: readVariables(this.session, frame)['input'] as Input | undefined,
     };
-    if (++this.pauses > MAX_PAUSES || (this.hasEntered && height <= this.entry.height))
-      return 'resume';
+    this.isOver ||= ++this.pauses > maxPauses || (this.hasEntered && height <= this.entry.height);
+    if (this.isOver) return 'resume';
     this.hasEntered = height > this.entry.height;
     if (scripts.isOpaque(frame.location)) return 'stepOut';
-    const path = mapped === null ? '' : relative(this.entry.root, mapped.source);
-    if (FOREIGN_HOSTS.test(path)) return 'stepOut';
+    if (mapped !== null && FOREIGN_HOSTS.test(relative(this.entry.root, mapped.source))) {
+      this.isForeign = true;
+      return 'stepOut';
+    }
     this.open = this.open.filter((each) => each.height <= height);
-    if (mapped !== null && !SIMULATOR_FOLDERS.test(path)) this.note(frame, height, mapped.place);
+    const { actor, wasInPeer } = this;
+    const isEntry = this.open.length === 0;
+    this.wasInPeer = mapped !== null && !this.isLibrary(mapped.source);
+    if (mapped === null) return 'stepInto';
+    if (this.wasInPeer) {
+      const line = this.note(frames, mapped.place);
+      watch?.({
+        frame,
+        line,
+        actor: isEntry ? line : (actor ?? line),
+        isEntry,
+        source: mapped.source,
+      });
+      this.actor = frame.returnValue === undefined ? line : (line.call.caller ?? line);
+    } else if (wasInPeer && !isEntry) {
+      watch?.({ frame, line: null, actor: actor!, isEntry, source: mapped.source });
+    }
     return 'stepInto';
   }
 
-  private note(frame: Debugger.CallFrame, height: number, place: Place): void {
+  private note(frames: readonly Debugger.CallFrame[], place: Place): TracedLine {
     const { open, lines } = this;
+    const [frame, height] = [frames[0]!, frames.length];
     const before = open.at(-1)?.height === height ? open.pop()!.line : null;
+    const isHanded = this.options.watch === undefined && open.at(-1)?.line.call.gets !== null;
     const call: Call = before?.call ?? {
       ...(scripts.locate(frame.functionLocation ?? frame.location)?.place ?? place),
-      name: frame.functionName || '(anonymous)',
+      name: frame.functionName || ANONYMOUS,
       caller: open.at(-1)?.line ?? null,
       depth: open.length,
-      gets: open.at(-1)?.line.call.gets === null ? null : this.handedTo(frame),
+      gets: isHanded ? this.handedTo(frame) : null,
     };
+    if (before === null && call.name === ANONYMOUS) this.breakInDriver(frames[1]!);
     const line =
       before?.line === place.line ? before : { ...place, call, locals: this.localsOf(frame) };
     if (line !== before) lines.push(line);
     if (frame.returnValue === undefined) open.push({ height, line });
     else if (frame.returnValue.value !== undefined)
       call.returned = partText(frame.returnValue.value, 40);
+    return line;
+  }
+
+  /**
+   * V8 stops stepping at a `yield`, which is what `await` is transpiled to. Breakpoints in the
+   * function that drives the generator make it go on.
+   */
+  private breakInDriver({ location, functionLocation, functionName }: Debugger.CallFrame): void {
+    const key = JSON.stringify(functionLocation);
+    const isDriver = /^(?:fulfilled|rejected)$/.test(functionName) || !scripts.locate(location);
+    if (!isDriver || scripts.isOpaque(location) || this.drivers.has(key)) return;
+    this.drivers.add(key);
+    const { locations } = request(this.session, 'Debugger.getPossibleBreakpoints', {
+      start: location,
+      restrictToFunction: true,
+    }) as Debugger.GetPossibleBreakpointsReturnType;
+    for (const each of locations) {
+      const set = request(this.session, 'Debugger.setBreakpoint', { location: each });
+      this.breakpoints.push((set as Debugger.SetBreakpointReturnType).breakpointId);
+    }
   }
 
   private handedTo(frame: Debugger.CallFrame): Call['gets'] {
@@ -155,7 +242,7 @@ class Tracer {
   }
 
   private localsOf(frame: Debugger.CallFrame): TracedLine['locals'] {
-    const variables = this.keepsLocals ? readVariables(this.session, frame) : {};
+    const variables = this.options.locals === true ? readVariables(this.session, frame) : {};
     return copyValue(variables, COPIED_LEVELS) as TracedLine['locals'];
   }
 }

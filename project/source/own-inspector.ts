@@ -1,11 +1,10 @@
 /** A client of this thread's own V8 inspector, whose requests complete synchronously. */
-import { Session, type Debugger, type Runtime } from 'node:inspector';
-import { enterStep, leaveStep, stepUnderWay } from '../../../sim/peer/purity-guard.ts';
+import type * as Inspector from 'node:inspector';
+import type { Debugger, Runtime, Session } from 'node:inspector';
+import { createRequire } from 'node:module';
+import { held, HELD_GLOBAL } from '../../lib/held.ts';
+import { enterStep, leaveStep, stepUnderWay } from '../../sim/peer/purity-guard.ts';
 import { Scripts } from './scripts.ts';
-
-/** The global through which values pass between the program and the inspector. */
-const HOLDER = '__raftSimHeld';
-const holder = globalThis as { [HOLDER]?: unknown };
 
 /** The scripts of this thread. It is filled once {@link inspectorSession} has been called. */
 export const scripts = new Scripts();
@@ -15,7 +14,10 @@ let connected: Session | undefined;
 /** The shared session. Enabling the debugger lists every loaded script, so it is done once. */
 export function inspectorSession(): Session {
   if (connected !== undefined) return connected;
-  connected = new Session();
+  // The module is slow to load, and some runtimes lack it.
+  const inspector = createRequire(import.meta.url)('node:inspector') as typeof Inspector;
+  Reflect.defineProperty(globalThis, HELD_GLOBAL, { value: held, configurable: true });
+  connected = new inspector.Session();
   connected.connect();
   connected.on('Debugger.scriptParsed', ({ params }) => scripts.add(params));
   request(connected, 'Debugger.enable');
@@ -32,7 +34,13 @@ export function onPause(handle: (frames: readonly Debugger.CallFrame[]) => Resum
     // The purity guard is meant for the peer, not for the handler.
     const step = stepUnderWay();
     leaveStep();
-    session.post(`Debugger.${handle(params.callFrames)}`);
+    let resumption: Resumption = 'resume';
+    try {
+      resumption = handle(params.callFrames);
+    } catch {
+      // An error here would end the process. The trace ends early instead.
+    }
+    session.post(`Debugger.${resumption}`);
     if (step !== null) enterStep(step.peer, step.input);
   });
   return () => void session.removeAllListeners('Debugger.paused');
@@ -48,11 +56,11 @@ export function request(session: Session, method: string, params: object = {}): 
 
 /** Pauses at the first statement of `called`. Returns the id of the breakpoint. */
 export function breakOnCall(session: Session, called: unknown): string {
-  holder[HOLDER] = called;
+  held.values = [called];
   const { result } = request(session, 'Runtime.evaluate', {
-    expression: HOLDER,
+    expression: `${HELD_GLOBAL}.values[0]`,
   }) as Runtime.EvaluateReturnType;
-  delete holder[HOLDER];
+  held.values = [];
   const set = request(session, 'Debugger.setBreakpointOnFunctionCall', {
     objectId: result.objectId,
   });
@@ -65,41 +73,24 @@ export function readVariables(
   { scopeChain, this: self }: Debugger.CallFrame,
 ): Record<string, unknown> {
   const own = scopeChain.slice(0, scopeChain.findIndex(({ type }) => type === 'local') + 1);
-  const variables: Record<string, unknown> = {};
-  for (const { object } of own.toReversed()) Object.assign(variables, readValue(session, object));
-  return self.type === 'object' ? { ...variables, this: readValue(session, self) } : variables;
+  const [receiver, ...scopes] = readValues(session, [self, ...own.map(({ object }) => object)]);
+  const variables = Object.assign({}, ...scopes.toReversed()) as Record<string, unknown>;
+  return self.type === 'object' ? { ...variables, this: receiver } : variables;
 }
 
-/**
- * The value of a remote object. Another realm does not share the holder, so its objects are copied,
- * two levels deep.
- */
-function readValue(session: Session, remote: Runtime.RemoteObject): unknown {
-  const { objectId, value } = remote;
-  if (objectId === undefined) return value;
-  const functionDeclaration = `function () { if ('${HOLDER}' in globalThis) globalThis.${HOLDER} = this; }`;
-  holder[HOLDER] = undefined;
-  request(session, 'Runtime.callFunctionOn', { objectId, functionDeclaration });
-  const held: unknown = holder[HOLDER];
-  delete holder[HOLDER];
-  return held ?? copyFields(session, remote, 2);
-}
-
-function copyFields(
-  session: Session,
-  { type, objectId, value, description }: Runtime.RemoteObject,
-  levels: number,
-): unknown {
-  if (objectId === undefined) return value;
-  if (levels === 0 || type !== 'object') return type === 'function' ? 'a function' : description;
-  const { result } = request(session, 'Runtime.getProperties', {
-    objectId,
-    ownProperties: true,
-  }) as Runtime.GetPropertiesReturnType;
-  return Object.fromEntries(
-    result.map((field) => [
-      field.name,
-      field.value && copyFields(session, field.value, levels - 1),
-    ]),
+/** The values of remote objects, which must belong to one realm. */
+export function readValues(session: Session, remotes: readonly Runtime.RemoteObject[]): unknown[] {
+  const objects = remotes.filter(({ objectId }) => objectId !== undefined);
+  if (objects.length > 0) {
+    request(session, 'Runtime.callFunctionOn', {
+      objectId: objects[0]!.objectId,
+      functionDeclaration: `function (...values) { ${HELD_GLOBAL}.values = values; }`,
+      arguments: objects.map(({ objectId }) => ({ objectId })),
+    });
+  }
+  const { values } = held;
+  held.values = [];
+  return remotes.map((remote): unknown =>
+    remote.objectId === undefined ? remote.value : values[objects.indexOf(remote)],
   );
 }

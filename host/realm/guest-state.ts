@@ -1,0 +1,149 @@
+/**
+ * Finds the object that holds a guest's Raft state, for reports and debuggers. An adapter keeps it
+ * in a closure, which only the inspector can read.
+ */
+import type * as Inspector from 'node:inspector';
+import type { Runtime, Session } from 'node:inspector';
+import { createRequire } from 'node:module';
+import { held, HELD_GLOBAL } from '../../lib/held.ts';
+import { fieldsOf, readRaftFields } from '../../lib/raft-fields.ts';
+
+/** A guest may build its state after it has started, but a search is too slow for every step. */
+const MAX_FAILED_SEARCHES = 8;
+/** The most objects that a search visits, and the most values that a copy holds. */
+const MAX_OBJECTS = 200;
+const MAX_VALUES = 4_000;
+const MAX_DEPTH = 6;
+
+export class GuestState {
+  private readonly guest: () => object | undefined;
+  /** An instance of a class. Any other state may be replaced, and is searched for in each step. */
+  private instance: object | null = null;
+  private failures = 0;
+
+  constructor(guest: () => object | undefined) {
+    this.guest = guest;
+  }
+
+  /** Returns a copy of the state's data, or undefined if it is not found or too large. */
+  copy(): unknown {
+    if (this.failures >= MAX_FAILED_SEARCHES) return undefined;
+    try {
+      const state = this.instance ?? this.search();
+      if (state !== null) return copyData(state, [], { left: MAX_VALUES });
+    } catch {
+      // Some runtimes have no inspector.
+    }
+    this.failures++;
+    return undefined;
+  }
+
+  private search(): object | null {
+    const guest = this.guest();
+    if (guest === undefined) return null;
+    const methods = fieldsOf(guest).filter(([name]) => name === 'show' || name === 'propose');
+    const queue = new Set([guest, ...methods.flatMap(([, method]) => closuresOf(method))]);
+    let visited = 0;
+    for (const object of queue) {
+      if (visited++ > MAX_OBJECTS) break;
+      const isInstance = Object.getPrototypeOf(Object.getPrototypeOf(object) ?? {}) !== null;
+      const isClass = isInstance && Object.getPrototypeOf(object) !== null;
+      if (readRaftFields(object) !== null) return isClass ? (this.instance = object) : object;
+      const hidden = isClass && !Array.isArray(object) ? privateFieldsOf(object) : {};
+      if (readRaftFields(hidden) !== null) return hidden;
+      for (const [, value] of [...fieldsOf(object), ...fieldsOf(hidden)]) {
+        if (typeof value === 'object' && value !== null) queue.add(value);
+      }
+    }
+    return null;
+  }
+}
+
+/** Copies data without functions, promises and references to enclosing objects. */
+function copyData(value: unknown, parents: readonly object[], budget: { left: number }): unknown {
+  if (budget.left-- < 0) throw new RangeError('the state is too large');
+  if (typeof value === 'function' || typeof value === 'symbol') return undefined;
+  if (typeof value !== 'object' || value === null) return value;
+  if (parents.length > MAX_DEPTH || parents.includes(value) || 'then' in value) return undefined;
+  const path = [...parents, value];
+  if (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Set]') {
+    return Array.from(value as Iterable<unknown>, (item) => copyData(item, path, budget) ?? null);
+  }
+  const all = fieldsOf(value, Infinity);
+  const data = all
+    .map(([name, item]) => [name, copyData(item, path, budget)] as const)
+    .filter(([, item]) => item !== undefined);
+  return all.length > 0 && data.length === 0 ? undefined : Object.fromEntries(data);
+}
+
+interface Properties extends Runtime.GetPropertiesReturnType {
+  readonly privateProperties?: readonly Runtime.PropertyDescriptor[];
+}
+
+/** The variables of each closure around a function, innermost first. */
+function closuresOf(method: unknown): object[] {
+  if (typeof method !== 'function') return [];
+  return inspect(method, ({ internalProperties = [] }) => {
+    const list = internalProperties.find(({ name }) => name === '[[Scopes]]')?.value;
+    const scopes = list === undefined ? [] : propertiesOf(list).result;
+    return scopes.flatMap(({ value }) =>
+      /^(?:Closure|Block)/.test(value?.description ?? '')
+        ? toObject(propertiesOf(value!).result)
+        : [],
+    );
+  });
+}
+
+function privateFieldsOf(object: object): object {
+  return inspect(object, ({ privateProperties = [] }) => toObject(privateProperties));
+}
+
+const GROUP = 'raft-sim';
+let session: Session | undefined;
+
+function inspect<T>(value: object, read: (properties: Properties) => T): T {
+  if (session === undefined) {
+    const inspector = createRequire(import.meta.url)('node:inspector') as typeof Inspector;
+    Reflect.defineProperty(globalThis, HELD_GLOBAL, { value: held, configurable: true });
+    session = new inspector.Session();
+    session.connect();
+  }
+  held.values = [value];
+  try {
+    const params = { expression: `${HELD_GLOBAL}.values[0]`, objectGroup: GROUP };
+    return read(propertiesOf((request('evaluate', params) as Runtime.EvaluateReturnType).result));
+  } finally {
+    held.values = [];
+    request('releaseObjectGroup', { objectGroup: GROUP });
+  }
+}
+
+function propertiesOf({ objectId }: Runtime.RemoteObject): Properties {
+  return request('getProperties', { objectId, ownProperties: true }) as Properties;
+}
+
+/** Turns the inspector's description of fields into an object with their real values. */
+function toObject(properties: readonly Runtime.PropertyDescriptor[]): object {
+  const data = properties.filter(({ value }) => value !== undefined && value.type !== 'function');
+  const objectId = data.find(({ value }) => value!.objectId !== undefined)?.value!.objectId;
+  held.values = data.map(({ value }): unknown => value!.value);
+  if (objectId !== undefined) {
+    request('callFunctionOn', {
+      objectId,
+      functionDeclaration: `function (...values) { ${HELD_GLOBAL}.values = values; }`,
+      arguments: data.map(({ value }) =>
+        value!.objectId === undefined
+          ? { value: value!.value as unknown }
+          : { objectId: value!.objectId },
+      ),
+    });
+  }
+  return Object.fromEntries(data.map(({ name }, at) => [name, held.values[at]]));
+}
+
+function request(method: string, params: object): unknown {
+  let outcome: [Error | null, unknown] = [null, undefined];
+  session!.post(`Runtime.${method}`, params, (error, answer) => (outcome = [error, answer]));
+  if (outcome[0] !== null) throw outcome[0];
+  return outcome[1];
+}

@@ -1,0 +1,59 @@
+/** Reads the user's files, and finds the function around a line by its indentation. */
+import { readFileSync, statSync } from 'node:fs';
+import type { SourceLocation } from '../../contract/index.ts';
+
+/** A larger file is generated, or no source code. */
+const MAX_FILE_BYTES = 2_000_000;
+
+/** The first line of a named function in JavaScript, TypeScript, Go, Python or Rust. */
+const HEADERS = [
+  /\b(?:function\*?|def|fn|func(?: \([^)]*\))?) +([\w$]+)/,
+  /([\w$#]+)\s*(?::[^=]*)?[=:]\s*(?:async\s*)?(?:function\b|(?:\([^()]*\)|[\w$]+)\s*(?::[^=]*)?=>)/,
+  /^\s*(?:[a-z]+ )*\*?(?!(?:if|for|while|switch|catch|return|await|function|async)\b)([\w$#]+)(?:<.*>)?\((?:(?!=>|function).)*\).*\{$/,
+  /^\s*(?:(?:private|protected|public|static|async|override) )+([\w$#]+)(?:<.*>)?\(/,
+];
+
+/** The files of one request. They are not kept, because the user may edit them. */
+export class SourceText {
+  private readonly files = new Map<string, readonly string[]>();
+
+  /** The lines of a file; none if it cannot be read, as when a program was built elsewhere. */
+  linesOf(file: string): readonly string[] {
+    if (!this.files.has(file)) this.files.set(file, readLines(file));
+    return this.files.get(file)!;
+  }
+
+  /** The innermost named function that contains a line, or null if none is recognised. */
+  functionAt({ file, line }: SourceLocation): { name: string; body: readonly string[] } | null {
+    const lines = this.linesOf(file);
+    const closes = (text: string): boolean => /^\s*[})]/.test(text);
+    let depth = Infinity;
+    for (let at = Math.min(line, lines.length) - 1; at >= 0; at--) {
+      const text = lines[at]!;
+      if (text.trim() === '' || indentOf(text) >= depth) continue;
+      depth = indentOf(text) + (closes(text) ? 1 : 0);
+      const name = HEADERS.map((header) => header.exec(text.slice(0, 200))?.[1]).find(Boolean);
+      if (name === undefined || closes(text)) continue;
+      const end = lines.findIndex(
+        (each, i) =>
+          i > at && each.trim() !== '' && indentOf(each) <= depth && !/^\s*\)/.test(each),
+      );
+      return { name, body: lines.slice(at, end < 0 ? lines.length : end) };
+    }
+    return null;
+  }
+}
+
+function indentOf(text: string): number {
+  return text.length - text.trimStart().length;
+}
+
+function readLines(file: string): readonly string[] {
+  try {
+    const status = statSync(file);
+    if (!status.isFile() || status.size > MAX_FILE_BYTES) return [];
+    return readFileSync(file, 'utf8').split(/\r?\n/);
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,202 @@
+/** Traces one step of a JavaScript peer, and turns what its lines did into source notes. */
+import type { Debugger } from 'node:inspector';
+import type {
+  Effect,
+  SourceAction,
+  SourceLocation,
+  SourceNote,
+  StepResult,
+} from '../../contract/index.ts';
+import { fieldsOf } from '../../lib/raft-fields.ts';
+import type { Condition } from '../../record/source.ts';
+import { inspectorSession, scripts } from './own-inspector.ts';
+import { canonicalPath } from './scripts.ts';
+import type { SourceText } from './source-text.ts';
+import { ANONYMOUS, callStack, Tracer, type TracedLine } from './trace.ts';
+import { Watcher, type Observation } from './watcher.ts';
+
+export interface TracedNote extends SourceNote {
+  readonly condition?: Condition | undefined;
+}
+
+const ACTIONS: Partial<Record<Effect['type'], SourceAction>> = {
+  saveHardState: 'write',
+  appendEntries: 'write',
+  saveSnapshot: 'write',
+  saveBlob: 'write',
+  send: 'send',
+  apply: 'apply',
+  applySnapshot: 'apply',
+  proposalAccepted: 'answer',
+  proposalForwarded: 'answer',
+  readReady: 'answer',
+  requestDropped: 'answer',
+  transferResult: 'answer',
+};
+
+/** The suffix that host/bundle.ts adds to the name of an adapter. */
+const IN_REALM = /\.realm$/;
+
+export class StepTrace {
+  private readonly text: SourceText;
+  private readonly tracer: Tracer;
+  private readonly watcher: Watcher;
+  /** The files that were built from others, which are missing. */
+  private readonly generated = new Set<string>();
+  private start: Debugger.Location | null = null;
+  private effects: readonly Effect[] = [];
+
+  /** The trace ends after `maxPauses` pauses, each of which takes about a millisecond. */
+  constructor(text: SourceText, maxPauses: number) {
+    const session = inspectorSession();
+    this.text = text;
+    this.watcher = new Watcher(session);
+    this.tracer = new Tracer(session, {
+      maxPauses,
+      watch: (pause) => {
+        const { line, source, frame } = pause;
+        if (line !== null) this.start ??= frame.location;
+        if (line !== null && line.file !== source) this.generated.add(line.file);
+        this.watcher.see(pause);
+      },
+    });
+  }
+
+  get pauses(): number {
+    return this.tracer.pauses;
+  }
+
+  /** Traces `step`, and returns its result or throws its error. */
+  run(step: () => StepResult<unknown>): StepResult<unknown> {
+    const result = this.tracer.during(() => {
+      // oxlint-disable-next-line no-debugger -- the trace starts at this pause
+      debugger;
+      return step();
+    });
+    this.effects = result.effects;
+    return result;
+  }
+
+  /** The notes of the step, in the order of execution. */
+  notes(): TracedNote[] {
+    const { lines, isForeign } = this.tracer;
+    // Whatever JavaScript ran around a program or a module is its adapter.
+    if (isForeign || lines.length === 0) return [];
+    const files = this.ownFiles();
+    const own = lines.filter(({ file }) => files.has(file));
+    const order = new Map(lines.map((line, at) => [line, at]));
+    const observations = [
+      ...this.watcher.observations,
+      ...this.effects.flatMap((effect) => this.originOf(effect) ?? []),
+    ].toSorted((a, b) => order.get(a.line)! - order.get(b.line)!);
+    const handler = this.handlerAmong(own);
+    if (handler !== undefined) observations.push({ action: 'handle', line: handler });
+    return observations.map(({ line, ...rest }) => {
+      const stack = callStack(line).filter(({ file }) => files.has(file));
+      const calls = new Set(stack.map(({ call }) => call));
+      const test = own.findLast(
+        (each) =>
+          order.get(each)! < order.get(line)! &&
+          /^(?:true|false)$/.test(each.call.returned ?? '') &&
+          each.call.name !== ANONYMOUS &&
+          !calls.has(each.call) &&
+          calls.has(each.call.caller?.call ?? each.call),
+      );
+      const condition = test && { ...this.locate(test), returned: test.call.returned! };
+      return { ...rest, stack: stack.map((each) => this.locate(each)), condition };
+    });
+  }
+
+  /** A transpiled `async` function and a callback take the name of the function around them. */
+  private locate({ file, line, call }: TracedLine): SourceLocation {
+    const written = this.text.functionAt({ file, line })?.name;
+    const name = call.name.replace(/^.*\./, '');
+    // A bundler numbers the names that clash.
+    const isRenamed = written !== undefined && name.replace(/\d+$/, '') === written;
+    return { file, line, function: call.name === ANONYMOUS || isRenamed ? written : name };
+  }
+
+  /** The files of the Raft itself, without its adapter and the packages that it uses. */
+  private ownFiles(): Set<string> {
+    const ran = [...new Set(this.tracer.lines.map(({ file }) => file))];
+    const { path, files: bundled } = scripts.bundleOf(this.start!);
+    const isHosted = IN_REALM.test(path);
+    const entry = isHosted ? canonicalPath(path.replace(IN_REALM, '')) : null;
+    const imports = isHosted ? /['"]raft-sim\/host['"]|\/host\/index\.ts['"]/ : /['"]raft-sim['"/]/;
+    const isGlue = (file: string): boolean =>
+      file === entry || this.text.linesOf(file).some((line) => imports.test(line));
+    // A Raft may be in one file with its adapter, or be written against the contract.
+    const hasAdapter = (isHosted ? bundled : [...this.watcher.owners]).some(
+      (file) => !this.tracer.isLibrary(file) && !isGlue(file),
+    );
+    const isOwner = (file: string): boolean => this.watcher.owners.has(file);
+    const files = ran.filter(
+      (file) => !this.generated.has(file) && !(hasAdapter && isGlue(file) && !isOwner(file)),
+    );
+    const isPackage = (file: string): boolean => /[/\\]node_modules[/\\]/.test(file);
+    const preferred = files.filter((file) => !isPackage(file) || isOwner(file));
+    return new Set(preferred.length > 0 ? preferred : files);
+  }
+
+  /**
+   * The line that created an effect. A host copies and wraps the messages of a class, so those are
+   * recognised by their content.
+   */
+  private originOf(effect: Effect): (Observation & Pick<SourceNote, 'to'>) | null {
+    const action = ACTIONS[effect.type];
+    const { origins } = this.watcher;
+    if (action === undefined) return null;
+    if (effect.type !== 'send') {
+      const line = origins.get(effect);
+      return line === undefined ? null : { action, line };
+    }
+    const { message, to } = effect;
+    const line = origins.get(message) ?? origins.get(effect) ?? this.originOfCopy(message);
+    return line === undefined ? null : { action, line, to };
+  }
+
+  private originOfCopy(message: object): TracedLine | undefined {
+    const parts = [message, ...fieldsOf(message).map(([, value]) => value)];
+    const wanted = new Set(parts.map(outline).filter((each) => each !== ''));
+    for (const [object, line] of this.watcher.origins) {
+      // What is seen before any line has run is older than the step.
+      if (!this.watcher.inherited.has(object) && wanted.has(outline(object))) return line;
+    }
+    return undefined;
+  }
+
+  /** The last line of the function that did most, which is where it gave up if it did nothing. */
+  private handlerAmong(lines: readonly TracedLine[]): TracedLine | undefined {
+    const functions = new Map<string, { readonly lines: Set<number>; last: TracedLine }>();
+    for (const line of lines) {
+      const { file, function: name } = this.locate(line);
+      const key = `${file} ${name}`;
+      if (!functions.has(key)) functions.set(key, { lines: new Set(), last: line });
+      const known = functions.get(key)!;
+      // A closing brace says nothing.
+      if (/^\s*[})\];]*\s*$/.test(this.text.linesOf(file)[line.line - 1] ?? '')) continue;
+      known.lines.add(line.line);
+      known.last = line;
+    }
+    const weight = ({
+      lines: { size },
+      last,
+    }: {
+      lines: Set<number>;
+      last: TracedLine;
+    }): number => {
+      const name = this.locate(last).function ?? '';
+      return size * (/^[_#]*(?:on|handle|process|receive)[_A-Z]/.test(name) ? 4 : 1);
+    };
+    return [...functions.values()].reverse().sort((a, b) => weight(b) - weight(a))[0]?.last;
+  }
+}
+
+/** The names of an object's fields and its primitive values; empty for anything else. */
+function outline(value: unknown): string {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return '';
+  return fieldsOf(value)
+    .filter(([, each]) => each !== undefined)
+    .map(([name, each]) => `${name} ${typeof each === 'object' ? '' : String(each)}`)
+    .join(',');
+}

@@ -1,0 +1,381 @@
+/**
+ * Suspects for peers whose views hide their logs. The log, the commit index and the vote are read
+ * from the program's own fields (`PeerView.state`), which are recognised by their names. That is a
+ * guess, so nothing here is ever a cause.
+ */
+import { NONE, type PeerId, type PeerView } from '../../contract/peer.ts';
+import { fieldsOf, readRaftFields, variableNamed } from '../../lib/raft-fields.ts';
+import type { Variable } from '../../lib/raft-fields.ts';
+import { safeStringify } from '../../sim/node/commands.ts';
+import { plural } from '../format/format.ts';
+import type { Focus } from '../source.ts';
+import { inputOf, lead, leadAt, namesOf, takesOffice } from './steps.ts';
+import type { Lead, ServerStep, Steps } from './steps.ts';
+
+interface OwnEntry {
+  readonly term: number;
+  /** Equal for equal entries. */
+  readonly key: string;
+}
+
+/** What a program's fields say. The log excludes a placeholder at its start. */
+interface OwnState {
+  readonly log: readonly OwnEntry[] | null;
+  /** The number of committed entries. */
+  readonly committed: number | null;
+  /** The server that it has voted for in its term, or NONE. */
+  readonly vote: PeerId;
+  /** Changes whenever a leader's record of its followers does. */
+  readonly progress: string;
+}
+
+type Rule = (step: ServerStep, run: OwnRun) => string | false;
+
+const RULES: readonly (readonly [weight: number, check: Rule, actions: Focus['actions']])[] = [
+  [94, changesVote, ['votedFor']],
+  [93, dropsLeadersEntries, ['log']],
+  [92, leadsWithoutMajority, ['role']],
+  [91, votesForOlderLog, ['votedFor']],
+  [90, differsFromLeader, ['log']],
+  [89, obeysOlderTerm, ['log', 'votedFor', 'role', 'progress', 'commitIndex']],
+  [88, commitsWithoutMajority, ['commitIndex', 'apply']],
+  [87, commitsOtherEntries, ['commitIndex', 'apply']],
+  [86, commitsByCounting, ['commitIndex', 'apply']],
+];
+
+/** Returns the first step of each suspicious kind among `candidates`, which are in order. */
+export function findOwnIrregularities(steps: Steps, candidates: readonly ServerStep[]): Lead[] {
+  if (steps.showsLog) return [];
+  const run = new OwnRun(steps);
+  const found = RULES.flatMap(([weight, check, actions]) => {
+    const step = candidates.find((each) => check(each, run) !== false);
+    if (step === undefined) return [];
+    const own = { ...lead(step, weight, check(step, run) as string), focus: { actions } };
+    return check === commitsWithoutMajority ? [own, ...lastProgress(step, run)] : [own];
+  });
+  return [...found, ...traceRestarts(run)];
+}
+
+class OwnRun {
+  readonly steps: Steps;
+  private readonly known = new WeakMap<PeerView, OwnState>();
+  /** The length of a new server's log, and its commit index. Programs count from 0 or from 1. */
+  private readonly origin: { readonly length: number; readonly commit: number };
+  /** The first event after which positions in a log may no longer be its indices. */
+  private readonly compactedAt: number;
+
+  constructor(steps: Steps) {
+    this.steps = steps;
+    const { state } = steps.recording.touchAt(1, 0).view;
+    const commit = variableIn(state, 'commitIndex');
+    const length = entriesIn(variableIn(state, 'log'))?.length ?? 0;
+    this.origin = { length, commit: typeof commit === 'number' ? commit : 0 };
+    const compacts = ({ event, before, after }: ServerStep): boolean =>
+      after.log.snapshotIndex > 0 ||
+      (event.name === 'snapshot' && this.of(after).log?.length !== this.of(before).log?.length);
+    this.compactedAt = steps.all.find(compacts)?.number ?? Infinity;
+  }
+
+  of(view: PeerView): OwnState {
+    if (!this.known.has(view)) this.known.set(view, this.read(view));
+    return this.known.get(view)!;
+  }
+
+  /** The log in `view`, if it can be compared with others at `step`. */
+  logIn(view: PeerView | undefined, step: Pick<ServerStep, 'number'>): OwnState['log'] {
+    return view === undefined || step.number >= this.compactedAt ? null : this.of(view).log;
+  }
+
+  /** The last state of the leader that the server of a step follows. */
+  leaderFor({ node, number, after }: ServerStep): ServerStep | undefined {
+    if (after.role === 'leader') return undefined;
+    return this.steps.all.findLast(
+      (each) =>
+        each.number < number &&
+        each.node !== node &&
+        each.after.role === 'leader' &&
+        each.after.term === after.term,
+    );
+  }
+
+  /** The servers that have held `entry` at position `at` up to a step. */
+  holders({ number }: ServerStep, at: number, { key }: OwnEntry): PeerId[] {
+    return this.steps.ids.filter((id) =>
+      this.steps.of(id, 0, number).some(({ after }) => this.of(after).log?.[at]?.key === key),
+    );
+  }
+
+  isMajority({ length }: readonly PeerId[]): boolean {
+    return 2 * length > this.steps.ids.length;
+  }
+
+  private read({ state, votedFor }: PeerView): OwnState {
+    const commit = variableIn(state, 'commitIndex');
+    const progress = fieldsIn(state).filter(({ action }) => action === 'progress');
+    return {
+      log: entriesIn(variableIn(state, 'log'))?.slice(this.origin.length) ?? null,
+      committed: typeof commit === 'number' ? commit - this.origin.commit : null,
+      vote: votedFor,
+      progress: progress.map(({ value }) => value).join(','),
+    };
+  }
+}
+
+const readings = new WeakMap<object, ReturnType<typeof readRaftFields>>();
+
+function fieldsIn(state: unknown): { action: Variable; value: string; raw: unknown }[] {
+  if (typeof state !== 'object' || state === null) return [];
+  if (!readings.has(state)) readings.set(state, readRaftFields(state));
+  return [...(readings.get(state)?.values() ?? [])];
+}
+
+function variableIn(state: unknown, variable: Variable): unknown {
+  return fieldsIn(state).find(({ action }) => action === variable)?.raw;
+}
+
+/** The fields of an entry that servers set for themselves. */
+const LOCAL_FIELDS = /commit|appl|respon|ack|replic|time/i;
+
+/** Reads a list of entries, or an object that holds one. Returns null for anything else. */
+function entriesIn(log: unknown): OwnEntry[] | null {
+  if (typeof log !== 'object' || log === null) return null;
+  if (!Array.isArray(log)) {
+    const lists = fieldsOf(log).filter(([, value]) => Array.isArray(value));
+    const named = lists.find(([name]) => variableNamed(name) === 'log');
+    return named !== undefined || lists.length === 1 ? entriesIn((named ?? lists[0]!)[1]) : null;
+  }
+  const entries = log.map((entry: unknown) => {
+    const fields = typeof entry === 'object' && entry !== null ? fieldsOf(entry) : [];
+    const term = fields.find(([name]) => /term/i.test(name))?.[1];
+    const shared = fields.filter(([name]) => !LOCAL_FIELDS.test(name)).toSorted();
+    return { term: fields.length === 0 ? 0 : term, key: safeStringify(shared) };
+  });
+  return entries.every(({ term }) => typeof term === 'number') ? (entries as OwnEntry[]) : null;
+}
+
+/** The number of entries with which two logs both begin. */
+function commonLength(log: readonly OwnEntry[], other: readonly OwnEntry[]): number {
+  const at = log.findIndex(({ key }, i) => key !== other[i]?.key);
+  return at < 0 ? log.length : at;
+}
+
+function describeEnd(log: readonly OwnEntry[]): string {
+  const size = plural(log.length, 'entry', 'entries');
+  return log.length === 0 ? 'no entries' : `${size}, the last of term ${log.at(-1)!.term}`;
+}
+
+/** For an adapter that does not show the vote. */
+function changesVote({ before, after }: ServerStep, { steps }: OwnRun): string | false {
+  if (before.term !== after.term || before.votedFor !== NONE) return false;
+  const none = variableIn(steps.recording.touchAt(1, 0).view.state, 'votedFor');
+  const [old, now] = [before, after].map(({ state }) => variableIn(state, 'votedFor'));
+  if (old === none || old === undefined || old === null || old === now) return false;
+  return `changed its vote from ${safeStringify(old)} to ${safeStringify(now)} within term ${after.term}`;
+}
+
+function dropsLeadersEntries(step: ServerStep, run: OwnRun): string | false {
+  const [old, now] = [run.logIn(step.before, step), run.logIn(step.after, step)];
+  if (old === null || now === null) return false;
+  const kept = commonLength(old, now);
+  if (kept === old.length) return false;
+  const dropped = `dropped entry ${kept + 1} of term ${old[kept]!.term} from its log`;
+  if (step.before.role === 'leader' && step.after.role === 'leader') return `${dropped} as leader`;
+  const leader = run.leaderFor(step);
+  if (run.logIn(leader?.after, step)?.[kept]?.key !== old[kept]!.key) return false;
+  return `${dropped}, although leader n${leader!.node} holds it`;
+}
+
+function differsFromLeader(step: ServerStep, run: OwnRun): string | false {
+  const [old, now] = [run.logIn(step.before, step), run.logIn(step.after, step)];
+  if (old === null || now === null || commonLength(now, old) === now.length) return false;
+  const leader = run.leaderFor(step);
+  const wanted = run.logIn(leader?.after, step);
+  const same = wanted === null ? now.length : commonLength(now, wanted);
+  if (same === now.length) return false;
+  return `stored entries, although its log then differs from that of leader n${leader!.node} at entry ${same + 1}`;
+}
+
+/** The server for which a step casts a vote, or NONE. */
+function newVote(step: ServerStep, run: OwnRun): PeerId {
+  const { before, after, arrived } = step;
+  const { vote } = run.of(after);
+  if (vote !== NONE) return vote === before.votedFor && after.term === before.term ? NONE : vote;
+  const none = variableIn(run.steps.recording.touchAt(1, 0).view.state, 'votedFor');
+  const [old, now] = [before, after].map(({ state }) => variableIn(state, 'votedFor'));
+  const votes = now !== none && now != null && (now !== old || after.term !== before.term);
+  if (!votes || after.role !== 'follower') return NONE;
+  // The program's own name for the candidate is unknown.
+  const request = arrived ?? run.steps.of(step.node, 0, step.number).findLast(isArrival)?.arrived;
+  return request?.from ?? NONE;
+}
+
+function isArrival({ arrived }: ServerStep): boolean {
+  return arrived !== null;
+}
+
+function votesForOlderLog(step: ServerStep, run: OwnRun): string | false {
+  const vote = newVote(step, run);
+  if (vote === NONE || vote === step.node || vote === step.after.leader) return false;
+  const stood = run.steps
+    .of(vote, 0, step.number)
+    .find(({ after }) => after.term === step.after.term);
+  const [own, other] = [run.logIn(step.before, step), run.logIn(stood?.after, step)];
+  if (own === null || other === null || run.leaderFor(step) !== undefined) return false;
+  const lastTerm = (log: readonly OwnEntry[]): number => log.at(-1)?.term ?? 0;
+  if ((lastTerm(other) - lastTerm(own) || other.length - own.length) >= 0) return false;
+  return `voted for n${vote}, whose log has ${describeEnd(other)}, although its own has ${describeEnd(own)}`;
+}
+
+function leadsWithoutMajority(step: ServerStep, run: OwnRun): string | false {
+  const { steps } = run;
+  const { node, number, after } = step;
+  if (!takesOffice(step) || steps.recording.peer.inputs.includes('reconfigure')) return false;
+  const showsVotes = after.votedFor === node || variableIn(after.state, 'votedFor') !== undefined;
+  const hasAnswered = (id: PeerId): boolean => {
+    const vote = steps
+      .of(id, 0, number)
+      .find((each) => each.after.term === after.term && newVote(each, run) === node);
+    const isAnswer = ({ arrived }: ServerStep): boolean =>
+      arrived?.from === id && arrived.sentIn >= vote!.number;
+    return vote !== undefined && steps.of(node, vote.number, number).some(isAnswer);
+  };
+  const voters = steps.ids.filter((id) => id === node || hasAnswered(id));
+  if (!showsVotes || run.isMajority(voters)) return false;
+  return `took the lead in term ${after.term} with the votes of ${namesOf(voters)} only`;
+}
+
+function obeysOlderTerm(step: ServerStep, run: OwnRun): string | false {
+  const { before, after, arrived } = step;
+  const term = run.steps.senderOf(arrived)?.after.term ?? Infinity;
+  if (term >= before.term || after.term !== before.term) return false;
+  const [old, now] = [run.of(before), run.of(after)];
+  const reacts =
+    before.role !== after.role ||
+    old.vote !== now.vote ||
+    old.progress !== now.progress ||
+    old.committed !== now.committed ||
+    old.log?.length !== now.log?.length;
+  return reacts && `acted in term ${before.term} on ${inputOf(step)}, sent in term ${term}`;
+}
+
+/** The position and the entry up to which a step commits, or null. */
+function newCommit(step: ServerStep, run: OwnRun): readonly [number, OwnEntry] | null {
+  const [old, now] = [run.of(step.before).committed, run.of(step.after).committed];
+  const entry =
+    now === null || now <= (old ?? now) ? undefined : run.logIn(step.after, step)?.[now - 1];
+  return entry === undefined ? null : [now! - 1, entry];
+}
+
+function commitsWithoutMajority(step: ServerStep, run: OwnRun): string | false {
+  const commit = step.after.role === 'leader' ? newCommit(step, run) : null;
+  if (commit === null || run.steps.recording.peer.inputs.includes('reconfigure')) return false;
+  const holders = run.holders(step, ...commit);
+  if (run.isMajority(holders)) return false;
+  return `committed entry ${commit[0] + 1}, which only ${namesOf(holders)} had stored`;
+}
+
+function lastProgress({ node, number }: ServerStep, run: OwnRun): Lead[] {
+  const step = run.steps
+    .of(node, 0, number)
+    .findLast(({ before, after }) => run.of(before).progress !== run.of(after).progress);
+  const words = (): string => 'last changed its record of what its followers hold';
+  return leadAt(step, 85, words).map((each) => ({ ...each, focus: { actions: ['progress'] } }));
+}
+
+function commitsOtherEntries(step: ServerStep, run: OwnRun): string | false {
+  const commit = newCommit(step, run);
+  const leader = commit === null ? undefined : run.leaderFor(step);
+  if (commit === null || leader === undefined) return false;
+  const [at, { key }] = commit;
+  const { log, committed } = run.of(leader.after);
+  if (log?.[at]?.key === key && (committed ?? Infinity) > at) return false;
+  return `committed its entry ${at + 1}, which leader n${leader.node} ${log?.[at]?.key === key ? 'has not committed' : 'does not hold'}`;
+}
+
+function commitsByCounting(step: ServerStep, run: OwnRun): string | false {
+  const { role, term } = step.after;
+  const commit = role === 'leader' ? newCommit(step, run) : null;
+  if (commit === null || commit[1].term === term) return false;
+  if (run.holders(step, ...commit).length === run.steps.ids.length) return false;
+  return `committed entry ${commit[0] + 1} of term ${commit[1].term} as leader of term ${term}`;
+}
+
+/** Finds the first vote or entry that a server loses in a restart after it has answered. */
+function traceRestarts(run: OwnRun): Lead[] {
+  const { steps } = run;
+  const { recording } = steps;
+  const starts = recording.events.flatMap(({ number, touches }) =>
+    touches.flatMap((touch) => {
+      const isNew = touch.incarnation > recording.touchAt(touch.node, number).incarnation;
+      return isNew ? { number, node: touch.node } : [];
+    }),
+  );
+  for (const start of starts) {
+    const { number, node } = start;
+    const previous = steps.restartOf(node, number - 1)?.number ?? 0;
+    const life = steps.of(node, previous, number);
+    const answered = life.findLast(({ event }) => event.sent.length > 0);
+    // A program may load its state in its first steps, before it hears from others.
+    const first = steps.of(node, number + 1).find(({ event }) => event.name !== 'persisted');
+    const now = first?.before ?? recording.touchAt(node, number + 1).view;
+    if (answered === undefined) continue;
+    const before = life.filter((each) => each.number <= answered.number);
+    const { term } = answered.after;
+    const vote = before.findLast((each) => each.after.term === term && newVote(each, run) !== NONE);
+    const [oldVote, ownVote] = [answered.after, now].map(
+      (view) => view.votedFor || variableIn(view.state, 'votedFor'),
+    );
+    const lost = (step: ServerStep, action: Variable, did: string, what: string): Lead[] => [
+      {
+        ...lead(step, 95, `${did}, and no longer had ${what} after a restart`),
+        focus: { actions: [action] },
+      },
+      {
+        ...lead(start, 84, `restarted without ${what}`),
+        focus: { actions: [action, 'term', 'log'] },
+      },
+      ...leadAt(
+        life.findLast(stores),
+        83,
+        () => 'stored its state for the last time before that',
+      ).map((each): Lead => ({ ...each, focus: { actions: ['write'] } })),
+    ];
+    if (vote !== undefined && (now.term < term || (now.term === term && oldVote !== ownVote))) {
+      return lost(
+        vote,
+        'votedFor',
+        `voted for n${newVote(vote, run)} in term ${term}`,
+        'that vote',
+      );
+    }
+    const [promised, kept] = [run.logIn(answered.after, start), run.logIn(now, start)];
+    const last = run.logIn(life.at(-1)!.after, start);
+    if (promised === null || kept === null || last === null) continue;
+    const at = commonLength(promised, kept);
+    // A leader may send an entry before it has stored it, but may not commit it.
+    const counts = answered.after.role !== 'leader' || at < (run.of(answered.after).committed ?? 0);
+    if (at >= commonLength(promised, last) || !counts) continue;
+    const stored = before.findLast(
+      (each) => run.of(each.before).log?.[at]?.key !== promised[at]!.key,
+    );
+    if (stored !== undefined) return lost(stored, 'log', `appended entry ${at + 1}`, 'that entry');
+  }
+  return [];
+}
+
+function stores({ event }: ServerStep): boolean {
+  return event.effects.some((each) => 'token' in each);
+}
+
+/** A program's own fields that say where its snapshot ends: `its lastIncludedIndex is 21`. */
+export function describeOwnSnapshot({ state }: PeerView): string | null {
+  const fields = typeof state === 'object' && state !== null ? fieldsOf(state) : [];
+  const [name, value] =
+    fields.find(
+      ([key, each]) =>
+        /(?:snap\w*|included|base|offset)_?(?:index|idx)$|offset$/i.test(key) &&
+        typeof each === 'number' &&
+        each > 0,
+    ) ?? [];
+  return name === undefined ? null : `its ${name} is ${String(value)}`;
+}

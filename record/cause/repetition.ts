@@ -1,0 +1,113 @@
+/** Finds what repeats without progress at the end of a run that fails a liveness check. */
+import type { PeerId } from '../../contract/peer.ts';
+import { formatList } from '../format/format.ts';
+import type { RunMessage } from '../recorder/run-event.ts';
+import { describeOwnSnapshot } from './own-state.ts';
+import { REPEATS } from './stalled-replication.ts';
+import { endOf, inputOf, lead, leadAt, type Lead, type ServerStep, type Steps } from './steps.ts';
+
+/** The steps of one server that handle one kind of input, since the server last made progress. */
+type Repetition = readonly ServerStep[];
+
+/**
+ * Returns the repetition that holds a run up: that of `suspect` if it has one, else the requests to
+ * a server that lags, else the most frequent input. Null if nothing repeats.
+ */
+function findRepetition(steps: Steps, suspect?: ServerStep): Repetition | null {
+  const healed = steps.recording.events.findIndex(({ name }) => name === 'heal');
+  const groups = new Map<string, ServerStep[]>();
+  for (const id of steps.ids) {
+    const own = steps.of(id, Math.max(0, healed));
+    for (const step of own.slice(own.findLastIndex(progresses) + 1)) {
+      if (step.arrived === null && step.event.name !== 'timer') continue;
+      const key = keyOf(step);
+      if (!groups.has(key)) groups.set(key, []);
+      groups.get(key)!.push(step);
+    }
+  }
+  const applied = (id: PeerId): number => steps.finalView(id)?.lastApplied ?? 0;
+  const newest = Math.max(...steps.ids.map(applied));
+  const rank = (group: Repetition): number => {
+    const step = group.at(-1)!;
+    const isRequest = step.arrived !== null && step.after.role !== 'leader';
+    const lags = applied(step.node) < newest;
+    if (suspect !== undefined && keyOf(suspect) === keyOf(step)) return 4;
+    if (!isRequest) return step.arrived === null && step.event.sent.length === 0 ? 0 : 1;
+    return lags ? 3 : replyTo(step, steps) === undefined ? 1 : 2;
+  };
+  const [best = null] = [...groups.values()]
+    .filter(({ length }) => length >= REPEATS)
+    .sort((a, b) => rank(b) - rank(a) || b.length - a.length);
+  return best;
+}
+
+function keyOf({ node, arrived, event }: ServerStep): string {
+  return `${node} ${arrived === null ? event.what : `${arrived.from} ${arrived.kind}`}`;
+}
+
+function progresses({ before, after }: ServerStep): boolean {
+  return (
+    before.commitIndex !== after.commitIndex ||
+    before.lastApplied !== after.lastApplied ||
+    endOf(before.log) !== endOf(after.log)
+  );
+}
+
+/** The message to the sender that a step sends, at once or when its write has completed. */
+function replyTo({ node, number, arrived }: ServerStep, steps: Steps): RunMessage | undefined {
+  const [own, ...later] = steps.of(node, number, number + 50);
+  const end = later.findIndex(({ event }) => event.name !== 'persisted');
+  return [own!, ...later.slice(0, end < 0 ? later.length : end)]
+    .flatMap((each) => steps.sentBy(each.number))
+    .find(({ to }) => to === arrived?.from);
+}
+
+/** The last step of a repetition whose consequences the run still shows. */
+function exampleOf(group: Repetition): ServerStep {
+  return group.at(-2)!;
+}
+
+/** Says in one sentence, without a full stop, what repeats. Null if nothing does. */
+export function describeRepetition(steps: Steps, suspect?: number): string | null {
+  const group = findRepetition(steps, steps.at(suspect ?? -1));
+  if (group === null) return null;
+  const step = exampleOf(group);
+  const { node, number, arrived, after } = step;
+  const isSame = group.every((each) => inputOf(each) === inputOf(step));
+  const input = isSame
+    ? `${inputOf(step)} ${group.length} times`
+    : `${group.length} messages such as ${inputOf(step)}`;
+  const reply = replyTo(step, steps);
+  const kinds = [...new Set(steps.sentBy(number).map(({ kind }) => kind))];
+  const sends = `sends ${kinds.length === 0 ? 'nothing' : formatList(kinds)}`;
+  const outcome = reply === undefined ? sends : `answers ${reply.says}`;
+  const { role, term, log, commitIndex, lastApplied } = after;
+  const next = steps.senderOf(arrived)?.after.progress?.[node]?.nextIndex;
+  const state = [
+    `it is ${role} in term ${term}`,
+    ...(steps.showsLog
+      ? [`its log ends at ${endOf(log)}`, `its commit index is ${commitIndex}`]
+      : [`it has applied up to ${lastApplied}`]),
+    log.snapshotIndex > 0 ? `its snapshot is at ${log.snapshotIndex}` : describeOwnSnapshot(after),
+    next === undefined ? null : `its next index at n${arrived!.from} is ${next}`,
+  ].filter((each) => each !== null);
+  return `n${node} handles ${input} and ${outcome}; ${formatList(state)}`;
+}
+
+/** The last resort, which needs no meanings: both ends of the exchange that repeats. */
+export function traceRepetition(steps: Steps): Lead[] {
+  const group = findRepetition(steps);
+  if (group === null) return [];
+  const step = exampleOf(group);
+  const reply = replyTo(step, steps);
+  const sender = steps.senderOf(step.arrived);
+  const times = `; this happens ${group.length} times without progress`;
+  const answer = steps.senderOf(reply ?? null);
+  return [
+    answer === undefined
+      ? lead(step, 22, `handled ${inputOf(step)}${times}`)
+      : lead(answer, 22, `answered ${inputOf(step)} with ${reply!.says}${times}`),
+    ...leadAt(reply && steps.receiverOf(reply), 21, (each) => `received ${inputOf(each)}`),
+    ...leadAt(sender, 20, () => `sent n${step.node} ${step.arrived!.says}`),
+  ];
+}

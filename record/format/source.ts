@@ -1,0 +1,58 @@
+/** Formats the user's line for a cause or a suspect. */
+import type { SourceLocation } from '../../contract/peer.ts';
+import { printable } from '../../lib/errors.ts';
+import { wrapBelow } from '../../lib/wrap.ts';
+import type { SourceExcerpt } from '../source.ts';
+
+/** The lines of a code frame before and after its own. */
+const BEFORE = 2;
+const AFTER = 1;
+const MAX_CALLERS = 2;
+
+function describeLocation({ file, line, function: name }: SourceLocation): string {
+  return `${file}:${line}${name === undefined || name === '' ? '' : ` in ${name}`}`;
+}
+
+/**
+ * Returns lines of at most `width` characters: the location and what it did, a code frame if
+ * `isFramed` and otherwise the line alone, and the other functions that took part.
+ */
+export function printSource(source: SourceExcerpt, width: number, isFramed: boolean): string[] {
+  const { text, helpers, callers, condition } = source;
+  const did = text === undefined ? '' : `: ${text}`;
+  const others = [
+    ...(helpers.length === 0 ? [] : [`through ${describeLocation(helpers.at(-1)!)}${did}`]),
+    ...(condition === undefined
+      ? []
+      : [`after ${describeLocation(condition)} returned ${condition.returned}`]),
+    ...callers.slice(0, MAX_CALLERS).map((each) => `from ${describeLocation(each)}`),
+  ];
+  const head = `at ${describeLocation(source)}${helpers.length === 0 ? did : ''}`;
+  return [
+    // A path must stay in one piece, so that editors and terminals can open it.
+    ...wrapWords(head, width),
+    ...frameLines(source, width, isFramed),
+    ...(isFramed ? others : others.slice(0, 2)).flatMap((each) => wrapWords(each, width)),
+  ];
+}
+
+function wrapWords(text: string, width: number): string[] {
+  const [word = '', path = ''] = text.split(' ');
+  return wrapBelow(printable(text), 2, Math.max(width, word.length + path.length + 1));
+}
+
+function frameLines({ line, code }: SourceExcerpt, width: number, isFramed: boolean): string[] {
+  if (code === null) return [];
+  const rows = code.lines
+    .map((text, i) => ({ number: code.first + i, text: text.replaceAll('\t', '  ').trimEnd() }))
+    .filter(({ number, text }) =>
+      isFramed ? number >= line - BEFORE && number <= line + AFTER && text !== '' : number === line,
+    );
+  const indent = Math.min(...rows.map(({ text }) => text.length - text.trimStart().length));
+  const digits = String(rows.at(-1)?.number).length;
+  return rows.map(({ number, text }) => {
+    const mark = number === line ? '>' : ' ';
+    const row = printable(`${mark} ${String(number).padStart(digits)} | ${text.slice(indent)}`);
+    return row.length <= width ? row : `${row.slice(0, width - 3)}...`;
+  });
+}
