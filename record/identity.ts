@@ -64,7 +64,8 @@ function diagnosisOf(recording: Recording): string {
 /** The words of a sentence's first clause, without servers, values, roles and configurations. */
 function firstClause(text: string): string {
   const [clause = ''] = text.replaceAll(/, n[0-9]+\b|with learners?/g, '').split(/[,;:]/);
-  const isKept = (word: string): boolean =>
-    /^(?:[a-z]+|`\w+`)$/.test(word) && word !== 'follower' && word !== 'candidate';
-  return clause.split(' ').filter(isKept).join(' ');
+  return clause
+    .split(' ')
+    .filter((word) => /^(?!follower|candidate)(?:[a-z]+|`\w+`)$/.test(word))
+    .join(' ');
 }

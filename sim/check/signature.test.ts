@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Facts } from './finding.ts';
-import { signatureOf } from './signature.ts';
+import { signatureOf, symptomOf } from './signature.ts';
 import type { Violation } from './violation.ts';
 
 function signature(facts: Facts, more: Partial<Violation> = {}): string {
@@ -59,5 +59,24 @@ describe('two failures have the same signature', () => {
     ['another property', { property: 'Y' }],
   ])('except for %s', (_name, more) => {
     expect(signature({}, more)).not.toBe(signature({}));
+  });
+});
+
+describe('the symptom of a violation', () => {
+  const base = { property: 'X', kind: 'contract', code: 'threw', facts: {} } as Violation;
+
+  test.each([
+    ['/home/me/my raft/raft.ts:12:7', ' at raft.ts:12:7'],
+    ['C:\\raft\\raft.ts:12:7', ' at raft.ts:12:7'],
+    ['raft.go:120 in (*Raft).ticker, called from raft.go:40 in Make', ' at raft.go:120'],
+    ['/go/raft.go:922, on the line {"src":"sim"}; stderr: log.go:3', ' at raft.go:922'],
+    ['the line {"term":3}; stderr: 12:30:59 stopped', ''],
+    ['the reply {"term":3}, on the line {"term":4}', ''],
+  ])('has only the source line of the place %s', (place, ending) => {
+    expect(symptomOf({ ...base, place })).toBe(`X: threw${ending}`);
+  });
+
+  test('has the kind of a failure to recover', () => {
+    expect(symptomOf({ ...base, kind: 'liveness', code: 'no-leader' })).toBe('X: no-leader');
   });
 });

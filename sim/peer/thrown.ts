@@ -33,13 +33,16 @@ export function thrownAt(error: unknown): string {
   return own[0] ?? places.find((place) => isBuiltInRaft(place)) ?? '';
 }
 
-/** The frame of a function that only throws for its callers, each of which is a place of its own. */
-const ASSERTION = /^ +at (?:\w+\.)?(?:assert\w*|invariant|ensure|fail|panic|unreachable) \(.*$/gm;
+/** A function that only throws for its callers, each of which is a place of its own. */
+const ASSERTION =
+  /^ +at (?:\w+\.)?(?:assert|assertThat|invariant|ensure|fail|panic|unreachable) \(/;
 
-/** Lists the locations in a stack, innermost first, omitting assertion helpers and packages. */
+/** Lists the locations in a stack, innermost first, omitting an assertion helper and packages. */
 function placesIn(error: unknown): readonly string[] {
   const stack = safely('', () => (isError(error) ? String(error.stack) : ''));
-  return framesOf(stack.replaceAll(ASSERTION, ''))
+  // Node's `assert` leaves its own frame out, and source maps may then name its caller after it.
+  const thrower = stack.startsWith('AssertionError [') ? '' : (/^ +at .*/m.exec(stack)?.[0] ?? '');
+  return framesOf(ASSERTION.test(thrower) ? stack.replace(thrower, '') : stack)
     .map((place) => originalLocation(place))
     .filter((place) => !/[/\\]node_modules[/\\]/.test(place));
 }

@@ -8,6 +8,7 @@ import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Peer } from '../../contract/index.ts';
 import { etcdPeer } from '../../host/index.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
+import { identityOf } from '../../record/identity.ts';
 import { DEFAULT_SCENARIO, scenarioNamed } from '../../scenarios/index.ts';
 import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 import { withClients } from '../../scenarios/subject.ts';
@@ -36,7 +37,7 @@ const FINDINGS: readonly (readonly [name: string, decisions: number, message: Re
   ['campaign-during-snapshot', 30, /panicked: unexpected error getting unapplied .*raft\.go:922/],
   ['campaign-with-pending-change', 45, /was elected in term \d+, although it has no vote/],
   ['outgoing-voter-ignores-snapshot', 30, /not committed .* n3 follower t1 no vote last 0\/0/],
-  ['removed-node-disrupts', 8, /no leader .* n3 follower t15 vote n3 last 0/],
+  ['removed-node-disrupts', 8, /6 leaders were elected .* n3 follower t15 vote n3 last 0/],
   ['repeated-read-index', 30, /answered read .* but clients had seen/],
   ['repeated-read-index-history', 30, /No order of these operations explains their answers/],
   ['silent-node-with-newer-term', 20, /not committed .* n1 leader t1 .* n3 follower t2/],
@@ -46,16 +47,19 @@ const FINDINGS: readonly (readonly [name: string, decisions: number, message: Re
 etcdTest('every file in examples/etcd/bugs shows its bug', () => {
   expect(new Set(readdirSync(BUGS))).toEqual(new Set(FINDINGS.map(([name]) => `${name}.json`)));
   const peer = withClients(etcd());
+  const identities = new Set<string>();
   for (const [name, most, message] of FINDINGS) {
     const { schedule } = readForAnyPeer(join(BUGS, `${name}.json`)).file;
-    const { violation, inapplicable } = replay(peer, schedule, name).result;
+    const { violation, events, inapplicable } = replay(peer, schedule, name).result;
     expect([name, violation?.message, inapplicable]).toEqual([
       name,
       expect.stringMatching(message),
       [],
     ]);
     expect(schedule.decisions!.length).toBeLessThanOrEqual(most);
+    identities.add(identityOf(peer, schedule, { violation: violation!, events }));
   }
+  expect(identities.size).toBe(FINDINGS.length);
 });
 
 nightlyEtcdTest('a campaign raises no other alarm', async () => {

@@ -304,8 +304,7 @@ export function verifyFuzzJournal(
 
 /** The scenario that a request names. Throws RaftSimError E_UNKNOWN_SCENARIO. */
 export function knownScenario(name: string, source: string): Scenario {
-  const scenario = scenarioNamed(name);
-  if (scenario !== undefined) return scenario;
+  if (scenarioNamed(name) !== undefined) return registeredScenario(name);
   throw new RaftSimError('E_UNKNOWN_SCENARIO', {
     source,
     path: 'request.scenario',

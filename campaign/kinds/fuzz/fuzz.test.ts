@@ -12,6 +12,7 @@ import type { RunId } from '../../engine/kind.ts';
 import { isRepeated, MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
 import { inThisThread } from '../../engine/workers.ts';
 import { backwards } from '../../engine/testing.ts';
+import { RERUNS } from '../../failures/reruns.ts';
 import { findGaps } from '../../coverage/gaps.ts';
 import {
   runFuzz,
@@ -213,9 +214,28 @@ describe('a campaign', () => {
       });
       const local = outcome.failures.filter(({ violation }) => violation.kind === 'local');
       expect(local.length).toBeGreaterThan(0);
-      for (const { endToEnd } of local) expect(endToEnd?.violation?.kind).not.toBe('local');
+      for (const failure of local) {
+        const { violation } = RERUNS.endToEnd(short('bug-double-vote'), failure);
+        expect(violation?.kind).not.toBe('local');
+      }
     },
   );
+
+  test('keeps a violation whose diagnosis is lost, and the seeds of counted runs', async () => {
+    const request = { scenario: short('bug-double-vote'), spec: spec(1n, 16n), maxFailures: 9 };
+    let diagnoses = 0;
+    const workers = localWorkers(request.scenario, request.spec, ({ runs }) => {
+      if (runs.length > 0) return;
+      diagnoses++;
+      throw new RaftSimError('E_USAGE', { source: 'a worker', found: 'a hang', expected: 'none' });
+    });
+    const { found, counted = [], totals, error } = await campaign({ ...request, jobs: 1 }, workers);
+    expect([error, totals.runs, diagnoses > 0]).toEqual([null, 16, true]);
+    const further = counted.flatMap(({ seeds }) => seeds);
+    expect(further.length).toBeGreaterThan(0);
+    expect(new Set([...found.map(({ seed }) => seed), ...further]).size).toBe(totals.violations);
+    expect(found.map(({ identity }) => identity)).toContain(counted[0]!.identity);
+  });
 
   test('distinguishes repeated failure kinds from new ones', async () => {
     const outcome = await campaign({

@@ -20,11 +20,10 @@ import { rankOf, seedAt } from '../../engine/seed-set.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import { confirmFailure, triage, type FailureReport } from '../../failures/failure.ts';
 import { addKnownCounts, releasedKnownSignature, type KnownCounts } from '../../failures/known.ts';
-import { findDivergence } from '../../failures/nondeterminism.ts';
+import { rerun } from '../../failures/rerun.ts';
 import {
   generateRun,
   fuzzJobs,
-  runSeed,
   seedsOf,
   type FailingSeed,
   type FuzzJob,
@@ -127,16 +126,6 @@ function diagnosing(workers: FuzzWorkers): FuzzWorkers {
   };
 }
 
-/** Reruns a failing seed and builds its report. Throws as {@link triage} does. */
-export function triageSeed(
-  scenario: Scenario,
-  spec: FuzzSpec,
-  seed: bigint,
-  directory: string,
-): FailureReport {
-  return triage(scenario, { seed, ...runSeed(scenario, spec, seed) }, directory);
-}
-
 function engineState({ found, furtherFailures, limits, elapsedMs }: FuzzState): EngineState {
   const signatures = found.map(({ identity, signature }) => identity ?? signature);
   return { signatures, furtherFailures, limits, elapsedMs };
@@ -224,9 +213,12 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureRep
     }
   }
 
-  findDivergence({ seed }: RunId): RunDivergence | null {
+  async findDivergence({ seed }: RunId): Promise<RunDivergence | null> {
     const { scenario, spec } = this.request;
-    return findDivergence(scenario.peer, generateRun(scenario, spec, seed).schedule);
+    const subject = { scenario, source: `seed ${seed}`, events: 0 };
+    const { schedule } = generateRun(scenario, spec, seed);
+    const parting = await catchUserError(rerun(subject, 'findDivergence', schedule));
+    return parting instanceof RaftSimError ? null : parting;
   }
 
   state({ furtherFailures, limits, elapsedMs }: EngineState): FuzzState {

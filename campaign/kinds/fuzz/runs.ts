@@ -1,6 +1,6 @@
 /** The worker side of a fuzz campaign: generates and executes its runs. */
+import { subjectNamed } from '../../../project/config/under-test.ts';
 import { identityOf } from '../../../record/identity.ts';
-import { scenarioNamed } from '../../../scenarios/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { outcomeOf, runSchedule, runToEnd, summarise, type RunResult } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
@@ -150,9 +150,7 @@ export function generateRun(
   return { peers, schedule: { scenario: scenario.name, seed, ...scenario.draw(seed, peers) } };
 }
 
-/** Throws Error if the scenario is not registered. The main thread has already checked this. */
+/** Throws as `subjectNamed` does. The main thread has already checked the name. */
 export function registeredScenario(name: string): Scenario {
-  const scenario = scenarioNamed(name);
-  if (scenario === undefined) throw new Error(`no scenario '${name}'`);
-  return scenario;
+  return subjectNamed(name);
 }

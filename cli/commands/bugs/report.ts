@@ -1,4 +1,5 @@
 /** Prints how quickly strategies find planted bugs. Only the times depend on the machine. */
+import { decide } from '../../../campaign/verdict.ts';
 import type { TrialsOutcome } from '../../../campaign/kinds/bugs/definition.ts';
 import {
   BASELINE,
@@ -16,7 +17,7 @@ import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { printCampaignError, printMissing } from '../../output/campaign.ts';
 import { printDisabled } from '../../output/violation.ts';
-import { ExitCode, exitCodeFor } from '../../output/exit-codes.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
 import { formatDuration, grouped, label, perSecond, plural } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import {
@@ -78,8 +79,14 @@ export function printBugs(
   printMissing(terminal, missing);
   out(`${label('Verdict')}${verdict(terminal, outcome, missed)}`);
   if (error !== null) printCampaignError(terminal, error);
-  const isEnough = missed.length === 0 || request.shard !== undefined;
-  return isComplete && isEnough ? ExitCode.Pass : ExitCode.Untested;
+  const isShard = request.shard !== undefined;
+  return decide({
+    runs: trials.length,
+    error,
+    isEmptyShard: isShard,
+    missing: isComplete ? null : 'some trials',
+    gaps: isShard ? [] : missed.map((bug) => `${bug} was not found`),
+  }).exitCode;
 }
 
 /** Times go under `Speed`, so that the tables are the same on every machine. */
@@ -237,7 +244,7 @@ export function reportTrials(
   outcome: TrialsOutcome,
   { json, update = false, ...end }: TrialsReportOptions,
 ): ExitCode {
-  const { request, trials, error } = outcome;
+  const { request, trials } = outcome;
   const tables = summariseTrials(request, trials);
   const code = printBugs(terminal, outcome, tables, end);
   if (json !== undefined) {
@@ -247,7 +254,7 @@ export function reportTrials(
   if (update && outcome.isComplete) {
     terminal.out(`${label('Updated')}${updatePage(request, tables)}`);
   }
-  return error === null ? code : exitCodeFor(error);
+  return code;
 }
 
 /** The request and all measurements. Seeds are decimal strings, as in schedule files. */

@@ -1,0 +1,85 @@
+import { describe, expect, test } from '@jest/globals';
+import type { Peer } from '../contract/peer.ts';
+import { raft } from '../raft/index.ts';
+import { scenarioNamed } from '../scenarios/index.ts';
+import { runSchedule } from '../sim/run.ts';
+import { CALM_CONFIG } from '../sim/schedule/config.ts';
+import type { Schedule } from '../sim/schedule/schedule.ts';
+import { identityOf } from './identity.ts';
+
+function identify(peer: Peer, schedule: Schedule): string {
+  const { violation, events } = runSchedule(peer, schedule);
+  return identityOf(peer, schedule, { violation: violation!, events });
+}
+
+function identitiesOf(bug: string, seeds: readonly number[]): string[] {
+  const scenario = scenarioNamed(`bug-${bug}`)!;
+  const all = seeds.map((low) => {
+    const seed = { high: 0, low };
+    return identify(scenario.peer, { scenario: scenario.name, seed, ...scenario.draw(seed, 5) });
+  });
+  return [...new Set(all)];
+}
+
+test.each<[string, Record<string, number[]>]>([
+  [
+    'Fresh Reads',
+    {
+      'read-before-own-commit': [1, 10, 12],
+      'read-quorum-one-short': [1, 2, 3],
+      'read-at-follower': [1, 2, 3],
+      'lease-until-step-down': [2, 3, 4],
+    },
+  ],
+  ['Committed Never Truncated', { 'truncates-always': [1, 2], 'old-leader-obeyed': [5, 19] }],
+  ['Match Truth', { 'match-from-own-log': [2, 3], 'reply-of-any-term': [2, 8] }],
+  ['Liveness After Heal', { 'identical-timeouts': [11, 15], 'dead-leader-remembered': [3, 4] }],
+])('each bug that violates %s has one identity of its own', (check, bugs) => {
+  const all = Object.entries(bugs).flatMap(([bug, seeds]) => identitiesOf(bug, seeds));
+  expect(all).toEqual(Object.keys(bugs).map(() => expect.stringContaining(check)));
+  expect(new Set(all).size).toBe(all.length);
+});
+
+const CALM = { scenario: 'test', seed: { high: 0, low: 1 }, config: CALM_CONFIG, faults: [] };
+
+function throwing(type: string, fault: () => void): string {
+  const step: typeof raft.step = (config, state, input) => {
+    if (input.type === type) fault();
+    return raft.step(config, state, input);
+  };
+  return identify({ ...raft, step }, CALM);
+}
+
+const EMPTY: readonly { term: number }[] = [];
+const first = (): number => EMPTY[7]!.term;
+const second = (): number => EMPTY[8]!.term;
+
+function assertThat(holds: boolean): void {
+  if (!holds) throw new Error('assertion failed');
+}
+
+describe('an exception', () => {
+  test('is one failure for each line that throws it, whatever the input', () => {
+    expect(throwing('message', first)).toMatch(/ at identity\.test\.ts:\d+:\d+$/);
+    expect(throwing('message', first)).toBe(throwing('timer', first));
+    expect(throwing('message', first)).not.toBe(throwing('message', second));
+  });
+
+  test('is one failure for each caller of an assertion', () => {
+    const one = throwing('timer', () => assertThat(false));
+    expect(throwing('timer', () => assertThat(false))).not.toBe(one);
+  });
+});
+
+test('a failure that does not recur has an identity that no diagnosed run has', () => {
+  const scenario = scenarioNamed('bug-early-vote')!;
+  const schedule = { ...CALM, ...scenario.draw(CALM.seed, 5) };
+  const { violation, events } = runSchedule(scenario.peer, schedule);
+  const identity = identityOf(
+    raft,
+    { ...schedule, config: { ...CALM_CONFIG, durationUs: 1 } },
+    { violation: violation!, events },
+  );
+  expect(identity).toContain(violation!.property);
+  expect(identity).not.toBe(identify(scenario.peer, schedule));
+});
