@@ -4,26 +4,30 @@ import { livenessAfterHeal } from '../../../sim/check/liveness/liveness.ts';
 import type { Evidence } from '../../verdict.ts';
 import type { Totals } from './totals.ts';
 
-/** A single run may make no progress because of its faults, but not this many. */
-const RUNS_WITH_PROGRESS = 20;
+/**
+ * Faults keep a correct cluster from electing a leader in up to an eighth of the runs, and from
+ * committing in over half. This many runs in a row do not fail to do so by chance.
+ */
+const RUNS_FOR_ELECTION = 8;
+const RUNS_FOR_COMMIT = 50;
 
 /** `known` of the violations in `totals` are known failures. */
 export function fuzzEvidence(totals: Totals, checks: readonly CheckResult[], known = 0): Evidence {
   const { runs, violations, limits, judged, legitimatelyStuck, committed, tally } = totals;
   const elected = tally.situations['leader-elected'] > 0;
   const isRecoveryDue = judged > legitimatelyStuck;
+  const hasCommands = runs >= RUNS_FOR_COMMIT && (tally.cells['leader propose'] ?? 0) > 0;
   // Disabling the liveness check is how a Raft without replication says that it cannot commit yet.
-  const isCommitDue =
-    checksRecovery(checks) && (isRecoveryDue || (tally.cells['leader propose'] ?? 0) > 0);
-  const hasCommitted = committed > 0 || (elected && !isCommitDue);
-  const isProgressDue = isRecoveryDue || runs >= RUNS_WITH_PROGRESS;
+  const isProgressDue = elected
+    ? checksRecovery(checks) && (isRecoveryDue || hasCommands)
+    : isRecoveryDue || runs >= RUNS_FOR_ELECTION;
   return {
     runs,
     failed: violations - known,
     known,
     limited: limits,
     checks,
-    progress: isProgressDue ? { elected, committed: hasCommitted } : undefined,
+    progress: isProgressDue ? { elected, committed: committed > 0 } : undefined,
   };
 }
 

@@ -12,7 +12,6 @@ import {
   runLabCampaign,
   type LabOutcome,
   type LabTestTotals,
-  type Spread,
 } from '../../../campaign/kinds/lab/lab.ts';
 import { labRunCount, type LabSpec } from '../../../campaign/kinds/lab/runs.ts';
 import { LAB_TESTS } from '../../../lab/suite/index.ts';
@@ -144,14 +143,6 @@ function headline({ spec, runs, endedBy }: LabOutcome): string {
   return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${formatSeeds(spec)}${part}: ${plural(runs, 'run')}${ENDINGS[endedBy]}`;
 }
 
-interface TableRow {
-  readonly name: string;
-  readonly counts: readonly string[];
-  readonly seconds: readonly string[];
-  readonly rpcs: readonly string[];
-  readonly bytes: readonly string[];
-}
-
 /**
  * Prints a row per test with the minimum, median and maximum cost of its passing runs. If that does
  * not fit into `width`, prints only the medians.
@@ -165,70 +156,38 @@ export function printTable(
   const fullNameWidth = Math.max(NAME_WIDTH, longest + 5);
   const isNarrow = width < fullNameWidth + WIDE_COLUMNS;
   const nameWidth = isNarrow ? NAME_WIDTH : fullNameWidth;
-  const out = (row: TableRow): void => terminal.out(formatRow(row, nameWidth));
-  const heads = ['min', 'median', 'max'];
-  const counts = ['runs', 'failed'];
+  const parts = isNarrow ? (['median'] as const) : (['min', 'median', 'max'] as const);
+  const costs = [
+    ['seconds', 8],
+    ['rpcs', 9],
+    ['bytes', isNarrow ? 11 : 12],
+  ] as const;
+  const widths = [8, 8, ...costs.flatMap(([, each]) => parts.map(() => each))];
+  const row = (name: string, cells: readonly string[]): string =>
+    name.padEnd(nameWidth) + cells.map((cell, i) => cell.padStart(widths[i]!)).join('');
   terminal.out('');
-  if (isNarrow) {
-    out({
-      name: '  Test, medians',
-      counts,
-      seconds: ['seconds'],
-      rpcs: ['RPCs'],
-      bytes: ['bytes'],
-    });
-  } else {
-    out({
-      name: '',
-      counts: ['', ''],
-      seconds: ['', '', 'virtual seconds'],
-      rpcs: ['', '', 'RPCs'],
-      bytes: ['', '', 'bytes'],
-    });
-    out({ name: '  Test', counts, seconds: heads, rpcs: heads, bytes: heads });
-  }
-  const shown = (cells: readonly string[]): readonly string[] =>
-    isNarrow ? cells.slice(1, 2) : cells;
-  for (const { test, runs, failed, seconds, rpcs, bytes } of tests) {
-    if (runs === 0) continue;
-    const print = (line: string): void =>
-      terminal.out(failed > 0 ? terminal.style('red', line) : line);
-    const name = `    ${test}`;
-    // A long name gets its own line, which keeps the columns aligned.
-    if (name.length > nameWidth) print(name);
-    const line = formatRow(
-      {
-        name: name.length > nameWidth ? '' : name,
-        counts: [grouped(runs), grouped(failed)],
-        seconds: shown(spread(seconds, (value) => value.toFixed(1))),
-        rpcs: shown(spread(rpcs, grouped)),
-        bytes: shown(spread(bytes, grouped)),
-      },
-      nameWidth,
+  if (isNarrow)
+    terminal.out(row('  Test, medians', ['runs', 'failed', 'seconds', 'RPCs', 'bytes']));
+  else {
+    const groups = ['virtual seconds', 'RPCs', 'bytes'].map((text, i) =>
+      text.padStart(3 * costs[i]![1]),
     );
-    print(line);
+    terminal.out(row('', ['', '']) + groups.join(''));
+    terminal.out(row('  Test', ['runs', 'failed', ...costs.flatMap(() => parts)]));
   }
-}
-
-function formatRow({ name, counts, seconds, rpcs, bytes }: TableRow, nameWidth: number): string {
-  return [
-    name.padEnd(nameWidth),
-    formatCells(counts, 8),
-    formatCells(seconds, 8),
-    formatCells(rpcs, 9),
-    formatCells(bytes, bytes.length === 1 ? 11 : 12),
-  ].join('');
-}
-
-/** Right-aligns cells in their columns. A wide text extends into the empty cells before it. */
-function formatCells(cells: readonly string[], width: number): string {
-  const text = cells.filter((cell) => cell !== '').map((cell) => cell.padStart(width));
-  return text.join('').padStart(cells.length * width);
-}
-
-function spread(values: Spread | null, format: (value: number) => string): readonly string[] {
-  if (values === null) return ['-', '-', '-'];
-  return [values.min, values.median, values.max].map((value) => format(value));
+  for (const { test, runs, failed, ...spreads } of tests.filter((each) => each.runs > 0)) {
+    const cells = costs.flatMap(([cost]) =>
+      parts.map((part) => {
+        const value = spreads[cost]?.[part];
+        return value === undefined ? '-' : cost === 'seconds' ? value.toFixed(1) : grouped(value);
+      }),
+    );
+    // A long name gets its own line, which keeps the columns aligned.
+    const names = test.length + 4 > nameWidth ? [`    ${test}`, ''] : [`    ${test}`];
+    const last = row(names.pop()!, [grouped(runs), grouped(failed), ...cells]);
+    for (const line of [...names, last])
+      terminal.out(failed > 0 ? terminal.style('red', line) : line);
+  }
 }
 
 /** The command that resumes an interrupted campaign at its first incomplete seed. */
