@@ -70,11 +70,6 @@ function isObject(value: unknown): value is object {
 /** Returns the variables in an object and in its direct members, or null if it is no Raft state. */
 export function readRaftFields(state: object): RaftFields | null {
   const fields = new Map<string, RaftField>();
-  const isVariable = (name: string, value: unknown): boolean => {
-    const action = variableNamed(name);
-    if (action === null || typeof value === 'function') return false;
-    return action === 'log' || action === 'progress' || !isObject(value);
-  };
   if (Array.isArray(state)) return null;
   const own = fieldsOf(state);
   for (const [name, value] of own) {
@@ -94,6 +89,12 @@ export function readRaftFields(state: object): RaftFields | null {
     }
   }
   return isState(fields) ? fields : null;
+}
+
+function isVariable(name: string, value: unknown): boolean {
+  const action = variableNamed(name);
+  if (action === null || typeof value === 'function') return false;
+  return action === 'log' || action === 'progress' || !isObject(value);
 }
 
 function isState(fields: RaftFields): boolean {

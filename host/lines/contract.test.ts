@@ -71,6 +71,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'appendEntries.token': null,
       'saveSnapshot.token': null,
       'saveBlob.token': null,
+      'saveBlob.says': null,
     },
   ],
   [
@@ -88,7 +89,12 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
   ['StepResult', objectsOf('StepResult'), listFields($defs.reply), { state: null }],
   ['Clock', objectsOf('Clock'), listFields($defs.clock), {}],
   ['Durable', objectsOf('Durable'), listFields($defs.durable), {}],
-  ['PeerView', objectsOf('PeerView'), listFields($defs.view), { lastApplied: null }],
+  [
+    'PeerView',
+    objectsOf('PeerView'),
+    listFields($defs.view),
+    { lastApplied: null, countedCommit: null },
+  ],
   [
     'ProgressView',
     objectsOf('ProgressView'),

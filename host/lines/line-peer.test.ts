@@ -217,7 +217,7 @@ describe('a malformed reply is reported with its field, itself and its input', (
   test.each<[unknown, string]>([
     [
       { efects: [] },
-      "efects: found an unknown field, expected one of effects, view, quietTicks, quietWrites, panic (did you mean 'effects'?)",
+      "efects: found an unknown field, expected one of effects, view, sources, quietTicks, quietWrites, panic (did you mean 'effects'?)",
     ],
     [{ effects: null }, 'effects: found null, expected a list'],
     [{ view: { commit_index: 1 } }, 'view.commit_index: found an unknown field'],

@@ -26,7 +26,6 @@ export class SourceText {
   /** The innermost named function that contains a line, or null if none is recognised. */
   functionAt({ file, line }: SourceLocation): { name: string; body: readonly string[] } | null {
     const lines = this.linesOf(file);
-    const closes = (text: string): boolean => /^\s*[})]/.test(text);
     let depth = Infinity;
     for (let at = Math.min(line, lines.length) - 1; at >= 0; at--) {
       const text = lines[at]!;
@@ -56,4 +55,8 @@ function readLines(file: string): readonly string[] {
   } catch {
     return [];
   }
+}
+
+function closes(text: string): boolean {
+  return /^\s*[})]/.test(text);
 }

@@ -9,6 +9,7 @@ import type {
 } from '../../contract/index.ts';
 import { fieldsOf } from '../../lib/raft-fields.ts';
 import type { Condition } from '../../record/source.ts';
+import { safeStringify } from '../../sim/node/commands.ts';
 import { inspectorSession, scripts } from './own-inspector.ts';
 import { canonicalPath } from './scripts.ts';
 import type { SourceText } from './source-text.ts';
@@ -133,7 +134,6 @@ export class StepTrace {
     const files = ran.filter(
       (file) => !this.generated.has(file) && !(hasAdapter && isGlue(file) && !isOwner(file)),
     );
-    const isPackage = (file: string): boolean => /[/\\]node_modules[/\\]/.test(file);
     const preferred = files.filter((file) => !isPackage(file) || isOwner(file));
     return new Set(preferred.length > 0 ? preferred : files);
   }
@@ -188,7 +188,7 @@ export class StepTrace {
       const name = this.locate(last).function ?? '';
       return size * (/^[_#]*(?:on|handle|process|receive)[_A-Z]/.test(name) ? 4 : 1);
     };
-    return [...functions.values()].reverse().sort((a, b) => weight(b) - weight(a))[0]?.last;
+    return [...functions.values()].toReversed().sort((a, b) => weight(b) - weight(a))[0]?.last;
   }
 }
 
@@ -197,6 +197,10 @@ function outline(value: unknown): string {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return '';
   return fieldsOf(value)
     .filter(([, each]) => each !== undefined)
-    .map(([name, each]) => `${name} ${typeof each === 'object' ? '' : String(each)}`)
+    .map(([name, each]) => `${name} ${typeof each === 'object' ? '' : safeStringify(each)}`)
     .join(',');
+}
+
+function isPackage(file: string): boolean {
+  return /[/\\]node_modules[/\\]/.test(file);
 }

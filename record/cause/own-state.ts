@@ -147,7 +147,9 @@ function entriesIn(log: unknown): OwnEntry[] | null {
   const entries = log.map((entry: unknown) => {
     const fields = typeof entry === 'object' && entry !== null ? fieldsOf(entry) : [];
     const term = fields.find(([name]) => /term/i.test(name))?.[1];
-    const shared = fields.filter(([name]) => !LOCAL_FIELDS.test(name)).toSorted();
+    const shared = fields
+      .filter(([name]) => !LOCAL_FIELDS.test(name))
+      .toSorted(([a], [b]) => (a < b ? -1 : 1));
     return { term: fields.length === 0 ? 0 : term, key: safeStringify(shared) };
   });
   return entries.every(({ term }) => typeof term === 'number') ? (entries as OwnEntry[]) : null;
@@ -157,6 +159,10 @@ function entriesIn(log: unknown): OwnEntry[] | null {
 function commonLength(log: readonly OwnEntry[], other: readonly OwnEntry[]): number {
   const at = log.findIndex(({ key }, i) => key !== other[i]?.key);
   return at < 0 ? log.length : at;
+}
+
+function lastTerm(log: readonly OwnEntry[]): number {
+  return log.at(-1)?.term ?? 0;
 }
 
 function describeEnd(log: readonly OwnEntry[]): string {
@@ -221,7 +227,6 @@ function votesForOlderLog(step: ServerStep, run: OwnRun): string | false {
     .find(({ after }) => after.term === step.after.term);
   const [own, other] = [run.logIn(step.before, step), run.logIn(stood?.after, step)];
   if (own === null || other === null || run.leaderFor(step) !== undefined) return false;
-  const lastTerm = (log: readonly OwnEntry[]): number => log.at(-1)?.term ?? 0;
   if ((lastTerm(other) - lastTerm(own) || other.length - own.length) >= 0) return false;
   return `voted for n${vote}, whose log has ${describeEnd(other)}, although its own has ${describeEnd(own)}`;
 }
@@ -278,8 +283,9 @@ function lastProgress({ node, number }: ServerStep, run: OwnRun): Lead[] {
   const step = run.steps
     .of(node, 0, number)
     .findLast(({ before, after }) => run.of(before).progress !== run.of(after).progress);
-  const words = (): string => 'last changed its record of what its followers hold';
-  return leadAt(step, 85, words).map((each) => ({ ...each, focus: { actions: ['progress'] } }));
+  if (step === undefined) return [];
+  const words = 'last changed its record of what its followers hold';
+  return [{ ...lead(step, 85, words), focus: { actions: ['progress'] } }];
 }
 
 function commitsOtherEntries(step: ServerStep, run: OwnRun): string | false {

@@ -231,11 +231,12 @@ export class Steps {
  * command of that term comes from a view that cannot tell terms.
  */
 export function showsLog({ peer, events }: Recording): boolean {
-  const hidesTerms = ({ view: { log } }: Touch<unknown>): boolean => {
-    const last = log.entryAt(log.lastIndex);
-    return last?.term === 0 && last.command !== undefined;
-  };
   return peer.storage !== 'hidden' && !events.some(({ touches }) => touches.some(hidesTerms));
+}
+
+function hidesTerms({ view: { log } }: Touch<unknown>): boolean {
+  const last = log.entryAt(log.lastIndex);
+  return last?.term === 0 && last.command !== undefined;
 }
 
 /** The term of the entry at `index`, or undefined if the log does not show it. */

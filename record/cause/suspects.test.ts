@@ -51,10 +51,10 @@ describe('a cause', () => {
       deliver('PreVoteReply', 3, 1),
       deliver('PreVoteReply', 3, 2),
     ];
-    const { cause, suspects, detection } = diagnose(
-      peer as Peer,
-      withOptions(decided(decisions), { preVote: true }),
-    )!;
+    const schedule = withOptions(decided(decisions), { preVote: true });
+    // Later checks detect the first election itself.
+    const config = { ...schedule.config, checksVersion: 1 };
+    const { cause, suspects, detection } = diagnose(peer as Peer, { ...schedule, config })!;
     expect(cause).toMatchObject({ step: 5, node: 1, rule: 'Raft §5.2' });
     expect(cause!.text).toContain('with the votes of n1 only');
     expect(suspects.map(({ step }) => step)).toEqual([5]);

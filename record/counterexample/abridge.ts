@@ -22,7 +22,8 @@ export function abridge(counterexample: CounterexampleTrace, maxSteps: number): 
     steps.length,
     ...references.map(({ step }) => step),
     ...(diagnosis?.suspects.map(({ step }) => step) ?? []),
-    ...[conflict?.earlier?.event, conflict?.later.event],
+    conflict?.earlier?.event,
+    conflict?.later.event,
   ]);
   const isNamed = (row: Row): boolean => 'number' in row && named.has(row.number);
   return elide(fold(steps, isNamed), isNamed, maxSteps);

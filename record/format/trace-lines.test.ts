@@ -70,7 +70,7 @@ describe('trace lines', () => {
   test('show a command from its proposal to its commit', () => {
     const all = lines();
     expect(all.find((line) => line.includes('accepted at'))).toMatch(
-      /n[1-3] <- c1 +a client proposes c1\.1 .*writes 2\/1 c1\.1 \(w[0-9]+\); accepted at 2\/1/,
+      /n[1-3] +a client proposes c1\.1 .*writes 2\/1 c1\.1 \(w[0-9]+\); accepted at 2\/1/,
     );
     expect(
       all.some((line) => /AppendEntriesReply t1 match 2 .*\| leader .*commits 2/.test(line)),

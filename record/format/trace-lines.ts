@@ -224,5 +224,5 @@ function describePlace(event: RunEvent, subject: PeerId): string {
   const { kind, ordinal, node } = event.happened;
   if (kind !== EventKind.Client) return describeActor({ name: event.name, from: event.from, node });
   const server = event.name === 'propose' ? event.node : subject;
-  return `${server === NONE ? '' : `n${server} <- `}client ${ordinal + 1}`;
+  return server === NONE ? `client ${ordinal + 1}` : `n${server}`;
 }
