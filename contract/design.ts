@@ -43,6 +43,13 @@ export const DESIGN_CHOICES = [
    * server again.
    */
   'stops-when-removed',
+  /**
+   * Writes are synchronous, like `write` followed by `fsync`. The peer carries on as if each write
+   * were durable at once, and needs neither `requires` nor the `persisted` input. The server gets no
+   * other input until its writes are durable, and each message waits for the writes before it. A crash
+   * meanwhile may lose any suffix of them. It excludes the input `writeFailed`.
+   */
+  'blocking-writes',
 ] as const;
 
 export type DesignChoice = (typeof DESIGN_CHOICES)[number];

@@ -10,15 +10,18 @@ export type BlobPiece = string | Uint8Array | readonly unknown[];
 /**
  * An action requested by a peer. The simulator carries out the effects of a step in list order.
  *
- * Writes are asynchronous. Each carries a {@link WriteToken}, and a later `persisted` input reports
- * that it is durable. A crash before then may lose it. An effect that cannot be carried out, such
- * as a write that leaves a gap in the log, ends the run with a Peer Contract violation.
+ * Writes are asynchronous, except with the design `blocking-writes`. Each carries a
+ * {@link WriteToken}, and a later `persisted` input reports that it is durable. A crash before then
+ * may lose it. An effect that cannot be carried out, such as a write that leaves a gap in the log,
+ * ends the run with a Peer Contract violation.
  */
 export type Effect<M extends PeerMessage = PeerMessage> =
   /** Stores the term, the vote and optionally the commit index, atomically. */
   | {
       readonly type: 'saveHardState';
       readonly token: WriteToken;
+      /** @internal With the design `blocking-writes`, this write does not block. */
+      readonly background?: boolean;
       readonly term: number;
       readonly votedFor: PeerId;
       /** Requires the design `stored-commit`. If omitted, the stored commit index is unchanged. */
@@ -31,6 +34,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
   | {
       readonly type: 'appendEntries';
       readonly token: WriteToken;
+      /** @internal With the design `blocking-writes`, this write does not block. */
+      readonly background?: boolean;
       readonly after: number;
       readonly entries: readonly LogEntry[];
     }
@@ -42,6 +47,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
   | {
       readonly type: 'saveSnapshot';
       readonly token: WriteToken;
+      /** @internal With the design `blocking-writes`, this write does not block. */
+      readonly background?: boolean;
       readonly snapshot: Snapshot;
       /**
        * The maximum number of covered entries that stay on disk, for `Durable.trailing`. None stay
@@ -56,6 +63,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
   | {
       readonly type: 'saveBlob';
       readonly token: WriteToken;
+      /** @internal With the design `blocking-writes`, this write does not block. */
+      readonly background?: boolean;
       readonly key: string;
       /** Plain data or bytes. Do not modify the value afterwards. */
       readonly data: unknown;
@@ -73,6 +82,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
   | {
       readonly type: 'saveBlob';
       readonly token: WriteToken;
+      /** @internal With the design `blocking-writes`, this write does not block. */
+      readonly background?: boolean;
       readonly key: string;
       readonly data: BlobPiece;
       readonly append: true;

@@ -125,6 +125,8 @@ export function describeReason(reason: Reason): string {
     case 'down':
     case 'paused':
       return `n${reason.node} is ${reason.code}`;
+    case 'blocked':
+      return `n${reason.node} is blocked until its write is durable`;
     case 'no-write':
       return `n${reason.node} has no unfinished write`;
     case 'refuses-writes':

@@ -118,11 +118,17 @@ export class Workload<S, M extends PeerMessage> {
     const { world } = this;
     const { retryUs, timeoutUs } = world.config.clients;
     const node = world.nodes[client.target]!;
+    const blockedUs = node.blockedOn === 0 ? -1 : node.disk.lastCompletionUs - world.nowUs;
+    if (blockedUs >= 0 && blockedUs < timeoutUs) {
+      // The server reads the request when its write has finished.
+      this.schedule(client, blockedUs + 1);
+      return true;
+    }
     world.observer?.onNote?.({ kind: 'proposal', node: node.id, command: client.command });
     if (!node.up) {
       client.turnToNext(this.world.config.peers);
       this.schedule(client, retryUs);
-    } else if (node.paused) {
+    } else if (node.paused || node.blockedOn !== 0) {
       // A paused process accepts the connection but never replies, so the client times out.
       client.index = -1;
       this.schedule(client, timeoutUs);

@@ -21,6 +21,7 @@ import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { stateDigestIn } from '../node/service.ts';
 import type { Step } from '../node/step.ts';
+import { diskRequests } from './blocking-writes.ts';
 import type { Outbox } from './outbox.ts';
 import type { AnswerEffect, Requests } from './requests.ts';
 import type { Timekeeper } from './timekeeper.ts';
@@ -147,6 +148,10 @@ export class Effects<S, M extends PeerMessage> {
       }
     }
     if (lastToken === 0) return;
+    if (node.blockedOn !== 0) {
+      for (const { writes, token } of diskRequests(effects)) this.write(node, writes, token);
+      return;
+    }
     // Searches compare pending writes, and log lines must not tell two states apart.
     this.write(node, hasLog ? effects.filter(({ type }) => type !== 'log') : effects, lastToken);
   }

@@ -10,6 +10,7 @@ import {
   ROLES,
   type AnyInput,
   type DiskError,
+  type Effect,
   type PeerId,
   type PeerMessage,
   type PeerView,
@@ -36,6 +37,7 @@ import {
 import { streamKey, type StreamKey, type Seed } from '../random/choose.ts';
 import { hashName, mix32 } from '../random/mix.ts';
 import type { Host as HostOfWorld } from '../world/world.ts';
+import { block } from './blocking-writes.ts';
 import { Effects } from './effects.ts';
 import type { EngineWorld } from './engine-world.ts';
 import { Outbox } from './outbox.ts';
@@ -107,7 +109,8 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     checkWholeView(node.view);
     if (node.design['applied-configurations']) requireConfiguration(node.view);
     leaveStep();
-    const step = new Step(node, null, null, node.view, effects);
+    const due = dueEffects(node, null, effects);
+    const step = new Step(node, null, null, node.view, due);
     if (node.incarnation > 1) restarted(this.world, node);
     this.world.checker.restarted(step);
     trackUnheeded(this.world, step, this.peer.meanings);
@@ -163,6 +166,11 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
       }
       this.outbox.release(node, token);
     }
+    if (node.blockedOn !== 0) {
+      if (token < node.blockedOn) return;
+      node.blockedOn = 0;
+      injector.requeueBacklog(node);
+    }
     this.step(node, { type: 'persisted', token });
   }
 
@@ -196,7 +204,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const view = peer.view(state);
     node.state = state;
     node.view = view;
-    return this.finish(new Step(node, input, envelope, before, effects));
+    return this.finish(new Step(node, input, envelope, before, dueEffects(node, before, effects)));
   }
 
   /** The first half of a step, for ticks (see ticks.ts). */
@@ -212,7 +220,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const before = node.view;
     node.state = result.state;
     node.view = view;
-    this.finish(new Step(node, input, null, before, result.effects));
+    this.finish(new Step(node, input, null, before, dueEffects(node, before, result.effects)));
   }
 
   /** Executes and checks a step whose state and view the node has adopted. */
@@ -311,6 +319,15 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   blame(peer: PeerId, finding: ContractFinding, place = ''): void {
     this.world.checker.report(contractViolation(peer, finding, place));
   }
+}
+
+/** The effects to execute at once. Call it before reading the node's new view. */
+function dueEffects<S, M extends PeerMessage>(
+  node: Node<S, M>,
+  before: PeerView | null,
+  effects: readonly Effect<M>[],
+): readonly Effect<M>[] {
+  return node.design['blocking-writes'] ? block(node, before, effects) : effects;
 }
 
 /**

@@ -21,8 +21,10 @@ import type { Blame } from '../check/contract.ts';
 import { wasRemoved } from '../check/configurations.ts';
 import { ownerOf, requestOf } from '../node/clients.ts';
 import { sameCommand } from '../node/commands.ts';
+import { interventionEvent } from '../node/events.ts';
 import { afterAnswer, type Accepted, type Node, openRequest } from '../node/node.ts';
 import type { ProposalOutcome, Step } from '../node/step.ts';
+import type { Intervention } from '../world/interventions.ts';
 import type { EngineWorld } from './engine-world.ts';
 
 /** The effects with which a peer answers a request. */
@@ -52,6 +54,7 @@ export class Requests<S, M extends PeerMessage> {
 
   /** Proposes a command to a node that is up. Returns its answer in that step, or null. */
   propose(node: Node<S, M>, command: Command): ProposalOutcome | null {
+    if (this.isPostponed(node, { kind: 'propose', node: node.id, command })) return null;
     this.world.observer?.onProposal?.(node.id, command);
     countOther(this.world.tally, node, PROPOSE);
     const id = requestOf(command);
@@ -62,6 +65,7 @@ export class Requests<S, M extends PeerMessage> {
 
   /** Sends any other request to a node that is up. Returns its answer in that step, or null. */
   ask(node: Node<S, M>, given: PeerRequest, shown?: number): ProposalOutcome | null {
+    if (this.isPostponed(node, { kind: 'ask', node: node.id, request: given })) return null;
     const request = node.design['stops-when-removed'] ? this.withoutRemoved(given) : given;
     if (request === null) return null;
     const { observer, tally } = this.world;
@@ -78,6 +82,14 @@ export class Requests<S, M extends PeerMessage> {
       node.transfers = { ...node.transfers, [request.to]: node.view.term };
     }
     return this.peers.step(node, request).answer;
+  }
+
+  /** A request waits while its server is blocked, and is lost if the server crashes meanwhile. */
+  private isPostponed(node: Node<S, M>, action: Intervention): boolean {
+    if (!node.design['blocking-writes']) return false;
+    if (node.blockedOn === 0) return !node.up;
+    node.backlog.push(interventionEvent(node.id, this.world.nowUs, action));
+    return true;
   }
 
   /** Leaves out the servers that were removed for good. Returns null if no voter remains. */

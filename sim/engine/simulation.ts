@@ -458,7 +458,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     } else if (!node.up) {
       if (!isMessage) return false;
       discarded = 'node-is-down';
-    } else if (node.paused) {
+    } else if (node.paused || (node.blockedOn !== 0 && event.kind !== EventKind.Persisted)) {
       node.backlog.push(event);
       return false;
     } else if (!isMessage) {

@@ -210,6 +210,8 @@ export class FaultInjector<S, M extends PeerMessage> {
     node.paused = false;
     node.pausedBy = -1;
     node.backlog = [];
+    node.blockedOn = 0;
+    node.deferred = [];
     node.held = [];
     node.timers.cancelAll();
     this.world.network.connections?.crashed(node.id);
@@ -222,12 +224,17 @@ export class FaultInjector<S, M extends PeerMessage> {
     return node.disk.drawSurvival(config.disk.onCrash, word);
   }
 
-  /** Resumes a paused node. The events that came due meanwhile are queued now, in order. */
   private resume(node: Node<S, M>): void {
     if (!node.paused) return;
     node.paused = false;
     node.pausedBy = -1;
+    this.requeueBacklog(node);
+  }
+
+  /** Queues, in order, the events that came due while the node was paused or blocked. */
+  requeueBacklog(node: Node<S, M>): void {
     const { backlog } = node;
+    if (backlog.length === 0) return;
     node.backlog = [];
     for (const event of backlog) {
       if (event.kind === EventKind.Timer) {

@@ -5,6 +5,7 @@
 import {
   NONE,
   type Configuration,
+  type Effect,
   type LogEntry,
   type PeerConfig,
   type PeerId,
@@ -42,6 +43,7 @@ const INITIAL_VIEW: PeerView = {
   progress: null,
 };
 
+const NO_EFFECTS: readonly never[] = [];
 const NO_TRANSFERS: Readonly<Record<PeerId, number>> = {};
 
 export class Node<S, M extends PeerMessage> implements NodeFacts {
@@ -73,8 +75,12 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   transfers = NO_TRANSFERS;
   /** Steps taken, over all incarnations. */
   steps = 0;
-  /** Events that came due while the node was paused. */
+  /** Events that came due while the node was paused or blocked. */
   backlog: SimEvent[] = [];
+  /** The write that the node waits for, or 0. See sim/engine/blocking-writes.ts. */
+  blockedOn: WriteToken = 0;
+  /** The effects that follow when that write is durable. */
+  deferred: readonly Effect<M>[] = NO_EFFECTS;
   /** The last write that this incarnation has issued. */
   issuedToken: WriteToken = 0;
   /** The last index that was handed to the service. */
@@ -147,6 +153,8 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
     copy.transfers = this.transfers;
     copy.steps = this.steps;
     copy.backlog = this.backlog.slice();
+    copy.blockedOn = this.blockedOn;
+    copy.deferred = this.deferred;
     copy.issuedToken = this.issuedToken;
     copy.handedIndex = this.handedIndex;
     copy.pausedBy = this.pausedBy;

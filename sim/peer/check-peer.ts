@@ -78,6 +78,14 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   checkStates(members, fail);
   checkNames('needs', needs, NEEDS, fail);
   checkNames('design', members['design'], DESIGN_CHOICES, fail);
+  const { design } = members as Partial<Peer>;
+  if (
+    design?.includes('blocking-writes') &&
+    Array.isArray(inputs) &&
+    inputs.includes('writeFailed')
+  ) {
+    fail('inputs', "'writeFailed'", "no failed writes, because `design` has 'blocking-writes'");
+  }
   checkNames('inputs', inputs, OPTIONAL_INPUTS, fail);
   if (storage !== undefined && !STORAGES.some((each) => each === storage)) {
     fail('storage', describeValue(storage), `${STORAGES.join(' or ')}, or nothing`);

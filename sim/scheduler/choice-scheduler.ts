@@ -67,6 +67,11 @@ export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Sched
     if (this.sendFailures.length > 0) return this.sendFailures.shift()!;
     if (this.due.length === 0) return this.choose() ?? this.heal();
     const due = this.due[0]!;
+    const node = this.world.nodes[due.node]!;
+    if (node.blockedOn !== 0 && due.kind === EventKind.Applied) {
+      node.backlog.push(this.due.shift()!);
+      return this.pop();
+    }
     const timeUs = this.atOnceUs();
     const leaseEnd = leaseEndBefore(this.world.nodes, due, timeUs);
     if (leaseEnd !== null) return leaseEnd;

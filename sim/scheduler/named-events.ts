@@ -38,7 +38,7 @@ export function leaseEndBefore<S, M extends PeerMessage>(
 ): SimEvent | null {
   if (kind !== EventKind.Persisted && kind !== EventKind.Applied) return null;
   const node = nodes[id]!;
-  const slot = leaseBefore(node);
+  const slot = node.blockedOn === 0 ? leaseBefore(node) : -1;
   return slot < 0 ? null : timeoutEvent(node, slot, timeUs);
 }
 

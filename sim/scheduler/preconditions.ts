@@ -102,6 +102,7 @@ export function blockedReasonAt<S, M extends PeerMessage>(
   if (!up) return { code: 'down', node: id };
   if (decision.do === 'crash') return null;
   if (paused) return { code: 'paused', node: id };
+  if (node.blockedOn !== 0) return decision.do === 'persist' ? null : { code: 'blocked', node: id };
   const timed = decision.do === 'timeout' ? timers.names.indexOf(decision.timer) : -1;
   const lease = leaseBefore(node, timed);
   if (lease >= 0) return { code: 'lease-over', node: id, timer: timers.names[lease]! };

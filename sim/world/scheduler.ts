@@ -86,6 +86,7 @@ export type Reason =
         | 'up'
         | 'down'
         | 'paused'
+        | 'blocked'
         | 'no-write'
         | 'refuses-writes'
         | 'idle'

@@ -11,7 +11,7 @@ import type { PendingMessage } from '../../world/scheduler.ts';
 import type { World } from '../../world/world.ts';
 import { ChoiceScheduler } from '../choice-scheduler.ts';
 import { leaseBefore } from '../leases.ts';
-import { timeoutEvent } from '../named-events.ts';
+import { persistEvent, timeoutEvent } from '../named-events.ts';
 import { Dice } from './dice.ts';
 import { Moves, type Takeover } from './moves.ts';
 import { createWalker, type Walker } from './walker.ts';
@@ -21,7 +21,7 @@ export class WalkScheduler<S, M extends PeerMessage> extends ChoiceScheduler<S, 
   private moves: Moves<S, M>;
   private walker: Walker;
   private diskErrors: DiskErrors | null = null;
-  /** A chosen event that waits for an expired lease to fire first. */
+  /** A chosen event that waits for an expired lease to fire, or a blocking write to finish. */
   private deferred: SimEvent | null = null;
 
   /**
@@ -62,10 +62,14 @@ export class WalkScheduler<S, M extends PeerMessage> extends ChoiceScheduler<S, 
     return this.leaseFirst(this.diskErrors?.next(moves) ?? this.walker.next(moves));
   }
 
-  /** Returns the event, or defers it and returns an expired lease of its server instead. */
+  /** Returns the event, or defers it and returns its server's blocking write or expired lease. */
   private leaseFirst(event: SimEvent | null): SimEvent | null {
     if (event === null || event.node === NONE || isCrash(event)) return event;
     const node = this.moves.node(event.node);
+    if (node.blockedOn !== 0) {
+      if (event.kind !== EventKind.Persisted) this.deferred = event;
+      return persistEvent(node, event.timeUs);
+    }
     const slot = leaseBefore(node, event.kind === EventKind.Timer ? event.ordinal : -1);
     if (slot < 0) return event;
     this.deferred = event;
