@@ -116,7 +116,7 @@ export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Sched
       for (const token of node.disk.pendingTokens) {
         clock.push(nodeEvent(node, EventKind.Persisted, writtenUs, token), id);
       }
-      if (node.service.busy) {
+      if (node.service.busy && !node.backlog.some(({ kind }) => kind === EventKind.Applied)) {
         const appliedUs = nowUs + config.service.applyMaxUs;
         clock.push(nodeEvent(node, EventKind.Applied, appliedUs, 0), id);
       }

@@ -172,9 +172,11 @@ export class Moves<S, M extends PeerMessage> {
     return timeoutEvent(node, slot, this.nextUs());
   }
 
-  /** Reissues a deferred event. Returns null for a timer that has been stopped since. */
+  /** Reissues a deferred event. Returns null if it is no longer possible. */
   again(event: SimEvent): SimEvent | null {
     if (event.kind === EventKind.Timer) return this.timeout(event.node, event.ordinal);
+    if (event.kind === EventKind.Applied) return this.apply(event.node);
+    if (event.kind === EventKind.Compact) return this.capture(event.node);
     return rescheduled(event, this.nextUs());
   }
 
