@@ -15,7 +15,7 @@ import { conflictOf } from '../../record/cause/conflict.ts';
 import { identityOf, type FailedRun } from '../../record/identity.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { runSchedule, runToEnd, type RunResult } from '../../sim/run.ts';
+import { runToEnd, type RunResult } from '../../sim/run.ts';
 import { CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
@@ -63,7 +63,7 @@ export function readKnownFailures(
       continue;
     }
     const { schedule } = file;
-    for (const run of [{ schedule, violation, events }, ...withNewerChecks(peer, schedule)]) {
+    for (const run of [{ schedule, violation, events }, ...withDefaultChecks(peer, schedule)]) {
       const signature = identityDigest(identityOf(peer, run.schedule, run));
       if (known.has(signature)) continue;
       known.set(signature, { name: basename(each), property: run.violation.property, signature });
@@ -73,17 +73,19 @@ export function readKnownFailures(
 }
 
 /**
- * A file replays with the checks of its release, whereas a newer check may stop further runs of its
- * bug earlier. Returns that run, if it stops at the step that caused the recorded failure.
+ * A file replays with its own checks, which may be those of an older release or only the end-to-end
+ * ones. Returns its run with the default checks, if it fails with the same cause: further runs of its
+ * bug end in that way.
  */
-function withNewerChecks(peer: Peer, old: Schedule): (FailedRun & { schedule: Schedule })[] {
-  const { checksVersion = CHECKS_VERSION, ...config } = old.config;
-  if (checksVersion === CHECKS_VERSION) return [];
+function withDefaultChecks(peer: Peer, old: Schedule): (FailedRun & { schedule: Schedule })[] {
+  const { checks, checksVersion = CHECKS_VERSION, ...config } = old.config;
+  if (checks === undefined && checksVersion === CHECKS_VERSION) return [];
   const schedule = { ...old, config };
-  const { violation, events } = runSchedule(peer, schedule);
-  if (violation === null) return [];
-  const cause = conflictOf(new Recording(peer, old, { strict: false }))?.misstep?.event;
-  return cause === events - 1 ? [{ schedule, violation, events }] : [];
+  const [before, now] = [old, schedule].map((each) => new Recording(peer, each, { strict: false }));
+  const { violation, events } = now!.result;
+  const isSame =
+    violation !== null && conflictOf(now!)!.cause === conflictOf(before!)?.misstep?.event;
+  return isSame ? [{ schedule, violation, events }] : [];
 }
 
 /** How a run differs from the failure that its file recorded; null if it is that failure. */

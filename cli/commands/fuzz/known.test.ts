@@ -73,3 +73,40 @@ test('a known failure that no longer fails is reported and skipped', async () =>
   expect((out + err).replaceAll(/\s+/g, ' ')).toContain('gone.json, which no longer fails');
   expect(code).toBe(1);
 });
+
+test('a file of an older release covers the runs that a newer check stops earlier', async () => {
+  const old = 'scenarios/regressions/figure-8.json';
+  const args = ['--scenario', 'bug-commit-by-counting', '--seeds', '1..4', '--known', old];
+  const { out } = await run('fuzz', ...args, '--no-shrink', '--failures', join(folder, 'old'));
+  expect(out).toMatch(/[1-4] runs? violated Commit Own Term like/);
+  expect(out).not.toContain('VIOLATION');
+});
+
+test('a known file that now throws at an earlier step hides no run', async () => {
+  const peer = (name: string, condition: string): string[] => {
+    const path = join(folder, `${name}.ts`);
+    writeFileSync(
+      path,
+      `import { raft } from 'raft-sim';
+      export default { ...raft, name: 'mine', step(config, state, input) {
+        if (input.type === 'message' && input.message.term === 3) [][0].term;
+        if (input.type === 'message' && ${condition}) [][1].term;
+        return raft.step(config, state, input);
+      } };`,
+    );
+    return ['fuzz', '--peer', path, '--peers', '3', '--seeds', '1..4', '--no-shrink'];
+  };
+  const rare = join(folder, 'rare');
+  expect((await run(...peer('one', 'false'), '--failures', rare)).code).toBe(1);
+  const { code, out, err } = await run(
+    ...peer('two', 'true'),
+    '--known',
+    rare,
+    '--failures',
+    join(folder, 'new'),
+  );
+  expect((out + err).replaceAll(/\s+/g, ' ')).toContain(
+    'now violates Peer Contract at another step',
+  );
+  expect(code).toBe(1);
+});
