@@ -3,6 +3,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } fro
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
+import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
@@ -82,7 +83,7 @@ test('a file of an older release covers the runs that a newer check stops earlie
   expect(out).not.toContain('VIOLATION');
 });
 
-test('a known file that now throws at an earlier step hides no run', async () => {
+ciTest('a known file that now throws at an earlier step hides no run', async () => {
   const peer = (name: string, condition: string): string[] => {
     const path = join(folder, `${name}.ts`);
     writeFileSync(
@@ -97,14 +98,14 @@ test('a known file that now throws at an earlier step hides no run', async () =>
     return ['fuzz', '--peer', path, '--peers', '3', '--seeds', '1..4', '--no-shrink'];
   };
   const rare = join(folder, 'rare');
-  expect((await run(...peer('one', 'false'), '--failures', rare)).code).toBe(1);
-  const { code, out, err } = await run(
+  expect((await runProgramAlone([...peer('one', 'false'), '--failures', rare])).code).toBe(1);
+  const { code, out, err } = await runProgramAlone([
     ...peer('two', 'true'),
     '--known',
     rare,
     '--failures',
     join(folder, 'new'),
-  );
+  ]);
   expect((out + err).replaceAll(/\s+/g, ' ')).toContain(
     'now violates Peer Contract at another step',
   );
