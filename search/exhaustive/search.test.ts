@@ -35,16 +35,16 @@ describe('a correct core', () => {
   test.each(
     leading(
       [
-        [2, { depth: 8 }, {}, [1, 2, 7, 15, 27, 48, 97, 204, 417]],
-        [3, {}, {}, [1, 2, 7, 25, 70, 187, 541]],
-        [2, { depth: 6, duplicates: true, snapshots: true }, {}, [1, 2, 7, 18, 42, 102, 272]],
+        [2, { depth: 8 }, {}, [1, 2, 7, 17, 33, 62, 120, 252, 553]],
+        [3, {}, {}, [1, 2, 7, 27, 91, 264, 781]],
+        [2, { depth: 6, duplicates: true, snapshots: true }, {}, [1, 2, 7, 18, 42, 102, 273]],
         [
           2,
           { depth: 6, promptAtOnce: false },
           { slow: true, noop: false },
-          [1, 2, 8, 21, 37, 48, 66],
+          [1, 2, 8, 21, 37, 48, 67],
         ],
-        [2, {}, { connected: true }, [1, 3, 14, 42, 105, 188, 302]],
+        [2, {}, { connected: true }, [1, 3, 14, 42, 105, 188, 303]],
       ],
       1,
     ),

@@ -209,13 +209,20 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
   }
 }
 
-/** Whether a move changed no server or ledger and added no message. */
+/**
+ * Whether a move changed no server or ledger and added no message. A reply counts even if it only
+ * takes the place of its request, as a pre-vote does.
+ */
 function hasNoEffect(before: State, after: State): boolean {
   return (
     after.ledger === before.ledger &&
     after.nodes.every((number, i) => number === before.nodes[i]) &&
-    after.messages.length + after.arrived.length <= before.messages.length + before.arrived.length
+    after.messages.every((number) => countOf(number, after) <= countOf(number, before))
   );
+}
+
+function countOf(message: number, { messages }: State): number {
+  return messages.filter((each) => each === message).length;
 }
 
 /**

@@ -59,6 +59,7 @@ export function concludeSearch(terminal: Terminal, report: SearchReport): ExitCo
     ['Bounds', `at most ${bounds.join(', ')}`],
     ['States', `${grouped(states)}; by depth: ${levels.map(grouped).join(' ')}`],
     ['Reached', reached, committed ? undefined : 'yellow'],
+    ['', !committed && path === null && 'a larger --depth or --timeouts may get further'],
     [
       'Speed',
       `${perSecond(states, elapsedMs)} states/s, ${perSecond(transitions, elapsedMs)} moves/s in ${formatDuration(elapsedMs)}`,

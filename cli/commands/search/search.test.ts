@@ -9,7 +9,14 @@ describe('raft-sim search', () => {
     const { code, printed: out } = await run('search', '--depth', '5', '--peers', '2');
     expect(code).toBe(0);
     expect(out).toContain('EXHAUSTED: no violation within 5 decisions');
-    expect(out).toContain('States     100; by depth: 1 2 7 15 27 48');
+    expect(out).toContain('States     122; by depth: 1 2 7 17 33 62');
+  });
+
+  test('follows a reply that changes no state, such as a pre-vote', async () => {
+    const { out } = await run(
+      ...'search --scenario modern --peers 2 --crashes 0 --depth 6'.split(' '),
+    );
+    expect(out).toContain('Reached    a leader was elected');
   });
 
   test('writes the shortest path to a violation to a file that replays', async () => {
