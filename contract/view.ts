@@ -64,14 +64,13 @@ export interface PeerView {
    */
   readonly state?: unknown;
   /**
-   * For an adapter whose log has no terms: an entry of an earlier term that the server, as leader,
-   * has announced as committed before any server acknowledged an entry of its own term. Null if there
-   * is none, and absent if the adapter cannot tell.
+   * For an adapter that checks the invariants in `Peer.rules` from messages, because the view or the
+   * disk shows too little: the first finding of one of them, or null. Absent for any other peer.
    *
    * @internal
    */
-  readonly countedCommit?:
-    | { readonly index: number; readonly entryTerm: number }
+  readonly finding?:
+    | { readonly check: string; readonly code: string; readonly facts: object }
     | null
     | undefined;
 }

@@ -178,7 +178,13 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
   }
 
   private write(key: string, data: Uint8Array): void {
-    this.heldEffects.push({ type: 'saveBlob', token: ++this.writes, key, data });
+    this.heldEffects.push({
+      type: 'saveBlob',
+      token: ++this.writes,
+      key,
+      says: `its ${key}`,
+      data,
+    });
   }
 
   private recordApply(server: PeerId, message: ApplyMsg): void {

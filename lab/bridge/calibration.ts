@@ -7,7 +7,7 @@ import type { Us } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { LabCommand, StartResult } from '../api/api.ts';
 import type { Guest, GuestInput, GuestOutput, Layout, Solution } from '../api/guest.ts';
-import { readAppend } from './counted-commit.ts';
+import { readAppend } from './leadership.ts';
 import { asksForVote, fieldsOf, grantsVote, kindOfMethod } from './messages.ts';
 import { NO_LAYOUT, valueAt } from './readings.ts';
 
@@ -408,32 +408,40 @@ export function calibrate(solution: Solution): Calibration {
       hint: `The server has: ${pathsIn(script.logs[0]!.fields, name === 'log' ? Array.isArray : isNumber).join(', ')}`,
     });
   }
-  const unchecked = unreadRpcs(script);
-  if (layout === undefined && log !== false) unchecked['Leader Completeness'] = whyNoLog(trial);
-  const warnings = Object.entries(unchecked).map(([name, why]) => `${name} is not checked: ${why}`);
-  if (vote === undefined && votedFor !== false) {
-    const why = unchecked['Vote Once'] === undefined ? whyNoVote(trial) : 'no vote is recognised';
-    warnings.push(`Restart Truth checks the term but not the vote: ${why}`);
+  const noVotes = whyNoVotes(script);
+  const noLog = log === false ? 'fields.log is false' : whyNoLog(trial);
+  const gaps: (readonly [checks: readonly string[], why: string | null])[] = [
+    [['Vote Once', 'Election Restriction', 'Elected By Majority'], noVotes],
+    [['Commit Own Term'], whyNoAppends(script)],
+    [['Leader Completeness', 'Election Restriction'], layout === undefined ? noLog : null],
+  ];
+  const unchecked: Record<string, string> = {};
+  const warnings: string[] = [];
+  for (const [checks, why] of gaps) {
+    if (why === null) continue;
+    for (const name of checks) unchecked[name] ??= why;
+    if (why !== noLog || log !== false) warnings.push(`cannot check ${checks.join(', ')}: ${why}`);
   }
+  if (vote === undefined && votedFor !== false)
+    warnings.push(
+      `Restart Truth checks the term but not the vote: ${noVotes ?? whyNoVoteField(trial)}`,
+    );
   return { ...(layout ?? NO_LAYOUT), vote: vote ?? '', unchecked, warnings };
 }
 
-/** Returns the checks whose RPCs occurred in the script but could not be read, with the reasons. */
-function unreadRpcs({ understood, examples, logs }: Script): Record<string, string> {
-  const unchecked: Record<string, string> = {};
-  // Without a commit, the RPCs may not have occurred.
-  if (logs.length === 0) return unchecked;
+/** Before the script's first commit, the RPCs may simply not have occurred. */
+function whyNoVotes({ understood, examples, logs }: Script): string | null {
+  if (understood.grant || logs.length === 0) return null;
   const [request, reply] = [examples.get('RequestVote'), examples.get('RequestVoteReply')];
-  if (request === undefined) unchecked['Vote Once'] = 'no RPC has "Vote" in its name';
-  else if (!understood.ballot)
-    unchecked['Vote Once'] =
-      `${request} may be a pre-vote; a vote request has its sender's term in a field named Term, and no flag`;
-  else if (!understood.grant)
-    unchecked['Vote Once'] = `the reply ${reply} has no single flag named like VoteGranted`;
-  if (!understood.append)
-    unchecked['Commit Own Term'] =
-      `${examples.get('AppendEntries')} lacks fields named like Term, PrevLogIndex, PrevLogTerm, Entries and LeaderCommit`;
-  return unchecked;
+  if (request === undefined) return 'no RPC has "Vote" in its name';
+  return understood.ballot
+    ? `the reply ${reply} has no single flag named like VoteGranted`
+    : `${request} may be a pre-vote; a vote request has its sender's term in a field named Term, and no flag`;
+}
+
+function whyNoAppends({ understood, examples, logs }: Script): string | null {
+  if (understood.append || logs.length === 0) return null;
+  return `${examples.get('AppendEntries') ?? 'each RPC'} lacks one of Term, PrevLogIndex, PrevLogTerm, Entries and LeaderCommit, or a similar name`;
 }
 
 function whyNoLog({ failure, layout }: Trial): string {
@@ -441,6 +449,6 @@ function whyNoLog({ failure, layout }: Trial): string {
   return `the log of a leader that sends entries only with heartbeats is read if goLab is given fields: { log: '${layout.log}' }`;
 }
 
-function whyNoVote({ failure }: Trial): string {
+function whyNoVoteField({ failure }: Trial): string {
   return failure ?? 'no number with "vot" in its name held the vote throughout a trial run';
 }

@@ -18,6 +18,11 @@ export const KINDS = {
 
 export type RequestKind = 'RequestVote' | 'PreVote' | 'AppendEntries' | 'InstallSnapshot';
 
+export interface LogEnd {
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+}
+
 export interface CallMessage extends PeerMessage {
   readonly type: keyof typeof KINDS;
   readonly method: string;
@@ -28,6 +33,8 @@ export interface CallMessage extends PeerMessage {
   /** The term in which a request asks for a binding vote; otherwise 0. */
   readonly ballot: number;
   readonly claims: Claims | null;
+  /** The end of a candidate's log when it asked, if that is certain. The digest omits it. */
+  readonly logEnd?: LogEnd | undefined;
   /** The decoded body, in recorded runs. */
   readonly fields?: unknown;
 }
@@ -66,9 +73,18 @@ export function asksForVote(args: unknown, term: number): boolean {
 
 /** Whether this reply to a vote request certainly grants the vote. */
 export function grantsVote(reply: unknown): boolean {
+  return voteFlag(reply) === true;
+}
+
+/** Whether it certainly refuses the vote. */
+export function refusesVote(reply: unknown): boolean {
+  return voteFlag(reply) === false;
+}
+
+function voteFlag(reply: unknown): unknown {
   const flags = fieldsOf(reply).filter(([, value]) => typeof value === 'boolean');
   const named = flags.filter(([name]) => /grant|^voted?$|^(?:ok|success|agreed?)$/i.test(name));
-  return named.length === 1 && named[0]![1] === true;
+  return named.length === 1 ? named[0]![1] : null;
 }
 
 const KIND_DIGESTS = new Map(Object.keys(KINDS).map((kind) => [kind, hashName(kind)]));

@@ -3,7 +3,13 @@ import type { Peer } from '../../contract/index.ts';
 import type { Solution } from '../api/guest.ts';
 import { calibrate, type Calibration } from './calibration.ts';
 import { callDigest, describeCall, KINDS, type CallMessage } from './messages.ts';
+import { RPC_CHECKS } from './rpc-checks.ts';
 import { BridgedServer } from './server.ts';
+
+/** The checks that need more than any solution's view shows. */
+const UNCHECKED = {
+  'Leader Heeded': 'GetState does not tell which leader a server follows',
+};
 
 /** `layout` says which fields invariants may read. By default, it throws as `calibrate` does. */
 export function bridgedPeer(
@@ -17,6 +23,8 @@ export function bridgedPeer(
     needs: ['chance'],
     kinds: KINDS,
     firstServerNumber: 0,
+    rules: RPC_CHECKS,
+    unchecked: { ...UNCHECKED, ...layout.unchecked },
     init(config, durable) {
       const state = new BridgedServer(solution, layout, config, durable);
       return { state, effects: state.boot(), sources: state.sources };

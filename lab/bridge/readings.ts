@@ -2,6 +2,7 @@
 import { NONE, type LogEntry, type LogView, type PeerId } from '../../contract/index.ts';
 import type { LabCommand } from '../api/api.ts';
 import type { Layout, Reading } from '../api/guest.ts';
+import type { LogEnd } from './messages.ts';
 
 export const NO_LAYOUT: Layout = {
   vote: '',
@@ -26,6 +27,17 @@ export function valueAt(root: unknown, path: string): unknown {
 /** Converts the course's numbering, in which no vote is usually -1. */
 export function voteIn([vote]: Reading, servers: number): PeerId {
   return typeof vote === 'number' && vote >= 0 && vote < servers ? vote + 1 : NONE;
+}
+
+/**
+ * Returns the end of the log, or null if it may be a placeholder, whose index and term need not be
+ * those of the snapshot.
+ */
+export function logEndIn([, ...entries]: Reading, hasSnapshot: boolean): LogEnd | null {
+  const [lastIndex = 0, lastTerm, command] = entries.at(-1) ?? [];
+  if (lastIndex <= 0) return hasSnapshot ? null : { lastIndex: 0, lastTerm: 0 };
+  const isCommand = typeof command === 'number' || typeof command === 'string';
+  return isCommand && typeof lastTerm === 'number' && lastTerm > 0 ? { lastIndex, lastTerm } : null;
 }
 
 /** A command that is not a number crosses the guest's interface as JSON. */

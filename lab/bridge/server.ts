@@ -12,6 +12,7 @@ import {
   type PeerId,
   type PeerView,
   type RequestId,
+  type SourceAction,
   type SourceNote,
   type Us,
 } from '../../contract/index.ts';
@@ -27,9 +28,15 @@ import {
   type Reading,
   type Solution,
 } from '../api/guest.ts';
-import { Leadership } from './counted-commit.ts';
-import { asksForVote, grantsVote, kindOfMethod, type CallMessage } from './messages.ts';
-import { logView, toLabCommand, voteIn } from './readings.ts';
+import {
+  asksForVote,
+  grantsVote,
+  kindOfMethod,
+  type CallMessage,
+  type LogEnd,
+} from './messages.ts';
+import { logEndIn, logView, toLabCommand, voteIn } from './readings.ts';
+import { RpcChecks } from './rpc-checks.ts';
 import { ApplyError, BridgedService } from './service.ts';
 
 /** How far a tick advances the guest's clock. */
@@ -59,6 +66,13 @@ interface Ballot {
   readonly leader: PeerId;
 }
 
+interface Request {
+  readonly from: PeerId;
+  readonly message: CallMessage;
+  /** The end of the receiver's log, if this is the first vote request of a new term. */
+  readonly logEnd: LogEnd | null;
+}
+
 type Effects = Effect<CallMessage>[];
 
 export class BridgedServer {
@@ -69,6 +83,7 @@ export class BridgedServer {
   readonly #layout: Layout;
   readonly #guest: Guest;
   readonly #service: BridgedService;
+  readonly #checks: RpcChecks;
   readonly #deadlock = new DeadlockTimer();
   /** Distinguishes replies to this incarnation from those to earlier ones. */
   readonly #life: number;
@@ -80,11 +95,10 @@ export class BridgedServer {
   #ballot: Ballot;
   #storedBallot: Ballot;
   #candidateTerm = 0;
-  #leadership: Leadership | null = null;
   /** When each of the guest's open calls fails, by number. */
   readonly #calls = new Map<number, Us>();
   /** The requests whose handlers have not returned. */
-  readonly #requests = new Map<number, { readonly from: PeerId; readonly message: CallMessage }>();
+  readonly #requests = new Map<number, Request>();
   #nextRequest = 0;
   /** The commands passed to `Start`, in order. */
   readonly #proposed: LabCommand[] = [];
@@ -96,6 +110,7 @@ export class BridgedServer {
   /** The last index that the simulator has been given. */
   #handedIndex = 0;
   #shownReading: Reading | null = null;
+  readonly #lastSources = new Map<SourceAction, SourceNote>();
 
   // The current step.
   #config: PeerConfig;
@@ -111,6 +126,7 @@ export class BridgedServer {
     this.#guest = solution.create(config, config.sources);
     if (config.sources === true && this.#guest.sources !== undefined) this.sources = [];
     this.#service = new BridgedService(solution);
+    this.#checks = new RpcChecks(solution, this.#guest, config.id, config.peers);
     this.#life = config.chance!.word();
     this.#disk = (blobs?.['persister'] as Disk | undefined) ?? {
       state: NO_BYTES,
@@ -195,21 +211,24 @@ export class BridgedServer {
   }
 
   #endCall(id: number, body: Body): void {
-    if (this.#calls.delete(id)) this.#queue.push({ kind: 'reply', id, body });
+    if (!this.#calls.delete(id)) return;
+    this.#checks.returned(id, body);
+    this.#queue.push({ kind: 'reply', id, body });
   }
 
   #receive(from: PeerId, message: CallMessage): void {
     const { type, call, life, method, body, claims } = message;
     if (type.endsWith('Reply')) {
       if (life !== this.#life) return;
-      if (this.#leadership?.isSettled === false && from !== this.#config.id)
-        this.#leadership.received(from, this.#solution.decode(body), !type.includes('Vote'));
+      this.#checks.answered(from, message);
       this.#endCall(call, body);
       return;
     }
     if (claims !== null) this.#note(claims.term, { leader: from });
     const id = this.#nextRequest++;
-    this.#requests.set(id, { from, message });
+    const isNewTerm = message.ballot > this.#guest.status.term;
+    const logEnd = isNewTerm ? this.#logEndBefore(message.ballot) : null;
+    this.#requests.set(id, { from, message, logEnd });
     this.#queue.push({ kind: 'request', id, method, body, from: from - 1 });
   }
 
@@ -276,8 +295,24 @@ export class BridgedServer {
     this.#sends = [];
     // A single server commits without sending anything.
     if (peers.length > 1 || this.#durableToken === this.#token) this.#handOver();
+    this.#checks.stepped();
+    const before = this.view as PeerView | undefined;
     this.#updateView(diagnostics === true && hasActed);
+    if (this.sources !== undefined) this.#addEarlierSources(this.sources, before);
     return effects;
+  }
+
+  /** The view shows a commit only when it is applied, and other changes only when the lock is free. */
+  #addEarlierSources(sources: SourceNote[], before: PeerView | undefined): void {
+    const { view } = this;
+    for (const note of sources) this.#lastSources.set(note.action, note);
+    const isFound = view.finding !== before?.finding && view.finding?.check === 'Commit Own Term';
+    for (const action of ['term', 'votedFor', 'role', 'commitIndex'] as const) {
+      const note = this.#lastSources.get(action);
+      const isShown = view[action] !== before?.[action] || (isFound && action === 'commitIndex');
+      if (note !== undefined && isShown && !sources.includes(note))
+        sources.unshift({ ...note, text: `${note.text}, in an earlier step` });
+    }
   }
 
   #print(text: string): void {
@@ -358,9 +393,8 @@ export class BridgedServer {
       type === 'RequestVote' && !isBlocked && asksForVote(this.#solution.decode(body), term);
     if (isBallot) this.#candidateTerm = term;
     const claims = status.isLeader && !isBlocked ? { term } : null;
-    if (type === 'AppendEntries') this.#watchCommit(body);
     this.#calls.set(call, this.#nowUs + CALL_TIMEOUTS_US[chance!.below(CALL_TIMEOUTS_US.length)]!);
-    this.#send(to + 1, {
+    const message: CallMessage = {
       type,
       method,
       call,
@@ -368,21 +402,23 @@ export class BridgedServer {
       body,
       ballot: isBallot ? term : 0,
       claims,
-    });
+    };
+    this.#checks.called(to + 1, message, this.#service.applied.length);
+    const logEnd = isBallot ? this.#logEndBefore(term) : null;
+    this.#send(to + 1, logEnd === null ? message : { ...message, logEnd });
   }
 
-  #watchCommit(body: Body): void {
-    const { status, isBlocked } = this.#guest;
-    if (this.#leadership?.term !== status.term)
-      this.#leadership = new Leadership(status.term, this.#config.peers.length);
-    // The call cannot be assigned to a term.
-    if (isBlocked || !status.isLeader) this.#leadership.isSettled = true;
-    if (!this.#leadership.isSettled)
-      this.#leadership.sent(this.#solution.decode(body), this.#service.applied.length);
+  /** Returns the end of the log, or null if it is unknown or a leader of `term` may have changed it. */
+  #logEndBefore(term: number): LogEnd | null {
+    const { reading, isBlocked, status } = this.#guest;
+    const hasLeader = this.#ballot.term >= term && this.#ballot.leader !== NONE;
+    if (reading === null || isBlocked || this.#layout.log === '') return null;
+    if (hasLeader || (status.isLeader && status.term >= term)) return null;
+    return logEndIn(reading, this.#disk.snapshot.length > 0 || this.#service.applied.length > 0);
   }
 
   #reply(request: number, body: Body): void {
-    const { from, message } = this.#requests.get(request)!;
+    const { from, message, logEnd } = this.#requests.get(request)!;
     this.#requests.delete(request);
     const { method, call, life, ballot: term } = message;
     // Many solutions set votedFor to the elected leader. Confirming it changes no election.
@@ -390,6 +426,12 @@ export class BridgedServer {
     const isVote =
       term > 0 && from !== this.#config.id && !isElected && grantsVote(this.#solution.decode(body));
     const claims: Claims | null = isVote ? { term, vote: from } : null;
+    if (isVote && logEnd !== null && message.logEnd !== undefined) {
+      // A handler that has paused may have compared a later log.
+      const now = this.#logEndBefore(term);
+      if (now?.lastIndex === logEnd.lastIndex && now.lastTerm === logEnd.lastTerm)
+        this.#checks.voted(term, from, logEnd, message.logEnd);
+    }
     if (isVote) this.#note(term, { vote: from });
     this.#send(from, {
       type: `${kindOfMethod(method)}Reply`,
@@ -415,10 +457,10 @@ export class BridgedServer {
 
   /** The ballot is our own record. It is stored only if the view will need it after a restart. */
   #store(): void {
-    const save = (key: string, data: unknown): void => {
-      this.#effects.push({ type: 'saveBlob', token: ++this.#token, key, data });
+    const save = (key: string, says: string | null, data: unknown): void => {
+      this.#effects.push({ type: 'saveBlob', token: ++this.#token, key, says, data });
     };
-    if (this.#isDirty) save('persister', this.#disk);
+    if (this.#isDirty) save('persister', 'to its persister', this.#disk);
     this.#isDirty = false;
     const { term, vote, leader } = this.#ballot;
     const stored = this.#storedBallot;
@@ -426,7 +468,7 @@ export class BridgedServer {
       vote !== NONE && (this.#layout.vote === '' || (leader !== NONE && leader !== vote));
     if (!isNeeded || (stored.term === term && stored.vote === vote && stored.leader === leader))
       return;
-    save('ballot', (this.#storedBallot = this.#ballot));
+    save('ballot', null, (this.#storedBallot = this.#ballot));
   }
 
   #handOver(): void {
@@ -456,6 +498,7 @@ export class BridgedServer {
       lastApplied: applied,
       log: isSameLog ? last.log : logView(this.#service.applied, reading, last?.log.lastTerm ?? 0),
       progress: null,
+      finding: this.#checks.finding,
       state: showsFields ? this.#guest.fields() : last?.state,
     };
   }

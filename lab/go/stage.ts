@@ -67,8 +67,7 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
         hooks.push(...schedulingEdits(file.tokens, name));
         traced[path] = file.path;
         for (const { name: full, line } of directory === raft.directory ? trace.functions : []) {
-          const own = full.replace('(*Raft).', '');
-          functions[own] = { file: file.path, line, function: full };
+          functions[full.replace('(*Raft).', '')] = { file: file.path, line, function: full };
         }
       }
       if (hooks.length > 0) hooks.push(importEdit(file.tokens, `${MODULE}/${OURS}/host`));

@@ -82,7 +82,7 @@ interface Handler {
   readonly to: number;
   readonly entry: SourceLocation | undefined;
   /** The last write to a field of the reply other than its term. */
-  written?: Stack;
+  written?: Pick<SourceNote, 'stack' | 'text'>;
 }
 
 export class Tracer {
@@ -109,35 +109,44 @@ export class Tracer {
     /** The `return` statements of each goroutine, and the note of each that a reply has woken. */
     const returns = new Map<string, Stack[]>();
     const woken = new Map<string, number>();
-    for (const [, kind, goroutine = '', number, path = '', rest = ''] of trace.matchAll(
+    for (const [, kind, goroutine = '', number, change = '', rest = ''] of trace.matchAll(
       /^(\w+) (\d+) (\d+) (\S*) (.*)$/gm,
     )) {
       const stack = this.symbols.stackOf(rest, lookUp);
+      const path = change.replace(/[=#].*/, '');
       const handler = this.handlers.get(Number(number));
       switch (kind) {
         case 'field': {
           const action = this.actionOf(path);
           const last = notes.at(-1);
-          if (action !== null && (last?.action !== action || last.stack !== stack))
-            notes.push({ action, stack });
+          if (action === null) break;
+          const text = describeChange(change);
+          // One statement may change several parts of the log.
+          if (last?.action === action && last.stack === stack)
+            notes[notes.length - 1] = { ...last, text: `${last.text}, ${text}` };
+          else notes.push({ action, text, stack });
           break;
         }
         case 'answer':
           if (handler !== undefined && !/^\.(?:cur\w*|reply)?term$/i.test(path))
-            handler.written = stack;
+            handler.written = { stack, text: describeChange(change, "the reply's ") };
           break;
         case 'reply':
           if (handler !== undefined) notes.push(replyNote(handler, returns.get(goroutine) ?? []));
           this.handlers.delete(Number(number));
           break;
         case 'resume':
-          woken.set(goroutine, notes.push({ action: 'handle', stack }) - 1);
+          woken.set(
+            goroutine,
+            notes.push({ action: 'handle', text: 'the call returns', stack }) - 1,
+          );
           break;
         case 'return': {
           returns.set(goroutine, [...(returns.get(goroutine) ?? []), stack]);
           // Where it gave up says more about an ignored reply than where it called.
           const at = woken.get(goroutine);
-          if (at !== undefined) notes[at] = { action: 'handle', stack };
+          if (at !== undefined)
+            notes[at] = { action: 'handle', text: 'is done with the reply', stack };
           break;
         }
         case 'call':
@@ -150,11 +159,11 @@ export class Tracer {
     return notes.filter(({ stack }) => stack.length > 0);
   }
 
-  notesOfCrash({ frames }: GoCrash): SourceNote[] {
+  notesOfCrash({ name, frames }: GoCrash): SourceNote[] {
     const stack = frames.flatMap(
       (each) => this.symbols.locate(each.path, each.line, each.function) ?? [],
     );
-    return [{ action: 'handle', stack }];
+    return [{ action: 'handle', text: name === 'panic' ? 'panics' : 'fails', stack }];
   }
 
   private actionOf(path: string): SourceAction | null {
@@ -165,14 +174,25 @@ export class Tracer {
   }
 }
 
+/** `sets votedFor from 2 to -1`, for the change `.votedFor=2,-1`. */
+function describeChange(change: string, owner = ''): string {
+  const [, path, sign, old, now] = /^\.?([^=#]*)(?:([=#])(.*),(.*))?$/.exec(change)!;
+  const name = `${owner}${path}`;
+  if (sign === undefined) return `changes ${name}`;
+  if (sign === '#') return `changes the length of ${name} from ${old} to ${now}`;
+  return owner === '' ? `sets ${name} from ${old} to ${now}` : `sets ${name} to ${now}`;
+}
+
 /** Names the line that decided a reply: its last write, else the `return`, else the handler. */
 function replyNote({ to, entry, written }: Handler, returns: readonly Stack[]): SourceNote {
   const returned = returns.findLast(([own]) => own?.function === entry?.function);
-  const [write, exit] = [written?.[0], returned?.[0]];
+  const [write, exit] = [written?.stack[0], returned?.[0]];
   const isDefault =
     write !== undefined &&
     write.function === exit?.function &&
     exit!.line - write.line > MAX_LINES_TO_RETURN;
-  const stack = (isDefault ? returned : (written ?? returned)) ?? (entry ? [entry] : []);
-  return { action: 'send', to, stack };
+  if (written !== undefined && !isDefault) return { action: 'send', to, ...written };
+  if (returned !== undefined)
+    return { action: 'send', to, text: 'returns the reply', stack: returned };
+  return { action: 'send', to, text: 'handles the request', stack: entry ? [entry] : [] };
 }

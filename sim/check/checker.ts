@@ -31,7 +31,6 @@ import type { Finding } from './finding.ts';
 import type { History } from './history.ts';
 import { indexHooks, type HooksByName, VIEW_CHANGES, HOOK_NUMBERS } from './hooks.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
-import { commitOwnTerm, olderEntryCommitted } from './invariants/commit.ts';
 import type { ProvisionalCommit } from './ledger.ts';
 import { violationOf, type Violation } from './violation.ts';
 import { float64s } from '../../lib/typed-arrays.ts';
@@ -204,7 +203,11 @@ export class Checker {
   stepped({ node, before, after, write }: Step): void {
     if (write !== null) this.checkWrite(node, before, after, write);
     if (before === after) return this.unchanged(node, after);
-    if (after.countedCommit !== undefined) this.checkCountedCommit(node, after);
+    if (after.finding != null) {
+      const { check, code, facts } = after.finding;
+      const at = this.invariants.findIndex(({ name }) => name === check);
+      if (at >= 0) this.note(at, node.id, { code, facts } as Finding);
+    }
     const changes = changesBetween(before, after);
     const reelected = after.role !== before.role || after.term !== before.term;
     if (
@@ -215,14 +218,6 @@ export class Checker {
     ) {
       this.changed(node, before, after, reelected, changes);
     } else this.unchanged(node, after);
-  }
-
-  /** Checks Commit Own Term for a peer whose adapter has done the counting. */
-  private checkCountedCommit({ id }: NodeFacts, { countedCommit, term }: PeerView): void {
-    if (countedCommit == null) return;
-    const at = this.invariants.indexOf(commitOwnTerm);
-    const { index, entryTerm } = countedCommit;
-    if (at >= 0) this.note(at, id, olderEntryCommitted(id, term, index, entryTerm));
   }
 
   /** A finished write can make earlier commits count without any change of the view. */
@@ -441,7 +436,7 @@ export class Checker {
         this.note(hook.at, node.id, hook.run(this.world, node, index, entry));
       }
       if (first && index === to) {
-        this.shows['entry terms'] ||= entry.term > 0 || node.view.countedCommit !== undefined;
+        this.shows['entry terms'] ||= entry.term > 0 || node.view.finding !== undefined;
         this.calls[HOOK_NUMBERS.onFirstCommit]!++;
         for (const hook of this.hooks.onFirstCommit) {
           this.note(hook.at, node.id, hook.run(this.world, node, index));

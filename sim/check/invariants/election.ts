@@ -154,6 +154,7 @@ export const electedByMajority = invariant({
     const { term } = view;
     // A server may be appointed without an election, or resume a term that it has won before.
     if (before?.role !== 'candidate' || ledger.leaders.has(term)) return null;
+    if (view.finding !== undefined) return null;
     const showsVotes = view.votedFor === server;
     const mayHaveVoted = (id: PeerId): boolean => {
       const revealed = ledger.revealed[id]!.votes.get(term);

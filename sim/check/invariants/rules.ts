@@ -21,7 +21,6 @@ import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
-import { commitOwnTerm } from './commit.ts';
 import { AUDIT_CHECKS } from '../external-checks.ts';
 import { isFromLeader } from '../unheeded.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
@@ -145,6 +144,9 @@ function appliesTo(
   return judges === undefined || inputs.includes(judges);
 }
 
+/** An adapter that lists one of these in its `rules` checks it itself; see `PeerView.finding`. */
+const ADAPTABLE = ['Commit Own Term', 'Election Restriction', 'Elected By Majority'];
+
 function whyDisabled(
   { name, kind, bookkeeping, since = 1, judgesClaims, readsKinds, readsDisk, readsLog }: Property,
   { checks, checksVersion = Infinity, without = [], with: asked = [] }: RuleChoice,
@@ -152,9 +154,8 @@ function whyDisabled(
 ): DisabledCheck['why'] | null {
   if (without.includes(name)) return 'left-out';
   if (judgesClaims === true && !makesClaims) return 'nothing-claimed';
-  if (readsDisk === true && storage !== undefined && storage !== 'log') return 'log-in-blobs';
-  // An adapter that lists Commit Own Term provides `PeerView.countedCommit` in place of the log.
-  const isAdapted = name === commitOwnTerm.name && rules.includes(name);
+  const isAdapted = ADAPTABLE.includes(name) && rules.includes(name);
+  if (readsDisk === true && (storage ?? 'log') !== 'log' && !isAdapted) return 'log-in-blobs';
   if (readsLog === true && storage === 'hidden' && !isAdapted) return 'log-not-shown';
   if (Object.hasOwn(unchecked, name)) return 'state-hidden';
   if (readsKinds === true && !meanings.some(isFromLeader)) return 'kinds-undeclared';

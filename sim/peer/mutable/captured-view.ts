@@ -25,7 +25,7 @@ export function captureView(
   state?: unknown,
 ): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
-  const { preCandidate, tickLease, countedCommit } = view;
+  const { preCandidate, tickLease, finding } = view;
   const log = CapturedLog.of(view.log, last === null ? null : last.log, last?.commitIndex);
   const progress = captureProgress(view.progress, last === null ? null : last.progress);
   const configuration = captureConfiguration(view.configuration, last?.configuration);
@@ -42,8 +42,7 @@ export function captureView(
     last.lastApplied === lastApplied &&
     last.preCandidate === preCandidate &&
     last.tickLease === tickLease &&
-    last.countedCommit?.index === countedCommit?.index &&
-    (last.countedCommit === undefined) === (countedCommit === undefined) &&
+    last.finding === finding &&
     last.state === state;
   if (isLast) return last;
   // Literals, because V8 is many times slower to extend an object that was made by spreading.
@@ -51,7 +50,7 @@ export function captureView(
     preCandidate !== undefined ||
     tickLease !== undefined ||
     state !== undefined ||
-    countedCommit !== undefined
+    finding !== undefined
   ) {
     return {
       role,
@@ -66,7 +65,7 @@ export function captureView(
       preCandidate,
       tickLease,
       state,
-      countedCommit,
+      finding,
     };
   }
   return configuration === undefined

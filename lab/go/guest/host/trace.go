@@ -105,6 +105,7 @@ type tracked struct {
 	typ    reflect.Type
 	fields []tracked
 	digest uint64
+	length int
 }
 
 const (
@@ -120,8 +121,7 @@ func (t *tracked) compare(v reflect.Value, kind string, number, line, depth int)
 	}
 	if v.Kind() != reflect.Struct || depth == maxTrackedDepth || v.Type().PkgPath() == "sync/atomic" {
 		if digest := digestOf(v, 0); digest != t.digest {
-			t.digest = digest
-			record(kind, number, t.path, line)
+			record(kind, number, t.path+t.update(v, digest), line)
 		}
 		return
 	}
@@ -136,6 +136,22 @@ func (t *tracked) compare(v reflect.Value, kind string, number, line, depth int)
 	for i := range t.fields {
 		t.fields[i].compare(v.Field(t.fields[i].index), kind, number, line, depth+1)
 	}
+}
+
+// update stores a new digest, and returns "=old,new" for a scalar and "#old,new" for a list's length.
+func (t *tracked) update(v reflect.Value, digest uint64) string {
+	old, oldLength := t.digest, t.length
+	t.digest = digest
+	switch {
+	case v.Kind() == reflect.Bool:
+		return "=" + strconv.FormatBool(old != 0) + "," + strconv.FormatBool(digest != 0)
+	case v.CanInt() || v.CanUint():
+		return "=" + strconv.FormatInt(int64(old), 10) + "," + strconv.FormatInt(int64(digest), 10)
+	case v.Kind() == reflect.Slice && v.Len() != oldLength:
+		t.length = v.Len()
+		return "#" + strconv.Itoa(oldLength) + "," + strconv.Itoa(t.length)
+	}
+	return ""
 }
 
 // digestOf returns 0 for a zero value.

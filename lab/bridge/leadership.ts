@@ -44,7 +44,6 @@ export class Leadership {
   readonly term: number;
   /** Whether later RPCs can no longer show anything. */
   isSettled = false;
-  counted: { readonly index: number; readonly entryTerm: number } | null = null;
   private readonly followers: number;
   private inherited: number | null = null;
   private hasSentOwnEntry = false;
@@ -58,14 +57,14 @@ export class Leadership {
     this.followers = servers - 1;
   }
 
-  /** `applied` is the last index that the server has applied. */
-  sent(args: unknown, applied: number): void {
+  /** Returns the entry that was committed by counting, or null. `applied` is the last applied index. */
+  sent(args: unknown, applied: number): { index: number; entryTerm: number } | null {
     const append = readAppend(args);
     if (append?.term !== this.term) {
       // It may carry entries in a form that is unknown here.
       if (append === null && fieldsOf(args).some(([, each]) => Array.isArray(each)))
         this.isSettled = true;
-      return;
+      return null;
     }
     const { prevIndex, terms, commit } = append;
     for (const [i, term] of terms.entries()) this.terms.set(prevIndex + i, term);
@@ -76,9 +75,9 @@ export class Leadership {
       this.isSettled = commit < applied || commit >= prevIndex + terms.length - 1;
     }
     const entryTerm = this.terms.get(commit) ?? this.term;
-    if (commit <= Math.max(0, this.inherited) || entryTerm >= this.term) return;
-    this.counted = { index: commit, entryTerm };
+    if (commit <= Math.max(0, this.inherited) || entryTerm >= this.term) return null;
     this.isSettled = true;
+    return { index: commit, entryTerm };
   }
 
   /** `isAppend` is false for the reply to a vote request. */

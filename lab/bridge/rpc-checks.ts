@@ -1,0 +1,93 @@
+/**
+ * Checks one incarnation of a lab-style server against the invariants for which its view shows too
+ * little. It reads the server's own RPCs, and finds nothing where they leave any doubt.
+ */
+import type { PeerId, PeerView } from '../../contract/index.ts';
+import type { Body, Guest, Solution } from '../api/guest.ts';
+import { Leadership } from './leadership.ts';
+import { refusesVote, type CallMessage, type LogEnd } from './messages.ts';
+
+export const RPC_CHECKS = [
+  'Commit Own Term',
+  'Election Restriction',
+  'Elected By Majority',
+] as const;
+
+/** Stands for the term of a vote request that could not be read. */
+const ANY_TERM = 0;
+
+export class RpcChecks {
+  finding: NonNullable<PeerView['finding']> | null = null;
+  private readonly solution: Solution;
+  private readonly guest: Guest;
+  private readonly id: PeerId;
+  private readonly servers: readonly PeerId[];
+  private leadership: Leadership | null = null;
+  /** The open calls that may be vote requests, by number. */
+  private readonly ballots = new Map<number, { readonly to: PeerId; readonly term: number }>();
+  /** The last term in which it has asked for votes and not won yet, or 0. */
+  private campaign = 0;
+  /** The others that may have voted for it, by term. */
+  private readonly supporters = new Map<number, Set<PeerId>>();
+
+  constructor(solution: Solution, guest: Guest, id: PeerId, servers: readonly PeerId[]) {
+    this.solution = solution;
+    this.guest = guest;
+    this.id = id;
+    this.servers = servers;
+  }
+
+  /** `applied` is the last index that the server has applied. */
+  called(to: PeerId, { type, call, ballot, body }: CallMessage, applied: number): void {
+    if (type.includes('Vote') && to !== this.id) this.ballots.set(call, { to, term: ballot });
+    if (ballot > 0 && !this.guest.status.isLeader) this.campaign = ballot;
+    if (type !== 'AppendEntries') return;
+    const { status, isBlocked } = this.guest;
+    const { term } = status;
+    if (this.leadership?.term !== term) this.leadership = new Leadership(term, this.servers.length);
+    const { leadership } = this;
+    // The call cannot be assigned to a term.
+    if (isBlocked || !status.isLeader) leadership.isSettled = true;
+    if (leadership.isSettled) return;
+    const counted = leadership.sent(this.solution.decode(body), applied);
+    if (counted !== null)
+      this.report('Commit Own Term', 'counted-older-entry', { term, ...counted });
+  }
+
+  answered(from: PeerId, { type, body }: CallMessage): void {
+    if (this.leadership?.isSettled === false && from !== this.id)
+      this.leadership.received(from, this.solution.decode(body), !type.includes('Vote'));
+  }
+
+  /** A null body means that the call has failed. */
+  returned(call: number, body: Body): void {
+    const ballot = this.ballots.get(call);
+    if (ballot === undefined) return;
+    this.ballots.delete(call);
+    if (body === null || refusesVote(this.solution.decode(body))) return;
+    const { to, term } = ballot;
+    this.supporters.set(term, (this.supporters.get(term) ?? new Set<PeerId>()).add(to));
+  }
+
+  /** The logs are as they were when the candidate asked, and when the request arrived here. */
+  voted(term: number, vote: PeerId, own: LogEnd, other: LogEnd): void {
+    if ((own.lastTerm - other.lastTerm || own.lastIndex - other.lastIndex) > 0)
+      this.report('Election Restriction', 'voted-for-older-log', { term, vote, own, other });
+  }
+
+  /** Call at the end of each step. */
+  stepped(): void {
+    const { term, isLeader } = this.guest.status;
+    if (!isLeader || term !== this.campaign) return;
+    this.campaign = 0;
+    const others = [term, ANY_TERM].flatMap((each) => [...(this.supporters.get(each) ?? [])]);
+    const votes = 1 + new Set(others).size;
+    if (2 * votes > this.servers.length) return;
+    const configuration = { voters: this.servers, learners: [], outgoing: [] };
+    this.report('Elected By Majority', 'too-few-votes', { term, votes, configuration });
+  }
+
+  private report(check: (typeof RPC_CHECKS)[number], code: string, facts: object): void {
+    this.finding = { check, code, facts: { server: this.id, ...facts } };
+  }
+}
