@@ -173,6 +173,8 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
 
   private setState(id: PeerId, state: ObservedState): void {
     const server = this.servers[id]!;
+    // Cause analysis reads `PeerView.state`. Debuggers already show it as `raft`.
+    Object.defineProperty(state, 'state', { value: state.raft });
     server.state = state;
     server.view = state;
   }

@@ -10,6 +10,9 @@ test('only a request in the own term and without a flag asks for a binding vote'
   expect(asksForVote({ CandidateTerm: 3, LastLogTerm: 2, PrevIndex: 1 }, 3)).toBe(true);
   expect(asksForVote({ Term: 4 }, 3)).toBe(false);
   expect(asksForVote({ Term: 3, IsProbe: false }, 3)).toBe(false);
+  expect(asksForVote({ Term: 3, IndexTerm: 2 }, 3)).toBe(true);
+  expect(asksForVote({ Term: 4, IndexTerm: 3 }, 3)).toBe(false);
+  expect(asksForVote({ Term: 3, NextTerm: 4 }, 3)).toBe(false);
   expect(kindOfMethod('RequestPreVote')).toBe('PreVote');
 });
 

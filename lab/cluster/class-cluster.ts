@@ -195,7 +195,8 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
 
   notice(act: LabEvent): void {
     const { checker } = this.simulation;
-    if (checker.violation !== null) return;
+    // These describe the step that has just caused the violation.
+    if (checker.violation !== null && act.kind !== 'sources' && act.kind !== 'fields') return;
     this.onAct?.(act);
     const violation = this.blackBox?.onEvent(act) ?? null;
     if (violation === null) return;

@@ -115,6 +115,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     const persister = this.storage.attach(id, (state, snapshot) => {
       if (this.servers[id]?.dead !== true) {
         world.notice({ kind: 'store', server: id, state, snapshot });
+        this.servers[id]?.stored();
       }
     });
     const random = world.random(`server ${id}`);

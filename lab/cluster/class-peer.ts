@@ -63,6 +63,8 @@ export function classPeer(servers: ClassServers): Peer<PeerView, RpcMessage> {
   return {
     name: 'class',
     states: 'unrepeatable',
+    storage: 'hidden',
+    firstServerNumber: 0,
     init({ id }) {
       withEnvHint(() => servers.boot(id));
       return observe(id);

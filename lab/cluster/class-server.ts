@@ -9,6 +9,7 @@ import type { ApplyMsg, ClientEnd, LabRaft, MakeRaft, LabServer } from '../api/a
 import type { LabRandom } from '../api/cluster.ts';
 import { solutionOf } from '../api/guest.ts';
 import type { Persister } from '../api/persister.ts';
+import { ClassTracer } from './class-tracer.ts';
 import { checkedServer } from './guards.ts';
 import { GuestRaft, type GuestWorld } from './guest-raft.ts';
 import { Channel, createLabEnv, checkResumedBySimulator } from './runtime.ts';
@@ -43,6 +44,8 @@ export class ClassServer {
   /** The user's key/value server, if any. */
   private readonly service: LabServer | null = null;
   private readonly world: ServerWorld;
+  /** Null for a guest, and if nobody reads the run. */
+  private readonly tracer: ClassTracer | null = null;
   /** The messages queued on `applyCh`. The first one is being delivered. */
   private readonly applyQueue: { readonly message: ApplyMsg; readonly taken: () => void }[] = [];
   /** A running `snapshot` call. The service reads nothing from `applyCh` until it returns. */
@@ -70,12 +73,15 @@ export class ClassServer {
       });
       return;
     }
+    const { trace } = world.guestWorld(id);
+    const tracer = (this.tracer = trace && new ClassTracer(trace));
     const ends = Array.from({ length: servers }, (_, to) => this.end(to + 1));
     const env = createLabEnv(world, id, random, (task) => this.runTask(task));
     const { keyValue } = make;
     if (keyValue === undefined || maxRaftState === null) {
       const applyCh = { send: (message: ApplyMsg) => this.send(message) };
       this.raft = make(ends, id - 1, persister, applyCh, env);
+      tracer?.watch(this.raft);
       return;
     }
     const applyCh = (): Channel => new Channel((message) => this.taken(message));
@@ -84,6 +90,7 @@ export class ClassServer {
       keyValue.startServer(ends, id - 1, persister, maxRaftState, serverEnv),
     );
     this.raft = this.service.raft;
+    tracer?.watch(this.raft);
   }
 
   /** After this, the server's actions have no effect. */
@@ -98,15 +105,24 @@ export class ClassServer {
     if (raft instanceof GuestRaft) return (args) => raft.serve(method, args, from - 1);
     for (const object of [this.service, this.raft]) {
       const found = object === null ? undefined : (Reflect.get(object, method) as unknown);
-      if (typeof found === 'function') return (args) => Reflect.apply(found, object, [args]);
+      if (typeof found !== 'function') continue;
+      const call = (args: unknown): unknown => Reflect.apply(found, object, [args]);
+      const { tracer } = this;
+      return tracer === null ? call : (args) => tracer.handle(() => call(args));
     }
     return null;
+  }
+
+  /** Called when it has written to its persister. */
+  stored(): void {
+    this.tracer?.note('write');
   }
 
   private end(to: PeerId): ClientEnd {
     return {
       call: <Reply>(method: string, args: unknown) => {
         checkResumedBySimulator();
+        this.tracer?.note('send', { to });
         // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the caller knows the reply type
         return this.world.call(this, to, method, args) as Promise<Reply | null>;
       },
@@ -116,6 +132,7 @@ export class ClassServer {
   /** The service receives messages one at a time and in order, later in the same instant. */
   private send(message: ApplyMsg): Promise<void> {
     checkResumedBySimulator();
+    this.tracer?.note('apply');
     return new Promise((resolve) => {
       this.applyQueue.push({ message, taken: resolve });
       if (this.applyQueue.length === 1) void this.runTask(() => this.serveApplyCh());

@@ -1,5 +1,5 @@
 /** Represents the calls and replies of lab-style servers as simulator messages. */
-import type { PeerMessage } from '../../contract/peer.ts';
+import type { MessageMeaning, PeerMessage } from '../../contract/index.ts';
 import { structuralDigest } from '../../sim/node/commands.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 import { bytesDigest, WireStruct } from '../api/guest.ts';
@@ -14,11 +14,18 @@ export interface RpcMessage extends PeerMessage {
 }
 
 /** The paper's methods. All others share one message kind, and so one random stream. */
-const METHODS = ['requestVote', 'appendEntries', 'installSnapshot', 'other'];
+const METHODS = ['requestVote', 'appendEntries', 'installSnapshot'];
 
-export const rpcKinds: Readonly<Record<string, null>> = Object.fromEntries(
-  METHODS.flatMap((name) => [name, `${name}Reply`]).map((name) => [name, null]),
-);
+export const rpcKinds: Readonly<Record<string, MessageMeaning | null>> = {
+  requestVote: 'vote request',
+  requestVoteReply: 'vote reply',
+  appendEntries: 'append',
+  appendEntriesReply: 'append reply',
+  installSnapshot: 'snapshot',
+  installSnapshotReply: 'snapshot reply',
+  other: null,
+  otherReply: null,
+};
 
 export function rpcKind({ type, method, body }: RpcMessage): string {
   const spelt = body instanceof WireStruct ? method[0]!.toLowerCase() + method.slice(1) : method;

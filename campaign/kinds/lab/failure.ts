@@ -26,6 +26,7 @@ import { catchUserError } from '../../engine/errors.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import { describeRerunError, inWorker } from '../../failures/rerun.ts';
 import { beginRun } from '../../watchdog/status.ts';
+import { diagnoseLabFailure, type LabDiagnosis } from './diagnosis.ts';
 import { registeredTest, type LabFinding, type LabRunId } from './runs.ts';
 import { requireSameRun, traceLab, type LabTraceSink } from './trace.ts';
 
@@ -43,6 +44,8 @@ export interface LabFailureReport {
   run: LabRun;
   /** The trace lines of the last events up to the failure, or why there are none. */
   lines: readonly string[];
+  /** For lab-style servers, unless a rerun has failed. */
+  diagnosis?: LabDiagnosis;
   /** The path of the failure's file; null if there is none. */
   artefact: string | null;
   /** Whether the file holds a schedule, or only the test and the seed. */
@@ -85,6 +88,10 @@ export async function confirmLabFailure(
     report.run = traced.run;
     write(report, directory, labRunFile(subject, test, seed, traced.run));
   }
+  if (subject.peer === null) {
+    const diagnosis = await rerunLab(subject, 'diagnose', finding);
+    if (!(diagnosis instanceof RaftSimError)) report.diagnosis = diagnosis;
+  }
   if (directory === null || traced.decisions === null) return;
   const file = await rerunLab(subject, 'schedule', { ...finding, ...traced });
   if (file instanceof RaftSimError) report.artefactError = file;
@@ -113,6 +120,7 @@ const LAB_RERUNS = {
   run: (subject: LabSubject, { test, seed }: LabRunId) =>
     subject.run(registeredTest(test), { seed: toSeed(seed) }),
   trace: traceFailure,
+  diagnose: diagnoseLabFailure,
   schedule: labScheduleFile,
 };
 

@@ -6,7 +6,7 @@ import { printDebugCommands } from '../fuzz/failure.ts';
 import type { OpenCall } from '../../../lab/acts/act.ts';
 import type { RunId } from '../../../campaign/engine/kind.ts';
 import { printable } from '../../../lib/errors.ts';
-import { printDisabled } from '../../output/violation.ts';
+import { printConflict, printDisabled } from '../../output/violation.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { commandLine, ruleOptions } from '../../output/command-lines.ts';
 import { shellQuote } from '../../output/format.ts';
@@ -16,6 +16,9 @@ import type { Terminal } from '../../output/terminal.ts';
 /** The legends of the trace lines, for pure peers and for lab-style servers. */
 const PURE_LEGEND = 'log entries are index/term; the ends of sleeps are omitted';
 const LAB_STYLE_LEGEND = 'the ends of sleeps are omitted';
+
+const GRADE =
+  "unaffected by this run: the course's test does not check this invariant, and passes without it. The bug is real.";
 
 /** A handler that has been running for this long is probably stuck. */
 const STUCK_MS = 100;
@@ -36,11 +39,15 @@ export function replayCommand(run: RunId, without?: readonly string[]): string {
 
 /** Prints the violated invariant, the last events, and the commands to investigate further. */
 export function printLabDetails(terminal: Terminal, report: LabFailureReport): void {
-  const { test, run, lines, artefact, artefactError } = report;
+  const { test, run, lines, artefact, artefactError, diagnosis } = report;
   const { violation, openCalls, waits = [] } = run;
   const legend = subjectUnderTest().peer === null ? LAB_STYLE_LEGEND : PURE_LEGEND;
   printRows(terminal, [
     ['Invariant', violation && `${violation.statement} [${violation.source}]`],
+    ['Grade', diagnosis?.passesCourse === true && GRADE],
+  ]);
+  printConflict(terminal, diagnosis?.conflict ?? null);
+  printRows(terminal, [
     ['Catches', test.catches],
     ['Events', lines.length > 0 && `the last before the failure (server 0 is n1; ${legend}):`],
     ...lines.map((line): Row => [ITEM, line]),

@@ -1,0 +1,59 @@
+import { expect, test } from '@jest/globals';
+import { applyEdits, tokenise } from './tokens.ts';
+import { traceEdits } from './trace-points.ts';
+
+/** Instruments a function body that begins on line 1, with short names for what is inserted. */
+function instrument(body: string): string {
+  const [head, tail] = ['package p /*\n*/ func f() {', '\n}'];
+  const tokens = tokenise(head + body + tail).map((each) => ({ ...each, line: each.line - 1 }));
+  return applyEdits(head + body + tail, traceEdits(tokens).edits)
+    .slice(head.length, -tail.length)
+    .replaceAll(/;?if _raftsim\.Tracing \{_raftsim\.(.*?\))\};?/g, '«$1»')
+    .replaceAll(/_raftsim\.Made\((.*?)\)\.\(\*Raft\)/gs, '‹$1›');
+}
+
+test.each([
+  'rf.term++«Wrote(1)»\nrf.log[i], x = e, 1«Wrote(2)» // why',
+  'x := rf.term\nx += f(a.b == c)\nrf.persist()\nvar y, z = 1, 2',
+  '*reply = Reply{\nTerm: 1,\n}«Wrote(1)»',
+  'd.Decode(&rf.log)«Wrote(1)»\nrf.term.Store(2)«Wrote(2)»',
+  'if d.Decode(&rf.log) != nil {«Wrote(1)»\n} else if ok {«Wrote(1)»} else {«Wrote(1)»}',
+  'for ; a < b; rf.commit++ {«Wrote(1)»\n}',
+  'for _, x := range []int{1} { rf.x = x«Wrote(1)» }',
+  'if s := []T{1}; ok { rf.x = s«Wrote(1)» }',
+  'go func() { rf.ch <- m«Sent(rf . ch, 1)» }()',
+  'select {\ncase ch <- 1:«Sent(ch, 2)» «Returns()»return\ncase x := <-ch:\ndefault:\n}',
+  'switch x := v.(type) {\ncase a, b: rf.x = x«Wrote(2)»\n}',
+  'again:\nfor {\ncontinue again\n}',
+  'chans[next()] <- 1\nreturn rf.x\npanic(f(&rf.x))',
+  'var g func(int) struct{ a int }\nhs := []func(){g}\nm := map[int]T{1: {a: 2}}',
+  'rf := ‹&Raft{me: 1}›«Wrote(1)»\nother := ‹new(Raft)›',
+])('marks: %j', (expected) => {
+  expect(instrument(expected.replaceAll(/«.*?»|[‹›]/g, ''))).toBe(expected);
+});
+
+test('a write in the header of an if is noticed when its body is skipped', () => {
+  expect(instrument('if r.Term = 1; old {\n}')).toBe(
+    'if r.Term = 1; old {«Wrote(1)»\n} else {«Wrote(1)»}',
+  );
+});
+
+test('functions have the names of stack traces', () => {
+  const source = `package p
+    type F func()
+    func Make() interface{ M() } { return nil }
+    func (rf *Raft) Start(f func()) {}
+    func (Log) last() int { return 0 }`;
+  expect(traceEdits(tokenise(source)).functions).toEqual([
+    { name: 'Make', line: 3 },
+    { name: '(*Raft).Start', line: 4 },
+    { name: 'Log.last', line: 5 },
+  ]);
+});
+
+test('unfinished code is accepted', () => {
+  const source =
+    'package p\nfunc f() { if a.b = 1; c { } else { rf := &Raft{ x: func() { case ch <-';
+  for (let end = 0; end <= source.length; end++)
+    expect(() => traceEdits(tokenise(source.slice(0, end)))).not.toThrow();
+});
