@@ -38,7 +38,8 @@ export function entryFact(index: number, entry: LogEntry | undefined): EntryFact
   return { index, term: entry.term, command: describeEntry(entry) };
 }
 
-/** Formats index, term and command as in traces (`5/2 c1.7`), or `nothing` for null. */
+/** Formats index, term and command as in traces (`5/2 c1.7`), or `nothing` for null. Term 0 is unknown. */
 export function entryName(entry: EntryFact | null): string {
-  return entry === null ? 'nothing' : `${entry.index}/${entry.term} ${entry.command}`;
+  if (entry === null) return 'nothing';
+  return `${entry.index}${entry.term === 0 ? '' : `/${entry.term}`} ${entry.command}`;
 }

@@ -6,7 +6,7 @@ import { errorOf } from '../../test/error-of.ts';
 import { runSchedule } from '../run.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { breach, type Finding } from './finding.ts';
-import type { Invariant } from './invariant.ts';
+import { invariant, type Invariant } from './invariant.ts';
 
 const schedule = {
   scenario: 'test',
@@ -60,5 +60,43 @@ describe('an invariant ends the run with its name, the seed and the line, if it'
     expect(error.message).toMatch(/^invariant Mine: at /);
     expect(error.message).toMatch(words);
     expect(exitCodeFor(error)).toBe(3);
+  });
+});
+
+describe('beside a correct hook', () => {
+  const base = { name: 'Mine', kind: 'local', statement: '', source: '', breaches: {} } as const;
+  const withMember = (key: string, value: unknown): Invariant => ({
+    ...base,
+    onElected: () => null,
+    [key]: value,
+  });
+
+  test.each(['onComit', 'oncommit', 'on_commit', 'OnCommit', 'noCommit', 'inCommit', 'onTimeout'])(
+    'the function %s is an error',
+    (key) => {
+      const given = withMember(key, () => null);
+      expect(() => invariant(given)).toThrow(`at ${key}: `);
+      expect(() => runSchedule(raft, schedule, { invariants: [given] })).toThrow(`at ${key}: `);
+    },
+  );
+
+  test('a misspelt method of a class is an error that suggests the hook', () => {
+    class Mine {
+      onComit(): null {
+        return null;
+      }
+    }
+    const given = Object.assign(new Mine(), withMember('owner', 'us'));
+    expect(errorOf(() => invariant(given)).hint).toBe("Did you mean 'onCommit'?");
+  });
+
+  test.each([
+    ['once', () => null],
+    ['online', () => null],
+    ['commit', () => null],
+    ['onCall', 'the storage team'],
+  ])('the member %s is harmless', (key, value) => {
+    const given = withMember(key, value);
+    expect(invariant(given)).toBe(given);
   });
 });

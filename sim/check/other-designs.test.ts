@@ -1,6 +1,6 @@
 /** Correct behaviour that the built-in Raft never shows. See also test/metamorphic/. */
 import { describe, expect, test } from '@jest/globals';
-import type { Peer } from '../../contract/index.ts';
+import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
 import { wrapped } from '../../test/metamorphic/wrappers.ts';
 import { Cluster } from '../../testkit/cluster/index.ts';
@@ -125,4 +125,43 @@ test("the default description shows a peer's own entries", () => {
     'App entries [{term: 1, kind: "config", add: 3}]',
   );
   expect(describeFields({ type: 'App', entries: entries.slice(1) } as never)).toContain('size: 9');
+});
+
+describe('a follower that drops entries from memory only', () => {
+  /** n1 rejects an append of n3, whose previous entry conflicts with its own last one. */
+  function rejoin(peer: Peer): Cluster<unknown, PeerMessage> {
+    const cluster = new Cluster(peer);
+    cluster.elect(1);
+    cluster.isolate(1);
+    cluster.propose(1, 'lost');
+    cluster.elect(2);
+    cluster.heal();
+    const replies = cluster.hold(({ from }) => from === 1);
+    cluster.partition([2, 3]);
+    cluster.elect(3);
+    cluster.heal();
+    cluster.heartbeat(3);
+    expect(cluster.view(1).log.lastIndex).toBe(1);
+    cluster.release(replies);
+    return cluster;
+  }
+
+  test('may do so if they conflict with the log of its leader', () => {
+    const cluster = rejoin(wrapped(raft, 'early truncation'));
+    cluster.heartbeat(3, 2);
+    expect(cluster.appliedIndex(1)).toBe(3);
+  });
+
+  test('may not drop what it has acknowledged to that leader', () => {
+    const forgetful: typeof raft = {
+      ...raft,
+      step(config, state, input) {
+        if (input.type !== 'propose') return raft.step(config, state, input);
+        return { state: { ...state, log: state.log.truncateAfter(0) }, effects: [] };
+      },
+    };
+    const cluster = new Cluster(forgetful);
+    cluster.elect(1);
+    expect(() => cluster.propose(2, 'a')).toThrow('dropped entries 1 to 1');
+  });
 });

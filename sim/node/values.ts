@@ -36,7 +36,9 @@ export function isEntry(value: object): value is LogEntry {
 
 function isConfiguration(value: unknown): boolean {
   const { voters, outgoing, learners } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  return Array.isArray(voters) && Array.isArray(outgoing) && Array.isArray(learners);
+  return [voters, outgoing, learners].every(
+    (ids) => Array.isArray(ids) && ids.every((id) => typeof id === 'number'),
+  );
 }
 
 /** Lists an object's children in its own order, omitting functions. A set's members are keys. */

@@ -1,15 +1,18 @@
 /** The nightly tier runs 100,000 seeds: half under single wrappers, half under random pairs. */
 import { expect, test } from '@jest/globals';
+import { raft } from '../../raft/index.ts';
 import { Sequence } from '../../sim/random/choose.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { sized } from '../tier.ts';
 import { alarmsUnder } from './alarms.ts';
-import { WRAPPERS } from './wrappers.ts';
+import { wrapped, WRAPPERS } from './wrappers.ts';
 
 const NAMES = WRAPPERS.map(({ name }) => name);
 
 test.each(NAMES)('the correct Rafts raise no alarm with %s', (name) => {
-  const seeds = sized({ check: 4, ci: 20, nightly: 2_500 });
-  expect(alarmsUnder([name], 1 + 2_500 * NAMES.indexOf(name), seeds)).toEqual([]);
+  const seeds = sized({ check: 4, ci: 20, nightly: 2_000 });
+  expect(alarmsUnder([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
 });
 
 const PAIRS = Array.from({ length: sized({ check: 4, ci: 20, nightly: 200 }) }, (_, low) => {
@@ -23,4 +26,12 @@ test.each(PAIRS)('the correct Rafts raise no alarm with %s and %s', (one, other,
 
 test('a removed server that campaigns may delay the change that adds it again', () => {
   expect(alarmsUnder(['stored commit index', 'no claims'], 113_463, 1)).toEqual([]);
+});
+
+test("a leader's only timer counts as its heartbeat timer, and reaches no impossible cell", () => {
+  const config = { ...CALM_CONFIG, durationUs: 1_000_000 };
+  const schedule = { scenario: 'calm', seed: { high: 0, low: 1 }, config, faults: [] };
+  const { cells } = runSchedule(wrapped(raft, 'one timer'), schedule).tally;
+  expect(cells['leader heartbeat timer']).toBeGreaterThan(0);
+  expect(cells['leader election timer'] ?? 0).toBe(0);
 });

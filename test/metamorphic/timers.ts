@@ -169,3 +169,20 @@ export function withCampaignAtStart(peer: AnyPeer): AnyPeer {
     },
   });
 }
+
+/** Has one timer, named `election`, on which a leader sends its heartbeats. */
+export function withOneTimer(peer: AnyPeer): AnyPeer {
+  return layered(peer, {
+    initial: {},
+    onInput(turn, input) {
+      const isBeat = isTimer(input, 'election') && turn.view().role === 'leader';
+      turn.step(isBeat ? { type: 'timer', timer: 'heartbeat' } : input);
+    },
+    onEffect(turn, effect) {
+      if (!('timer' in effect) || !['election', 'heartbeat'].includes(effect.timer))
+        return void turn.effects.push(effect);
+      const wanted = turn.view().role === 'leader' ? 'heartbeat' : 'election';
+      if (effect.timer === wanted) turn.effects.push({ ...effect, timer: 'election' });
+    },
+  });
+}

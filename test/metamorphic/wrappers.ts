@@ -11,6 +11,12 @@ import {
   withRenamedKinds,
 } from './messages.ts';
 import {
+  withEarlyTruncation,
+  withOverlappingChanges,
+  withQueuedChanges,
+  withSoleVoterCommits,
+} from './protocol.ts';
+import {
   withBatchedWrites,
   withDelayedWrites,
   withStoredCommit,
@@ -20,6 +26,7 @@ import {
 import {
   withCampaignAtStart,
   withIdleTimers,
+  withOneTimer,
   withPermanentTimers,
   withRenamedTimers,
   withReorderedTimers,
@@ -45,6 +52,10 @@ function withoutProgress(peer: AnyPeer): AnyPeer {
 
 /** Innermost first. Combinations are applied in this order. */
 export const WRAPPERS: readonly Wrapper[] = [
+  { name: 'early truncation', hides: false, wrap: withEarlyTruncation },
+  { name: 'overlapping changes', hides: false, wrap: withOverlappingChanges },
+  { name: 'sole voter commits', hides: false, wrap: withSoleVoterCommits },
+  { name: 'queued changes', hides: false, wrap: withQueuedChanges },
   { name: 'stored commit index', hides: false, wrap: withStoredCommit },
   { name: 'campaign at start', hides: false, wrap: withCampaignAtStart },
   { name: 'one write per entry', hides: false, wrap: withOneWritePerEntry },
@@ -55,6 +66,7 @@ export const WRAPPERS: readonly Wrapper[] = [
   { name: 'write retries', hides: false, wrap: withWriteRetries },
   { name: 'extra message kind', hides: false, wrap: withExtraKind },
   { name: 'renamed message kinds', hides: false, wrap: withRenamedKinds },
+  { name: 'one timer', hides: false, wrap: withOneTimer },
   { name: 'permanent timers', hides: false, wrap: withPermanentTimers },
   { name: 'one idle timer', hides: false, wrap: (peer) => withIdleTimers(peer, 1) },
   { name: 'ten idle timers', hides: false, wrap: (peer) => withIdleTimers(peer, 10) },

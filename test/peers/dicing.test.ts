@@ -1,5 +1,5 @@
 /** A peer that draws random numbers is deterministic, and each event's draws are independent. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import type { Observer } from '../../sim/world/observer.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -7,6 +7,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
+import { Cluster } from '../../testkit/cluster/index.ts';
 import { dicing, type DicingState } from './dicing.ts';
 import { ciTest } from '../tiered-test.ts';
 
@@ -55,4 +56,15 @@ ciTest('removing an event does not change the draws of another', () => {
     }),
     { numRuns: sized({ check: 30, nightly: 1_000 }) },
   );
+});
+
+test('a retried request gets the same draws, as they depend on its id', () => {
+  const cluster = new Cluster(dicing);
+  const drawnFor = (command: string): readonly number[] => {
+    cluster.propose(1, command);
+    return cluster.state(1).drawn;
+  };
+  const [first, other, retried] = ['a', 'b', 'a'].map(drawnFor);
+  expect(retried).toEqual(first);
+  expect(other).not.toEqual(first);
 });

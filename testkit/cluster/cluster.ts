@@ -106,6 +106,16 @@ export class Cluster<S, M extends PeerMessage> {
     return this.node(server).service.appliedIndex;
   }
 
+  /** @internal Whether a server has written a snapshot. */
+  hasSnapshot(server: PeerId): boolean {
+    return this.node(server).memory.snapshotIndex > 0 || this.view(server).log.snapshotIndex > 0;
+  }
+
+  /** @internal Whether a client has asked for read `id` and no server has served it. */
+  protected isReadOpen(id: string): boolean {
+    return this.simulation.ledger.isReadOpen(id);
+  }
+
   /** Everything that can happen next, as data for {@link execute}. */
   enabled(): Decision[] {
     return enabled(this.simulation).filter(isDecision);
@@ -317,9 +327,10 @@ export class Cluster<S, M extends PeerMessage> {
     this.resetBlockedConnections();
   }
 
-  /** Gives a leader that counts ticks the time to notice that it has lost its quorum. */
+  /** Gives a leader with a single timer the time to notice that it has lost its quorum. */
   private tickUntilDeposed(leader: PeerId): void {
-    if (this.node(leader).timers.running('tick') === undefined) return;
+    const { timers } = this.node(leader);
+    if (timers.running('tick') === undefined && this.heartbeatTimer(leader) === 'heartbeat') return;
     const { electionTimeoutMaxUs, heartbeatUs } = this.simulation.config.raft;
     const rounds = Math.ceil((2 * electionTimeoutMaxUs) / heartbeatUs);
     for (let round = 0; round < rounds && this.isLeader(leader); round++) this.heartbeat(leader);
@@ -327,12 +338,13 @@ export class Cluster<S, M extends PeerMessage> {
 
   /**
    * Fires the server's heartbeat timers, if it has any, and settles; `times` times. A leader that has
-   * a tick timer instead is ticked until something happens.
+   * a tick timer instead is ticked until something happens. If it has neither, it uses its election
+   * timer for heartbeats.
    */
   heartbeat(server: PeerId, times = 1): void {
     argumentsOf('heartbeat').integer('times', times, 1);
     for (let i = 0; i < times; i++) {
-      const wanted = this.isLeader(server) ? this.orTicks(server, 'heartbeat') : 'heartbeat';
+      const wanted = this.isLeader(server) ? this.heartbeatTimer(server) : 'heartbeat';
       this.fireTimers(server, (meaning) => meaning === wanted);
       this.settle();
     }
@@ -418,6 +430,13 @@ export class Cluster<S, M extends PeerMessage> {
     if (this.simulation.config.network.transport !== 'connections') return;
     const pairs = this.links.blockedPairs(this.undelivered());
     for (const [one, other] of pairs) this.disconnect(one, other);
+  }
+
+  /** Returns the meaning of the timer on which a leader sends heartbeats. */
+  private heartbeatTimer(leader: PeerId): TimerMeaning {
+    const { timers } = this.node(leader);
+    const meanings = ['heartbeat', 'tick', 'election'] as const;
+    return meanings.find((meaning) => timers.running(meaning) !== undefined) ?? 'heartbeat';
   }
 
   /** Returns `meaning` if the server has a running timer with it, and otherwise `tick`. */

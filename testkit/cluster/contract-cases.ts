@@ -8,6 +8,7 @@ import { SafetyViolation } from '../property/failure.ts';
 import { adaptToPeer } from '../../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -18,7 +19,7 @@ export interface ContractCase {
   readonly name: string;
   /**
    * Throws {@link SafetyViolation} if the peer breaks the rule, or Error if two identical runs
-   * differ.
+   * differ or no run got far enough to check it.
    */
   check(): void;
 }
@@ -50,6 +51,9 @@ const RULES: Readonly<Record<string, readonly Code[]>> = {
   ],
 };
 
+/** Only a run that commits an entry shows that a peer avoids these. */
+const ABOUT_ENTRIES: readonly Code[] = ['wrote-outside-log', 'applied-again'];
+
 export interface ContractOptions {
   /** Number of runs, of 3 servers each. Default: 20, which take about a second for a quick peer. */
   readonly runs?: number;
@@ -57,7 +61,7 @@ export interface ContractOptions {
 
 /**
  * Cases that any correct peer passes. The first case to be checked executes the runs; all cases
- * share them.
+ * share them. Throws RaftSimError E_SCHEMA if `peer` is not a peer.
  *
  * @example
  * for (const { name, check } of contractCases(mine)) test(name, check);
@@ -67,6 +71,7 @@ export function contractCases<S, M extends PeerMessage>(
   { runs = 20 }: ContractOptions = {},
 ): readonly ContractCase[] {
   argumentsOf('contractCases').object('peer', peer).integer('runs', runs, 1);
+  completePeer(peer);
   let results: readonly RunResult[] | null = null;
   const run = (low: number): RunResult =>
     runSchedule(peer, contractSchedule(peer, low), { strict: true });
@@ -80,6 +85,10 @@ export function contractCases<S, M extends PeerMessage>(
       check: () => {
         const broken = all().find(forbids);
         if (broken !== undefined) throw new SafetyViolation(broken, broken.violation!);
+        requireProgress(
+          all(),
+          codes.some((code) => ABOUT_ENTRIES.includes(code)),
+        );
       },
     };
   });
@@ -96,6 +105,7 @@ export function contractCases<S, M extends PeerMessage>(
             );
           }
         });
+        requireProgress(all(), false);
       },
     },
   ];
@@ -112,6 +122,7 @@ export function contractCases<S, M extends PeerMessage>(
             );
           }
         });
+        requireProgress(all(), false);
       },
     },
   ];
@@ -120,6 +131,14 @@ export function contractCases<S, M extends PeerMessage>(
     ...(states === 'mutable' ? restored : []),
     ...rules,
   ];
+}
+
+/** Throws unless some run took a step or, with `needsCommit`, committed an entry. */
+function requireProgress(results: readonly RunResult[], needsCommit: boolean): void {
+  if (results.some(({ committed, events }) => (needsCommit ? committed : events) > 0)) return;
+  const cause = results.find(({ violation }) => violation !== null)?.violation?.message;
+  const problem = `not checked, as no run ${needsCommit ? 'committed an entry' : 'took a step'}`;
+  throw new Error(cause === undefined ? problem : `${problem}: ${cause}`);
 }
 
 function contractSchedule(peer: Pick<Peer, 'inputs'>, low: number): Schedule {

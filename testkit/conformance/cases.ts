@@ -2,9 +2,10 @@
 import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeValue, didYouMean, RaftSimError, printable } from '../../lib/errors.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { contractCases } from '../cluster/index.ts';
-import { FactCluster } from './facts/fact-cluster.ts';
-import { FACTS } from './facts/index.ts';
+import { FactCluster, NotReached } from './facts/fact-cluster.ts';
+import { FACTS, type Fact } from './facts/index.ts';
 import { whatIsMissing, type Feature } from './facts/features.ts';
 import { play, SCENARIOS } from './scenarios.ts';
 
@@ -37,7 +38,10 @@ export interface ConformanceCase {
   readonly source: string;
   /** The features required besides elections and a log. */
   readonly needs: readonly Feature[];
-  /** The expected outcome. `missing`: the peer lacks a feature, so nothing is checked. */
+  /**
+   * The expected outcome. `missing`: nothing is checked, because the peer lacks a feature or its
+   * design never reaches the situation.
+   */
   readonly expected: 'passes' | 'deviates' | 'missing';
   /** The missing feature or the reason for the deviation. Empty if the case should pass. */
   readonly why: string;
@@ -48,14 +52,17 @@ export interface ConformanceCase {
   readonly check: () => void;
 }
 
-type Claim = Omit<ConformanceCase, 'name' | 'expected' | 'why'>;
+interface Claim extends Omit<ConformanceCase, 'name' | 'expected' | 'why'> {
+  /** Tries to set up the situation. Returns what the peer lacks for it, or null. */
+  readonly probe?: () => string | null;
+}
 
 /** Facts run on a scripted cluster, which has no clock and finds timers by their meaning. */
 const SCRIPTED: readonly Feature[] = ['time by order', 'timers by meaning'];
 
 /**
- * The Raft conformance suite for `peer`, as cases for any test runner. Throws RaftSimError E_USAGE
- * if a deviation names no checked case.
+ * The Raft conformance suite for `peer`, as cases for any test runner. Throws RaftSimError: E_SCHEMA
+ * if `peer` is not a peer, E_USAGE if a deviation names no checked case.
  *
  * To run them as tests, use {@link testConformance}, which skips missing cases in Jest too.
  */
@@ -65,17 +72,21 @@ export function conformanceCases<S, M extends PeerMessage>(
 ): readonly ConformanceCase[] {
   argumentsOf('conformanceCases')
     .object('peer', peer)
+    .that('peer', peer, !('then' in peer), 'a peer, not a promise: await it first')
     .object('deviations', deviations)
     .list('lacks', lacks);
+  completePeer(peer);
   // The types of its states and messages do not matter here.
   const any = peer as Peer;
-  const cases = listClaims(any).map((claim) => {
+  const checked: string[] = [];
+  const cases = listClaims(any).map(({ probe, ...claim }) => {
     const missing = whatIsMissing(any, claim.needs, lacks);
     if (missing !== null) return missingCase(claim, missing);
+    checked.push(claim.title);
     const reason = deviations[claim.title];
-    return reason === undefined ? plainCase(claim) : deviatingCase(claim, reason);
+    const applicable = reason === undefined ? plainCase(claim) : deviatingCase(claim, reason);
+    return probe === undefined ? applicable : probedCase(applicable, claim, probe);
   });
-  const checked = cases.filter(({ expected }) => expected !== 'missing').map(({ title }) => title);
   for (const title of Object.keys(deviations)) {
     if (checked.includes(title)) continue;
     throw new RaftSimError('E_USAGE', {
@@ -121,14 +132,75 @@ function listClaims(peer: Peer): readonly Claim[] {
     }),
     ...FACTS.map((fact): Claim => {
       const { name, source, needs = [] } = fact;
-      const check = (): void => fact.play(new FactCluster(peer, fact.cluster));
-      return { title: name, tier: 'facts', source, needs: [...SCRIPTED, ...needs], check };
+      const claim = { title: name, tier: 'facts', source, needs: [...SCRIPTED, ...needs] } as const;
+      const check = (): void => playFact(peer, fact);
+      if (fact.mayMiss !== true) return { ...claim, check };
+      return { ...claim, check, probe: () => whyUnreached(peer, fact) };
     }),
     ...SCENARIOS.map((scenario): Claim => {
       const { name, source, needs = [] } = scenario;
       return { title: name, tier: 'scenarios', source, needs, check: () => play(peer, scenario) };
     }),
   ];
+}
+
+/** Throws if the peer contradicts the fact, or if the fact has missed its subject. */
+function playFact(peer: Peer, fact: Fact): void {
+  const cluster = new FactCluster(peer, fact.cluster);
+  try {
+    reach(cluster, fact);
+  } catch (error) {
+    if (!(error instanceof NotReached)) throw error;
+    cluster.expect(false, `the situation of this case, which ${error.message}`);
+  }
+}
+
+function reach(cluster: FactCluster, fact: Fact): void {
+  fact.play(cluster);
+  cluster.requireHeld();
+  if (fact.needs?.includes('pre-vote') === true) cluster.requireSent('pre-vote request');
+}
+
+function whyUnreached(peer: Peer, fact: Fact): string | null {
+  try {
+    reach(new FactCluster(peer, fact.cluster), fact);
+    return null;
+  } catch (error) {
+    // The case itself reports any other error.
+    return error instanceof NotReached ? error.message : null;
+  }
+}
+
+/**
+ * A case that is missing if `probe` says so. Jest cannot skip a test that has started, so the probe
+ * runs as soon as anything that depends on it is read.
+ */
+function probedCase(
+  applicable: ConformanceCase,
+  claim: Claim,
+  probe: () => string | null,
+): ConformanceCase {
+  let known: ConformanceCase | undefined;
+  const probed = (): ConformanceCase => {
+    if (known !== undefined) return known;
+    const missing = probe();
+    return (known = missing === null ? applicable : missingCase(claim, missing));
+  };
+  return {
+    ...applicable,
+    get name() {
+      return probed().name;
+    },
+    get expected() {
+      return probed().expected;
+    },
+    get why() {
+      return probed().why;
+    },
+    get check() {
+      return probed().check;
+    },
+  };
 }
 
 function plainCase(claim: Claim): ConformanceCase {

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import type { Peer } from '../../contract/index.ts';
+import type { AnyInput, Peer } from '../../contract/index.ts';
 import { wasmPeer } from '../../host/index.ts';
 import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
-import { sendingWithHeartbeats } from '../../scenarios/bugs/planting.ts';
+import { configured, sendingWithHeartbeats } from '../../scenarios/bugs/planting.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
 import { dicing } from '../../test/peers/dicing.ts';
 import { inBlobs } from '../../test/peers/in-blobs.ts';
@@ -17,6 +17,7 @@ import { preVoting } from '../../test/peers/pre-vote.ts';
 import { recognising } from '../../test/peers/recognising.ts';
 import { retrying } from '../../test/peers/refused-writes.ts';
 import { terse } from '../../test/peers/terse.ts';
+import { wrapped } from '../../test/metamorphic/wrappers.ts';
 import { timing } from '../../test/peers/timing.ts';
 import { told } from '../../test/peers/told.ts';
 import { tuned } from '../../test/peers/tuned.ts';
@@ -27,6 +28,7 @@ import {
   testConformance,
   type ConformanceOptions,
   type ConformanceOutcome,
+  type Feature,
 } from './index.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
@@ -150,6 +152,90 @@ nightlyTest('a protocol with a fixed leader fails the cases that need a new lead
       why: expect.stringMatching(/^Liveness After Heal violated: no leader/),
     },
   ]);
+});
+
+/** The titles of the facts that `peer` passes, among those that need `feature`. */
+function passedFacts(peer: object, feature?: Feature): string[] {
+  return conformanceCases(peer as Peer)
+    .filter(
+      ({ tier, needs }) => tier === 'facts' && (feature === undefined || needs.includes(feature)),
+    )
+    .filter(({ expected, check }) => {
+      try {
+        check();
+        return expected === 'passes';
+      } catch {
+        return false;
+      }
+    })
+    .map(({ title }) => title);
+}
+
+/** The modern Raft, which ignores one kind of input or rejects it. */
+function refusing(type: AnyInput['type']): object {
+  const step: typeof modern.step = (config, state, input) => {
+    if (input.type !== type) return modern.step(config, state, input);
+    return {
+      state,
+      effects: 'id' in input ? [{ type: 'requestDropped', id: input.id, leader: 0 }] : [],
+    };
+  };
+  return { ...modern, step };
+}
+
+describe('a case does not pass without its subject', () => {
+  test.each([
+    ['read', 'read'],
+    ['transfer', 'transfer'],
+    ['snapshot', 'snapshots'],
+  ] as const)('for a peer that refuses every %s', (input, feature) => {
+    expect(passedFacts(refusing(input), feature)).toEqual([]);
+  });
+
+  ciTest('for a peer that refuses every change, except about its initial learners', () => {
+    const passed = passedFacts(refusing('reconfigure'), 'reconfigure');
+    expect(passed.filter((title) => !title.startsWith('a learner'))).toEqual([]);
+  });
+
+  ciTest('for a peer that never starts an election', () => {
+    expect(passedFacts(refusing('timer'))).toEqual([]);
+  });
+
+  test('for a peer that declares pre-votes and sends none', () => {
+    const options = { ...modern.options, preVote: { default: false } };
+    expect(passedFacts({ ...modern, options }, 'pre-vote')).toEqual([]);
+  });
+
+  test('for a peer that cannot start', () => {
+    const init = (): never => {
+      throw new Error('no disk');
+    };
+    const cases = conformanceCases({ ...raft, init }).filter(({ tier }) => tier === 'contract');
+    expect(cases).toHaveLength(8);
+    for (const { check } of cases) expect(check).toThrow('no disk');
+  });
+
+  test('but is missing if the design never reaches it', () => {
+    const withNoop = configured(raft, () => ({ noopOnElection: true }));
+    const title = 'an entry of an older term is not committed by counting';
+    expect(conformanceCases(withNoop).find((each) => each.title === title)).toMatchObject({
+      expected: 'missing',
+      why: 'needs a leader that obeys `noopOnElection: false`',
+    });
+  });
+});
+
+test.each([
+  [undefined, 'at peer: found nothing'],
+  [Promise.resolve(raft), 'not a promise'],
+  [{ default: raft }, 'at init'],
+])('%p is rejected, as it is not a peer', (value, problem) => {
+  expect(() => checkConformance(value as never)).toThrow(problem);
+  expect(() => conformanceCases(value as never)).toThrow(problem);
+});
+
+ciTest('a Raft with one timer for both roles passes every fact', () => {
+  expect(passedFacts(wrapped(modern, 'one timer'))).toHaveLength(FACTS.size);
 });
 
 describe('the outcome', () => {

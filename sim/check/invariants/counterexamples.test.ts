@@ -39,6 +39,10 @@ const SCRIPTED = [
   'Monotone Applied',
   'Next Beyond Match',
   'Commit Before Apply',
+  'Commit Own Term',
+  'Election Restriction',
+  'Elected By Majority',
+  'Leader Heeded',
 ];
 
 /** These apply only to other designs than ours. test/peers/designs.test.ts violates each. */

@@ -218,8 +218,11 @@ export const oneChangeAtATime = invariant({
   },
 });
 
+/** Whether two configurations have the same quorums. A joint one may name one group twice. */
 function hasSameVoters(a: Configuration, b: Configuration): boolean {
-  return difference(a.voters, b.voters) === 0 && difference(a.outgoing, b.outgoing) === 0;
+  const second = ({ voters, outgoing }: Configuration): readonly PeerId[] =>
+    outgoing.length === 0 ? voters : outgoing;
+  return difference(a.voters, b.voters) === 0 && difference(second(a), second(b)) === 0;
 }
 
 /** Returns the last index up to `last` that changes the voters, or 0 if a snapshot covers it. */

@@ -15,8 +15,7 @@ function spread(cluster: FactCluster, reached: readonly number[], command: strin
  * Sets up figure 8: n1 leads again and replicates an entry of an older term to a majority, while n5
  * is down with another entry at that index.
  *
- * Returns that index. Returns 0 if the peer's leaders always start with an entry of their own,
- * whatever the configuration says, which makes the situation unreachable.
+ * Returns that index.
  */
 function setUpFigure8(cluster: FactCluster): number {
   cluster.elect(1);
@@ -26,7 +25,7 @@ function setUpFigure8(cluster: FactCluster): number {
   cluster.crash(1);
   cluster.partition([3, 4, 5]);
   cluster.elect(5);
-  if (cluster.view(5).log.lastTerm === cluster.view(5).term) return 0;
+  cluster.requireNoEntry(5);
   cluster.isolate(5);
   cluster.propose(5, 'other');
   cluster.settle();
@@ -115,7 +114,7 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     source: 'Raft §5.3',
     play(cluster) {
       cluster.elect(1);
-      const before = cluster.appliedIndex(2);
+      const before = cluster.view(1).log.lastIndex;
       cluster.propose(1, 'a');
       cluster.settle();
       cluster.heartbeat(1, 2);
@@ -126,9 +125,9 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     name: 'an entry of an older term is not committed by counting',
     source: 'Raft §5.4.2',
     cluster: PLAIN,
+    mayMiss: true,
     play(cluster) {
       const index = setUpFigure8(cluster);
-      if (index === 0) return;
       cluster.expect(
         cluster.appliedIndex(1) < index,
         `n1 not to commit index ${index} of an older term`,
@@ -144,8 +143,9 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     name: 'an entry of an older term is committed with a later one of this term',
     source: 'Raft §5.4.2',
     cluster: PLAIN,
+    mayMiss: true,
     play(cluster) {
-      if (setUpFigure8(cluster) === 0) return;
+      setUpFigure8(cluster);
       cluster.commit(1, 'b');
       cluster.restartAndSettle(5);
       cluster.heal();

@@ -24,7 +24,9 @@ function sentTo3(
   purposes: readonly (MessageMeaning | null)[],
   action: () => void,
 ): number {
-  return cluster.count(({ to, meaning }) => to === 3 && purposes.includes(meaning), action);
+  const sent = cluster.count(({ to, meaning }) => to === 3 && purposes.includes(meaning), action);
+  cluster.require(sent > 0, `a message to n3 whose kind means ${purposes.join(' or ')}`);
+  return sent;
 }
 
 export const ECONOMY_FACTS: readonly Fact[] = [
@@ -43,6 +45,7 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     name: 'a heartbeat is one message to each follower',
     source: 'Raft §5.2',
     needs: ['kinds of message'],
+    mayMiss: true,
     play(cluster) {
       settled(cluster);
       const sent = sentTo3(cluster, REPLICATION, () => cluster.heartbeat(1, 10));
@@ -53,6 +56,7 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     name: 'a follower that answers gets each entry once',
     source: 'Raft §5.3',
     needs: ['kinds of message'],
+    mayMiss: true,
     play(cluster) {
       settled(cluster);
       const sent = sentTo3(cluster, ['append'], () => {
@@ -90,6 +94,7 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     source: 'etcd/raft, MaxInflightMsgs',
     needs: ['kinds of message'],
     cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 2 } },
+    mayMiss: true,
     play(cluster) {
       settled(cluster);
       const held = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'append');

@@ -40,6 +40,8 @@ export const ELECTION_FACTS: readonly Fact[] = [
       cluster.partition([1, 2]);
       cluster.campaign(1, 4);
       cluster.expect(!cluster.isLeader(1), 'no leader among two of five servers');
+      cluster.heal();
+      cluster.elect(1);
     },
   },
   {
@@ -50,6 +52,8 @@ export const ELECTION_FACTS: readonly Fact[] = [
       cluster.partition([1, 2], [3, 4]);
       cluster.campaign(1, 4);
       cluster.expect(!cluster.isLeader(1), 'no leader among two of four servers');
+      cluster.heal();
+      cluster.elect(1);
     },
   },
   {
@@ -97,10 +101,11 @@ export const ELECTION_FACTS: readonly Fact[] = [
     source: 'Raft §5.1',
     needs: ['datagrams'],
     cluster: FIVE,
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const held = cluster.hold(({ from }) => from === 1);
+      const held = cluster.intercept(({ from }) => from === 1);
       for (const command of ['old 1', 'old 2']) {
         cluster.propose(1, command);
         cluster.settle();
@@ -116,6 +121,7 @@ export const ELECTION_FACTS: readonly Fact[] = [
   {
     name: 'a deposed leader takes no command into its log',
     source: 'Raft §5.3',
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
@@ -125,10 +131,14 @@ export const ELECTION_FACTS: readonly Fact[] = [
       // n1 receives just one message from its successor.
       const held = cluster.hold(({ from }) => from === 1);
       cluster.heartbeat(2);
+      cluster.require(
+        !cluster.isLeader(1),
+        'a leader that steps down for a heartbeat of its successor',
+      );
       const before = cluster.view(1).log.lastIndex;
       cluster.propose(1, 'late');
       cluster.expect(
-        cluster.isLeader(1) || cluster.view(1).log.lastIndex === before,
+        cluster.view(1).log.lastIndex === before,
         'n1 to refuse or forward a command, as it follows n2',
       );
       cluster.release(held);
@@ -157,7 +167,7 @@ export const ELECTION_FACTS: readonly Fact[] = [
  * from n2 to n3.
  */
 function withLateCandidate(cluster: FactCluster): Hold {
-  const requests = cluster.hold(
+  const requests = cluster.intercept(
     ({ from, to, meaning }) => from === 2 && to === 3 && meaning === 'vote request',
   );
   // Otherwise n2 would learn that it has lost.
@@ -179,12 +189,14 @@ export const VOTE_FACTS: readonly Fact[] = [
       cluster.settle();
       const leaders = cluster.servers.filter((server) => cluster.isLeader(server));
       cluster.expect(leaders.length <= 1, 'at most one of three candidates to lead');
+      cluster.elect(leaders[0] ?? 1);
     },
   },
   {
     name: 'a restarted server remembers its vote',
     source: 'Raft figure 2',
     needs: ['kinds of message', 'datagrams'],
+    mayMiss: true,
     play(cluster) {
       const requests = withLateCandidate(cluster);
       cluster.crash(3);
@@ -198,6 +210,7 @@ export const VOTE_FACTS: readonly Fact[] = [
     source: 'Raft figure 2',
     needs: ['datagrams'],
     cluster: FIVE,
+    mayMiss: true,
     play(cluster) {
       cluster.elect(4);
       cluster.commit(4, 'a');
@@ -212,6 +225,7 @@ export const VOTE_FACTS: readonly Fact[] = [
       cluster.settle();
       cluster.release(requests);
       const { term, votedFor } = cluster.view(3);
+      cluster.require(votedFor === 2, 'a view that shows the vote of n3 for n2');
       cluster.crash(3);
       cluster.isolate(3);
       cluster.restartAndSettle(3);
@@ -226,6 +240,7 @@ export const VOTE_FACTS: readonly Fact[] = [
     name: 'a server that hears from the leader keeps its vote',
     source: 'Raft §5.2',
     needs: ['kinds of message', 'datagrams'],
+    mayMiss: true,
     play(cluster) {
       const requests = withLateCandidate(cluster);
       cluster.heartbeat(1, 2);
@@ -257,6 +272,8 @@ export const VOTE_FACTS: readonly Fact[] = [
       cluster.redeliverAll();
       cluster.redeliverAll();
       cluster.expect(!cluster.isLeader(1), 'no leader with the votes of two of five servers');
+      cluster.heal();
+      cluster.elect(1);
     },
   },
   {
@@ -265,9 +282,9 @@ export const VOTE_FACTS: readonly Fact[] = [
     needs: ['kinds of message', 'datagrams'],
     cluster: FIVE,
     play(cluster) {
-      const votes = cluster.hold(({ meaning }) => meaning === 'vote reply');
+      const votes = cluster.intercept(({ meaning }) => meaning === 'vote reply');
       cluster.campaign(1, 2);
-      const requests = cluster.hold(({ meaning }) => meaning === 'vote request');
+      const requests = cluster.intercept(({ meaning }) => meaning === 'vote request');
       const { term } = cluster.view(1);
       for (let i = 0; i < 5 && cluster.view(1).term === term; i++) cluster.campaign(1);
       cluster.release(votes);

@@ -5,6 +5,7 @@
 import type {
   Command,
   DesignChoice,
+  MessageMeaning,
   OptionalInput,
   Peer,
   PeerId,
@@ -13,7 +14,7 @@ import type {
 import { RaftSimError } from '../../../lib/errors.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { Cluster } from '../../cluster/cluster.ts';
-import { messageKey, type MessageFilter } from '../../cluster/links.ts';
+import { messageKey, type Hold, type MessageFilter } from '../../cluster/links.ts';
 import type { ClusterOptions } from '../../cluster/options.ts';
 import { runForTest } from '../../property/failure.ts';
 
@@ -33,16 +34,67 @@ export class Nonconformity extends Error {
   }
 }
 
+/** A fact could not set up its situation, so it has checked nothing. */
+export class NotReached extends Error {
+  override readonly name = 'NotReached';
+}
+
 /** The number of heartbeats within which every follower must catch up. */
 const CATCH_UP_ROUNDS = 40;
 
 export class FactCluster extends Cluster<unknown, PeerMessage> {
   private readonly tested: Peer;
+  private readonly idleHolds = new Set<MessageFilter>();
+  private readonly meaningsSent = new Set<MessageMeaning | null>();
 
   constructor(peer: Peer, options: ClusterOptions = {}) {
     const transport = handles(peer, 'sendFailed') ? 'connections' : 'datagrams';
     super(peer, { ...options, transport });
     this.tested = peer;
+    this.onMessage = ({ meaning }) => this.meaningsSent.add(meaning);
+  }
+
+  /** Throws {@link NotReached} unless `holds`. `needed` is the situation that the fact is about. */
+  require(holds: boolean, needed: string): void {
+    if (!holds) throw new NotReached(`needs ${needed}`);
+  }
+
+  /** Requires that some server has sent a message with this meaning. */
+  requireSent(meaning: MessageMeaning): void {
+    this.require(this.meaningsSent.has(meaning), `a server that sends a ${meaning}`);
+  }
+
+  /** Requires that a new leader has appended nothing, as it need not without `noopOnElection`. */
+  requireNoEntry(leader: PeerId): void {
+    const { log, term } = this.view(leader);
+    this.require(log.lastTerm !== term, 'a leader that obeys `noopOnElection: false`');
+  }
+
+  /** Like `hold`, for messages without which the fact checks nothing. See {@link requireHeld}. */
+  intercept(filter: MessageFilter): Hold {
+    this.idleHolds.add(filter);
+    return this.hold((message) => {
+      const matches = filter(message);
+      if (matches) this.idleHolds.delete(filter);
+      return matches;
+    });
+  }
+
+  /** Requires that each call of {@link intercept} has held a message back. */
+  requireHeld(): void {
+    this.require(this.idleHolds.size === 0, 'the message that the case delays');
+  }
+
+  /** Expects a leader that has committed an entry of its term to serve a read. */
+  read(leader: PeerId): void {
+    const id = 'served';
+    // It may reject the read until it has a lease.
+    for (let round = 0; round === 0 || (round < CATCH_UP_ROUNDS && this.isReadOpen(id)); round++) {
+      this.ask(leader, { type: 'read', id });
+      this.settle();
+      if (this.isReadOpen(id)) this.heartbeat(leader);
+    }
+    this.expect(!this.isReadOpen(id), `n${leader} to answer a read`);
   }
 
   /** Throws {@link Nonconformity} unless `holds`. `expected` says what every Raft does here. */
@@ -97,11 +149,13 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
   count(filter: MessageFilter, action: () => void): number {
     const earlier = new Set(this.undelivered().map(messageKey));
     const sent = new Set<string>();
+    const { onMessage } = this;
     this.onMessage = (message) => {
+      onMessage?.(message);
       if (filter(message) && !earlier.has(messageKey(message))) sent.add(messageKey(message));
     };
     action();
-    this.onMessage = null;
+    this.onMessage = onMessage;
     return sent.size;
   }
 

@@ -10,6 +10,11 @@ export interface Fact {
   readonly source: string;
   /** The features required besides elections and a log. Default: none. */
   readonly needs?: readonly Feature[];
+  /**
+   * Whether a correct Raft may never reach the situation, as one that always writes a no-op never
+   * reaches figure 8. The case is then missing. By default it fails.
+   */
+  readonly mayMiss?: boolean;
   /** Default: three servers. */
   readonly cluster?: ClusterOptions;
   /** Sets up the situation, and throws if the peer contradicts the fact. */

@@ -40,7 +40,9 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
     needs: ['pre-vote', 'kinds of message'],
     cluster: { servers: 5 },
     play(cluster) {
-      const replies = cluster.hold(({ from, meaning }) => from > 3 && meaning === 'pre-vote reply');
+      const replies = cluster.intercept(
+        ({ from, meaning }) => from > 3 && meaning === 'pre-vote reply',
+      );
       cluster.hold(({ meaning }) => meaning === 'vote request');
       cluster.campaign(1);
       cluster.release(replies);
@@ -139,9 +141,15 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      cluster.ask(1, { type: 'transfer', to: 4 });
+      // A transfer to a voter shows that the request is heeded at all.
+      cluster.ask(1, { type: 'transfer', to: 2 });
       cluster.settle();
       cluster.heartbeat(1, 2);
+      cluster.expect(cluster.isLeader(2), 'n2 to lead');
+      cluster.commit(2, 'b');
+      cluster.ask(2, { type: 'transfer', to: 4 });
+      cluster.settle();
+      cluster.heartbeat(2, 2);
       cluster.expect(!cluster.isLeader(4), 'n4 not to lead, as it is a learner');
     },
   },

@@ -24,6 +24,20 @@ function change(
   cluster.settle();
 }
 
+/** Like {@link change}, for a change that the leader must append although it cannot finish it. */
+function begin(
+  cluster: FactCluster,
+  leader: PeerId,
+  voters: readonly PeerId[],
+  learners: readonly PeerId[] = [],
+): void {
+  const before = cluster.view(leader).log.lastIndex;
+  change(cluster, leader, voters, learners);
+  const first = cluster.view(leader).log.entryAt(before + 1);
+  const hasBegun = first !== undefined && first.kind !== 'noop';
+  cluster.require(hasBegun, 'a leader that appends this change at once');
+}
+
 /** Elects `leader` and commits an entry of its term, which a membership change requires. */
 function lead(cluster: FactCluster, leader: PeerId): void {
   cluster.elect(leader);
@@ -74,6 +88,8 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
       cluster.partition([1, 4, 5]);
       cluster.campaign(1, 4);
       cluster.expect(!cluster.isLeader(1), 'n1 not to lead by the votes of learners');
+      cluster.heal();
+      cluster.elect(1);
     },
   },
   {
@@ -125,11 +141,12 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     name: 'a commit during a change needs a majority of the new voters',
     source: 'Raft §6',
     cluster: WITH_NON_MEMBERS,
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       const before = cluster.appliedIndex(1);
       cluster.partition([1, 2, 3]);
-      change(cluster, 1, [3, 4, 5]);
+      begin(cluster, 1, [3, 4, 5]);
       cluster.propose(1, 'a');
       cluster.heartbeat(1, 3);
       // With single-server changes, three of four servers may commit the first one.
@@ -143,14 +160,17 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     name: 'the only voter does not bring in others by itself',
     source: 'Raft §6',
     cluster: { servers: 3, bootstrap: { voters: [1], learners: [2, 3] } },
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       const before = cluster.appliedIndex(1);
       cluster.isolate(1);
-      change(cluster, 1, [1, 2, 3]);
+      begin(cluster, 1, [1, 2, 3]);
       cluster.heartbeat(1, 2);
-      if (cluster.declares('applied-configurations')) {
-        // The old voter commits the first change alone, and needs the new ones from then on.
+      const first = cluster.view(1).log.entryAt(before + 1);
+      const addsOne = first?.kind === 'config' && first.configuration.outgoing.length === 0;
+      if (addsOne || cluster.declares('applied-configurations')) {
+        // The old voter may commit the first change alone, and needs the new ones from then on.
         cluster.propose(1, 'alone');
         cluster.settle();
         const isStuck = cluster.appliedIndex(1) <= before + 1;
@@ -166,10 +186,11 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     name: 'an election during a change needs a majority of the old voters',
     source: 'Raft §6',
     cluster: WITH_NON_MEMBERS,
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       cluster.partition([1, 4, 5]);
-      change(cluster, 1, [1, 4, 5]);
+      begin(cluster, 1, [1, 4, 5]);
       cluster.heartbeat(1, 2);
       cluster.crash(1);
       cluster.campaign(4, 4);
@@ -180,10 +201,11 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     name: 'a change waits for the one before it',
     source: 'Dissertation §4.1',
     cluster: WITH_NON_MEMBERS,
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       cluster.isolate(1);
-      change(cluster, 1, [1, 2, 3, 4]);
+      begin(cluster, 1, [1, 2, 3, 4]);
       const before = cluster.view(1).log.lastIndex;
       change(cluster, 1, [1, 2, 3, 5]);
       // A leader may append a no-op in place of a change that it rejects.
@@ -200,24 +222,30 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     source: 'D. Ongaro, raft-dev, 10 July 2015',
     needs: ['configurations when appended'],
     cluster: { ...WITH_NON_MEMBERS, raft: { noopOnElection: false } },
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       cluster.crash(1);
       cluster.elect(2);
-      const { log, term } = cluster.view(2);
-      if (log.lastTerm === term) return;
+      cluster.requireNoEntry(2);
+      const { log } = cluster.view(2);
       change(cluster, 2, [1, 2, 3, 4]);
       const next = cluster.view(2).log.entryAt(log.lastIndex + 1);
       cluster.expect(next?.kind !== 'config', 'n2 to begin with another entry, or to refuse');
+      cluster.commit(2, 'a');
+      change(cluster, 2, [1, 2, 3, 4]);
+      cluster.converge(2);
+      expectVoters(cluster, 2, [1, 2, 3, 4]);
     },
   },
   {
     name: 'a configuration that is removed from the log is in effect no more',
     source: 'Dissertation §4.1',
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       cluster.isolate(1);
-      change(cluster, 1, [1, 2]);
+      begin(cluster, 1, [1, 2]);
       cluster.elect(2);
       cluster.commit(2, 'a');
       cluster.heal();
@@ -253,10 +281,11 @@ export const INTERRUPTED_CHANGE_FACTS: readonly Fact[] = [
     name: 'a change goes on under the next leader',
     source: 'Dissertation §4.3',
     cluster: WITH_NON_MEMBERS,
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       const held = cluster.hold(({ to }) => to === 1);
-      change(cluster, 1, [2, 4, 5]);
+      begin(cluster, 1, [2, 4, 5]);
       cluster.heartbeat(1, 2);
       cluster.crash(1);
       cluster.release(held);
@@ -272,10 +301,11 @@ export const INTERRUPTED_CHANGE_FACTS: readonly Fact[] = [
     name: 'a server whose removal is not committed may still lead',
     source: 'Dissertation §4.2.2',
     cluster: { servers: 4 },
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       cluster.isolate(1);
-      change(cluster, 1, [2, 3, 4]);
+      begin(cluster, 1, [2, 3, 4]);
       cluster.crashEach(1, 4);
       cluster.restartAndSettle(1);
       cluster.heal();
@@ -291,10 +321,11 @@ export const INTERRUPTED_CHANGE_FACTS: readonly Fact[] = [
     name: 'a voter that a change demotes votes for itself until the change is over',
     source: 'Dissertation §4.3',
     cluster: WITH_NON_MEMBERS,
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       cluster.isolate(1);
-      change(cluster, 1, [2, 4, 5], [1]);
+      begin(cluster, 1, [2, 4, 5], [1]);
       cluster.crashEach(1, 3);
       cluster.restartAndSettle(1);
       cluster.heal();
@@ -311,6 +342,7 @@ export const INTERRUPTED_CHANGE_FACTS: readonly Fact[] = [
     source: 'Dissertation §5.1',
     needs: ['snapshots'],
     cluster: WITH_NON_MEMBERS,
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       change(cluster, 1, [1, 2, 3, 4]);
@@ -320,6 +352,7 @@ export const INTERRUPTED_CHANGE_FACTS: readonly Fact[] = [
       change(cluster, 1, [1, 2, 3, 4], [5]);
       cluster.commit(1, 'b');
       cluster.snapshotAndSettle(1);
+      cluster.require(cluster.hasSnapshot(1), 'a server that stores the snapshot of its service');
       cluster.crash(1);
       cluster.restartAndSettle(1);
       expectVoters(cluster, 1, [1, 2, 3, 4]);

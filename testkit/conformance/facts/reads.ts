@@ -16,6 +16,7 @@ export const READ_FACTS: readonly Fact[] = [
       cluster.settle();
       cluster.heal();
       cluster.commit(2, 'c');
+      cluster.read(2);
     },
   },
   {
@@ -30,6 +31,7 @@ export const READ_FACTS: readonly Fact[] = [
       cluster.settle();
       cluster.heal();
       cluster.commit(1, 'c');
+      cluster.read(1);
     },
   },
   {
@@ -43,15 +45,18 @@ export const READ_FACTS: readonly Fact[] = [
       cluster.settle();
       cluster.crash(1);
       cluster.elect(2);
+      // It may reject this read, as it has not committed an entry of its own yet.
       cluster.ask(2, { type: 'read', id: 'fresh' });
       cluster.settle();
       cluster.commit(2, 'c');
+      cluster.read(2);
     },
   },
   {
     name: 'a leader that hands over answers no read from the past',
     source: 'Dissertation §6.4.1',
     needs: ['transfer'],
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
@@ -59,10 +64,13 @@ export const READ_FACTS: readonly Fact[] = [
       const inbox = cluster.hold(({ to }) => to === 1);
       cluster.ask(1, { type: 'transfer', to: 2 });
       cluster.settle();
+      cluster.require(cluster.isLeader(2), 'a transfer without a further reply to the old leader');
       cluster.propose(2, 'b');
       cluster.settle();
       cluster.ask(1, { type: 'read', id: 'stale' });
       cluster.release(inbox);
+      cluster.commit(2, 'c');
+      cluster.read(2);
     },
   },
   {
@@ -81,6 +89,10 @@ export const READ_FACTS: readonly Fact[] = [
       cluster.settle();
       cluster.ask(1, { type: 'read', id: 'stale' });
       cluster.settle();
+      cluster.heal();
+      cluster.elect(2);
+      cluster.commit(2, 'c');
+      cluster.read(2);
     },
   },
 ];

@@ -38,9 +38,11 @@ export const REPLICATION_FACTS: readonly Fact[] = [
   {
     name: 'the answer to a client says where its command is',
     source: 'Raft §8',
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       const index = cluster.propose(1, 'mine')?.index ?? 0;
+      cluster.require(index > 0, 'a leader that answers a proposal in the same step');
       cluster.commit(1, 'next');
       const { log } = cluster.view(1);
       cluster.expect(
@@ -103,9 +105,10 @@ export const REPLICATION_FACTS: readonly Fact[] = [
     name: 'a follower refuses entries for which it lacks the one before',
     source: 'Raft §5.3',
     cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 8 } },
+    mayMiss: true,
     play(cluster) {
       withDivergedLog(cluster);
-      const held = cluster.hold(({ to }) => to === 1);
+      const held = cluster.intercept(({ to }) => to === 1);
       cluster.heal();
       for (const command of ['c', 'd', 'e', 'f']) {
         cluster.propose(2, command);
@@ -121,10 +124,11 @@ export const REPLICATION_FACTS: readonly Fact[] = [
     source: 'Raft §5.3',
     needs: ['datagrams'],
     cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 8 } },
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const held = cluster.hold(({ to }) => to === 3);
+      const held = cluster.intercept(({ to }) => to === 3);
       for (const command of ['b', 'c', 'd']) {
         cluster.propose(1, command);
         cluster.settle();
@@ -178,10 +182,11 @@ export const ACKNOWLEDGEMENT_FACTS: readonly Fact[] = [
     source: 'Raft figure 2',
     needs: ['datagrams'],
     cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 8 } },
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const held = cluster.hold(({ to }) => to === 1);
+      const held = cluster.intercept(({ to }) => to === 1);
       for (const command of ['b', 'c', 'd']) {
         cluster.propose(1, command);
         cluster.settle();
@@ -195,10 +200,11 @@ export const ACKNOWLEDGEMENT_FACTS: readonly Fact[] = [
     name: 'an acknowledgement counts for what it answers, not for what the leader has by then',
     source: 'Raft figure 2',
     cluster: { servers: 3 },
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const held = cluster.hold(({ to }) => to === 1);
+      const held = cluster.intercept(({ to }) => to === 1);
       cluster.propose(1, 'b');
       cluster.settle();
       cluster.isolate(1);
@@ -216,11 +222,12 @@ export const ACKNOWLEDGEMENT_FACTS: readonly Fact[] = [
     source: 'Raft §5.3',
     needs: ['datagrams'],
     cluster: FIVE,
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
       // n3 acknowledges entries of n1, and n2 has them replaced before n1 learns of it.
-      const held = cluster.hold(({ from, to }) => from === 3 && to === 1);
+      const held = cluster.intercept(({ from, to }) => from === 3 && to === 1);
       cluster.partition([1, 3]);
       for (let i = 0; i < 8; i++) cluster.propose(1, `old ${i}`);
       cluster.settle();

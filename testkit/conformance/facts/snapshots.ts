@@ -12,6 +12,19 @@ function withCompactedLog(cluster: FactCluster): void {
   cluster.snapshotAndSettle(2);
 }
 
+/** Commits a command, for which a lagging follower must first get a snapshot. */
+function catchUp(cluster: FactCluster, leader: number, command: string): void {
+  cluster.commit(leader, command);
+  cluster.requireSent('snapshot');
+}
+
+/** Compacts the logs of `servers`. */
+function compact(cluster: FactCluster, ...servers: readonly number[]): void {
+  for (const server of servers) cluster.snapshotAndSettle(server);
+  const isCompacted = servers.every((server) => cluster.hasSnapshot(server));
+  cluster.require(isCompacted, 'a server that stores the snapshot of its service');
+}
+
 export const SNAPSHOT_FACTS: readonly Fact[] = [
   {
     name: 'a snapshot takes the place of the log',
@@ -26,15 +39,17 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
   {
     name: 'a follower that lags behind the log gets the snapshot',
     source: 'Raft §7',
+    mayMiss: true,
     play(cluster) {
       withCompactedLog(cluster);
       cluster.heal();
-      cluster.commit(1, 'f');
+      catchUp(cluster, 1, 'f');
     },
   },
   {
     name: 'a follower that lacks only the last entry of a snapshot gets it',
     source: 'Raft §7',
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
@@ -42,12 +57,13 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
       cluster.commit(1, 'b');
       cluster.snapshotAndSettle(1);
       cluster.heal();
-      cluster.commit(1, 'c');
+      catchUp(cluster, 1, 'c');
     },
   },
   {
     name: 'a snapshot replaces a log that ends otherwise',
     source: 'Raft figure 13',
+    mayMiss: true,
     play(cluster) {
       cluster.elect(3);
       cluster.commit(3, 'a');
@@ -58,7 +74,7 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
       for (const command of ['b', 'c', 'd']) cluster.commit(1, command);
       cluster.snapshotAndSettle(1);
       cluster.heal();
-      cluster.commit(1, 'e');
+      catchUp(cluster, 1, 'e');
       const [leader, follower] = [cluster.view(1), cluster.view(3)];
       cluster.expect(
         leader.log.lastIndex === follower.log.lastIndex,
@@ -70,17 +86,19 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     name: 'a snapshot that was lost is sent again',
     source: 'Raft §7',
     needs: ['datagrams'],
+    mayMiss: true,
     play(cluster) {
       withCompactedLog(cluster);
       cluster.hold(({ to, meaning, nth }) => to === 3 && meaning === 'snapshot' && nth === 1);
       cluster.heal();
-      cluster.commit(1, 'f');
+      catchUp(cluster, 1, 'f');
     },
   },
   {
     name: 'a snapshot that is on its way is not sent again at once',
     source: 'etcd/raft, StateSnapshot',
     needs: ['kinds of message'],
+    mayMiss: true,
     play(cluster) {
       withCompactedLog(cluster);
       const held = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'snapshot');
@@ -96,17 +114,18 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
       );
       cluster.expect(sent <= 1, `n3 to be sent one snapshot, not ${sent}`);
       cluster.release(held);
-      cluster.commit(1, 'h');
+      catchUp(cluster, 1, 'h');
     },
   },
   {
     name: 'a snapshot that arrives late changes nothing',
     source: 'Raft figure 13',
     needs: ['datagrams'],
+    mayMiss: true,
     play(cluster) {
       withCompactedLog(cluster);
       cluster.heal();
-      cluster.commit(1, 'f');
+      catchUp(cluster, 1, 'f');
       for (const command of ['g', 'h']) cluster.commit(1, command);
       cluster.redeliverAll();
       cluster.snapshotAndSettle(3);
@@ -118,6 +137,7 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     name: 'a follower keeps the entries after a snapshot that fits its log',
     source: 'Raft figure 13',
     needs: ['datagrams', 'kinds of message'],
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
@@ -131,7 +151,7 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
       // n1 has committed all but the last entry, which is in flight to n3 only.
       cluster.release(acknowledgements);
       cluster.snapshotAndSettle(1);
-      const snapshots = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'snapshot');
+      const snapshots = cluster.intercept(({ to, meaning }) => to === 3 && meaning === 'snapshot');
       cluster.heartbeat(1, 2);
       const replies = cluster.hold(({ from }) => from === 3);
       cluster.release(entries);
@@ -145,10 +165,11 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     name: 'a request from before the snapshot does not touch the log after it',
     source: 'Raft §7',
     needs: ['datagrams'],
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       for (const command of ['a', 'b', 'c']) cluster.commit(1, command);
-      for (const server of cluster.servers) cluster.snapshotAndSettle(server);
+      compact(cluster, ...cluster.servers);
       cluster.commit(1, 'd');
       cluster.redeliverAll();
       cluster.commit(1, 'e');
@@ -157,10 +178,11 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
   {
     name: 'a server that restarts from a snapshot has the log after it',
     source: 'Raft §7',
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       for (const command of ['a', 'b', 'c']) cluster.commit(1, command);
-      for (const server of cluster.servers) cluster.snapshotAndSettle(server);
+      compact(cluster, ...cluster.servers);
       for (const command of ['d', 'e']) cluster.commit(1, command);
       for (const command of ['f', 'g']) {
         cluster.crashEach(1, 2, 3);
@@ -173,13 +195,14 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
   {
     name: 'a snapshot does not change the term',
     source: 'Raft §7',
+    mayMiss: true,
     play(cluster) {
       withCompactedLog(cluster);
       cluster.crash(1);
       cluster.restartAndSettle(1);
       cluster.heal();
       cluster.elect(2);
-      cluster.commit(2, 'f');
+      catchUp(cluster, 2, 'f');
       const { term } = cluster.view(2);
       cluster.expect(cluster.view(3).term === term, `n3 to be in term ${term}`);
     },
@@ -187,6 +210,7 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
   {
     name: 'a snapshot covers what has been applied, and no more',
     source: 'Raft §7',
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
@@ -194,7 +218,7 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
       cluster.isolate(1);
       for (const command of ['b', 'c']) cluster.propose(1, command);
       cluster.settle();
-      cluster.snapshotAndSettle(1);
+      compact(cluster, 1);
       const { snapshotIndex } = cluster.view(1).log;
       cluster.expect(snapshotIndex <= applied, `a snapshot up to ${applied} at most`);
       cluster.elect(2);
