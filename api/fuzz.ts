@@ -14,7 +14,7 @@ import { printCounterexample } from '../record/counterexample/print.ts';
 import { summariseChecks } from '../record/format/checks.ts';
 import { identityOf } from '../record/identity.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
-import { DEFAULT_BUDGET, shrinkIfPossible } from '../search/shrink/driver.ts';
+import { shrinkIfPossible } from '../search/shrink/driver.ts';
 import { checkResults, type CheckResult } from '../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../sim/check/invariants/rules.ts';
 import type { Violation } from '../sim/check/violation.ts';
@@ -232,7 +232,7 @@ function repeat(
 }
 
 function shrinkFailure(peer: Peer, failing: Schedule, runs?: number): Counterexample | null {
-  const shrunk = shrinkIfPossible(peer, failing, runs === undefined ? DEFAULT_BUDGET : { runs });
+  const shrunk = shrinkIfPossible(peer, failing, { runs });
   if (shrunk === null) return null;
   const { schedule, violation } = shrunk.result.best;
   return { schedule, violation, text: printCounterexample(shrunk.story).join('\n') };

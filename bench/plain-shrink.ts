@@ -18,7 +18,7 @@ import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
 import { defaultSize } from '../scenarios/recipes/sizes.ts';
-import { DEFAULT_BUDGET, shrinkWithin } from '../search/shrink/driver.ts';
+import { shrinkWithin } from '../search/shrink/driver.ts';
 import { runToEnd } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 
@@ -63,7 +63,7 @@ for (const { name } of PLANTED_BUGS) {
   const schedule = firstFailure(scenario);
   if (schedule === null) continue;
   const before = process.cpuUsage();
-  const shrunk = shrinkWithin(scenario.peer, schedule, { ...DEFAULT_BUDGET, analyses: true })!;
+  const shrunk = shrinkWithin(scenario.peer, schedule, { analyses: true })!;
   const { user, system } = process.cpuUsage(before);
   const seconds = (user + system) / 1e6;
   const { best, eventsGiven, runs } = shrunk.result;

@@ -186,6 +186,8 @@ export interface Peer<
    * the offset, because messages and states show the peer's own numbers. Default: 1.
    */
   readonly firstServerNumber?: number | undefined;
+  /** The cluster sizes to which shrinking may reduce a failure. Default: any size. */
+  readonly clusterSizes?: readonly number[] | undefined;
   /** Custom options, by name. Schedules store their values, and `config.options` provides them. */
   readonly options?: OptionSpecs;
   /**

@@ -27,8 +27,8 @@ export interface ShrinkRequest {
   readonly source: string;
   /** The path of the result; null to write no file. */
   readonly output: string | null;
-  readonly runs: number;
-  readonly events?: number | undefined;
+  /** Default: the driver's budget. */
+  readonly runs?: number | undefined;
   /** Wall-clock time for the search and the analysis of its result. Default: no limit. */
   readonly timeMs?: number | undefined;
   /** Whether to continue from the output file, if it exists. */
@@ -58,7 +58,7 @@ export function shrinkToFile(
   { counters, ...request }: ShrinkRequest & { readonly counters: Int32Array },
 ): ShrinkReport {
   const { peer } = scenario;
-  const { output, runs, events, timeMs, source } = request;
+  const { output, runs, timeMs, source } = request;
   const file = output !== null && isReplaceable(output) ? output : null;
   const exists = file !== null && existsSync(file);
   const schedule =
@@ -82,7 +82,7 @@ export function shrinkToFile(
     return done >= Atomics.load(counters, COUNTERS.stopAt);
   };
   const time = timeMs === undefined ? undefined : { ms: timeMs, nowMs };
-  const options = { runs, events, time, earlier, analyses: true, stops, onProgress };
+  const options = { runs, time, earlier, analyses: true, stops, onProgress };
   const shrunk = shrinkWithin(peer, schedule, { ...options, locate: locateEvents });
   if (shrunk === null) throw notFailing(source);
   const report = { ...shrunk, ...record(shrunk.result.best) };

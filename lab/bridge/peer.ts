@@ -25,6 +25,8 @@ export function bridgedPeer(
     firstServerNumber: 0,
     rules: RPC_CHECKS,
     unchecked: { ...UNCHECKED, ...layout.unchecked },
+    // The course runs only odd clusters of at least three, and solutions may rely on that.
+    clusterSizes: [3, 5, 7],
     init(config, durable) {
       const state = new BridgedServer(solution, layout, config, durable);
       return { state, effects: state.boot(), sources: state.sources };

@@ -1,10 +1,17 @@
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { withMembers } from '../../lib/with-members.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
+import { raft } from '../../raft/index.ts';
+import { identityOf } from '../../record/identity.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { ciTest } from '../../test/tiered-test.ts';
-import { shrinkWithin } from './driver.ts';
+import { seedOf } from '../../sim/random/choose.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { withRules } from '../../sim/schedule/config.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { shrinkWithin, type ShrinkOptions } from './driver.ts';
+import type { Failing } from './trial.ts';
 
 const RUN_MS = 1_000;
 
@@ -31,4 +38,61 @@ ciTest('the time limit covers the analysis of the result, and leaves it a share'
   expect(story.necessityRuns).toBeLessThan(unlimited.story.necessityRuns);
   // Recording the result takes a few more runs.
   expect(elapsedMs).toBeLessThanOrEqual(66 * RUN_MS);
+});
+
+function drawn(name: string, number: number, servers = 5): Schedule {
+  const seed = seedOf(number);
+  return { scenario: name, seed, ...scenarioNamed(name)!.draw(seed, servers) };
+}
+
+/** Shrinks, and checks that the result replays as the same failure. */
+function shrinkChecked(peer: Peer, schedule: Schedule, options: ShrinkOptions = {}): Failing {
+  const { first, best } = shrinkWithin(peer, schedule, options)!.result;
+  expect(runSchedule(peer, best.schedule).violation).toEqual(best.violation);
+  expect(identityOf(peer, best.schedule, best)).toBe(identityOf(peer, first.schedule, first));
+  return best;
+}
+
+test('a cluster shrinks only to the sizes that the peer allows', () => {
+  const { peer } = scenarioNamed('canary@macros')!;
+  const sizeFor = (clusterSizes?: readonly number[]): number =>
+    shrinkChecked(withMembers(peer, { clusterSizes }), drawn('canary@macros', 3), { runs: 100 })
+      .schedule.config.peers;
+  expect([sizeFor(), sizeFor([3, 5]), sizeFor([])]).toEqual([2, 3, 5]);
+});
+
+test('a budget of events ends the search, always at the same result', () => {
+  const { peer } = scenarioNamed('canary@macros')!;
+  const [once, again] = [1, 2].map(
+    () => shrinkWithin(peer, drawn('canary@macros', 3), { runs: 10_000, events: 1_000 })!.result,
+  );
+  expect(once!.runs).toBeLessThan(400);
+  expect(once!.best.decisions.length).toBeLessThan(once!.first.decisions.length);
+  expect(again!.best.schedule).toEqual(once!.best.schedule);
+});
+
+ciTest('a liveness failure does not turn into a simpler one', () => {
+  // Long logs take no proposals, and a first election is never repeated.
+  const peer = withMembers(raft, {
+    step(config, state, input) {
+      const { role, log, leader } = state;
+      if (input.type === 'propose' && log.lastIndex > 5) {
+        return { state, effects: [{ type: 'requestDropped', id: input.id, leader }] };
+      }
+      const givesUp = input.type === 'timer' && role === 'candidate' && log.lastIndex === 0;
+      return givesUp ? { state, effects: [] } : raft.step(config, state, input);
+    },
+  }) as Peer;
+  const best = shrinkChecked(peer, drawn('calm', 1, 3), { runs: 300 });
+  expect(best.violation).toMatchObject({ kind: 'liveness', code: 'not-committed' });
+  expect(best.decisions.length).toBeLessThan(20);
+});
+
+nightlyTest('Figure 8 takes at most 30 steps, also up to the loss of the entry', () => {
+  const { peer } = scenarioNamed('bug-commit-by-counting')!;
+  const schedule = drawn('bug-commit-by-counting', 21);
+  const late = { ...schedule, config: withRules(schedule.config, { checks: 'end-to-end' }) };
+  for (const each of [schedule, late]) {
+    expect(shrinkChecked(peer, each).decisions.length).toBeLessThanOrEqual(30);
+  }
 });

@@ -8,20 +8,28 @@ import { findNecessity } from '../../record/counterexample/necessity.ts';
 import type { Locator } from '../../record/source.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { shrinking, type ShrinkProgress, type ShrinkResult } from './shrink.ts';
+import { shrinkSteps, type ShrinkProgress, type ShrinkResult } from './shrink.ts';
 import type { Failing } from './trial.ts';
 
-/** The search ends at the first limit that it reaches. */
+/** The search ends at the first limit that it reaches, or earlier if it stalls. */
 export interface ShrinkBudget {
-  readonly runs: number;
-  /** The events of all runs, which bound the effort for long runs. Default: no limit. */
+  /** Default: that of {@link defaultBudget}, which then also limits the events. */
+  readonly runs?: number | undefined;
+  /** The events of all runs, which bound the effort for long runs. */
   readonly events?: number | undefined;
   /** Time for the search and the analysis. The result then depends on the machine. */
   readonly time?: { readonly ms: number; nowMs(): number } | undefined;
 }
 
-/** The budget for a failure that the user did not ask to shrink. */
-export const DEFAULT_BUDGET = { runs: 400, events: 200_000 } as const satisfies ShrinkBudget;
+/**
+ * The budget for a failure that the user did not ask to shrink. A mutable peer gets less, because
+ * most are classes, modules or programs whose servers are slow to start and to step.
+ */
+function defaultBudget({ states }: Peer): { runs: number; events: number } {
+  return states === 'mutable' || states === 'unrepeatable'
+    ? { runs: 2_000, events: 200_000 }
+    : { runs: 10_000, events: 1_000_000 };
+}
 
 export interface ShrinkOptions extends ShrinkBudget {
   /** Whether to find out which steps of the result are necessary. Default: false. */
@@ -59,10 +67,12 @@ export function shrinkWithin(
   schedule: Schedule,
   options: ShrinkOptions,
 ): Shrunk | null {
-  const { events = Infinity, time, earlier = null, stops = (): boolean => false } = options;
+  const { time, earlier = null, stops = (): boolean => false } = options;
+  const budget = options.runs === undefined ? defaultBudget(peer) : { runs: options.runs };
+  const { events = 'events' in budget ? budget.events : Infinity } = options;
   const startMs = time?.nowMs() ?? 0;
   const spentShare = (): number => (time === undefined ? 0 : (time.nowMs() - startMs) / time.ms);
-  const steps = shrinking(peer, schedule, options.runs);
+  const steps = shrinkSteps(peer, schedule, { runs: budget.runs, events, isAdaptive: true });
   let found: ShrinkResult | null;
   let timeIsUp = false;
   for (;;) {
@@ -77,7 +87,7 @@ export function shrinkWithin(
     const reserved = (ANALYSIS_RUNS_PER_STEP * analysedSteps(best, options) * spent) / runs;
     timeIsUp = spent + Math.min(ANALYSIS_SHARE, reserved) >= 1;
     found = { first, eventsGiven, best, runs, isMinimal: false };
-    if (stops() || timeIsUp || value.events >= events) break;
+    if (stops() || timeIsUp) break;
   }
   if (found === null) return null;
   const isEarlier = isShorter(earlier, found.best);
@@ -100,7 +110,7 @@ export function shrinkWithin(
 export function shrinkIfPossible(
   peer: Peer,
   schedule: Schedule,
-  options: ShrinkOptions,
+  options: ShrinkOptions = {},
 ): Shrunk | null {
   try {
     return shrinkWithin(peer, schedule, options);

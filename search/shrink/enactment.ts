@@ -24,6 +24,8 @@ type Script = Generator<Decision, void, void>;
 /** The most timeouts for one election, and the most round trips for one follower. */
 const MAX_CAMPAIGNS = 5;
 const MAX_ROUNDS = 8;
+/** The most timeouts of a leader before it sends a request. */
+const MAX_IDLE_TIMEOUTS = 3;
 
 export interface Enacted {
   readonly decisions: readonly Decision[];
@@ -95,6 +97,9 @@ class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
         yield* this.elect(goal === goals.at(-1) ? node : this.electable(node));
       else if (goal.do === 'decide') yield* this.repeat(goal.decision, node);
       else if (goal.do === 'commit') yield* this.commit(node, goal.other);
+      else if (goal.do === 'compact') yield* this.compact(goal.other);
+      else if (goal.do === 'send' || goal.do === 'exchange')
+        yield* this.round(node, goal.other, goal.do === 'exchange');
       else yield* this.serve(node, goal.other, goal.do);
     }
   }
@@ -282,6 +287,31 @@ class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
       };
       yield* this.converse(leader, follower, () => isDone() || isAcknowledged(), true);
     }
+  }
+
+  private *round(leader: PeerId, follower: PeerId, isAnswered: boolean): Script {
+    if (leader === follower || !this.world.nodes[follower]!.up) return;
+    const newest = (): Sent | undefined =>
+      this.waitingOn(leader, follower).findLast((each) =>
+        this.means(each, 'append', 'heartbeat', 'snapshot'),
+      );
+    const old = newest();
+    // A timer may do other work, such as applying entries, before it sends.
+    for (let i = 0; i < MAX_IDLE_TIMEOUTS && this.leads(leader) && newest() === old; i++) {
+      yield* this.fire(leader, 'flush', 'heartbeat');
+    }
+    const request = newest();
+    if (request !== undefined) yield* this.exchange(request, () => !isAnswered);
+  }
+
+  private *compact(node: PeerId): Script {
+    const { nodes } = this.world;
+    yield* this.settle(node);
+    // A server that polls for committed entries applies them only at its next tick.
+    const isBehind = nodes[node]!.service.appliedIndex < nodes[this.leader]!.view.commitIndex;
+    if (nodes[node]!.up && isBehind) yield* this.fire(node);
+    yield* this.take({ do: 'snapshot', node });
+    yield* this.settle(node);
   }
 
   private hasLogOf(leader: PeerId, follower: PeerId): boolean {

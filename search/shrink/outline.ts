@@ -32,6 +32,10 @@ type GoalKind =
   | { readonly do: 'commit'; readonly other: PeerId }
   /** The leader brings `other` its entries, or its commit index, or just gets a reply from it. */
   | { readonly do: 'replicate' | 'announce' | 'confirm'; readonly other: PeerId }
+  /** The leader sends `other` one request, whatever that achieves. Only `exchange` gets the reply. */
+  | { readonly do: 'send' | 'exchange'; readonly other: PeerId }
+  /** `other` takes a snapshot of what the leader has told it to apply. */
+  | { readonly do: 'compact'; readonly other: PeerId }
   | { readonly do: 'decide'; readonly decision: Decision };
 
 export type Goal = GoalKind & {
@@ -46,8 +50,16 @@ export type Goal = GoalKind & {
 /** Besides the read that the run ends with, an outline keeps this many of the last ones. */
 const LAST_READS = 3;
 
-/** Runs a schedule of decisions that all apply, and returns its outline. */
-export function outlineOf<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Schedule): Goal[] {
+/**
+ * Runs a schedule of decisions that all apply, and returns its outline. With `inRounds`, it lists
+ * the leader's requests instead of what they achieve, which needs no view of the logs, and also the
+ * snapshots that are taken in the heal phase.
+ */
+export function outlineOf<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: Schedule,
+  inRounds = false,
+): Goal[] {
   const recording = new Recording(peer, schedule, { strict: false });
   const { events, size } = recording;
   const steps = new Steps(recording);
@@ -61,13 +73,23 @@ export function outlineOf<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: 
     const end = starts[step + 1] ?? (heal < 0 ? events.length : heal);
     const sender = steps.senderOf(events[event]!.arrived);
     const count = placed.length;
-    if (!isRoutine(steps, decision, event)) {
+    if (inRounds && decision.do === 'snapshot') {
+      placed.push({ event, node, goal: { do: 'compact', other: node } });
+    } else if (!isRoutine(steps, decision, event)) {
       if (sender !== undefined && omitted.has(sender.number)) omitted.add(event);
       if (!omitted.has(event)) placed.push({ event, node, goal: { do: 'decide', decision } });
     }
     const own = steps.at(event);
     const goal = own && achievement(own, recording.touchAt(node, end).view);
-    if (goal?.do === 'replicate' || goal?.do === 'announce') {
+    if (inRounds && goal?.do !== 'elect') {
+      const { meaning = null, arrived } = own ?? {};
+      const request = placed.findIndex((each) => each.event === sender?.number);
+      if (isFromLeader(meaning)) {
+        placed.push({ event, node: arrived!.from, goal: { do: 'send', other: node } });
+      } else if (placed[request]?.goal.do === 'send') {
+        placed[request] = { ...placed[request], goal: { do: 'exchange', other: arrived!.from } };
+      }
+    } else if (goal?.do === 'replicate' || goal?.do === 'announce') {
       // A leader can serve a follower only while it is in office.
       const { from } = own!.arrived!;
       const isInOffice = recording.viewAt(from, event)?.role === 'leader';
@@ -77,6 +99,10 @@ export function outlineOf<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: 
       placed.push({ event, node, goal: { do: 'decide', decision } });
     }
   });
+  for (let node = 1; inRounds && heal >= 0 && node <= size; node++) {
+    const event = events.findLastIndex((each) => each.name === 'snapshot' && each.node === node);
+    if (event > heal) placed.push({ event, node, goal: { do: 'compact', other: node } });
+  }
   placed.sort((a, b) => a.event - b.event);
   return placed.map(({ event, node, goal }, at) => ({
     ...goal,

@@ -17,23 +17,32 @@ interface Plot {
 
 /** Longer outlines are tried only by their ends. */
 const MAX_GOALS = 256;
-/** Mutants in a row that may gain nothing, once an outline has failed. */
-const PATIENCE = 300;
 /** The smallest cluster in which a server can be left out, and the tries to fit a run into it. */
 const SMALL_CLUSTER = 3;
 const CASTINGS = 100;
+/** The highest probability that a sample keeps a goal. */
+const MAX_KEPT_PPM = 800_000;
+
+/** How many random outlines to offer. */
+export interface Tries {
+  /** Selections of a few goals. */
+  readonly samples: number;
+  /** Mutants of the ends of the outline, while no outline has failed. */
+  readonly blind: number;
+  /** Mutants in a row that may gain nothing, once an outline has failed. */
+  readonly patience: number;
+}
 
 /**
  * Offers outlines derived from `goals`, the outline of `start`. `plainOptions` holds the simplest
- * value of each option that has one. If no end of the outline fails, it gives up after `blindTries`
- * mutants.
+ * value of each option that has one.
  */
 export function* replot(
   start: Failing,
   goals: readonly Goal[],
   plainOptions: OptionValues,
   seed: Seed,
-  blindTries: number,
+  { samples, blind, patience }: Tries,
 ): Offers {
   const draw = new Sequence(seed, 'replot');
   const openings = openingsOf(goals, start.schedule.config, plainOptions);
@@ -56,8 +65,11 @@ export function* replot(
     return true;
   }
   for (const opening of openings) if (yield* attempt(opening)) break;
+  for (let tries = 0; tries < samples && goals.length > 0; tries++) {
+    yield* attempt(sample(draw, draw.pick(openings), plainOptions));
+  }
   for (let tries = 0; plot === undefined; tries++) {
-    if (tries === blindTries) return;
+    if (tries === blind) return;
     yield* attempt(mutant(draw, draw.pick(openings), plainOptions));
   }
   const current = (): Plot => plot!;
@@ -76,7 +88,7 @@ export function* replot(
   for (let before = Infinity; length() !== before;) {
     before = length();
     yield* reduce();
-    for (let idle = 0; idle < PATIENCE && length() === before; idle++) {
+    for (let idle = 0; idle < patience && length() === before; idle++) {
       yield* attempt(mutant(draw, current(), plainOptions));
     }
   }
@@ -137,6 +149,28 @@ function kindOfAction({ decision }: Extract<Goal, { do: 'decide' }>): string {
 function withOptions(config: SimulationConfig, options: OptionValues): SimulationConfig {
   if (Object.keys(options).length === 0) return config;
   return { ...config, options: { ...config.options, ...options } };
+}
+
+/** Keeps a few goals, in their order. A failure rarely needs more, however long its run is. */
+function sample(draw: Sequence, { goals, config }: Plot, plainOptions: OptionValues): Plot {
+  const kindOf = (goal: Goal): string => (goal.do === 'decide' ? goal.decision.do : goal.do);
+  const counts = new Map<string, number>();
+  for (const goal of goals) counts.set(kindOf(goal), (counts.get(kindOf(goal)) ?? 0) + 1);
+  // Every kind gets about the same share, so that a rare one is not crowded out.
+  const perKindPpm = draw.int(1, 6) * 500_000;
+  const kept = goals.filter((goal, at) => {
+    const ppm = at === goals.length - 1 ? Infinity : perKindPpm / counts.get(kindOf(goal))!;
+    return draw.chance(Math.floor(Math.min(ppm, MAX_KEPT_PPM)));
+  });
+  const varied = kept.map((goal) => {
+    if ((goal.do !== 'send' && goal.do !== 'exchange') || draw.chance(700_000)) return goal;
+    return { ...goal, do: goal.do === 'send' ? 'exchange' : 'send' } as const;
+  });
+  const plot = { goals: varied, config };
+  if (config.peers > SMALL_CLUSTER && draw.chance(500_000)) {
+    return withFewerServers(draw, plot, SMALL_CLUSTER);
+  }
+  return draw.chance(300_000) ? mutant(draw, plot, plainOptions) : plot;
 }
 
 /** Applies one to three random changes. */

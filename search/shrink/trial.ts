@@ -1,6 +1,7 @@
 /** Runs candidate schedules and checks whether they still fail in the same way. */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import { signatureOf } from '../../sim/check/signature.ts';
+import { identityOf } from '../../record/identity.ts';
+import { symptomOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
@@ -12,6 +13,7 @@ import { withDecisions } from '../../sim/to-decisions.ts';
 import { enact } from './enactment.ts';
 import type { Goal } from './outline.ts';
 import { Punctuality } from './punctuality.ts';
+import { isStuckEarly, probeRecovery } from './recovery-probe.ts';
 
 /** A schedule of decisions that fails. */
 export interface Failing {
@@ -51,9 +53,13 @@ export class Trials<S, M extends PeerMessage> {
   runs = 0;
   /** The number of events in all runs so far. */
   events = 0;
+  /** Whether a heal phase may be cut short, so that a result needs {@link verify}. */
+  guesses = false;
   private readonly peer: Peer<S, M>;
   private readonly heals: boolean;
-  private readonly signature: string;
+  private readonly symptom: string;
+  private readonly isStuckEarly: boolean;
+  private identity: string | undefined;
   /** The schedule that is being shrunk. */
   private original: Schedule | null = null;
   /** For each cluster size, whether the liveness failure occurs without any decisions. */
@@ -63,13 +69,42 @@ export class Trials<S, M extends PeerMessage> {
   constructor(peer: Peer<S, M>, violation: Violation) {
     this.peer = peer;
     this.heals = violation.kind === 'liveness';
-    this.signature = signatureOf(violation);
+    this.symptom = symptomOf(violation);
+    this.isStuckEarly = isStuckEarly(violation);
   }
 
   /** Runs the original schedule. Returns null if it passes or fails in another way. */
   first(schedule: Schedule): Failing | null {
     this.original = schedule;
     return this.attempt(schedule, undefined);
+  }
+
+  /**
+   * Runs a result to its end. Returns null unless it has the identity of `first`: the same diagnosis
+   * as well as the same symptom. That costs several runs, so candidates are not held to it.
+   */
+  verify(found: Failing, first: Failing): Failing | null {
+    const whole = this.isStuckEarly
+      ? this.attempt(found.schedule, found.lineage, false, false)
+      : found;
+    if (whole === null) return null;
+    this.identity ??= this.identityOf(first);
+    // The original may be too long to diagnose.
+    return this.identity === this.symptom || this.identityOf(whole) === this.identity
+      ? whole
+      : null;
+  }
+
+  private identityOf(failing: Failing): string {
+    this.events += failing.events;
+    return identityOf(this.peer as Peer, failing.schedule, failing);
+  }
+
+  /** Whether the peer may be run with the candidate's number of servers. */
+  allows({ config }: Candidate): boolean {
+    const { clusterSizes } = this.peer;
+    if (config === undefined || clusterSizes === undefined) return true;
+    return config.peers === this.original?.config.peers || clusterSizes.includes(config.peers);
   }
 
   /** Runs a candidate. Returns null if it passes or fails in another way. */
@@ -111,6 +146,7 @@ export class Trials<S, M extends PeerMessage> {
     tried: Schedule,
     lineage: Lineage | undefined,
     replacesLost?: boolean,
+    guesses = this.guesses,
   ): Failing | null {
     this.runs++;
     const { peer } = this;
@@ -121,14 +157,14 @@ export class Trials<S, M extends PeerMessage> {
     }
     const observer = readsClock ? new Punctuality<M>(peer, tried.config) : undefined;
     const simulation = simulate<S, M>({ peer, ...tried, lineage, replacesLost, observer });
-    simulation.run();
+    if (!this.isStuckEarly) simulation.run();
+    const violation = this.isStuckEarly ? probeRecovery(simulation, guesses) : simulation.violation;
     this.events += simulation.position;
     // The original is real, even where its conversion to decisions has moved it by microseconds.
     if (observer?.isBroken === true && tried !== this.original) return null;
-    const { violation } = simulation;
     const decided = decisionsOf(simulation);
     if (violation === null || decided === null) return null;
-    if (signatureOf(violation) !== this.signature) return null;
+    if (symptomOf(violation) !== this.symptom) return null;
     const { applied } = decided;
     return {
       schedule: withDecisions(tried, applied, this.heals),

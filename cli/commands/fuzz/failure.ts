@@ -18,7 +18,7 @@ import { grouped, isTimed, label, plural, shellQuote } from '../../output/format
 import { printUnwritten } from '../../output/campaign.ts';
 import { printDisabled, printConflict } from '../../output/violation.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import type { NotShrunk, Shrinker, Shrunk } from './shrinker.ts';
+import { ABRIDGED, type NotShrunk, type Shrinker, type Shrunk } from './shrinker.ts';
 
 /** Failures that get a counterexample. This bounds the effort when a campaign finds many. */
 const MAX_SHRUNK = 3;
@@ -134,6 +134,7 @@ function printShrunk(terminal: Terminal, report: FailureReport, { story }: Shrun
     story,
     (part, text) => terminal.style(colours[part], text),
     terminal.columns,
+    ABRIDGED,
   );
   const sizes = `${plural(report.result.events, 'event')} to ${plural(story.steps.length, 'step')}`;
   terminal.out('');

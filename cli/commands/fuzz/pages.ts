@@ -19,7 +19,7 @@ import { grouped, isTimed, label, plural } from '../../output/format.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
 import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import type { Shrinker } from './shrinker.ts';
+import { ABRIDGED, type Shrinker } from './shrinker.ts';
 
 const OPTION = '--report';
 
@@ -95,7 +95,12 @@ async function writeFailure(
   const problem = await writePage(page, { schedule: small, commands, story });
   if (problem !== null) return { ...listed, problem };
   const size = { decisions: decisions.length, servers: small.config.peers };
-  const summary = { page, file: name, ...size, story: printCounterexample(story) };
+  const summary = {
+    page,
+    file: name,
+    ...size,
+    story: printCounterexample(story, undefined, undefined, ABRIDGED),
+  };
   return { ...listed, shrunk: summary, problem: null };
 }
 

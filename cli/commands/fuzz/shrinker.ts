@@ -19,13 +19,15 @@ import { writeArtefact, writeArtefactTo } from '../../../project/files/artefact.
 import { printMermaid } from '../../../record/counterexample/mermaid.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { DEFAULT_BUDGET } from '../../../search/shrink/driver.ts';
 
 /**
  * The subfolder of the failures directory for the console's shrunk schedules. It is hidden so that
  * `failures/*` and `ls failures` still give one entry per failure.
  */
 const SHRUNK_FOLDER = '.shrunk';
+
+/** Reports of a campaign omit steps in the middle of a longer counterexample. */
+export const ABRIDGED = { maxSteps: 40 } as const;
 
 export interface Shrunk extends ShrinkOutcome {
   /** The path of the shrunk schedule. */
@@ -60,7 +62,7 @@ export class Shrinker {
       if (!existsSync(output)) {
         return { ...shrunk, file: writeArtefactTo(output, shrunk.text, '--failures') };
       }
-      const request = { ...DEFAULT_BUDGET, schedule: shrunk.result.best.schedule, output, runs: 1 };
+      const request = { schedule: shrunk.result.best.schedule, output, runs: 1 };
       const kept = await shrinkFailure(this.subjectOf(failure), request, this.host);
       return { ...(kept.isEarlier ? kept : shrunk), file: output };
     });
@@ -85,7 +87,7 @@ export class Shrinker {
       file,
       decisions: result.best.decisions.length,
       servers: result.best.schedule.config.peers,
-      story: printCounterexample(story),
+      story: printCounterexample(story, undefined, undefined, ABRIDGED),
       diagram: printMermaid(story),
     };
   }
@@ -98,7 +100,7 @@ export class Shrinker {
     const { hash } = failure.result;
     if (!cache.has(hash)) {
       if (host.interrupt.aborted) return { problem: 'the campaign was interrupted' };
-      const request = { ...DEFAULT_BUDGET, schedule: failure.schedule, output: null };
+      const request = { schedule: failure.schedule, output: null };
       cache.set(hash, await catchUserError(shrinkFailure(this.subjectOf(failure), request, host)));
     }
     const found = cache.get(hash)!;

@@ -8,6 +8,7 @@ import {
 import { printable } from '../../../lib/errors.ts';
 import { inlineCode, markdownText } from '../../../lib/markdown.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
+import { describePeer } from '../../../project/config/under-test.ts';
 import { requireWritable, writeArtefactTo } from '../../../project/files/artefact.ts';
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
@@ -28,16 +29,17 @@ import { withProgress, type Display } from '../../output/watch.ts';
 
 const SHRINK_HELP = fillHelp(`
 Converts the run to a list of decisions and removes what it can: decisions, kinds of decisions, servers, and disk and service
-delays. If the run stays long, it also reenacts it with fewer leaders, servers and options. It then searches nearby orders for a shorter one. Every candidate must violate the same invariant in the same way. The
+delays. It also reenacts the run with fewer leaders, servers and options. It then searches nearby orders for a shorter one, until that stalls. The result violates the same invariant in the same way, and has the same diagnosis. The
 output file always holds the best result so far: Ctrl-C keeps it, and --resume continues from it. At the end it prints the
 counterexample and marks the necessary steps.
 
 Examples
   ${invocation()} shrink failures/FILE.json
   ${invocation()} shrink 2 --scenario canary --markdown bug.md
-  ${invocation()} shrink 2 --scenario canary --runs 10000 --resume`);
+  ${invocation()} shrink 2 --scenario canary --runs 100000 --resume`);
 
-const DEFAULT_SHRINK_RUNS = 2_500;
+/** The search usually stalls, and ends, long before this. */
+const DEFAULT_SHRINK_RUNS = 20_000;
 
 interface ShrinkFlags extends TargetFlags {
   readonly runs: number;
@@ -79,6 +81,9 @@ export function addShrinkCommand(
     });
 }
 
+/** Of a longer counterexample, steps in the middle are omitted. `--markdown` writes all. */
+const MAX_STEPS = 150;
+
 async function shrinkTarget(
   terminal: Terminal,
   target: string,
@@ -114,7 +119,13 @@ async function shrinkTarget(
     const request = { schedule, output, runs: maxRuns, timeMs, resume };
     const report = await shrinkFailure(subject, request, watch);
     watch.pause();
-    print(terminal, report, source, nowMs() - startMs, watch.interrupt.aborted);
+    print(
+      terminal,
+      report,
+      { source, peer: describePeer(scenario.peer) },
+      nowMs() - startMs,
+      watch.interrupt.aborted,
+    );
     const replay = commandLine(`replay ${output === '-' ? 'FILE' : shellQuote(output)}`);
     terminal.out(`${label('Replay')}${terminal.style('cyan', replay)}`);
     if (markdown !== undefined) {
@@ -129,7 +140,7 @@ async function shrinkTarget(
 function print(
   terminal: Terminal,
   { result, recorded, story, obstacle, timeIsUp, isEarlier }: ShrinkOutcome,
-  source: string,
+  { source, peer }: { readonly source: string; readonly peer: string },
   elapsedMs: number,
   interrupted: boolean,
 ): void {
@@ -141,6 +152,7 @@ function print(
   out(
     `${terminal.style('red', `VIOLATION of ${violation?.property ?? '?'}`)}, shrunk from ${printable(source)}`,
   );
+  row('Peer', peer);
   row('Before', `${plural(eventsGiven, 'event')}; as decisions: ${describeSize(first)}`);
   row('After', describeSize(best));
   if (isEarlier) {
@@ -171,7 +183,12 @@ export function toMarkdown(story: CounterexampleTrace, replay: string): string {
 
 function counterexampleLines(terminal: Terminal, story: CounterexampleTrace): string[] {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
-  return printCounterexample(story, (part, text) => terminal.style(colours[part], text));
+  return printCounterexample(
+    story,
+    (part, text) => terminal.style(colours[part], text),
+    terminal.columns,
+    { maxSteps: MAX_STEPS },
+  );
 }
 
 function describeSize({ decisions, schedule }: Failing): string {

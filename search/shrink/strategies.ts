@@ -1,0 +1,137 @@
+/** The orders in which a search uses the removal passes, outlines and local search. */
+import type { OptionValues, Peer } from '../../contract/peer.ts';
+import type { Seed } from '../../sim/random/choose.ts';
+import { mix32 } from '../../sim/random/mix.ts';
+import { searchNeighbors } from './neighbors.ts';
+import { outlineOf } from './outline.ts';
+import { BEGINNING, FINISHING, PASSES } from './passes.ts';
+import { replot } from './replot.ts';
+import { isNotWorse, type Search, type Stage } from './search.ts';
+import type { Failing } from './trial.ts';
+
+// --- The adaptive search, which reports and commands use ---
+
+/** For a run of more decisions the outline comes first, because its trials are much shorter. */
+const OUTLINE_FIRST = 60;
+/** A run of fewer decisions has no outline worth shrinking. */
+const MIN_OUTLINED = 6;
+/** The selections of goals to try: per decision of the best run, and at most. */
+const SAMPLES_PER_DECISION = 10;
+const MAX_SAMPLES = 400;
+/** The mutants of one round: per pair of decisions, and at most. */
+const MUTANTS_PER_PAIR = 3;
+const MAX_MUTANTS = 1_000;
+/** The search ends after this many rounds in a row without a gain, or more if the run is long. */
+const IDLE_ROUNDS = 2;
+const DECISIONS_PER_IDLE_ROUND = 8;
+
+/** Alternates outlines, removal passes and local search for as long as they gain something. */
+export function* searchAdaptively(search: Search, seed: Seed): Stage {
+  const { peer, first, maxRuns } = search;
+  let draws = 0;
+  const nextSeed = (): Seed => otherSeed(seed, draws++);
+  /** No stage may use more than a third of what is left. */
+  const limit = (): number => search.spent + Math.ceil((maxRuns - search.spent) / 3);
+  const outline = (source: Failing, inRounds: boolean): Stage =>
+    search.verifying(function* () {
+      if (search.spent >= maxRuns || search.length < MIN_OUTLINED) return;
+      search.charge(source.events);
+      const goals = outlineOf(peer, source.schedule, inRounds);
+      const samples = Math.min(MAX_SAMPLES, SAMPLES_PER_DECISION * search.length);
+      const tries = { samples, blind: 0, patience: samples >> 1 };
+      const offers = replot(source, goals, plainOptionsOf(peer), nextSeed(), tries);
+      yield* search.try('shorten the outline', offers, limit());
+    });
+  const prefersRounds = peer.storage === 'hidden' || first.violation.kind === 'liveness';
+
+  for (const inRounds of [prefersRounds, !prefersRounds]) {
+    if (search.length > OUTLINE_FIRST) yield* outline(first, inRounds);
+  }
+  yield* search.verifying(() => search.tryAll(BEGINNING, limit()));
+  let exhausted: Failing | null = null;
+  /** The first result of the best size. Later ones have only drifted further from the original. */
+  let earliest: Failing | null = null;
+  for (let round = 0, idle = 0; search.spent < maxRuns - reserve(search); round++) {
+    const before = search.best;
+    if (before !== exhausted) yield* search.verifying(() => search.tryAll(PASSES, limit()));
+    if (search.best === before) exhausted = before;
+    if (earliest === null || !isNotWorse(earliest, search.best)) earliest = search.best;
+    // Starting again from the original can find what the best run has no trace of.
+    yield* outline(round % 3 === 2 ? first : search.best, prefersRounds === (round % 2 === 0));
+    yield* search.verifying(() => {
+      const mutants = Math.min(MUTANTS_PER_PAIR * search.length * search.length, MAX_MUTANTS);
+      return search.try('local search', searchNeighbors(search.best, nextSeed(), mutants), limit());
+    });
+    idle = search.length < before.decisions.length ? 0 : idle + 1;
+    if (idle >= IDLE_ROUNDS + Math.floor(search.length / DECISIONS_PER_IDLE_ROUND)) break;
+  }
+  if (earliest !== null && isNotWorse(earliest, search.best)) search.best = earliest;
+  yield* search.verifying(function* () {
+    search.isMinimal = yield* search.tryAll(FINISHING, maxRuns);
+  });
+}
+
+// --- The search in fixed rounds. Its results for a number of runs must not change. ---
+
+/** The local search is split into this many rounds, with the removal passes in between. */
+const ROUNDS = 4;
+/** A run of more decisions is hard to read, so its outline is shrunk too. */
+const LONG = 30;
+/** For a run of more decisions the outline comes first. */
+const VERY_LONG = 1_000;
+const BLIND_TRIES = 100;
+const PATIENCE = 300;
+
+export function* searchInRounds(search: Search, seed: Seed): Stage {
+  const { peer, maxRuns } = search;
+  const isLiveness = search.first.violation.kind === 'liveness';
+  /** Shrinks the outline of the best run, with at most half of the remaining runs. */
+  function* outline(round: number): Stage {
+    const { best, spent } = search;
+    const limit = (spent + maxRuns) >> 1;
+    if (limit <= spent) return;
+    // Mutants rarely repair a very long outline, or the exact state in which a cluster is stuck.
+    const blind = search.length > VERY_LONG || isLiveness ? 0 : BLIND_TRIES;
+    const tries = { samples: 0, blind, patience: PATIENCE };
+    const goals = outlineOf(peer, best.schedule);
+    const offers = replot(best, goals, plainOptionsOf(peer), otherSeed(seed, round), tries);
+    yield* search.try('shorten the outline', offers, limit);
+  }
+
+  if (search.length > VERY_LONG) yield* outline(-1);
+  // The first passes leave half of the runs to the outline, except for a liveness failure.
+  const isStalled = (): boolean =>
+    2 * search.spent >= maxRuns && search.length > LONG && !isLiveness;
+  yield* search.tryAll(BEGINNING, maxRuns, isStalled);
+  if (search.length > LONG) yield* outline(0);
+  // The passes are deterministic, so skip them on a schedule that they failed to reduce.
+  let exhausted: Failing | null = null;
+  for (let round = 1; round <= ROUNDS; round++) {
+    const end = maxRuns - reserve(search);
+    const before = search.best;
+    if (before !== exhausted) yield* search.tryAll(PASSES, end);
+    if (search.best === before) exhausted = before;
+    if (search.length > LONG && round < ROUNDS) yield* outline(ROUNDS + round);
+    const share = Math.floor((end - search.spent) / (ROUNDS + 1 - round));
+    const mutants = searchNeighbors(search.best, otherSeed(seed, round), share);
+    yield* search.try('local search', mutants, search.spent + share);
+  }
+  search.isMinimal = yield* search.tryAll(FINISHING, maxRuns);
+}
+
+/** Turns off every switch that a campaign may turn off. */
+function plainOptionsOf({ options = {} }: Pick<Peer, 'options'>): OptionValues {
+  const switches = Object.entries(options).filter(([, spec]) =>
+    [spec.default, ...(spec.tries ?? [])].includes(false),
+  );
+  return Object.fromEntries(switches.map(([name]) => [name, false]));
+}
+
+/** Runs reserved for the passes after the search. */
+function reserve({ length }: Search): number {
+  return 5 * length + 10;
+}
+
+function otherSeed({ high, low }: Seed, round: number): Seed {
+  return { high: mix32(high, round), low: mix32(low, round) };
+}
