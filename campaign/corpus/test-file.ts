@@ -84,18 +84,21 @@ function importStatement(
 ): string {
   const specifier = specifierOf(module.path, directory);
   if (lab !== undefined) {
-    const url = (path: string): string => `new URL(${path}, import.meta.url)`;
     const options = [
       ...(lab.isConfig ? ['isConfig: true'] : []),
       ...(name === 'default' ? [] : [`name: ${literal(name)}`]),
-      ...(config === undefined ? [] : [`config: ${url(specifierOf(config, directory))}`]),
+      ...(config === undefined ? [] : [`config: ${urlOf(specifierOf(config, directory))}`]),
     ];
     const rest = options.length === 0 ? '' : `, { ${options.join(', ')} }`;
-    return `\nconst tested = await loadLabPeer(${url(specifier)}${rest});`;
+    return `\nconst tested = await loadLabPeer(${urlOf(specifier)}${rest});`;
   }
   const named = /^[\w$]+$/.test(name) ? name : literal(name);
   const binding = name === 'default' ? 'tested' : `{ ${named} as tested }`;
   return `import ${binding} from ${specifier};`;
+}
+
+function urlOf(specifier: string): string {
+  return `new URL(${specifier}, import.meta.url)`;
 }
 
 /** The literal by which a test in `directory` imports `path`. */

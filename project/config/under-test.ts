@@ -184,14 +184,12 @@ export function originOf({ name }: Pick<Peer, 'name'>): PeerOrigin {
   };
 }
 
-/** Names a peer in a report: `mine, from peer.ts`, or `raft, built in`. */
+/** Names a peer in a report: `mine (peer.ts)`, or `raft (built in)`. */
 export function describePeer(peer: Pick<Peer, 'name'>): string {
-  const { name, file } = originOf(peer);
-  if (file !== undefined) return printable(`${name}, from ${file}`);
-  const isBuiltIn = BUILT_IN.some((each) => each.peer.name === name);
-  return printable(
-    `${name}, ${isBuiltIn ? 'built in' : `from ${current.config?.path ?? 'a scenario'}`}`,
-  );
+  // A scenario of the configuration may bring a peer of its own.
+  const isBuiltIn = BUILT_IN.some((each) => each.peer.name === peer.name);
+  const { name, file = isBuiltIn ? undefined : current.config?.path } = originOf(peer);
+  return printable(`${name} (${file ?? 'built in'})`);
 }
 
 /** Whether a file was recorded with other code than runs now. False if that is unknown. */

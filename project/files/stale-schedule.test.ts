@@ -41,7 +41,7 @@ test('the outcome names what was renamed', () => {
 });
 
 /** Campaigns only at every second election timeout, so the saved timeouts start no election. */
-function hesitant(peer: Peer<any>): Peer<any> {
+function hesitant(peer: Peer): Peer {
   return {
     ...peer,
     step(config, state, input) {

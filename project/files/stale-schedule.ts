@@ -26,8 +26,8 @@ type Run = Simulation<unknown, PeerMessage>;
 const NAME_PROBES = 60;
 const VIOLATION_PROBES = 20;
 
-/** The most runs to spend on adapting a schedule, and the most rounds to insert in one place. */
-const MAX_ADAPTING_RUNS = 120;
+/** The most insertions into a schedule, and for one skipped decision. Each costs two runs. */
+const MAX_INSERTIONS = 60;
 const MAX_ROUNDS = 4;
 
 /**
@@ -141,13 +141,11 @@ function findUnusedName(
 function failsWhenAdapted(peer: Peer, schedule: Schedule, property: string): boolean {
   const known = new Set(schedule.decisions!.map(nameOf));
   const heals = schedule.config.healAtUs < schedule.config.durationUs;
-  let runs = 0;
-  const run = (decisions: readonly Decision[], toEnd: boolean): Run => {
-    runs++;
-    return runToEnd(peer, withDecisions(schedule, decisions, heals && toEnd));
-  };
+  const run = (decisions: readonly Decision[], toEnd: boolean): Run =>
+    runToEnd(peer, withDecisions(schedule, decisions, heals && toEnd));
+  let [rounds, stuck]: [number, Decision | null] = [0, null];
   let decisions = schedule.decisions!;
-  for (let rounds = 0, stuck: Decision | null = null; runs < MAX_ADAPTING_RUNS; rounds++) {
+  for (let added = 0; added < MAX_INSERTIONS; added++, rounds++) {
     const whole = run(decisions, true);
     if (whole.violation !== null) return whole.violation.property === property;
     // A write that the peer no longer makes cannot hold up later decisions.

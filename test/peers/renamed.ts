@@ -1,9 +1,9 @@
 /** The same peer with other names for its messages or timers, as after a refactoring. */
-import type { Peer, StepResult } from '../../contract/peer.ts';
+import type { Peer, PeerMessage, StepResult } from '../../contract/peer.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 
 /** Renames the message kind `only`, or all kinds. */
-export function withRenamedMessages(peer: Peer<any, any>, only?: string): Peer<any, any> {
+export function withRenamedMessages(peer: Peer, only?: string): Peer {
   const renamed = (kind: string): string => ((only ?? kind) === kind ? `Msg${kind}` : kind);
   return {
     ...peer,
@@ -14,9 +14,12 @@ export function withRenamedMessages(peer: Peer<any, any>, only?: string): Peer<a
   };
 }
 
-export function withRenamedTimer(peer: Peer<any, any>, old: string): Peer<any, any> {
+export function withRenamedTimer(peer: Peer, old: string): Peer {
   const next = `${old}-2`;
-  const renamed = ({ state, effects }: StepResult<any, any>): StepResult<any, any> => ({
+  const renamed = ({
+    state,
+    effects,
+  }: StepResult<unknown, PeerMessage>): StepResult<unknown, PeerMessage> => ({
     state,
     effects: effects.map((each) =>
       'timer' in each && each.timer === old ? { ...each, timer: next } : each,

@@ -121,7 +121,7 @@ function debugCommand({ name, file }: PeerOrigin, path: string): string[] {
   if (file !== UNKNOWN_MODULE) return [intro, `${command} \\`, `    --peer ${shellWord(file)}`];
   const config = ['ts', 'mts', 'js', 'mjs']
     .map((extension) => `raft-sim.config.${extension}`)
-    .find((name) => existsSync(name));
+    .find((each) => existsSync(each));
   const condition = config === undefined ? 'Add' : `Unless ${config} names this peer, add`;
   const advice =
     `${condition} --peer FILE#EXPORT, the module that exports ${JSON.stringify(name)}. ` +
