@@ -1,0 +1,123 @@
+/**
+ * Crosses bad peers with every way to get a verdict, on the built package. The snapshot holds each
+ * cell. A cell may pass only if its runs do not show the fault and it says what it tested.
+ */
+import { execFile } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
+import { PACKAGE } from '../program.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { COLUMNS } from './commands.ts';
+
+/** `recordedWith` is the peer as it was when its failure was saved. */
+const ROWS = [
+  { name: 'cannotStart', seed: 1 },
+  { name: 'votesTwice', seed: 1 },
+  { name: 'wrongAnswer', seed: 8 },
+  { name: 'brokenService', seed: 2 },
+  { name: 'inert', seed: 1, recordedWith: 'votesTwice' },
+  { name: 'rejectsReads', seed: 4 },
+  { name: 'renamedMessages', seed: 1, recordedWith: 'votesTwice' },
+  { name: 'renamedTimer', seed: 1, recordedWith: 'votesTwice' },
+  { name: 'missing', seed: 1, recordedWith: 'votesTwice' },
+  { name: 'notAwaited', seed: 1, recordedWith: 'votesTwice' },
+];
+
+const root = temporaryFolder();
+const write = (path: string, text: string) => writeFileSync(join(root, path), text);
+const MAIN = join(root, 'node_modules/raft-sim/dist/cli/main.js');
+
+function node(args: readonly string[], cwd = root): Promise<{ code: number; output: string }> {
+  const env = { PATH: process.env['PATH'], TMPDIR: process.env['TMPDIR'], NO_COLOR: '1' };
+  return new Promise((done) => {
+    const child = execFile(process.execPath, args, { cwd, env }, (_, out, err) => {
+      done({ code: child.exitCode!, output: out + err });
+    });
+  });
+}
+
+async function raftSim(line: string, cwd = root) {
+  let last;
+  for (const words of line.split(' && ')) last = await node([MAIN, ...words.split(' ')], cwd);
+  return last!;
+}
+
+beforeAll(async () => {
+  mkdirSync(join(root, 'node_modules/raft-sim'), { recursive: true });
+  for (const name of readdirSync('node_modules').filter((each) => !each.startsWith('.'))) {
+    symlinkSync(resolve('node_modules', name), join(root, 'node_modules', name));
+  }
+  for (const name of ['dist', 'package.json']) {
+    cpSync(join(PACKAGE, name), join(root, 'node_modules/raft-sim', name), { recursive: true });
+  }
+  cpSync('test/entry-points/project', root, { recursive: true });
+  write('package.json', '{"type":"module"}');
+  for (const { name, seed, recordedWith } of ROWS) {
+    write(`${name}.js`, `export { ${name} as default } from './peers.js';`);
+    write(`${name}.config.js`, `import peer from './${name}.js';\nexport default { peer };`);
+    if (recordedWith !== undefined) continue;
+    const shrunk = await raftSim(`shrink ${seed} --peer ${name}.js --runs 60 -o ${name}.json`);
+    expect(shrunk).toMatchObject({ output: expect.stringContaining(`${name}.json`) });
+  }
+});
+
+test.each(ROWS)('$name', async ({ name, seed, recordedWith = name }) => {
+  const row = { peer: `${name}.js`, seed, file: `${recordedWith}.json` };
+  const cells: Record<string, number | string> = {};
+  for (const [column, call] of Object.entries(COLUMNS)) {
+    const { code, output } = await raftSim(call(row));
+    cells[column] = code;
+    if (code !== 0) continue;
+    expect(`${column}\n${output}`).toMatch(new RegExp(`Peer:? .*${name}\\.`));
+    // The exit code of ask says that a run matched, and not that it passed.
+    if (column !== 'ask') expect(`${column}\n${output}`).toMatch(/Checks:? +\d+ evaluated/);
+  }
+  const library = await node(['library.js', name, String(seed), row.file]);
+  Object.assign(cells, JSON.parse(library.output));
+  for (const [column, outcome] of Object.entries(cells)) {
+    // These repeat a run that is known to fail.
+    if (!/^(fuzz|replay|bisect|save|merge|simulate|expectSafe|toBeSafe)/.test(column)) continue;
+    expect(`${column}: ${outcome}`).not.toMatch(/: (0|pass)$/);
+  }
+  expect(cells).toMatchSnapshot();
+});
+
+const RUNNERS = {
+  node: ['--import', 'tsx', '--test', '--test-reporter=tap'],
+  jest: ['../node_modules/jest/bin/jest.js', '--runInBand', '--no-cache', '--preset=raft-sim'],
+  vitest: [
+    '../node_modules/vitest/vitest.mjs',
+    'run',
+    '--no-isolate',
+    '--no-cache',
+    '--maxWorkers=1',
+  ],
+};
+
+const SUMMARIES = {
+  node: new RegExp(`# pass 1\\n# fail ${ROWS.length}\\n`),
+  jest: new RegExp(`Tests: +${ROWS.length} failed, 1 passed`),
+  vitest: new RegExp(`Tests +${ROWS.length} failed \\| 1 passed`),
+};
+
+test.each(Object.keys(RUNNERS))('a saved test passes under %s only after a fix', async (runner) => {
+  const folder = join(root, runner);
+  mkdirSync(folder);
+  const devDependencies = runner === 'node' ? {} : { [runner]: '*' };
+  write(`${runner}/package.json`, JSON.stringify({ type: 'module', devDependencies }));
+  const fixed = { name: 'fixed', recordedWith: 'votesTwice' };
+  write('fixed.js', `export { raft as default } from 'raft-sim';`);
+  const tests = [];
+  for (const { name, recordedWith = name } of [...ROWS, fixed]) {
+    const as = name.toLowerCase();
+    const words = `save ../${recordedWith}.json --as ${as} --directory . --peer ../${recordedWith}.js`;
+    expect(await raftSim(words, folder)).toMatchObject({ code: 0 });
+    // The peer changes after the test was saved.
+    const text = readFileSync(join(folder, `${as}.test.ts`), 'utf8');
+    write(`${runner}/${as}.test.ts`, text.replace(`../${recordedWith}.js`, `../${name}.js`));
+    tests.push(`${as}.test.ts`);
+  }
+  const { output } = await node([...RUNNERS[runner], ...tests], folder);
+  expect(output).toMatch(SUMMARIES[runner]);
+});

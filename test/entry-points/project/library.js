@@ -1,0 +1,38 @@
+/** Prints the outcome of each library entry point for the peer of one row, as JSON. */
+import { fuzz, run } from 'raft-sim';
+import { checkConformance } from 'raft-sim/conformance';
+import { expectSafe, schedulesFrom, simulate } from 'raft-sim/property';
+import { safetyMatchers } from 'raft-sim/property/jest';
+import { replayRegression } from 'raft-sim/regression';
+import * as peers from './peers.js';
+
+const [name, seed, file] = process.argv.slice(2);
+const peer = peers[name];
+const [schedule] = schedulesFrom(file);
+const quiet = { failures: null };
+
+const calls = {
+  'run()': () => run(peer, { seed }).verdict,
+  'fuzz()': () => fuzz(peer, { seeds: [seed], shrink: false }).verdict,
+  'simulate()': () => simulate(peer, schedule, quiet).verdict,
+  'expectSafe()': () => expectSafe(peer, schedule, quiet) ?? 'pass',
+  'toBeSafe()': () => {
+    const { pass } = safetyMatchers.toBeSafe.call({}, simulate(peer, schedule, quiet));
+    return pass ? 'pass' : 'fails';
+  },
+  'replayRegression()': () => replayRegression(file, peer).verdict,
+  'replayRegression(config)': () => replayRegression(file, { peer }).verdict,
+  'checkConformance()': () =>
+    checkConformance(peer).some(({ outcome }) => outcome === 'fails') ? 'fails' : 'pass',
+};
+
+function outcomeOf(call) {
+  try {
+    return call();
+  } catch (error) {
+    return error.code ?? error.name;
+  }
+}
+
+const outcomes = Object.entries(calls).map(([column, call]) => [column, outcomeOf(call)]);
+console.log(JSON.stringify(Object.fromEntries(outcomes)));
