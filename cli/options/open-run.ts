@@ -31,7 +31,7 @@ import { describeDecision, sentenceOf } from '../../record/format/events.ts';
 import { formatMicros } from '../../record/format/format.ts';
 import { describeReason } from '../../record/format/notes.ts';
 import { Recording } from '../../record/recording.ts';
-import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import type { Subject } from '../../scenarios/resolve-subject.ts';
 import type { RunResult } from '../../sim/run.ts';
 import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -74,7 +74,7 @@ export type ResolvedRun = {
 
 /** A schedule, and the scenario whose peer runs it. */
 export interface Runnable {
-  readonly scenario: Scenario;
+  readonly scenario: Subject;
   readonly schedule: Schedule;
 }
 

@@ -4,6 +4,7 @@ import { isAbsolute, join, relative } from 'node:path';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { printable } from '../../lib/errors.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
 import { fileOfRun, recordRun } from '../../project/files/recorded-run.ts';
 import { UNKNOWN_MODULE } from '../../project/files/recorded-peer.ts';
@@ -115,10 +116,11 @@ function debugCommand({ name, file }: PeerOrigin, path: string): string[] {
   const program = import.meta.url.endsWith('.ts')
     ? 'npm run -s raft-sim --'
     : 'npx --no -- raft-sim';
-  const command = `  ${program} step ${shellWord(path)}`;
+  const command = `  ${program} step ${shellQuote(fromHere(path))}`;
   const intro = 'Open it in the debugger:';
   if (file === undefined) return [intro, command];
-  if (file !== UNKNOWN_MODULE) return [intro, `${command} \\`, `    --peer ${shellWord(file)}`];
+  if (file !== UNKNOWN_MODULE)
+    return [intro, `${command} \\`, `    --peer ${shellQuote(fromHere(file))}`];
   const config = ['ts', 'mts', 'js', 'mjs']
     .map((extension) => `raft-sim.config.${extension}`)
     .find((each) => existsSync(each));
@@ -132,10 +134,4 @@ function debugCommand({ name, file }: PeerOrigin, path: string): string[] {
 function fromHere(path: string): string {
   const near = isAbsolute(path) ? relative('.', path) : path;
   return near.length < path.length ? near : path;
-}
-
-/** A path as one word for a POSIX shell. */
-function shellWord(path: string): string {
-  const text = printable(fromHere(path)).replace(/^-/, './-');
-  return /^[\w./@%+=:,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

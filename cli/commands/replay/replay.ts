@@ -92,10 +92,8 @@ async function replayTarget(
   const resolved = resolveRun(target, { ...flags, command: 'replay' });
   const { source } = resolved;
   if (resolved.kind === 'lab') return replayLabRun(terminal, source, sink, flags);
-  const {
-    scenario: { peer },
-    schedule,
-  } = toRunnable(resolved);
+  const { scenario, schedule } = toRunnable(resolved);
+  const { peer, bypassesPeer } = scenario;
   const inspects = wantsInspector(flags);
   // Under a debugger, the trace is printed by the run that stops, as its events happen.
   const run = replay(peer, schedule, source, inspects ? undefined : sink);
@@ -104,7 +102,7 @@ async function replayTarget(
   const name = resolved.kind === 'seed' ? `Seed ${resolved.seed}` : printable(source);
   const explain = await explainRun(terminal, peer, schedule, run.result);
   const { result } = run;
-  const verdict = decide({ ...evidenceOfRun(result), checks: result.checks, stale });
+  const verdict = decide({ ...evidenceOfRun(result), checks: result.checks, stale, bypassesPeer });
   const title = `${name}: ${describeSchedule(schedule)}`;
   printResult(terminal, { title, peer, schedule, result, verdict }, explain);
   // Verifying the file is the purpose of this command, so --lenient does not excuse a divergence.
