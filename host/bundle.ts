@@ -2,11 +2,13 @@
  * Bundles a hosted Raft and its adapter into one script for a realm, with substitutes for the Node
  * modules that a realm lacks.
  */
+import { existsSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
-import { resolve, isAbsolute } from 'node:path';
+import { resolve, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { RaftSimError } from '../lib/errors.ts';
+import { hostedCode } from '../lib/hosted-code.ts';
 import { registerSourceMap } from '../lib/source-locations.ts';
 import type { GuestScript } from './realm/realm.ts';
 
@@ -42,7 +44,7 @@ function registerInlineMap(path: string, text: string): void {
 export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScript> {
   const { build } = await import('esbuild');
   try {
-    const { outputFiles } = await build({
+    const { outputFiles, metafile } = await build({
       stdin: {
         // Import the realm runtime first, so that it replaces timers and randomness before the
         // guest can capture them.
@@ -54,6 +56,7 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScr
       plugins: [substituteModules(stubs, resolve(entry, '..'))],
       bundle: true,
       write: false,
+      metafile: true,
       format: 'iife',
       platform: 'browser',
       mainFields: ['browser', 'module', 'main'],
@@ -68,6 +71,8 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScr
     const text = outputFiles[0]!.text;
     const path = `${entry}${IN_REALM}`;
     registerInlineMap(path, text);
+    const sources = Object.keys(metafile.inputs).map((source) => resolve(source));
+    hostedCode.set(entry, { files: () => sources.filter((file) => isGuestFile(file)) });
     return { path, text };
   } catch (error) {
     const errors =
@@ -82,6 +87,12 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScr
       expected: 'a module that runs without Node; use `stubs` to replace missing modules',
     });
   }
+}
+
+/** Whether a path is a file of the user's, as opposed to a virtual module or one of this package. */
+function isGuestFile(path: string): boolean {
+  const own = resolve(INSIDE, RUNS_SOURCES ? '../..' : '../../..');
+  return !path.startsWith(own + sep) && existsSync(path);
 }
 
 /** Maps a module name to the file or package that replaces it, or to false for an empty module. */

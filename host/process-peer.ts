@@ -7,6 +7,7 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Peer, PeerMessage } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
+import { hostedCode } from '../lib/hosted-code.ts';
 import { linePeer, type LineOptions } from './lines/line-peer.ts';
 import { ProgramPool } from './lines/program-pool.ts';
 import { PROTOCOLS, type Server } from './lines/server.ts';
@@ -98,6 +99,7 @@ export function processPeer<M extends PeerMessage>(options: ProcessOptions<M>): 
     multiplexes,
   );
   startIdleTimer();
+  hostedCode.set(command.join(' '), { command, directory: cwd });
   return peer;
 }
 

@@ -7,9 +7,8 @@ import { MAX_SEED } from '../engine/seeds.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { thisEngine } from '../../project/files/recorded-run.ts';
 import { verifyFuzzJournal, fuzzKind } from '../kinds/fuzz/definition.ts';
-import { isCompatibleVersion } from '../journal/compatibility.ts';
+import { changedInput, isCompatibleVersion } from '../journal/compatibility.ts';
 import { parseJournal } from '../journal/file.ts';
-import { testedPeer } from '../journal/writer.ts';
 import { isAlive } from '../journal/ownership.ts';
 import type { FuzzSpec } from '../kinds/fuzz/runs.ts';
 import { rulesKey, type History, type PastResult } from './history.ts';
@@ -20,6 +19,8 @@ export interface Continuation {
   readonly previous: PastResult | null;
   /** Whether there are results with the same options but different code. */
   readonly isOtherCode: boolean;
+  /** The scenario of the latest result, if no result has that of this campaign. */
+  readonly otherScenario: string | null;
   /** The errors of results that cannot be read. */
   readonly unread: readonly RaftSimError[];
 }
@@ -39,7 +40,7 @@ export function findContinuation(
   const alike = results
     .filter((result) => isAlike(result, scenario, spec) && nextSeed(result) <= MAX_SEED)
     .toSorted((a, b) => (nextSeed(a) > nextSeed(b) ? -1 : 1));
-  // A source digest may be absent and does not cover configuration options, so rerun to be sure.
+  // The digests may be incomplete, so also repeat two runs.
   const previous = alike.find((result) => isSameCode(result, unread)) ?? null;
   if (previous !== null && !previous.ended && isAlive(previous.owner)) throw running(previous);
   const next = previous === null ? 0n : nextSeed(previous);
@@ -52,18 +53,22 @@ export function findContinuation(
         ({ path, runs }) =>
           hasSameOptions(runs, spec) && !unread.some(({ source }) => source === path),
       ),
+    otherScenario: results.some(({ runs }) => runs.scenario === spec.scenario)
+      ? null
+      : (results.at(-1)?.runs.scenario ?? null),
     unread,
   };
 }
 
-function isAlike({ engine, peer, runs }: PastResult, scenario: Scenario, spec: FuzzSpec): boolean {
-  const tested = testedPeer(scenario.peer);
+function isAlike(result: PastResult, scenario: Scenario, spec: FuzzSpec): boolean {
+  // A result that records no inputs must not stand for code that has some.
+  const { engine, peer, inputs = {}, runs } = result;
   const { semantics } = thisEngine();
   return (
     isCompatibleVersion(engine.version) &&
     engine.semantics === semantics &&
-    peer.name === tested.name &&
-    peer.code === tested.code &&
+    peer.name === scenario.peer.name &&
+    changedInput({ engine, peer, inputs }) === null &&
     hasSameOptions(runs, spec)
   );
 }

@@ -36,6 +36,7 @@ const date = z
 const schema = z.object({
   engine: z.object({ name: text(100), version: text(100), semantics: count }),
   peer: z.object({ name, code: text(100).optional() }),
+  inputs: z.record(text(100), text(100)).optional(),
   owner: z.object({ pid: count, started: text(100) }),
   written: date.optional(),
   commit: z.custom<string>((value) => isCommit(value), { error: 'a commit' }).optional(),
@@ -73,7 +74,10 @@ const schema = z.object({
 type Raw = z.infer<typeof schema>;
 
 /** The result of a campaign or shard, which may be incomplete. */
-export interface PastResult extends Pick<Raw, 'engine' | 'peer' | 'owner' | 'ended' | 'commit'> {
+export interface PastResult extends Pick<
+  Raw,
+  'engine' | 'peer' | 'inputs' | 'owner' | 'ended' | 'commit'
+> {
   readonly path: string;
   readonly writtenMs: number;
   readonly runs: RunOptions;
@@ -147,13 +151,14 @@ function readResult(path: string): ReadResult | null {
   if (fieldOf(parsed, 'written') === undefined && !isOldJournal(parsed)) return null;
   const { success, data, error } = schema.safeParse(parsed, { jitless: true });
   if (!success) throw schemaError(parsed, error.issues, path);
-  const { engine, peer, owner, ended, commit, written, request, done } = data;
+  const { engine, peer, inputs, owner, ended, commit, written, request, done } = data;
   const { scenario, peersMin, peersMax, rules, firstSeed, lastSeed, skipped } = request;
   const { totals, elapsedMs, failures } = done;
   return {
     path,
     engine,
     peer: withCanonicalCode(peer),
+    inputs,
     owner,
     ended,
     commit,

@@ -113,8 +113,10 @@ function versionsOf(results: readonly PastResult[]): readonly VersionResults[] {
 }
 
 /** Without a source digest, every commit counts as a new version. */
-function codeOf({ engine, peer, commit }: PastResult): string {
-  return JSON.stringify([campaignVersion(engine.version), engine.semantics, peer.code ?? commit]);
+function codeOf({ engine, peer, inputs, commit }: PastResult): string {
+  // Only results of 0.5.0 or later have `inputs`, so runs with fewer checks are counted apart.
+  const code = [peer.code ?? commit, inputs];
+  return JSON.stringify([campaignVersion(engine.version), engine.semantics, code]);
 }
 
 function versionOf(results: readonly PastResult[]): Version {

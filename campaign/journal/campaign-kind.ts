@@ -56,6 +56,8 @@ export interface JournalFile<Q, S> {
   readonly engine: { readonly name: string; readonly version: string; readonly semantics: number };
   /** `code` is a digest of the peer's sources, unless the peer is built in. */
   readonly peer: { readonly name: string; readonly code?: string | undefined };
+  /** Digests of what else the verdict depends on; see project/config/inputs.ts. Since version 5. */
+  readonly inputs?: Readonly<Record<string, string>> | undefined;
   /** The process that wrote the journal. */
   readonly owner: ProcessId;
   /** In a result: the ISO date and the checked-out commit. Neither affects merging. */
@@ -79,6 +81,10 @@ export interface Merged<Q, S> {
   readonly shards: number;
   /** The indices of the shards whose result is absent or incomplete. */
   readonly missing: readonly number[];
+  /** The default checks that every shard had; undefined if they are those of this version. */
+  readonly checksVersion: number | undefined;
+  /** Sentences on what the results do not show about the code that is loaded now. */
+  readonly caveats: readonly string[];
 }
 
 export interface RestoreHost<Report> {

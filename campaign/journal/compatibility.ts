@@ -1,19 +1,24 @@
 /** Which versions may share a campaign, and how the journals of older ones are read. */
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import { inputsUnderTest } from '../../project/config/inputs.ts';
+import { originOf } from '../../project/config/under-test.ts';
 import { packageVersion } from '../../project/files/package-version.ts';
-import { NO_CHECK_COUNTS } from '../../sim/check/invariants/catalogue.ts';
+import {
+  allChecks,
+  NO_CHECK_COUNTS,
+  type CheckCounts,
+} from '../../sim/check/invariants/catalogue.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import type { JournalFile } from './campaign-kind.ts';
 
 /**
- * Earlier versions whose seeds give the same runs and verdicts as this one, except where a wrong
- * verdict was corrected, oldest first. They are listed because equal engine semantics are not
- * enough: a version may add an invariant.
+ * Earlier versions whose seeds give the same runs as this one, oldest first. Their results merge,
+ * but are never resumed: they lack the checks that were added since.
  */
-const COMPATIBLE_VERSIONS: readonly string[] = ['0.1.0', '0.2.0', '0.3.0'];
+const COMPATIBLE_VERSIONS: readonly string[] = ['0.1.0', '0.2.0', '0.3.0', '0.4.0'];
 
-/** Whether results of package `version` can be continued, given the same engine semantics. */
+/** Whether results of package `version` can be merged, given the same engine semantics. */
 export function isCompatibleVersion(version: string): boolean {
   return version === packageVersion() || COMPATIBLE_VERSIONS.includes(version);
 }
@@ -21,6 +26,65 @@ export function isCompatibleVersion(version: string): boolean {
 /** Maps all compatible versions to the oldest one, and any other version to itself. */
 export function campaignVersion(version: string): string {
   return isCompatibleVersion(version) ? (COMPATIBLE_VERSIONS[0] ?? version) : version;
+}
+
+/** The `checksVersion` of all those versions. */
+export const EARLIER_CHECKS = 1;
+
+/** Drops the counts of checks after `checksVersion`, so that a report claims only those of all runs. */
+export function withChecksOf<T extends CheckCounts>(
+  checksVersion: number | undefined,
+  counts: T,
+): T {
+  const newer = allChecks().filter(({ since = 1 }) => since > (checksVersion ?? Infinity));
+  const kept = Object.entries(counts.evaluations).filter(
+    ([name]) => !newer.some((each) => each.name === name),
+  );
+  return { ...counts, evaluations: Object.fromEntries(kept) };
+}
+
+type Provenance = Pick<JournalFile<unknown, unknown>, 'engine' | 'peer' | 'inputs'>;
+
+/** Whether an earlier version of raft-sim, which had fewer checks, wrote the result. */
+export function isFromEarlierVersion({ engine, inputs }: Provenance): boolean {
+  return inputs === undefined || engine.version !== packageVersion();
+}
+
+/**
+ * Names what has changed since a result was written, such as `the peer's code`; null if nothing is
+ * known to have. Results before version 5 record only the peer's code.
+ */
+export function changedInput({ peer, inputs }: Provenance): string | null {
+  if (peer.code !== originOf(peer).code) return "the peer's code";
+  if (inputs === undefined) return null;
+  const { digests } = inputsUnderTest();
+  const name = Object.keys({ ...inputs, ...digests }).find((key) => inputs[key] !== digests[key]);
+  return name === undefined ? null : `the ${name}`;
+}
+
+/** Throws RaftSimError with `code` if the result has a {@link changedInput}. */
+export function requireSameInputs(
+  file: Provenance,
+  source: string,
+  code: 'E_DIVERGED' | 'E_SCHEMA',
+): void {
+  const changed = changedInput(file);
+  if (changed === null) return;
+  throw new RaftSimError(code, {
+    source,
+    found: `runs from before a change in ${changed}`,
+    expected: 'runs of the code under test',
+    hint: 'Give the same --peer and --config, or run the campaign again.',
+  });
+}
+
+/** Why the runs of a stored result may not count for the code that is loaded now; null if they do. */
+export function reasonToRerun(file: Provenance): string | null {
+  const changed = changedInput(file);
+  if (changed !== null) return `there is a change in ${changed}`;
+  if (isFromEarlierVersion(file)) return `raft-sim ${file.engine.version} had fewer checks`;
+  const { gap } = inputsUnderTest();
+  return gap === null ? null : `${gap}, so a change could go unnoticed`;
 }
 
 /** Whether a parsed journal has format version 1 or 2, which only older engine semantics wrote. */

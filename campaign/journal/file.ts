@@ -20,14 +20,16 @@ import {
 } from './campaign-kind.ts';
 
 export const JOURNAL_FORMAT = 'raft-sim/campaign';
-export const JOURNAL_VERSION = 4;
+export const JOURNAL_VERSION = 5;
 
+/** Version 5 only added optional fields, so version 4 is read as it is. */
 const envelope = {
   format: text(100),
-  formatVersion: int(JOURNAL_VERSION, JOURNAL_VERSION),
+  formatVersion: int(4, JOURNAL_VERSION),
   kind: oneOf(KIND_NAMES),
   engine: z.strictObject({ name: text(100), version: text(100), semantics: int(1, 1_000_000) }),
   peer: z.strictObject({ name: nameField, code: hex(16).optional() }),
+  inputs: z.record(text(100), hex(16)).optional(),
   owner: z.strictObject({ pid: int(1, 2 ** 32), started: text(100) }),
   written: text(100).optional(),
   commit: text(100).optional(),
@@ -37,13 +39,14 @@ const envelope = {
 
 /** Serialises a journal. Its state must contain some completed work. */
 export function printJournal<Q, S>(kind: CampaignKind<Q, S>, file: JournalFile<Q, S>): string {
-  const { engine, peer, owner, written, commit, request, basis, ended, state } = file;
+  const { engine, peer, inputs, owner, written, commit, request, basis, ended, state } = file;
   const raw = {
     format: JOURNAL_FORMAT,
     formatVersion: JOURNAL_VERSION,
     kind: kind.name,
     engine,
     peer,
+    inputs,
     owner,
     written,
     commit,
@@ -88,7 +91,7 @@ export function parseJournal<Q, S>(
   const schema = z.strictObject({ ...envelope, request: kind.request, done: kind.done });
   const result = schema.safeParse(parsed, { jitless: true });
   if (!result.success) throw schemaError(parsed, result.error.issues, source);
-  const { engine, owner, written, commit, request, ended, done } = result.data;
+  const { engine, inputs, owner, written, commit, request, ended, done } = result.data;
   const peer = withCanonicalCode(result.data.peer);
   const { basis } = result.data;
   if (basis['config'] !== undefined) basis['config'] = canonicalCode(basis['config']);
@@ -100,7 +103,7 @@ export function parseJournal<Q, S>(
   const { index, count } = kind.shardOf(request) ?? { index: 1, count: 1 };
   check(index <= count, 'request.shard.index', index, `a number from 1 to ${count}`);
   kind.validate(request, done, check);
-  return { engine, peer, owner, written, commit, request, basis, ended, state: done };
+  return { engine, peer, inputs, owner, written, commit, request, basis, ended, state: done };
 }
 
 let latest: { readonly input: string; readonly parsed: unknown } | null = null;

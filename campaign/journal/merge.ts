@@ -8,8 +8,16 @@ import { dirname, join } from 'node:path';
 import { describeValue, RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
-import { originOf } from '../../project/config/under-test.ts';
-import { campaignVersion, checkEngine, isCompatibleVersion } from './compatibility.ts';
+import { inputsUnderTest } from '../../project/config/inputs.ts';
+import {
+  campaignVersion,
+  changedInput,
+  checkEngine,
+  EARLIER_CHECKS,
+  isCompatibleVersion,
+  isFromEarlierVersion,
+  requireSameInputs,
+} from './compatibility.ts';
 import { parseKind, parseJournal, withoutBigints } from './file.ts';
 import type { JournalFile, Merged, CampaignKind, KindName } from './campaign-kind.ts';
 import { JOURNAL_ENDING } from './writer.ts';
@@ -63,9 +71,12 @@ export function mergeResults<Q, S>(
   checkEngine(first, source);
   // The other files must match the first, so verifying that one is enough.
   kind.verify?.(first, source);
+  requireSameInputs(first, source, 'E_SCHEMA');
   const head = commonFields(kind, first);
   /** The file of each shard, by shard index. */
   const sources = new Map<number, string>();
+  /** The number of results of each earlier version. */
+  const earlier = new Map<string, number>();
   const ended = new Set<number>();
   const request = kind.withShard(first.request, undefined);
   const sum = new PairwiseSum<S>((a, b) => kind.add(a, b, { request, directory: '.' }));
@@ -73,6 +84,7 @@ export function mergeResults<Q, S>(
     const file = i === 0 ? first : readSameKind(source, () => read(path));
     // The first file has a compatible version, so any other compatible one counts as equal.
     const { version } = (isCompatibleVersion(file.engine.version) ? first : file).engine;
+    if (file.peer.code === first.peer.code) requireSameInputs(file, path, 'E_SCHEMA');
     requireSame(
       path,
       commonFields(kind, { ...file, engine: { ...file.engine, version } }),
@@ -91,6 +103,8 @@ export function mergeResults<Q, S>(
     }
     sources.set(index, path);
     if (file.ended) ended.add(index);
+    const writer = file.engine.version;
+    if (isFromEarlierVersion(file)) earlier.set(writer, 1 + (earlier.get(writer) ?? 0));
     sum.add(kind.add(kind.emptyState, file.state, { request, directory: dirname(path) }));
     onRead(i + 1);
   });
@@ -102,7 +116,15 @@ export function mergeResults<Q, S>(
       kind.sizeOf(kind.withShard(request, { index, count: shards })) === 0n;
     if (!ended.has(index) && !isEmpty()) missing.push(index);
   }
-  return { request, basis: first.basis, state: sum.total(kind.emptyState), shards, missing };
+  const caveats = [...earlier].map(
+    ([version, count]) =>
+      `${count} of ${shards} shards ran with raft-sim ${version}, without the checks that were added since`,
+  );
+  const { gap } = inputsUnderTest();
+  if (gap !== null) caveats.push(`${gap}, so a change since the shards ran could go unnoticed`);
+  const state = sum.total(kind.emptyState);
+  const checksVersion = earlier.size > 0 ? EARLIER_CHECKS : undefined;
+  return { request, basis: first.basis, state, shards, missing, checksVersion, caveats };
 }
 
 /** The results that belong to one campaign. */
@@ -146,7 +168,7 @@ export function groupByCampaign(
 
 /** Whether the campaign ran with the code that is loaded now. */
 export function isCurrentCode({ kind, first, paths }: FoundCampaign): boolean {
-  if (first.peer.code !== originOf({ name: first.peer.name }).code) return false;
+  if (changedInput(first) !== null) return false;
   try {
     checkEngine(first, paths[0]!);
     kind.verify?.(first, paths[0]!);
@@ -185,6 +207,9 @@ class PairwiseSum<S> {
   }
 }
 
+const PORTFOLIO_HINT =
+  'Earlier versions ran portfolio by default. To add shards to such a campaign, give --scenario portfolio.';
+
 const SHARD_INDEX = 'request.shard.index';
 
 function shardOrWhole<Q, S>(
@@ -196,10 +221,10 @@ function shardOrWhole<Q, S>(
 
 /** The fields that all shards of a campaign have in common. */
 function commonFields<Q, S>(kind: CampaignKind<Q, S>, file: JournalFile<Q, S>): unknown {
-  const { engine, peer, request, basis } = file;
+  const { engine, peer, inputs = inputsUnderTest().digests, request, basis } = file;
   const whole = kind.withShard(request, undefined);
   const asked = { ...(kind.requestJson?.(whole) ?? whole), shard: shardOrWhole(kind, file).count };
-  return withoutBigints({ engine, peer, request: asked, basis });
+  return withoutBigints({ engine, peer, request: asked, basis, inputs });
 }
 
 /** Throws E_SCHEMA at the first field that differs. */
@@ -210,7 +235,9 @@ function requireSame(path: string, found: unknown, source: string, expected: unk
     describeValue(place.reduce(fieldOf, each)),
   );
   const field = place.join('.').replace(/^request\.shard$/, 'request.shard.count');
-  throw mismatchError(path, field, value!, `${wanted}, as in ${source}`);
+  const isPortfolio = field === 'request.scenario' && [value, wanted].includes('"portfolio"');
+  const hint = isPortfolio ? PORTFOLIO_HINT : undefined;
+  throw mismatchError(path, field, value!, `${wanted}, as in ${source}`, hint);
 }
 
 function firstDifference(a: unknown, b: unknown): readonly string[] | null {
@@ -243,7 +270,7 @@ function mismatchError(
   path: string,
   found: string,
   expected: string,
+  hint = 'Merge the results of one campaign, with each shard once.',
 ): RaftSimError {
-  const hint = 'Merge the results of one campaign, with each shard once.';
   return new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
 }

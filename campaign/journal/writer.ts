@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
+import { inputsUnderTest } from '../../project/config/inputs.ts';
 import { currentSetup, exportUnderTest, originOf } from '../../project/config/under-test.ts';
 import { discardTemporaries, writeArtefact } from '../../project/files/artefact.ts';
 import { commitUnderTest } from '../../project/files/commit.ts';
@@ -14,7 +15,7 @@ import type { Ending, Outcome } from '../engine/campaign.ts';
 import type { JournalFile, CampaignKind } from './campaign-kind.ts';
 import { campaignVersion } from './compatibility.ts';
 import { printJournal, withoutBigints } from './file.ts';
-import { thisProcess } from './ownership.ts';
+import { discardClaims, thisProcess } from './ownership.ts';
 
 /** Not `.json`, so that a search for schedule files does not find journals. */
 export const JOURNAL_ENDING = '.journal';
@@ -39,6 +40,8 @@ export interface WriterOptions<Q, S> {
 }
 
 export class JournalWriter<Q, S> {
+  /** Whether a result was asked for, and its latest state is not on disk. */
+  isUnwritten = false;
   private readonly options: WriterOptions<Q, S>;
   private header: Omit<JournalFile<Q, S>, 'state'>;
   private readonly hadDirectory: boolean;
@@ -56,6 +59,7 @@ export class JournalWriter<Q, S> {
     this.header = {
       engine: thisEngine(),
       peer: testedPeer(peer),
+      inputs: inputsUnderTest().digests,
       owner: thisProcess(),
       commit: isResult ? commitUnderTest() : undefined,
       request,
@@ -117,9 +121,13 @@ export class JournalWriter<Q, S> {
       if (this.name === null) discardTemporaries(directory, null);
       const text = printJournal(kind, { ...this.header, written, state });
       writeArtefact(directory, name, text, isResult ? '--results' : undefined);
+      // The file now names its owner, which keeps other processes out.
+      if (isResult && this.name === null) discardClaims(join(directory, name));
       this.name = name;
+      this.isUnwritten = false;
     } catch (error) {
       if (!(error instanceof RaftSimError)) throw error;
+      this.isUnwritten = isResult;
       // A full disk may recover, so later writes still try, but the error is reported once.
       if (!this.hasFailed) onError(error);
       this.hasFailed = true;
@@ -140,13 +148,17 @@ export class JournalWriter<Q, S> {
 
 /**
  * Writes the result of a completed campaign, for kinds that keep no journal while they run.
- * Replaces an earlier result of the same command. Throws RaftSimError E_WRITE.
+ * Replaces an earlier result of the same command. Returns false after `onError`, which by default throws
+ * the RaftSimError.
  */
 export function writeResult<Q, S>(
   directory: string,
   kind: CampaignKind<Q, S>,
   { peer, request, state }: Pick<JournalFile<Q, S>, 'peer' | 'request' | 'state'>,
-): void {
+  onError = (error: RaftSimError): void => {
+    throw error;
+  },
+): boolean {
   // The configuration file may define strategies, invariants and peers.
   const code = currentSetup().config?.code;
   const writer = new JournalWriter({
@@ -158,12 +170,11 @@ export function writeResult<Q, S>(
     basis: code === undefined ? {} : { config: code },
     isResult: true,
     nowMs: () => 0,
-    onError(error) {
-      throw error;
-    },
+    onError,
   });
   writer.note(state, false);
   writer.end();
+  return !writer.isUnwritten;
 }
 
 /** Whether a campaign completed. If not, its shard counts as missing and must be run again. */

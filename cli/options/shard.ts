@@ -5,8 +5,11 @@
 import { Option, type Command } from 'commander';
 import { MAX_SHARDS, type Shard } from '../../campaign/engine/shard.ts';
 import { MAX_FAILURES } from '../../campaign/kinds/fuzz/definition.ts';
+import { printable } from '../../lib/errors.ts';
+import { inputsUnderTest } from '../../project/config/inputs.ts';
 import { plural } from '../output/format.ts';
 import { fillHelp } from '../output/help.ts';
+import type { Terminal } from '../output/terminal.ts';
 import { outputDirectory } from './output.ts';
 import { usage, usageError } from './parse.ts';
 
@@ -24,7 +27,7 @@ export interface ShardFlags {
  */
 export function withShardHelp(help: string, isResumable = false): string {
   const again = isResumable
-    ? 'If a shard is killed, the same command resumes it.'
+    ? 'If a shard is killed, the same command resumes it, provided that its code is known to be unchanged.'
     : 'If a shard is killed, it leaves no result; run the same command again.';
   const text = fillHelp(
     `With --shard, independent machines run one shard each, and 'merge' prints the combined report. ${again}`,
@@ -49,11 +52,18 @@ export function resultsOption(): Option {
  */
 export function resultsDirectory({ shard, results }: ShardFlags, failures?: string): string | null {
   const directory = results ?? (shard === undefined ? null : RESULTS);
+  // Some campaigns write their result at the end, when the files may have been edited.
+  if (directory !== null) inputsUnderTest();
   if (directory === null || failures === undefined) return directory;
   throw usageError(
     `--failures cannot be used with --results or --shard: failures are written to ${directory}`,
     { source: '--failures', found: failures, expected: 'nothing with --results' },
   );
+}
+
+/** Says why the campaign of the journal `name` is not resumed. */
+export function printRestart(terminal: Terminal, name: string, reason: string): void {
+  terminal.err(printable(`raft-sim: running ${name} again from its first seed: ${reason}`, 500));
 }
 
 /** The value of `--failures`, if it was on the command line. */

@@ -4,6 +4,7 @@ import { findContinuation, type Continuation } from '../../campaign/history/cont
 import { readHistory } from '../../campaign/history/history.ts';
 import { formatSeeds } from '../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
+import { reasonToRerun } from '../../campaign/journal/compatibility.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../lib/errors.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
@@ -53,19 +54,21 @@ export function continueSince(directory: string, { scenario, spec, results }: Si
 
 /** Prints the first seed and the reason for it. */
 export function printSince(terminal: Terminal, since: Since): void {
-  const { directory, firstSeed, previous: behind, isOtherCode, unread } = since;
-  const why =
-    behind !== null
-      ? 'earlier seeds were tested with the same code'
-      : isOtherCode
-        ? 'the code has changed'
-        : unread.length > 0
-          ? 'no result can be read'
-          : 'there is no result yet';
-  terminal.err(
-    `raft-sim: ${printable(directory)}: starting from seed ${grouped(firstSeed)} (${why})`,
-  );
+  const { directory, firstSeed, previous, unread } = since;
+  const start = `starting from seed ${grouped(firstSeed)} (${reasonFor(since)})`;
+  terminal.err(printable(`raft-sim: ${directory}: ${start}`, 1_000));
+  const doubt = previous && reasonToRerun(previous);
+  if (doubt !== null) {
+    terminal.err(printable(`raft-sim: the verdict covers only the new seeds: ${doubt}`, 500));
+  }
   printUnread(terminal, unread);
+}
+
+function reasonFor({ previous, isOtherCode, otherScenario, unread }: Since): string {
+  if (previous !== null) return 'earlier seeds were tested with the same code';
+  if (isOtherCode) return 'the code has changed';
+  if (otherScenario !== null) return `to continue its results, give --scenario ${otherScenario}`;
+  return unread.length > 0 ? 'no result can be read' : 'there is no result yet';
 }
 
 /** Warns about files of a history that could not be read. */

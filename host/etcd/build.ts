@@ -54,6 +54,13 @@ export function buildAdapter(request: BuildRequest): Build {
   return build;
 }
 
+/** The Go files of `library` and of its dependencies outside Go's own. Throws as the build does. */
+export function librarySources(request: BuildRequest, library: string): readonly string[] {
+  const format = '{{if not .Standard}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\\n"}}{{end}}{{end}}';
+  const listed = go(findWorkspace(request), ['list', '-deps', '-f', format, library]);
+  return listed.split('\n').filter((line) => line !== '');
+}
+
 /** How to run `go` so that it finds the user's packages. */
 interface Workspace {
   readonly directory: string;

@@ -5,8 +5,9 @@ import { fileURLToPath } from 'node:url';
 import type { DesignChoice, OptionSpecs, OptionValue, Peer } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import { hostedCode } from '../../lib/hosted-code.ts';
 import { processPeer } from '../process-peer.ts';
-import { buildAdapter, LIBRARIES } from './build.ts';
+import { buildAdapter, librarySources, LIBRARIES } from './build.ts';
 import { claims, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
 
 /** The ways to configure and drive the library. A campaign varies all of them but `leaseReads`. */
@@ -102,10 +103,11 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   const args = config === undefined ? [] : [JSON.stringify(config)];
   if (config !== undefined) checkConfig(program, args);
   const fixed = Object.entries(features).filter(([, value]) => value !== undefined);
-  return processPeer<EtcdMessage>({
+  const command = [program, ...flags, ...args];
+  const peer = processPeer<EtcdMessage>({
     name,
     protocol: 2,
-    command: [program, ...flags, ...args],
+    command,
     startsOver: true,
     multiplexes: true,
     ignores: ['applied'],
@@ -122,6 +124,9 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
     describe,
     digest,
   });
+  // Unlike other programs, this one reads no file.
+  hostedCode.set(command.join(' '), { files: () => librarySources(request, library) });
+  return peer;
 }
 
 /** Only the program knows the fields of its `raft.Config`. Without input, it checks them and ends. */

@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
+import { hostedCode } from '../../lib/hosted-code.ts';
 import type { WasmMessage } from './abi.ts';
 import { loadedModules } from './loaded-modules.ts';
 import { createModulePeer, type WasmOptions } from './module-peer.ts';
@@ -31,6 +32,7 @@ export async function wasmPeer<M extends PeerMessage = WasmMessage>(
   const bytes = await read(path);
   const peer = createModulePeer(source, bytes, options);
   loadedModules.set(source, bytes);
+  hostedCode.set(path, { files: () => [path] });
   return peer;
 }
 

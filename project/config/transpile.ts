@@ -41,6 +41,8 @@ export interface UserModule {
   readonly formerCodes?: readonly string[];
   /** The absolute paths of the user's files in the bundle. */
   readonly sources?: readonly string[];
+  /** What the bundle imports: the names of Node's modules, and the entry files of packages. */
+  readonly externals?: readonly string[];
 }
 
 /** Builds `async` functions on promises that a step can run to completion (see lab/bridge). */
@@ -59,6 +61,7 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
   const file = resolve(path);
   const folder = temporaryFolder();
   const output = join(folder, `${basename(file).replace(/\.[^.]*$/, '')}.mjs`);
+  const externals = new Set<string>();
   const { build } = await import('esbuild');
   try {
     const { outputFiles, metafile } = await build({
@@ -75,7 +78,7 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
       sourcemap: 'inline',
       sourcesContent: false,
       define: { 'import.meta.url': JSON.stringify(pathToFileURL(file).href) },
-      plugins: [externals, ownUrls(file)],
+      plugins: [markExternals(externals), ownUrls(file)],
       ...(isStepped && STEPPED),
       logLevel: 'silent',
     });
@@ -92,6 +95,7 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
       url: pathToFileURL(output).href,
       ...digestSources(dirname(file), sources),
       sources: sources.map((source) => resolve(dirname(file), source)),
+      externals: [...externals].sort(),
     };
   } catch (error) {
     throw toSyntaxError(path, error);
@@ -139,11 +143,12 @@ function temporaryFolder(): string {
 
 const SHARED = 'raft-sim-module';
 
-/** Marks every import that is not the user's own code as external. */
-const externals: Plugin = {
+/** Marks every import that is not the user's own code as external, and adds it to `found`. */
+const markExternals = (found: Set<string>): Plugin => ({
   name: 'outside',
   setup(build) {
     build.onResolve({ filter: /./ }, (wanted): OnResolveResult | undefined => {
+      if (isBuiltin(wanted.path)) found.add(wanted.path);
       if (wanted.kind === 'entry-point' || isBuiltin(wanted.path)) return undefined;
       if (wanted.namespace === SHARED) return { external: true };
       const file = locate(wanted);
@@ -151,11 +156,13 @@ const externals: Plugin = {
       const running = runningFile(file);
       if (running !== null) return external(running);
       if (isBundledModule(file)) return { path: file, namespace: SHARED };
-      return /^(?:[./]|file:)/.test(wanted.path) ? { path: file } : external(file);
+      if (/^(?:[./]|file:)/.test(wanted.path)) return { path: file };
+      found.add(file);
+      return external(file);
     });
     build.onLoad({ filter: /./, namespace: SHARED }, ({ path }) => ({ contents: reexport(path) }));
   },
-};
+});
 
 function external(file: string): OnResolveResult {
   return { path: pathToFileURL(file).href, external: true };

@@ -21,8 +21,7 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { ENGINE_SEMANTICS, FORMAT_VERSION } from '../../sim/schedule/file/schedule-file.ts';
 import { edit } from '../journals.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { tierOf } from '../tier.ts';
-import { ciTest } from '../tiered-test.ts';
+import { leading, tierOf } from '../tier.ts';
 import { withoutSpeed } from '../timeless.ts';
 import make from './stored/idle-raft.ts';
 
@@ -254,10 +253,15 @@ describe('campaigns with older engine semantics', () => {
   });
 });
 
-describe.each([
-  ['f7a05a6', '0.1.0', '--scenario portfolio ', test],
-  ['57d5cfd6', '0.4.0', '', ciTest],
-])('campaigns of %s', (release, version, scenario, test) => {
+describe.each(
+  leading(
+    [
+      ['f7a05a6', '0.1.0', '--scenario portfolio '],
+      ['57d5cfd6', '0.4.0', ''],
+    ],
+    1,
+  ),
+)('campaigns of %s', (release, version, scenario) => {
   test('a journal resumes to the report of the uninterrupted campaign', async () => {
     const folder = copyOf(`${release}/interrupted`);
     const { out } = await cli(
@@ -285,7 +289,10 @@ describe.each([
     const versions = journalsIn(folder).map((path) => String(json(path).engine.version));
     expect(versions.toSorted()).toEqual([version, packageVersion()]);
     const after = await cli('merge', folder, ...corpus);
-    const untimed = (out: string) => withoutSpeed(out).replace(/Seconds a hunt.*/, '');
+    // Format 3 did not count every check, so a new shard adds to that row.
+    const varying = release === 'f7a05a6' ? /Seconds a hunt.*|Checks .*/g : /Seconds a hunt.*/;
+    const untimed = (out: string) => withoutSpeed(out).replace(varying, '');
+    expect(after.err).toContain(`1 of 2 shards ran with raft-sim ${version}, without the checks`);
     expect([after.code, untimed(after.out)]).toEqual([code, untimed(before.out)]);
   });
 
@@ -298,6 +305,13 @@ describe.each([
     const { err } = await cli(`fuzz ${CANARY} --max-failures 1 --since`, folder, ...NO_CORPUS);
     expect(err).toContain('from seed 5 (earlier seeds were tested with the same code)');
   });
+});
+
+test('a shard of the newer default scenario is rejected, with the option to give', async () => {
+  const folder = copyOf('f7a05a6/shards/coverage');
+  await cli('coverage --peers 3 --seeds 1..4 --shard 2/2 --results', folder);
+  const err = expect.stringContaining('give --scenario portfolio');
+  expect(await cli('merge', folder)).toMatchObject({ code: 3, err });
 });
 
 test('coverage JSON keeps its fields', async () => {

@@ -99,9 +99,11 @@ export const crashPointsKind: CampaignKind<
     found: firstOfEach(sum.found, more.found, directory, (a, b) => a.point - b.point),
     elapsedMs: sum.elapsedMs + more.elapsedMs,
   }),
-  async restore({ request, state: { found, failed, elapsedMs, ...totals } }, host) {
+  async restore({ request, state: { found, failed, elapsedMs, ...totals }, checksVersion }, host) {
     const { source, maxDecisions, limit } = request;
-    const run = resolveCrashRun(request);
+    const { scenario, schedule } = resolveCrashRun(request);
+    const config = { ...schedule.config, ...(checksVersion && { checksVersion }) };
+    const run = { scenario, schedule: { ...schedule, config } };
     const places = findCrashPlaces({ ...run, maxDecisions: maxDecisions ?? undefined, limit });
     const failures = await triageAll(found, host, (note) =>
       reproduceCrashFailure(places, { ...run, source }, note),

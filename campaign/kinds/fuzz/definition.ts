@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { describeValue, RaftSimError, didYouMean } from '../../../lib/errors.ts';
+import { identityOf } from '../../../record/identity.ts';
 import { scenarioNamed, scenarios } from '../../../scenarios/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { allChecks } from '../../../sim/check/invariants/catalogue.ts';
@@ -15,6 +16,7 @@ import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import type { Regression } from '../../corpus/regressions.ts';
 import { CHUNK_SIZE, endsChunk, NO_HASH } from '../../engine/chunk.ts';
+import { identityDigest } from '../../engine/failure-log.ts';
 import { addDigests } from '../../engine/run-digest.ts';
 import { hasSeed, seedCount } from '../../engine/seed-set.ts';
 import { MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
@@ -29,7 +31,14 @@ import {
   type JournalFile,
   type CampaignKind,
 } from '../../journal/campaign-kind.ts';
-import { divergedError, checkEngine, requireSame } from '../../journal/compatibility.ts';
+import {
+  divergedError,
+  checkEngine,
+  EARLIER_CHECKS,
+  isFromEarlierVersion,
+  withChecksOf,
+  requireSame,
+} from '../../journal/compatibility.ts';
 import {
   count,
   each,
@@ -196,8 +205,9 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
   },
-  async restore({ request: { spec }, state, shards, missing }, host) {
+  async restore({ request: { spec }, state: stored, shards, missing, checksVersion }, host) {
     const scenario = withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {});
+    const state = identified(scenario, spec, stored);
     const failures = await triageAll(state.found, host, (note) =>
       reproduceFailure(scenario, spec, note, note.directory ?? '.'),
     );
@@ -207,7 +217,7 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       ...mergedOutcome(failures, state),
       spec,
       lastSeed: missing.length === 0 ? state.lastSeed : null,
-      totals: state.totals,
+      totals: withChecksOf(checksVersion, state.totals),
       knownRuns: state.knownRuns,
       hash: state.digest.slice(0, 16),
       found: failures.map((report) => ({
@@ -219,6 +229,27 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
     };
   },
 };
+
+/** Gives the failures of earlier versions an identity, and folds them into those of newer shards. */
+function identified(scenario: Scenario, spec: FuzzSpec, state: FuzzState): FuzzState {
+  if (state.found.every(({ identity }) => identity === undefined)) return state;
+  const earlier = withEarlierChecks(scenario, spec);
+  const notes = state.found.map((note) => {
+    if (note.identity !== undefined) return note;
+    const { violation, events } = runSeed(earlier, spec, note.seed).result;
+    if (violation === null) return note;
+    const { schedule } = generateRun(earlier, spec, note.seed);
+    const identity = identityDigest(identityOf(scenario.peer, schedule, { violation, events }));
+    return { ...note, identity };
+  });
+  const found = firstOfEach([], notes, '.', bySeed);
+  return { ...state, found, furtherFailures: state.furtherFailures + notes.length - found.length };
+}
+
+/** The scenario as earlier versions ran it. A check that was added since may end a run sooner. */
+function withEarlierChecks(scenario: Scenario, { rules }: FuzzSpec): Scenario {
+  return withCheckChoice(scenario, { ...rules, checksVersion: EARLIER_CHECKS });
+}
 
 /** `coverage` does the same runs as `fuzz` and only reports them differently. */
 export const coverageKind: typeof fuzzKind = { ...fuzzKind, name: 'coverage' };
@@ -232,7 +263,11 @@ export function reproduceFailure(
   source = directory,
 ): FailureReport {
   // A violation of the peer contract may show only with frozen values.
-  const run = runSeed(scenario, spec, value, kind === 'contract');
+  const isFrozen = kind === 'contract';
+  let run = runSeed(scenario, spec, value, isFrozen);
+  if (run.result.hash !== hash) {
+    run = runSeed(withEarlierChecks(scenario, spec), spec, value, isFrozen);
+  }
   const { result } = run;
   if (result.verdict !== 'violation' || result.hash !== hash) {
     throw divergedError(source, `hash ${result.hash} of seed ${value} (${result.verdict})`, hash);
@@ -296,9 +331,10 @@ export function verifyFuzzJournal(
     );
   }
   const { first } = seedsOf(spec);
-  checkInvariants(state.totals, scenario, spec, source);
-  checkRun(scenario, spec, first, state.firstHash, source);
-  checkRun(scenario, spec, state.lastSeed ?? first, state.lastHash, source);
+  const asRun = isFromEarlierVersion(file) ? withEarlierChecks(scenario, spec) : scenario;
+  checkInvariants(state.totals, asRun, spec, source);
+  checkRun(asRun, spec, first, state.firstHash, source);
+  checkRun(asRun, spec, state.lastSeed ?? first, state.lastHash, source);
   return scenario;
 }
 

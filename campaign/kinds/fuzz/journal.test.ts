@@ -101,11 +101,12 @@ describe('a journal', () => {
     ['version', 'engine.version', '9', 'E_OTHER_ENGINE', 3],
     ['peer', 'peer.name', 'x', 'E_OTHER_ENGINE', 3],
     ['scenario', 'request.scenario', 'x', 'E_UNKNOWN_SCENARIO', 3],
+    ['configuration', 'inputs.config', corpus, 'E_DIVERGED', 4],
     ['way to draw', 'basis.draws', corpus, 'E_DIVERGED', 4],
     ['first run', 'done.firstHash', corpus, 'E_DIVERGED', 4],
     ['last run', 'done.lastHash', corpus, 'E_DIVERGED', 4],
     ['kind of campaign', 'kind', 'coverage', 'E_SCHEMA', 3],
-    ['format', 'formatVersion', 5, 'E_FORMAT_TOO_NEW', 3],
+    ['format', 'formatVersion', 99, 'E_FORMAT_TOO_NEW', 3],
     ['kind of file', 'format', 'raft-sim/schedule', 'E_FORMAT', 3],
     ['number of runs', 'done.totals.runs', 5, 'E_SCHEMA', 3],
     ['place in a chunk', 'done.lastSeed', '6', 'E_SCHEMA', 3],
@@ -198,6 +199,18 @@ describe('a journal', () => {
     journal.note(state, true);
     journal.end();
     expect(errors).toEqual(['E_WRITE']);
+  });
+
+  test('that is a result says whether it is missing from the disk', () => {
+    const place = join(directory, 'taken');
+    writeFileSync(place, '');
+    const options = { scenario, request, corpus, resumed: null, nowMs: () => 0, onError() {} };
+    const journal = new FuzzJournal({ ...options, directory: place, isResult: true });
+    journal.note(state, true);
+    expect(journal.isUnwritten).toBe(true);
+    rmSync(place);
+    journal.conclude('done');
+    expect(journal.isUnwritten).toBe(false);
   });
 
   ciTest('is resumed without the partial writes of its process', () => {

@@ -1,35 +1,39 @@
 /** Keeps the journal of a `fuzz` or `coverage` campaign, and resumes the campaign from it. */
-import { lstatSync, readdirSync } from 'node:fs';
+import { lstatSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { printable, RaftSimError, describeSystemError } from '../../../lib/errors.ts';
 import { discardTemporaries, writeArtefact } from '../../../project/files/artefact.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { formatSeeds } from '../../engine/seed-set.ts';
 import { failureFileName } from '../../failures/failure.ts';
 import type { JournalFile } from '../../journal/campaign-kind.ts';
+import { checkEngine, reasonToRerun, requireSameInputs } from '../../journal/compatibility.ts';
 import { parseJournal, printJournal } from '../../journal/file.ts';
 import {
   claimJournal,
   discardClaims,
   isAlive,
   thisProcess,
+  type Claim,
   type ProcessId,
 } from '../../journal/ownership.ts';
 import {
   JOURNAL_ENDING,
   JournalWriter,
   findResult,
+  resultName,
   type WriterOptions,
 } from '../../journal/writer.ts';
 import {
   verifyFuzzJournal,
   schedulesDigest,
   fuzzKind,
+  knownScenario,
   reproduceFailure,
   type CampaignRequest,
 } from './definition.ts';
-import type { FailureNote, FuzzState } from './fuzz.ts';
+import { EMPTY_STATE, type FailureNote, type FuzzState } from './fuzz.ts';
 import { isLegacyCampaign } from './legacy.ts';
 
 export interface JournalOptions extends Pick<
@@ -73,6 +77,8 @@ export interface ResumableCampaign {
   readonly journalName: string;
   /** Whether the journal is kept after the campaign ends. */
   readonly isResult: boolean;
+  /** Why the campaign must start over, with an empty `state`; null if it can continue. */
+  readonly restart: string | null;
 }
 
 /**
@@ -110,35 +116,98 @@ export function findJournal(directory: string): string {
 
 /**
  * Reads and verifies a journal, takes ownership of it, and restores missing failure files. Throws
- * RaftSimError: E_USAGE if the campaign is running, and those of reading, parsing and `verifyFuzzJournal`.
+ * RaftSimError: E_USAGE if the campaign is running, E_DIVERGED if the code has changed, and those of
+ * reading, parsing and `verifyFuzzJournal`.
  */
 export function openJournal(path: string, kind = fuzzKind): ResumableCampaign {
-  const file = parseJournal(readTextFile(path, JOURNAL), path, kind);
-  if (isRunning(file)) throw ownedError(path, file.owner);
-  const scenario = verifyFuzzJournal(file, path);
-  const { owner, request, state, basis, written } = takeOver(path, kind, file.owner);
+  const file = readIdle(path, kind);
+  checkEngine(file, path);
+  requireSameInputs(file, path, 'E_DIVERGED');
+  const restart = reasonToRestart(file);
+  const { spec } = file.request;
+  const scenario =
+    restart === null
+      ? verifyFuzzJournal(file, path)
+      : withCheckChoice(knownScenario(spec.scenario, path), spec.rules ?? {});
+  const { owner, request, basis, written, ...taken } = takeOver(path, kind, file.owner);
   const directory = dirname(path);
   discardTemporaries(directory, owner.pid);
+  const state = restart === null ? taken.state : EMPTY_STATE;
   const found = state.found.map((note) => withFile(scenario, request, note, directory, path));
   const journalName = basename(path);
   const corpus = basis['corpus'] ?? '';
   const isResult = written !== undefined;
   const files = { directory, journalName, isResult };
-  return { scenario, request, state: { ...state, found }, corpus, ...files };
+  return { scenario, request, state: { ...state, found }, corpus, restart, ...files };
 }
 
 /**
- * Opens the result that the same command left in `directory`, or returns null. This is how
- * rerunning a killed shard resumes it. Throws as {@link openJournal} does.
+ * Reserves the result of a command in `directory`. Returns the campaign that the same command left
+ * there if it was killed and can be resumed. Any other result is removed, `onRestart` gets the
+ * reason, and this returns null. Throws as {@link openJournal} does.
  */
 export function openResult(
   directory: string,
   kind: typeof fuzzKind,
   scenario: Scenario,
   request: CampaignRequest,
+  onRestart: (name: string, reason: string) => void,
 ): ResumableCampaign | null {
-  const before = findResult(directory, kind, scenario.peer, request);
-  return before === null ? null : openJournal(join(directory, before), kind);
+  const release = reserve(join(directory, resultName(kind, scenario.peer, request)));
+  const name = findResult(directory, kind, scenario.peer, request);
+  if (name === null) return null;
+  const path = join(directory, name);
+  try {
+    const restart = reasonToRestart(readIdle(path, kind));
+    if (restart === null) return openJournal(path, kind);
+    discardJournal(path);
+    onRestart(name, restart);
+    return null;
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+/** Removes a journal whose runs no longer count. Throws RaftSimError E_WRITE. */
+export function discardJournal(path: string): void {
+  try {
+    rmSync(path, { force: true });
+  } catch (error) {
+    const found = describeSystemError(error);
+    throw new RaftSimError('E_WRITE', { source: path, found, expected: 'a file to replace' });
+  }
+}
+
+/** A completed campaign always runs again, so that no command prints a stored verdict as its own. */
+function reasonToRestart(file: FuzzFile): string | null {
+  return file.ended ? 'a completed result is not reused' : reasonToRerun(file);
+}
+
+/** The previous owner of a result that does not exist yet. */
+const NOBODY: ProcessId = { pid: 0, started: '' };
+
+/**
+ * Keeps other processes from starting the same result until this one has written it, or calls the
+ * returned function. Throws RaftSimError E_USAGE if another was faster.
+ */
+function reserve(path: string): () => void {
+  let claim: Claim;
+  try {
+    claim = claimJournal(path, NOBODY);
+  } catch {
+    // The directory cannot be written, which the campaign reports once it has a result.
+    return () => undefined;
+  }
+  if (claim.rival !== null && claim.rival.pid !== process.pid) throw ownedError(path, claim.rival);
+  return () => claim.release();
+}
+
+/** Throws RaftSimError E_USAGE if the campaign is running, and those of reading and parsing. */
+function readIdle(path: string, kind: typeof fuzzKind): FuzzFile {
+  const file = parseJournal(readTextFile(path, JOURNAL), path, kind);
+  if (!file.ended && isAlive(file.owner)) throw ownedError(path, file.owner);
+  return file;
 }
 
 /**
@@ -150,8 +219,7 @@ function takeOver(path: string, kind: typeof fuzzKind, dead: ProcessId): FuzzFil
   if (claim.rival !== null) throw ownedError(path, claim.rival);
   try {
     // Another process may have taken over and released its claim since the first read.
-    const file = parseJournal(readTextFile(path, JOURNAL), path, kind);
-    if (isRunning(file)) throw ownedError(path, file.owner);
+    const file = readIdle(path, kind);
     const text = printJournal(kind, { ...file, owner: thisProcess() });
     writeArtefact(dirname(path), basename(path), text);
     discardClaims(path);
@@ -165,7 +233,7 @@ function ownedError(source: string, { pid }: ProcessId): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source,
     found: `a campaign that is running, as process ${pid}`,
-    expected: JOURNAL,
+    expected: 'one process for each campaign or shard',
     hint: 'Stop it first, or let it finish.',
   });
 }
@@ -198,10 +266,6 @@ function namesIn(directory: string): readonly string[] {
     const found = describeSystemError(error);
     throw new RaftSimError('E_FILE', { source: directory, found, expected: JOURNAL });
   }
-}
-
-function isRunning({ ended, owner }: FuzzFile): boolean {
-  return !ended && isAlive(owner);
 }
 
 /** An unreadable file counts as interrupted, so that opening it reports the cause. */

@@ -16,7 +16,7 @@ import {
 import { addLabSums, labTotalsOf, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
 import { labRunCount, createLabRunner, labVerdict, type LabSpec } from './runs.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
-import { divergedError } from '../../journal/compatibility.ts';
+import { divergedError, withChecksOf } from '../../journal/compatibility.ts';
 import { MAX_FAILURES } from '../fuzz/definition.ts';
 import {
   amount,
@@ -127,9 +127,10 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
   },
-  async restore({ request, state }, host) {
+  async restore({ request, state, checksVersion }, host) {
     const { maxFailures: _, ...spec } = request;
-    const { sums, found } = state;
+    const { found } = state;
+    const sums = withChecksOf(checksVersion, state.sums);
     const totals = labTotalsOf(spec, sums);
     const failures = await triageAll(found, host, (note) =>
       reproduceLabFailure(note, spec.without),

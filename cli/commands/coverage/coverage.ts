@@ -36,6 +36,7 @@ import {
 import {
   givenFailures,
   resultsDirectory,
+  printRestart,
   resultsOption,
   shardOption,
   withShardHelp,
@@ -123,7 +124,12 @@ async function coverage(
     maxFailures: MAX_FAILURES,
     strict: strict === true,
   };
-  const resumed = results === null ? null : openResult(results, coverageKind, scenario, request);
+  const resumed =
+    results === null
+      ? null
+      : openResult(results, coverageKind, scenario, request, (name, reason) =>
+          printRestart(terminal, name, reason),
+        );
   const all = Number(runCount(spec));
   const before = resumed?.state.totals.runs ?? 0;
   const display: Display<Progress> = {
@@ -159,6 +165,7 @@ async function coverage(
       scenario,
       strict: isJudged,
       missing: null,
+      isUnwritten: journal?.isUnwritten === true,
       html,
       json,
     });

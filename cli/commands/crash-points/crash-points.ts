@@ -11,6 +11,7 @@ import {
 import { isCompleted, writeResult } from '../../../campaign/journal/writer.ts';
 import { searchCrashPoints } from '../../../campaign/kinds/crash-points/crash-points.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { printUnwritten } from '../../output/campaign.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { grouped, describeRate, invocation } from '../../output/format.ts';
@@ -189,10 +190,21 @@ async function crashPoints(
       },
     );
     watch.pause();
+    let isUnwritten = false;
     if (results !== null && isCompleted(search)) {
       const state = toCrashState(search);
-      writeResult(results, crashPointsKind, { peer: scenario.peer, request, state });
+      isUnwritten = !writeResult(
+        results,
+        crashPointsKind,
+        { peer: scenario.peer, request, state },
+        (error) => printUnwritten(terminal, 'result', error),
+      );
     }
-    return concludeCrashSearch(terminal, search, { source, peer: scenario.peer, missing: null });
+    return concludeCrashSearch(terminal, search, {
+      source,
+      peer: scenario.peer,
+      missing: null,
+      isUnwritten,
+    });
   });
 }

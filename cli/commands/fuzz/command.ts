@@ -11,6 +11,7 @@ import {
   type CampaignRequest,
 } from '../../../campaign/kinds/fuzz/definition.ts';
 import {
+  discardJournal,
   findJournal,
   openJournal,
   openResult,
@@ -50,6 +51,7 @@ import {
   shardOption,
   withShardHelp,
   failureLimit,
+  printRestart,
   resultsDirectory,
   type ShardFlags,
 } from '../../options/shard.ts';
@@ -176,7 +178,7 @@ export function addFuzzCommand(
         if (isLegacyCampaign(path)) return finish(reportStored(terminal, [path], flags));
       }
       const population = resolvePopulation(command, flags);
-      finish(await fuzz(terminal, toFuzzOptions({ ...flags, ...population }, isGiven)));
+      finish(await fuzz(terminal, toFuzzOptions(terminal, { ...flags, ...population }, isGiven)));
     });
 }
 
@@ -210,7 +212,11 @@ interface FuzzFlags extends RuleFlags, ShardFlags {
  * Turns flags into options. `isGiven` returns whether a flag was on the command line. Throws
  * RaftSimError if the campaign cannot be resumed.
  */
-function toFuzzOptions(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boolean): FuzzOptions {
+function toFuzzOptions(
+  terminal: Terminal,
+  flags: FuzzFlags,
+  isGiven: (name: keyof FuzzFlags) => boolean,
+): FuzzOptions {
   const { jobs, regressions } = flags;
   const report = toPages(flags);
   const { reporter: reporters } = flags;
@@ -228,7 +234,7 @@ function toFuzzOptions(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boo
     const isHistory = history !== undefined && shard === undefined && flags.results === undefined;
     const kept = isHistory ? { results: history } : flags;
     const results = resultsDirectory(kept, isGiven('failures') ? flags.failures : undefined);
-    const { request, since } = requestSince(flags, isGiven, scenario, results);
+    const { request, since } = requestSince(terminal, flags, isGiven, scenario, results);
     if (results === null) {
       return {
         ...asked,
@@ -242,7 +248,11 @@ function toFuzzOptions(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boo
     }
     // Seeds after those of a history are new, so there is no result to resume.
     const isNew = since?.isKeptThere === true;
-    const resumed = isNew ? null : openResult(results, fuzzKind, scenario, request);
+    const resumed = isNew
+      ? null
+      : openResult(results, fuzzKind, scenario, request, (name, reason) =>
+          printRestart(terminal, name, reason),
+        );
     return { ...asked, scenario, request, failures: results, isResult: true, resumed, since };
   }
   if (flags.since !== undefined) {
@@ -257,17 +267,22 @@ function toFuzzOptions(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boo
   checkContradictions(flags, isGiven, resumed, path);
   const { scenario, directory, isResult } = resumed;
   const request = resumedRequest(flags, resumed);
-  return { ...asked, scenario, request, failures: directory, isResult, resumed, since: null };
+  const options = { ...asked, scenario, request, failures: directory, isResult, since: null };
+  if (resumed.restart === null) return { ...options, resumed };
+  discardJournal(path);
+  printRestart(terminal, resumed.journalName, resumed.restart);
+  return { ...options, resumed: null };
 }
 
 /** Builds the request. With `--since`, it starts after the last seed of the history. */
 function requestSince(
+  terminal: Terminal,
   flags: FuzzFlags,
   isGiven: (name: keyof FuzzFlags) => boolean,
   scenario: Scenario,
   results: string | null,
 ): { readonly request: CampaignRequest; readonly since: Since | null } {
-  const request = buildRequest(flags, isGiven);
+  const request = buildRequest(terminal, flags, isGiven);
   if (flags.since === undefined) return { request, since: null };
   const since = continueSince(flags.since, { scenario, spec: request.spec, results });
   const { firstSeed } = since;
@@ -275,6 +290,7 @@ function requestSince(
 }
 
 function buildRequest(
+  terminal: Terminal,
   flags: FuzzFlags,
   isGiven: (name: keyof FuzzFlags) => boolean,
 ): CampaignRequest {
@@ -287,7 +303,12 @@ function buildRequest(
       peersMax: peers.max,
       ...toSeedSet(seeds ?? ALL_SEEDS),
       rules: toRuleChoice(flags),
-      known: flags.known === undefined ? undefined : readKnownFailures(flags.known, scenario.peer),
+      known:
+        flags.known === undefined
+          ? undefined
+          : readKnownFailures(flags.known, scenario.peer, (message) =>
+              terminal.err(`raft-sim: ${message}`),
+            ),
       shard,
     },
     timeMs: time ?? (seeds?.last === undefined ? DEFAULT_TIME_MS : null),

@@ -107,7 +107,8 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
           { ...watch, onFailure },
         );
         watch.pause();
-        return { outcome, journal: journal.conclude(outcome.endedBy) };
+        const kept = journal.conclude(outcome.endedBy);
+        return { outcome, journal: kept, isUnwritten: journal.isUnwritten };
       },
     };
     return conductFuzz(campaign, reporters, watch);

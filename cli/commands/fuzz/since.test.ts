@@ -99,6 +99,11 @@ describe('a history', () => {
     expect(journals()).toHaveLength(3);
   });
 
+  test('of another scenario is named', async () => {
+    const { err } = await night('--scenario', 'canary@macros');
+    expect(err).toContain('to continue its results, give --scenario canary@uniform');
+  });
+
   test('skips an invalid file and names it', async () => {
     const bad = join(results, 'campaign-bad.journal');
     writeFileSync(bad, readFileSync(journals()[0]!, 'utf8').slice(0, 1_000));

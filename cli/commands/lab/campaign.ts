@@ -19,6 +19,7 @@ import { printable } from '../../../lib/errors.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { nameUnderTest, subjectUnderTest } from '../../../project/config/under-test.ts';
 import {
+  printUnwritten,
   determinismRows,
   ENDINGS,
   missingRow,
@@ -74,13 +75,16 @@ export async function runSeedRange(
       },
     );
     watch.pause();
+    let isUnwritten = false;
     if (results !== null && isCompleted(outcome)) {
       const request = { ...spec, maxFailures };
       const state = toLabState(outcome);
-      writeResult(results, labKind, { peer: subject, request, state });
+      isUnwritten = !writeResult(results, labKind, { peer: subject, request, state }, (error) =>
+        printUnwritten(terminal, 'result', error),
+      );
     }
     const end = { work: plural(jobs, 'worker'), missing: null, interrupt: watch.interrupt };
-    return concludeLab(outcome, reporters, end);
+    return concludeLab(outcome, reporters, { ...end, isUnwritten });
   });
 }
 

@@ -35,9 +35,9 @@ test('the report matches that of a single machine', async () => {
   expect([merged.code, alone.code]).toEqual([1, 1]);
 });
 
-test('rerunning a finished shard reports its result', async () => {
+test('rerunning a finished shard runs its seeds again', async () => {
   const { code, out, err } = await part(2);
-  expect(err).toContain('resuming campaign-');
+  expect(err).toContain('again from its first seed');
   expect(out).toContain('seeds 11..20 (shard 2 of 3): 10 runs');
   expect(code).toBe(1);
 });

@@ -19,13 +19,17 @@ import {
   resolveCrashRun,
   crashPointsKind,
 } from '../../../campaign/kinds/crash-points/definition.ts';
-import { coverageKind, fuzzKind } from '../../../campaign/kinds/fuzz/definition.ts';
+import {
+  coverageKind,
+  fuzzKind,
+  type CampaignRequest,
+} from '../../../campaign/kinds/fuzz/definition.ts';
 import { isLegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
 import { labKind } from '../../../campaign/kinds/lab/definition.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
-import { withCheckChoice } from '../../../scenarios/recipes/scenario.ts';
+import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { fillHelp } from '../../output/help.ts';
 import { outputDirectory, outputFile } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
@@ -58,7 +62,7 @@ report, the hash, the exit code and the first seed of each failure are those of 
 times and speeds differ. merge also replays the regressions and applies --strict to the whole.
 
 If a shard is missing or was killed, the report names it, and the exit code is 6 unless something failed. Run that shard's
-command again; 'fuzz' and 'coverage' resume where they stopped.
+command again; 'fuzz' and 'coverage' resume where they stopped, if the code is known to be unchanged.
 
 If the results belong to several campaigns, merge lists them. Choose one with --campaign.
 
@@ -232,9 +236,25 @@ function listCampaigns(
 }
 
 /** Reads and sums the results, with a progress bar. Throws as `mergeResults` does. */
-function readResults<Q, S>({ files, watch }: MergeRequest, kind: CampaignKind<Q, S>): Merged<Q, S> {
+function readResults<Q, S>(
+  { terminal, files, watch }: MergeRequest,
+  kind: CampaignKind<Q, S>,
+): Merged<Q, S> {
   const all = files.length;
-  return mergeResults(kind, files, (done) => watch.onProgress({ done, all, unit: 'results' }));
+  const merged = mergeResults(kind, files, (done) =>
+    watch.onProgress({ done, all, unit: 'results' }),
+  );
+  watch.pause();
+  for (const caveat of merged.caveats) terminal.err(`raft-sim: ${printable(caveat, 500)}`);
+  return merged;
+}
+
+/** The scenario with the checks that all shards had. */
+function scenarioOf({
+  request: { spec },
+  checksVersion,
+}: Merged<CampaignRequest, unknown>): Scenario {
+  return withCheckChoice(registeredScenario(spec.scenario), { ...spec.rules, checksVersion });
 }
 
 /** Builds the outcome with a progress bar, which it clears for `onFailure` and at the end. */
@@ -260,7 +280,7 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
   if (isLegacyCampaign(files[0]!)) return reportStored(terminal, files, flags);
   const merged = readResults(request, fuzzKind);
   const { spec, maxFailures, strict } = merged.request;
-  const scenario = withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {});
+  const scenario = scenarioOf(merged);
   const corpus = loadCorpus(scenario, flags.regressions, spec.rules);
   requireCorpus(corpus, merged.basis['corpus'] ?? '', flags.regressions);
   const campaign: FuzzCampaign = {
@@ -290,9 +310,9 @@ async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
   const { terminal, flags } = request;
   checkFiles(flags);
   const merged = readResults(request, coverageKind);
-  const { spec, strict } = merged.request;
+  const { strict } = merged.request;
   return reportCoverage(terminal, await restore(request, coverageKind, merged), {
-    scenario: withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {}),
+    scenario: scenarioOf(merged),
     strict: strict || flags.strict === true,
     missing: describeMissingShards(merged),
     html: flags.html,

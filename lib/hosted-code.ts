@@ -1,0 +1,16 @@
+/** The code that hosts have loaded in this thread. Stored results depend on it. */
+
+/** Code that reads nothing but its inputs. */
+interface IsolatedCode {
+  /** Lists its sources. It may be slow. */
+  readonly files: () => readonly string[];
+}
+
+/** A program, which may read any file and any variable. */
+export interface HostedProgram {
+  readonly command: readonly string[];
+  readonly directory: string;
+}
+
+/** By the path or the command of the code. */
+export const hostedCode = new Map<string, IsolatedCode | HostedProgram>();
