@@ -22,6 +22,7 @@ import {
 } from '../../record/cause/steps.ts';
 import { stepEvents } from '../../record/counterexample/settle.ts';
 import { Recording } from '../../record/recording.ts';
+import { serverIds } from '../../sim/schedule/bootstrap.ts';
 import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { renameOne } from './rename.ts';
@@ -99,7 +100,7 @@ export function outlineOf<S, M extends PeerMessage>(
       placed.push({ event, node, goal: { do: 'decide', decision } });
     }
   });
-  for (let node = 1; inRounds && heal >= 0 && node <= size; node++) {
+  for (const node of inRounds && heal >= 0 ? serverIds(size) : []) {
     const event = events.findLastIndex((each) => each.name === 'snapshot' && each.node === node);
     if (event > heal) placed.push({ event, node, goal: { do: 'compact', other: node } });
   }

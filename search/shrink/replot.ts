@@ -153,7 +153,6 @@ function withOptions(config: SimulationConfig, options: OptionValues): Simulatio
 
 /** Keeps a few goals, in their order. A failure rarely needs more, however long its run is. */
 function sample(draw: Sequence, { goals, config }: Plot, plainOptions: OptionValues): Plot {
-  const kindOf = (goal: Goal): string => (goal.do === 'decide' ? goal.decision.do : goal.do);
   const counts = new Map<string, number>();
   for (const goal of goals) counts.set(kindOf(goal), (counts.get(kindOf(goal)) ?? 0) + 1);
   // Every kind gets about the same share, so that a rare one is not crowded out.
@@ -171,6 +170,10 @@ function sample(draw: Sequence, { goals, config }: Plot, plainOptions: OptionVal
     return withFewerServers(draw, plot, SMALL_CLUSTER);
   }
   return draw.chance(300_000) ? mutant(draw, plot, plainOptions) : plot;
+}
+
+function kindOf(goal: Goal): string {
+  return goal.do === 'decide' ? goal.decision.do : goal.do;
 }
 
 /** Applies one to three random changes. */

@@ -71,10 +71,10 @@ export function* shrinkSteps<S, M extends PeerMessage>(
 ): Generator<ShrinkProgress, ShrinkResult | null> {
   const written = toDecisions(peer, schedule);
   if (written.violation === null) return null;
-  const trials = new Trials(peer as Peer, written.violation);
+  const trials = new Trials(peer, written.violation);
   const first = trials.first(written.schedule);
   if (first === null) throw timingError();
-  const search = new Search(peer as Peer, trials, first, written.events, effort);
+  const search = new Search(peer, trials, first, written.events, effort);
   yield* (effort.isAdaptive === true ? searchAdaptively : searchInRounds)(search, schedule.seed);
   const { best, isMinimal } = search;
   return { first, eventsGiven: written.events, best, runs: trials.runs, isMinimal };

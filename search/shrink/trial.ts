@@ -97,7 +97,7 @@ export class Trials<S, M extends PeerMessage> {
 
   private identityOf(failing: Failing): string {
     this.events += failing.events;
-    return identityOf(this.peer as Peer, failing.schedule, failing);
+    return identityOf(this.peer, failing.schedule, failing);
   }
 
   /** Whether the peer may be run with the candidate's number of servers. */
