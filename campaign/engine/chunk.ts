@@ -22,6 +22,8 @@ const RUNS_PER_CHUNK = Number(CHUNK_SIZE);
 /** Runs that one worker executes in sequence. */
 export interface Chunk<I extends RunId> {
   readonly runs: readonly I[];
+  /** Set after a repeat of one of the runs has hung. */
+  readonly skipsRepeats?: boolean;
 }
 
 /** The chunk with this index, out of `count` runs in total; undefined after the last. */
@@ -178,7 +180,7 @@ class Series<S extends FirstSeed, I extends RunId, F extends RunId, T> {
   }
 
   /** Executes a chunk. `offset` is the position of its first run in the worker's task. */
-  async run(spec: S, { runs }: Chunk<I>, offset: number): Promise<void> {
+  async run(spec: S, { runs, skipsRepeats = false }: Chunk<I>, offset: number): Promise<void> {
     const { kind, runner, hashes } = this;
     for (const [place, id] of runs.entries()) {
       beginRun(offset + place);
@@ -191,7 +193,7 @@ class Series<S extends FirstSeed, I extends RunId, F extends RunId, T> {
       if (limit === null) this.failures.push(run);
       else this.limits.push({ ...id, message: limit });
     }
-    const chosen = runs.filter(({ seed }) => isRepeated(spec, seed)).toReversed();
+    const chosen = runs.filter(({ seed }) => !skipsRepeats && isRepeated(spec, seed)).toReversed();
     for (const run of await repeatRuns(runner, runs, chosen, false, offset)) {
       const { hash, breaksContract } = kind.inspect(run);
       const at = this.runs.findLastIndex((id) => isSameRun(id, run));
@@ -217,7 +219,7 @@ async function repeatRuns<I, F, T>(
 ): Promise<F[]> {
   const done: F[] = [];
   for (const id of chosen) {
-    beginRun(offset + all.indexOf(id));
+    beginRun(offset + all.indexOf(id), !strict);
     done.push(await runner.repeat(id, strict));
   }
   return done;
@@ -257,7 +259,10 @@ function chunkRecovery<I extends RunId, F extends RunId, T>({
 }: Pick<ChunkedKind<FirstSeed, I, F, T>, 'lose'>): LostRunRecovery<Chunk<I>, ChunkResult<F, T>> {
   return {
     idAt: ({ runs }, place) => runs[place]!,
-    omit: ({ runs }, place) => ({ runs: runs.toSpliced(place, 1) }),
+    omit: (chunk, place, isRepeat) =>
+      isRepeat
+        ? { ...chunk, skipsRepeats: true }
+        : { ...chunk, runs: chunk.runs.toSpliced(place, 1) },
     merge({ runs }, result, lost, isMissing) {
       const hashes = [...result.hashes];
       const limits = [...result.limits];

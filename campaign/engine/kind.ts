@@ -40,8 +40,8 @@ export interface Batches<S, J, R> {
 export interface LostRunRecovery<J, R> {
   /** Identifies the run at index `place` of the job. */
   idAt(job: J, place: number): RunId;
-  /** The job without that run. */
-  omit(job: J, place: number): J;
+  /** The job without that run or, if only a repeat of it was lost, without repeats. */
+  omit(job: J, place: number, isRepeat: boolean): J;
   /**
    * Adds lost runs to a result. `isMissing` means that they were omitted from it; otherwise only
    * their frozen repeats were lost.

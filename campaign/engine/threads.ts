@@ -92,7 +92,8 @@ async function perform<T, R>(
   } catch (error) {
     if (abandoned.aborted) throw new Abandoned(source);
     if (isOutOfMemory(error)) loss ??= { stuckMs: null, location: null };
-    if (loss !== null) throw new WorkerLost(source, readStatus(status).run, loss);
+    const { run, isRepeat } = readStatus(status);
+    if (loss !== null) throw new WorkerLost(source, run, { ...loss, isRepeat });
     throw strayError(error, source) ?? error;
   } finally {
     abandoned.removeEventListener('abort', terminate);

@@ -17,7 +17,7 @@ const kind: JobKind<null, number[], Result> = {
   batches: { runsPerJob: 2, run: (_, jobs) => Promise.resolve([{ done: jobs.flat() }]) },
   recovery: {
     idAt: (job, place) => ({ seed: BigInt(job[place]!) }),
-    omit: (job, place) => job.toSpliced(place, 1),
+    omit: (job, place, isRepeat) => (isRepeat ? job : job.toSpliced(place, 1)),
     merge: (_, result, lost) => ({ ...result, lost: lost.map(({ seed }) => seed) }),
   },
 };
@@ -51,6 +51,14 @@ test('a run that hangs in a batch is omitted, and is not waited for twice', asyn
   });
   expect(results).toEqual([{ done: [1, 2] }, { done: [3], lost: [4n] }, { done: [5, 6] }]);
   expect(hangs).toBe(1);
+});
+
+test('a run is kept if only its repeat hangs', async () => {
+  const results = await runBatch((seeds) => {
+    if (seeds.length > 2)
+      throw new WorkerLost('x', 3, { stuckMs: 1, location: null, isRepeat: true });
+  });
+  expect(results).toEqual([{ done: [1, 2] }, { done: [3, 4], lost: [4n] }, { done: [5, 6] }]);
 });
 
 test('an error in a batch belongs to the job that causes it', async () => {

@@ -50,7 +50,8 @@ export function startThreads<S, J, R extends object>(
       complete<J, R>(runners, kind, taskOf('job'), job, loss),
       isDue(job) ? complete<J, object>(freezer!, kind, taskOf('frozen'), job) : null,
     ]);
-    const result = withLost(kind, job, first.result, first.lost, true);
+    const whole = withLost(kind, job, first.result, first.lost, true);
+    const result = withLost(kind, job, whole, first.lostRepeats, false);
     if (again === null) return result;
     const merged = frozen!.merge(job, result, again.result);
     const others = again.lost.filter((each) => !first.lost.some((lost) => isSameRun(lost, each)));
@@ -103,6 +104,8 @@ type LostRun = Pick<WorkerLost, 'run' | 'loss'>;
 interface Completed<T> {
   readonly result: T;
   readonly lost: readonly LimitNote[];
+  /** Runs that are in the result, but were lost when they were repeated. */
+  readonly lostRepeats: readonly LimitNote[];
 }
 
 /** Runs a job. Whenever the worker is lost, retries without the run that was in progress. */
@@ -115,15 +118,24 @@ async function complete<J, T>(
 ): Promise<Completed<T>> {
   const { recovery } = kind;
   const lost: LimitNote[] = [];
+  const lostRepeats: LimitNote[] = [];
   let left = job;
   const omit = ({ run, loss }: LostRun): void => {
-    lost.push({ ...recovery!.idAt(left, run), message: describeLoss(loss), isLost: true });
-    left = recovery!.omit(left, run);
+    // The first run may have found a violation, which must not be omitted with it.
+    const isRepeat = loss.isRepeat === true;
+    const note = {
+      ...recovery!.idAt(left, run),
+      message: describeLoss(loss),
+      isLost: true,
+    } as const;
+    (isRepeat ? lostRepeats : lost).push(note);
+    left = recovery!.omit(left, run, isRepeat);
   };
   if (earlier !== undefined && recovery !== undefined) omit(earlier);
   for (;;) {
     try {
-      return { result: await threads.perform<T>({ ...task, job: left }, kind.sourceOf(job)), lost };
+      const result = await threads.perform<T>({ ...task, job: left }, kind.sourceOf(job));
+      return { result, lost, lostRepeats };
     } catch (error) {
       if (!(error instanceof WorkerLost) || error.run < 0 || recovery === undefined) throw error;
       omit(error);

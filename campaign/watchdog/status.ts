@@ -16,12 +16,15 @@ export type WorkerStatus = Int32Array;
 const THREAD = 0;
 const RUN = 1;
 const STEPS = 2;
+const IS_REPEAT = 3;
 
 export interface StatusSnapshot {
   /** 0 until a worker starts the task. */
   readonly threadId: number;
   /** The index of the current run in its job; -1 before the first. */
   readonly run: number;
+  /** Whether it repeats a run that has ended. */
+  readonly isRepeat: boolean;
   /** Changes as long as the run makes progress. */
   readonly steps: number;
 }
@@ -33,7 +36,7 @@ export function sharedCounters(length: number): Int32Array {
 
 /** In the main thread: the status of a task that no worker has started. */
 export function createStatus(): WorkerStatus {
-  const status = sharedCounters(3);
+  const status = sharedCounters(4);
   status[RUN] = -1;
   return status;
 }
@@ -41,7 +44,12 @@ export function createStatus(): WorkerStatus {
 /** In the main thread. */
 export function readStatus(status: WorkerStatus): StatusSnapshot {
   const load = (index: number): number => Atomics.load(status, index);
-  return { threadId: load(THREAD), run: load(RUN), steps: load(STEPS) };
+  return {
+    threadId: load(THREAD),
+    run: load(RUN),
+    isRepeat: load(IS_REPEAT) === 1,
+    steps: load(STEPS),
+  };
 }
 
 let current: WorkerStatus | null = null;
@@ -55,8 +63,10 @@ export function attachStatus(status: WorkerStatus): void {
 }
 
 /** In a worker, before each run. `index` is the position of the run in its job. */
-export function beginRun(index: number): void {
-  if (current !== null) current[RUN] = index;
+export function beginRun(index: number, isRepeat = false): void {
+  if (current === null) return;
+  current[RUN] = index;
+  current[IS_REPEAT] = Number(isRepeat);
 }
 
 /**

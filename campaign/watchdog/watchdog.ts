@@ -65,6 +65,8 @@ export function setAbandoned(isAbandoned: boolean): void {
 export interface Loss {
   /** How long it was stuck in one step; null if it ran out of memory. */
   readonly stuckMs: number | null;
+  /** Set if the run had ended once, and was being repeated. */
+  readonly isRepeat?: boolean;
   /** Set if the run kept taking steps, and exceeded its {@link RunBounds}. */
   readonly isEndless?: boolean;
   /** Null if the thread did not answer. */
