@@ -35,7 +35,10 @@ export interface FuzzOptions extends ScenarioOptions {
     | undefined;
   /** Stops after this many distinct failures. Default: 1. */
   readonly maxFailures?: number | undefined;
-  /** Whether to shrink failures, or the most runs to spend on each. Default: 400 runs. */
+  /**
+   * Whether to shrink failures, or the most runs to spend on each. Default: up to 10,000 runs, and
+   * fewer for a mutable peer.
+   */
   readonly shrink?: boolean | number | undefined;
 }
 
