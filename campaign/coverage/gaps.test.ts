@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { exitCodeFor } from '../../cli/output/exit-codes.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { withCheckChoice, type Scenario } from '../../scenarios/recipes/scenario.ts';
 import { catalogueOf } from '../../sim/coverage/catalogue.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
@@ -160,4 +160,11 @@ describe('a journal', () => {
     const error = errorOf(() => openJournal(path));
     expect([error.code, exitCodeFor(error)]).toEqual(['E_SCHEMA', 3]);
   });
+});
+
+test('a check that was asked for and cannot run is a gap', () => {
+  const asking = withCheckChoice(chaos, { with: ['Backtracking'] });
+  expect(findGaps(asking, new RunningTotals().totals()).invariants).toContain(
+    'Backtracking (the peer must be the built-in Raft of scenario audit)',
+  );
 });

@@ -30,7 +30,7 @@ export interface Gaps {
   readonly cells: readonly string[];
   /** Cells that were reached although they are declared impossible, by name. */
   readonly contradicted: readonly string[];
-  /** By name. */
+  /** By name. One that was asked for, as with `--with`, is followed by the reason. */
   readonly invariants: readonly string[];
   /** Features of the scenario that cannot be exercised on this peer. */
   readonly features: readonly ScenarioFeature[];
@@ -101,6 +101,7 @@ export function findGaps(
     (rule) =>
       (thorough || rule.kind === 'end-to-end') && (isMeasured || !checksOnlySnapshots(rule)),
   );
+  const { with: asked = [] } = scenario.draw({ high: 0, low: 1 }, 3).config;
   return {
     faults: scenario.faults.filter((name) => tally.faults[name].applied === 0),
     situations:
@@ -118,12 +119,12 @@ export function findGaps(
             .filter((name) => (tally.cells[name] ?? 0) === 0 && isExpected(name, runs))
         : [],
     contradicted: planted ? [] : countCells(catalogue, tally.cells).contradicted,
-    invariants: checksOf(scenario, totals)
-      .filter(
-        ({ name, status }) =>
-          status === 'never triggered' && expected.some((each) => each.name === name),
-      )
-      .map(({ name }) => name),
+    invariants: checksOf(scenario, totals).flatMap(({ name, status, reason }) => {
+      if (status !== 'evaluated' && asked.includes(name)) return `${name} (${reason})`;
+      return status === 'never triggered' && expected.some((each) => each.name === name)
+        ? name
+        : [];
+    }),
     features: missingFeatures(scenario, totals),
     undecided,
     plantedBugMissed: planted && totals.violations === 0,

@@ -8,22 +8,26 @@ import { formatSeed, parseSeed, type Seed } from '../../sim/random/choose.ts';
 import { describeValue, didYouMean, jsonText, RaftSimError } from '../../lib/errors.ts';
 import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { ALL_LAB_TESTS, testOfAnyEdition } from '../../lab/suite/index.ts';
+import { commitOwnTerm } from '../../sim/check/invariants/commit.ts';
+import { allRules, CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
 import { checkOutcome } from '../../sim/schedule/file/checks.ts';
 import { MAX_STRING, parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { checkFormat, schemaError } from '../../sim/schedule/file/errors.ts';
-import { text } from '../../sim/schedule/file/fields.ts';
+import { int, text } from '../../sim/schedule/file/fields.ts';
 import { list } from '../../sim/schedule/file/list.ts';
 import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { scheduleFileSchema } from '../../sim/schedule/file/schema.ts';
 
 export const LAB_RUN_FORMAT = 'raft-sim/lab-run';
-export const LAB_RUN_VERSION = 2;
+export const LAB_RUN_VERSION = 3;
 
 export interface LabRunFile extends Pick<ScheduleFile, 'engine' | 'peer'> {
   readonly test: LabTest;
   readonly seed: Seed;
   /** The names of the disabled checks. Version 1 has none. */
   readonly without?: readonly string[] | undefined;
+  /** See `RuleChoice.checksVersion`. Default: the current one. Versions 1 and 2 have 1. */
+  readonly checksVersion?: number | undefined;
   /** Has no checkpoints. If only the test's own assertion failed, `property` is the test's name. */
   readonly expect: Expectation;
 }
@@ -38,6 +42,7 @@ const schema = z.strictObject({
   test: text(100),
   seed: shape.seed,
   without: list(text(MAX_STRING)).optional(),
+  checksVersion: int(1, 1_000_000).default(1),
   expect: shape.expect.unwrap().omit({ checkpoints: true }),
 });
 
@@ -72,8 +77,21 @@ export function parseLabRunFile(input: string, source: string): LabRunFile {
     test,
     seed: parseSeed(data.seed)!,
     ...(data.without && { without: data.without }),
+    ...(data.checksVersion !== CHECKS_VERSION && { checksVersion: data.checksVersion }),
     expect: outcome,
   };
+}
+
+/** The checks to disable so that the run ends as it was recorded. */
+export function disabledIn(
+  { without = [], checksVersion = CHECKS_VERSION }: LabRunFile,
+  isPurePeer: boolean,
+): string[] {
+  // Lab-style servers had Commit Own Term before pure peers did.
+  const newer = allRules().filter(
+    (rule) => (rule.since ?? 1) > checksVersion && (isPurePeer || rule !== commitOwnTerm),
+  );
+  return [...new Set([...without, ...newer.map(({ name }) => name)])];
 }
 
 /** The text of the file, fields in a fixed order. */
@@ -87,6 +105,7 @@ export function printLabRunFile(file: LabRunFile): string {
     test: file.test.name,
     seed: formatSeed(file.seed),
     without: file.without?.length === 0 ? undefined : file.without,
+    checksVersion: file.checksVersion ?? CHECKS_VERSION,
     expect: outcome,
   };
   return `${jsonText(fields, 2)}\n`;

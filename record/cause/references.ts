@@ -101,6 +101,15 @@ export function resolveReference(
       );
       return sending(message, `sent ${type} of term ${term} to n${to}`);
     }
+    case 'last-receive': {
+      const { from, term } = reference;
+      const arrivals = recording.messages
+        .filter((each) => each.from === from && each.to === server && each.term === term)
+        .flatMap((each) => each.arrivals);
+      const event = past.findLast((each) => arrivals.includes(each));
+      const text = `received a message of term ${term} from n${from}`;
+      return event === undefined ? [] : [makeSide(event, reference.server, text)];
+    }
     case 'acknowledgements':
       return acknowledgements(sent, reference)
         .flatMap((each) =>

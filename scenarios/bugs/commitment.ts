@@ -14,7 +14,8 @@ import {
 /**
  * This is figure 8 of the Raft paper. A majority holds the entry, yet a server without it can still
  * be elected, which violates Leader Completeness. It takes three successive leaders and a
- * well-timed crash, so it is the classic test of a fuzzer.
+ * well-timed crash, so it is the classic test of a fuzzer. Commit Own Term detects the commit
+ * itself, which needs only two leaders.
  */
 export const commitByCounting = createRaftPeer({ mayCommitByCounting: () => true });
 
@@ -125,13 +126,13 @@ export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
     source: 'logcabin/logcabin#44, bakwc/PySyncObj#169, canonical/raft commit 524f735',
     rule: "Only entries of the leader's own term are committed by counting replicas; older ones are committed indirectly, with one that follows them (Raft §5.4.2).",
     peer: commitByCounting,
-    breaks: 'Leader Completeness',
-    seeds: 30,
+    breaks: 'Commit Own Term',
+    seeds: 3,
     recipe: FIGURE_8,
     lab: {
       tests: ['TestFigure82C'],
       seeds: 2,
-      properties: ['Leader Completeness'],
+      properties: ['Commit Own Term'],
       peer: sendingWithHeartbeats(commitByCounting),
     },
   },

@@ -134,8 +134,8 @@ export const ELECTION_BUGS: readonly CatalogueEntry[] = [
     source: 'Raft §5.4.1',
     rule: 'Of two logs, the one whose last entry has the later term is more up-to-date; only if the terms are equal does the length count (Raft §5.4.1).',
     peer: lengthOnlyComparison,
-    breaks: 'Leader Completeness',
-    seeds: 45,
+    breaks: 'Election Restriction',
+    seeds: 30,
   },
   {
     name: 'vector-comparison',
@@ -155,7 +155,7 @@ export const ELECTION_BUGS: readonly CatalogueEntry[] = [
     lab: {
       tests: ['TestPersist22C', 'TestReliableChurn2C', 'TestUnreliableChurn2C'],
       seeds: 4,
-      properties: ['Leader Completeness'],
+      properties: ['Election Restriction'],
     },
   },
   {
@@ -164,8 +164,8 @@ export const ELECTION_BUGS: readonly CatalogueEntry[] = [
     source: 'hashicorp/raft commits 2f6d47a, 04965cc',
     rule: 'A candidate needs votes from a *majority*: more than half of the servers (Raft §5.2).',
     peer: halfAQuorum,
-    breaks: 'Election Safety',
-    seeds: 60,
+    breaks: 'Elected By Majority',
+    seeds: 5,
     peers: 4,
   },
   {
@@ -173,7 +173,7 @@ export const ELECTION_BUGS: readonly CatalogueEntry[] = [
     description: 'the quorum is n/2 rounded down (1 of 3)',
     source: 'hashicorp/raft commits 2f6d47a, 04965cc; tarantool/doc#1541',
     peer: halfQuorum,
-    lab: { tests: ['TestReElection2A'], seeds: 1, properties: ['Election Safety'] },
+    lab: { tests: ['TestReElection2A'], seeds: 1, properties: ['Elected By Majority'] },
   },
   {
     name: 'one-vote-too-many',

@@ -109,8 +109,8 @@ export const LEADERSHIP_BUGS: readonly CatalogueEntry[] = [
     source: 'canonical/raft commit 0ed4553',
     rule: 'A server that answers a pre-vote promises nothing; only votes elect a leader (dissertation §9.6).',
     peer: preVoteCounted,
-    breaks: 'Election Safety',
-    seeds: 30,
+    breaks: 'Elected By Majority',
+    seeds: 5,
     recipe: LAST_MOMENT_OPERATIONS,
   },
   {

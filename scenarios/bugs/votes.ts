@@ -77,8 +77,8 @@ export const VOTE_BUGS: readonly CatalogueEntry[] = [
     source: 'ktoso/akka-raft#45',
     rule: 'A candidate wins with votes from a majority of the *servers*: several copies of one vote are one vote (Raft §5.2; networks may duplicate messages, §5.1).',
     peer: votesCountedNotCollected,
-    breaks: 'Leader Completeness',
-    seeds: 10,
+    breaks: 'Elected By Majority',
+    seeds: 5,
     recipe: LATE_FIGURE_8,
   },
   {
@@ -87,8 +87,8 @@ export const VOTE_BUGS: readonly CatalogueEntry[] = [
     source: 'xnnyygn/xraft#33, ktoso/akka-raft#46',
     rule: 'A candidate needs a majority of votes in *the same term*; replies to older requests do not count (Raft §5.2).',
     peer: voteOfAnyTerm,
-    breaks: 'Leader Completeness',
-    seeds: 35,
+    breaks: 'Elected By Majority',
+    seeds: 10,
     recipe: LATE_FIGURE_8,
   },
   {

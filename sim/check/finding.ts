@@ -75,6 +75,13 @@ export type Reference =
       readonly type: string;
       readonly term: number;
     }
+  /** `server` last received a message of `term` from `from`. */
+  | {
+      readonly kind: 'last-receive';
+      readonly server: PeerId;
+      readonly from: PeerId;
+      readonly term: number;
+    }
   /** A client first saw the effect of `index`. */
   | { readonly kind: 'first-shown'; readonly index: number }
   /** A client first got the answer to `request` (such as `c3.9`), as described by `operation`. */

@@ -81,8 +81,10 @@ export function withOverlappingChanges(peer: AnyPeer): AnyPeer {
   };
 }
 
-function hasOwnCommit({ commitIndex, term, log }: PeerView): boolean {
-  return (log.entryAt(commitIndex)?.term ?? log.snapshotTerm) === term;
+/** Whether a leader has entries of its own term, and has committed none of them. */
+function mustWait({ role, commitIndex, term, log }: PeerView): boolean {
+  const committedTerm = log.entryAt(commitIndex)?.term ?? log.snapshotTerm;
+  return role === 'leader' && log.lastTerm === term && committedTerm !== term;
 }
 
 /** A new leader queues a membership change, and starts it in the step of its first commit. */
@@ -91,9 +93,6 @@ export function withQueuedChanges(peer: AnyPeer): AnyPeer {
     initial: { queued: null },
     onInput(turn, input) {
       const { own } = turn;
-      // Without an entry of its own term, the commit might never come.
-      const mustWait = (view: PeerView): boolean =>
-        view.role === 'leader' && view.log.lastTerm === view.term && !hasOwnCommit(view);
       if (input.type === 'reconfigure' && own.queued === null && mustWait(turn.view())) {
         own.queued = input;
         return;

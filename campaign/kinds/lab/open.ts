@@ -2,7 +2,12 @@
 import type { LabRun } from '../../../lab/run.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { compare, type Comparison } from '../../failures/replay.ts';
-import { isLabRun, parseLabRunFile, type LabRunFile } from '../../../project/files/lab-run-file.ts';
+import {
+  disabledIn,
+  isLabRun,
+  parseLabRunFile,
+  type LabRunFile,
+} from '../../../project/files/lab-run-file.ts';
 import { requireRecordedPeer } from '../../../project/files/recorded-peer.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
@@ -10,6 +15,8 @@ import { subjectUnderTest } from '../../../project/config/under-test.ts';
 export interface OpenedLabRun {
   readonly path: string;
   readonly file: LabRunFile;
+  /** The names of the checks that were disabled in the run. */
+  readonly disabled: readonly string[];
   readonly run: LabRun;
   readonly recording: Recording;
   readonly comparison: Comparison;
@@ -33,8 +40,9 @@ export async function openLabRun(path: string): Promise<OpenedLabRun> {
   const file = parseLabRunFile(readTextFile(path, 'a run of the lab'), path);
   const subject = subjectUnderTest();
   requireRecordedPeer(file.peer, subject.name, path);
-  const { run, recording } = await subject.without(file.without).record(file.test, file.seed);
+  const disabled = disabledIn(file, subject.peer !== null);
+  const { run, recording } = await subject.without(disabled).record(file.test, file.seed);
   const { result, schedule } = recording;
   const comparison = compare({ ...file, schedule }, { result, checkpoints: [] }, path);
-  return { path, file, run, recording, comparison };
+  return { path, file, disabled, run, recording, comparison };
 }

@@ -136,7 +136,7 @@ async function replayLabRun(
   const { file, run, recording } = labRun;
   const { test } = file;
   const seed = BigInt(formatSeed(file.seed));
-  const subject = subjectUnderTest().without(file.without);
+  const subject = subjectUnderTest().without(labRun.disabled);
   const again = await traceLab(subject, test, seed, sink ?? (() => {}));
   await requireSameRun(subject, { test: test.name, seed }, run, again);
   const { schedule, result } = recording;

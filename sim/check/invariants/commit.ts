@@ -155,6 +155,7 @@ export const commitDurability = invariant({
  *
  * - another server has committed the entry before;
  * - every voter holds it (Raft §5.4.2), which includes the case of a sole voter;
+ * - no other server has ever led, as with a fixed leader, so that no entry can replace it;
  * - a quorum holds a later entry of the leader's term, so that the commit index merely lags; or
  * - its view has no `progress`, and the entry was committed in an earlier term although no view
  *   showed that. An adapter that cannot read match indices may know only the applied index.
@@ -186,6 +187,7 @@ export const commitOwnTerm = invariant({
     const entry = heldEntry(node, index) ?? null;
     // Term 0 stands for an unknown term, or for an entry that the cluster starts with.
     if (role !== 'leader' || entry === null || entry.term >= term || entry.term === 0) return null;
+    if ([...world.ledger.leaders.values()].every((id) => id === node.id)) return null;
     const configurations = [...countingConfigurations(world, node, index)];
     if (node.view.configuration !== undefined) configurations.push(node.view.configuration);
     const holds = (id: PeerId): boolean => mayHold(world.nodes[id]!, index, entry.term);
@@ -230,9 +232,15 @@ function isReplicatedInItsTerm(
     if (term <= previousTerm) continue;
     previousTerm = term;
     const isOwn = term === leader.view.term;
-    const held = (id: PeerId): boolean =>
-      ((isOwn || nodes[id]!.view.term === term) && mayHold(nodes[id]!, index, term)) ||
-      ledger.termEnds.some((end) => end.server === id && end.term === term && end.index >= index);
+    const held = (id: PeerId): boolean => {
+      // A replica of which the leader does not know cannot be the reason for its commit.
+      const known = id === leader.id ? null : (leader.view.progress?.[id] ?? null);
+      if (known !== null) return known.matchIndex >= index;
+      return (
+        ((isOwn || nodes[id]!.view.term === term) && mayHold(nodes[id]!, index, term)) ||
+        ledger.termEnds.some((end) => end.server === id && end.term === term && end.index >= index)
+      );
+    };
     if (configurations.some((each) => isQuorum(each, held))) return true;
   }
   return false;

@@ -197,6 +197,10 @@ export const leaderHeeded = invariant({
       words: ({ server, leader, term, count }) =>
         `${peerName(server)} started an election after it had ignored ${count} messages in a row from ${peerName(leader)}, leader of term ${term}: it neither answered nor followed ${peerName(leader)}.`,
       refersTo: ({ leader, term }) => [{ kind: 'elected', server: leader, term }],
+      offence: ({ server, leader, term }) => ({
+        words: `${peerName(server)} ignored a message from ${peerName(leader)}, leader of term ${term}`,
+        at: { kind: 'last-receive', server, from: leader, term },
+      }),
     }),
   },
   compares: 'own',

@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { NONE, votersOnly, type LogEntry, type Peer } from '../../../contract/index.ts';
 import { raft } from '../../../raft/index.ts';
+import { conflictOf } from '../../../record/cause/conflict.ts';
+import { Recording } from '../../../record/recording.ts';
 import { drawAdaptive } from '../../../scenarios/adaptive.ts';
 import { commitByCounting } from '../../../scenarios/bugs/commitment.ts';
 import { rewritingInputs } from '../../../scenarios/bugs/planting.ts';
@@ -23,6 +25,7 @@ describe('Commit Own Term', () => {
     const cluster = new FakeCluster(size, [commitOwnTerm]);
     cluster.elect(1, 1, write(0, entry(1, 'old')));
     for (const id of holders) cluster.follow(id, got, 1, write(0, entry(1, 'old')));
+    if (size > 1) cluster.ledger.recordElected(2, size);
     for (const id of holders) cluster.follow(id, 3, 1);
     cluster.elect(1, 3, write(1, entry(3)));
     return cluster;
@@ -49,6 +52,15 @@ describe('Commit Own Term', () => {
     const cluster = reelected(3, [2]);
     cluster.follow(2, 3, 1, write(1, entry(3)));
     cluster.match(1, { 1: 2, 2: 2 });
+    cluster.commit(1, 1);
+    expect(cluster.broken).toBeNull();
+  });
+
+  test('holds for the only server that has ever led', () => {
+    const cluster = new FakeCluster(3, [commitOwnTerm]);
+    cluster.elect(1, 1, write(0, entry(1, 'old')));
+    cluster.elect(1, 2);
+    cluster.follow(2, 2, 1, write(0, entry(1, 'old')));
     cluster.commit(1, 1);
     expect(cluster.broken).toBeNull();
   });
@@ -119,8 +131,11 @@ describe('Leader Heeded', () => {
   });
 
   /** n2 loses an election to n1, gets `heartbeats` from it, and times out. */
-  function contest(peer: Peer, heartbeats: number): void {
-    const cluster = new Cluster(peer, { raft: { noopOnElection: false } });
+  function contest(
+    peer: Peer,
+    heartbeats: number,
+    cluster = new Cluster(peer, { raft: { noopOnElection: false } }),
+  ): void {
     cluster.timeout(1);
     cluster.timeout(2);
     cluster.settle();
@@ -134,8 +149,17 @@ describe('Leader Heeded', () => {
     expect(() => contest(stubborn, 3)).toThrow('ignored 3 messages in a row from n1');
   });
 
+  test('names the step that ignored the last of them', () => {
+    const cluster = new Cluster(stubborn, { raft: { noopOnElection: false } });
+    expect(() => contest(stubborn, 3, cluster)).toThrow();
+    const recording = new Recording(stubborn, cluster.schedule());
+    const { later } = conflictOf(recording)!;
+    expect(later.text).toBe('n2 ignored a message from n1, leader of term 1');
+    expect(recording.events[later.event]).toMatchObject({ name: 'deliver', node: 2 });
+  });
+
   test('holds for a server that reads its messages when a timer fires', () => {
-    const polling = layered<{ inbox: readonly never[] }>(raft as unknown as AnyPeer, {
+    const polling = layered<{ inbox: readonly never[] }>(raft, {
       initial: { inbox: [] },
       onInput(turn, input) {
         const { own, config, effects } = turn;

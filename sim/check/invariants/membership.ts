@@ -220,9 +220,11 @@ export const oneChangeAtATime = invariant({
 
 /** Whether two configurations have the same quorums. A joint one may name one group twice. */
 function hasSameVoters(a: Configuration, b: Configuration): boolean {
-  const second = ({ voters, outgoing }: Configuration): readonly PeerId[] =>
-    outgoing.length === 0 ? voters : outgoing;
-  return difference(a.voters, b.voters) === 0 && difference(second(a), second(b)) === 0;
+  return difference(a.voters, b.voters) === 0 && difference(oldVoters(a), oldVoters(b)) === 0;
+}
+
+function oldVoters({ voters, outgoing }: Configuration): readonly PeerId[] {
+  return outgoing.length === 0 ? voters : outgoing;
 }
 
 /** Returns the last index up to `last` that changes the voters, or 0 if a snapshot covers it. */

@@ -1,0 +1,18 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { disabledIn, parseLabRunFile, printLabRunFile } from './lab-run-file.ts';
+
+const path = 'test/compatibility/stored/0.3.0/lab-run.json';
+const old = parseLabRunFile(readFileSync(path, 'utf8'), path);
+
+test('an older lab run is repeated without the checks that are newer than it', () => {
+  const newer = ['Election Restriction', 'Elected By Majority', 'Leader Heeded'];
+  expect(disabledIn(old, true)).toEqual(['Vote Once', 'Commit Own Term', ...newer]);
+  expect(disabledIn(old, false)).toEqual(['Vote Once', ...newer]);
+  expect(parseLabRunFile(printLabRunFile(old), path)).toEqual(old);
+});
+
+test('a new lab run has every check that was not disabled by name', () => {
+  const file = parseLabRunFile(printLabRunFile({ ...old, checksVersion: undefined }), path);
+  expect(disabledIn(file, true)).toEqual(['Vote Once']);
+});
