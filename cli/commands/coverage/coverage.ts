@@ -1,18 +1,15 @@
 /** `raft-sim coverage`: runs a campaign and prints the cells and coverage points it reached. */
 import type { Command } from 'commander';
-import { workersFor } from '../../../campaign/engine/chunk.ts';
-import type { Progress } from '../../../campaign/engine/kind.ts';
 import {
   NO_CORPUS,
   coverageKind,
   MAX_FAILURES,
   type CampaignRequest,
 } from '../../../campaign/kinds/fuzz/definition.ts';
-import { FuzzJournal, openResult } from '../../../campaign/kinds/fuzz/journal.ts';
-import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
-import { runCount, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
+import { openResult } from '../../../campaign/kinds/fuzz/journal.ts';
+import type { FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { printResumed } from '../fuzz/fuzz.ts';
+import { withSeeds } from '../fuzz/fuzz.ts';
 import {
   boundedSeedsOption,
   jobsOption,
@@ -42,11 +39,9 @@ import {
   withShardHelp,
   type ShardFlags,
 } from '../../options/shard.ts';
-import { printUnwritten } from '../../output/campaign.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
-import { grouped, perSecond, invocation } from '../../output/format.ts';
+import { invocation } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { withProgress, type Display } from '../../output/watch.ts';
 import { checkFiles, reportCoverage, type CoverageFiles } from './report.ts';
 import { fillHelp } from '../../output/help.ts';
 
@@ -114,15 +109,14 @@ async function coverage(
   flags: CoverageFlags,
   results: string | null,
 ): Promise<ExitCode> {
-  const { scenario, html, json, strict, shard } = flags;
+  const { scenario } = flags;
   checkFiles(flags);
-  const spec = specOf(flags);
   const request: CampaignRequest = {
-    spec,
+    spec: specOf(flags),
     timeMs: null,
     // Coverage needs all runs, so violations do not stop the campaign.
     maxFailures: MAX_FAILURES,
-    strict: strict === true,
+    strict: flags.strict === true,
   };
   const resumed =
     results === null
@@ -130,44 +124,24 @@ async function coverage(
       : openResult(results, coverageKind, scenario, request, (name, reason) =>
           printRestart(terminal, name, reason),
         );
-  const all = Number(runCount(spec));
-  const before = resumed?.state.totals.runs ?? 0;
-  const display: Display<Progress> = {
-    share: ({ done }) => (before + done) / all,
-    describe: ({ done }, ms) => `${grouped(done)} seeds (${perSecond(done, ms)}/s)`,
+  const options = {
+    ...flags,
+    request,
+    resumed,
+    isResult: true,
+    failures: results ?? flags.failures,
   };
-  return withProgress(terminal, display, async (watch) => {
-    const directory = results ?? flags.failures;
-    if (resumed !== null) printResumed(terminal, resumed);
-    const journal =
-      results === null
-        ? undefined
-        : new FuzzJournal({
-            kind: coverageKind,
-            directory,
-            scenario,
-            request,
-            corpus: NO_CORPUS,
-            isResult: true,
-            resumed,
-            nowMs: watch.nowMs,
-            onError: (error) => printUnwritten(terminal, 'result', error),
-          });
-    const { timeMs, maxFailures } = request;
-    const jobs = workersFor(runCount(spec), flags.jobs);
-    const asked = { spec, scenario, jobs, timeMs, maxFailures, failuresDirectory: directory };
-    const outcome = await runFuzz({ ...asked, from: resumed?.state, journal }, watch);
-    watch.pause();
-    journal?.conclude(outcome.endedBy);
+  const kept = results === null ? null : { kind: coverageKind, corpus: NO_CORPUS };
+  return withSeeds(terminal, options, kept, async ({ seeds }, { interrupt }) => {
+    const { outcome, ...end } = await seeds(MAX_FAILURES, () => {});
     // For a sharded campaign, merge applies --strict to the whole.
-    const isJudged = strict === true && shard === undefined;
+    const strict = request.strict && flags.shard === undefined;
     return reportCoverage(terminal, outcome, {
-      scenario,
-      strict: isJudged,
+      ...flags,
+      ...end,
+      strict,
       missing: null,
-      isUnwritten: journal?.isUnwritten === true,
-      html,
-      json,
+      interrupt,
     });
   });
 }

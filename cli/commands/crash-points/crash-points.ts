@@ -202,7 +202,8 @@ async function crashPoints(
     }
     return concludeCrashSearch(terminal, search, {
       source,
-      peer: scenario.peer,
+      subject: scenario,
+      interrupt: watch.interrupt,
       missing: null,
       isUnwritten,
     });

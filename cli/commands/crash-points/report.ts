@@ -8,7 +8,7 @@ import { describeCrashPoint } from '../../../search/crash-points/find.ts';
 import type { Ending } from '../../../campaign/engine/campaign.ts';
 import { jobsOfShard, sizeOf } from '../../../campaign/engine/shard.ts';
 import { decide } from '../../../campaign/verdict.ts';
-import type { Peer } from '../../../contract/peer.ts';
+import type { Subject } from '../../../scenarios/resolve-subject.ts';
 import { checkResults } from '../../../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
@@ -65,7 +65,7 @@ export function printCrashDetails(terminal: Terminal, { report }: CrashFailure):
 
 export interface CrashSummaryOptions extends Omit<Circumstances, 'work'> {
   readonly source: string;
-  readonly peer: Peer;
+  readonly subject: Subject;
 }
 
 /** Prints the summary of a search or a merge. Returns the exit code. */
@@ -88,7 +88,7 @@ export function concludeCrashSearch(
   } = search;
   const { scenario, config, decisions = [] } = base.schedule;
   const { violation } = base;
-  const peer = completePeer(options.peer);
+  const peer = completePeer(options.subject.peer);
   const { unwatched } = rulesFor(config, peer);
   const checks = search.checks && checkResults(peer, search.checks, unwatched, config.without);
   const verdict = decide({
@@ -97,13 +97,14 @@ export function concludeCrashSearch(
     failed: failures.length + furtherFailures + (violation === null ? 0 : 1),
     limited,
     checks,
+    bypassesPeer: options.subject.bypassesPeer,
     isEmptyShard: chosen.length > 0 && sizeOf(jobsOfShard(BigInt(chosen.length), shard)) === 0n,
   });
   const size = `${plural(decisions.length, 'decision')}, ${plural(config.peers, 'server')}`;
   const speed = `${perSecond(tried, elapsedMs)} points/s, ${perSecond(events, elapsedMs)} events/s`;
   printRows(terminal, [
     ...titleRows(`Crash points of ${options.source}, scenario ${scenario}: ${size}`),
-    ...subjectRows(options.peer, runs > 0 ? (checks ?? []) : null),
+    ...subjectRows(options.subject.peer, runs > 0 ? (checks ?? []) : null),
     [
       'Original',
       violation &&

@@ -220,7 +220,13 @@ function toFuzzOptions(
   const { jobs, regressions } = flags;
   const report = toPages(flags);
   const { reporter: reporters } = flags;
+  const skipped: string[] = [];
+  const onSkipped = (message: string): void => {
+    skipped.push(message);
+    terminal.err(`raft-sim: ${message}`);
+  };
   const asked = {
+    skipped,
     jobs,
     report,
     regressions,
@@ -234,7 +240,7 @@ function toFuzzOptions(
     const isHistory = history !== undefined && shard === undefined && flags.results === undefined;
     const kept = isHistory ? { results: history } : flags;
     const results = resultsDirectory(kept, isGiven('failures') ? flags.failures : undefined);
-    const { request, since } = requestSince(terminal, flags, isGiven, scenario, results);
+    const { request, since } = requestSince(onSkipped, flags, isGiven, scenario, results);
     if (results === null) {
       return {
         ...asked,
@@ -276,13 +282,13 @@ function toFuzzOptions(
 
 /** Builds the request. With `--since`, it starts after the last seed of the history. */
 function requestSince(
-  terminal: Terminal,
+  onSkipped: (message: string) => void,
   flags: FuzzFlags,
   isGiven: (name: keyof FuzzFlags) => boolean,
   scenario: Scenario,
   results: string | null,
 ): { readonly request: CampaignRequest; readonly since: Since | null } {
-  const request = buildRequest(terminal, flags, isGiven);
+  const request = buildRequest(onSkipped, flags, isGiven);
   if (flags.since === undefined) return { request, since: null };
   const since = continueSince(flags.since, { scenario, spec: request.spec, results });
   const { firstSeed } = since;
@@ -290,7 +296,7 @@ function requestSince(
 }
 
 function buildRequest(
-  terminal: Terminal,
+  onSkipped: (message: string) => void,
   flags: FuzzFlags,
   isGiven: (name: keyof FuzzFlags) => boolean,
 ): CampaignRequest {
@@ -306,9 +312,7 @@ function buildRequest(
       known:
         flags.known === undefined
           ? undefined
-          : readKnownFailures(flags.known, scenario.peer, (message) =>
-              terminal.err(`raft-sim: ${message}`),
-            ),
+          : readKnownFailures(flags.known, scenario.peer, onSkipped),
       shard,
     },
     timeMs: time ?? (seeds?.last === undefined ? DEFAULT_TIME_MS : null),

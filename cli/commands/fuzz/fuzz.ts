@@ -11,7 +11,11 @@ import type { Progress } from '../../../campaign/engine/kind.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import { corpusDigest, type CampaignRequest } from '../../../campaign/kinds/fuzz/definition.ts';
-import { FuzzJournal, type ResumableCampaign } from '../../../campaign/kinds/fuzz/journal.ts';
+import {
+  FuzzJournal,
+  type JournalOptions,
+  type ResumableCampaign,
+} from '../../../campaign/kinds/fuzz/journal.ts';
 import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { runCount } from '../../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../../lib/errors.ts';
@@ -20,18 +24,27 @@ import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import { usageError } from '../../options/parse.ts';
 import { Reporters, type ReporterChoice } from '../../options/reporters.ts';
 import { printSince, type Since } from '../../options/since.ts';
+import { printUnwritten } from '../../output/campaign.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { formatDuration, grouped, plural, describeRate } from '../../output/format.ts';
 import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { withProgress, type Display } from '../../output/watch.ts';
+import { withProgress, type ProgressHost } from '../../output/watch.ts';
 import { conductFuzz, type FuzzCampaign } from './conclude.ts';
 
-export interface FuzzOptions {
+/** What `fuzz` and `coverage` need to run seeds. */
+export interface SeedsOptions {
   readonly scenario: Scenario;
   readonly request: CampaignRequest;
   readonly jobs: number;
   readonly failures: string;
+  /** Whether the journal is kept for `merge` when the campaign has finished. */
+  readonly isResult: boolean;
+  /** The campaign to resume, or null for a new one. */
+  readonly resumed: ResumableCampaign | null;
+}
+
+export interface FuzzOptions extends SeedsOptions {
   /** Null if no report pages are wanted. */
   readonly report: Pages | null;
   /** The directory of regressions. Undefined means the default directory, if it exists. */
@@ -42,12 +55,10 @@ export interface FuzzOptions {
   readonly verbose: boolean;
   /** Whether to print shrunk counterexamples. */
   readonly shrink: boolean;
-  /** Whether the journal is kept for `merge` when the campaign has finished. */
-  readonly isResult: boolean;
-  /** The campaign to resume, or null for a new one. */
-  readonly resumed: ResumableCampaign | null;
   /** The history whose seeds this campaign continues, if any. */
   readonly since: Since | null;
+  /** A sentence for each file of `--known` that is not used. */
+  readonly skipped?: readonly string[];
 }
 
 /**
@@ -55,81 +66,79 @@ export interface FuzzOptions {
  * if the corpus has changed since a resumed campaign started.
  */
 export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<ExitCode> {
-  const { scenario, request, resumed } = options;
-  const { spec, timeMs, maxFailures, strict } = request;
-  const from = resumed?.state;
+  const { scenario, request, resumed, since, skipped = [] } = options;
+  const { spec, maxFailures, strict } = request;
   const corpus = loadCorpus(scenario, options.regressions, spec.rules);
   if (resumed !== null) requireCorpus(corpus, resumed.corpus, options.regressions);
-  const jobs = workersFor(runCount(spec), options.jobs);
-  const display: Display<Progress> = {
-    share({ done }, elapsedMs) {
-      const runs = (from?.totals.runs ?? 0) + done;
-      const bySeeds = spec.lastSeed === MAX_SEED ? 0 : runs / Number(runCount(spec));
-      const spentMs = (from?.elapsedMs ?? 0) + elapsedMs;
-      return Math.max(bySeeds, timeMs === null ? 0 : spentMs / timeMs);
-    },
-    describe,
-  };
   const reporters = new Reporters(terminal, options.reporters);
-  return withProgress(terminal, display, async (watch) => {
-    const { failures: failuresDirectory } = options;
-    if (resumed !== null) printResumed(terminal, resumed);
-    else if (options.since !== null) printSince(terminal, options.since);
-    const journal = new FuzzJournal({
-      directory: failuresDirectory,
-      scenario,
-      request,
-      corpus: corpus.digest,
-      resumed,
-      isResult: options.isResult,
-      nowMs: watch.nowMs,
-      onError: (error) => printUnwritten(terminal, error),
-    });
-    // In a sharded campaign, `merge` replays the regressions and applies --strict.
-    const isWhole = spec.shard === undefined;
+  if (resumed === null && since !== null) printSince(terminal, since);
+  // In a sharded campaign, `merge` replays the regressions and applies --strict.
+  const isWhole = spec.shard === undefined;
+  return withSeeds(terminal, options, { corpus: corpus.digest }, (runner, watch) => {
     const campaign: FuzzCampaign = {
+      ...runner,
       scenario,
       spec,
       regressions: isWhole ? corpus.regressions : [],
+      skipped: [...skipped, ...corpus.skipped],
       maxFailures,
-      earlier: from?.found ?? [],
-      failuresDirectory,
-      work: plural(jobs, 'worker'),
+      earlier: resumed?.state.found ?? [],
+      failuresDirectory: options.failures,
       strict: strict && isWhole,
       verbose: options.verbose,
       shrink: options.shrink,
       pages: options.report,
       missing: null,
-      continuesHistory: options.since !== null,
-      async seeds(left, onFailure) {
-        const outcome = await runFuzz(
-          { spec, scenario, jobs, timeMs, maxFailures: left, failuresDirectory, from, journal },
-          { ...watch, onFailure },
-        );
-        watch.pause();
-        const kept = journal.conclude(outcome.endedBy);
-        return { outcome, journal: kept, isUnwritten: journal.isUnwritten };
-      },
+      continuesHistory: since !== null,
     };
     return conductFuzz(campaign, reporters, watch);
   });
 }
 
-export function printResumed(
+/** Opens a progress bar and, unless `kept` is null, a journal. `conduct` then runs the seeds. */
+export function withSeeds(
   terminal: Terminal,
-  { request, state, ...rest }: ResumableCampaign,
-): void {
+  options: SeedsOptions,
+  kept: Pick<JournalOptions, 'kind' | 'corpus'> | null,
+  conduct: (
+    runner: Pick<FuzzCampaign, 'seeds' | 'work'>,
+    watch: ProgressHost<Progress>,
+  ) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const { scenario, request, resumed, isResult, failures: directory } = options;
+  const { spec, timeMs } = request;
+  const from = resumed?.state;
+  const jobs = workersFor(runCount(spec), options.jobs);
+  const share = ({ done }: Progress, elapsedMs: number): number => {
+    const runs = (from?.totals.runs ?? 0) + done;
+    const bySeeds = spec.lastSeed === MAX_SEED ? 0 : runs / Number(runCount(spec));
+    return Math.max(bySeeds, timeMs === null ? 0 : ((from?.elapsedMs ?? 0) + elapsedMs) / timeMs);
+  };
+  const onError = (error: RaftSimError): void =>
+    printUnwritten(terminal, isResult ? 'result' : 'journal for --resume', error);
+  return withProgress(terminal, { share, describe }, (watch) => {
+    if (resumed !== null) printResumed(terminal, resumed);
+    const journal =
+      kept === null
+        ? undefined
+        : new FuzzJournal({ ...options, ...kept, directory, nowMs: watch.nowMs, onError });
+    const seeds: FuzzCampaign['seeds'] = async (maxFailures, onFailure) => {
+      const asked = { spec, scenario, jobs, timeMs, maxFailures, failuresDirectory: directory };
+      const outcome = await runFuzz({ ...asked, from, journal }, { ...watch, onFailure });
+      watch.pause();
+      const path = journal?.conclude(outcome.endedBy) ?? null;
+      return { outcome, journal: path, isUnwritten: journal?.isUnwritten === true };
+    };
+    return conduct({ seeds, work: plural(jobs, 'worker') }, watch);
+  });
+}
+
+function printResumed(terminal: Terminal, { request, state, ...rest }: ResumableCampaign): void {
   const { scenario, firstSeed } = request.spec;
   const seeds = formatSeeds(request.spec, { first: firstSeed, last: state.lastSeed! });
   const failures = plural(state.found.length, 'failure');
   terminal.err(
     `raft-sim: resuming ${printable(rest.journalName)}: scenario ${scenario}, seeds ${seeds} are done, with ${failures} found`,
-  );
-}
-
-function printUnwritten(terminal: Terminal, error: RaftSimError): void {
-  terminal.err(
-    `raft-sim: the journal was not written (${error.code}), so this campaign cannot be resumed if it is interrupted: ${error.message}`,
   );
 }
 
@@ -146,6 +155,8 @@ function describe(progress: Progress, elapsedMs: number): string {
 export interface Corpus {
   readonly regressions: readonly Regression[];
   readonly digest: string;
+  /** Says how many files belong to other peers, if any do. */
+  readonly skipped: readonly string[];
 }
 
 /**
@@ -159,7 +170,9 @@ export function loadCorpus(
 ): Corpus {
   const all = readRegressions(directory ?? CORPUS_DIRECTORY, directory === undefined);
   const regressions = regressionsFor(scenario, all).map((each) => watchedRegression(each, rules));
-  return { regressions, digest: corpusDigest(regressions) };
+  const others = scenario.planted ? 0 : all.length - regressions.length;
+  const skipped = others > 0 ? [`${plural(others, 'regression')} of other peers`] : [];
+  return { regressions, digest: corpusDigest(regressions), skipped };
 }
 
 /**

@@ -288,6 +288,7 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
     scenario,
     spec,
     regressions: corpus.regressions,
+    skipped: corpus.skipped,
     maxFailures,
     earlier: [],
     failuresDirectory: merged.state.found[0]?.directory ?? 'failures',
@@ -327,7 +328,10 @@ async function mergeLab(request: MergeRequest): Promise<ExitCode> {
     printLabFailure(reporters.console, report);
     printLabDetails(reporters.console, report);
   });
-  return concludeLab(outcome, reporters, circumstances(merged));
+  return concludeLab(outcome, reporters, {
+    ...circumstances(merged),
+    interrupt: request.watch.interrupt,
+  });
 }
 
 async function mergeBugs(request: MergeRequest): Promise<ExitCode> {
@@ -355,7 +359,7 @@ async function mergeCrashPoints(request: MergeRequest): Promise<ExitCode> {
   });
   return concludeCrashSearch(terminal, search, {
     source,
-    peer: resolveCrashRun(merged.request).scenario.peer,
+    subject: resolveCrashRun(merged.request).scenario,
     missing: describeMissingShards(merged),
   });
 }
