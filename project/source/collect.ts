@@ -14,8 +14,8 @@ import type { SourceText } from './source-text.ts';
 import { StepTrace, type TracedNote } from './traced-notes.ts';
 
 /** The pauses of the inspector that one step, and one request of any number of events, may take. */
-const MAX_STEP_PAUSES = 2_000;
-const MAX_PAUSES = 5_000;
+const MAX_STEP_PAUSES = 800;
+const MAX_PAUSES = 1_600;
 
 /** Asks a peer for its sources or traces it, in the steps of the watched server. */
 class Collector extends DecoratedPeer<unknown, PeerMessage> {
@@ -56,19 +56,25 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     const isWatched = id === this.watched && this.skippedTicks-- <= 0;
     const pauses = Math.min(MAX_STEP_PAUSES, this.pausesLeft - this.reserved);
     if (isWatched && !this.reportsSources && pauses > 0) return this.trace(step, pauses);
-    const result = step();
-    this.reportsSources ||= result.sources !== undefined;
-    if (isWatched) this.notes.push(...(result.sources ?? []));
-    return result;
+    try {
+      const result = step();
+      this.reportsSources ||= result.sources !== undefined;
+      if (isWatched) this.notes.push(...(result.sources ?? []));
+      return result;
+    } catch (error) {
+      // A step that throws has no result, so its error carries the notes.
+      const { sources } = (error ?? {}) as Pick<StepResult<unknown>, 'sources'>;
+      if (isWatched && Array.isArray(sources)) this.notes.push(...(sources as TracedNote[]));
+      throw error;
+    }
   }
 
   private trace(step: () => StepResult<unknown>, pauses: number): StepResult<unknown> {
     const trace = new StepTrace(this.text, pauses);
     try {
-      const result = trace.run(step);
-      this.notes.push(...(result.sources ?? trace.notes()));
-      return result;
+      return trace.run(step);
     } finally {
+      this.notes.push(...trace.notes());
       this.pausesLeft -= trace.pauses;
     }
   }

@@ -1,5 +1,5 @@
 /** Finds the user's line for events of a recording, for reports and the explorer. */
-import { isAbsolute, relative, resolve } from 'node:path';
+import { basename, isAbsolute, relative, resolve } from 'node:path';
 import type { SourceAction, SourceLocation } from '../../contract/index.ts';
 import { withSources, type Conflict } from '../../record/cause/conflict.ts';
 import type { Recording } from '../../record/recording.ts';
@@ -36,11 +36,11 @@ export function locateEvents(
 ): (SourceExcerpt | null)[] {
   try {
     const text = new SourceText();
-    const thrown = requests.map(({ event }) => thrownIn(recording, event, text));
-    const events = requests.map(({ event }, at) => (thrown[at] === null ? event : -1));
+    const events = requests.map(({ event }) => event);
     const notes = recording.sources?.(events) ?? collectNotes(recording, events, text);
-    return requests.map(({ focus }, at) => {
-      const note = thrown[at] ?? chooseNote(notes[at] ?? [], focus);
+    return requests.map(({ event, focus }, at) => {
+      const own = notes[at] ?? [];
+      const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus);
       return note && excerptOf(note, text);
     });
   } catch {
@@ -55,22 +55,33 @@ export function locateConflict(recording: Recording): Conflict | null {
 }
 
 /** The line that threw in an event, or null. */
-function thrownIn({ events }: Recording, event: number, text: SourceText): TracedNote | null {
+function thrownIn(
+  { events }: Recording,
+  event: number,
+  notes: readonly TracedNote[],
+  text: SourceText,
+): TracedNote | null {
   const place = events[event]?.notes.find((note) => note.kind === 'threw')?.place ?? '';
   const [, file, line] = /^(.+?):([0-9]+)(?::[0-9]+)?$/.exec(place) ?? [];
   if (file === undefined || text.linesOf(file).length === 0) return null;
   const location = { file, line: Number(line) };
-  const stack = [{ ...location, function: text.functionAt(location)?.name }];
-  return { action: 'handle', text: 'throws', stack };
+  const isThere = ([own]: TracedNote['stack']): boolean =>
+    own?.line === location.line && basename(own.file) === basename(file);
+  const stack = notes.flatMap((note) => note.ran ?? [note.stack]).findLast(isThere);
+  return {
+    action: 'handle',
+    text: 'throws',
+    stack: stack ?? [{ ...location, function: text.functionAt(location)?.name }],
+  };
 }
 
 function chooseNote(notes: readonly TracedNote[], focus: Focus | undefined): TracedNote | null {
   const located = notes.filter(({ stack }) => stack.length > 0);
   for (const action of [...(focus?.actions ?? []), ...BY_IMPORTANCE]) {
     const alike = located.filter((note) => note.action === action);
-    // The last change of a field gave it its value.
-    const note =
-      action === 'send' ? (alike.find(({ to }) => to === focus?.to) ?? alike[0]) : alike.at(-1);
+    // A field has the value of its last change, but a log is cut before it is extended.
+    const other = action === 'send' || action === 'log' ? alike[0] : alike.at(-1);
+    const note = alike.find(({ to }) => to !== undefined && to === focus?.to) ?? other;
     if (note !== undefined) return note;
   }
   return null;
@@ -85,6 +96,9 @@ function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {
   const deciding = note.action === 'handle' ? 0 : stack.findIndex((each) => !isHelper(each, text));
   const at = Math.max(0, deciding);
   const own = stack[at]!;
+  const isOwnCondition = stack
+    .slice(0, at + 1)
+    .some((each) => each.file === note.tested?.file && each.function === note.tested.function);
   const lines = text.linesOf(own.file);
   const first = Math.max(1, own.line - CONTEXT_LINES);
   return {
@@ -93,7 +107,7 @@ function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {
     text: note.text,
     helpers: stack.slice(0, at).toReversed().map(shorten),
     callers: stack.slice(at + 1).map(shorten),
-    condition: note.condition && shorten(note.condition),
+    condition: isOwnCondition ? shorten(note.condition!) : undefined,
     code:
       own.line > lines.length
         ? null
@@ -104,11 +118,11 @@ function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {
 /** Whether a function only does what its caller has decided. */
 function isHelper(location: SourceLocation, text: SourceText): boolean {
   const { name = location.function ?? '', body } = text.functionAt(location) ?? {};
-  if (/(?:^|[._#])(?:persist|save|store|send|reply|emit|write)(?:State|Message)?$/i.test(name)) {
-    return true;
-  }
+  if (/(?:^|[._#])persist\w*$/i.test(name)) return true;
   if (body === undefined) return false;
-  return body.length <= 3 || (body.length <= 12 && !/\b(?:if|switch)\b/.test(body.join('\n')));
+  const isPort = /^[_#]*(?:save|store|send|call|reply|emit|write|set|commit)/i.test(name);
+  if (body.length <= (isPort ? 6 : 3)) return true;
+  return body.length <= 12 && !/\b(?:if|switch)\b/.test(body.join('\n'));
 }
 
 function shorten<T extends SourceLocation>(location: T): T {

@@ -26,7 +26,13 @@ interface Script {
   /** The source map, as read and as decoded. Undefined until needed, and null if there is none. */
   payload?: SourceMapPayload | null;
   map?: SourceMap | null;
+  path?: string;
+  /** By entry of the map's `sources`. */
+  origins?: Map<string, Origin>;
 }
+
+/** The suffix that host/bundle.ts adds to the name of an adapter. */
+export const IN_REALM = /\.realm$/;
 
 /** The scripts that the inspector has reported. */
 export class Scripts {
@@ -45,6 +51,12 @@ export class Scripts {
     return this.opaque.has(scriptId);
   }
 
+  /** Whether a function that starts at `start` is the body of a hosted peer's script. */
+  isRealmBody(start: Debugger.Location | undefined): boolean {
+    if (start === undefined || start.lineNumber > 1) return false;
+    return IN_REALM.test(this.known.get(start.scriptId)?.name ?? '');
+  }
+
   /**
    * The source line of a location, or the line of the script itself if its package ships no
    * sources. Null for code that a bundler added.
@@ -52,16 +64,15 @@ export class Scripts {
   locate({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): MappedPlace | null {
     const script = this.known.get(scriptId);
     if (script === undefined) return null;
-    const path = fileURLToPath(script.url);
+    const path = (script.path ??= fileURLToPath(script.url));
     const itself = { file: canonicalPath(path) ?? path, line: lineNumber + 1 };
     const map = decodeMap(script);
     if (map === null) return { place: itself, source: itself.file };
     const entry = map.findEntry(lineNumber, columnNumber);
     if (!('originalSource' in entry) || entry.generatedLine !== lineNumber) return null;
-    const source = new URL(entry.originalSource, script.url);
-    if (source.protocol !== 'file:') return null;
-    const file = findSource(script, entry.originalSource);
-    if (file === null) return { place: itself, source: fileURLToPath(source) };
+    const { file, source } = originOf(script, entry.originalSource);
+    if (source === null) return null;
+    if (file === null) return { place: itself, source };
     return { place: { file, line: entry.originalLine + 1 }, source: file };
   }
 
@@ -106,6 +117,22 @@ function findSource({ url }: Script, source: string): string | null {
   if (sourceUrl.protocol !== 'file:') return null;
   // The map of a hosted peer is relative to the working directory.
   return canonicalPath(fileURLToPath(sourceUrl)) ?? canonicalPath(resolve(source));
+}
+
+/** The path that an entry of a map's `sources` names, and the file behind it. Either may be null. */
+interface Origin {
+  readonly source: string | null;
+  readonly file: string | null;
+}
+
+function originOf(script: Script, name: string): Origin {
+  const origins = (script.origins ??= new Map<string, Origin>());
+  if (!origins.has(name)) {
+    const url = new URL(name, script.url);
+    const source = url.protocol === 'file:' ? fileURLToPath(url) : null;
+    origins.set(name, { source, file: findSource(script, name) });
+  }
+  return origins.get(name)!;
 }
 
 function readMap(script: Script): SourceMapPayload | null {

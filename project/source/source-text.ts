@@ -13,6 +13,9 @@ const HEADERS = [
   /^\s*(?:(?:private|protected|public|static|async|override) )+([\w$#]+)(?:<.*>)?\(/,
 ];
 
+/** The first line of a method or an arrow function whose parameters take several lines. */
+const LONG_HEADER = /^\s*(?:[a-z]+ )*(?!(?:if|for|while)\b)([\w$#]+)(?: = (?:async )?)?\(\{?$/;
+
 /** The files of one request. They are not kept, because the user may edit them. */
 export class SourceText {
   private readonly files = new Map<string, readonly string[]>();
@@ -27,15 +30,18 @@ export class SourceText {
   functionAt({ file, line }: SourceLocation): { name: string; body: readonly string[] } | null {
     const lines = this.linesOf(file);
     let depth = Infinity;
+    let isInSignature = false;
     for (let at = Math.min(line, lines.length) - 1; at >= 0; at--) {
       const text = lines[at]!;
       if (text.trim() === '' || indentOf(text) >= depth) continue;
       depth = indentOf(text) + (closes(text) ? 1 : 0);
-      const name = HEADERS.map((header) => header.exec(text.slice(0, 200))?.[1]).find(Boolean);
+      const headers = isInSignature ? [...HEADERS, LONG_HEADER] : HEADERS;
+      isInSignature = closes(text) && /\).*\{$/.test(text);
+      const name = headers.map((header) => header.exec(text.slice(0, 200))?.[1]).find(Boolean);
       if (name === undefined || closes(text)) continue;
       const end = lines.findIndex(
         (each, i) =>
-          i > at && each.trim() !== '' && indentOf(each) <= depth && !/^\s*\)/.test(each),
+          i > at && each.trim() !== '' && indentOf(each) <= depth && !/^\s*[)}].*\{$/.test(each),
       );
       return { name, body: lines.slice(at, end < 0 ? lines.length : end) };
     }

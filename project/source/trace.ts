@@ -12,6 +12,7 @@ import { NONE, type Input } from '../../contract/peer.ts';
 import { valueAt } from '../../record/paths.ts';
 import type { Recording } from '../../record/recording.ts';
 import { childrenOf, isLog, partText } from '../../sim/node/values.ts';
+import { Blackbox, isPortOf } from './blackbox.ts';
 import {
   inspectorSession,
   onPause,
@@ -121,11 +122,14 @@ export class Tracer {
   private hasEntered = false;
   private isOver = false;
   /** The latest line of each active call, with the height of its frame. */
-  private open: { readonly height: number; readonly line: TracedLine }[] = [];
+  private open: { readonly height: number; readonly start: string; readonly line: TracedLine }[] =
+    [];
   /** The line that is being executed, and whether the last pause was in the peer's code. */
   private actor: TracedLine | null = null;
   private wasInPeer = false;
   private readonly drivers = new Set<string>();
+  /** Only for a watched trace, whose first pause is in a script that holds nothing else. */
+  private blackbox: Blackbox | null = null;
 
   constructor(session: Session, options: TracerOptions) {
     this.session = session;
@@ -139,6 +143,7 @@ export class Tracer {
       return body();
     } finally {
       stopListening();
+      this.blackbox?.close();
       for (const breakpointId of this.breakpoints) {
         request(this.session, 'Debugger.removeBreakpoint', { breakpointId });
       }
@@ -148,6 +153,10 @@ export class Tracer {
   /** Whether a file belongs to the simulator. */
   isLibrary(source: string): boolean {
     return SIMULATOR_FOLDERS.test(relative(this.entry!.root, source));
+  }
+
+  private isSkipped(source: string): boolean {
+    return this.isLibrary(source) && !FOREIGN_HOSTS.test(relative(this.entry!.root, source));
   }
 
   /** Records a pause and returns how to continue. */
@@ -161,18 +170,29 @@ export class Tracer {
       root: resolve(mapped!.source, '../../..'),
       input: readVariables(this.session, frame)['input'] as Input | undefined,
     };
+    const { scriptId } = frame.location;
+    if (watch !== undefined) {
+      this.blackbox ??= new Blackbox(this.session, scriptId, (source) => this.isSkipped(source));
+    }
     this.isOver ||= ++this.pauses > maxPauses || (this.hasEntered && height <= this.entry.height);
     if (this.isOver) return 'resume';
     this.hasEntered = height > this.entry.height;
-    if (scripts.isOpaque(frame.location)) return 'stepOut';
+    // Stepping out would also skip whatever the blackboxed callers go on to call.
+    if (scripts.isOpaque(frame.location))
+      return this.blackbox?.add(scriptId) ? 'stepInto' : 'stepOut';
+    // A realm loads the modules of its guest at every start.
+    if (frames.some(({ functionLocation }) => scripts.isRealmBody(functionLocation)))
+      return 'stepOut';
     if (mapped !== null && FOREIGN_HOSTS.test(relative(this.entry.root, mapped.source))) {
       this.isForeign = true;
       return 'stepOut';
     }
-    this.open = this.open.filter((each) => each.height <= height);
+    // A generator leaves its frame without a pause.
+    this.open = this.open.filter((each) => each.start === startOf(frames[height - each.height]));
     const { actor, wasInPeer } = this;
     const isEntry = this.open.length === 0;
     this.wasInPeer = mapped !== null && !this.isLibrary(mapped.source);
+    this.blackbox?.add(scriptId);
     if (mapped === null) return 'stepInto';
     if (this.wasInPeer) {
       const line = this.note(frames, mapped.place);
@@ -187,7 +207,9 @@ export class Tracer {
     } else if (wasInPeer && !isEntry) {
       watch?.({ frame, line: null, actor: actor!, isEntry, source: mapped.source });
     }
-    return 'stepInto';
+    const isPort =
+      watch !== undefined && !this.wasInPeer && isPortOf(mapped.source, frame.functionName);
+    return isPort && wasInPeer ? 'stepOut' : 'stepInto';
   }
 
   private note(frames: readonly Debugger.CallFrame[], place: Place): TracedLine {
@@ -206,7 +228,7 @@ export class Tracer {
     const line =
       before?.line === place.line ? before : { ...place, call, locals: this.localsOf(frame) };
     if (line !== before) lines.push(line);
-    if (frame.returnValue === undefined) open.push({ height, line });
+    if (frame.returnValue === undefined) open.push({ height, start: startOf(frame), line });
     else if (frame.returnValue.value !== undefined)
       call.returned = partText(frame.returnValue.value, 40);
     return line;
@@ -245,6 +267,10 @@ export class Tracer {
     const variables = this.options.locals === true ? readVariables(this.session, frame) : {};
     return copyValue(variables, COPIED_LEVELS) as TracedLine['locals'];
   }
+}
+
+function startOf(frame: Debugger.CallFrame | undefined): string {
+  return JSON.stringify(frame?.functionLocation ?? null);
 }
 
 /** Copies what is not frozen, because the rest of the step may mutate it. */

@@ -11,13 +11,17 @@ import { fieldsOf } from '../../lib/raft-fields.ts';
 import type { Condition } from '../../record/source.ts';
 import { safeStringify } from '../../sim/node/commands.ts';
 import { inspectorSession, scripts } from './own-inspector.ts';
-import { canonicalPath } from './scripts.ts';
+import { canonicalPath, IN_REALM } from './scripts.ts';
 import type { SourceText } from './source-text.ts';
 import { ANONYMOUS, callStack, Tracer, type TracedLine } from './trace.ts';
 import { Watcher, type Observation } from './watcher.ts';
 
 export interface TracedNote extends SourceNote {
   readonly condition?: Condition | undefined;
+  /** The line that called the condition. */
+  readonly tested?: SourceLocation | undefined;
+  /** For a step that threw, the stacks of its last lines. */
+  readonly ran?: readonly SourceNote['stack'][] | undefined;
 }
 
 const ACTIONS: Partial<Record<Effect['type'], SourceAction>> = {
@@ -35,8 +39,8 @@ const ACTIONS: Partial<Record<Effect['type'], SourceAction>> = {
   transferResult: 'answer',
 };
 
-/** The suffix that host/bundle.ts adds to the name of an adapter. */
-const IN_REALM = /\.realm$/;
+/** A host may run other tasks between an exception and the end of its step. */
+const MAX_LAST_LINES = 50;
 
 export class StepTrace {
   private readonly text: SourceText;
@@ -45,9 +49,10 @@ export class StepTrace {
   /** The files that were built from others, which are missing. */
   private readonly generated = new Set<string>();
   private start: Debugger.Location | null = null;
-  private effects: readonly Effect[] = [];
+  /** Null if the step threw. */
+  private result: StepResult<unknown> | null = null;
 
-  /** The trace ends after `maxPauses` pauses, each of which takes about a millisecond. */
+  /** The trace ends after `maxPauses` pauses, each of which takes a few milliseconds. */
   constructor(text: SourceText, maxPauses: number) {
     const session = inspectorSession();
     this.text = text;
@@ -74,12 +79,13 @@ export class StepTrace {
       debugger;
       return step();
     });
-    this.effects = result.effects;
+    this.result = result;
     return result;
   }
 
   /** The notes of the step, in the order of execution. */
-  notes(): TracedNote[] {
+  notes(): readonly TracedNote[] {
+    if (this.result?.sources !== undefined) return this.result.sources;
     const { lines, isForeign } = this.tracer;
     // Whatever JavaScript ran around a program or a module is its adapter.
     if (isForeign || lines.length === 0) return [];
@@ -88,10 +94,13 @@ export class StepTrace {
     const order = new Map(lines.map((line, at) => [line, at]));
     const observations = [
       ...this.watcher.observations,
-      ...this.effects.flatMap((effect) => this.originOf(effect) ?? []),
+      ...(this.result?.effects ?? []).flatMap((effect) => this.originOf(effect) ?? []),
     ].toSorted((a, b) => order.get(a.line)! - order.get(b.line)!);
     const handler = this.handlerAmong(own);
     if (handler !== undefined) observations.push({ action: 'handle', line: handler });
+    const stackOf = (line: TracedLine): SourceLocation[] =>
+      callStack(line).flatMap((each) => (files.has(each.file) ? this.locate(each) : []));
+    const ran = this.result === null ? own.slice(-MAX_LAST_LINES).map(stackOf) : undefined;
     return observations.map(({ line, ...rest }) => {
       const stack = callStack(line).filter(({ file }) => files.has(file));
       const calls = new Set(stack.map(({ call }) => call));
@@ -104,7 +113,13 @@ export class StepTrace {
           calls.has(each.call.caller?.call ?? each.call),
       );
       const condition = test && { ...this.locate(test), returned: test.call.returned! };
-      return { ...rest, stack: stack.map((each) => this.locate(each)), condition };
+      return {
+        ...rest,
+        stack: stackOf(line),
+        condition,
+        tested: test && this.locate(test.call.caller!),
+        ...(rest.action === 'handle' && { ran }),
+      };
     });
   }
 
@@ -114,6 +129,7 @@ export class StepTrace {
     const name = call.name.replace(/^.*\./, '');
     // A bundler numbers the names that clash.
     const isRenamed = written !== undefined && name.replace(/\d+$/, '') === written;
+    if (name.startsWith('<')) return { file, line, function: 'constructor' };
     return { file, line, function: call.name === ANONYMOUS || isRenamed ? written : name };
   }
 
@@ -174,6 +190,7 @@ export class StepTrace {
       if (!functions.has(key)) functions.set(key, { lines: new Set(), last: line });
       const known = functions.get(key)!;
       // A closing brace says nothing.
+      if (line.call.name.startsWith('<')) continue;
       if (/^\s*[})\];]*\s*$/.test(this.text.linesOf(file)[line.line - 1] ?? '')) continue;
       known.lines.add(line.line);
       known.last = line;

@@ -37,6 +37,8 @@ export class Watcher {
   private readonly session: Session;
   /** The objects that hold Raft's fields, newest last, each with its last reading. */
   private readonly states = new Map<object, RaftFields>();
+  /** The older versions that are no longer compared. */
+  private readonly retired = new Set<object>();
   /** For each class with `#private` fields, an object that holds them; null for other classes. */
   private readonly hidden = new Map<string, Record<string, unknown> | null>();
 
@@ -62,6 +64,11 @@ export class Watcher {
     // Local variables only copy the state, but a closure may be the state.
     const locals = roots.filter((_, at) => at > 0 && scopes[at - 1]!.type !== 'closure');
     const candidates = fresh.filter((object) => !locals.includes(object));
+    // An object under construction becomes a state.
+    const receiver = own ?? self;
+    const isNew = typeof receiver === 'object' && receiver !== null && !this.states.has(receiver);
+    if (isNew && !candidates.includes(receiver) && !this.retired.has(receiver))
+      candidates.push(receiver);
     if (line !== null) this.compare(candidates, actor);
     if (line !== null && this.states.has((own ?? self) as object)) this.owners.add(line.file);
   }
@@ -102,7 +109,10 @@ export class Watcher {
       const now = readRaftFields(object);
       if (now === null) continue;
       const previous = [...this.states].findLast(([, fields]) => shapeOf(fields) === shapeOf(now));
-      if (previous !== undefined && this.states.size >= MAX_STATES) this.states.delete(previous[0]);
+      if (previous !== undefined && this.states.size >= MAX_STATES) {
+        this.states.delete(previous[0]);
+        this.retired.add(previous[0]);
+      }
       if (this.states.size < 2 * MAX_STATES) update(object, previous?.[1], now);
     }
     for (const [text, action] of changes) {
