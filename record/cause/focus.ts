@@ -34,6 +34,7 @@ const BY_CHECK: Table = [
   [/Term$/, ['term']],
   [/^Effect Ordering/, ['send']],
   [/^(?:Fresh Reads|Linearizability|Change Answer)/, ['answer']],
+  [/^Restart/, ['votedFor', 'term', 'log']],
   [/^Snapshot/, ['write']],
   [/^Leader Heeded/, ['handle']],
 ];

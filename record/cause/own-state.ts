@@ -58,6 +58,8 @@ export function findOwnIrregularities(steps: Steps, candidates: readonly ServerS
 
 class OwnRun {
   readonly steps: Steps;
+  /** The program's own value for no vote. */
+  readonly noVote: unknown;
   private readonly known = new WeakMap<PeerView, OwnState>();
   /** The length of a new server's log, and its commit index. Programs count from 0 or from 1. */
   private readonly origin: { readonly length: number; readonly commit: number };
@@ -66,7 +68,10 @@ class OwnRun {
 
   constructor(steps: Steps) {
     this.steps = steps;
-    const { state } = steps.recording.touchAt(1, 0).view;
+    // In a lab run, a server starts in an event.
+    const { state } =
+      steps.recording.touchesOf(1).states.find(({ view }) => view?.state)?.view ?? {};
+    this.noVote = variableIn(state, 'votedFor');
     const commit = variableIn(state, 'commitIndex');
     const length = entriesIn(variableIn(state, 'log'))?.length ?? 0;
     this.origin = { length, commit: typeof commit === 'number' ? commit : 0 };
@@ -171,11 +176,10 @@ function describeEnd(log: readonly OwnEntry[]): string {
 }
 
 /** For an adapter that does not show the vote. */
-function changesVote({ before, after }: ServerStep, { steps }: OwnRun): string | false {
+function changesVote({ before, after }: ServerStep, { noVote }: OwnRun): string | false {
   if (before.term !== after.term || before.votedFor !== NONE) return false;
-  const none = variableIn(steps.recording.touchAt(1, 0).view.state, 'votedFor');
   const [old, now] = [before, after].map(({ state }) => variableIn(state, 'votedFor'));
-  if (old === none || old === undefined || old === null || old === now) return false;
+  if (old === noVote || old === undefined || old === null || old === now) return false;
   return `changed its vote from ${safeStringify(old)} to ${safeStringify(now)} within term ${after.term}`;
 }
 
@@ -206,9 +210,8 @@ function newVote(step: ServerStep, run: OwnRun): PeerId {
   const { before, after, arrived } = step;
   const { vote } = run.of(after);
   if (vote !== NONE) return vote === before.votedFor && after.term === before.term ? NONE : vote;
-  const none = variableIn(run.steps.recording.touchAt(1, 0).view.state, 'votedFor');
   const [old, now] = [before, after].map(({ state }) => variableIn(state, 'votedFor'));
-  const votes = now !== none && now != null && (now !== old || after.term !== before.term);
+  const votes = now !== run.noVote && now != null && (now !== old || after.term !== before.term);
   if (!votes || after.role !== 'follower') return NONE;
   // The program's own name for the candidate is unknown.
   const request = arrived ?? run.steps.of(step.node, 0, step.number).findLast(isArrival)?.arrived;
@@ -306,71 +309,96 @@ function commitsByCounting(step: ServerStep, run: OwnRun): string | false {
   return `committed entry ${commit[0] + 1} of term ${commit[1].term} as leader of term ${term}`;
 }
 
+type Start = Pick<ServerStep, 'number' | 'node'>;
+
 /** Finds the first vote or entry that a server loses in a restart after it has answered. */
 function traceRestarts(run: OwnRun): Lead[] {
-  const { steps } = run;
-  const { recording } = steps;
-  const starts = recording.events.flatMap(({ number, touches }) =>
-    touches.flatMap((touch) => {
-      const isNew = touch.incarnation > recording.touchAt(touch.node, number).incarnation;
-      return isNew ? { number, node: touch.node } : [];
-    }),
-  );
-  for (const start of starts) {
-    const { number, node } = start;
-    const previous = steps.restartOf(node, number - 1)?.number ?? 0;
-    const life = steps.of(node, previous, number);
-    const answered = life.findLast(({ event }) => event.sent.length > 0);
-    // A program may load its state in its first steps, before it hears from others.
-    const first = steps.of(node, number + 1).find(({ event }) => event.name !== 'persisted');
-    const now = first?.before ?? recording.touchAt(node, number + 1).view;
-    if (answered === undefined) continue;
-    const before = life.filter((each) => each.number <= answered.number);
-    const { term } = answered.after;
-    const vote = before.findLast((each) => each.after.term === term && newVote(each, run) !== NONE);
-    const [oldVote, ownVote] = [answered.after, now].map(
-      (view) => view.votedFor || variableIn(view.state, 'votedFor'),
-    );
-    const lost = (step: ServerStep, action: Variable, did: string, what: string): Lead[] => [
-      {
-        ...lead(step, 95, `${did}, and no longer had ${what} after a restart`),
-        focus: { actions: [action] },
-      },
-      {
-        ...lead(start, 84, `restarted without ${what}`),
-        focus: { actions: [action, 'term', 'log'] },
-      },
-      ...leadAt(
-        life.findLast(stores),
-        83,
-        () => 'stored its state for the last time before that',
-      ).map((each): Lead => ({ ...each, focus: { actions: ['write'] } })),
-    ];
-    if (vote !== undefined && (now.term < term || (now.term === term && oldVote !== ownVote))) {
-      return lost(
-        vote,
-        'votedFor',
-        `voted for n${newVote(vote, run)} in term ${term}`,
-        'that vote',
-      );
+  const { recording } = run.steps;
+  for (const { number, touches } of recording.events) {
+    for (const { node, incarnation } of touches) {
+      const isNew = incarnation > recording.touchAt(node, number).incarnation;
+      const leads = isNew ? traceRestart(run, { number, node }) : [];
+      if (leads.length > 0) return leads;
     }
-    const [promised, kept] = [run.logIn(answered.after, start), run.logIn(now, start)];
-    const last = run.logIn(life.at(-1)!.after, start);
-    if (promised === null || kept === null || last === null) continue;
-    const at = commonLength(promised, kept);
-    // A leader may send an entry before it has stored it, but may not commit it.
-    const counts = answered.after.role !== 'leader' || at < (run.of(answered.after).committed ?? 0);
-    if (at >= commonLength(promised, last) || !counts) continue;
-    const stored = before.findLast(
-      (each) => run.of(each.before).log?.[at]?.key !== promised[at]!.key,
-    );
-    if (stored !== undefined) return lost(stored, 'log', `appended entry ${at + 1}`, 'that entry');
   }
   return [];
 }
 
+function traceRestart(run: OwnRun, start: Start): Lead[] {
+  const { steps } = run;
+  const { number, node } = start;
+  const life = steps.of(node, steps.restartOf(node, number - 1)?.number ?? 0, number);
+  const answered = life.findLast(({ event }) => event.sent.length > 0);
+  if (answered === undefined) return [];
+  // A program may load its state in its first steps, before it hears from others.
+  const first = steps.of(node, number + 1).find(({ event }) => event.name !== 'persisted');
+  const now = first?.before ?? steps.recording.touchAt(node, number + 1).view;
+  const told = life.filter((each) => each.number <= answered.number);
+  const { term, role } = answered.after;
+  const loss = { start, told, isTotal: now.term < term };
+  const vote = told.findLast((each) => each.after.term === term && newVote(each, run) !== NONE);
+  const [old, own] = [answered.after, now].map(
+    (view) => view.votedFor || variableIn(view.state, 'votedFor'),
+  );
+  if (vote !== undefined && (now.term < term || (now.term === term && old !== own))) {
+    return blameLoss(loss, vote, 'votedFor', `voted for n${newVote(vote, run)} in term ${term}`);
+  }
+  const [promised, kept, last] = [answered.after, now, life.at(-1)!.after].map((view) =>
+    run.logIn(view, start),
+  );
+  if (promised == null || kept == null || last == null) return [];
+  const at = commonLength(promised, kept);
+  // A leader may send an entry before it has stored it, but may not commit it.
+  const counts = role !== 'leader' || at < (run.of(answered.after).committed ?? 0);
+  if (at >= commonLength(promised, last) || !counts) return [];
+  const append = told.findLast((each) => run.of(each.before).log?.[at]?.key !== promised[at]!.key);
+  const isTotal = kept.length === 0 && now.term < term;
+  return append ? blameLoss({ ...loss, isTotal }, append, 'log', `appended entry ${at + 1}`) : [];
+}
+
+interface Loss {
+  readonly start: Start;
+  /** The server's steps up to its last message. */
+  readonly told: readonly ServerStep[];
+  /** Whether it lost its term too. */
+  readonly isTotal: boolean;
+}
+
+/** The step that made a change may not have stored it, or the write or the restart omitted it. */
+function blameLoss(
+  { start, told, isTotal }: Loss,
+  step: ServerStep,
+  action: Variable,
+  did: string,
+): Lead[] {
+  const what = action === 'log' ? 'that entry' : 'that vote';
+  const write = told.findLast(stores);
+  // A write in the same step may precede the change, unless it should have stored the term too.
+  const isStored =
+    write !== undefined && (write.number > step.number || (write === step && isTotal));
+  const isUnstored = write === undefined || write.number < step.number;
+  const outcome = isUnstored ? 'answered without storing it' : 'no longer had it after a restart';
+  const focused = (each: Lead, ...actions: Focus['actions']): Lead => ({
+    ...each,
+    focus: { actions },
+  });
+  return [
+    focused(lead(step, isStored ? 83 : 95, `${did}, and ${outcome}`), action),
+    focused(lead(start, isStored ? 95 : 84, `restarted without ${what}`), action, 'term', 'log'),
+    ...(isUnstored
+      ? []
+      : [
+          focused(
+            lead(write, isStored ? 94 : 82, `stored its state, which should have held ${what}`),
+            'write',
+          ),
+        ]),
+  ];
+}
+
+/** Whether the program writes in a step. An adapter's own records do not count. */
 function stores({ event }: ServerStep): boolean {
-  return event.effects.some((each) => 'token' in each);
+  return event.effects.some((each) => 'token' in each && !('says' in each && each.says === null));
 }
 
 /** A program's own fields that say where its snapshot ends: `its lastIncludedIndex is 21`. */

@@ -234,7 +234,9 @@ export function showsLog({ peer, events }: Recording): boolean {
   return peer.storage !== 'hidden' && !events.some(({ touches }) => touches.some(hidesTerms));
 }
 
-function hidesTerms({ view: { log } }: Touch<unknown>): boolean {
+function hidesTerms({ view: { log, finding } }: Touch<unknown>): boolean {
+  // Only an adapter that cannot read the log checks a server by itself.
+  if (finding !== undefined) return true;
   const last = log.entryAt(log.lastIndex);
   return last?.term === 0 && last.command !== undefined;
 }
@@ -290,6 +292,7 @@ export function inputOf({ arrived, event: { name, what } }: ServerStep): string 
   if (name === 'sendFailed') return `the failure to send ${what}`;
   if (name === 'snapshot') return `its service's snapshot at ${what}`;
   if (name === 'applied') return `its service's progress to ${what}`;
+  if (name !== 'refused' && name !== 'persisted') return 'a timer or a task that woke up';
   return `the ${name === 'refused' ? 'failure' : 'completion'} of write ${what}`;
 }
 
