@@ -5,7 +5,7 @@
  */
 import type { PeerMessage } from '../../contract/peer.ts';
 import { formatMicros } from '../../record/format/format.ts';
-import { wordsOf } from '../../record/format/events.ts';
+import { isTimed, wordsOf } from '../../record/format/events.ts';
 import type { Recording } from '../../record/recording.ts';
 
 const COLUMN = 6;
@@ -49,7 +49,8 @@ export function eventLine<S, M extends PeerMessage>(
     servers.push((concerned ? roleMark(recording, id, number + 1) : '.').padEnd(COLUMN));
   }
   const marks = servers.join('').padEnd(COLUMN);
-  const head = `${`#${number}`.padStart(8)}  ${formatMicros(event.timeUs).padStart(12)}  ${marks}`;
+  const time = isTimed(recording, number) ? formatMicros(event.timeUs) : '-';
+  const head = `${`#${number}`.padStart(8)}  ${time.padStart(12)}  ${marks}`;
   const text = `${head}${who.padEnd(9)} ${what}`;
   return outcome.length === 0 ? text : `${text}: ${outcome.join('; ')}`;
 }

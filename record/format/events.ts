@@ -84,9 +84,22 @@ export function sentenceOf<S, M extends PeerMessage>(
 ): string {
   argumentsOf('sentenceOf').recording('recording', recording).number('number', number);
   const { who, what, outcome } = wordsOf(recording, number);
-  const { timeUs } = recording.events[number]!;
-  const head = `#${number} ${formatMicros(timeUs)} ${who} ${what}`;
+  const time = isTimed(recording, number)
+    ? ` ${formatMicros(recording.events[number]!.timeUs)}`
+    : '';
+  const head = `#${number}${time} ${who} ${what}`;
   return outcome.length === 0 ? head : `${head}: ${outcome.join('; ')}`;
+}
+
+/** Whether the time of an event means anything. Walks and decisions only put events in order. */
+export function isTimed<S, M extends PeerMessage>(
+  { schedule: { walk, decisions }, events }: Recording<S, M>,
+  number: number,
+): boolean {
+  if (walk === undefined && (decisions === undefined || decisions[0]?.atUs !== undefined))
+    return true;
+  const heal = events.findIndex(({ name }) => name === 'heal');
+  return heal >= 0 && number > heal;
 }
 
 /** Says why an event's message was discarded, or returns null if it was not. */

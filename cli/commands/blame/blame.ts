@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { wilson } from '../../../campaign/kinds/bugs/statistics.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
+import { describePeer } from '../../../project/config/under-test.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { locateConflict } from '../../../project/source/locate.ts';
 import { conflictOf, withLocalRules } from '../../../record/cause/conflict.ts';
@@ -108,6 +109,7 @@ export function blameLines(recording: Recording, curve: Blame, stepCommand?: str
   const then = recording.violation?.kind === 'liveness' ? ', then the faults stop' : '';
   return [
     `Blame for the violation of ${property}`,
+    ...wrapRow(label('Peer'), describePeer(recording.peer)),
     ...diagnosisLines(locateConflict(recording)!),
     ...describeJump(recording, curve),
     ...(stepCommand === undefined ? [] : [`${label('Step')}${stepCommand}`]),
