@@ -300,11 +300,19 @@ export function diagnosisRows(
   return [
     ...plain('Repeats', conflict.repeats),
     ...describeSuspects(conflict, name).map(([label, text], at): DiagnosisRow => {
-      const { source } = sides[at]!;
+      const own = sides[at]!.source;
+      const isSame = ({ source: each }: Side): boolean =>
+        each?.file === own?.file && each?.line === own?.line;
+      const source = sides.findIndex(isSame) === at ? own : undefined;
       return {
         label,
         text,
-        below: (width) => (source ? printSource(source, width, at === framed) : []),
+        below: (width) =>
+          source
+            ? printSource(source, width, at === framed)
+            : own
+              ? [`at ${own.file}:${own.line} too`]
+              : [],
       };
     }),
     ...plain('Servers', describeNumbering(conflict.firstServerNumber)),

@@ -24,9 +24,22 @@ export function traceOffence(steps: Steps, violation: Violation, offence: Side):
   const isStale = violation.property === 'Fresh Reads';
   return [
     ...read.map(({ rule, ...each }) => (isStale && rule !== undefined ? { ...each, rule } : each)),
+    ...(steps.showsLog ? [] : traceAppliedOrder(steps, violation, offence)),
     ...(isService ? traceService(steps, offence) : []),
     ...(step === undefined ? traceRestart(steps, offence) : traceInput(steps, step)),
   ];
+}
+
+/** Entries are mostly applied out of order because of an old snapshot, or one that overtakes them. */
+function traceAppliedOrder(steps: Steps, { property, message }: Violation, offence: Side): Lead[] {
+  if (property !== 'Apply Order' && !message.includes('applyCh')) return [];
+  const own = steps.of(offence.node, 0, offence.event);
+  const step =
+    own.findLast(({ meaning }) => meaning === 'snapshot') ??
+    own.findLast(({ event }) => event.name === 'snapshot');
+  if (step === undefined) return [];
+  const words = `handled ${inputOf(step)}, its last snapshot before the violation`;
+  return [{ ...lead(step, 66, words), focus: { actions: ['log', 'apply', 'commitIndex'] } }];
 }
 
 function traceInput(steps: Steps, step: ServerStep): Lead[] {

@@ -66,7 +66,21 @@ export function traceDeposition(
     .of(leader, 0, number)
     .findLast((step) => steps.timerOf(step) === 'heartbeat' || step.before.role !== 'leader');
   const isMute = beat !== undefined && !steps.setsTimer(beat, 'heartbeat') && resets;
+  const own = steps.of(leader, 0, origin.number);
+  const elected = own.findLast(takesOffice);
+  const last = own.findLast(({ number: at }) =>
+    steps.sentBy(at).some(({ to }) => to === origin.node),
+  );
+  const quietSince = (last?.number ?? -1) > (elected?.number ?? Infinity) ? last : elected;
+  const quietUs = origin.event.timeUs - (quietSince?.event.timeUs ?? Infinity);
+  const isQuiet =
+    origin.node !== leader && quietUs >= steps.recording.schedule.config.raft.electionTimeoutMinUs;
   return [
+    ...leadAt(isQuiet ? quietSince : null, 77, (step) => {
+      const did =
+        step === elected ? `took office in term ${term}` : `sent n${origin.node} a message`;
+      return `${did}, and then sent n${origin.node} nothing for ${Math.round(quietUs / 1_000)} ms`;
+    }),
     ...leadAt(
       yielding,
       80,

@@ -9,7 +9,7 @@ import type { Variable } from '../../lib/raft-fields.ts';
 import { safeStringify } from '../../sim/node/commands.ts';
 import { plural } from '../format/format.ts';
 import type { Focus } from '../source.ts';
-import { inputOf, lead, leadAt, namesOf, takesOffice } from './steps.ts';
+import { inputOf, lead, namesOf, takesOffice } from './steps.ts';
 import type { Lead, ServerStep, Steps } from './steps.ts';
 
 interface OwnEntry {
@@ -412,4 +412,10 @@ export function describeOwnSnapshot({ state }: PeerView): string | null {
         each > 0,
     ) ?? [];
   return name === undefined ? null : `its ${name} is ${String(value)}`;
+}
+
+/** Whether a program's own fields show that two servers end with the same entry. */
+export function endAlike(one: PeerView, other: PeerView): boolean {
+  const [a, b] = [one, other].map(({ state }) => entriesIn(variableIn(state, 'log'))?.at(-1)?.key);
+  return a !== undefined && a === b;
 }

@@ -2,9 +2,18 @@
 import type { PeerId } from '../../contract/peer.ts';
 import { formatList } from '../format/format.ts';
 import type { RunMessage } from '../recorder/run-event.ts';
-import { describeOwnSnapshot } from './own-state.ts';
+import { describeOwnSnapshot, endAlike } from './own-state.ts';
 import { REPEATS } from './stalled-replication.ts';
-import { endOf, inputOf, lead, leadAt, type Lead, type ServerStep, type Steps } from './steps.ts';
+import {
+  endOf,
+  inputOf,
+  lead,
+  leadAt,
+  takesOffice,
+  type Lead,
+  type ServerStep,
+  type Steps,
+} from './steps.ts';
 
 /** The steps of one server that handle one kind of input, since the server last made progress. */
 type Repetition = readonly ServerStep[];
@@ -19,21 +28,19 @@ function findRepetition(steps: Steps, suspect?: ServerStep): Repetition | null {
   for (const id of steps.ids) {
     const own = steps.of(id, Math.max(0, healed));
     for (const step of own.slice(own.findLastIndex(progresses) + 1)) {
-      if (step.arrived === null && step.event.name !== 'timer') continue;
+      const isQuiet = steps.timerOf(step) === 'tick' && step.event.sent.length === 0;
+      if (isQuiet || (step.arrived === null && step.event.name !== 'timer')) continue;
       const key = keyOf(step);
       if (!groups.has(key)) groups.set(key, []);
       groups.get(key)!.push(step);
     }
   }
-  const applied = (id: PeerId): number => steps.finalView(id)?.lastApplied ?? 0;
-  const newest = Math.max(...steps.ids.map(applied));
   const rank = (group: Repetition): number => {
     const step = group.at(-1)!;
     const isRequest = step.arrived !== null && step.after.role !== 'leader';
-    const lags = applied(step.node) < newest;
     if (suspect !== undefined && keyOf(suspect) === keyOf(step)) return 4;
     if (!isRequest) return step.arrived === null && step.event.sent.length === 0 ? 0 : 1;
-    return lags ? 3 : replyTo(step, steps) === undefined ? 1 : 2;
+    return lags(steps, step.node) ? 3 : replyTo(step, steps) === undefined ? 1 : 2;
   };
   const [best = null] = [...groups.values()]
     .filter(({ length }) => length >= REPEATS)
@@ -69,6 +76,13 @@ function exampleOf(group: Repetition): ServerStep {
 
 /** Says in one sentence, without a full stop, what repeats. Null if nothing does. */
 export function describeRepetition(steps: Steps, suspect?: number): string | null {
+  const healed = steps.recording.events.findIndex(({ name }) => name === 'heal');
+  const terms = steps.all.flatMap((step) =>
+    step.number > healed && takesOffice(step) ? step.after.term : [],
+  );
+  if (terms.length > REPEATS) {
+    return `${terms.length} leaders replace each other after the faults stop, in terms ${terms[0]} to ${terms.at(-1)}`;
+  }
   const group = findRepetition(steps, steps.at(suspect ?? -1));
   if (group === null) return null;
   const step = exampleOf(group);
@@ -103,11 +117,33 @@ export function traceRepetition(steps: Steps): Lead[] {
   const sender = steps.senderOf(step.arrived);
   const times = `; this happens ${group.length} times without progress`;
   const answer = steps.senderOf(reply ?? null);
+  const receiver = reply && steps.receiverOf(reply);
+  // For a follower whose log is hidden, there is no better evidence.
+  const isStuck = !steps.showsLog && sender?.after.role === 'leader' && lags(steps, step.node);
+  const weight = isStuck ? 76 : 22;
+  // A follower without a snapshot seldom refuses wrongly.
+  const blamesLeader = isStuck && describeOwnSnapshot(step.after) === null;
   return [
     answer === undefined
-      ? lead(step, 22, `handled ${inputOf(step)}${times}`)
-      : lead(answer, 22, `answered ${inputOf(step)} with ${reply!.says}${times}`),
-    ...leadAt(reply && steps.receiverOf(reply), 21, (each) => `received ${inputOf(each)}`),
-    ...leadAt(sender, 20, () => `sent n${step.node} ${step.arrived!.says}`),
+      ? lead(step, weight, `handled ${inputOf(step)}${times}`)
+      : lead(answer, weight, `answered ${inputOf(step)} with ${reply!.says}${times}`),
+    ...leadAt(
+      receiver,
+      weight + (blamesLeader ? 1 : -1),
+      (each) => `received ${inputOf(each)}${times}`,
+    ),
+    ...leadAt(sender, weight - 2, () => `sent n${step.node} ${step.arrived!.says}`),
   ];
+}
+
+/** Whether a server has applied less than another in the end, or holds another log than its leader. */
+function lags(steps: Steps, node: PeerId): boolean {
+  const own = steps.finalView(node);
+  return steps.ids.some((id) => {
+    const view = steps.finalView(id);
+    if (own === null || view === null) return false;
+    const differs =
+      view.role === 'leader' && !steps.showsLog && endAlike(view, view) && !endAlike(view, own);
+    return differs || view.lastApplied > own.lastApplied;
+  });
 }

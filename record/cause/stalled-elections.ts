@@ -144,6 +144,8 @@ function requestedFrom({ number }: ServerStep, steps: Steps): PeerId[] {
 }
 
 function skipsVoter(step: ServerStep, steps: Steps): string | false {
+  // The tasks of a hosted program may send their requests in later steps.
+  if (!steps.showsLog) return false;
   const asked = requestedFrom(step, steps);
   const configuration = asked.length === 0 ? null : steps.configurationOf(step.after);
   if (configuration === null) return false;

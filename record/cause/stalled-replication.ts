@@ -2,6 +2,7 @@
 import type { PeerId, PeerView } from '../../contract/peer.ts';
 import { isQuorum, membersOf } from '../../sim/check/quorum.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
+import { endAlike } from './own-state.ts';
 import {
   endOf,
   holds,
@@ -85,6 +86,8 @@ function traceFollower(
     replies: steps.of(leader, since).filter(({ arrived }) => arrived?.from === follower),
   };
   if (lacksEntries && steps.showsLog) return traceEntries(steps, link);
+  // The exchange that repeats says more than such views do; see repetition.ts.
+  if (!steps.showsLog && !endAlike(own, view)) return [];
   const match = view.progress?.[follower]?.matchIndex ?? Infinity;
   if (match < view.log.lastIndex && link.requests.length >= REPEATS) return traceAcks(steps, link);
   const told = link.requests.filter(
