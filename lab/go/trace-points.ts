@@ -14,9 +14,9 @@ export interface Declared {
 
 /** Statements after which nothing may be inserted, or that change nothing by themselves. */
 const UNMARKED = /^(?:return|panic|goto|break|continue|fallthrough|go|defer|const|type)$/;
-/** An address that is passed on, an atomic operation, `copy`, or the server's first values. */
+/** An address that is passed on, an atomic operation, decoding, `copy`, or the server's first values. */
 const WRITES_INDIRECTLY =
-  /[(,] & \S+ \.|\. (?:Store|Add|Swap|CompareAndSwap)\w* \(|\bcopy \(|& Raft \{/;
+  /[(,] & \S+ \.|\. (?:Store|Add|Swap|CompareAndSwap|Decode|Unmarshal)\w* \(|\bcopy \(|& Raft \{/;
 const ENDS_TYPE = new Set(['\n', ';', ',', ')', ']', '}', '=', ':']);
 
 /** Returns the edits for a file, and its functions. It accepts any tokens. */
