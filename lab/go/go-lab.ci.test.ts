@@ -29,6 +29,12 @@ function lineOf(comment: string): string {
   return `triggers.go:${1 + lines.findIndex((line) => line.endsWith(`// ${comment}`))}`;
 }
 
+/** The number of the line of a solution's raft.go that contains `text`. */
+function lineIn(directory: string, text: string): number {
+  const lines = readFileSync(join(directory, 'raft.go'), 'utf8').split('\n');
+  return 1 + lines.findIndex((line) => line.includes(text));
+}
+
 useEmptyCache();
 
 describeWithGo('a solution in Go', () => {
@@ -105,6 +111,22 @@ describeWithGo('a solution in Go', () => {
       },
     });
     expect(state).not.toHaveProperty('raft.mu');
+    const notes = recording.sources!(recording.events.map(({ number }) => number)).flat();
+    for (const [action, code] of [
+      ['votedFor', 'rf.votedFor, reply.VoteGranted ='],
+      ['send', 'reply.Success, reply.Next = true, previous'],
+      ['send', 'Call(method, args, &reply)'],
+      ['role', 'rf.role = leader'],
+      ['log', 'rf.log = append(rf.log[:index'],
+      ['commitIndex', 'rf.commitIndex = index'],
+      ['write', 'rf.persister.Save('],
+      ['apply', 'rf.applyCh <- message'],
+    ] as const) {
+      const lines = notes.flatMap((note) => (note.action === action ? note.stack[0]!.line : []));
+      expect(lines).toContain(lineIn(directory, code));
+    }
+    const files = new Set(notes.flatMap(({ stack }) => stack.map(({ file }) => file)));
+    expect([...files]).toEqual([join(directory, 'raft.go')]);
   });
 
   test.each([
@@ -212,6 +234,7 @@ describeWithGo('a solution in Go', () => {
       log: 'log',
       offset: 'base',
       shift: 0,
+      warnings: [],
     });
     expect(calibrate({ ...solution, fields: { log: false } })).toMatchObject({
       vote: 'votedFor',
@@ -275,14 +298,48 @@ describeWithGo('a solution in Go', () => {
   );
 
   test(
+    'a forgotten vote is reported with its line, whatever the other terms of a request are called',
+    async () => {
+      const forgets = 'rf.votedFor = nobody // forgets';
+      const peer = writeSolution(temporaryFolder(), [
+        ['rf.snapshot = persister.ReadSnapshot()', `$&\n${forgets}`],
+        ['LastLogIndex, LastLogTerm', 'LastLogIndex, IndexTerm'],
+        [
+          'args.LastLogTerm > lastTerm || args.LastLogTerm',
+          'args.IndexTerm > lastTerm || args.IndexTerm',
+        ],
+        // Entries are sent only with heartbeats.
+        ['rf.broadcast()\n\treturn', 'return'],
+      ]);
+      expect(calibrate(solutionOf(await goLab(peer))!)).toMatchObject({
+        vote: 'votedFor',
+        warnings: [expect.stringMatching(/Leader Completeness.*fields: \{ log: 'log' \}/)],
+      });
+      const named = solutionOf(await goLab(peer, { fields: { log: 'log' } }))!;
+      expect(calibrate(named)).toMatchObject({ log: 'log', warnings: [] });
+      const { out } = await run(
+        'fuzz',
+        '--peer',
+        peer,
+        '--jobs',
+        '1',
+        '--failures',
+        temporaryFolder(),
+      );
+      const text = out.replaceAll(/\s+/g, ' ');
+      expect(text).toContain('with no vote');
+      expect(text).toContain(`raft.go:${lineIn(peer, forgets)} in Make: sets votedFor from`);
+      expect(text).toContain('n1 is server 0');
+      expect(text).not.toMatch(/votedFor 0|ballot|persister\.go| 2 servers/);
+    },
+    BUILD_MS,
+  );
+
+  test(
     "a compile error has the student's path, line and column",
     async () => {
       const broken = writeSolution(temporaryFolder(), [['rf.mu.Lock()', '$&; missing()']]);
-      const line =
-        1 +
-        readFileSync(join(broken, 'raft.go'), 'utf8')
-          .split('\n')
-          .findIndex((text) => text.includes('missing'));
+      const line = lineIn(broken, 'missing');
       await expect(goLab(broken)).rejects.toThrow(
         `${join(broken, 'raft.go')}:${line}:16: undefined: missing`,
       );

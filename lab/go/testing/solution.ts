@@ -26,6 +26,10 @@ export const MISTAKES = {
   'lock released before the vote is set': [
     ['rf.votedFor, reply.VoteGranted =', 'rf.mu.Unlock(); rf.mu.Lock(); $&'],
   ],
+  'vote for a longer log': [
+    ['args.LastLogTerm > lastTerm || args.LastLogTerm == lastTerm &&', 'lastTerm >= 0 &&'],
+  ],
+  'vote of an earlier term counted': [[' && rf.currentTerm == args.Term {', ' {']],
   'figure 8': [[' && rf.termAt(index) == term; index--', '; index--']],
 } as const satisfies Readonly<Record<string, readonly Change[]>>;
 
