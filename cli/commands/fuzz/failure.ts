@@ -9,12 +9,14 @@ import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import { describeRerunError, rerun, type RerunSubject } from '../../../campaign/failures/rerun.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
+import type { RunOutcome } from '../../../sim/run.ts';
+import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { describeFault } from '../../../record/format/notes.ts';
 import { describeDisabled } from '../../../record/format/checks.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
-import { grouped, isTimed, label, plural, shellQuote } from '../../output/format.ts';
+import { grouped, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { printDisabled, printConflict } from '../../output/violation.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
@@ -39,9 +41,7 @@ export function printFailure(output: Terminal, report: FailureReport): void {
   terminal.out('');
   terminal.out(`${title} (${violation.kind}) in ${origin}`);
   terminal.out(`${label('Violation')}${terminal.style('bold', printable(violation.message))}`);
-  terminal.out(
-    `${label('When')}${describePosition(result.events, result.simulatedUs, violation.kind)}`,
-  );
+  terminal.out(`${label('When')}${describePosition(report.schedule, result, violation.kind)}`);
   originalTargets(report).forEach((target, i) => {
     terminal.out(`${label(i === 0 ? 'Original' : '')}${commandLine(`replay ${target}`)}`);
   });
@@ -113,11 +113,11 @@ async function printOriginal(
   terminal.out('');
   terminal.out(terminal.style('bold', `Original run of ${describeOrigin(report)}`));
   row('Invariant', `${violation.statement} [${violation.source}]`);
-  row('Kind', `${violation.kind}: ${KINDS[violation.kind]}`);
   for (const line of violation.drawing ?? []) row('', line);
   const conflict = await catchUserError(rerun(subject, 'conflict', { schedule, result }));
   if (conflict instanceof RaftSimError) row('Cause', `unknown: ${describeRerunError(conflict)}`);
   else printConflict(terminal, conflict);
+  row('Kind', `${violation.kind}: ${KINDS[violation.kind]}`);
   if (report.unconfirmed !== null) return;
   row('Faults', `${faultsInEffect.length === 0 ? 'none ' : ''}in effect at that moment`);
   for (const fault of faultsInEffect) terminal.out(`    ${printable(describeFault(fault))}`);
@@ -188,12 +188,15 @@ function describeOrigin({ seed, regression }: FailureReport): string {
 }
 
 /** `at event #432, 1.973996s into the run`. The time is omitted for a run without a clock. */
-export function describePosition(
-  events: number,
-  simulatedUs: number,
+function describePosition(
+  { walk, decisions }: Schedule,
+  { events, simulatedUs }: RunOutcome,
   kind: Violation['kind'],
 ): string {
-  const time = isTimed(events, simulatedUs) ? `, ${formatMicros(simulatedUs)} into the run` : '';
+  const time =
+    walk === undefined && decisions === undefined
+      ? `, ${formatMicros(simulatedUs)} into the run`
+      : '';
   if (kind === 'liveness') return `at the end${time}, after ${grouped(events)} events`;
   return events === 0 ? 'as the servers start' : `at event #${events - 1}${time}`;
 }
@@ -204,9 +207,9 @@ async function describeEndToEnd(
 ): Promise<string> {
   const view = await catchUserError(rerun(subject, 'endToEnd', { schedule, result }));
   if (view instanceof RaftSimError) return `unknown: ${describeRerunError(view)}`;
-  const { violation, limit, events, simulatedUs } = view;
+  const { violation, limit } = view;
   if (violation === null && limit !== null) return `unknown: ${limit.message}`;
   if (violation === null) return 'the original run violates no end-to-end invariant';
-  const where = describePosition(events, simulatedUs, violation.kind);
+  const where = describePosition(schedule, view, violation.kind);
   return `the original run later violates ${violation.property} (${violation.kind}) ${where}: ${violation.message}`;
 }
