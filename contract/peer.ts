@@ -171,6 +171,19 @@ export interface Peer<
    */
   readonly unchecked?: Readonly<Record<string, string>> | undefined;
   /**
+   * What an adapter has found out about the code that it hosts, as sentences for reports.
+   *
+   * @internal
+   */
+  readonly adapterNotes?: readonly string[] | undefined;
+  /**
+   * The longest election timeout of a peer that does not take it from its configuration. A cluster
+   * gets at least 20 of them to recover.
+   *
+   * @internal
+   */
+  readonly longestElectionUs?: Us | undefined;
+  /**
    * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
    */
   readonly design?: readonly DesignChoice[] | undefined;

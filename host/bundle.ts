@@ -1,16 +1,17 @@
 /**
- * Bundles a hosted Raft and its adapter into one script for a realm, with substitutes for the Node
+ * Bundles a hosted Raft and its adapter into scripts for a realm, with substitutes for the Node
  * modules that a realm lacks.
  */
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { SourceMap, type SourceMapPayload } from 'node:module';
+import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { resolve, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Plugin } from 'esbuild';
+import type { BuildOptions, Plugin, PluginBuild, ResolveResult } from 'esbuild';
 import { RaftSimError } from '../lib/errors.ts';
 import { hostedCode } from '../lib/hosted-code.ts';
 import { registerSourceMap } from '../lib/source-locations.ts';
-import type { GuestScript } from './realm/realm.ts';
+import { BUILT_IN, READ_GLOBALS, type GuestScripts, type Script } from './realm/realm.ts';
 
 const RUNS_SOURCES = import.meta.url.endsWith('.ts');
 const INSIDE = fileURLToPath(
@@ -20,8 +21,8 @@ const INSIDE = fileURLToPath(
 /** Appended to the entry's name in stack traces, whose line numbers refer to the bundle. */
 const IN_REALM = '.realm';
 
-/** Registers the script's source map, so that errors name the original files and lines. */
-function registerInlineMap(path: string, text: string): void {
+/** Registers a script's source map, so that errors name the original files and lines. */
+function registerInlineMap({ path, text }: Script): void {
   const [, encoded] = /\n\/\/# sourceMappingURL=data:application\/json;base64,(\S+)\s*$/.exec(
     text,
   )!;
@@ -37,43 +38,73 @@ function registerInlineMap(path: string, text: string): void {
   });
 }
 
+export interface Bundle extends GuestScripts {
+  /** The absolute paths of the guest's modules. */
+  readonly inputs: readonly string[];
+}
+
+const OPTIONS = {
+  bundle: true,
+  write: false,
+  format: 'iife',
+  platform: 'browser',
+  mainFields: ['browser', 'module', 'main'],
+  target: 'node20',
+  sourcemap: 'inline',
+  logLevel: 'silent',
+} satisfies BuildOptions;
+
+/** Replacements for esbuild's helpers. None moves a line, so the source map stays valid. */
+const HELPERS = [
+  ['var __async = (', 'var __async = raftSim.runAsync, __unusedAsync = ('],
+  // Naming a closure costs more than creating it. Classes and plain functions keep their names.
+  [
+    'var __name = (target, value) => ',
+    'var __name = (target, value) => !("prototype" in target) ? target : ',
+  ],
+] as const;
+
 /**
  * `stubs` replace modules that a realm lacks, such as `fs` and `net`. Throws RaftSimError E_SYNTAX
  * if a module is missing or does not parse.
  */
-export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScript> {
+export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> {
   const { build } = await import('esbuild');
   try {
-    const { outputFiles, metafile } = await build({
-      stdin: {
-        // Import the realm runtime first, so that it replaces timers and randomness before the
-        // guest can capture them.
-        contents: `import { connect } from ${JSON.stringify(INSIDE)};\nimport 'raft-sim:buffer';\nimport boot from ${JSON.stringify(entry)};\nconnect(boot);`,
-        resolveDir: resolve(entry, '..'),
-        // This must differ from the entry's name, or the script would import itself.
-        sourcefile: 'realm.js',
+    const [runtime, guest] = await Promise.all([
+      build({
+        ...OPTIONS,
+        entryPoints: [INSIDE],
+        banner: { js: `{ const { ${BUILT_IN} } = globalThis;` },
+        footer: { js: '}' },
+      }),
+      build({
+        ...OPTIONS,
+        stdin: {
+          contents: `import 'raft-sim:buffer';\nimport boot from ${JSON.stringify(entry)};\nraftSimExports.boot = boot;`,
+          resolveDir: resolve(entry, '..'),
+          // This must differ from the entry's name, or the script would import itself.
+          sourcefile: 'realm.js',
+        },
+        plugins: [substituteModules(stubs, resolve(entry, '..'))],
+        // Transpile async functions, so that they use the promises of realm/promises.ts.
+        supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
+        keepNames: true,
+        metafile: true,
+        define: { global: 'globalThis', __dirname: '"/"', __filename: '"/guest.js"' },
+        banner: { js: `{ ${READ_GLOBALS} raftSim.define((raftSimExports) => {` },
+        footer: { js: '}); }' },
+      }),
+    ]);
+    const { text } = guest.outputFiles[0]!;
+    return {
+      inputs: Object.keys(guest.metafile.inputs).map((source) => resolve(source)),
+      runtime: { path: `${entry}.runtime`, text: runtime.outputFiles[0]!.text },
+      guest: {
+        path: `${entry}${IN_REALM}`,
+        text: HELPERS.reduce((all, [old, replacement]) => all.replace(old, replacement), text),
       },
-      plugins: [substituteModules(stubs, resolve(entry, '..'))],
-      bundle: true,
-      write: false,
-      metafile: true,
-      format: 'iife',
-      platform: 'browser',
-      mainFields: ['browser', 'module', 'main'],
-      target: 'node20',
-      // Transpile async functions, so that they use the promises of realm/promises.ts.
-      supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
-      keepNames: true,
-      define: { global: 'globalThis', __dirname: '"/"', __filename: '"/guest.js"' },
-      sourcemap: 'inline',
-      logLevel: 'silent',
-    });
-    const text = outputFiles[0]!.text;
-    const path = `${entry}${IN_REALM}`;
-    registerInlineMap(path, text);
-    const sources = Object.keys(metafile.inputs).map((source) => resolve(source));
-    hostedCode.set(entry, { files: () => sources.filter((file) => isGuestFile(file)) });
-    return { path, text };
+    };
   } catch (error) {
     const errors =
       typeof error === 'object' && error !== null && 'errors' in error
@@ -87,6 +118,26 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScr
       expected: 'a module that runs without Node; use `stubs` to replace missing modules',
     });
   }
+}
+
+/** What the child process of {@link bundleGuestSync} prints. */
+export type BundleOutcome = Bundle | { readonly found: string; readonly expected: string };
+
+/** Like {@link bundleGuest}. It starts a process, because esbuild's plugins are asynchronous. */
+export function bundleGuestSync(entry: string, stubs: Stubs): Bundle {
+  const program = fileURLToPath(new URL(`bundle-main.${EXTENSION}`, import.meta.url));
+  const loader = RUNS_SOURCES ? ['--import', createRequire(import.meta.url).resolve('tsx')] : [];
+  const args = [...loader, program, entry, JSON.stringify(stubs)];
+  const text = execFileSync(process.execPath, args, { encoding: 'utf8', maxBuffer: Infinity });
+  const outcome = JSON.parse(text) as BundleOutcome;
+  if ('found' in outcome) throw new RaftSimError('E_SYNTAX', { source: entry, ...outcome });
+  return outcome;
+}
+
+/** Makes a bundle's lines known to error reports, and its files to the digest of the peer's code. */
+export function registerBundle(entry: string, { runtime, guest, inputs }: Bundle): void {
+  for (const script of [runtime, guest]) registerInlineMap(script);
+  hostedCode.set(entry, { files: () => inputs.filter((file) => isGuestFile(file)) });
 }
 
 /** Whether a path is a file of the user's, as opposed to a virtual module or one of this package. */
@@ -103,6 +154,15 @@ const SUBSTITUTED = ['assert', 'events', 'timers', 'util'];
 const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 const DIRECTORY = fileURLToPath(new URL('realm/modules', import.meta.url));
 
+/** Prefers the project's own package `buffer` to ours. */
+async function resolveBuffer(build: PluginBuild, resolveDir: string): Promise<ResolveResult> {
+  const options = { kind: 'require-call', pluginData: substituteModules } as const;
+  const own = await build.resolve('buffer/', { ...options, resolveDir });
+  return own.errors.length === 0
+    ? own
+    : build.resolve('buffer/', { ...options, resolveDir: DIRECTORY });
+}
+
 /** Resolves modules to the user's stubs or our substitutes. Stubs are relative to `directory`. */
 const substituteModules = (stubs: Stubs, directory: string): Plugin => ({
   name: 'stand-ins',
@@ -118,6 +178,7 @@ const substituteModules = (stubs: Stubs, directory: string): Plugin => ({
         const file = stub.startsWith('.') ? resolve(directory, stub) : stub;
         return build.resolve(file, { ...options, resolveDir: directory });
       }
+      if (name === 'buffer') return resolveBuffer(build, from.resolveDir);
       if (name === path && !SUBSTITUTED.includes(name)) return undefined;
       // Prefer an installed browser package of the same name.
       const found = await build.resolve(name, options);
@@ -126,16 +187,13 @@ const substituteModules = (stubs: Stubs, directory: string): Plugin => ({
       return name === path ? undefined : found;
     });
     build.onResolve({ filter: /^raft-sim:buffer$/ }, async () => {
-      const { path, errors } = await build.resolve('buffer/', {
-        kind: 'require-call',
-        resolveDir: directory,
-      });
+      const { path, errors } = await resolveBuffer(build, directory);
       return errors.length > 0
         ? { path: 'buffer', namespace: 'empty' }
         : { path, namespace: 'buffer' };
     });
     build.onLoad({ filter: /./, namespace: 'buffer' }, ({ path }) => ({
-      contents: `globalThis.Buffer = require(${JSON.stringify(path)}).Buffer;`,
+      contents: `raftSim.provideBuffer(() => require(${JSON.stringify(path)}).Buffer);`,
       resolveDir: directory,
     }));
     build.onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));

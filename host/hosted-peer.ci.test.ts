@@ -18,6 +18,6 @@ test('is fuzzed, and the report names the disabled invariants', async () => {
   const good = await runProgramAlone(args, { cwd: directory });
   expect([good.code, good.out]).toEqual([0, expect.stringContaining('PASS')]);
   expect(good.out).toMatch(
-    /not applicable: the view must show the whole log\s+Leader Completeness/,
+    /not applicable: the adapter must use `storage`[^:]+Leader\s+Completeness/,
   );
 });

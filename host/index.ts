@@ -7,6 +7,17 @@ export type { HostOptions } from './host-raft.ts';
 export type { Declarations, LineOptions } from './lines/line-peer.ts';
 export { processPeer } from './process-peer.ts';
 export type { ProcessOptions } from './process-peer.ts';
-export type { Boot, Guest, Json, Runtime, Shown } from './realm/runtime.ts';
+export type {
+  Boot,
+  ClassBoot,
+  ClassGuest,
+  ClassRuntime,
+  ClassShown,
+  Guest,
+  Json,
+  RaftStorage,
+  Runtime,
+  Shown,
+} from './realm/runtime.ts';
 export type { WasmOptions } from './wasm/wasm-peer.ts';
 export { wasmPeer } from './wasm/wasm-peer.ts';

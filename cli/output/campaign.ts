@@ -60,11 +60,12 @@ export function engineEvidence(
 
 /** Names the peer and its file, and counts the checks by status if any run was made. */
 export function subjectRows(
-  peer: { readonly name: string },
+  peer: { readonly name: string; readonly adapterNotes?: readonly string[] | undefined },
   checks: readonly CheckResult[] | null,
 ): readonly Row[] {
   return [
     ['Peer', describePeer(peer)],
+    ...(peer.adapterNotes ?? []).map((note, at): Row => [at === 0 ? 'Adapter' : '', note]),
     ['Checks', checks !== null && summariseChecks(checks)],
   ];
 }

@@ -1,58 +1,160 @@
 /**
- * Realms in node:vm contexts. With `microtaskMode`, promise jobs run before a script returns, so a
- * step of an asynchronous guest is one synchronous call. Their state cannot be copied.
+ * Realms in node:vm contexts. Their state cannot be copied.
+ *
+ * A context costs more than most runs, so all servers share one. Each start evaluates the guest's
+ * modules afresh, and a global variable that a server creates is visible only in its own steps. A
+ * guest that changes a built-in object needs a context for each start.
  *
  * This is not a security sandbox. Only code that the user has named runs in it.
  */
-import { createContext, Script, type Context } from 'node:vm';
+import { createContext, Script } from 'node:vm';
 import { held, HELD_GLOBAL } from '../../lib/held.ts';
-import { copyJson } from './copy.ts';
 import { GuestState } from './guest-state.ts';
+import type { Incarnation } from './incarnation.ts';
+import type { Inside } from './inside.ts';
 import {
-  askInTurns,
-  type GuestScript,
+  READ_GLOBALS,
+  type GuestInput,
+  type GuestScripts,
+  type Port,
   type Realm,
   type Realms,
-  type GuestInput,
-  type TurnResult,
 } from './realm.ts';
+import type { Shown } from './runtime.ts';
 
-const ACT = new Script('raftSimAct()');
-const TAKE = new Script('raftSimTake');
+type Fields = Record<PropertyKey, unknown>;
+
+/** A shared context is compared with its first state after this many starts. */
+const STARTS_PER_INSPECTION = 1_000;
+
+const GLOBAL = new Script('globalThis');
+
+class Context {
+  readonly inside: Inside;
+  private readonly sandbox: Fields = { [HELD_GLOBAL]: held };
+  private readonly global: Fields;
+  private builtIns: Map<string, unknown> | null = null;
+
+  constructor(scripts: readonly Script[], isShared: boolean) {
+    const { sandbox } = this;
+    // Jobs of native promises then never run outside a step.
+    createContext(sandbox, { microtaskMode: 'afterEvaluate' });
+    this.global = GLOBAL.runInContext(sandbox) as Fields;
+    scripts[0]!.runInContext(sandbox);
+    this.inside = sandbox['raftSim'] as Inside;
+    scripts[1]!.runInContext(sandbox);
+    if (!isShared) return;
+    for (const key in sandbox) Object.defineProperty(sandbox, key, { enumerable: false });
+    this.builtIns = listBuiltIns(this.global);
+  }
+
+  /** Removes and returns the global variables that the guest has created. */
+  takeGlobals(): Fields | null {
+    if (this.builtIns === null) return null;
+    let taken: Fields | null = null;
+    for (const key in this.sandbox) {
+      (taken ??= {})[key] = this.sandbox[key];
+      Reflect.deleteProperty(this.global, key);
+    }
+    return taken;
+  }
+
+  putGlobals(globals: Fields): void {
+    Object.assign(this.global, globals);
+  }
+
+  /** Names a built-in that the guest has changed, or returns null. */
+  findChange(): string | null {
+    const { builtIns } = this;
+    if (builtIns === null) return null;
+    const now = listBuiltIns(this.global);
+    const names = [...now.keys(), ...builtIns.keys()];
+    return names.find((name) => !Object.is(now.get(name), builtIns.get(name))) ?? null;
+  }
+}
+
+/** Lists the globals, their members and those of their prototypes, by path. It calls no getter. */
+function listBuiltIns(global: object): Map<string, unknown> {
+  const found = new Map<string, unknown>();
+  const visit = (owner: object, path: string, depth: number): void => {
+    for (const key of Reflect.ownKeys(owner)) {
+      if (key === 'globalThis' || key === HELD_GLOBAL) continue;
+      const { value, get } = (Reflect.getOwnPropertyDescriptor(owner, key) ?? {}) as Fields;
+      const name = path + String(key);
+      found.set(name, value ?? get);
+      const isEntered = depth === 0 || (depth === 1 && (key === 'prototype' || key === 'env'));
+      if (isEntered && Object(value) === value) visit(value as object, `${name}.`, depth + 1);
+    }
+  };
+  visit(global, '', 0);
+  return found;
+}
 
 class NodeRealm implements Realm {
   private readonly context: Context;
-  private readonly inbox: { ask: GuestInput | null } = { ask: null };
-  private readonly take: () => TurnResult;
+  private readonly port: Port;
+  private server!: Incarnation;
+  private globals: Fields | null = null;
   private state: GuestState | undefined;
 
-  /** `word` supplies random numbers from 0 to 2^32 - 1. */
-  constructor(guest: Script, word: () => number) {
-    this.context = createContext(
-      { raftSimWord: word, raftSimInbox: this.inbox, [HELD_GLOBAL]: held },
-      { microtaskMode: 'afterEvaluate' },
-    );
-    guest.runInContext(this.context);
-    this.take = TAKE.runInContext(this.context) as () => TurnResult;
+  constructor(context: Context, port: Port) {
+    this.context = context;
+    this.port = port;
   }
 
-  ask(ask: GuestInput): TurnResult {
-    return askInTurns((next) => {
-      this.inbox.ask = next;
-      // Promise jobs run only after a script, not after a direct function call.
-      ACT.runInContext(this.context);
-      return copyJson(this.take()) as unknown as TurnResult;
-    }, ask);
+  ask(input: GuestInput): boolean {
+    const { context } = this;
+    if (input.kind === 'start') this.server = context.inside.create(this.port, input);
+    if (this.globals !== null) context.putGlobals(this.globals);
+    const hasImmediates = context.inside.act(this.server, input);
+    this.globals = context.takeGlobals();
+    return hasImmediates;
+  }
+
+  show(): Shown | null {
+    const { context } = this;
+    if (this.globals !== null) context.putGlobals(this.globals);
+    try {
+      return context.inside.show(this.server) as Shown | null;
+    } finally {
+      this.globals = context.takeGlobals();
+    }
   }
 
   copyState(): unknown {
-    this.state ??= new GuestState(this.context['raftSimGuest'] as () => object | undefined);
+    this.state ??= new GuestState(() => this.server.guest);
     return this.state.copy();
   }
 }
 
-/** Creates the realm factory. */
-export function nodeRealms({ text, path }: GuestScript): Realms {
-  const guest = new Script(text, { filename: path });
-  return { create: (word) => new NodeRealm(guest, word) };
+export interface NodeRealms extends Realms {
+  /** Names a built-in that a server has changed in the shared context, or returns null. */
+  readonly findChange: () => string | null;
+}
+
+/** Creates the realm factory. Unless `isShared`, each start gets a new context. */
+export function nodeRealms({ runtime, guest }: GuestScripts, isShared: boolean): NodeRealms {
+  const text = isShared ? guest.text : guest.text.replace(READ_GLOBALS, '');
+  const scripts = [
+    new Script(runtime.text, { filename: runtime.path }),
+    new Script(text, { filename: guest.path }),
+  ];
+  let shared: Context | null = null;
+  let starts = 0;
+  const findChange = (): string | null => shared?.findChange() ?? null;
+  return {
+    findChange,
+    create(port) {
+      if (!isShared) return new NodeRealm(new Context(scripts, false), port);
+      const change = ++starts % STARTS_PER_INSPECTION === 0 ? findChange() : null;
+      if (change !== null) {
+        // Every later start fails too, so that the error has a seed.
+        starts--;
+        throw new Error(
+          `an earlier server changed ${change}, which all servers share; pass \`isolate: true\` to hostRaft`,
+        );
+      }
+      return new NodeRealm((shared ??= new Context(scripts, true)), port);
+    },
+  };
 }

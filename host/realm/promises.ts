@@ -1,47 +1,236 @@
 /**
- * Replaces `Promise` with a subclass that tracks unhandled rejections. Node reports them only when
- * its event loop turns, long after the step and without naming a server. The guest's async
- * functions are transpiled to use this class.
+ * Promises whose jobs run when the host says so, in the order that the language specifies. Native
+ * promises cannot serve: Node reports an unhandled rejection only when its event loop turns, long
+ * after the step and without naming a server. The guest's async functions are transpiled to
+ * generators, which {@link runAsync} drives.
  */
-const Native = Promise;
+type Handler = (value: unknown) => unknown;
+type Executor = (resolve: Handler, reject: Handler) => unknown;
 
-/** Rejected promises without a handler, and their reasons. */
-const unhandled = new Map<Promise<unknown>, unknown>();
-/** True while the tracking handler is attached, which does not count as handling. */
-let isWatching = false;
+interface Reaction {
+  readonly fulfilled: unknown;
+  readonly rejected: unknown;
+  /** The promise that `then` returned, or the functions that settle it if it is of a subclass. */
+  readonly next: JobPromise | readonly [resolve: Handler, reject: Handler] | null;
+}
 
-class TrackedPromise<T> extends Native<T> {
-  static override get [Symbol.species](): PromiseConstructor {
-    return isWatching ? Native : TrackedPromise;
+const [PENDING, FULFILLED, REJECTED] = [0, 1, 2];
+/** In place of an executor, for a promise that this module settles. */
+const INTERNAL: Executor = () => undefined;
+
+/** Pairs of a reaction and its settled promise, or of a function and null. */
+let jobs: unknown[] = [];
+const unhandled = new Set<JobPromise>();
+
+export class JobPromise {
+  state = PENDING;
+  result: unknown = undefined;
+  /** Null until a handler is attached, and again once the promise is settled. */
+  reactions: Reaction[] | null = null;
+
+  constructor(executor: Executor) {
+    if (executor === INTERNAL) return;
+    if (typeof executor !== 'function') {
+      throw new TypeError(`Promise resolver ${String(executor)} is not a function`);
+    }
+    execute(this, executor, undefined);
   }
 
-  #isHandled = false;
+  static get [Symbol.species](): unknown {
+    return this;
+  }
 
-  constructor(start: ConstructorParameters<typeof Native<T>>[0]) {
-    super(start);
-    isWatching = true;
-    void super.then(undefined, (reason: unknown) => {
-      if (!this.#isHandled) unhandled.set(this, reason);
-    });
-    isWatching = false;
+  static resolve(value?: unknown): JobPromise {
+    if (value instanceof JobPromise && value.constructor === this) return value;
+    if (this !== JobPromise) return new this((done) => done(value));
+    const promise = new JobPromise(INTERNAL);
+    resolve(promise, value);
+    return promise;
+  }
+
+  static reject(reason?: unknown): JobPromise {
+    return new this((_, fail) => fail(reason));
+  }
+
+  static withResolvers(): object {
+    let settlers = {};
+    const promise = new this((done, fail) => (settlers = { resolve: done, reject: fail }));
+    return { promise, ...settlers };
   }
 
   // oxlint-disable-next-line unicorn/no-thenable -- it is a promise
-  override then<A = T, B = never>(
-    done?: ((value: T) => A | PromiseLike<A>) | null,
-    failed?: ((reason: unknown) => B | PromiseLike<B>) | null,
-  ): Promise<A | B> {
-    this.#isHandled = true;
-    unhandled.delete(this);
-    return super.then(done, failed);
+  then(fulfilled?: unknown, rejected?: unknown): JobPromise {
+    if (this.constructor === JobPromise) {
+      const next = new JobPromise(INTERNAL);
+      subscribe(this, { fulfilled, rejected, next });
+      return next;
+    }
+    const Species = (this.constructor as typeof JobPromise)[Symbol.species] as typeof JobPromise;
+    return new Species((...next) => subscribe(this, { fulfilled, rejected, next }));
+  }
+
+  catch(rejected?: unknown): JobPromise {
+    return this.then(undefined, rejected);
+  }
+
+  finally(run?: () => unknown): JobPromise {
+    if (typeof run !== 'function') return this.then();
+    return this.then(
+      (value: unknown) => JobPromise.resolve(run()).then(() => value),
+      (reason: unknown) =>
+        JobPromise.resolve(run()).then(() => {
+          throw reason;
+        }),
+    );
+  }
+
+  toJSON(): object {
+    return {};
+  }
+
+  get [Symbol.toStringTag](): string {
+    return 'Promise';
   }
 }
 
-globalThis.Promise = TrackedPromise;
+// The native combinators work with any constructor.
+for (const name of ['all', 'allSettled', 'any', 'race'] as const) {
+  Reflect.set(JobPromise, name, Reflect.get(Promise, name));
+}
 
-/** Returns and clears the reasons of unhandled rejections. */
-export function takeUnhandled(): unknown[] {
-  const reasons = [...unhandled.values()];
+function subscribe(promise: JobPromise, reaction: Reaction): void {
+  if (promise.state !== PENDING) {
+    if (promise.state === REJECTED) unhandled.delete(promise);
+    jobs.push(reaction, promise);
+  } else if (promise.reactions === null) promise.reactions = [reaction];
+  else promise.reactions.push(reaction);
+}
+
+/** Calls an executor, or the `then` of `thenable`. Only the first outcome counts. */
+function execute(promise: JobPromise, executor: Executor, thenable: unknown): void {
+  let isDecided = false;
+  const done = (value: unknown): void => {
+    if (isDecided) return;
+    isDecided = true;
+    resolve(promise, value);
+  };
+  const fail = (reason: unknown): void => {
+    if (isDecided) return;
+    isDecided = true;
+    settle(promise, REJECTED, reason);
+  };
+  try {
+    executor.call(thenable, done, fail);
+  } catch (error) {
+    fail(error);
+  }
+}
+
+function resolve(promise: JobPromise, value: unknown): void {
+  if ((typeof value !== 'object' || value === null) && typeof value !== 'function') {
+    return settle(promise, FULFILLED, value);
+  }
+  let then: unknown;
+  try {
+    if (value === promise) throw new TypeError('Chaining cycle detected for promise');
+    then = (value as { readonly then?: unknown }).then;
+  } catch (error) {
+    return settle(promise, REJECTED, error);
+  }
+  if (typeof then !== 'function') settle(promise, FULFILLED, value);
+  else enqueue(() => execute(promise, then as Executor, value));
+}
+
+function settle(promise: JobPromise, state: number, result: unknown): void {
+  const { reactions } = promise;
+  promise.state = state;
+  promise.result = result;
+  promise.reactions = null;
+  if (reactions !== null) for (const reaction of reactions) jobs.push(reaction, promise);
+  else if (state === REJECTED) unhandled.add(promise);
+}
+
+function react({ fulfilled, rejected, next }: Reaction, { state, result }: JobPromise): void {
+  const handler = state === FULFILLED ? fulfilled : rejected;
+  if (next === null) return void (handler as Handler)(result);
+  let isFulfilled = state === FULFILLED;
+  let outcome = result;
+  if (typeof handler === 'function') {
+    try {
+      outcome = (handler as Handler)(result);
+      isFulfilled = true;
+    } catch (error) {
+      outcome = error;
+      isFulfilled = false;
+    }
+  }
+  if (!(next instanceof JobPromise)) next[isFulfilled ? 0 : 1](outcome);
+  else if (isFulfilled) resolve(next, outcome);
+  else settle(next, REJECTED, outcome);
+}
+
+/**
+ * Runs a transpiled async function, in place of esbuild's `__async`. Tracing follows an `await`
+ * through the functions named `fulfilled` and `rejected`.
+ */
+export function runAsync(
+  self: unknown,
+  args: unknown[] | null,
+  body: (...args: unknown[]) => Generator,
+): JobPromise {
+  const promise = new JobPromise(INTERNAL);
+  const task = args === null ? body.call(self) : body.apply(self, args);
+  const reaction = { fulfilled, rejected, next: null };
+  function fulfilled(value: unknown): void {
+    try {
+      proceed(task.next(value));
+    } catch (error) {
+      settle(promise, REJECTED, error);
+    }
+  }
+  function rejected(reason: unknown): void {
+    try {
+      proceed(task.throw(reason));
+    } catch (error) {
+      settle(promise, REJECTED, error);
+    }
+  }
+  function proceed({ done, value }: IteratorResult<unknown, unknown>): void {
+    if (done === true) resolve(promise, value);
+    else subscribe(JobPromise.resolve(value), reaction);
+  }
+  fulfilled(undefined);
+  return promise;
+}
+
+/** Queues a microtask, which must not throw. */
+export function enqueue(job: () => void): void {
+  jobs.push(job, null);
+}
+
+/** Runs microtasks until none is left. */
+export function runJobs(): void {
+  while (jobs.length > 0) {
+    const batch = jobs;
+    jobs = [];
+    for (let i = 0; i < batch.length; i += 2) {
+      const settled = batch[i + 1] as JobPromise | null;
+      if (settled === null) (batch[i] as () => void)();
+      else react(batch[i] as Reaction, settled);
+    }
+  }
+}
+
+/** Reports and forgets the rejections that have no handler. */
+export function reportUnhandled(report: (reason: unknown) => void): void {
+  if (unhandled.size === 0) return;
+  const promises = [...unhandled];
   unhandled.clear();
-  return reasons;
+  for (const { result } of promises) report(result);
+}
+
+/** Discards what an interrupted step has left behind. */
+export function discardJobs(): void {
+  jobs = [];
+  unhandled.clear();
 }

@@ -53,8 +53,8 @@ export class Machine {
     machine.nothing = vm.undefined;
     const word = vm.newFunction('raftSimWord', () => vm.newNumber(machine.word()));
     vm.setProp(vm.global, 'raftSimWord', word);
-    machine.tellHandle = vm.evalCode('(text) => raftSimTell(text)');
-    machine.takeHandle = vm.evalCode('() => raftSimTakeText()');
+    machine.tellHandle = vm.evalCode('(text) => raftSim.tell(text)');
+    machine.takeHandle = vm.evalCode('() => raftSim.take()');
     return machine;
   }
 

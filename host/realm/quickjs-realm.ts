@@ -3,32 +3,39 @@
  * are interrupted.
  */
 import { loadEngine, Machine, type Engine } from './quickjs-machine.ts';
-import {
-  askInTurns,
-  type GuestScript,
-  type Realm,
-  type Realms,
-  type GuestInput,
-  type TurnResult,
-} from './realm.ts';
+import type { Actions, GuestInput, GuestScripts, Port, Realm, Realms } from './realm.ts';
+import type { Shown } from './runtime.ts';
+
+interface Turn {
+  readonly shown: Shown | null;
+  readonly actions: readonly (readonly [name: keyof Actions, ...args: unknown[]])[];
+  readonly hasImmediates: boolean;
+}
 
 class QuickJsRealm implements Realm, Tenant {
   machine: Machine | null = null;
   image: Image;
-  readonly word: () => number;
+  readonly word = (): number => this.port.word();
+  private readonly port: Port;
   private readonly machines: MachinePool;
+  private shown: Shown | null = null;
 
   /** `image` is the initial state. The default is that of a server that has not started. */
-  constructor(machines: MachinePool, word: () => number, image: Image = machines.blank) {
+  constructor(machines: MachinePool, port: Port, image: Image = machines.blank) {
     this.machines = machines;
-    this.word = word;
+    this.port = port;
     this.image = image;
   }
 
-  ask(ask: GuestInput): TurnResult {
-    const machine = this.machines.acquire(this);
-    if ('start' in ask) this.machines.load(machine);
-    return askInTurns((next) => JSON.parse(machine.tell(JSON.stringify(next))) as TurnResult, ask);
+  ask(input: GuestInput): boolean {
+    const turn = JSON.parse(this.machines.acquire(this).tell(JSON.stringify(input))) as Turn;
+    for (const [name, ...args] of turn.actions) Reflect.apply(this.port[name], this.port, args);
+    this.shown = turn.shown;
+    return turn.hasImmediates;
+  }
+
+  show(): Shown | null {
+    return this.shown;
   }
 
   /** A copy of its state, for a new realm. */
@@ -38,21 +45,19 @@ class QuickJsRealm implements Realm, Tenant {
 }
 
 /** Creates the realm factory. Throws RaftSimError E_USAGE if quickjs-wasi is not installed. */
-export async function quickJsRealms({ text, path }: GuestScript): Promise<Realms> {
-  const machines = await MachinePool.create(await loadEngine(), text, path);
+export async function quickJsRealms(scripts: GuestScripts): Promise<Realms> {
+  const machines = await MachinePool.create(await loadEngine(), scripts);
   return {
-    create: (word) => new QuickJsRealm(machines, word),
+    create: (port) => new QuickJsRealm(machines, port),
     images: {
       save: (realm) => (realm as QuickJsRealm).save(),
-      restore: (word, image) => new QuickJsRealm(machines, word, image as Image),
+      restore: (port, image) => new QuickJsRealm(machines, port, image as Image),
     },
   };
 }
 
 /** Enough for the servers of most clusters, plus one. */
 const MACHINES = 8;
-
-type Load = (machine: Machine) => void;
 
 /** A server whose state is the memory of a machine. */
 export interface Tenant {
@@ -70,32 +75,20 @@ export interface Tenant {
 class MachinePool {
   /** The memory of a machine in which no server has started. */
   private readonly base: Uint8Array;
-  /** Runs the guest's script, unless `base` already includes its effects. */
-  readonly load: Load;
   /** Least recently used first. */
   private readonly slots: { readonly machine: Machine; tenant: Tenant | null }[];
 
-  private constructor(machines: readonly Machine[], base: Uint8Array, load: Load) {
+  private constructor(machines: readonly Machine[], base: Uint8Array) {
     this.base = base;
-    this.load = load;
     this.slots = machines.map((machine) => ({ machine, tenant: null }));
   }
 
-  /** Runs the guest's script, whose file is `path`, and rethrows its errors. */
-  static async create(engine: Engine, script: string, path: string): Promise<MachinePool> {
+  static async create(engine: Engine, { runtime, guest }: GuestScripts): Promise<MachinePool> {
     const machines: Machine[] = [];
     while (machines.length < MACHINES) machines.push(await Machine.create(engine));
     const first = machines[0]!;
-    const before = first.bytes.slice();
-    let hasDrawn = false;
-    first.word = () => {
-      hasDrawn = true;
-      return 0;
-    };
-    first.run(script, path);
-    // Each server has its own random stream, so a script that draws on load must run per server.
-    if (hasDrawn) return new MachinePool(machines, before, (machine) => machine.run(script, path));
-    return new MachinePool(machines, first.bytes.slice(), () => undefined);
+    for (const { text, path } of [runtime, guest]) first.run(text, path);
+    return new MachinePool(machines, first.bytes.slice());
   }
 
   /** The state of a server that has not started. */

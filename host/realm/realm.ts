@@ -1,87 +1,130 @@
 /**
- * The interface of a realm, a separate JavaScript environment for one server with its own globals,
- * promises and timers, and the JSON messages that cross its boundary.
+ * The boundary between the simulator and a realm, the JavaScript environment of a hosted class, in
+ * which promises, timers and randomness are simulated. Inputs go in; the guest's actions come out as
+ * calls of a {@link Port}. Each side copies the values that it receives.
  */
-import type { PeerId, RequestId } from '../../contract/index.ts';
-import type { Json, Shown } from './runtime.ts';
+import type { Configuration, PeerId, RequestId } from '../../contract/index.ts';
+import type { TimerKind } from './event-loop.ts';
+import type { Json, RaftStorage, Shown } from './runtime.ts';
 
-/** The bundle of the guest and inside.ts. */
-export interface GuestScript {
+/** In a node:vm context each read of a global calls into C++, so scripts read these only once. */
+export const BUILT_IN =
+  'Array, Boolean, Error, Infinity, JSON, Map, Math, NaN, Number, Object, Reflect, Set, String, Symbol, Uint8Array, isNaN, parseInt, undefined';
+const SIMULATED = 'Date, Promise, clearInterval, clearTimeout, console, setInterval, setTimeout';
+
+/** It begins the guest's script. A guest that replaces globals must run without it. */
+export const READ_GLOBALS = `let { ${BUILT_IN}, ${SIMULATED} } = globalThis;`;
+
+export interface Script {
   /** Its name in stack traces. */
   readonly path: string;
   readonly text: string;
 }
 
+export interface GuestScripts {
+  /** The bundle of inside.ts. It defines the global `raftSim`. */
+  readonly runtime: Script;
+  /** Passes `raftSim.define` a function that evaluates the adapter and its imports afresh. */
+  readonly guest: Script;
+}
+
+/** One incarnation of a server. */
 export interface Realm {
-  /** Handles one input, and all immediate callbacks that follow from it. */
-  ask(ask: GuestInput): TurnResult;
+  /** Handles one input and its microtasks. Returns whether immediate callbacks are pending. */
+  ask(input: GuestInput): boolean;
+  /** Returns null until the guest has started. The result is valid until the next input. */
+  show(): Shown | null;
   /** Returns a copy of the guest's Raft state for display, or undefined if it cannot be found. */
   copyState?(): unknown;
 }
 
-/** Creates realms for one guest. `word` supplies random numbers from 0 to 2^32 - 1. */
+/** Creates realms for one guest. */
 export interface Realms {
   /** Creates the realm of a starting server. */
-  readonly create: (word: () => number) => Realm;
+  readonly create: (port: Port) => Realm;
   /** Absent if the engine cannot copy a realm. */
   readonly images?: {
     readonly save: (realm: Realm) => unknown;
-    readonly restore: (word: () => number, image: unknown) => Realm;
+    readonly restore: (port: Port, image: unknown) => Realm;
   };
 }
 
-/** More event loop turns than this in one step count as an endless loop. */
-const MAX_TURNS = 10_000;
-
-/**
- * Passes one input to the guest, then runs its `setImmediate` callbacks turn by turn. `runTurn`
- * handles one input, runs the promise jobs and returns the output.
- */
-export function askInTurns(runTurn: (ask: GuestInput) => TurnResult, ask: GuestInput): TurnResult {
-  let taken = runTurn(ask);
-  if (!taken.more) return taken;
-  const answers: GuestOutput[] = [...taken.answers];
-  for (let turn = 1; turn < MAX_TURNS; turn++) {
-    taken = runTurn({ soon: true });
-    answers.push(...taken.answers);
-    if (!taken.more) return { ...taken, answers };
-  }
-  throw new Error(`setImmediate was called ${MAX_TURNS} times in one step`);
-}
-
 export interface Start {
+  readonly kind: 'start';
   readonly id: PeerId;
   readonly peers: readonly PeerId[];
-  readonly disk: Readonly<Record<string, Json>>;
+  readonly bootstrap: Configuration;
+  readonly disk: Readonly<Record<string, unknown>>;
+  /** Whether the adapter uses `storage`, and not only `store`. */
+  readonly isTyped: boolean;
+  readonly callTimeoutMs: number;
 }
 
 /** An input to the guest. */
 export type GuestInput =
-  | { readonly start: Start }
-  | { readonly from: PeerId; readonly message: Json }
-  | { readonly propose: Json; readonly id: RequestId }
-  | { readonly timer: number }
-  /** All writes up to this number are durable. */
-  | { readonly durable: number }
-  /** Runs the pending `setImmediate` callbacks. */
-  | { readonly soon: true };
-
-/** An output of the guest. */
-export type GuestOutput =
-  | { readonly to: PeerId; readonly message: Json }
-  | { readonly store: string; readonly value: Json }
-  | { readonly apply: number; readonly command: Json }
-  /** (Re)starts a timer, or stops it (null). */
-  | { readonly timer: number; readonly ms: number | null }
-  | { readonly refuses: RequestId }
-  /** The guest threw, or left a rejection unhandled. */
+  | Start
+  | { readonly kind: 'message'; readonly from: PeerId; readonly body: unknown }
+  /** `envelope` is passed back with the reply. */
   | {
-      readonly failed: { readonly name: string; readonly message: string; readonly stack: string };
-    };
+      readonly kind: 'call';
+      readonly from: PeerId;
+      readonly body: unknown;
+      readonly envelope: unknown;
+    }
+  | { readonly kind: 'reply'; readonly call: number; readonly body: unknown }
+  | {
+      readonly kind: 'request';
+      readonly id: RequestId;
+      readonly method: RequestMethod;
+      readonly args: readonly unknown[];
+    }
+  | { readonly kind: 'timer'; readonly id: number; readonly nowMs: number }
+  /** All writes up to this one are durable. */
+  | { readonly kind: 'durable'; readonly token: number }
+  /** Runs the pending `setImmediate` callbacks. */
+  | { readonly kind: 'immediates' };
 
-export interface TurnResult {
-  readonly answers: readonly GuestOutput[];
-  readonly more: boolean;
-  /** Null if the guest has not started. */
-  readonly shown: Shown | null;
+export const OPTIONAL_METHODS = ['read', 'reconfigure', 'transfer'] as const;
+export type RequestMethod = 'propose' | (typeof OPTIONAL_METHODS)[number];
+
+/** A write returns its token. `isBlocking` is the last argument of each. */
+export interface Disk extends Omit<RaftStorage, `save${string}` | 'append' | 'truncate'> {
+  saveState(term: unknown, votedFor: unknown, isBlocking: boolean): number;
+  append(entries: unknown, first: unknown, isBlocking: boolean): number;
+  truncate(from: unknown, isBlocking: boolean): number;
+  saveAll(term: unknown, votedFor: unknown, log: unknown, isBlocking: boolean): number;
+  saveSnapshot(snapshot: unknown, isBlocking: boolean): number;
+}
+
+/** The actions that need no answer, so that an engine may report them after the turn. */
+export interface Actions {
+  started(methods: readonly RequestMethod[]): void;
+  send(to: unknown, message: unknown): void;
+  call(to: unknown, request: unknown, call: number, type: string): void;
+  reply(to: PeerId, reply: unknown, envelope: unknown): void;
+  /** Starts or restarts a timer. */
+  setTimer(id: number, ms: number, kind: TimerKind, callback: unknown): void;
+  clearTimer(id: number): void;
+  /** Returns the write's token, unless tokens count these calls. */
+  store(key: string, value: unknown): number | void;
+  /** Names the last pending `store` whose promise nothing waits for. */
+  unawaited(token: number): void;
+  apply(index: number | null, command: unknown): void;
+  /** Reports that a request was refused, or that its method has finished without a refusal. */
+  answer(id: RequestId, method: RequestMethod, isRefused: boolean): void;
+  /** The guest threw, or left a rejection unhandled. */
+  fail(error: { readonly name: string; readonly message: string; readonly stack: string }): void;
+}
+
+export interface Port extends Actions {
+  /** Returns a random integer from 0 to 2^32 - 1. */
+  word(): number;
+  /** Throws if the server or its engine has no typed storage. */
+  typed(): TypedPort;
+}
+
+export interface TypedPort {
+  readonly disk: Disk;
+  snapshot(): Json;
+  restore(state: unknown): void;
 }

@@ -1,5 +1,5 @@
 /** The interface between the simulator and the adapter of a hosted Raft. */
-import type { PeerId, Role } from '../../contract/index.ts';
+import type { Configuration, PeerId, Role } from '../../contract/index.ts';
 
 /** A JSON value. */
 export type Json =
@@ -11,27 +11,112 @@ export type Json =
   | { readonly [key: string]: Json };
 
 /**
+ * A server's id, or a string that ends with it, such as `'2'` or `'node-2'`. Null, undefined, `''`,
+ * 0 and -1 mean no server.
+ */
+export type ServerName = PeerId | string | null | undefined;
+
+/** A log entry in the class's own format. It must survive `JSON.stringify`. */
+export interface StoredEntry {
+  readonly term: number;
+}
+
+/** A snapshot. Further members are stored with it. */
+export interface StoredSnapshot {
+  /** The index and term of the last entry that it covers. */
+  readonly index: number;
+  readonly term: number;
+  /** A result of {@link Runtime.snapshot}, or its JSON text. */
+  readonly data: any;
+  /** The membership as of `index`, if the class changes it. */
+  readonly configuration?: Configuration | undefined;
+}
+
+/**
+ * A server's term, vote, log and snapshot on the simulated disk. Indices start at 1. Reads return
+ * copies at once, and include unfinished writes; after a restart they return what survived. Writes
+ * become durable in order. A write that leaves a gap, or has a malformed argument, throws.
+ *
+ * @typeParam Done What a write returns.
+ */
+export interface RaftStorage<Entry extends StoredEntry = any, Done = Promise<void>> {
+  /** 0 on an empty disk. */
+  readonly term: number;
+  readonly votedFor: PeerId | null;
+  readonly snapshot: StoredSnapshot | null;
+  /** The index and term of the last entry; those of the snapshot, or 0, if there is no entry. */
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+  readonly entry: (index: number) => Entry | undefined;
+  /** The entries from `first` to `last`, inclusive. Default: all after the snapshot. */
+  readonly entries: (first?: number, last?: number) => Entry[];
+  /** Stores the term and the vote atomically. */
+  readonly saveState: (term: number, votedFor: ServerName) => Done;
+  /** Makes `entries` the end of the log, from index `first` on. Default: after the last entry. */
+  readonly append: (entries: readonly Entry[], first?: number) => Done;
+  /** Deletes the entry at `first` and all later ones. */
+  readonly truncate: (first: number) => Done;
+  /** Stores the term, the vote and all entries after the snapshot. Only changes are written. */
+  readonly saveAll: (term: number, votedFor: ServerName, log: readonly Entry[]) => Done;
+  /**
+   * Stores a snapshot and deletes the entries that it covers, atomically. Later entries stay only if
+   * the entry at its index has its term (Raft figure 13).
+   */
+  readonly saveSnapshot: (snapshot: StoredSnapshot) => Done;
+}
+
+/**
  * The services that the simulator provides to one server. The global timers, `Date` and
- * `Math.random` work as usual, but are simulated. Output to `console` is discarded.
+ * `Math.random` are simulated too. Output to `console` is discarded.
  */
 export interface Runtime {
   /** This server. */
   readonly id: PeerId;
   /** All servers, this one included. */
   readonly peers: readonly PeerId[];
-  /** What was durable when the server started, by key. */
+  /** The values of {@link store} that were durable when the server started, by key. */
   readonly disk: Readonly<Record<string, Json>>;
-  /** Sends a message once all earlier writes are durable. It may be lost, duplicated or delayed. */
+  /** Sends a message once all earlier stores are durable. It may be lost, duplicated or delayed. */
   readonly send: (to: PeerId, message: Json) => void;
   /**
    * Calls {@link Guest.answer} on another server. Rejects if no reply arrives within `timeoutMs` of
    * virtual time (default: 1000), whether the request or the reply was lost.
    */
   readonly call: (to: PeerId, request: Json, timeoutMs?: number) => Promise<Json>;
-  /** Stores a value and resolves when it is durable. A crash before then may lose it. */
+  /**
+   * Stores a value that the simulator cannot interpret, and resolves when it is durable. A crash
+   * before then may lose it. Most checks need {@link ClassRuntime.storage} instead.
+   */
   readonly store: (key: string, value: Json) => Promise<void>;
   /** Reports that the command at `index` is applied. Indices start at 1 and must be consecutive. */
   readonly apply: (index: number, command: Json) => void;
+}
+
+/**
+ * The runtime of an adapter that keeps the term, the vote and the log in `storage` or `syncStorage`,
+ * where the checks can read them. Messages may be any value that survives `JSON.stringify`.
+ */
+export interface ClassRuntime<Entry extends StoredEntry = any> extends Runtime {
+  /** All servers but this one. */
+  readonly others: PeerId[];
+  /** The initial membership. It has all servers as voters, unless the guest has `reconfigure`. */
+  readonly bootstrap: Configuration;
+  /** Writes resolve when they are durable. Nothing waits for them unless the class does. */
+  readonly storage: RaftStorage<Entry>;
+  /** The same disk, with writes that block the server until they are durable. */
+  readonly syncStorage: RaftStorage<Entry, void>;
+  /** Sends a message at once. It may be lost, duplicated or delayed. */
+  readonly send: (to: ServerName, message: unknown) => void;
+  readonly call: (to: ServerName, request: unknown, timeoutMs?: number) => Promise<any>;
+  /**
+   * Applies a command to the simulator's state machine. With `index` null, it is the next command in
+   * the log. No-ops, configurations and repetitions of an applied command may be skipped.
+   */
+  readonly apply: (index: number | null, command: unknown) => void;
+  /** Returns the state of the state machine, for a snapshot. */
+  readonly snapshot: () => Json;
+  /** Replaces the state of the state machine, which is empty after every restart. */
+  readonly restore: (state: unknown) => void;
 }
 
 /** The state that a server reports. */
@@ -41,6 +126,23 @@ export interface Shown {
   /** The leader, if this server knows one. */
   readonly leader?: PeerId | undefined;
   readonly votedFor?: PeerId | undefined;
+}
+
+/** The state that a server reports if it uses typed storage. */
+export interface ClassShown {
+  /** `follower`, `candidate`, `leader` or `pre-candidate`, in any case. */
+  readonly role: string;
+  readonly term: number;
+  /** The number of entries that are known to be committed. Default: the last applied index. */
+  readonly commitIndex?: number | undefined;
+  /** Default: the stored vote. */
+  readonly votedFor?: ServerName;
+  readonly leader?: ServerName;
+  /** A leader's match index for each other server. */
+  readonly matchIndex?:
+    | ReadonlyMap<ServerName, number>
+    | Readonly<Record<string | number, number>>
+    | undefined;
 }
 
 /** A server as its adapter presents it. An exception or rejection fails the run. */
@@ -56,5 +158,35 @@ export interface Guest {
   show(): Shown;
 }
 
-/** The default export of an adapter module. */
+/**
+ * A server as the adapter for a {@link ClassRuntime} presents it. An exception or an unhandled
+ * rejection fails the run. The exception is a request: `propose`, `read`, `reconfigure` and `transfer`
+ * refuse it by returning false or throwing, at once or through a promise. A TypeError, ReferenceError
+ * or RangeError still fails the run.
+ */
+export interface ClassGuest {
+  /** Handles a message or a call. The reply to a call is the result, which may be a promise. */
+  receive?(from: PeerId, message: any): unknown;
+  /** Handles calls in place of `receive`. */
+  answer?(from: PeerId, request: any): unknown;
+  /** Handles a client's command. It counts as accepted once the server writes it to its log. */
+  propose(command: any): unknown;
+  /** Returns, or resolves, when a client may read this server's state machine. */
+  read?(): unknown;
+  /** Starts a change of membership. Entries that change it need a member `configuration`. */
+  reconfigure?(voters: PeerId[], learners: PeerId[]): unknown;
+  /** Starts a transfer of leadership. */
+  transfer?(to: PeerId): unknown;
+  show(): ClassShown;
+}
+
+/** The default export of an adapter module that uses `store`. */
 export type Boot = (runtime: Runtime) => Guest;
+
+/**
+ * The default export of an adapter module. It is called at each start of a server, which drops
+ * messages and refuses requests until the result is there.
+ */
+export type ClassBoot<Entry extends StoredEntry = any> = (
+  runtime: ClassRuntime<Entry>,
+) => ClassGuest | Promise<ClassGuest>;

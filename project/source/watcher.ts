@@ -17,8 +17,11 @@ export interface Observation {
 
 /** The functions of the hosts of classes that write and apply, by file and name. */
 const HOST_CALLS: readonly (readonly [pattern: RegExp, action: SourceAction])[] = [
-  [/(?:inside\.[jt]s store|persister\.ts save\w+)$/, 'write'],
-  [/(?:inside\.[jt]s apply|class-solution\.ts send\d*)$/, 'apply'],
+  [
+    /(?:(?:inside|incarnation)\.[jt]s (?:store|save\w+|append|truncate)|persister\.ts save\w+)$/,
+    'write',
+  ],
+  [/(?:(?:inside|incarnation)\.[jt]s (?:apply|restore)|class-solution\.ts send\d*)$/, 'apply'],
 ];
 
 /** How far from a variable new objects are looked for. */

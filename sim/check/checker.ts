@@ -151,11 +151,20 @@ export class Checker {
    * snapshot is opaque.
    */
   snapshot(
-    { node, before }: Step,
+    { node, before, after }: Step,
     snapshot: Snapshot,
     stateDigest: number | undefined,
     isStored = true,
   ): void {
+    const leads = before.role === 'leader' || after.role === 'leader';
+    if (
+      leads &&
+      snapshot.index > this.world.ledger.committedIndex &&
+      !node.design['unstable-log']
+    ) {
+      // A leader may commit, apply and compact in one step.
+      this.advanceCommit(node, before.commitIndex, after.commitIndex, commitTerm(before, after));
+    }
     this.calls[HOOK_NUMBERS.onSnapshot]!++;
     for (const hook of this.hooks.onSnapshot) {
       this.note(

@@ -22,25 +22,48 @@ export function block<S, M extends PeerMessage>(
   const all = node.deferred.length === 0 ? given : [...node.deferred, ...given];
   if (all !== given) node.deferred = [];
   if (!all.some(blocks)) return all;
-  const effects = all.map((effect) => {
+  const effects = hidesCommit(node, before) ? deferAfterCommit(node, all) : all;
+  return effects.map((effect) => {
     if (blocks(effect)) node.blockedOn = effect.token;
     const waits = effect?.type === 'send' && effect.requires < node.blockedOn;
     return waits ? { ...effect, requires: node.blockedOn } : effect;
   });
+}
+
+/**
+ * Keeps the entries that a leader is still writing out of its own match index and its commit index.
+ * Returns whether it had committed any.
+ */
+function hidesCommit<S, M extends PeerMessage>(node: Node<S, M>, before: PeerView | null): boolean {
   const { view, disk, id } = node;
-  if (view.role !== 'leader') return effects;
-  const { lastIndex } = disk.log;
+  if (view.role !== 'leader') return false;
+  const { lastIndex, snapshotIndex } = disk.log;
   const own = view.progress?.[id] ?? null;
   if (own !== null && own.matchIndex > lastIndex && !disk.isOpaque) {
     const progress = view.progress!.with(id, { ...own, matchIndex: lastIndex });
     node.view = withMembers(view, { progress });
   }
-  const commitIndex = before?.commitIndex ?? disk.log.snapshotIndex;
-  if (view.commitIndex <= Math.max(commitIndex, lastIndex)) return effects;
-  // The leader has counted an entry that it is still writing.
+  const commitIndex = before?.commitIndex ?? snapshotIndex;
+  if (view.commitIndex <= Math.max(commitIndex, lastIndex)) return false;
   node.view = withMembers(node.view, { commitIndex });
-  node.deferred = effects.filter(isForService);
-  return effects.filter((effect) => !isForService(effect));
+  return true;
+}
+
+/** Defers the effects that rest on a hidden commit, and returns the others. */
+function deferAfterCommit<S, M extends PeerMessage>(
+  node: Node<S, M>,
+  effects: readonly Effect<M>[],
+): readonly Effect<M>[] {
+  const firstWrite = effects.findIndex(blocks);
+  const snapshot = effects.findIndex(
+    (each, at) => at > firstWrite && each?.type === 'saveSnapshot',
+  );
+  const isDeferred = (effect: Effect, at: number): boolean =>
+    effect?.type === 'apply' ||
+    effect?.type === 'applySnapshot' ||
+    (snapshot >= 0 && at >= snapshot);
+  node.deferred = effects.filter(isDeferred);
+  return effects.filter((effect, at) => !isDeferred(effect, at));
 }
 
 /**
@@ -64,10 +87,6 @@ export function diskRequests<M extends PeerMessage>(
 /** Malformed effects are reported when they are executed. */
 function blocks(effect: Effect): effect is Write {
   return effect?.type !== undefined && isWrite(effect) && effect.background !== true;
-}
-
-function isForService(effect: Effect): boolean {
-  return effect?.type === 'apply' || effect?.type === 'applySnapshot';
 }
 
 /** A view may be an instance with getters, which a spread would lose. */

@@ -45,6 +45,9 @@ import { promisesStableLeader } from '../check/liveness/availability.ts';
 /** The maximum number of extra heal phases that a slow recovery gets. */
 const MAX_EXTENSIONS = 10;
 
+/** A peer with its own election timeouts gets at least this many of them to recover. */
+const MIN_ELECTIONS = 20;
+
 /**
  * A server must answer a request within this many of its own steps. The bound is not a time,
  * because a peer can count only steps and an idle server takes few.
@@ -258,7 +261,10 @@ export class Recovery<S, M extends PeerMessage> {
       const settledUs = this.aftermathUs + phaseUs;
       const mayRecover =
         liveness.closing || (liveness.verdict !== 'recovered' && settledUs > this.endUs);
-      if (mayRecover && this.endUs < this.healedUs + (1 + MAX_EXTENSIONS) * phaseUs) {
+      const isEarly =
+        liveness.verdict !== 'recovered' &&
+        this.endUs < this.healedUs + MIN_ELECTIONS * (world.peer.longestElectionUs ?? 0);
+      if (isEarly || (mayRecover && this.endUs < this.healedUs + (1 + MAX_EXTENSIONS) * phaseUs)) {
         this.progress = recoveryProgress(world, earlier);
         this.meter = null;
         this.endUs += phaseUs;

@@ -25,7 +25,7 @@ export function stateDigestIn(snapshot: Snapshot): number | undefined {
 }
 
 /** The digest of the state after applying `entry` to the state with digest `before`. */
-function digestAfter(before: number, entry: LogEntry): number {
+export function digestAfter(before: number, entry: LogEntry): number {
   return mix32(mix32(before, entry.term), digestOfEntry(entry));
 }
 

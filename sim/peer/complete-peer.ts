@@ -87,6 +87,10 @@ export class Traits {
   readonly isAudited?: boolean | undefined;
   /** See `Peer.unchecked`. */
   readonly unchecked?: Readonly<Record<string, string>> | undefined;
+  /** See `Peer.adapterNotes`. */
+  readonly adapterNotes?: readonly string[] | undefined;
+  /** See `Peer.longestElectionUs`. */
+  readonly longestElectionUs?: number | undefined;
   /** See `Peer.firstServerNumber`. */
   readonly firstServerNumber?: number | undefined;
 
@@ -109,6 +113,8 @@ export class Traits {
     this.savesStates = traits.savesStates;
     this.isAudited = traits.isAudited;
     this.unchecked = traits.unchecked;
+    this.adapterNotes = traits.adapterNotes;
+    this.longestElectionUs = traits.longestElectionUs;
     this.firstServerNumber = traits.firstServerNumber;
   }
 }
@@ -136,6 +142,8 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     savesStates: states === 'immutable' || peer.save !== undefined,
     isAudited: (peer as Audited).isAudited,
     unchecked: peer.unchecked,
+    adapterNotes: peer.adapterNotes,
+    longestElectionUs: peer.longestElectionUs,
     firstServerNumber: peer.firstServerNumber,
   };
 }

@@ -28,6 +28,7 @@ function embeddedEntries(root: string): readonly string[] {
     'explorer/engine/worker.ts',
     'explorer/engine/host.ts',
     'host/realm/inside.ts',
+    'host/bundle-main.ts',
     ...standIns,
   ];
 }

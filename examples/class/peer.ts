@@ -1,0 +1,4 @@
+/** The class as a peer: `raft-sim fuzz --peer examples/class/peer.ts`. */
+import { hostRaft } from 'raft-sim/host';
+
+export default await hostRaft({ entry: new URL('./adapter.ts', import.meta.url), name: 'class' });

@@ -1,0 +1,12 @@
+/** The child process of `bundleGuestSync`. Its arguments are the entry, and the stubs as JSON. */
+import { RaftSimError } from '../lib/errors.ts';
+import { bundleGuest, type BundleOutcome, type Stubs } from './bundle.ts';
+
+const [entry, stubs] = process.argv.slice(2);
+const outcome: BundleOutcome = await bundleGuest(entry!, JSON.parse(stubs!) as Stubs).catch(
+  (error: unknown) => {
+    if (!(error instanceof RaftSimError)) throw error;
+    return { found: error.found, expected: error.expected };
+  },
+);
+process.stdout.write(JSON.stringify(outcome));

@@ -1,0 +1,388 @@
+/**
+ * Learns how to read a class from a calm run. Field names suggest a reading, and it is used only if
+ * it agrees with what the servers did throughout that run, because a wrong one causes false alarms.
+ */
+import { runInNewContext } from 'node:vm';
+import type { TimerMeaning } from '../../contract/index.ts';
+import type { Realms, RequestMethod } from '../realm/realm.ts';
+import type { ClassShown } from '../realm/runtime.ts';
+import {
+  CalmRun,
+  COMMANDS,
+  DEFAULT_CALL_MS,
+  TERM_NAME,
+  type Sample,
+  type TimerSample,
+} from './calm-run.ts';
+import type { Conventions } from './class-server.ts';
+import { leavesOf, valueAt, type Leaf, type Path } from './fields.ts';
+import {
+  Form,
+  KINDS,
+  sumIn,
+  Vocabulary,
+  type Kind,
+  type MessageOverrides,
+  type Reading,
+  type Sum,
+} from './messages.ts';
+import type { EntryFormat } from './storage.ts';
+import type { Timer } from './timers.ts';
+
+export interface Overrides extends MessageOverrides {
+  readonly content?: EntryFormat['override'];
+  readonly timer?: ((delayMs: number) => TimerMeaning | null | undefined) | undefined;
+}
+
+export interface Calibration {
+  readonly usesStorage: boolean;
+  readonly conventions: Conventions;
+  /** The optional methods of the guest. */
+  readonly methods: readonly RequestMethod[];
+  /** The kinds of message that the run had. */
+  readonly kinds: ReadonlySet<Kind>;
+  readonly readsVotes: boolean;
+  readonly readsAcknowledgements: boolean;
+  readonly showsCommit: boolean;
+  readonly showsMatch: boolean;
+  readonly showsLeader: boolean;
+  /** The longest election timeout, on the clock of the class; 0 if it is unknown. */
+  readonly longestElectionMs: number;
+  /** What was learned and what was not, as sentences. */
+  readonly notes: readonly string[];
+}
+
+/** Only an endless loop takes this long. Under the watchdog, a real run then reports where it is. */
+const TIMEOUT_MS = 20_000;
+
+export function calibrate(realms: Realms, overrides: Overrides): Calibration {
+  const vocabulary = new Vocabulary(overrides);
+  const entries: EntryFormat = { path: ['command'], isText: false, override: overrides.content };
+  const run = new CalmRun(realms, {
+    vocabulary,
+    entries,
+    timerMeaning: () => null,
+    usPerMs: 1_000,
+  });
+  try {
+    runInNewContext('play()', { play: () => run.play() }, { timeout: TIMEOUT_MS });
+  } catch {
+    // The run records that it did not end.
+  }
+  const { usesStorage, messages, problem } = run;
+  const servers = run.servers.slice(1);
+  const entryNote = learnEntries(run, entries);
+  const readings = learnMessages(messages, vocabulary);
+  const timing = learnTimers(run, overrides.timer);
+  const find = (kind: Kind, has: (reading: Reading) => unknown): Reading | undefined =>
+    readings.find((each) => each.kind === kind && Boolean(has(each)));
+  const vote = find('RequestVoteReply', ({ consent }) => consent);
+  const ack = find('AppendEntriesReply', ({ consent }) => consent);
+  const isCalled = [...vocabulary.replies.values()].includes(ack!);
+  const match =
+    ack?.index ?? (isCalled ? find('AppendEntries', ({ index }) => index)?.index : null);
+  const kinds = new Set(readings.map(({ kind }) => kind));
+  const isGiven = overrides.claims !== undefined;
+  const unlearned = [
+    ...['RequestVote', 'AppendEntries'].flatMap((kind) =>
+      kinds.has(kind as Kind) ? [] : `which message is ${kind} (option \`kind\`)`,
+    ),
+    !isGiven && vote === undefined && 'which replies grant a vote (option `claims`)',
+    !isGiven && !match && 'what a reply acknowledges (option `claims`)',
+    ...timing.unlearned,
+    entryNote === null && 'where an entry holds its command (option `content`)',
+  ].filter((each) => each !== false);
+  const learned = [
+    [...kinds].filter((kind) => KINDS[kind] !== null).join(', '),
+    vote && `a vote is ${describeConsent(vote)}`,
+    match &&
+      `${describeConsent(ack!)} acknowledges ${describeSum(match)}${ack!.index ? '' : ' of the request'}`,
+    entryNote,
+    ...timing.learned,
+  ].filter(Boolean);
+  const shows = (member: keyof ClassShown): boolean =>
+    servers.some(({ shown }) => shown === null || member in shown);
+  const notes = [
+    problem !== null && `a run without faults stopped early: ${problem}`,
+    learned.length > 0 && `learned: ${learned.join('; ')}`,
+    unlearned.length > 0 && `not learned: ${unlearned.join('; ')}`,
+  ];
+  return {
+    usesStorage,
+    conventions: { vocabulary, entries, timerMeaning: timing.meaningOf, usPerMs: timing.usPerMs },
+    methods: servers[0]?.methods ?? [],
+    kinds,
+    readsVotes: isGiven || vote !== undefined,
+    readsAcknowledgements: isGiven || Boolean(match),
+    showsCommit: shows('commitIndex'),
+    showsMatch: shows('matchIndex'),
+    showsLeader: shows('leader'),
+    longestElectionMs: timing.longestElectionMs,
+    notes: notes.filter((each) => each !== false),
+  };
+}
+
+function describeConsent({ consent }: Reading): string {
+  return `\`${consent!.path.join('.')}: ${consent!.value}\``;
+}
+
+function describeSum({ paths, offset }: Sum): string {
+  const constant = offset === 0 ? '' : ` ${offset > 0 ? '+' : '-'} ${Math.abs(offset)}`;
+  return `\`${paths.map((path) => path.join('.')).join(' + ')}${constant}\``;
+}
+
+/** Finds the proposed commands in the stored entries. Returns a note, or null if it failed. */
+function learnEntries({ servers }: CalmRun, format: EntryFormat): string | null {
+  if (format.override !== undefined) return '';
+  const stored = servers.flatMap(({ storage }) => storage.entries());
+  const candidates = stored
+    .flatMap((entry) => leavesOf(entry))
+    .filter(({ value }) => value === COMMANDS[0] || value === String(COMMANDS[0]));
+  // An adapter may use the command as the id of its request too.
+  const isPreferred = ({ path }: Leaf): boolean => !/id$|serial|seq/i.test(path.at(-1)!);
+  const found = candidates.find(isPreferred) ?? candidates[0];
+  if (found === undefined) return null;
+  format.path = found.path;
+  format.isText = typeof found.value === 'string';
+  return `a command is \`${found.path.join('.')}\` of an entry`;
+}
+
+/** Fills `vocabulary`, and returns its readings. */
+function learnMessages(samples: readonly Sample[], vocabulary: Vocabulary): Reading[] {
+  const groups = new Map<string, Sample[]>();
+  for (const sample of samples) {
+    const { tag, number } = new Form(sample.message.body);
+    const isReply = sample.message.call < 0;
+    const key = JSON.stringify(isReply ? [sample.request!.kind] : [tag, number]);
+    groups.set(key, [...(groups.get(key) ?? []), sample]);
+  }
+  const lastIndices = new Map<Sample, number>();
+  // Appends come first, because their replies are checked against them.
+  const isAppend = ([first]: readonly Sample[]): number => Number(first!.kind === 'AppendEntries');
+  return [...groups.values()]
+    .sort((a, b) => isAppend(b) - isAppend(a))
+    .map((group) => {
+      const { kind, message, request } = group[0]!;
+      const reading = group.every((each) => each.kind === kind)
+        ? learnReading(kind, group, samples, lastIndices)
+        : { kind: 'Other' as const, term: null, consent: null, index: null };
+      if (message.call < 0) vocabulary.replies.set(request!.kind, reading);
+      else {
+        const { tag, number } = new Form(message.body);
+        if (!vocabulary.forms.has(tag)) vocabulary.forms.set(tag, []);
+        vocabulary.forms.get(tag)![number] = reading;
+      }
+      return reading;
+    });
+}
+
+const CONSENT = /grant|success|succeeded|accept|agree|^(?:ok|yes|voted?|result)$/i;
+const DISSENT = /reject|denied|refuse/i;
+
+/** `lastIndices` holds the index of the last entry of each append, as far as it is known. */
+function learnReading(
+  kind: Kind,
+  group: readonly Sample[],
+  all: readonly Sample[],
+  lastIndices: Map<Sample, number>,
+): Reading {
+  const leaves = group.flatMap(({ message }) => leavesOf(message.body));
+  const isUnread = KINDS[kind] === null || /PreVote|Snapshot/.test(kind);
+  const term = leaves.find(
+    ({ name, path }) =>
+      TERM_NAME.test(name) &&
+      group.every(({ message, sender }) => valueAt(message.body, path) === sender.term),
+  )?.path;
+  const reading = { kind, term: isUnread ? null : (term ?? null), consent: null, index: null };
+  if (kind === 'AppendEntries') {
+    const index = learnLastIndex(group, all);
+    if (index === null) return reading;
+    for (const each of group) lastIndices.set(each, sumIn(each.message.body, index));
+    return { ...reading, index };
+  }
+  if (kind !== 'RequestVoteReply' && kind !== 'AppendEntriesReply') return reading;
+  // A refusal needs a conflict, which a calm run has only between rival candidates.
+  const mayConsent = ({ sender, to }: Sample): boolean =>
+    kind === 'AppendEntriesReply' || sender.votedFor === to || sender.votedFor === 0;
+  const flags = leaves
+    .filter(
+      ({ name, value }) => typeof value === 'boolean' && (CONSENT.test(name) || DISSENT.test(name)),
+    )
+    .map(({ path, name }) => ({ path, value: !DISSENT.test(name) }));
+  const consents = (sample: Sample, { path, value }: (typeof flags)[number]): boolean =>
+    valueAt(sample.message.body, path) === value;
+  const consent = flags.find(
+    (flag) =>
+      group.some((each) => consents(each, flag)) &&
+      group.every((each) => mayConsent(each) || !consents(each, flag)),
+  );
+  if (consent === undefined) return reading;
+  if (kind === 'RequestVoteReply') return { ...reading, consent };
+  const accepted = group.filter((each) => consents(each, consent));
+  return { ...reading, consent, index: learnMatch(accepted, lastIndices) };
+}
+
+function distinctPaths(leaves: readonly Leaf[]): Path[] {
+  return [...new Map(leaves.map(({ path }) => [path.join('.'), path])).values()];
+}
+
+const OFFSETS = [0, 1, -1];
+
+/** In a calm run, an append with entries ends where the follower's log ends when it replies. */
+function learnLastIndex(appends: readonly Sample[], all: readonly Sample[]): Sum | null {
+  const leaves = appends.flatMap(({ message }) => leavesOf(message.body));
+  const [entries] = distinctPaths(leaves.filter(({ value }) => Array.isArray(value)));
+  if (entries === undefined) return null;
+  const previous = distinctPaths(
+    leaves.filter(
+      ({ path, name, value }) =>
+        typeof value === 'number' && !/term|commit|id$/i.test(name) && !/commit/i.test(path[0]!),
+    ),
+  ).sort((a, b) => Number(/prev|prefix/i.test(b.join())) - Number(/prev|prefix/i.test(a.join())));
+  const replies = all.filter(
+    ({ request, isStale }) =>
+      !isStale &&
+      appends.includes(request!) &&
+      sumIn(request!.message.body, { paths: [entries], offset: 0 }) > 0,
+  );
+  for (const path of previous) {
+    for (const offset of OFFSETS) {
+      const sum = { paths: [path, entries], offset };
+      const pairs = replies
+        .map(({ request, sender }) => [sumIn(request!.message.body, sum), sender.lastIndex])
+        .filter(([read]) => !Number.isNaN(read));
+      const isVaried = new Set(pairs.map(([, truth]) => truth)).size > 1;
+      if (isVaried && pairs.every(([read, truth]) => read === truth)) return sum;
+    }
+  }
+  return null;
+}
+
+/** Finds the field, or the two fields, in which a reply repeats the last index of its request. */
+function learnMatch(replies: readonly Sample[], lastIndices: Map<Sample, number>): Sum | null {
+  const known = replies.filter(({ request }) => (lastIndices.get(request!) ?? Number.NaN) >= 0);
+  const leaves = known.flatMap(({ message }) => leavesOf(message.body));
+  const paths = distinctPaths(
+    leaves.filter(({ name, value }) => typeof value === 'number' && !/term|commit|id$/i.test(name)),
+  );
+  const choices = [
+    ...paths.map((path) => [path]),
+    ...paths.flatMap((path, at) => paths.slice(at + 1).map((other) => [path, other])),
+  ];
+  if (new Set(known.map(({ request }) => lastIndices.get(request!))).size < 2) return null;
+  const sums = choices.flatMap((each) => OFFSETS.map((offset) => ({ paths: each, offset })));
+  const sum = sums.find((candidate) => {
+    // A field of this name is a promise, even if it covers more than the request.
+    const isNamed = /^(?:match|ack)/i.test(candidate.paths[0]!.at(-1)!);
+    if (!isNamed && !known.some(({ isStale }) => isStale)) return false;
+    return known.every(({ message, request, sender, isStale }) => {
+      const read = sumIn(message.body, candidate);
+      return (
+        read === lastIndices.get(request!) || (isNamed && isStale && read === sender.lastIndex)
+      );
+    });
+  });
+  return sum ?? null;
+}
+
+/** The factors by which the simulator may stretch the time of a class, in µs per ms. */
+const SCALES = [100_000, 50_000, 20_000, 10_000, 5_000, 2_000, 1_000, 500, 200, 100, 50, 20, 10, 5];
+/** Scenarios are made for shortest election timeouts in this range. */
+const [LEAST_ELECTION_US, MOST_ELECTION_US] = [140_000, 400_000];
+/** Their longest round trip, with a write at each end, is shorter than this. */
+const LEAST_DEADLINE_US = 100_000;
+
+interface Timing {
+  readonly meaningOf: (timer: Timer) => TimerMeaning | null;
+  readonly usPerMs: number;
+  readonly longestElectionMs: number;
+  readonly learned: readonly string[];
+  readonly unlearned: readonly string[];
+}
+
+/** A timer is recognised by the text of its callback and, since callbacks are shared, its delay. */
+function learnTimers(run: CalmRun, override: Overrides['timer']): Timing {
+  const samples = [...run.timers.values()];
+  const sites = new Map<string, (ms: number) => TimerMeaning | null>();
+  for (const site of new Set(samples.map((each) => each.site))) {
+    sites.set(
+      site,
+      meaningsAt(samples.filter((each) => each.site === site && each.kind !== 'call')),
+    );
+  }
+  const meaningOf = ({ site, ms }: Pick<Timer, 'site' | 'ms'>): TimerMeaning | null => {
+    const given = override?.(ms);
+    return given === undefined ? (sites.get(site)?.(ms) ?? null) : given;
+  };
+  const delays = (meaning: TimerMeaning): number[] =>
+    samples.flatMap((each) => (each.kind !== 'call' && meaningOf(each) === meaning ? each.ms : []));
+  const [elections, heartbeats, ticks] = [delays('election'), delays('heartbeat'), delays('tick')];
+  const { firstElectionMs: first } = run;
+  const timeouts = elections.length > 0 ? elections : first < Infinity ? [first, 2 * first] : [];
+  const deadlines = samples.filter(
+    (each) =>
+      each.followsRequest &&
+      each.kind !== 'interval' &&
+      each.ms > 1 &&
+      each.ms !== DEFAULT_CALL_MS &&
+      (each.kind === 'call' || meaningOf(each) === null),
+  );
+  const usPerMs = chooseScale(Math.min(...timeouts), Math.min(...deadlines.map(({ ms }) => ms)));
+  const pace =
+    usPerMs > 1_000 ? `${usPerMs / 1_000} times slower` : `${1_000 / usPerMs} times faster`;
+  return {
+    meaningOf,
+    usPerMs,
+    longestElectionMs: Math.max(0, ...timeouts),
+    learned: [
+      elections.length > 0 ? `election timeout ${describeRange(elections)}` : '',
+      heartbeats.length > 0 ? `heartbeat ${describeRange(heartbeats)}` : '',
+      ticks.length > 0 ? `tick ${describeRange(ticks)}` : '',
+      usPerMs === 1_000 ? '' : `its clock runs ${pace} than virtual time, to suit the scenarios`,
+    ],
+    unlearned: [
+      ...(elections.length + ticks.length > 0 ? [] : ['the election timer (option `timer`)']),
+      ...(heartbeats.length + ticks.length > 0 ? [] : ['the heartbeat timer (option `timer`)']),
+    ],
+  };
+}
+
+function meaningsAt(samples: readonly TimerSample[]): (ms: number) => TimerMeaning | null {
+  const delays = (outcome: TimerSample['outcome']): number[] =>
+    samples.filter((each) => each.outcome === outcome).map(({ ms }) => ms);
+  const [elections, heartbeats, others] = [
+    delays('election'),
+    delays('heartbeat'),
+    delays('other'),
+  ];
+  const isRoutine = (ms: number): boolean => others.filter((each) => each === ms).length > 2;
+  // A timer that mostly does nothing, and sometimes starts an election, counts or polls.
+  const tickMs = elections.find(isRoutine);
+  const routine = new Set(others.filter(isRoutine));
+  const leastElectionMs = Math.min(...elections) / 2;
+  const [leastBeatMs, mostBeatMs] = [Math.min(...heartbeats), Math.max(...heartbeats)];
+  const slackMs = mostBeatMs - leastBeatMs;
+  return (ms) => {
+    if (ms === tickMs) return 'tick';
+    if (ms >= leastBeatMs - slackMs && ms <= mostBeatMs + slackMs) return 'heartbeat';
+    return tickMs === undefined && ms >= leastElectionMs && !routine.has(ms) ? 'election' : null;
+  };
+}
+
+function chooseScale(electionMs: number, deadlineMs: number): number {
+  if (electionMs === Infinity) return 1_000;
+  const fits = (usPerMs: number): boolean => electionMs * usPerMs <= MOST_ELECTION_US;
+  const isUsual = fits(1_000) && electionMs * 1_000 >= LEAST_ELECTION_US;
+  let at = SCALES.findIndex((each) => (isUsual ? each === 1_000 : fits(each)));
+  if (at < 0) at = SCALES.length - 1;
+  // A deadline that no round trip can meet would stop the cluster.
+  const isTooShort = (usPerMs: number): boolean =>
+    deadlineMs * usPerMs < LEAST_DEADLINE_US && electionMs * usPerMs < 4 * MOST_ELECTION_US;
+  while (at > 0 && isTooShort(SCALES[at]!)) at--;
+  return SCALES[at]!;
+}
+
+function describeRange(delays: readonly number[]): string {
+  const [least, most] = [Math.min(...delays), Math.max(...delays)];
+  return least === most ? `${least} ms` : `${least} to ${most} ms`;
+}

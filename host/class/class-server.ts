@@ -1,0 +1,396 @@
+/** A server whose adapter uses typed storage, so that the simulator can read its log and its disk. */
+import {
+  NONE,
+  type AnyInput,
+  type Command,
+  type Configuration,
+  type Durable,
+  type Effect,
+  type LogEntry,
+  type PeerConfig,
+  type PeerId,
+  type PeerView,
+  type ProgressView,
+  type RequestId,
+  type Role,
+  type TimerMeaning,
+  type WriteToken,
+} from '../../contract/index.ts';
+import { describeValue } from '../../lib/errors.ts';
+import { sameCommand } from '../../sim/node/commands.ts';
+import { copyJson } from '../realm/copy.ts';
+import type { TimerKind } from '../realm/event-loop.ts';
+import type { GuestInput, Port, RequestMethod, TypedPort } from '../realm/realm.ts';
+import type { ClassShown, Json } from '../realm/runtime.ts';
+import { isObject, serverNamed, valueAt } from './fields.ts';
+import type { ClassMessage, Outgoing, Vocabulary } from './messages.ts';
+import { Server } from './server.ts';
+import { StateMachine, type Applier } from './state-machine.ts';
+import { decode, Storage, type EntryFormat, type Writer } from './storage.ts';
+import {
+  addTimer,
+  armTimers,
+  expire,
+  FLUSH,
+  nameTimer,
+  removeTimer,
+  type Timer,
+} from './timers.ts';
+
+/** How to interpret a class. */
+export interface Conventions {
+  readonly vocabulary: Vocabulary;
+  readonly entries: EntryFormat;
+  readonly timerMeaning: (timer: Timer) => TimerMeaning | null;
+  /** The virtual microseconds for which a millisecond of the class lasts. */
+  readonly usPerMs: number;
+}
+
+const numbered = (name: string, count: number): string[] =>
+  Array.from({ length: count }, (_, i) => (i === 0 ? name : `${name} ${i + 1}`));
+
+const TIMER_NAMES: Readonly<Record<TimerMeaning | 'other' | 'call', readonly string[]>> = {
+  election: numbered('election', 16),
+  heartbeat: numbered('heartbeat', 16),
+  lease: numbered('lease', 16),
+  tick: ['tick'],
+  flush: [FLUSH],
+  other: numbered('timeout', 32),
+  call: ['call timeout'],
+};
+
+/** After this many timers without delay in a row, the next takes Node's millisecond. */
+const MAX_FLUSHES = 16;
+/** More messages than this from a server to itself in one step count as an endless loop. */
+const MAX_LOOPBACKS = 10_000;
+
+const ROLES = new Map<unknown, Role>();
+
+export class ClassServer extends Server<ClassMessage> implements Port, Writer, Applier {
+  readonly storage: Storage;
+  readonly peers: readonly PeerId[];
+  /** The optional methods of the guest. */
+  methods: readonly RequestMethod[] = [];
+  usesStorage = false;
+  /** The last result of `show`. It is null until the guest has started. */
+  shown: ClassShown | null = null;
+  private readonly conventions: Conventions;
+  private readonly machine: StateMachine;
+  private readonly typedPort: TypedPort;
+  private role: Role = 'follower';
+  private term: number;
+  private votedFor: PeerId;
+  private leader: PeerId = NONE;
+  private commitIndex: number;
+  private lastApplied: number;
+  private progress: (ProgressView | null)[] | null = null;
+  /** Proposals that are not in the log yet, by {@link keyOf} their command. */
+  private readonly proposals = new Map<unknown, RequestId>();
+  private changes: { readonly id: RequestId; readonly wanted: Configuration }[] = [];
+  // What follows is resolved at the end of the step.
+  private unnamed: Timer[] = [];
+  private unread: { readonly place: number; readonly sent: Outgoing }[] = [];
+  private answers: { readonly id: RequestId; readonly isRefused: boolean }[] = [];
+  private readonly loopbacks: GuestInput[] = [];
+  private hasRun = false;
+  private flushes = 0;
+
+  constructor(config: PeerConfig, durable: Durable, conventions: Conventions) {
+    super(config);
+    this.peers = config.peers;
+    this.conventions = conventions;
+    this.storage = new Storage(durable, conventions.entries, this);
+    const machine = new StateMachine(this.storage.log, this);
+    this.machine = machine;
+    this.typedPort = {
+      disk: this.storage,
+      snapshot: () => machine.snapshot() as unknown as Json,
+      restore: (state) => machine.restore(copyJson(state ?? null)),
+    };
+    this.term = durable.term;
+    this.votedFor = durable.votedFor;
+    this.commitIndex = machine.handed;
+    this.lastApplied = machine.handed;
+  }
+
+  protected handle(input: AnyInput<ClassMessage>): void {
+    if (input.type === 'timer') return this.timeOut(input.timer);
+    this.flushes = 0;
+    switch (input.type) {
+      case 'message':
+        return this.run(toInput(input.from, input.message));
+      case 'propose':
+        this.proposals.set(keyOf(input.command), input.id);
+        return this.request(input.id, 'propose', input.command);
+      case 'read':
+        return this.request(input.id, 'read');
+      case 'reconfigure': {
+        const { id, voters, learners } = input;
+        this.changes.push({ id, wanted: { voters, outgoing: [], learners } });
+        return this.request(id, 'reconfigure', voters, learners);
+      }
+      case 'transfer':
+        return this.request('', 'transfer', input.to);
+      case 'persisted':
+        this.storage.persisted(input.token);
+        return this.run({ kind: 'durable', token: input.token });
+      case 'applied':
+        this.lastApplied = input.index;
+        return;
+      default:
+    }
+  }
+
+  private request(id: RequestId, method: RequestMethod, ...args: readonly unknown[]): void {
+    this.run({ kind: 'request', id, method, args });
+  }
+
+  /**
+   * A search fires timers in any order. Node never lets a timer overtake one that was set earlier
+   * with no longer a delay, so those fire first.
+   */
+  private timeOut(name: string): void {
+    const { timers } = this;
+    const timer = expire(timers, name);
+    if (timer === null) return;
+    if (name === FLUSH) this.flushes++;
+    const due = [timer];
+    for (const other of timers.byId.values()) {
+      if (other.order < timer.order && other.ms <= timer.ms) due.push(other);
+    }
+    if (due.length > 1) due.sort((a, b) => a.atMs - b.atMs || a.order - b.order);
+    for (const each of due) if (timers.byId.get(each.id) === each) this.fire(each);
+  }
+
+  protected afterTurn(): void {
+    this.hasRun = true;
+  }
+
+  protected afterStep(): void {
+    if (!this.hasRun) return this.arm();
+    for (let count = 0; this.loopbacks.length > 0; count++) {
+      if (count === MAX_LOOPBACKS) throw new Error('it keeps sending messages to itself');
+      this.run(this.loopbacks.shift()!);
+    }
+    this.hasRun = false;
+    const { effects, storage, machine } = this;
+    this.shown = this.realm.show();
+    if (this.shown !== null) this.read(this.shown);
+    // A class that queues its writes may act on entries before it passes them to the storage.
+    const mayLag = storage.durableToken < storage.token;
+    const isInLog = machine.flush(mayLag);
+    machine.followSnapshot();
+    const { commitIndex = machine.handed } = this.shown ?? {};
+    if (isInLog && !(mayLag && commitIndex > storage.lastIndex)) {
+      this.commitIndex = Math.max(commitIndex, storage.log.snapshotIndex);
+      machine.skipUpTo(this.commitIndex);
+    }
+    if (this.unread.length > 0) {
+      for (const { place, sent } of this.unread) {
+        const message = this.conventions.vocabulary.read(sent, this.config.id, storage);
+        effects[place] = { type: 'send', to: sent.to, message, requires: 0 };
+      }
+      this.unread = [];
+    }
+    if (this.answers.length > 0) this.giveAnswers();
+    this.arm();
+  }
+
+  private read(shown: ClassShown): void {
+    const { peers, storage } = this;
+    const { term, votedFor, commitIndex = 0, matchIndex } = shown;
+    if (!Number.isSafeInteger(commitIndex) || commitIndex < 0) {
+      throw new TypeError(
+        `show().commitIndex is ${describeValue(commitIndex)}; expected the number of committed entries`,
+      );
+    }
+    this.role = ROLES.get(shown.role) ?? roleNamed(shown.role);
+    this.term = term;
+    const storedVote = storage.term === term ? storage.vote : NONE;
+    this.votedFor =
+      votedFor === undefined ? storedVote : serverNamed(votedFor, peers, 'show().votedFor');
+    this.leader = serverNamed(shown.leader, peers, 'show().leader');
+    this.progress = null;
+    if (matchIndex === undefined || this.role !== 'leader') return;
+    const progress: (ProgressView | null)[] = [null, ...peers.map(() => null)];
+    const isList = Array.isArray(matchIndex);
+    const pairs =
+      isList || !(Symbol.iterator in matchIndex) ? Object.entries(matchIndex) : matchIndex;
+    for (const [name, index] of pairs as Iterable<readonly [unknown, number]>) {
+      const id = name === '0' ? NONE : serverNamed(name, peers, 'a key of show().matchIndex');
+      if (id === NONE || id === this.config.id) continue;
+      progress[id] = { matchIndex: index, nextIndex: index + 1 };
+    }
+    this.progress = progress;
+  }
+
+  private giveAnswers(): void {
+    for (const { id, isRefused } of this.answers) {
+      this.effects.push(
+        isRefused
+          ? { type: 'requestDropped', id, leader: this.leader }
+          : { type: 'readReady', id, index: this.machine.handed },
+      );
+    }
+    this.answers = [];
+  }
+
+  /** Only the timers that outlive the step reach the simulator. */
+  private arm(): void {
+    const { timers, conventions } = this;
+    if (this.unnamed.length > 0) {
+      for (const timer of this.unnamed) {
+        if (timers.byId.get(timer.id) !== timer) continue;
+        const isPrompt = timer.ms === 1 && timer.kind === 'timeout' && this.flushes < MAX_FLUSHES;
+        const meaning = timer.kind === 'call' ? 'call' : conventions.timerMeaning(timer);
+        nameTimer(timers, timer, TIMER_NAMES[meaning ?? (isPrompt ? 'flush' : 'other')]);
+      }
+      this.unnamed = [];
+    }
+    armTimers(timers, conventions.usPerMs, this.effects as Effect<never>[]);
+  }
+
+  view(): PeerView {
+    const { role, term, votedFor, leader, commitIndex, lastApplied, progress } = this;
+    const { log } = this.storage;
+    const state = this.fields;
+    return { role, term, votedFor, leader, commitIndex, lastApplied, log, progress, state };
+  }
+
+  started(methods: readonly RequestMethod[]): void {
+    this.methods = [...methods];
+  }
+
+  typed(): TypedPort {
+    this.usesStorage = true;
+    return this.typedPort;
+  }
+
+  send(to: unknown, message: unknown): void {
+    this.post(to, message, 0, null);
+  }
+
+  call(to: unknown, request: unknown, call: number): void {
+    this.post(to, request, call + 1, null);
+  }
+
+  reply(to: PeerId, reply: unknown, envelope: unknown): void {
+    const request = envelope as ClassMessage;
+    this.post(to, reply, -request.call, request);
+  }
+
+  private post(name: unknown, given: unknown, call: number, request: ClassMessage | null): void {
+    const { id, peers } = this.config;
+    const to = serverNamed(name, peers, 'the receiver of a message');
+    if (to === NONE) throw new TypeError(`the receiver of a message is ${describeValue(name)}`);
+    const body = copyJson(given ?? null);
+    if (to === id) {
+      this.loopbacks.push(toInput(id, { type: 'Other', body, call, claims: null }));
+      return;
+    }
+    // Its claims depend on the writes that follow it in this step, so it only reserves its place.
+    const place = this.effects.push(null as never) - 1;
+    this.unread.push({ place, sent: { to, body, call, request, safe: this.storage.safe } });
+  }
+
+  setTimer(id: number, ms: number, kind: TimerKind, callback: unknown): void {
+    const isKnown = kind !== 'call' && typeof callback === 'function';
+    const site = isKnown ? Function.prototype.toString.call(callback) : '';
+    this.unnamed.push(addTimer(this.timers, id, ms, kind, site));
+  }
+
+  clearTimer(id: number): void {
+    removeTimer(this.timers, id);
+  }
+
+  store(key: string, value: unknown): WriteToken {
+    const token = ++this.storage.token;
+    this.emit({ type: 'saveBlob', token, key, data: copyJson(value ?? null), background: true });
+    return token;
+  }
+
+  unawaited(): void {}
+
+  apply(index: number | null, command: unknown): void {
+    if (index !== null && !(Number.isSafeInteger(index) && index > 0)) {
+      throw new RangeError(
+        `the index to apply is ${describeValue(index)}; expected an integer of at least 1, or null`,
+      );
+    }
+    this.machine.apply(index, copyJson(command ?? null));
+  }
+
+  answer(id: RequestId, method: RequestMethod, isRefused: boolean): void {
+    let isOpen = method === 'read';
+    if (isRefused && method === 'propose') {
+      for (const [key, each] of this.proposals)
+        if (each === id) isOpen = this.proposals.delete(key);
+    } else if (isRefused && method === 'reconfigure') {
+      isOpen = this.changes.some((each) => each.id === id);
+      this.changes = this.changes.filter((each) => each.id !== id);
+    }
+    if (isOpen) this.answers.push({ id, isRefused });
+  }
+
+  emit(effect: Effect<never>): void {
+    this.effects.push(effect);
+  }
+
+  appended(after: number, entries: readonly LogEntry[]): void {
+    if (this.proposals.size + this.changes.length === 0) return;
+    entries.forEach((entry, i) => this.applying(after + 1 + i, entry));
+  }
+
+  compacting(data: unknown, index: number): unknown {
+    return this.machine.compact(data, index);
+  }
+
+  /** Accepts the request that an entry fulfils. */
+  applying(index: number, entry: LogEntry): void {
+    let id: RequestId | undefined;
+    if (entry.kind === 'config') {
+      const { voters, learners } = entry.configuration;
+      const reached = { voters, outgoing: [], learners };
+      id = this.changes.find(({ wanted }) => sameCommand(wanted, reached))?.id;
+      this.changes = this.changes.filter((each) => each.id !== id);
+    } else if (entry.kind !== 'noop' && this.proposals.size > 0) {
+      id = this.proposals.get(keyOf(entry.command));
+      this.proposals.delete(keyOf(entry.command));
+    }
+    if (id !== undefined) this.emit({ type: 'proposalAccepted', id, index, term: entry.term });
+  }
+
+  /** A class may apply the command, or any part of its entry that holds it. */
+  isCommand(given: unknown, command: Command): boolean {
+    if (sameCommand(given, command)) return true;
+    const { entries: format } = this.conventions;
+    const { path } = format;
+    return [...path.map((_, at) => path.slice(at)), []].some((rest) =>
+      sameCommand(decode(format, valueAt(given, rest)), command),
+    );
+  }
+}
+
+function toInput(from: PeerId, envelope: ClassMessage): GuestInput {
+  const { body, call } = envelope;
+  if (call === 0) return { kind: 'message', from, body };
+  return call > 0
+    ? { kind: 'call', from, body, envelope }
+    : { kind: 'reply', call: -call - 1, body };
+}
+
+function keyOf(command: Command): unknown {
+  return isObject(command) || typeof command === 'string' ? JSON.stringify(command) : command;
+}
+
+function roleNamed(name: unknown): Role {
+  const [, pre, role] =
+    /^(pre[-_ ]?)?(follower|candidate|leader)$/.exec(String(name).toLowerCase()) ?? [];
+  if (role === undefined) {
+    throw new TypeError(
+      `show().role is ${describeValue(name)}; expected follower, candidate, leader or pre-candidate`,
+    );
+  }
+  ROLES.set(name, pre === undefined ? (role as Role) : 'follower');
+  return ROLES.get(name)!;
+}

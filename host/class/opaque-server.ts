@@ -1,0 +1,266 @@
+/**
+ * A server whose adapter uses `store`. The simulator cannot read its disk or its messages, and sees
+ * only the entries that it applies. Stored runs depend on the names and the order of its effects.
+ */
+import {
+  NONE,
+  type AnyInput,
+  type Effect,
+  type LogEntry,
+  type PeerId,
+  type PeerMessage,
+  type PeerView,
+  type RequestId,
+  type WriteToken,
+} from '../../contract/index.ts';
+import { partText } from '../../sim/node/values.ts';
+import { copyJson } from '../realm/copy.ts';
+import type { TimerKind } from '../realm/event-loop.ts';
+import type { GuestInput, Port, RequestMethod } from '../realm/realm.ts';
+import type { Json, Shown } from '../realm/runtime.ts';
+import { Server } from './server.ts';
+import { addTimer, armTimers, expire, nameTimer, removeTimer, type Timers } from './timers.ts';
+
+/** The guest's message if it has a `type`. Otherwise the type is `message` and `body` holds it. */
+export interface HostedMessage extends PeerMessage {
+  readonly body?: Json;
+}
+
+/** The state that the simulator keeps outside the realm. It is plain data. */
+interface Outside {
+  shown: Shown;
+  /** The applied entries. */
+  readonly log: LogEntry[];
+  /** Commands that clients wait for. */
+  readonly open: Map<string, RequestId>;
+  /** The number of writes so far. */
+  token: WriteToken;
+  /** The last write that is pending and that the guest takes to be synchronous, or 0. */
+  unawaited: WriteToken;
+  /** Applied commands that wait for a write. */
+  readonly held: { readonly token: WriteToken; readonly index: number; readonly command: Json }[];
+}
+
+export interface OpaqueImage {
+  readonly outside: Outside;
+  readonly timers: Timers;
+}
+
+/** As many as the simulator allows. */
+const TIMER_NAMES = Array.from({ length: 512 }, (_, i) => String(i + 1));
+
+export class OpaqueServer extends Server<HostedMessage> implements Port {
+  private outside: Outside = {
+    shown: { role: 'follower', term: 0 },
+    log: [],
+    open: new Map(),
+    token: 0,
+    unawaited: 0,
+    held: [],
+  };
+  /** The guest's actions in this turn. Their values are copied when it ends. */
+  private actions: (() => void)[] = [];
+
+  protected handle(input: AnyInput<HostedMessage>): void {
+    const { outside } = this;
+    switch (input.type) {
+      case 'message':
+        return this.run(unwrap(input.from, input.message));
+      case 'timer': {
+        const timer = expire(this.timers, input.timer);
+        return timer === null ? undefined : this.fire(timer);
+      }
+      case 'propose':
+        outside.open.set(JSON.stringify(input.command), input.id);
+        return this.run({
+          kind: 'request',
+          id: input.id,
+          method: 'propose',
+          args: [input.command],
+        });
+      case 'persisted':
+        if (outside.unawaited <= input.token) outside.unawaited = 0;
+        while (outside.held.length > 0 && outside.held[0]!.token <= input.token) {
+          const { index, command } = outside.held.shift()!;
+          this.hand(index, command);
+        }
+        return this.run({ kind: 'durable', token: input.token });
+      default:
+    }
+  }
+
+  protected afterTurn(): void {
+    const shown = this.realm.show();
+    if (shown !== null) this.outside.shown = copyJson(shown) as unknown as Shown;
+    const { actions } = this;
+    if (actions.length === 0) return;
+    this.actions = [];
+    for (const action of actions) action();
+  }
+
+  protected afterStep(): void {
+    this.arm();
+  }
+
+  private arm(): void {
+    armTimers(this.timers, 1_000, this.effects as Effect<never>[]);
+  }
+
+  started(): void {}
+
+  typed(): never {
+    throw new Error(
+      'the adapter used typed storage, but not in a run without faults; read `storage` when the server starts',
+    );
+  }
+
+  send(to: unknown, message: unknown): void {
+    this.actions.push(() => {
+      const { id, peers } = this.config;
+      if (to === id || !peers.includes(to as PeerId)) return;
+      const requires = this.outside.token;
+      this.effects.push({ type: 'send', to: to as PeerId, message: wrap(message), requires });
+    });
+  }
+
+  call(to: unknown, request: unknown, call: number, type: string): void {
+    this.send(to, { type, call, request });
+  }
+
+  reply(to: PeerId, reply: unknown, envelope: unknown): void {
+    const { type, call } = envelope as { readonly type: string; readonly call: number };
+    this.send(to, { type: `${type} reply`, replyTo: call, reply });
+  }
+
+  setTimer(id: number, ms: number, kind: TimerKind): void {
+    this.actions.push(() => {
+      const name = this.timers.byId.get(id)?.queue?.name;
+      const timer = addTimer(this.timers, id, ms, kind, '');
+      nameTimer(this.timers, timer, name === undefined ? TIMER_NAMES : [name]);
+      this.arm();
+    });
+  }
+
+  clearTimer(id: number): void {
+    this.actions.push(() => {
+      removeTimer(this.timers, id);
+      this.arm();
+    });
+  }
+
+  store(key: string, value: unknown): void {
+    this.actions.push(() => {
+      const data = value === undefined ? value : copyJson(value);
+      this.effects.push({ type: 'saveBlob', token: ++this.outside.token, key, data });
+    });
+  }
+
+  unawaited(token: WriteToken): void {
+    this.outside.unawaited = token;
+  }
+
+  /**
+   * A synchronous write precedes a later apply. In a larger cluster that follows from the held
+   * messages, so only a sole server reports such writes.
+   */
+  apply(index: number | null, given: unknown): void {
+    this.actions.push(() => {
+      const { held, unawaited, token } = this.outside;
+      const command = (given === undefined ? given : copyJson(given)) as Json;
+      if (unawaited === 0 && held.length === 0) this.hand(index!, command);
+      else held.push({ token: Math.min(token, unawaited), index: index!, command });
+    });
+  }
+
+  /** Records an applied command, and answers the client that waits for it on this server. */
+  private hand(index: number, command: Json): void {
+    const { log, open } = this.outside;
+    // The guest does not expose the terms of its entries.
+    const entry: LogEntry = { term: 0, command };
+    log[index - 1] = entry;
+    const key = JSON.stringify(command);
+    const id = open.get(key);
+    open.delete(key);
+    if (id !== undefined) this.effects.push({ type: 'proposalAccepted', id, index, term: 0 });
+    this.effects.push({ type: 'apply', first: index, entries: [entry] });
+  }
+
+  answer(id: RequestId, _method: RequestMethod, isRefused: boolean): void {
+    if (!isRefused) return;
+    this.actions.push(() => {
+      const { open, shown } = this.outside;
+      for (const [command, request] of open) if (request === id) open.delete(command);
+      this.effects.push({ type: 'requestDropped', id, leader: shown.leader ?? NONE });
+    });
+  }
+
+  /** The view's log holds only the applied entries, because the rest is not exposed. */
+  view(): PeerView {
+    const { shown, log } = this.outside;
+    const { role, term, votedFor = NONE, leader = NONE } = shown;
+    const lastIndex = log.length;
+    return {
+      role,
+      term,
+      votedFor,
+      leader,
+      commitIndex: lastIndex,
+      lastApplied: lastIndex,
+      log: {
+        snapshotIndex: 0,
+        snapshotTerm: 0,
+        lastIndex,
+        lastTerm: 0,
+        entryAt: (index) => log[index - 1],
+      },
+      progress: null,
+      state: this.fields,
+    };
+  }
+
+  /** Copies the state outside the realm. */
+  save(): OpaqueImage {
+    return structuredClone({ outside: this.outside, timers: this.timers });
+  }
+
+  load(image: OpaqueImage): void {
+    ({ outside: this.outside, timers: this.timers } = structuredClone(image));
+  }
+}
+
+/** Copies a message, and wraps it unless it has a `type`, by which reports name it. */
+function wrap(message: unknown): HostedMessage {
+  const body = (message === undefined ? message : copyJson(message)) as Json;
+  const type = typeof body === 'object' && body !== null && 'type' in body ? body['type'] : '';
+  const isNamed = typeof type === 'string' && type !== '' && type !== 'message';
+  return isNamed ? (body as unknown as HostedMessage) : { type: 'message', body };
+}
+
+function unwrap(from: PeerId, message: HostedMessage): GuestInput {
+  const body: unknown = message.type === 'message' ? message.body : message;
+  if (typeof body === 'object' && body !== null) {
+    const { replyTo, reply, request } = body as Readonly<Record<string, unknown>>;
+    if ('replyTo' in body) return { kind: 'reply', call: replyTo as number, body: reply };
+    if ('call' in body && 'request' in body) {
+      return { kind: 'call', from, body: request, envelope: body };
+    }
+  }
+  return { kind: 'message', from, body };
+}
+
+const MAX_VALUE_LENGTH = 60;
+
+/** Lists a message's fields. Those of a call or its reply stand for the envelope and its number. */
+export function describeOpaque(message: HostedMessage): string {
+  const { type, ...fields } = message as HostedMessage & Readonly<Record<string, Json>>;
+  const names = Object.keys(fields).join(',');
+  const isWrapped = names === 'call,request' || names === 'replyTo,reply' || type === 'message';
+  const body = isWrapped ? Object.values(fields).at(-1) : fields;
+  const parts =
+    typeof body !== 'object' || body === null || Array.isArray(body)
+      ? [partText(body, MAX_VALUE_LENGTH)]
+      : Object.entries(body)
+          .filter(([name, value]) => name !== 'type' || value !== type)
+          .map(([name, value]) => `${name} ${partText(value, MAX_VALUE_LENGTH)}`);
+  return `${type} ${parts.join(', ')}`.trim();
+}

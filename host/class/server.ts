@@ -1,0 +1,88 @@
+/** What every hosted server does: it passes inputs to its realm and collects the effects. */
+import type {
+  AnyInput,
+  Durable,
+  Effect,
+  PeerConfig,
+  PeerMessage,
+  PeerView,
+} from '../../contract/index.ts';
+import type { Actions, GuestInput, Realm, Start } from '../realm/realm.ts';
+import { createTimers, removeTimer, type Timer, type Timers } from './timers.ts';
+
+/** More event loop turns than this in one step count as an endless loop. */
+const MAX_TURNS = 10_000;
+
+/** One incarnation of a server. */
+export abstract class Server<M extends PeerMessage> {
+  realm!: Realm;
+  timers: Timers = createTimers();
+  /** A copy of the guest's own fields, if the run is recorded and they can be found. */
+  protected fields: unknown;
+  protected config: PeerConfig;
+  protected effects: Effect<M>[] = [];
+  private error: Error | null = null;
+
+  constructor(config: PeerConfig) {
+    this.config = config;
+  }
+
+  abstract view(): PeerView;
+  protected abstract handle(input: AnyInput<M>): void;
+  protected abstract afterTurn(): void;
+  protected abstract afterStep(): void;
+
+  start({ blobs = {} }: Durable, settings: Pick<Start, 'isTyped' | 'callTimeoutMs'>): Effect<M>[] {
+    const { id, peers, bootstrap } = this.config;
+    const { isTyped, callTimeoutMs } = settings;
+    this.run({ kind: 'start', id, peers, bootstrap, disk: blobs, isTyped, callTimeoutMs });
+    return this.finish();
+  }
+
+  step(config: PeerConfig, input: AnyInput<M>): Effect<M>[] {
+    this.config = config;
+    this.handle(input);
+    return this.finish();
+  }
+
+  private finish(): Effect<M>[] {
+    this.afterStep();
+    this.rethrow();
+    if (this.config.diagnostics === true) this.fields = this.realm.copyState?.();
+    const { effects } = this;
+    this.effects = [];
+    return effects;
+  }
+
+  /** Passes an input to the guest, then runs its `setImmediate` callbacks turn by turn. */
+  protected run(input: GuestInput): void {
+    for (let turn = 0, next = input; ; turn++, next = { kind: 'immediates' }) {
+      if (turn === MAX_TURNS) {
+        throw new Error(`setImmediate was called ${MAX_TURNS} times in one step`);
+      }
+      const hasImmediates = this.realm.ask(next);
+      this.rethrow();
+      this.afterTurn();
+      if (!hasImmediates) return;
+    }
+  }
+
+  protected fire({ id, kind, atMs }: Timer): void {
+    const { timers } = this;
+    timers.nowMs = Math.max(timers.nowMs, atMs);
+    if (kind !== 'interval') removeTimer(timers, id);
+    this.run({ kind: 'timer', id, nowMs: timers.nowMs });
+  }
+
+  private rethrow(): void {
+    if (this.error !== null) throw this.error;
+  }
+
+  word(): number {
+    return this.config.chance!.word();
+  }
+
+  fail(error: Parameters<Actions['fail']>[0]): void {
+    this.error ??= Object.assign(new Error(error.message), error);
+  }
+}

@@ -1,0 +1,184 @@
+/**
+ * The state machine that a class applies its commands to. The simulator's service must receive every
+ * entry, whereas a class passes on only commands, so the entries in between are taken from the log.
+ */
+import type { Command, Effect, LogEntry, LogView } from '../../contract/index.ts';
+import { ownerOf } from '../../sim/node/clients.ts';
+import { digestAfter, type ServiceState } from '../../sim/node/service.ts';
+import { isObject } from './fields.ts';
+
+/** The state after the entry at `index`, as the class gets it for a snapshot. */
+export interface MachineState {
+  readonly index: number;
+  readonly term: number;
+  readonly digest: number;
+  /** The following entries that a class may skip. Its snapshot may end at any of them. */
+  readonly skipped: readonly LogEntry[];
+}
+
+const EMPTY: MachineState = { index: 0, term: 0, digest: 0, skipped: [] };
+
+/** Finds the state in a snapshot's data, which may wrap it. Throws TypeError if there is none. */
+function stateIn(data: unknown): MachineState {
+  const find = (value: unknown, depth: number): MachineState | undefined => {
+    if (typeof value === 'string' && value.startsWith('{')) return find(JSON.parse(value), depth);
+    if (!isObject(value) || depth === 0) return undefined;
+    if ('digest' in value && 'skipped' in value) return value as unknown as MachineState;
+    return Object.values(value)
+      .map((each) => find(each, depth - 1))
+      .find((each) => each !== undefined);
+  };
+  const state = find(data, 4);
+  if (state !== undefined) return state;
+  throw new TypeError("the data of a snapshot must hold a result of the runtime's `snapshot()`");
+}
+
+/** The server that owns the state machine. */
+export interface Applier {
+  emit(effect: Effect<never>): void;
+  /** Precedes the effect that applies an entry. */
+  applying(index: number, entry: LogEntry): void;
+  /** Whether `given`, which the class applied, stands for the logged `command`. */
+  isCommand(given: unknown, command: Command): boolean;
+}
+
+export class StateMachine {
+  /** The last index that the service has received. */
+  handed: number;
+  /** How far the class has applied. It is below `handed` after no-ops, a restart or a rollback. */
+  private index = 0;
+  private term = 0;
+  private digest = 0;
+  /** The state in the newest snapshot, which holds the skipped entries that left the log. */
+  private restored = EMPTY;
+  private readonly applied = new Set<Command>();
+  /** A class may apply an entry just before it stores it, so these wait for the end of the step. */
+  private readonly waiting: { readonly index: number | null; readonly command: unknown }[] = [];
+  private readonly log: LogView;
+  private readonly applier: Applier;
+
+  constructor(log: LogView, applier: Applier) {
+    this.log = log;
+    this.applier = applier;
+    this.handed = log.snapshotIndex;
+  }
+
+  apply(index: number | null, command: unknown): void {
+    this.waiting.push({ index, command });
+  }
+
+  /**
+   * Passes the applied commands on. If `isPatient`, it stops and returns false at a command that the
+   * log does not hold yet.
+   */
+  flush(isPatient = false): boolean {
+    const { waiting, applier } = this;
+    for (; waiting.length > 0; waiting.shift()) {
+      const { index: given, command } = waiting[0]!;
+      // A class may pass on its no-ops too.
+      if (given === null && (command ?? null) === null) continue;
+      const index = given ?? this.indexOf(command);
+      const entry = this.entryAt(index);
+      const agrees =
+        entry !== undefined &&
+        (entry.kind !== undefined || applier.isCommand(command, entry.command));
+      if (!agrees && isPatient) return false;
+      this.advanceTo(index, agrees ? entry : { term: entry?.term ?? 0, command });
+    }
+    return true;
+  }
+
+  /** Passes on the committed no-ops and configurations that follow the last applied entry. */
+  skipUpTo(commitIndex: number): void {
+    while (this.handed < commitIndex) {
+      const entry = this.log.entryAt(this.handed + 1);
+      if (entry?.kind === undefined) return;
+      this.hand(this.handed + 1, entry);
+    }
+  }
+
+  snapshot(): MachineState {
+    this.flush();
+    const { index, term, digest } = this;
+    const skipped: LogEntry[] = [];
+    for (let next; (next = this.entryAt(index + skipped.length + 1)) && this.maySkip(next);) {
+      skipped.push(Object.assign({}, next, { original: undefined }));
+    }
+    return { index, term, digest, skipped };
+  }
+
+  restore(data: unknown): void {
+    this.flush();
+    const state = stateIn(data);
+    const { index, term, digest } = state;
+    Object.assign(this, { index, term, digest, restored: state });
+    if (index <= this.handed) return;
+    this.handed = index;
+    this.applier.emit({ type: 'applySnapshot', snapshot: { index, term, data: { digest } } });
+  }
+
+  /**
+   * Precedes the write of a snapshot that ends at `index`. Returns the service's form of its data.
+   */
+  compact(data: unknown, index: number): ServiceState {
+    this.flush(true);
+    const state = stateIn(data);
+    this.restored = state;
+    const skipped = state.skipped.slice(0, Math.max(0, index - state.index));
+    return { digest: skipped.reduce(digestAfter, state.digest) };
+  }
+
+  /** Passes on the skipped entries that the stored snapshot covers, which only its data holds. */
+  followSnapshot(): void {
+    while (this.handed < this.log.snapshotIndex) {
+      const entry = this.entryAt(this.handed + 1);
+      if (entry === undefined) return;
+      this.hand(this.handed + 1, entry);
+    }
+  }
+
+  private entryAt(index: number): LogEntry | undefined {
+    const { log, restored } = this;
+    if (index > log.snapshotIndex) return log.entryAt(index);
+    return restored.skipped[index - restored.index - 1];
+  }
+
+  private maySkip({ command }: LogEntry): boolean {
+    return ownerOf(command) < 0 || this.applied.has(command);
+  }
+
+  private indexOf(command: unknown): number {
+    let index = this.index + 1;
+    for (let entry; (entry = this.entryAt(index)) && this.maySkip(entry); index++) {
+      if (entry.kind === undefined && this.applier.isCommand(command, entry.command)) break;
+    }
+    return index;
+  }
+
+  private advanceTo(index: number, entry: LogEntry): void {
+    for (let next; this.index + 1 < index;) {
+      if ((next = this.entryAt(this.index + 1)) === undefined || !this.maySkip(next)) break;
+      this.accept(this.index + 1, next);
+    }
+    if (index === this.index + 1) return this.accept(index, entry);
+    // The simulator reports a repeated or omitted entry, unless its service is further ahead.
+    if (index !== this.handed + 1) return this.hand(index, entry);
+    throw new Error(
+      `index ${index} was applied to a state machine that ends at index ${this.index}; a stored snapshot must be passed to \`restore\` first`,
+    );
+  }
+
+  private accept(index: number, entry: LogEntry): void {
+    this.index = index;
+    this.term = entry.term;
+    this.digest = digestAfter(this.digest, entry);
+    this.applied.add(entry.command);
+    if (index > this.handed) this.hand(index, entry);
+  }
+
+  private hand(index: number, entry: LogEntry): void {
+    this.handed = index;
+    this.applier.applying(index, entry);
+    this.applier.emit({ type: 'apply', first: index, entries: [entry] });
+  }
+}

@@ -1,0 +1,254 @@
+/** The typed storage of a class: it turns the class's writes into those of the peer contract. */
+import {
+  NONE,
+  type Command,
+  type Configuration,
+  type Durable,
+  type Effect,
+  type LogEntry,
+  type PeerId,
+  type Snapshot,
+  type WriteToken,
+} from '../../contract/index.ts';
+import { describeValue } from '../../lib/errors.ts';
+import { sameCommand } from '../../sim/node/commands.ts';
+import { LogImage } from '../../sim/node/log-image.ts';
+import { copyJson } from '../realm/copy.ts';
+import type { Disk } from '../realm/realm.ts';
+import type { StoredEntry, StoredSnapshot } from '../realm/runtime.ts';
+import { isObject, serverNamed, valueAt, type Fields, type Path } from './fields.ts';
+
+/** What an entry holds. Null is a no-op. */
+export type EntryContent =
+  | { readonly command: Command }
+  | { readonly configuration: Pick<Configuration, 'voters'> & Partial<Configuration> }
+  | null;
+
+/** Where the entries of a class hold their commands. */
+export interface EntryFormat {
+  path: Path;
+  /** Whether the command is stored as its JSON text. */
+  isText: boolean;
+  readonly override: ((entry: never) => EntryContent | undefined) | undefined;
+}
+
+/** An entry or a snapshot of the contract, with the class's own form of it. */
+type WithOriginal<T, Original> = T & { readonly original: Original };
+type Entry = WithOriginal<LogEntry, StoredEntry>;
+
+/** Reads a stored command. */
+export function decode({ isText }: EntryFormat, stored: unknown): Command {
+  if (!isText || typeof stored !== 'string') return stored;
+  try {
+    return JSON.parse(stored);
+  } catch {
+    return stored;
+  }
+}
+
+function contentOf(format: EntryFormat, original: StoredEntry & Fields): EntryContent {
+  const given = format.override?.(original as never);
+  if (given !== undefined) return given;
+  const { configuration } = original;
+  if (isObject(configuration) && Array.isArray(configuration['voters'])) {
+    return { configuration } as EntryContent;
+  }
+  const command = decode(format, valueAt(original, format.path)) ?? null;
+  return command === null ? null : { command };
+}
+
+/** The server that owns the storage. */
+export interface Writer {
+  readonly peers: readonly PeerId[];
+  emit(effect: Effect<never>): void;
+  /** Follows the effect that writes `entries` after index `after`. */
+  appended(after: number, entries: readonly LogEntry[]): void;
+  /** Precedes the write of a snapshot, and returns the service's form of its data. */
+  compacting(data: unknown, index: number): unknown;
+}
+
+export class Storage implements Disk {
+  term: number;
+  vote: PeerId;
+  /** What the class has written, durably or not. */
+  readonly log = new LogImage();
+  /** The last write issued, and the last that is durable. */
+  token: WriteToken = 0;
+  durableToken: WriteToken = 0;
+  /** The term and vote that a crash cannot lose, once the blocking writes so far have finished. */
+  safe: { readonly term: number; readonly vote: PeerId };
+  private stored: WithOriginal<Snapshot, StoredSnapshot> | null;
+  private readonly unsafe: (Storage['safe'] & { readonly token: WriteToken })[] = [];
+  /** The objects that the class passed for the entries, by index. They make most comparisons cheap. */
+  private readonly sources: unknown[] = [];
+  private readonly format: EntryFormat;
+  private readonly writer: Writer;
+
+  constructor(durable: Durable, format: EntryFormat, writer: Writer) {
+    const { term, votedFor: vote, snapshot, entries } = durable;
+    this.term = term;
+    this.vote = vote;
+    this.safe = { term, vote };
+    this.stored = snapshot as Storage['stored'];
+    if (snapshot !== null) {
+      this.log.saveSnapshot(snapshot.index, snapshot.term, snapshot.configuration);
+    }
+    this.log.append(this.log.snapshotIndex, entries, entries.length);
+    this.format = format;
+    this.writer = writer;
+  }
+
+  get votedFor(): PeerId | null {
+    return this.vote === NONE ? null : this.vote;
+  }
+
+  get snapshot(): StoredSnapshot | null {
+    return this.stored?.original ?? null;
+  }
+
+  get lastIndex(): number {
+    return this.log.lastIndex;
+  }
+
+  get lastTerm(): number {
+    return this.log.lastTerm;
+  }
+
+  entry(index: number): StoredEntry | undefined {
+    return (this.log.entryAt(index) as Entry | undefined)?.original;
+  }
+
+  entries(first = 1, last = Infinity): StoredEntry[] {
+    const { entries, snapshotIndex } = this.log;
+    return (entries as Entry[])
+      .slice(Math.max(0, first - snapshotIndex - 1), Math.max(0, last - snapshotIndex))
+      .map(({ original }) => original);
+  }
+
+  persisted(token: WriteToken): void {
+    this.durableToken = token;
+    const { unsafe } = this;
+    while (unsafe.length > 0 && unsafe[0]!.token <= token) this.safe = unsafe.shift()!;
+  }
+
+  saveState(term: unknown, votedFor: unknown, isBlocking: boolean): WriteToken {
+    const vote = serverNamed(votedFor, this.writer.peers, 'the vote to store');
+    requireInteger('the term to store', term, 0, Infinity);
+    if (isBlocking && term === this.term && vote === this.vote && this.unsafe.length === 0) {
+      return this.token;
+    }
+    this.term = term;
+    this.vote = vote;
+    const token = ++this.token;
+    this.unsafe.push({ token, term, vote });
+    this.issue({ type: 'saveHardState', token, term, votedFor: vote, background: !isBlocking });
+    return token;
+  }
+
+  append(entries: unknown, first: unknown, isBlocking: boolean): WriteToken {
+    this.replace(first ?? this.lastIndex + 1, entries, isBlocking);
+    return this.token;
+  }
+
+  truncate(first: unknown, isBlocking: boolean): WriteToken {
+    requireInteger('the index to truncate at', first, 0, Infinity);
+    const { snapshotIndex, lastIndex } = this.log;
+    return this.append([], Math.max(snapshotIndex + 1, Math.min(first, lastIndex + 1)), isBlocking);
+  }
+
+  saveAll(term: unknown, votedFor: unknown, log: unknown, isBlocking: boolean): WriteToken {
+    this.saveState(term, votedFor, isBlocking);
+    return this.append(log, this.log.snapshotIndex + 1, isBlocking);
+  }
+
+  /** Makes `given` the log from index `first` on, and writes only from the first difference. */
+  private replace(first: unknown, given: unknown, isBlocking: boolean): void {
+    const { log, sources } = this;
+    if (!Array.isArray(given)) {
+      throw new TypeError(`the entries to store are ${describeValue(given)}; expected an array`);
+    }
+    requireInteger('the index of the first entry to store', first, 1, log.lastIndex + 1);
+    const objects = given as readonly StoredEntry[];
+    // The snapshot stands for the entries that it covers.
+    let same = Math.max(0, log.snapshotIndex + 1 - first);
+    for (; same < objects.length && first + same <= log.lastIndex; same++) {
+      const [object, old] = [objects[same]!, log.entryAt(first + same)!];
+      if (object?.term !== old.term) break;
+      if (object === sources[first + same]) continue;
+      if (!sameContent(this.toEntry(object, false), old)) break;
+      sources[first + same] = object;
+    }
+    const after = first + same - 1;
+    if (same >= objects.length && after >= log.lastIndex) return;
+    const entries: Entry[] = [];
+    for (let at = same; at < objects.length; at++) {
+      entries.push(this.toEntry(objects[at], true));
+      sources[first + at] = objects[at];
+    }
+    log.append(after, entries, entries.length);
+    const token = ++this.token;
+    this.issue({ type: 'appendEntries', token, after, entries, background: !isBlocking });
+    this.writer.appended(after, entries);
+  }
+
+  private toEntry(object: unknown, isKept: boolean): Entry {
+    const original = (isKept ? copyJson(object ?? null) : object) as StoredEntry & Fields;
+    requireInteger('the `term` of an entry to store', original?.term, 1, Infinity);
+    const { term } = original;
+    const content = contentOf(this.format, original);
+    if (content === null) return { term, kind: 'noop', original };
+    if ('command' in content) return { term, command: content.command, original };
+    const configuration = this.toConfiguration(content.configuration);
+    return { term, kind: 'config', configuration, original };
+  }
+
+  private toConfiguration({ voters, outgoing, learners }: Partial<Configuration>): Configuration {
+    const ids = (names: readonly unknown[] | undefined): PeerId[] =>
+      Array.from(names ?? [], (name) => serverNamed(name, this.writer.peers, 'a member')).sort(
+        (a, b) => a - b,
+      );
+    return { voters: ids(voters), outgoing: ids(outgoing), learners: ids(learners) };
+  }
+
+  saveSnapshot(given: unknown, isBlocking: boolean): WriteToken {
+    const original = copyJson(given ?? null) as unknown as StoredSnapshot;
+    requireInteger('the `index` of a snapshot to store', original?.index, 0, Infinity);
+    requireInteger('the `term` of a snapshot to store', original.term, 0, Infinity);
+    const { index, term } = original;
+    const { log } = this;
+    const configuration =
+      original.configuration === undefined
+        ? (log.configurationAt(index) ?? undefined)
+        : this.toConfiguration(original.configuration);
+    const data = this.writer.compacting(original.data, index);
+    const snapshot = { index, term, configuration, data, original };
+    this.stored = snapshot;
+    log.saveSnapshot(index, term, configuration);
+    const token = ++this.token;
+    this.issue({ type: 'saveSnapshot', token, snapshot, background: !isBlocking });
+    return token;
+  }
+
+  private issue(write: Extract<Effect<never>, { readonly token: WriteToken }>): void {
+    this.writer.emit(write);
+    if (write.background !== true) this.persisted(write.token);
+  }
+}
+
+function sameContent(a: LogEntry, b: LogEntry): boolean {
+  if (a.kind !== b.kind) return false;
+  if (a.kind !== 'config' || b.kind !== 'config') return sameCommand(a.command, b.command);
+  return sameCommand(a.configuration, b.configuration);
+}
+
+function requireInteger(
+  what: string,
+  value: unknown,
+  least: number,
+  most: number,
+): asserts value is number {
+  if (Number.isSafeInteger(value) && (value as number) >= least && (value as number) <= most)
+    return;
+  const range = most === Infinity ? `of at least ${least}` : `from ${least} to ${most}`;
+  throw new RangeError(`${what} is ${describeValue(value)}; expected an integer ${range}`);
+}

@@ -1,0 +1,116 @@
+/**
+ * Maps the timers of a class, which has any number, to the simulator's few named ones. Timers that
+ * share a name wait in a queue, and only the earliest runs in the simulator.
+ */
+import type { Effect } from '../../contract/index.ts';
+import type { TimerKind } from '../realm/event-loop.ts';
+
+export interface Timer {
+  readonly id: number;
+  readonly ms: number;
+  readonly kind: TimerKind;
+  /** Counts the settings of the server's timers. */
+  readonly order: number;
+  /** The deadline on the server's clock. */
+  readonly atMs: number;
+  /** The source text of its callback, where that is of use. */
+  readonly site: string;
+  /** Null until it is named. */
+  queue: Queue | null;
+}
+
+interface Queue {
+  readonly name: string;
+  /** By deadline. */
+  readonly timers: Timer[];
+  /** The timer that runs in the simulator. */
+  running: Timer | null;
+}
+
+/** Its timers are due at the end of the current instant. */
+export const FLUSH = 'flush';
+
+/** The timers of one server. It is plain data, so that it can be copied. */
+export interface Timers {
+  /** The server's clock, which advances only when a timer fires. */
+  nowMs: number;
+  settings: number;
+  readonly byId: Map<number, Timer>;
+  readonly queues: Map<string, Queue>;
+  /** The queues whose earliest timer may have changed. */
+  readonly changed: Queue[];
+}
+
+export function createTimers(): Timers {
+  return { nowMs: 0, settings: 0, byId: new Map(), queues: new Map(), changed: [] };
+}
+
+/** Starts or restarts a timer. It does not run before it is named. */
+export function addTimer(
+  timers: Timers,
+  id: number,
+  ms: number,
+  kind: TimerKind,
+  site: string,
+): Timer {
+  removeTimer(timers, id);
+  const order = timers.settings++;
+  const timer = { id, ms, kind, order, atMs: timers.nowMs + ms, site, queue: null };
+  timers.byId.set(id, timer);
+  return timer;
+}
+
+export function removeTimer({ byId, changed }: Timers, id: number): void {
+  const timer = byId.get(id);
+  if (timer === undefined) return;
+  byId.delete(id);
+  const { queue } = timer;
+  if (queue === null) return;
+  queue.timers.splice(queue.timers.indexOf(timer), 1);
+  changed.push(queue);
+}
+
+/** Gives a timer the first of `names` that is free, or else the last. */
+export function nameTimer(timers: Timers, timer: Timer, names: readonly string[]): void {
+  let queue: Queue | undefined;
+  for (const name of names) {
+    queue = timers.queues.get(name);
+    if (queue === undefined) timers.queues.set(name, (queue = { name, timers: [], running: null }));
+    if (queue.timers.length === 0) break;
+  }
+  const waiting = queue!.timers;
+  let place = waiting.length;
+  while (place > 0 && waiting[place - 1]!.atMs > timer.atMs) place--;
+  if (place === waiting.length) waiting.push(timer);
+  else waiting.splice(place, 0, timer);
+  timer.queue = queue!;
+  timers.changed.push(queue!);
+}
+
+/** Returns the timer that has fired under this name. */
+export function expire(timers: Timers, name: string): Timer | null {
+  const queue = timers.queues.get(name);
+  const timer = queue?.running ?? null;
+  if (timer === null) return null;
+  queue!.running = null;
+  timers.changed.push(queue!);
+  return timer;
+}
+
+/** Adds the effects that bring the simulator's timers up to date. */
+export function armTimers(timers: Timers, usPerMs: number, effects: Effect<never>[]): void {
+  const { changed, nowMs } = timers;
+  if (changed.length === 0) return;
+  for (const queue of changed) {
+    const { name: timer } = queue;
+    const first = queue.timers.length === 0 ? null : queue.timers[0]!;
+    if (first === queue.running) continue;
+    queue.running = first;
+    if (first === null) effects.push({ type: 'cancelTimer', timer });
+    else {
+      const us = timer === FLUSH ? 0 : Math.max(1, Math.round((first.atMs - nowMs) * usPerMs));
+      effects.push({ type: 'setTimer', timer, minUs: us, maxUs: us });
+    }
+  }
+  changed.length = 0;
+}

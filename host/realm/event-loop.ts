@@ -1,0 +1,160 @@
+/** The timers, immediates and ticks of one server. The host decides when a timer fires. */
+import { enqueue, reportUnhandled, runJobs } from './promises.ts';
+import type { Port } from './realm.ts';
+
+export type Callback = (...args: unknown[]) => unknown;
+
+/** Node runs a timer with a longer delay after 1 ms. */
+const MAX_DELAY_MS = 2 ** 31 - 1;
+
+/** Node's `Timeout`. It converts to a number that no other timer of the server ever has. */
+class Timeout {
+  readonly #id: number;
+  readonly #restart: () => void;
+
+  constructor(id: number, restart: () => void) {
+    this.#id = id;
+    this.#restart = restart;
+  }
+
+  ref(): this {
+    return this;
+  }
+
+  unref(): this {
+    return this;
+  }
+
+  hasRef(): boolean {
+    return true;
+  }
+
+  refresh(): this {
+    this.#restart();
+    return this;
+  }
+
+  [Symbol.toPrimitive](): number {
+    return this.#id;
+  }
+}
+
+/** `call` is the timeout of a call. */
+export type TimerKind = 'timeout' | 'interval' | 'call';
+
+interface Timer {
+  readonly run: Callback;
+  readonly args: readonly unknown[];
+  readonly ms: number;
+  readonly kind: TimerKind;
+  isCleared: boolean;
+}
+
+export class EventLoop {
+  /** The server's clock, which advances only when a timer fires. */
+  nowMs = 0;
+  private readonly port: Port;
+  private readonly followsNode: boolean;
+  private readonly timers = new Map<number, Timer>();
+  private lastId = 0;
+  private readonly immediates = new Map<object, () => unknown>();
+  private ticks: (() => unknown)[] = [];
+
+  /** Unless `followsNode`, a tick is a microtask and a delay has no limit, as they were released. */
+  constructor(port: Port, followsNode: boolean) {
+    this.port = port;
+    this.followsNode = followsNode;
+  }
+
+  /** Runs guest code, and reports an exception to the host. */
+  attempt(run: () => unknown): void {
+    try {
+      run();
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  readonly fail = (error: unknown): void => {
+    const { name, message, stack = '' } = error instanceof Error ? error : new Error(String(error));
+    this.port.fail({ name, message, stack });
+  };
+
+  setTimer(run: Callback, delay: unknown, kind: TimerKind, args: readonly unknown[]): object {
+    const wanted = Math.max(1, Math.floor(Number(delay) || 0));
+    const ms = this.followsNode && wanted > MAX_DELAY_MS ? 1 : wanted;
+    const id = ++this.lastId;
+    const timer = { run, args, ms, kind, isCleared: false };
+    this.start(id, timer);
+    return new Timeout(id, () => timer.isCleared || this.start(id, timer));
+  }
+
+  private start(id: number, timer: Timer): void {
+    this.timers.set(id, timer);
+    this.port.setTimer(id, timer.ms, timer.kind, timer.run);
+  }
+
+  clearTimer(handle: unknown): void {
+    const id = Number(handle ?? 0);
+    const timer = this.timers.get(id);
+    if (timer === undefined) return;
+    timer.isCleared = true;
+    this.timers.delete(id);
+    this.port.clearTimer(id);
+  }
+
+  fire(id: number, nowMs: number): void {
+    const timer = this.timers.get(id);
+    if (timer === undefined) return;
+    this.nowMs = nowMs;
+    if (timer.kind === 'interval') this.start(id, timer);
+    else this.timers.delete(id);
+    const { run, args } = timer;
+    run(...args);
+  }
+
+  setImmediate(run: () => unknown): object {
+    const handle = {};
+    this.immediates.set(handle, run);
+    return handle;
+  }
+
+  clearImmediate(handle: object): void {
+    this.immediates.delete(handle);
+  }
+
+  get hasImmediates(): boolean {
+    return this.immediates.size > 0;
+  }
+
+  /** A callback may cancel later ones. Those that it adds wait for the next turn. */
+  runImmediates(): void {
+    for (const [handle, run] of Array.from(this.immediates)) {
+      if (!this.immediates.delete(handle)) continue;
+      this.attempt(run);
+      if (this.followsNode) this.drain();
+    }
+  }
+
+  queueMicrotask(run: () => unknown): void {
+    enqueue(() => this.attempt(run));
+  }
+
+  nextTick(run: () => unknown): void {
+    if (this.followsNode) this.ticks.push(run);
+    else this.queueMicrotask(run);
+  }
+
+  /** Runs what follows a callback: all ticks, then all microtasks, until neither is left. */
+  drain(): void {
+    do {
+      while (this.ticks.length > 0) {
+        const { ticks } = this;
+        this.ticks = [];
+        for (const run of ticks) this.attempt(run);
+      }
+      runJobs();
+    } while (this.ticks.length > 0);
+    reportUnhandled(this.fail);
+  }
+}

@@ -1,0 +1,200 @@
+/** One server inside a realm, from its start to its crash: its runtime, and its guest's inputs. */
+import { Calls } from './calls.ts';
+import { copyJson } from './copy.ts';
+import { EventLoop } from './event-loop.ts';
+import { JobPromise } from './promises.ts';
+import { OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
+import type { ClassBoot, ClassGuest, ClassRuntime, RaftStorage } from './runtime.ts';
+
+type Input<K> = Extract<GuestInput, { readonly kind: K }>;
+
+interface PendingWrite {
+  readonly token: number;
+  readonly promise: JobPromise;
+  readonly done: (nothing: undefined) => void;
+}
+
+/** A clock that starts at 0 would make every time that a class initialises with 0 look recent. */
+const EPOCH_MS = 1_700_000_000_000;
+
+export class Incarnation {
+  readonly port: Port;
+  readonly loop: EventLoop;
+  /** The date at the start. */
+  readonly epochMs: number;
+  guest: ClassGuest | undefined;
+  /** The global `Buffer`, or a function that loads it. */
+  buffer: { value?: unknown; load?: () => unknown } = {};
+  private readonly start: Start;
+  private readonly load: () => ClassBoot;
+  private readonly calls: Calls;
+  private readonly pending: PendingWrite[] = [];
+  private stores = 0;
+
+  /** `load` evaluates the adapter and its imports. */
+  constructor(port: Port, start: Start, load: () => ClassBoot) {
+    this.port = port;
+    this.start = start;
+    this.load = load;
+    this.epochMs = start.isTyped ? EPOCH_MS : 0;
+    this.loop = new EventLoop(port, start.isTyped);
+    this.calls = new Calls(port, this.loop);
+  }
+
+  /** Handles an input and its microtasks. Returns whether immediate callbacks are pending. */
+  act(input: GuestInput): boolean {
+    const { loop, start } = this;
+    try {
+      this.handle(input);
+    } catch (error) {
+      loop.fail(error);
+    }
+    loop.drain();
+    if (!start.isTyped && start.peers.length === 1) {
+      const last = this.pending.findLast(({ promise }) => promise.reactions === null);
+      if (last !== undefined) this.port.unawaited(last.token);
+    }
+    return loop.hasImmediates;
+  }
+
+  private handle(input: GuestInput): void {
+    switch (input.kind) {
+      case 'start':
+        return this.boot();
+      case 'message':
+        return this.receive(input.from, input.body);
+      case 'call':
+        return this.serve(input);
+      case 'reply':
+        return this.calls.settle(input.call, copyJson(input.body ?? null));
+      case 'request':
+        return this.request(input);
+      case 'timer':
+        return this.loop.fire(input.id, input.nowMs);
+      case 'durable':
+        while (this.pending.length > 0 && this.pending[0]!.token <= input.token) {
+          this.pending.shift()!.done(undefined);
+        }
+        return;
+      case 'immediates':
+        return this.loop.runImmediates();
+    }
+  }
+
+  private boot(): void {
+    const boot = this.load();
+    if (typeof boot !== 'function') throw new TypeError('the adapter must export a function');
+    const result = boot(this.createRuntime());
+    if (result instanceof JobPromise) void result.then((guest: ClassGuest) => this.adopt(guest));
+    else this.adopt(result as ClassGuest);
+  }
+
+  private adopt(guest: ClassGuest): void {
+    if (typeof guest?.show !== 'function') {
+      throw new TypeError('the adapter must return an object with `propose` and `show`');
+    }
+    this.guest = guest;
+    this.port.started(OPTIONAL_METHODS.filter((name) => typeof guest[name] === 'function'));
+  }
+
+  private receive(from: number, message: unknown): void {
+    const { guest } = this;
+    if (guest === undefined) return;
+    if (guest.receive === undefined) throw new TypeError('the adapter has no `receive`');
+    guest.receive(from, copyJson(message ?? null));
+  }
+
+  private serve({ from, body, envelope }: Input<'call'>): void {
+    const { guest } = this;
+    if (guest === undefined) return;
+    if (guest.answer === undefined && !this.start.isTyped) return this.receive(from, envelope);
+    const method = guest.answer === undefined ? 'receive' : 'answer';
+    if (guest[method] === undefined) throw new TypeError('the adapter has no `receive`');
+    // A throw or rejection is reported as a failure of this server, like any other.
+    void JobPromise.resolve(guest[method](from, copyJson(body ?? null))).then((reply: unknown) =>
+      this.port.reply(from, reply ?? null, envelope),
+    );
+  }
+
+  private request({ id, method, args }: Input<'request'>): void {
+    const { guest, port } = this;
+    if (guest === undefined) return port.answer(id, method, true);
+    const invoke = (): unknown =>
+      (guest[method] as (...args: unknown[]) => unknown)(...(copyJson(args) as unknown[]));
+    const finished = (result: unknown): void => port.answer(id, method, result === false);
+    if (!this.start.isTyped) return finished(invoke());
+    const threw = (error: unknown): void => {
+      const isBug = [TypeError, ReferenceError, RangeError].some((each) => error instanceof each);
+      if (isBug) this.loop.fail(error);
+      else finished(false);
+    };
+    try {
+      const result = invoke();
+      if (result instanceof JobPromise) void result.then(finished, threw);
+      else finished(result);
+    } catch (error) {
+      threw(error);
+    }
+  }
+
+  private createRuntime(): ClassRuntime {
+    const { port, calls } = this;
+    const { id, peers, bootstrap, disk, callTimeoutMs } = this.start;
+    const copies = copyJson({ peers, bootstrap, disk }) as unknown as ClassRuntime;
+    return {
+      id,
+      peers: copies.peers,
+      others: copies.peers.filter((peer) => peer !== id),
+      bootstrap: copies.bootstrap,
+      disk: copies.disk,
+      storage: createStorage(port, false, (token) => this.whenDurable(token)),
+      syncStorage: createStorage(port, true, () => undefined),
+      send: (to, message) => port.send(to, message),
+      call: (to, request, timeoutMs = callTimeoutMs) => calls.call(to, request, timeoutMs),
+      store: (key, value) => this.whenDurable(port.store(key, value) ?? ++this.stores),
+      apply: (index, command) => port.apply(index, command),
+      snapshot: () => copyJson(port.typed().snapshot()),
+      restore: (state) => port.typed().restore(state),
+    };
+  }
+
+  private whenDurable(token: number): Promise<void> {
+    let done!: PendingWrite['done'];
+    const promise = new JobPromise((resolve) => (done = resolve));
+    this.pending.push({ token, promise, done });
+    return promise as unknown as Promise<void>;
+  }
+}
+
+/** `finish` turns the token of a write into its result. */
+function createStorage<Done>(
+  port: Port,
+  isBlocking: boolean,
+  finish: (token: number) => Done,
+): RaftStorage<any, Done> {
+  const copy = (value: unknown): never => (value === undefined ? value : copyJson(value)) as never;
+  return {
+    get term() {
+      return port.typed().disk.term;
+    },
+    get votedFor() {
+      return port.typed().disk.votedFor;
+    },
+    get snapshot() {
+      return copy(port.typed().disk.snapshot);
+    },
+    get lastIndex() {
+      return port.typed().disk.lastIndex;
+    },
+    get lastTerm() {
+      return port.typed().disk.lastTerm;
+    },
+    entry: (index) => copy(port.typed().disk.entry(index)),
+    entries: (first, last) => copy(port.typed().disk.entries(first, last)),
+    saveState: (term, vote) => finish(port.typed().disk.saveState(term, vote, isBlocking)),
+    append: (entries, first) => finish(port.typed().disk.append(entries, first, isBlocking)),
+    truncate: (first) => finish(port.typed().disk.truncate(first, isBlocking)),
+    saveAll: (term, vote, log) => finish(port.typed().disk.saveAll(term, vote, log, isBlocking)),
+    saveSnapshot: (snapshot) => finish(port.typed().disk.saveSnapshot(snapshot, isBlocking)),
+  };
+}
