@@ -9,7 +9,7 @@ import { withoutSpeed } from '../../../test/timeless.ts';
 
 const folder = temporaryFolder();
 const results = join(folder, 'results');
-const SEEDS = ['fuzz', '--scenario', 'canary@uniform', '--seeds', '1..30'];
+const SEEDS = ['fuzz', '--scenario', 'canary@uniform', '--seeds', '1..30', '--no-shrink'];
 
 const part = (index: number): Promise<Outcome> =>
   run(...SEEDS, '--shard', `${index}/3`, '--results', results);
@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 
 test('a missing shard is named', async () => {
-  const { code, out } = await run('merge', results);
+  const { code, out } = await run('merge', results, '--no-shrink');
   expect(out).toContain('seeds from 1..30 in 2 of 3 shards: 20 runs');
   expect(out).toContain('Missing    shard 2 of 3');
   expect(code).toBe(1);
@@ -27,7 +27,7 @@ test('a missing shard is named', async () => {
 
 test('the report matches that of a single machine', async () => {
   await part(2);
-  const merged = await run('merge', results);
+  const merged = await run('merge', results, '--no-shrink');
   const failures = join(folder, 'failures');
   const args = [...SEEDS, '--max-failures', '1000', '--failures', failures];
   const alone = await run(...args);
