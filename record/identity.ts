@@ -5,11 +5,25 @@ import type { Violation } from '../sim/check/violation.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { conflictOf } from './cause/conflict.ts';
 import { findIrregularities } from './cause/irregularities.ts';
-import { inputOf, Steps } from './cause/steps.ts';
+import { inputOf, Steps, takesOffice } from './cause/steps.ts';
 import { Recording } from './recording.ts';
 
 /** A recording holds every state, so longer runs are not diagnosed. */
 const MAX_EVENTS = 200_000;
+
+/**
+ * The checks that notice damaged logs. Which of them fails first is a matter of chance, so a wrong
+ * step is one failure for all of them.
+ */
+const LOG_SAFETY = new Set([
+  'Acknowledged Kept',
+  'Commit Durability',
+  'Committed Never Truncated',
+  'Leader Completeness',
+  'Log Matching',
+  'Match Truth',
+  'State Machine Safety',
+]);
 
 /** How a run failed. */
 export interface FailedRun {
@@ -32,33 +46,58 @@ export function identityOf(peer: Peer, schedule: Schedule, run: FailedRun): stri
   try {
     const recording = new Recording(peer, schedule, { strict: false });
     if (recording.violation === null || symptomOf(recording.violation) !== symptom) return symptom;
-    return `${symptom}; ${diagnosisOf(recording)}`;
+    const { words, isWrong } = diagnosisOf(recording);
+    return `${isWrong && LOG_SAFETY.has(run.violation.property) ? 'Log safety' : symptom}; ${words}`;
   } catch {
     return symptom;
   }
 }
 
-/**
- * What the first suspect did, in words that are the same for all runs of one bug. Later suspects
- * and the kind of input vary too much between such runs.
- */
-function diagnosisOf(recording: Recording): string {
+interface Diagnosis {
+  /** What the first suspect did, in words that are the same for all runs of one bug. */
+  readonly words: string;
+  /** Whether that step is wrong or irregular by itself, and not only related to the violation. */
+  readonly isWrong: boolean;
+}
+
+/** Later suspects and, with a few exceptions, the input vary too much between runs to be used. */
+function diagnosisOf(recording: Recording): Diagnosis {
   const { misstep, suspects: [first] = [] } = conflictOf(recording)!;
-  if (first === undefined) return 'no suspect';
   const steps = new Steps(recording);
-  const step = steps.at(first.event);
-  if (step === undefined) return firstClause(first.text);
-  const { arrived, meaning, before } = step;
-  const isStale = arrived !== null && arrived.term > 0 && arrived.term < before.term;
-  if (isStale && recording.violation!.kind !== 'liveness') {
-    return `acted on a ${meaning?.endsWith(' reply') === true ? 'reply' : 'request'} of an earlier term`;
-  }
+  const step = first && steps.at(first.event);
+  if (first === undefined || step === undefined)
+    return { words: firstClause(first?.text ?? ''), isWrong: false };
+  const { arrived, meaning, event, before, after } = step;
+  const { kind, property } = recording.violation!;
   // An irregularity shows the mistake itself. Whether it provably breaks a rule depends on the run.
   const [irregular] = findIrregularities(steps, [step]);
+  const isWrong = irregular !== undefined || misstep !== null;
+  if (kind !== 'liveness' && arrived !== null && arrived.term > 0 && arrived.term < before.term) {
+    const message = meaning?.endsWith(' reply') === true ? 'reply' : 'request';
+    return { words: `acted on a ${message} of an earlier term`, isWrong };
+  }
+  // Joint quorums are counted by code of their own, which elections and commits share.
+  const counts =
+    takesOffice(step) || (before.role === 'leader' && after.commitIndex > before.commitIndex);
+  if (
+    counts &&
+    (isWrong || property === 'Commit Durability') &&
+    steps.configurationOf(before)?.outgoing[0] !== undefined
+  ) {
+    return { words: 'counted a joint quorum', isWrong: true };
+  }
   const says = [inputOf(step), ...steps.sentBy(step.number).map((each) => each.says)];
   const text = says.reduce((rest, each) => rest.replace(each, ''), (irregular ?? first).text);
-  const rule = irregular === undefined && misstep !== null ? ` [${misstep.rule}]` : '';
-  return firstClause(text) + rule;
+  const truncates = event.effects.some(
+    (each) => each.type === 'appendEntries' && each.after < before.log.lastIndex,
+  );
+  const words = [
+    firstClause(text),
+    takesOffice(step) && isWrong && `on a ${meaning ?? event.name}`,
+    truncates && !isWrong && 'and truncated its log',
+    irregular === undefined && misstep !== null && `[${misstep.rule}]`,
+  ];
+  return { words: words.filter(Boolean).join(' '), isWrong };
 }
 
 /** The words of a sentence's first clause, without servers, values, roles and configurations. */

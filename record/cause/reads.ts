@@ -131,7 +131,9 @@ function checkGrant(
     return proof(unconfirmed);
   }
   return [
-    lead(grant, leased === undefined ? 90 : 75, `${allowed} ${unconfirmed}`),
+    leased === undefined
+      ? lead(grant, 90, `${allowed} ${unconfirmed}`)
+      : lead(grant, 75, `${allowed} on a lease, ${unconfirmed}`),
     ...leadAt(leased, 72, () => 'started the lease timer that was last set before the read'),
     ...findTurningPoints(steps, grant, 70),
     ...traceSuccessor(steps, grant),
