@@ -1,0 +1,167 @@
+/** @isolated The inspector steps through code, which undoes V8's optimisation of it. */
+import { describe, expect, test } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import type { Peer, SourceNote } from '../../contract/index.ts';
+import { hostRaft } from '../../host/index.ts';
+import { crash, decided, deliver, restart } from '../../record/counterexample/testing.ts';
+import { timeout, TWO_VOTES } from '../../record/counterexample/testing.ts';
+import { Recording } from '../../record/recording.ts';
+import type { SourceExcerpt } from '../../record/source.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { leading } from '../../test/tier.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { locateConflict, locateEvents } from './locate.ts';
+import { SourceText } from './source-text.ts';
+
+const doubleVote = scenarioNamed('bug-double-vote')!.peer;
+
+function record(peer: Peer, decisions: readonly Decision[]): Recording {
+  return new Recording(peer, decided(decisions), { strict: false });
+}
+
+function textOf({ line, code }: SourceExcerpt): string {
+  return code!.lines[line - code!.first]!.trim();
+}
+
+const GO = `func (rf *Raft) persist() {
+	rf.persister.Save(rf.encode())
+}
+
+func (rf *Raft) RequestVote(args *Args, reply *Reply) {
+	if args.Term >= rf.term {
+		rf.votedFor = args.Candidate
+		rf.persist()
+	}
+}
+`;
+
+describe('a peer that reports its own lines', () => {
+  const file = join(temporaryFolder(), 'raft.go');
+  writeFileSync(file, GO);
+  const handler = (line: number) => ({ file, line, function: 'RequestVote' });
+  const NOTES: readonly SourceNote[] = [
+    { action: 'handle', stack: [handler(5)] },
+    { action: 'votedFor', text: 'sets votedFor to 1', stack: [handler(7)] },
+    { action: 'write', stack: [{ file, line: 2, function: 'persist' }, handler(8)] },
+  ];
+  const reporting = (sources: readonly SourceNote[], isSame = true): Peer => ({
+    ...doubleVote,
+    init: (config, durable) => ({ ...doubleVote.init(config, durable), sources: [] }),
+    step(config, state, input) {
+      if (config.sources !== true) return doubleVote.step(config, state, input);
+      return {
+        ...(isSame ? doubleVote.step(config, state, input) : { state, effects: [] }),
+        sources,
+      };
+    },
+  });
+
+  test('is named at the line that did what was wrong', () => {
+    const { source } = locateConflict(record(reporting(NOTES), TWO_VOTES))!.misstep!;
+    expect(source).toMatchObject({ line: 7, function: 'RequestVote', text: 'sets votedFor to 1' });
+    expect(textOf(source!)).toBe('rf.votedFor = args.Candidate');
+  });
+
+  test('is named at the caller of a helper', () => {
+    const recording = record(reporting(NOTES), TWO_VOTES);
+    const [source] = locateEvents(recording, [{ event: 0, focus: { actions: ['write'] } }]);
+    expect(source).toMatchObject({ line: 8, helpers: [{ line: 2, function: 'persist' }] });
+  });
+
+  test('gets no code frame from a missing file, or beyond the end of one', () => {
+    for (const place of [{ file: `${file}.gone`, line: 3 }, handler(300)]) {
+      const recording = record(reporting([{ action: 'role', stack: [place] }]), TWO_VOTES);
+      expect(locateEvents(recording, [{ event: 0 }])).toMatchObject([{ ...place, code: null }]);
+    }
+  });
+
+  test('gets no line, but keeps its cause, if the repeated run differs', () => {
+    const { misstep } = locateConflict(record(reporting(NOTES, false), TWO_VOTES))!;
+    expect(misstep).toMatchObject({ rule: 'Raft §5.2' });
+    expect(misstep!.source).toBeUndefined();
+  });
+});
+
+test.each([
+  ['function vote(a) {\n  if (a) {\n    HERE\n  }\n}', 'vote'],
+  ['class A {\n  async #vote(a: B): Promise<C> {\n    a.then((b) => {\n      HERE', '#vote'],
+  ['class A {\n  append({\n    term,\n  }: Args): Reply {\n    HERE', 'append'],
+  ['Node.prototype.vote = function (a) {\n  setTimeout(function () {\n    HERE', 'vote'],
+  ['const vote = async (a) => {\n  send({\n    HERE', 'vote'],
+  ['func (rf *Raft) Vote(a int) {\n\tgo func() {\n\t\tHERE', 'Vote'],
+  ['function done() {\n}\nHERE', undefined],
+])('the function around a line of %j is %s', (text, name) => {
+  const file = join(temporaryFolder(), 'raft.ts');
+  writeFileSync(file, text);
+  const line = text.split('\n').findIndex((each) => each.includes('HERE')) + 1;
+  expect(new SourceText().functionAt({ file, line })?.name).toBe(name);
+});
+
+ciTest('a pure peer is named at the line that changed its state', () => {
+  const { source } = locateConflict(record(doubleVote, TWO_VOTES))!.misstep!;
+  expect(source).toMatchObject({ action: 'votedFor', text: 'sets votedFor from 1 to 2' });
+  expect(source!.file).toMatch(/^raft[/\\]/);
+});
+
+describe('a class', () => {
+  /** Hosts the sample class with one mistake. */
+  async function mistaken(
+    ...edits: readonly (readonly [string | RegExp, string])[]
+  ): Promise<Peer> {
+    const folder = temporaryFolder();
+    const source = readFileSync('test/guests/timed-raft.ts', 'utf8');
+    const edited = edits.reduce((text, [from, to]) => text.replace(from, to), source);
+    expect(edited).not.toBe(source);
+    writeFileSync(join(folder, 'timed-raft.ts'), edited);
+    writeFileSync(join(folder, 'glue.ts'), readFileSync(resolve('test/guests/glue.ts')));
+    return hostRaft({ entry: join(folder, 'glue.ts') });
+  }
+
+  const stand = (node: number): Decision => ({ ...timeout(node), timer: '1' }) as Decision;
+  const elect = (node: number): Decision[] => [
+    stand(node),
+    deliver('vote', node, 3),
+    deliver('voted', 3, node),
+  ];
+  const UNSTORED = [
+    /(this\.vote = from;\s+this\.wait\(\);)\s+await this\.save\(\);/,
+    '$1',
+  ] as const;
+
+  ciTest.each(
+    leading(
+      [
+        ['fields', []],
+        [
+          'private fields',
+          [
+            [/(?<=this\.|private )(log|committed)\b/g, '#$1'],
+            [/private #/g, '#'],
+          ],
+        ],
+      ] as const,
+      1,
+      1,
+    ),
+  )('with %s is named where it votes without storing the vote', async (_, edits) => {
+    const peer = await mistaken(UNSTORED, ...edits);
+    const run = record(peer, [...elect(1), crash(3), restart(3), ...elect(2)]);
+    const { misstep, suspects } = locateConflict(run)!;
+    const { text, source } = misstep ?? suspects![0]!;
+    expect(text).toBe('n3 voted for n1 in term 1, and answered without storing it');
+    expect(source).toMatchObject({ function: 'receive', text: 'sets vote from 0 to 1' });
+    expect(textOf(source!)).toBe('this.vote = from;');
+    const files = suspects!.flatMap((each) => [each.source!, ...each.source!.callers]);
+    expect(new Set(files.map(({ file }) => basename(file)))).toEqual(new Set(['timed-raft.ts']));
+  });
+
+  nightlyTest('is named where it throws, with its callers', async () => {
+    const peer = await mistaken(["this.role = 'leader';", "throw new Error('no');"]);
+    const { source } = locateConflict(record(peer, elect(1)))!.suspects![0]!;
+    expect(source).toMatchObject({ function: 'count', text: 'throws' });
+    expect(source!.callers[0]).toMatchObject({ function: 'receive' });
+  });
+});
