@@ -1,4 +1,5 @@
 /** Rows that the reports of violations share: the conflict, its cause or suspects, and the disabled checks. */
+import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
 import { diagnosisRows, printSides, type Conflict } from '../../record/cause/conflict.ts';
@@ -9,7 +10,10 @@ import type { Terminal } from './terminal.ts';
 
 export function printConflict(terminal: Terminal, conflict: Conflict | null): void {
   if (conflict === null) return;
-  printSides(conflict, COLUMNS - label('').length).forEach((line, i) => {
+  // The facts of a liveness failure, which belong to no server, only repeat the violation.
+  const sides =
+    conflict.later.node === NONE ? [] : printSides(conflict, COLUMNS - label('').length);
+  sides.forEach((line, i) => {
     terminal.out(`${label(i === 0 ? 'Conflict' : '')}${line}`);
   });
   for (const line of diagnosisLines(conflict)) terminal.out(line);

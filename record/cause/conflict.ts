@@ -298,7 +298,7 @@ export function diagnosisRows(
   const sides = conflict.misstep === null ? (conflict.suspects ?? []) : [conflict.misstep];
   const framed = sides.findIndex(({ source }) => source !== undefined);
   return [
-    ...plain('Repeats', conflict.repeats),
+    ...plain('Repeats', conflict.misstep === null ? conflict.repeats : null),
     ...describeSuspects(conflict, name).map(([label, text], at): DiagnosisRow => {
       const own = sides[at]!.source;
       const isSame = ({ source: each }: Side): boolean =>
@@ -315,6 +315,7 @@ export function diagnosisRows(
               : [],
       };
     }),
+    ...plain('Repeats', conflict.misstep === null ? null : conflict.repeats),
     ...plain('Servers', describeNumbering(conflict.firstServerNumber)),
   ];
 }

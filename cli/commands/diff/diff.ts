@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { printable } from '../../../lib/errors.ts';
 import { transpileExport } from '../../../project/config/load-peer.ts';
 import { loadComparisonPeer } from '../../../project/config/under-test.ts';
+import { describePeer } from '../../../project/config/under-test.ts';
 import { align, differencesOf, type Alignment, type Row } from '../../../record/align.ts';
 import { Recording } from '../../../record/recording.ts';
 import { textOf } from '../../../sim/node/values.ts';
@@ -12,6 +13,7 @@ import { usageError } from '../../options/parse.ts';
 import { isSeed, withTarget, type TargetFlags } from '../../options/target.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, label, plural } from '../../output/format.ts';
+import { printRows } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
 const HELP = fillHelp(`
@@ -41,6 +43,7 @@ export function addDiffCommand(
       const [a, b] = await openBoth(terminal, target, other, flags);
       const alignment = align(a, b);
       const names = [target, other ?? `the same on ${flags.against}`] as const;
+      printRows(terminal, [['Peer', describePeer(a.peer)]]);
       for (const line of diffLines([a, b], names, alignment)) terminal.out(printable(line));
       finish(alignment.first < 0 ? ExitCode.Pass : ExitCode.Divergence);
     });

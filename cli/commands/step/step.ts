@@ -7,6 +7,7 @@ import type { StepperIo } from '../../../debugger/stepper/command.ts';
 import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { wrapBelow } from '../../../lib/wrap.ts';
+import { describePeer } from '../../../project/config/under-test.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import type { Recording } from '../../../record/recording.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -17,6 +18,7 @@ import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
 import { printError } from '../../output/errors.ts';
+import { printRows } from '../../output/report.ts';
 import { streamWidth, type Terminal } from '../../output/terminal.ts';
 import { historyFile, appendHistory, MAX_HISTORY_LINES, readHistory } from './history.ts';
 import { stepperFiles } from './io.ts';
@@ -66,6 +68,7 @@ export function addStepCommand(
       const input = process.stdin.isTTY
         ? { screen: process.stdout, history: historyFile(process.env) }
         : { screen: null };
+      printRows(terminal, [['Peer', describePeer(peer)]]);
       finish(await step(terminal, peer, schedule, options, { stream: process.stdin, ...input }));
     });
 }
