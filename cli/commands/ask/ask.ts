@@ -7,7 +7,7 @@ import { recordSeed, type Question } from '../../../campaign/kinds/ask/runs.ts';
 import { decide } from '../../../campaign/verdict.ts';
 import { PREDICATE_HELP, requirePlaces } from '../../../record/predicates/predicate.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import type { Subject } from '../../../scenarios/resolve-subject.ts';
 import {
   boundedSeedsOption,
   jobsOption,
@@ -50,7 +50,7 @@ ${PREDICATE_HELP}`);
 
 interface AskFlags extends RuleFlags {
   readonly seeds: SeedRange;
-  readonly scenario: Scenario;
+  readonly scenario: Subject;
   readonly peers: PeerRange;
   readonly jobs: number;
 }
@@ -100,7 +100,12 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
     const { runs, matching, cut } = tally;
     // "No run matches" is not an answer if no run got to its end.
     const gaps = runs > 0 && matching === 0 && cut === runs ? ['every run was cut short'] : [];
-    const verdict = decide({ runs, gaps, isInterrupted: watch.interrupt.aborted });
+    const verdict = decide({
+      runs,
+      gaps,
+      bypassesPeer: scenario.bypassesPeer,
+      isInterrupted: watch.interrupt.aborted,
+    });
     printRows(terminal, [
       [LINE, query, 'bold'],
       ...subjectRows(scenario.peer, null),

@@ -5,6 +5,7 @@ import { readRegressions, regressionsFor } from '../../../campaign/corpus/regres
 import { EMPTY_STATE } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { withRenamedTimer } from '../../../test/peers/renamed.ts';
 import { Reporters } from '../../options/reporters.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
@@ -71,4 +72,19 @@ test('a corpus that passes has a line, and is no substitute for seeds (exit code
   expect((await replay(canary)).text).toContain(
     'Corpus     1 regression replayed first, of which 1 shows the planted bug',
   );
+});
+
+test('a regression that misses its bug does not pass, and its skipped decisions are counted', async () => {
+  const { text } = await replay({ ...chaos, peer: withRenamedTimer(canary.peer, 'election') });
+  expect(text).toMatch(/of which 0 pass; \d+ of \d+ decisions no longer apply/);
+  expect(text).toContain('two-votes-in-a-term: the schedule no longer applies');
+});
+
+test('an error that ends the round is reported with its exit code', async () => {
+  let steps = 0;
+  const { peer } = chaos;
+  const step = (config, state, input) =>
+    steps++ === 0 ? { state, effects: [] } : peer.step(config, state, input);
+  const { code, text } = await replay({ ...chaos, peer: { ...peer, step } });
+  expect([code, text]).toEqual([4, expect.stringContaining('NOT DETERMINISTIC')]);
 });

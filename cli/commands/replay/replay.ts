@@ -1,6 +1,5 @@
 /** `raft-sim replay`: runs a seed or a file again and reports whether the result is the same. */
 import type { Command } from 'commander';
-import { conflictOfRun } from '../../../campaign/failures/reruns.ts';
 import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
 import { openLabRun } from '../../../campaign/kinds/lab/open.ts';
 import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
@@ -8,7 +7,8 @@ import { decide, evidenceOfRun, type Verdict } from '../../../campaign/verdict.t
 import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { describePeer, subjectUnderTest } from '../../../project/config/under-test.ts';
-import { conflictOf } from '../../../record/cause/conflict.ts';
+import { locateConflict } from '../../../project/source/locate.ts';
+import type { Conflict } from '../../../record/cause/conflict.ts';
 import { describeExpected } from '../../../record/format/checks.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { PREDICATE_HELP } from '../../../record/predicates/predicate.ts';
@@ -24,8 +24,7 @@ import { printCheckSummary } from '../../output/campaign.ts';
 import { printConflict } from '../../output/violation.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { invocation, grouped, label, plural } from '../../output/format.ts';
-import type { Terminal } from '../../output/terminal.ts';
-import { describeStalledHandler } from '../../servers/code/handler.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { inspect, wantsInspector, type InspectOptions } from './inspect.ts';
 
 const REPLAY_HELP = fillHelp(`
@@ -100,14 +99,17 @@ async function replayTarget(
   const { rows, divergence, stale = [] } = checkRun(resolved, run);
   if (inspects) inspect(terminal, { peer, schedule, source, run }, flags, sink);
   const name = resolved.kind === 'seed' ? `Seed ${resolved.seed}` : printable(source);
-  const explain = await explainRun(terminal, peer, schedule, run.result);
   const { result } = run;
   const verdict = decide({ ...evidenceOfRun(result), checks: result.checks, stale, bypassesPeer });
   const title = `${name}: ${describeSchedule(schedule)}`;
-  printResult(terminal, { title, peer, schedule, result, verdict }, explain);
+  printResult(
+    terminal,
+    { title, peer, schedule, result, verdict },
+    explainRun(peer, schedule, result),
+  );
   // Verifying the file is the purpose of this command, so --lenient does not excuse a divergence.
   if (divergence !== null) throw divergence;
-  for (const row of rows) terminal.out(row);
+  for (const row of rows) wrapping(terminal).out(row);
   const isUnnamed = resolved.kind === 'seed' && (flags.scenario ?? flags.strategy) === undefined;
   if (isUnnamed && run.result.verdict === 'pass') {
     // The seed may come from a release with another default, in which it failed.
@@ -142,10 +144,12 @@ async function replayLabRun(
   const { schedule, result } = recording;
   const title = `${printable(path)}: ${test.name}, seed ${seed}`;
   const verdict = decide(evidenceOfRun(result));
-  printResult(terminal, { title, peer: subject, schedule, result, verdict }, () =>
-    printConflict(terminal, conflictOf(recording)),
+  printResult(
+    terminal,
+    { title, peer: subject, schedule, result, verdict },
+    locateConflict(recording),
   );
-  for (const row of checkLabRun(labRun).rows) terminal.out(row);
+  for (const row of checkLabRun(labRun).rows) wrapping(terminal).out(row);
   return verdict.exitCode;
 }
 
@@ -180,29 +184,18 @@ function describeSchedule({ scenario, config, faults, decisions, walk }: Schedul
 /** A recording holds every state, so a longer run is not explained. */
 const MAX_EXPLAINED_EVENTS = 200_000;
 
-/** Returns a function that prints the conflict of a run, and its cause or suspects. */
-async function explainRun(
-  terminal: Terminal,
+/** The conflict of a run with its cause or suspects, or null if it has none. */
+function explainRun(
   peer: Peer,
   schedule: Schedule,
-  result: RunResult,
-): Promise<() => void> {
-  const kind = result.violation?.kind;
-  if (
-    (kind !== 'liveness' && kind !== 'contract') ||
-    result.events > MAX_EXPLAINED_EVENTS ||
-    peer.states === 'unrepeatable'
-  ) {
-    const conflict = conflictOfRun(peer, schedule, result);
-    return () => printConflict(terminal, conflict);
-  }
-  const recording = new Recording(peer, schedule, { strict: false });
-  const handler = await describeStalledHandler(recording);
-  return () => {
-    // The facts of these failures only repeat the violation.
-    printConflict(terminal, { ...conflictOf(recording)!, earlier: null });
-    if (handler !== null) terminal.out(`${label('Handler')}${printable(handler)}`);
-  };
+  { violation, events }: RunResult,
+): Conflict | null {
+  if (violation === null || events > MAX_EXPLAINED_EVENTS || peer.states === 'unrepeatable')
+    return null;
+  const conflict = locateConflict(new Recording(peer, schedule, { strict: false }));
+  // The facts of these failures only repeat the violation.
+  const isRepeat = violation.kind === 'liveness' || violation.kind === 'contract';
+  return conflict !== null && isRepeat ? { ...conflict, earlier: null } : conflict;
 }
 
 interface Replayed {
@@ -214,10 +207,11 @@ interface Replayed {
 }
 
 function printResult(
-  terminal: Terminal,
+  output: Terminal,
   { title, peer, schedule, result, verdict }: Replayed,
-  explain: () => void,
+  conflict: Conflict | null,
 ): void {
+  const terminal = wrapping(output);
   const row = (name: string, text: string): void => terminal.out(`${label(name)}${text}`);
   // Walks and decisions have no clock, so their virtual times mean nothing.
   const isTimed = schedule.walk === undefined && schedule.decisions === undefined;
@@ -230,7 +224,7 @@ function printResult(
     row('Invariant', `${printable(statement)} [${printable(source)}]`);
     row('Violation', printable(message));
     row('When', describeWhen(result, time));
-    explain();
+    printConflict(terminal, conflict);
   }
   if (result.expected !== null) {
     row('Expected', printable(describeExpected(result.expected)));

@@ -4,5 +4,5 @@ import { runProgramAlone } from '../../../test/program.ts';
 
 test('a liveness failure names the function that handles the suspect event', async () => {
   const { out } = await runProgramAlone(['replay', fileOfBug('vector-comparison')]);
-  expect(out).toMatch(/Handler +#33 runs onRequestVote at \S*raft\/election\/voter\.ts:[0-9]+/);
+  expect(out).toMatch(/raft\/election\/voter\.ts:[0-9]+.*onRequestVote/);
 });
