@@ -15,7 +15,7 @@ import { ciTest } from '../test/tiered-test.ts';
 
 describe('run', () => {
   test('returns the same run as replay', async () => {
-    const { out } = await commandLine('replay', '42', '--peers', '5');
+    const { out } = await commandLine('replay', '42', '--servers', '5');
     expect(out).toContain(run(raft, { seed: 42, servers: 5 }).hash);
   });
 
@@ -24,7 +24,7 @@ describe('run', () => {
     writeFileSync(module, `export { modernRaft as default } from 'raft-sim';`);
     for (const scenario of ['portfolio', 'chaos', 'chaos@macros']) {
       const { hash } = run(modernRaft, { seed: 7, servers: 3, scenario });
-      const flags = ['--peers', '3', '--scenario', scenario, '--peer', module];
+      const flags = ['--servers', '3', '--scenario', scenario, '--peer', module];
       expect((await runProgramAlone(['replay', '7', ...flags])).out).toContain(hash);
     }
   });

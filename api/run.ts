@@ -29,7 +29,7 @@ export interface SeedResult extends RunResult {
 }
 
 /**
- * Runs `peer` once. This is the run of `raft-sim replay SEED --peers SERVERS --peer FILE`, with the
+ * Runs `peer` once. This is the run of `raft-sim replay SEED --servers SERVERS --peer FILE`, with the
  * same hash. No configuration file is read.
  *
  * A violation is returned, not thrown. Compare `verdict` with `'pass'`: a run that reached a limit

@@ -39,7 +39,7 @@ describe('raft-sim fuzz', () => {
   });
 
   test('does not report on recovery if that check is disabled', async () => {
-    const args = ['--seeds', '1..1', '--scenario', 'calm', '--peers', '1'];
+    const args = ['--seeds', '1..1', '--scenario', 'calm', '--servers', '1'];
     const { code, out } = await fuzz(...args, '--without', 'Liveness After Heal');
     expect([code, out]).toEqual([0, expect.not.stringContaining('Recovery')]);
   });
@@ -61,7 +61,7 @@ describe('raft-sim fuzz', () => {
   });
 
   test('finds the canary (exit code 1), with the same output with and without workers', async () => {
-    const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--peers', '3..5'];
+    const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--servers', '3..5'];
     const args = [...seeds, '--max-failures', '2'];
     const [one, two] = await Promise.all([
       fuzz(...args, '--jobs', '1'),
@@ -102,7 +102,7 @@ describe('raft-sim fuzz', () => {
     const args = ['fuzz', '--seeds', '2..2', '--scenario', 'canary'];
     const { code, out, err } = await runProgramAlone(args, { cwd: directory });
     expect(err).toContain('E_WRITE');
-    expect(out).toMatch(/replay [0-9]+ --scenario canary --peers 5/);
+    expect(out).toMatch(/replay [0-9]+ --scenario canary --servers 5/);
     expect(out).toContain('VIOLATED');
     expect(code).toBe(1);
   });

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 import { loadCommands } from './commands.ts';
 
 const FILE = 'docs/bugs/double-vote.json';
-const CANARY = '--scenario canary@macros --peers 3';
+const CANARY = '--scenario canary@macros --servers 3';
 
 /** The arguments, the exit code and the output. OUT stands for an empty folder. */
 const COMMANDS: Record<string, [string, number, RegExp]> = {
@@ -27,11 +27,11 @@ const COMMANDS: Record<string, [string, number, RegExp]> = {
   save: [`${FILE} --as two-votes --directory OUT/saved`, 0, /Saved two-votes/],
   search: ['--scenario canary --depth 3 --output OUT/found.json', 1, /Vote Once with 3 decisions/],
   'crash-points': [
-    '1 --scenario bug-early-ack --peers 3 --decisions 60 --limit 40 --failures OUT/crashes',
+    '1 --scenario bug-early-ack --servers 3 --decisions 60 --limit 40 --failures OUT/crashes',
     1,
     /VIOLATION of/,
   ],
-  bugs: ['double-vote --repeat 1 --strategy macros --peers 3', 0, /found 1 of 1/],
+  bugs: ['double-vote --repeat 1 --strategy macros --servers 3', 0, /found 1 of 1/],
   coverage: [`${CANARY} --seeds 3`, 1, /VIOLATED/],
   list: ['tests', 0, /TestFigure82C/],
   init: ['pure --directory OUT/project', 0, /raft\.ts/],

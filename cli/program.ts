@@ -8,6 +8,7 @@ import { BISECT, forGit } from './commands/bisect/exit-code.ts';
 import { helpHeading, loadCommands, type AddCommand } from './commands.ts';
 import { environmentWarnings, addSetupOptions, loadSetupFor } from './options/setup.ts';
 import { usage } from './options/parse.ts';
+import { addPeersAlias } from './options/servers.ts';
 import { writesFileToStdout } from './options/output.ts';
 import { printError } from './output/errors.ts';
 import { createTerminal, type Terminal } from './output/terminal.ts';
@@ -35,7 +36,7 @@ Exit codes
   3  a file is missing or malformed
   4  a run did not repeat, or a decision of a file no longer applies; 'diff': the runs differ
   5  a limit was reached, so the result is unknown
-  6  with --strict: something that should have been tested was not; 'bugs': a planted bug was not found
+  6  nothing failed, but something that had to be tested was not; 'bugs': a planted bug was not found
   70  raft-sim itself failed
   125, 128  'bisect': git should skip this commit, or abort
   130, 143  stopped by SIGINT or SIGTERM, after printing the summary so far`);
@@ -108,7 +109,10 @@ function assembleProgram(
     reports.style = (style, text) => terminal.styleErr(style, text);
   });
   for (const add of commands) add(program, reports, finish);
-  for (const command of program.commands) command.helpGroup(helpHeading(command.name()));
+  for (const command of program.commands) {
+    addPeersAlias(command);
+    command.helpGroup(helpHeading(command.name()));
+  }
   program
     .commandsGroup(helpHeading('help'))
     .helpCommand('help [command]', 'print the help of a command');

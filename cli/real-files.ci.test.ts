@@ -34,7 +34,7 @@ test.each([
 test('a file sent to stdout is not mixed with the report', async () => {
   const cwd = temporaryFolder();
   const { code, out, err } = await programIn(cwd)(
-    'coverage --scenario calm --peers 1 --seeds 1 --jobs 1 --json -',
+    'coverage --scenario calm --servers 1 --seeds 1 --jobs 1 --json -',
   );
   expect([code, JSON.parse(out), readdirSync(cwd)]).toMatchObject([0, { runs: 1 }, []]);
   expect(err).toContain('seeds 1..1: 1 run');
@@ -48,7 +48,7 @@ export default { ...raft, step() {
   throw new Error('no');
 } };`;
   writeFileSync(join(cwd, 'peer.ts'), source);
-  const { out } = await programIn(cwd)('replay 1 --peers 1 --peer peer.ts');
+  const { out } = await programIn(cwd)('replay 1 --servers 1 --peer peer.ts');
   expect(out).toContain(`${join(cwd, 'peer.ts')}:3:9`);
 });
 
@@ -60,7 +60,7 @@ const rule = { name: 'My Rule', kind: 'local', statement: 'Holds.', source: 'me'
 export default defineConfig({ peer: raft, invariants: [invariant({ ...rule, onVote: () => null })] });
 `;
   const withCrlf = source.replaceAll('\n', '\r\n');
-  const fuzz = 'fuzz --strategy uniform --peers 3 --jobs 1';
+  const fuzz = 'fuzz --strategy uniform --servers 3 --jobs 1';
   const shard = `${fuzz} --seeds 1..4 --shard 1/1`;
   writeFileSync(join(cwd, 'raft-sim.config.ts'), source);
   expect((await program(shard)).code).toBe(0);

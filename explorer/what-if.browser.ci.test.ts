@@ -83,7 +83,7 @@ export default defineConfig({
   ],
 });`;
 
-const CALM = ['1', '--scenario', 'calm', '--peers', '1'];
+const CALM = ['1', '--scenario', 'calm', '--servers', '1'];
 
 describeInBrowser('what if', () => {
   beforeAll(async () => {
@@ -170,7 +170,7 @@ describeInBrowser('what if', () => {
       'fuzz',
       '--seeds',
       '1..8',
-      '--peers',
+      '--servers',
       '3',
       '--jobs',
       '1',

@@ -218,7 +218,7 @@ describe('no process outlives its use', () => {
       peer,
       `import { processPeer } from 'raft-sim/host';\nexport default processPeer(${options});`,
     );
-    const words = `fuzz --scenario calm --seeds 1..2 --peers 1 --no-shrink ${jobs}`.split(' ');
+    const words = `fuzz --scenario calm --seeds 1..2 --servers 1 --no-shrink ${jobs}`.split(' ');
     const { out } = await runProgramAlone([...words, '--peer', peer, '--failures', folder]);
     expect(out).toContain('Liveness After Heal');
     await waitUntil(() => survivors().length === 0);

@@ -10,7 +10,7 @@ import { execFileSync } from 'node:child_process';
 import { chromium } from 'playwright-core';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const RUN = ['1', '--scenario', 'bug-commit-to-end-of-log', '--peers', '3'];
+const RUN = ['1', '--scenario', 'bug-commit-to-end-of-log', '--servers', '3'];
 
 /** Each screenshot's URL fragment and theme, and the button to click first. */
 const PICTURES = [

@@ -29,7 +29,7 @@ export default {
   return cwd;
 }
 
-const FUZZ = 'fuzz --peer peer.mjs --strategy macros --peers 3 --seeds 1..8 --jobs 1';
+const FUZZ = 'fuzz --peer peer.mjs --strategy macros --servers 3 --seeds 1..8 --jobs 1';
 const REPORTS =
   '--reporter console --reporter json=r.json --reporter junit=r.xml --reporter github=r.md --report pages';
 

@@ -48,8 +48,8 @@ test('a matching file has no notes, and named options are validated like flags',
   expect((await openNamedRun('open', { run: FILE })).notes).toEqual([]);
   const named = { run: 2, scenario: 'canary', peers: 3, without: ['vote once'] };
   const { resolved } = await openNamedRun('open', named);
-  expect(resolved.args).toBe("2 --scenario canary --peers 3 --without 'Vote Once'");
-  expect(() => openNamedRun('open', { run: 2, peers: 99 })).toThrow('--peers');
+  expect(resolved.args).toBe("2 --scenario canary --servers 3 --without 'Vote Once'");
+  expect(() => openNamedRun('open', { run: 2, peers: 99 })).toThrow('--servers');
 });
 
 describe('a trace', () => {
@@ -105,7 +105,7 @@ export const mine = { ...createRaftPeer({ ${rules} }), name: 'mine' };`,
     const { code, out } = await cli('replay', 'bug.json');
     expect([code, out]).toEqual([0, expect.stringContaining('the recorded violation is gone')]);
     expect(out).toMatch(/Skipped +\d+ of \d+ decisions?, which no longer applied/);
-    expect(out).toContain("fuzz --scenario chaos --peers 5 --peer 'peer.ts#mine'");
+    expect(out).toContain("fuzz --scenario chaos --servers 5 --peer 'peer.ts#mine'");
     const stepped = await cli('step', 'bug.json', '--at-cause');
     expect(stepped).toMatchObject({ code: 0, out: expect.stringContaining('violation is gone') });
 

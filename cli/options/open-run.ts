@@ -267,7 +267,7 @@ export function checkRun(
   const { name } = resolved.scenario;
   // With --peer, a file of a planted bug runs a peer that its scenario would not.
   const isUsable = scenarioOfFile(name, source).peer === resolved.scenario.peer;
-  const scenario = `${isUsable ? ` --scenario ${shellQuote(name)}` : ''} --peers ${file.schedule.config.peers}`;
+  const scenario = `${isUsable ? ` --scenario ${shellQuote(name)}` : ''} --servers ${file.schedule.config.peers}`;
   const stale = options.command === 'replay' ? whyStale(resolved.scenario.peer, file, result) : [];
   const lines = hasOtherRules
     ? [OTHER_RULES]

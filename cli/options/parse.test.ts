@@ -48,7 +48,7 @@ test('--patience may be zero', () => {
   expect(['0', '0s'].map((text) => readStepTimeoutMs(['--patience', text]))).toEqual([0, 0]);
 });
 
-test('--peers 3-5', () => {
+test('--servers 3-5', () => {
   expect(parsePeerRange('3-5')).toEqual({ min: 3, max: 5 });
 });
 
@@ -66,7 +66,7 @@ test('-o - is stdout', async () => {
 
 ciTest('fuzz runs the seeds of a list and no others, also in shards', async () => {
   const folder = temporaryFolder();
-  const fuzz = ['fuzz', '--strategy', 'uniform', '--peers', '3'];
+  const fuzz = ['fuzz', '--strategy', 'uniform', '--servers', '3'];
   const report = async (...args: string[]): Promise<{ title: string; hash: string }> =>
     JSON.parse((await run(...args, '--reporter', 'json')).out) as never;
   const seeds = ['--seeds', '90,1-3,7,20-24'];
@@ -89,8 +89,8 @@ ciTest('fuzz runs the seeds of a list and no others, also in shards', async () =
 
 ciTest.each([
   [['lab', 'TestInitialElection2A'], 'seeds 2,9: 2 runs'],
-  [['coverage', '--scenario', 'calm', '--peers', '1'], 'seeds 2,9: 2 runs'],
-  [['ask', 'elected', '--scenario', 'calm', '--peers', '1'], 'Seeds      2, 9\n'],
+  [['coverage', '--scenario', 'calm', '--servers', '1'], 'seeds 2,9: 2 runs'],
+  [['ask', 'elected', '--scenario', 'calm', '--servers', '1'], 'Seeds      2, 9\n'],
 ])('%j takes a list of seeds', async (args, text) => {
   expect((await run(...args, '--seeds', '9,2')).out).toContain(text);
 });

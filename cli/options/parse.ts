@@ -125,7 +125,7 @@ export function parsePeerRange(text: string): PeerRange {
   const max = Number(match?.[2] ?? match?.[1]);
   if (min >= 1 && min <= max && max <= MAX_PEERS) return { min, max };
   throw usage(
-    '--peers',
+    '--servers',
     text,
     `a number of servers from 1 to ${MAX_PEERS}, or a range such as 3..7`,
   );
@@ -133,7 +133,7 @@ export function parsePeerRange(text: string): PeerRange {
 
 /** Parses a single number of servers. */
 export function parsePeers(text: string): number {
-  return parseInteger('--peers', text, 1, MAX_PEERS);
+  return parseInteger('--servers', text, 1, MAX_PEERS);
 }
 
 export function parseInteger(option: string, text: string, min: number, max: number): number {

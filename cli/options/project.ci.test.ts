@@ -28,7 +28,7 @@ const config = (invariants: string) => `
     reporters: ['console', { onEnd: (report) => writeFileSync('report.json', JSON.stringify(report)) }],
   });`;
 
-const FUZZ = 'fuzz --scenario my-scenario --strategy my-strategy --peers 3';
+const FUZZ = 'fuzz --scenario my-scenario --strategy my-strategy --servers 3';
 const cli = (words: string) => runProgramAlone(words.split(' '), { cwd });
 const journalsIn = (folder: string) =>
   readdirSync(join(cwd, folder)).filter((name) => name.endsWith('.journal'));
@@ -100,6 +100,6 @@ test('the module of --peer sees the scenarios of the configuration as it loads',
   const text =
     "import { scenarioNamed } from 'raft-sim'; export default { ...scenarioNamed('my-scenario').peer, name: 'other', options: { knob: { default: 1 } } };";
   writeFileSync(join(cwd, 'other.ts'), text);
-  const { code, err } = await cli('replay 1 --scenario calm --peers 1 --peer other.ts');
+  const { code, err } = await cli('replay 1 --scenario calm --servers 1 --peer other.ts');
   expect([code, err]).toEqual([0, '']);
 });

@@ -7,6 +7,7 @@ import { allStrategies, strategyNamed } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { subjectNamed } from '../../project/config/under-test.ts';
 import { parsePeerRange, parsePeers, usage, usageError, type PeerRange } from './parse.ts';
+import { ServersOption } from './servers.ts';
 import { labScenario } from '../../project/config/lab-scenario.ts';
 import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 
@@ -26,7 +27,7 @@ export function campaignScenarioOption(name = defaultName()): Option {
 
 export function campaignPeersOption(): Option {
   const text = `number of servers; with a range, the seed chooses it (${DEFAULT_SIZES})`;
-  return new Option('--peers <N|A..B>', text).argParser(parsePeerRange);
+  return new ServersOption('N|A..B', text).argParser(parsePeerRange);
 }
 
 const DEFAULT_SIZES = `default: 1..7 in ${DEFAULT_SCENARIO}, else 5`;
@@ -38,7 +39,7 @@ export interface PopulationFlags {
   readonly peers?: PeerRange;
 }
 
-/** Combines `--scenario`, `--strategy` and `--peers` of a campaign, whose defaults interact. */
+/** Combines `--scenario`, `--strategy` and `--servers` of a campaign, whose defaults interact. */
 export function resolvePopulation(
   command: Command,
   flags: PopulationFlags,
@@ -66,7 +67,7 @@ export function seedScenarioOption(): Option {
 
 export function seedPeersOption(): Option {
   const text = `number of servers for the seed (default: as in fuzz)`;
-  return new Option('--peers <N>', text).argParser(parsePeers);
+  return new ServersOption('N', text).argParser(parsePeers);
 }
 
 export function strategyOption(): Option {

@@ -102,7 +102,7 @@ export function parseSeedTarget(
   }
   if (scenario !== undefined || strategy !== undefined || peers !== undefined) {
     const option =
-      scenario !== undefined ? '--scenario' : strategy !== undefined ? '--strategy' : '--peers';
+      scenario !== undefined ? '--scenario' : strategy !== undefined ? '--strategy' : '--servers';
     const message = `${option} applies to seeds only: a file names its own scenario`;
     throw usageError(message, { source: option, found: target, expected: 'a seed' });
   }

@@ -64,7 +64,7 @@ test.each([
 test('every reporter has every check, and JUnit skips those that never ran', async () => {
   const [json, xml] = ['r.json', 'r.xml'].map((name) => join(temporaryFolder(), name));
   const { out } = await fuzz(
-    '--seeds 1..2 --peers 3 --verbose --reporter console',
+    '--seeds 1..2 --servers 3 --verbose --reporter console',
     `--reporter=json=${json}`,
     `--reporter=junit=${xml}`,
   );
@@ -82,7 +82,7 @@ test('every reporter has every check, and JUnit skips those that never ran', asy
 
 test('a scenario whose features the peer lacks is reported, and fails --strict', async () => {
   useProject({ ...EMPTY_PROJECT, peer: wrapped(raft, 'no progress') });
-  const flags = '--scenario modern --seeds 1..8 --peers 3';
+  const flags = '--scenario modern --seeds 1..8 --servers 3';
   const { out, code } = await fuzz(flags);
   expect(out.replaceAll(/\s+/g, ' ')).toContain(
     'must have read, transfer, reconfigure in its inputs',
@@ -106,7 +106,7 @@ test('--without accepts every check but the peer contract', async () => {
     .map(({ name }) => name)
     .filter((name) => name !== 'Peer Contract');
   const { out, code } = await fuzz(
-    '--scenario audit --seeds 1..1 --peers 3',
+    '--scenario audit --seeds 1..1 --servers 3',
     ...names.map((name) => `--without=${name}`),
   );
   expect([code, out]).toEqual([6, expect.stringMatching(/Checks +1 evaluated, 51 disabled/)]);
@@ -131,7 +131,7 @@ test('every report counts excused violations and names a seed', async () => {
   useProject({ ...EMPTY_PROJECT, scenarios: [staleLeases] });
   const [json, xml] = ['r.json', 'r.xml'].map((name) => join(temporaryFolder(), name));
   const { out, code } = await fuzz(
-    '--scenario stale-leases --seeds 44..46 --peers 3 --reporter console',
+    '--scenario stale-leases --seeds 44..46 --servers 3 --reporter console',
     `--reporter=json=${json}`,
     `--reporter=junit=${xml}`,
   );

@@ -17,9 +17,9 @@ export function commandLine(words: string): string {
   return `${invocation()} ${words}${options.join('')}`;
 }
 
-/** The arguments that name a generated run: `42 --scenario chaos --peers 5`. */
+/** The arguments that name a generated run: `42 --scenario chaos --servers 5`. */
 export function seedTarget(seed: bigint, scenario: string, config: SimulationConfig): string {
-  return `${seed} --scenario ${scenario} --peers ${config.peers}${ruleOptions(config)}`;
+  return `${seed} --scenario ${scenario} --servers ${config.peers}${ruleOptions(config)}`;
 }
 
 /** The options that enable and disable the same checks, each with a leading space. */

@@ -86,7 +86,7 @@ test('an empty shard passes', async () => {
 });
 
 test('the seed of every counted run is listed, and known failures alone are no pass', async () => {
-  const canary = '--scenario canary@uniform --peers 3';
+  const canary = '--scenario canary@uniform --servers 3';
   const { failures, counts } = await fuzzed(`${canary} --seeds 1..12 --max-failures 9`);
   const seeds = failures.flatMap(({ seed, furtherSeeds }) => [seed, ...furtherSeeds!]);
   expect(new Set(seeds).size).toBe(counts['violations']);
@@ -122,7 +122,7 @@ test('a reporter that fails leaves no pass in the files of the others', async ()
 test('crash points do not pass without a run, and count their checks', async () => {
   const crash = (decisions: number): ReturnType<typeof run> =>
     run(
-      ...`crash-points 1 --scenario calm --peers 3 --limit 2 --decisions ${decisions}`.split(' '),
+      ...`crash-points 1 --scenario calm --servers 3 --limit 2 --decisions ${decisions}`.split(' '),
     );
   expect(await crash(1)).toMatchObject({ code: 5 });
   expect(await crash(20)).toMatchObject({
@@ -140,7 +140,13 @@ test.each([
   ['Linearizability', { replica: { initial: 0, apply: () => [0, 'x'] as const, read: () => 'x' } }],
 ])('a search runs the service, and finds a violation of %s', async (property, change) => {
   useProject({ ...EMPTY_PROJECT, peer: { ...base, service: { ...keyValue, ...change } } });
-  const { out } = await run('search', '--peers', '1', '-o', join(temporaryFolder(), 'found.json'));
+  const { out } = await run(
+    'search',
+    '--servers',
+    '1',
+    '-o',
+    join(temporaryFolder(), 'found.json'),
+  );
   expect(out).toContain(`VIOLATION of ${property} with 2 decisions`);
 });
 

@@ -29,7 +29,7 @@ type Row = readonly [args: string, exit: number, says: RegExp];
 
 /** Neither runs a peer that somebody brings. */
 const WITHOUT_PEER: Readonly<Record<string, Row>> = {
-  bugs: ['double-vote --repeat 1 --strategy uniform --peers 3 --cap 20000', 0, /double-vote/],
+  bugs: ['double-vote --repeat 1 --strategy uniform --servers 3 --cap 20000', 0, /double-vote/],
   list: ['tests', 0, /TestFigure82C/],
   'check-history': ['nowhere', 3, /cannot read a history/],
   trends: ['nowhere', 3, /results of fuzz/],
@@ -59,7 +59,7 @@ const PURE: Readonly<Record<string, Row>> = {
   explore: ['FILE --output page.html', 0, /page\.html/],
   save: ['FILE --as two-votes', 0, /Saved two-votes/],
   search: ['--depth 5', 1, /VIOLATION of Vote Once with 3 decisions/],
-  'crash-points': ['1 --scenario calm --peers 3', 1, /VIOLATION of Vote Once/],
+  'crash-points': ['1 --scenario calm --servers 3', 1, /VIOLATION of Vote Once/],
   coverage: ['--seeds 1..5', 1, /VIOLATED/],
   ...WITHOUT_PEER,
   trends: ['failures', 0, /Vote Once \(local\): still there/],
@@ -88,7 +88,7 @@ const CLASS: Readonly<Record<string, Row>> = {
   ask: PURE['ask']!,
   search: ['--depth 5', 2, /`save` and `restore`/],
   // Crash points lie around writes, and this class makes none.
-  'crash-points': ['1 --scenario calm --peers 3 --decisions 200', 0, /0 ways to crash/],
+  'crash-points': ['1 --scenario calm --servers 3 --decisions 200', 0, /0 ways to crash/],
   coverage: ['--seeds 1..20', 1, /VIOLATED/],
 };
 

@@ -66,7 +66,7 @@ test.each(HOSTS)('$host: a mistake is found', ({ host, peer, property }) => {
 });
 
 test('a page takes a WebAssembly peer along', () => {
-  const words = 'explore 1 --scenario calm --peers 1 --output live.html';
+  const words = 'explore 1 --scenario calm --servers 1 --output live.html';
   expect(run('WebAssembly', 'wasm/peer.ts', words)).toEqual([
     0,
     expect.stringContaining("the page holds the peer's code"),

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
-const WALKS = ['--scenario', 'portfolio@uniform', '--peers', '3', '--seeds', '1..25'];
+const WALKS = ['--scenario', 'portfolio@uniform', '--servers', '3', '--seeds', '1..25'];
 
 async function count(query: string): Promise<number> {
   return Number(/Matches +(\d+) of 25 runs/.exec((await run('ask', query, ...WALKS)).out)![1]);
@@ -20,7 +20,7 @@ test('shows the first match, and the command that steps into it', async () => {
   const [, event] = /First #(\d+) .*BECOMES LEADER.* #\d+ .*commits 1/.exec(
     out.replaceAll(/\s+/g, ' '),
   )!;
-  expect(out).toContain(`step 2 --scenario canary --peers 5 --at ${event}`);
+  expect(out).toContain(`step 2 --scenario canary --servers 5 --at ${event}`);
   expect([code, out]).toEqual([0, expect.stringContaining('Cut short  1 run')]);
 });
 

@@ -111,7 +111,15 @@ describe('raft-sim bugs', () => {
 
   test('reports which bugs are missed (exit code 6), with both sets of invariants', async () => {
     const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1', '--cap', '40'];
-    const { code, out } = await bugs(...args, '--oracles', 'both', '--peers', '3', '--series', '9');
+    const { code, out } = await bugs(
+      ...args,
+      '--oracles',
+      'both',
+      '--servers',
+      '3',
+      '--series',
+      '9',
+    );
     expect(out).toContain(
       'all invariants\n1 bug, 1 trial each, up to 40 events per trial, 3 servers, series 9',
     );
@@ -189,7 +197,7 @@ describe('reports usage errors (exit code 2)', () => {
     [['--oracles', 'some'], 'Allowed choices are all, end-to-end, both'],
     [['--repeat', '0'], '--repeat: found "0", expected an integer from 1 to 1000'],
     [['--cap', '5000001'], '--cap: found "5000001"'],
-    [['--peers', '0'], '--peers: found "0"'],
+    [['--servers', '0'], '--servers: found "0"'],
     [['--series', '0'], '--series: found "0", expected an integer from 1 to 1000'],
     [['--jobs', '0'], '--jobs: found "0"'],
     [['--json', ''], '--json: found "", expected the name of a file'],
@@ -272,7 +280,7 @@ describe('the tables', () => {
     async () => {
       const text = printTables(request, tables);
       expect(text).toContain(
-        '`npm run -s raft-sim -- bugs --strategy uniform,one,two,three,four,five,six --oracles both --repeat 4 --cap 300000 --peers 3..5 --series 2 --update`',
+        '`npm run -s raft-sim -- bugs --strategy uniform,one,two,three,four,five,six --oracles both --repeat 4 --cap 300000 --servers 3..5 --series 2 --update`',
       );
       expect(text.match(/^\| commit-by-counting /gm)).toHaveLength(2 * (2 + 7));
       expect(text).toContain('Found by no strategy: early-ack.');

@@ -24,6 +24,7 @@ import {
 } from '../../options/parse.ts';
 import { fillHelp } from '../../output/help.ts';
 import { outputFile } from '../../options/output.ts';
+import { ServersOption } from '../../options/servers.ts';
 import { withOption, withoutOption, toRuleChoice, type RuleFlags } from '../../options/rules.ts';
 import {
   resultsDirectory,
@@ -92,7 +93,7 @@ export function addBugsCommand(
       DEFAULT_CAP,
     )
     .addOption(
-      new Option('--peers <N|A..B>', 'servers in the cluster; with a range, each seed picks a size')
+      new ServersOption('N|A..B', 'servers in the cluster; with a range, each seed picks a size')
         .argParser(parsePeerRange)
         .default({ min: 3, max: 5 }, '3..5'),
     )

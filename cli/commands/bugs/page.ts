@@ -72,7 +72,7 @@ function commandOf({
 }: TrialRequest): string {
   const both = oracles.length > 1 ? 'both' : oracles[0];
   const peers = peersMin === peersMax ? `${peersMin}` : `${peersMin}..${peersMax}`;
-  return `npm run -s raft-sim -- bugs --strategy ${strategies.join(',')} --oracles ${both} --repeat ${repeat} --cap ${cap} --peers ${peers} --series ${series} --update`;
+  return `npm run -s raft-sim -- bugs --strategy ${strategies.join(',')} --oracles ${both} --repeat ${repeat} --cap ${cap} --servers ${peers} --series ${series} --update`;
 }
 
 function sectionsOf({ cap }: TrialRequest, table: OracleSummary): string[] {

@@ -17,7 +17,7 @@ function crash(line: string): Promise<Outcome> {
 
 describe('raft-sim crash-points', () => {
   ciTest('reports the number of crash points and passes for correct servers', async () => {
-    const { code, out } = await crash('1 --scenario calm --peers 3 --decisions 60');
+    const { code, out } = await crash('1 --scenario calm --servers 3 --decisions 60');
     expect(out).toContain('Crash points of seed 1, scenario calm: 60 decisions, 3 servers');
     expect(out).toMatch(/Points +[0-9]+ ways to crash, [0-9]+ of them different; all tried/);
     expect(out).toMatch(/Runs +[0-9]+ with [0-9,]+ events/);
@@ -26,7 +26,9 @@ describe('raft-sim crash-points', () => {
   });
 
   ciTest('shows a failure, whose file replays and shrinks', async () => {
-    const found = await crash('1 --scenario bug-early-ack --peers 3 --decisions 150 --end-to-end');
+    const found = await crash(
+      '1 --scenario bug-early-ack --servers 3 --decisions 150 --end-to-end',
+    );
     expect(found.code).toBe(1);
     const unwrapped = found.out.replaceAll(/\s+/g, ' ');
     expect(unwrapped).toMatch(
@@ -48,7 +50,7 @@ describe('raft-sim crash-points', () => {
   });
 
   ciTest('truncates a long run, and reports that', async () => {
-    const { code, out } = await crash('1 --scenario chaos --peers 3 --decisions 300 --limit 10');
+    const { code, out } = await crash('1 --scenario chaos --servers 3 --decisions 300 --limit 10');
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       'of them different; --limit leaves 10, spread evenly; 10 tried Runs',
     );
@@ -56,19 +58,19 @@ describe('raft-sim crash-points', () => {
   });
 
   test('rejects invalid arguments', async () => {
-    for (const line of ['007', '1 --limit 0', '1 --decisions x', 'x.json --peers 3']) {
+    for (const line of ['007', '1 --limit 0', '1 --decisions x', 'x.json --servers 3']) {
       expect({ line, ...(await crash(line)) }).toMatchObject({ line, code: 2, out: '' });
     }
     expect((await crash(join(directory, 'missing.json'))).code).toBe(3);
   });
 
   ciTest('counts the points and runs of a correct peer', async () => {
-    const { out } = await crash('1 --scenario chaos --peers 3 --decisions 200');
+    const { out } = await crash('1 --scenario chaos --servers 3 --decisions 200');
     expect(out).toMatch(/202 ways to crash, 139 .*961 with 136,266 events.*Failures +none/s);
   });
 
   ciTest('gives the same result with several workers', async () => {
-    const line = `2 --scenario chaos --peers 3 --decisions 200 --limit ${POINTS}`;
+    const line = `2 --scenario chaos --servers 3 --decisions 200 --limit ${POINTS}`;
     const [one, two] = await Promise.all([
       crash(line),
       runProgramAlone(['crash-points', ...line.split(' '), '--jobs', '2']),

@@ -60,7 +60,7 @@ describe('raft-sim explore', () => {
 
   test('prints how to reach the same position in other tools', async () => {
     const { commands } = await runIn(page);
-    const target = '2 --scenario canary --peers 5';
+    const target = '2 --scenario canary --servers 5';
     expect(commands.map(({ text }) => text.replace(/^.*?(?=step|replay)/, ''))).toEqual([
       `step ${target} --at {at}`,
       `replay ${target} --inspect-at {at}`,
@@ -132,7 +132,7 @@ describe('raft-sim explore', () => {
     [['2', '--scenario', 'canary', '-o', ''], 'E_USAGE', 2],
     [['2', '--lenient'], 'E_USAGE', 2],
     [['2', '--scenario', 'canary', '-o', join(page, 'below.html')], 'E_WRITE', 2],
-    [['1', '--scenario', 'calm', '--peers', '1', '--at-cause'], 'E_USAGE', 2],
+    [['1', '--scenario', 'calm', '--servers', '1', '--at-cause'], 'E_USAGE', 2],
     [['02'], 'E_USAGE', 2],
   ])('%j: %s', async (args, error, expected) => {
     const { code, err } = await run('explore', ...args);

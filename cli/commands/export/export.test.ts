@@ -44,7 +44,7 @@ test('a trace is read back, compared with the run, and written in other formats'
 });
 
 test('reads back the trace of a walk, whose plan is derived from its seed', async () => {
-  await run('export', 'trace', '3', '--peers', '4', '-o', path);
+  await run('export', 'trace', '3', '--servers', '4', '-o', path);
   const { code, out } = await run('export', 'shiviz', path, '--from', '10', '--to', '29');
   expect(code).toBe(0);
   expect(readShiviz(`${out}\n`).filter(({ host }) => host !== 'net').length).toBe(20);
@@ -70,7 +70,7 @@ test('disabled invariants are named, in the metadata of formats that have some',
 });
 
 ciTest('a truncated export is reported on stderr', async () => {
-  const { err, out } = await run('export', 'shiviz', '1', '--scenario', 'calm', '--peers', '3');
+  const { err, out } = await run('export', 'shiviz', '1', '--scenario', 'calm', '--servers', '3');
   expect(err).toMatch(/^Only events #\d+ to #\d+ of [\d,]+; --from and --to select others\.$/);
   expect(readShiviz(`${out}\n`).length).toBe(5_000);
 });
@@ -90,9 +90,9 @@ describe('rejects with a typed error', () => {
     ['a file that is not there', ['export', 'trace', 'no.json'], 3, /ENOENT/],
     [
       'a seed option with a file',
-      ['export', 'trace', 'no.json', '--peers', '3'],
+      ['export', 'trace', 'no.json', '--servers', '3'],
       2,
-      /--peers applies to seeds only/,
+      /--servers applies to seeds only/,
     ],
     ['a directory to write to', ['export', 'trace', '1', '-o', tmpdir()], 2, /the name of a file/],
   ];
@@ -139,7 +139,7 @@ test('-o never overwrites its schedule, under any name', async () => {
 });
 
 ciTest('a closed pipe is not an error', async () => {
-  const child = startProgram(['export', 'trace', '1', '--scenario', 'calm', '--peers', '3']);
+  const child = startProgram(['export', 'trace', '1', '--scenario', 'calm', '--servers', '3']);
   const outcome = ended(child);
   child.stdout.once('data', () => child.stdout.destroy());
   const { code, err } = await outcome;

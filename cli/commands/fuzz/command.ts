@@ -88,7 +88,7 @@ Examples
   ${invocation()} fuzz --time 30s
   ${invocation()} fuzz --scenario canary   see a failure (a planted bug)
   ${invocation()} fuzz --seeds 1..10000 --strict
-  ${invocation()} fuzz --time 8h --peers 3..7 --max-failures 20
+  ${invocation()} fuzz --time 8h --servers 3..7 --max-failures 20
   ${invocation()} fuzz --since history --time 10m`);
 
 /** Adds the command to `program`. */
@@ -347,7 +347,7 @@ function checkContradictions(
     throw usage(option, found, `"${expected}", as in ${path}, or nothing`, hint);
   };
   check('scenario', '--scenario', flags.scenario.name, spec.scenario);
-  check('peers', '--peers', formatRange(flags.peers.min, flags.peers.max), formatPeers(spec));
+  check('peers', '--servers', formatRange(flags.peers.min, flags.peers.max), formatPeers(spec));
   check('seeds', '--seeds', formatSeeds(toSeedSet(flags.seeds ?? ALL_SEEDS)), formatSeeds(spec));
   const asked = ruleOptions(toRuleChoice(flags));
   const before = ruleOptions(spec.rules ?? {});

@@ -184,7 +184,7 @@ function nextRows(
   const peers = peersMin === peersMax ? peersMin : `${peersMin}..${peersMax}`;
   const again = (options: string): readonly Row[] => {
     const rules = ruleOptions(spec.rules ?? {});
-    const words = `fuzz --scenario ${scenario.name} --peers ${peers}${rules} ${options}`;
+    const words = `fuzz --scenario ${scenario.name} --servers ${peers}${rules} ${options}`;
     return [
       ['Continue', commandLine(words)],
       ['', spec.known && 'with the same --known'],

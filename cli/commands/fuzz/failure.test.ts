@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 
 function fuzz(...args: readonly string[]): Promise<Outcome> {
-  const canary = ['--scenario', 'canary@macros', '--peers', '3', '--seeds', '3'];
+  const canary = ['--scenario', 'canary@macros', '--servers', '3', '--seeds', '3'];
   return run('fuzz', ...canary, '--failures', folder, '--regressions', temporaryFolder(), ...args);
 }
 

@@ -95,7 +95,7 @@ ciTest('a known file that now throws at an earlier step hides no run', async () 
         return raft.step(config, state, input);
       } };`,
     );
-    return ['fuzz', '--peer', path, '--peers', '3', '--seeds', '1..4', '--no-shrink'];
+    return ['fuzz', '--peer', path, '--servers', '3', '--seeds', '1..4', '--no-shrink'];
   };
   const rare = join(folder, 'rare');
   expect((await runProgramAlone([...peer('one', 'false'), '--failures', rare])).code).toBe(1);

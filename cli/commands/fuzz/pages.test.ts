@@ -49,7 +49,7 @@ describe('raft-sim fuzz --report', () => {
       expect(index).toContain(`<a href="${each}">`);
     }
     expect(index).toContain('seed 2');
-    expect(index).toContain('step 2 --scenario canary --peers 5 --at-cause');
+    expect(index).toContain('step 2 --scenario canary --servers 5 --at-cause');
     expect(index).toContain('becomes candidate in');
     expect(index).not.toContain('<script');
     // The directory holds everything that a replay needs.
@@ -73,7 +73,7 @@ describe('raft-sim fuzz --report', () => {
 
   test('reports that nothing failed', async () => {
     const report = join(directory, 'passed');
-    const { out } = await fuzz(report, '--scenario', 'calm', '--seeds', '1..1', '--peers', '3');
+    const { out } = await fuzz(report, '--scenario', 'calm', '--seeds', '1..1', '--servers', '3');
     expect(out).toContain('PASS');
     expect(readdirSync(report)).toEqual(['index.html']);
     const index = readFileSync(join(report, 'index.html'), 'utf8');

@@ -45,8 +45,8 @@ async function resume(...args: string[]): Promise<Outcome> {
 describe('a campaign cannot be resumed with different options (exit code 2)', () => {
   test.each([
     ['--scenario', 'chaos', '"canary"'],
-    ['--peers', '3..5', '"3..4"'],
-    ['--peers', '5', '"3..4"'],
+    ['--servers', '3..5', '"3..4"'],
+    ['--servers', '5', '"3..4"'],
     ['--seeds', '1..31', '"1..30"'],
     ['--seeds', '1..', '"1..30"'],
     ['--max-failures', '1', '"3"'],
@@ -59,7 +59,7 @@ describe('a campaign cannot be resumed with different options (exit code 2)', ()
   });
 
   test('rejects different regressions', async () => {
-    const { code, err } = await resume(journal, '--peers', '3..4', '--seeds', '1..30');
+    const { code, err } = await resume(journal, '--servers', '3..4', '--seeds', '1..30');
     expect(err).toContain('does not hold the regressions that the campaign started with');
     expect(code).toBe(2);
   });

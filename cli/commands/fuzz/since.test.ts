@@ -54,7 +54,7 @@ test('each night runs new seeds, even with known failures', async () => {
 
 ciTest('different run settings have separate seeds', async () => {
   await night();
-  expect(seedsOf(await night('--peers', '3'))[0]).toBe(1);
+  expect(seedsOf(await night('--servers', '3'))[0]).toBe(1);
   expect(seedsOf(await night('--end-to-end'))[0]).toBe(1);
   expect(seedsOf(await night('--seeds', '7000..'))[0]).toBe(7_000);
 });

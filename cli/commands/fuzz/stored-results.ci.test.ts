@@ -12,7 +12,7 @@ type Files = Readonly<Record<string, string>>;
 
 const RAFT = `import { createRaftPeer } from 'raft-sim/raft';`;
 const PLAIN = `${RAFT} export default createRaftPeer({});`;
-const SEEDS = 'fuzz --scenario portfolio --peers 3 --jobs 1 --no-shrink --seeds';
+const SEEDS = 'fuzz --scenario portfolio --servers 3 --jobs 1 --no-shrink --seeds';
 const SHARD = `${SEEDS} 1..2 --shard 1/1`;
 
 class Project {

@@ -26,12 +26,12 @@ const ALL = '--max-failures 1000000';
 
 const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   fuzz: {
-    command: 'fuzz --scenario canary@uniform --seeds 11..50 --peers 3..5',
+    command: 'fuzz --scenario canary@uniform --seeds 11..50 --servers 3..5',
     alone: ALL,
     files: REPORTERS,
   },
   coverage: {
-    command: 'coverage --scenario canary --seeds 1..9 --peers 3',
+    command: 'coverage --scenario canary --seeds 1..9 --servers 3',
     files: '--json FOLDER/a.json --html FOLDER/a.html',
   },
   lab: {
@@ -44,7 +44,7 @@ const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     files: '--json FOLDER/a.json',
   },
   'crash-points': {
-    command: 'crash-points 1 --scenario bug-early-ack --peers 3 --decisions 60 --limit 40',
+    command: 'crash-points 1 --scenario bug-early-ack --servers 3 --decisions 60 --limit 40',
     alone: ALL,
   },
 };

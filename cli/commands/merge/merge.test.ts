@@ -44,7 +44,7 @@ test('rerunning a finished shard runs its seeds again', async () => {
 
 test('a stored failure that does not reproduce is a divergence (exit code 4)', async () => {
   const other = temporaryFolder();
-  await run(...'fuzz --scenario calm --seeds 1..1 --peers 3 --results'.split(' '), other);
+  await run(...'fuzz --scenario calm --seeds 1..1 --servers 3 --results'.split(' '), other);
   const failure = { seed: '1', property: 'Vote Once', kind: 'local' };
   const failures = [{ ...failure, hash: '0'.repeat(16), signature: '0'.repeat(16) }];
   edit(findResults([other])[0]!, ['done', 'failures'], failures);

@@ -15,11 +15,11 @@ const results = temporaryFolder();
 
 /** None of these campaigns finds a failure, so the shard checks determine the exit code. */
 const CAMPAIGNS: Readonly<Record<string, string>> = {
-  fuzz: 'fuzz --scenario calm --seeds 1..3 --peers 3',
-  coverage: 'coverage --scenario calm --seeds 1..3 --peers 3',
+  fuzz: 'fuzz --scenario calm --seeds 1..3 --servers 3',
+  coverage: 'coverage --scenario calm --seeds 1..3 --servers 3',
   lab: 'lab TestInitialElection2A --seeds 1..3',
   bugs: 'bugs double-vote --strategy uniform --repeat 3',
-  'crash-points': 'crash-points 1 --scenario calm --peers 3 --decisions 20 --limit 3',
+  'crash-points': 'crash-points 1 --scenario calm --servers 3 --decisions 20 --limit 3',
 };
 const KINDS = Object.keys(CAMPAIGNS);
 

@@ -12,8 +12,8 @@ import { MAIN } from '../../../test/program.ts';
 import { nightlyTest } from '../../../test/tiered-test.ts';
 
 const CANARY = ['2', '--scenario', 'canary'];
-const DOUBLE_VOTE = ['5', '--scenario', 'bug-double-vote', '--peers', '3'];
-const CRASHES = ['2', '--scenario', 'crashes', '--peers', '3'];
+const DOUBLE_VOTE = ['5', '--scenario', 'bug-double-vote', '--servers', '3'];
+const CRASHES = ['2', '--scenario', 'crashes', '--servers', '3'];
 
 const SOURCES = ['--import', 'tsx', 'cli/main.ts', 'replay'];
 const root = resolve('.');
@@ -158,7 +158,7 @@ nightlyTest('behaves the same from the sources, which are transpiled on load', a
 
 describe('--break-on', () => {
   test('stops before each matching event, and exits with 0 if the run passes', async () => {
-    const args = ['3', '--scenario', 'calm', '--peers', '3'];
+    const args = ['3', '--scenario', 'calm', '--servers', '3'];
     const expected = await traced(args, / election timer fires | RequestVote(Reply)? t\S+ [^|]*\|/);
     expect(expected.length).toBeGreaterThan(3);
     const predicate = 'timer election || RequestVote || RequestVoteReply';
@@ -208,7 +208,7 @@ describe('the commands of docs/debugging.md stop where documented', () => {
     ['npm run -s raft-sim -- replay 2 --scenario canary --break-at-cause', [184]],
     ['npm run -s raft-sim -- replay 2 --scenario canary --break-at-violation', [186]],
     [
-      'npm run -s raft-sim -- replay 1 --scenario bug-commit-to-end-of-log --peers 3 --break-at-cause',
+      'npm run -s raft-sim -- replay 1 --scenario bug-commit-to-end-of-log --servers 3 --break-at-cause',
       [124],
     ],
     [

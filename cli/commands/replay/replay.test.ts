@@ -30,7 +30,14 @@ describe('raft-sim replay of a file from an engine with other semantics', () => 
 
 describe('raft-sim replay reports the recovery', () => {
   test('of a cluster that recovers without some servers', async () => {
-    const { code, printed: out } = await run('replay', '15', '--scenario', 'chaos', '--peers', '3');
+    const { code, printed: out } = await run(
+      'replay',
+      '15',
+      '--scenario',
+      'chaos',
+      '--servers',
+      '3',
+    );
     expect(code).toBe(0);
     expect(out).toMatch(/Recovery {3}recovered \(live: n\d, n\d; permanently failed: n\d\)/);
   });

@@ -6,7 +6,7 @@ import { ciTest } from '../../../test/tiered-test.ts';
 
 describe('raft-sim search', () => {
   test('reports the depth up to which there is no violation', async () => {
-    const { code, printed: out } = await run('search', '--depth', '5', '--peers', '2');
+    const { code, printed: out } = await run('search', '--depth', '5', '--servers', '2');
     expect(code).toBe(0);
     expect(out).toContain('EXHAUSTED: no violation within 5 decisions');
     expect(out).toContain('States     122; by depth: 1 2 7 17 33 62');
@@ -14,14 +14,14 @@ describe('raft-sim search', () => {
 
   test('follows a reply that changes no state, such as a pre-vote', async () => {
     const { out } = await run(
-      ...'search --scenario modern --peers 2 --crashes 0 --depth 6'.split(' '),
+      ...'search --scenario modern --servers 2 --crashes 0 --depth 6'.split(' '),
     );
     expect(out).toContain('Reached    a leader was elected');
   });
 
   test('writes the shortest path to a violation to a file that replays', async () => {
     const file = join(temporaryFolder(), 'found.json');
-    const args = ['--scenario', 'canary', '--end-to-end', '--peers', '2', '-o', file];
+    const args = ['--scenario', 'canary', '--end-to-end', '--servers', '2', '-o', file];
     const { code, printed: out } = await run('search', ...args);
     expect(code).toBe(1);
     expect(out).toContain('VIOLATION of Election Safety with 6 decisions; none shorter');
@@ -47,7 +47,7 @@ describe('raft-sim search', () => {
   });
 
   test.each([
-    ['--peers', '6'],
+    ['--servers', '6'],
     ['--depth', '0'],
     ['--crashes', 'many'],
   ])('rejects %s %s', async (option, value) => {

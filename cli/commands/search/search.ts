@@ -26,6 +26,7 @@ import {
   type RuleFlags,
 } from '../../options/rules.ts';
 import { campaignScenarioOption } from '../../options/scenario.ts';
+import { ServersOption } from '../../options/servers.ts';
 import { concludeSearch, type SearchBounds } from './report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
@@ -44,7 +45,7 @@ was elected or no entry committed although the bounds allow it.
 
 Examples
   ${invocation()} search --depth 9 --timeouts 3
-  ${invocation()} search --scenario bug-double-vote --end-to-end --peers 2`);
+  ${invocation()} search --scenario bug-double-vote --end-to-end --servers 2`);
 
 const MAX_PEERS = 5;
 const DEFAULT_PEERS = 3;
@@ -73,7 +74,11 @@ export function addSearchCommand(
     const parse = (given: string): number => parseInteger(`--${name}`, given, min, max);
     command.option(`--${name} <N>`, text, parse, byDefault);
   };
-  count('peers', 'servers in the cluster', 1, MAX_PEERS, DEFAULT_PEERS);
+  command.addOption(
+    new ServersOption('N', 'servers in the cluster')
+      .argParser((given) => parseInteger('--servers', given, 1, MAX_PEERS))
+      .default(DEFAULT_PEERS),
+  );
   count('depth', 'maximum decisions in a path', 1, 1_000, DEFAULT_DEPTH);
   count('crashes', 'maximum crashes in a path', 0, 1_000, 1);
   count('proposals', 'maximum client commands in a path', 0, 1_000, 1);

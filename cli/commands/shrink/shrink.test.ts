@@ -86,7 +86,7 @@ describe('raft-sim shrink', () => {
     expect((await run('shrink', join(directory, 'missing.json'))).code).toBe(3);
     writeFileSync(file, '{"format": "raft-sim/schedule"');
     expect((await run('shrink', file)).code).toBe(3);
-    expect((await run('shrink', file, '--peers', '3')).code).toBe(2);
+    expect((await run('shrink', file, '--servers', '3')).code).toBe(2);
   });
 
   test('reports a distinct error if the result cannot be written', async () => {
