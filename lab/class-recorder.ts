@@ -11,6 +11,7 @@ import {
   type LogEntry,
   type PeerId,
   type PeerView,
+  type SourceAction,
   type SourceNote,
 } from '../contract/peer.ts';
 import { FullRecorder, type RecordedWorld } from '../record/recorder/run-recorder.ts';
@@ -108,6 +109,21 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
   /** Returns the lines that acted in each of `events`, at that event's server. */
   readonly sourcesOf = (events: readonly number[]): (readonly SourceNote[])[] =>
     events.map((number) => this.sources.get(number) ?? []);
+
+  /** Adds to the last event the line that last made `action` at its server, if that was earlier. */
+  recallSource(action: SourceAction): void {
+    const last = this.events.at(-1);
+    const notesOf = ({ number }: { number: number }): readonly SourceNote[] =>
+      this.sources.get(number) ?? [];
+    const note = this.events
+      .flatMap((event) => (event.node === last!.node ? notesOf(event) : []))
+      .findLast((each) => each.action === action);
+    if (last === undefined || note === undefined || notesOf(last).includes(note)) return;
+    this.sources.set(last.number, [
+      { ...note, text: `${note.text}, in an earlier step` },
+      ...notesOf(last),
+    ]);
+  }
 
   override onSend(envelope: Envelope<RpcMessage>, fate: SendOutcome): void {
     this.begin();

@@ -81,6 +81,9 @@ async function record<S, M extends PeerMessage>(
   const schedule = { scenario: test.name, seed, config: simulation.config, faults: [] };
   const summary = summarise(simulation);
   const violation = violationIn(test, run);
+  // A commit shows only in a later call.
+  if (recorder instanceof ClassRecorder && violation?.property === 'Commit Own Term')
+    recorder.recallSource('commitIndex');
   const result: RunResult = {
     ...summary,
     verdict: violation === null ? summary.verdict : 'violation',

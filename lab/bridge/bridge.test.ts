@@ -66,7 +66,9 @@ describe('the service', () => {
     const service = serve(false, 1, 2);
     service.install(JSON_SNAPSHOTS.encode(1, [null, 10]), 1);
     const third = { commandValid: true, snapshotValid: false, commandIndex: 3, command: 30 };
-    expect(() => service.apply(third)).toThrow('expected index 2, found 3');
+    expect(() => service.apply(third)).toThrow(
+      'expected index 2, found 3, after an older snapshot',
+    );
   });
 
   test('rejects a snapshot that is empty, mislabelled or contradicts what it applied', () => {

@@ -110,6 +110,7 @@ export class BridgedServer {
   /** The last index that the simulator has been given. */
   #handedIndex = 0;
   #shownReading: Reading | null = null;
+  #installSource: SourceNote | null = null;
   readonly #lastSources = new Map<SourceAction, SourceNote>();
 
   // The current step.
@@ -267,16 +268,28 @@ export class BridgedServer {
       try {
         for (const output of outputs) this.#carryOut(output);
       } catch (error) {
-        if (error instanceof ApplyError && this.sources !== undefined)
-          error.sources = [...this.sources, ...guest.sources!(input)].filter(
-            ({ action }) => action === 'apply',
-          );
+        if (error instanceof ApplyError) error.sources = this.#sourcesOfApply(input);
         throw error;
       }
-      this.sources?.push(...guest.sources!(input));
+      this.#collectSources(input);
     }
     this.#queue = [];
     return hasActed;
+  }
+
+  #collectSources(input: GuestInput): void {
+    if (this.sources === undefined) return;
+    const notes = this.#guest.sources!(input);
+    this.sources.push(...notes);
+    if (input.kind === 'request' && kindOfMethod(input.method) === 'InstallSnapshot')
+      this.#installSource = notes.find(({ action }) => action === 'log') ?? this.#installSource;
+  }
+
+  /** After an older snapshot, the line that accepted it is at fault rather than the sender. */
+  #sourcesOfApply(input: GuestInput): readonly SourceNote[] | undefined {
+    this.#collectSources(input);
+    if (this.#service.hasMovedBack && this.#installSource !== null) return [this.#installSource];
+    return this.sources?.filter(({ action }) => action === 'apply');
   }
 
   /** Completes a step, and returns its effects. */

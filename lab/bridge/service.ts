@@ -11,7 +11,7 @@ import { toEntry } from './readings.ts';
 /** A mistake in what a server gives its service, which no invariant describes. */
 export class ApplyError extends PlacedError {
   override readonly name = 'applyCh';
-  /** The lines that sent an ApplyMsg in this step, if they are wanted and known. */
+  /** The lines at fault, if they are wanted and known. */
   sources: readonly SourceNote[] | undefined;
 
   constructor(message: string) {
@@ -43,6 +43,11 @@ export class BridgedService {
     this.#solution = solution;
   }
 
+  /** Whether a snapshot has undone commands that it had applied. */
+  get hasMovedBack(): boolean {
+    return this.#index < this.applied.length;
+  }
+
   /** Throws ApplyError. */
   apply({ commandIndex: index = 0, command = '<nil>' }: ApplyMsg): void {
     const known = this.#commands[index];
@@ -53,7 +58,10 @@ export class BridgedService {
     else if (index > 0 && index !== this.#commands.length) {
       this.#hand(index, toEntry(command));
       this.#isOutOfOrder = true;
-    } else throw new ApplyError(`expected index ${this.#index + 1}, found ${index}`);
+    } else {
+      const why = this.hasMovedBack ? ', after an older snapshot had moved the service back' : '';
+      throw new ApplyError(`expected index ${this.#index + 1}, found ${index}${why}`);
+    }
     this.#index = index;
   }
 
