@@ -93,7 +93,7 @@ function diagnosisOf(recording: Recording): Diagnosis {
   );
   const words = [
     firstClause(text),
-    takesOffice(step) && isWrong && `on a ${meaning ?? event.name}`,
+    isWrong && (takesOffice(step) || meaning === 'snapshot') && `on a ${meaning ?? event.name}`,
     truncates && !isWrong && 'and truncated its log',
     irregular === undefined && misstep !== null && `[${misstep.rule}]`,
   ];
