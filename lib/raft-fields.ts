@@ -76,6 +76,8 @@ export function readRaftFields(state: object): RaftFields | null {
     if (isVariable(name, value)) addField(fields, '', name, value);
   }
   const isFlat = isState(fields);
+  const known = new Set([...fields.values()].map(({ action }) => action));
+  known.delete('progress');
   for (const [name, value] of own) {
     if (!isObject(value) || Array.isArray(value) || isVariable(name, value)) continue;
     const inner = new Map<string, RaftField>();
@@ -85,7 +87,8 @@ export function readRaftFields(state: object): RaftFields | null {
     // A whole state is read by itself, and a message is no part of one.
     const isPart = isFlat || /state|persist|volatile|stor|hard|meta/i.test(name);
     if (isPart && !(isState(inner) && fields.size === 0)) {
-      for (const [path, field] of inner) fields.set(path, field);
+      // A member's `term` or `state` is something else if the object has its own.
+      for (const [path, field] of inner) if (!known.has(field.action)) fields.set(path, field);
     }
   }
   return isState(fields) ? fields : null;

@@ -23,8 +23,8 @@ const DEFINITION = /^\s*(?:const |var |function |this\.)?(\w+)\s*(?:[:=].*=>|\(.
 /** Whether a function of the simulator is one through which a class sends, writes or applies. */
 export function isPortOf(source: string, name: string): boolean {
   return (
-    /^(?:send|call|store|apply|append|save)\w*$/.test(name) &&
-    /host[/\\]realm[/\\](?:inside|calls)|class-solution|persister/.test(source)
+    /^(?:send|call|store|apply|append|truncate|restore|save)\w*$/.test(name) &&
+    /host[/\\]realm[/\\](?:inside|calls|incarnation)|class-solution|persister/.test(source)
   );
 }
 

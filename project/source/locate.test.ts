@@ -158,6 +158,16 @@ describe('a class', () => {
     expect(new Set(files.map(({ file }) => basename(file)))).toEqual(new Set(['timed-raft.ts']));
   });
 
+  ciTest('is named where it writes, and not in its helper or its adapter', async () => {
+    const run = record(await mistaken(UNSTORED), [stand(1)]);
+    const [source] = locateEvents(run, [{ event: 0, focus: { actions: ['write'] } }]);
+    expect(source).toMatchObject({
+      action: 'write',
+      function: 'stand',
+      helpers: [{ function: 'save' }],
+    });
+  });
+
   nightlyTest('is named where it throws, with its callers', async () => {
     const peer = await mistaken(["this.role = 'leader';", "throw new Error('no');"]);
     const { source } = locateConflict(record(peer, elect(1)))!.suspects![0]!;

@@ -122,7 +122,7 @@ function isHelper(location: SourceLocation, text: SourceText): boolean {
   if (body === undefined) return false;
   const isPort = /^[_#]*(?:save|store|send|call|reply|emit|write|set|commit)/i.test(name);
   if (body.length <= (isPort ? 6 : 3)) return true;
-  return body.length <= 12 && !/\b(?:if|switch)\b/.test(body.join('\n'));
+  return body.length <= 8 && !/\b(?:if|switch)\b/.test(body.join('\n'));
 }
 
 function shorten<T extends SourceLocation>(location: T): T {

@@ -294,7 +294,7 @@ export function diagnosisRows(
   name = NUMBERED,
 ): DiagnosisRow[] {
   const plain = (label: DiagnosisRow['label'], text: string | null | undefined): DiagnosisRow[] =>
-    text == null ? [] : [{ label, text: printable(text), below: () => [] }];
+    text == null ? [] : [{ label, text: withoutLongLists(printable(text)), below: () => [] }];
   const sides = conflict.misstep === null ? (conflict.suspects ?? []) : [conflict.misstep];
   const framed = sides.findIndex(({ source }) => source !== undefined);
   return [
@@ -306,7 +306,7 @@ export function diagnosisRows(
       const source = sides.findIndex(isSame) === at ? own : undefined;
       return {
         label,
-        text,
+        text: withoutLongLists(text),
         below: (width) =>
           source
             ? printSource(source, width, at === framed)
@@ -318,4 +318,9 @@ export function diagnosisRows(
     ...plain('Repeats', conflict.misstep === null ? null : conflict.repeats),
     ...plain('Servers', describeNumbering(conflict.firstServerNumber)),
   ];
+}
+
+/** The entries of a message would push the next suspect off the screen. */
+function withoutLongLists(text: string): string {
+  return text.replaceAll(/\[\{[^[\]]{40,}\]/g, '[...]');
 }

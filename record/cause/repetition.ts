@@ -120,7 +120,7 @@ export function traceRepetition(steps: Steps): Lead[] {
   const receiver = reply && steps.receiverOf(reply);
   // For a follower whose log is hidden, there is no better evidence.
   const isStuck = !steps.showsLog && sender?.after.role === 'leader' && lags(steps, step.node);
-  const weight = isStuck ? 76 : 22;
+  const weight = isStuck ? 85 : 22;
   // A follower without a snapshot seldom refuses wrongly.
   const blamesLeader = isStuck && describeOwnSnapshot(step.after) === null;
   return [

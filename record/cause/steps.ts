@@ -168,7 +168,7 @@ export class Steps {
     const { numbers, states } = this.recording.touchesOf(node);
     const at = states.findLastIndex(
       ({ incarnation }, i) =>
-        i > 0 && numbers[i]! <= to && incarnation > states[i - 1]!.incarnation,
+        i > 0 && numbers[i]! <= to && incarnation > Math.max(1, states[i - 1]!.incarnation),
     );
     return at < 0 ? undefined : { number: numbers[at]!, node };
   }
