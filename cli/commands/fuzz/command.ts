@@ -356,7 +356,7 @@ function checkContradictions(
   check('with', '--with', asked, before);
   if (flags.known !== undefined) {
     const names = (known: typeof spec.known = []): string =>
-      known.map(({ name }) => name).join(', ');
+      [...new Set(known.map(({ name }) => name))].join(', ');
     check(
       'known',
       '--known',
