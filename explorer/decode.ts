@@ -52,6 +52,7 @@ class PackedRun implements RunData {
   readonly invariants: RunData['invariants'];
   readonly unwatched: RunData['unwatched'];
   readonly story: RunData['story'];
+  readonly sources: RunData['sources'];
   readonly commands: RunData['commands'];
   readonly stretches: RunData['stretches'];
   readonly messages: readonly MessageData[];
@@ -79,6 +80,7 @@ class PackedRun implements RunData {
     this.invariants = header.invariants;
     this.unwatched = header.unwatched;
     this.story = header.story;
+    this.sources = header.sources;
     this.commands = header.commands;
     this.stretches = header.stretches;
     this.events = new EventColumns(unpacker, header.length);

@@ -6,7 +6,10 @@ import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import type { AxeResults } from 'axe-core';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
-import { runPage } from './run-page.ts';
+import { loadApp } from './bundle.ts';
+import { zip } from './columns/zip.ts';
+import { packRun } from './payload.ts';
+import { explorerPage, runPage } from './run-page.ts';
 import { HOSTILE, hostilePeer, recordScenario } from './testing.ts';
 import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
@@ -25,6 +28,19 @@ let errors: string[] = [];
 
 async function write(name: string, recording: Parameters<typeof runPage>[0]): Promise<void> {
   writeFileSync(join(folder, name), await runPage(recording, { commands: COMMANDS }));
+}
+
+/** Writes a page in which the cause has a source line. */
+async function writeWithSource(
+  name: string,
+  recording: Parameters<typeof runPage>[0],
+): Promise<void> {
+  const code = { first: 10, lines: ['\tif isFresh {', '\t\tvote = candidate'] };
+  const place = { file: 'raft.go', line: 11, function: 'RequestVote', helpers: [], callers: [] };
+  const sources = [{ ...place, event: 184, action: 'votedFor', code } as const];
+  const payload = zip(packRun(recording, { story: [], commands: [], sources }));
+  const page = { title: name, payload, app: await loadApp(), engine: { why: '' } };
+  writeFileSync(join(folder, name), explorerPage(page));
 }
 
 async function open(name: string, hash = '', scheme: 'light' | 'dark' = 'light'): Promise<Page> {
@@ -95,6 +111,7 @@ describeInBrowser('the explorer', () => {
     folder = temporaryFolder();
     browser = await launchBrowser();
     await write('bug.html', recordScenario('canary', 2));
+    await writeWithSource('source.html', recordScenario('canary', 2));
     await write('logs.html', recordScenario('bug-commit-to-end-of-log', 1, { peers: 3 }));
     await write('long.html', recordScenario('chaos', 4, { maxEvents: 20_000, peers: 7 }));
     await write('hostile.html', recordScenario('canary', 2, { peer: hostilePeer }));
@@ -120,6 +137,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page)).at).toBe(185);
     expect(await page.textContent('.conflict-line')).toMatch(/for n4 in term 3#167.*term 3#184/);
     expect(await page.locator('.steps').count()).toBe(0);
+    expect(await page.textContent('.cause')).toMatch(/Cause #184 n4 voted for n1 in term 3/);
     await page.getByRole('button', { name: 'Counterexample' }).click();
     expect(await page.textContent('.steps [aria-current=true]')).toContain('#184');
     expect(await page.locator('.side-of h3').allTextContents()).toEqual([
@@ -219,7 +237,7 @@ describeInBrowser('the explorer', () => {
     expect(wide.height / 900).toBeGreaterThan(0.7);
     const truncated = await numberOf(
       page,
-      "[...document.querySelectorAll('.row .words')].filter((e) => e.scrollHeight > e.clientHeight + 2).length",
+      "[...document.querySelectorAll('.row .words')].filter((e) => e.scrollWidth > e.clientWidth).length",
     );
     expect(truncated / (await page.locator('.row').count())).toBeLessThan(0.25);
     expect(await page.isVisible('#details')).toBe(false);
@@ -232,6 +250,25 @@ describeInBrowser('the explorer', () => {
     expect(narrow.y + narrow.height).toBeLessThan(844);
   });
 
+  test('has a few words in a row, and the rest in the status line', async () => {
+    const page = await open('bug.html');
+    expect(await page.textContent('.row.selected .words')).toBe('n4 ← n1 RequestVote');
+    expect(await page.textContent('.status')).toContain(
+      'RequestVote t3 last 4/1: writes t3 vote n1',
+    );
+  });
+
+  test('links the cause to its source line', async () => {
+    const page = await open('source.html', '#event=0');
+    await page.getByRole('button', { name: 'raft.go:11' }).click();
+    await press(page);
+    expect(await page.textContent('#details')).toContain('raft.go:11 in RequestVote');
+    expect(await page.textContent('.code [aria-current=true]')).toMatch(/^11 *vote = candidate$/);
+    await page.locator('.row:not(.selected)').last().click();
+    await press(page);
+    expect(await page.textContent('#details')).toContain('These events have one: #184');
+  });
+
   test('filters, and steps through the matches', async () => {
     const page = await open('bug.html', '#at=0');
     await press(page, '/');
@@ -239,7 +276,7 @@ describeInBrowser('the explorer', () => {
     await until(page, "document.querySelector('#filter-result').textContent.includes(' of ')");
     const rows = await page
       .locator('.row')
-      .evaluateAll((list) => list.map(({ textContent }) => textContent));
+      .evaluateAll((list) => list.map((row) => row.getAttribute('title')));
     expect(rows.length).toBeGreaterThan(0);
     for (const row of rows) expect(row).toContain('RequestVote');
     const first = await press(page, 'Enter');
@@ -469,7 +506,9 @@ describeInBrowser('the explorer', () => {
     await page.fill('.filter input', 'alert(1)');
     await until(page, "document.querySelector('#filter-result').textContent.includes(' of ')");
     expect(await page.locator('.row').count()).toBeGreaterThan(0);
-    expect(await page.textContent('.list')).toContain(HOSTILE.slice(0, 30));
+    await page.locator('.row').first().click();
+    await press(page);
+    expect(await page.textContent('.status')).toContain(HOSTILE.slice(0, 30));
     expect(await page.locator('script').count()).toBe(3);
     expect(dialogs).toEqual([]);
   });

@@ -36,7 +36,7 @@ import { formatJson, shorten } from './data/shorten.ts';
 
 /** What the page displays in addition to the recording. */
 export type RunAnnotations = Pick<RunData, 'story' | 'commands'> &
-  Partial<Pick<RunData, 'opensAt'>>;
+  Partial<Pick<RunData, 'opensAt' | 'sources'>>;
 
 const SAYS_LENGTH = 1_000;
 const BODY_LENGTH = 4_000;
@@ -59,7 +59,7 @@ export function packRun<S, M extends PeerMessage>(
 
 function buildHeader<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  { story, commands, opensAt = 'cause' }: RunAnnotations,
+  { story, commands, opensAt = 'cause', sources = null }: RunAnnotations,
 ): RunHeader {
   const { schedule, peer, size, length, result } = recording;
   return {
@@ -78,6 +78,7 @@ function buildHeader<S, M extends PeerMessage>(
     invariants: invariantData(recording),
     unwatched: result.unwatched,
     story,
+    sources,
     commands,
     stretches: stretchData(recording),
   };

@@ -11,6 +11,7 @@ import { counterexampleLines } from './counterexample.ts';
 import type { RunData } from './data/run-data.ts';
 import { digest, escapeHtml } from './html.ts';
 import { packRun } from './payload.ts';
+import { sourcesOf } from './sources.ts';
 
 /** Rendering takes about 5 kB of memory per event, so longer runs would exhaust the heap. */
 export const MAX_PAGE_EVENTS = 1_000_000;
@@ -23,7 +24,7 @@ export interface PageOptions {
   /** Where the page of a failing run opens. Default: at the cause. */
   readonly opensAt?: RunData['opensAt'];
   /**
-   * The code to embed so that the page can run branches; `{}` for a built-in scenario. Default:
+   * The code to embed so that the page can run branches and show source lines; `{}` for a built-in scenario. Default:
    * none.
    */
   readonly code?: PageCode | undefined;
@@ -35,8 +36,14 @@ export async function runPage<S, M extends PeerMessage>(
   { commands = [], story, opensAt = 'cause', code }: PageOptions = {},
 ): Promise<string> {
   argumentsOf('runPage').recording('recording', recording);
+  const sources = code === undefined ? null : sourcesOf(recording as Recording);
   const payload = zip(
-    packRun(recording, { story: counterexampleLines(recording, story), commands, opensAt }),
+    packRun(recording, {
+      story: counterexampleLines(recording, story),
+      commands,
+      opensAt,
+      sources,
+    }),
   );
   const [app, engine] = await Promise.all([loadApp(), engineScript(recording, code)]);
   return explorerPage({ title: pageTitle(recording), payload, app, engine });

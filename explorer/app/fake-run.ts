@@ -54,6 +54,7 @@ export function fakeRun(given: FakeRun): RunData {
     verdict: given.violation ? 'violation' : 'pass',
     violation: given.violation ? fakeViolation(given.violation) : null,
     conflict: given.conflict ?? null,
+    sources: null,
     opensAt: 'cause',
     timedFrom: 0,
     invariants: [],

@@ -4,6 +4,7 @@
  */
 import type { Conflict } from '../../record/cause/conflict.ts';
 import type { DisabledCheck } from '../../record/format/checks.ts';
+import type { SourceExcerpt } from '../../record/source.ts';
 
 /** One event. Times are in virtual microseconds. */
 export interface EventData {
@@ -166,6 +167,11 @@ export interface CounterexampleLine {
   readonly state: string;
 }
 
+/** The line of the peer's code that acted in an event. */
+export interface EventSource extends SourceExcerpt {
+  readonly event: number;
+}
+
 export interface RunData {
   readonly scenario: string;
   /** Decimal. */
@@ -187,6 +193,8 @@ export interface RunData {
   readonly unwatched: readonly DisabledCheck[];
   /** The counterexample. Empty if there is no violation or it is too long to list. */
   readonly story: readonly CounterexampleLine[];
+  /** The lines of some events, by event. Null if the page has no code, and for a branch. */
+  readonly sources: readonly EventSource[] | null;
   /** Command lines that open the run elsewhere. `{at}` stands for the current position. */
   readonly commands: readonly { readonly label: string; readonly text: string }[];
   readonly messages: readonly MessageData[];
@@ -215,7 +223,7 @@ export interface RunData {
 }
 
 /** The version of the payload format. A page only reads payloads of its own version. */
-export const PAYLOAD_VERSION = 5;
+export const PAYLOAD_VERSION = 6;
 
 /** The JSON header of a payload. */
 export type RunHeader = Pick<
@@ -234,6 +242,7 @@ export type RunHeader = Pick<
   | 'invariants'
   | 'unwatched'
   | 'story'
+  | 'sources'
   | 'commands'
   | 'stretches'
 > & { readonly version: number };

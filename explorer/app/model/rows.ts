@@ -11,7 +11,7 @@ import { clamp, type Range } from './view.ts';
 /** The height of a row with one line of text, in CSS pixels. */
 export const ROW = 20;
 
-/** The height of a row with two lines of text, in CSS pixels. */
+/** The height of a row that leaves room for the labels of arrows, in CSS pixels. */
 export const TALL_ROW = 30;
 
 /** Empty rows after the last event, for messages still in flight when the run ended. */

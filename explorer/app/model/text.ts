@@ -1,4 +1,5 @@
 /** Text formatting shared across the page. Event descriptions come from record/format. */
+import type { SourceLocation } from '../../../contract/peer.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import type { EventData, ServerData, MessageData, RunData } from '../../data/run-data.ts';
 
@@ -45,6 +46,25 @@ export function sentenceText(event: EventData): string {
 export function eventText(event: EventData): string {
   const head = `${whoText(event)} ${event.what}`;
   return event.outcome.length === 0 ? head : `${head}: ${event.outcome.join('; ')}`;
+}
+
+/**
+ * The few words of an event's row: its input without the fields of a message, and the change that
+ * matters most, or ''. For example, `AppendEntries` and `commits 5`.
+ */
+export function rowText(run: RunData, event: EventData): readonly [what: string, result: string] {
+  const { what, subject, labels, note, node } = event;
+  const result = labels.find((label) => label.node === node)?.text ?? '';
+  const message = run.messages[event.message];
+  if (message === undefined) return [what, what.includes(result) ? '' : result];
+  const name = /^[A-Z]\w*/.exec(subject)?.[0] ?? message.kind;
+  if (note !== null) return [name, 'discarded'];
+  return [name, result || (message.answer > 0 ? 'yes' : message.answer < 0 ? 'no' : '')];
+}
+
+/** `raft.ts:120`. */
+export function locationText({ file, line }: SourceLocation): string {
+  return `${file}:${line}`;
 }
 
 /** Describes the delivery outcome of a message. */

@@ -9,7 +9,15 @@ import type { RunData } from '../../data/run-data.ts';
 /** The name of position 0, which has no event number. */
 export const START = 'start';
 
-export const TABS = ['state', 'message', 'log', 'invariants', 'causes', 'what-if'] as const;
+export const TABS = [
+  'state',
+  'message',
+  'source',
+  'log',
+  'invariants',
+  'causes',
+  'what-if',
+] as const;
 export type Tab = (typeof TABS)[number];
 
 /** An inclusive range of events. */
@@ -36,12 +44,14 @@ export interface View {
 /** Returns the default view: at the violation or its cause, or else at the start. */
 export function openingView(run: RunData): View {
   const index = run.conflict?.index ?? 0;
+  const at = (run.opensAt === 'cause' ? causePosition(run) : violationPosition(run)) ?? 0;
+  const hasSource = run.sources?.some(({ event }) => event === at - 1) === true;
   return {
-    at: (run.opensAt === 'cause' ? causePosition(run) : violationPosition(run)) ?? 0,
+    at,
     server: 0,
     message: -1,
     filter: '',
-    tab: index > 0 ? 'log' : 'state',
+    tab: hasSource ? 'source' : index > 0 ? 'log' : 'state',
     causes: false,
     index,
     range: null,

@@ -88,7 +88,14 @@ export function App({ trunk }: { readonly trunk: Scene }) {
         commands={commands}
       />
       <main class="stage">
-        <Outcome branches={branches} at={at} open={outcomeOpen} go={go} commands={commands} />
+        <Outcome
+          branches={branches}
+          at={at}
+          open={outcomeOpen}
+          go={go}
+          onSource={(event) => change({ at: event + 1, tab: 'source' })}
+          commands={commands}
+        />
         <Overview scene={scene} camera={camera} at={at} theme={theme} go={go} />
         <div class="panes">
           <Switch label="Pane" titles={PANES} value={pane} onChange={setPane} />
@@ -134,7 +141,7 @@ export function App({ trunk }: { readonly trunk: Scene }) {
 function StatusLine({ run, at }: { readonly run: RunData; readonly at: number }) {
   return (
     <footer>
-      <p class="status" role="status" aria-live="polite">
+      <p class="status" role="status" aria-live="polite" tabIndex={0}>
         {statusText(run, at)}
       </p>
     </footer>

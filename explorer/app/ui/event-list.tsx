@@ -4,8 +4,8 @@ import type { EventData } from '../../data/run-data.ts';
 import { relationTo, type Relation } from '../diagram/relation.ts';
 import { LINE, labelledEvents, type Scene } from '../diagram/scene.ts';
 import { step } from '../model/moves.ts';
-import { MIN_TEXT_PITCH, TALL_ROW } from '../model/rows.ts';
-import { countText, durationText, whoText, sentenceText } from '../model/text.ts';
+import { MIN_TEXT_PITCH } from '../model/rows.ts';
+import { countText, durationText, rowText, whoText, sentenceText } from '../model/text.ts';
 import type { View } from '../model/view.ts';
 import type { Camera } from './common/camera.ts';
 import { Pin, Term, Scroller, pixels } from './common/components.tsx';
@@ -34,7 +34,7 @@ export function EventList({ camera: { scene, window, scrollTo }, view, change }:
     : [];
   return (
     <Scroller
-      class={rows.pitch >= TALL_ROW - 1 ? 'list tall' : 'list'}
+      class="list"
       role={events.length === 0 ? 'group' : 'listbox'}
       tabIndex={0}
       aria-label={`${countText(rows.only?.length ?? run.length)} events`}
@@ -75,7 +75,8 @@ interface RowProps {
 
 function Row({ scene, event, box, selected, relation, go }: RowProps) {
   const { run, pins } = scene;
-  const { number, node, what, outcome, name } = event;
+  const { number, node, name } = event;
+  const [what, result] = rowText(run, event);
   const broken = run.violation?.at === number;
   const classes = `row kind-${name} ${relation}${selected ? ' selected' : ''}${broken || pins.has(number) ? ' broken' : ''}`;
   return (
@@ -108,7 +109,7 @@ function Row({ scene, event, box, selected, relation, go }: RowProps) {
       )}
       <span class="words">
         <span class="who">{whoText(event)}</span> <span class="what">{what}</span>
-        {outcome.length > 0 && <span class="outcome">: {outcome.join('; ')}</span>}
+        {result !== '' && <span class="outcome">: {result}</span>}
       </span>
     </div>
   );

@@ -8,6 +8,7 @@ import { plural } from '../../../../record/format/format.ts';
 import type { ServerData } from '../../../data/run-data.ts';
 import type { Scene } from '../../diagram/scene.ts';
 import { outlineViolation } from '../../model/summary.ts';
+import { locationText } from '../../model/text.ts';
 import { EventLink, EventSummary, Hues, Pin, Term } from '../common/components.tsx';
 
 /** A fact longer than this many characters is styled as a paragraph rather than a heading. */
@@ -35,9 +36,46 @@ export function ConflictLine({ scene: { run }, conflict: { earlier, later }, go 
   );
 }
 
+interface CauseProps extends Props {
+  /** Whether to list every suspect, and not only the likeliest. */
+  readonly isWhole: boolean;
+  readonly onSource: (event: number) => void;
+}
+
+/** The cause or the suspects, each with its source line, and what a liveness failure repeats. */
+export function CauseLines({ scene: { run, pins }, conflict, isWhole, go, onSource }: CauseProps) {
+  const { misstep, suspects = [], repeats } = conflict;
+  const sides = misstep === null ? suspects.slice(0, isWhole ? undefined : 1) : [misstep];
+  if (sides.length === 0 && repeats === undefined) return null;
+  return (
+    <div class="cause">
+      {sides.map(({ event, text }) => {
+        const source = run.sources?.find((each) => each.event === event);
+        return (
+          <p key={`${event} ${text}`}>
+            <Pin sign={pins.get(event)} /> <b>{misstep === null ? 'Suspect' : 'Cause'}</b>{' '}
+            <EventLink event={event} go={go} /> {text}.{' '}
+            {misstep !== null && <span class="muted">[{misstep.rule}] </span>}
+            {source !== undefined && (
+              <button type="button" class="link" onClick={() => onSource(event)}>
+                {locationText(source)}
+              </button>
+            )}
+          </p>
+        );
+      })}
+      {repeats !== undefined && (
+        <p>
+          <b>Repeats</b> {repeats}
+        </p>
+      )}
+    </div>
+  );
+}
+
 export function ConflictCard(props: Props) {
-  const { scene, conflict, go } = props;
-  const { earlier, later, misstep, suspects = [] } = conflict;
+  const { scene, conflict } = props;
+  const { earlier, later } = conflict;
   const drawing = scene.run.violation?.drawing ?? [];
   return (
     <div class="conflict">
@@ -50,20 +88,6 @@ export function ConflictCard(props: Props) {
         )}
         <Fact {...props} side={later} sign={earlier === null ? 'A' : 'B'} />
       </div>
-      {misstep !== null && (
-        <p class="misstep">
-          <Pin sign={scene.pins.get(misstep.event)} /> <b>Cause</b>{' '}
-          <EventLink event={misstep.event} go={go} /> {misstep.text}.{' '}
-          <span class="muted">[{misstep.rule}]</span>
-        </p>
-      )}
-      {misstep === null &&
-        suspects.map(({ event, text }) => (
-          <p key={`${event} ${text}`} class="misstep">
-            <Pin sign={scene.pins.get(event)} /> <b>Suspect</b> <EventLink event={event} go={go} />{' '}
-            {text}.
-          </p>
-        ))}
       {drawing.length > 0 && <pre tabIndex={0}>{drawing.join('\n')}</pre>}
     </div>
   );

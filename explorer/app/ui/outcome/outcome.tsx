@@ -13,17 +13,18 @@ import type { Branches } from '../common/branches.ts';
 import type { Commands } from '../common/commands.ts';
 import { Verdict, Switch, Term } from '../common/components.tsx';
 import { BranchBar, Comparison, outcomeText } from './branches.tsx';
-import { ConflictCard, ConflictLine, Steps } from './counterexample.tsx';
+import { CauseLines, ConflictCard, ConflictLine, Steps } from './counterexample.tsx';
 
 interface Props {
   readonly branches: Branches;
   readonly at: number;
   readonly open: boolean;
   readonly go: (at: number) => void;
+  readonly onSource: (event: number) => void;
   readonly commands: Commands;
 }
 
-export function Outcome({ branches, at, open, go, commands }: Props) {
+export function Outcome({ branches, at, open, go, onSource, commands }: Props) {
   const { current, all, problem, show } = branches;
   const { scene, origin } = current;
   const { run } = scene;
@@ -104,6 +105,9 @@ export function Outcome({ branches, at, open, go, commands }: Props) {
           </button>
         </div>
       </div>
+      {conflict !== null && !isComparing && (
+        <CauseLines scene={scene} conflict={conflict} isWhole={open} go={go} onSource={onSource} />
+      )}
       {open && isComparing && (
         <Comparison key={current.name} current={current} origin={origin} at={at} show={show} />
       )}

@@ -8,12 +8,14 @@ import { CausesPanel } from './causes.tsx';
 import { InvariantsPanel } from './invariants.tsx';
 import { LogsPanel } from './logs.tsx';
 import { MessagePanel } from './message.tsx';
+import { SourcePanel } from './source.tsx';
 import { StatePanel } from './state.tsx';
 import { WhatIfPanel } from './what-if.tsx';
 
 const TITLES: Readonly<Record<Tab, string>> = {
   state: 'State',
   message: 'Message',
+  source: 'Source',
   log: 'Logs',
   invariants: 'Invariants',
   causes: 'Causes',
@@ -102,6 +104,8 @@ export function Panel({ branches, view, go, onMessage, commands }: PanelProps) {
         return <StatePanel run={run} at={at} server={server} />;
       case 'message':
         return <MessagePanel run={run} at={at} followed={message} go={go} onMessage={onMessage} />;
+      case 'source':
+        return <SourcePanel run={run} at={at} go={go} />;
       case 'log':
         return (
           <LogsPanel run={run} at={at} server={server} index={view.index} commands={commands} />

@@ -1,0 +1,106 @@
+/** The Source panel: the line of the peer's code that acted in the selected event. */
+import type { SourceLocation } from '../../../../contract/peer.ts';
+import type { EventSource, RunData } from '../../../data/run-data.ts';
+import { locationText } from '../../model/text.ts';
+import { EventLink, EventSummary } from '../common/components.tsx';
+
+interface Props {
+  readonly run: RunData;
+  readonly at: number;
+  readonly go: (at: number) => void;
+}
+
+/** The number of links to other events that have a line. */
+const MAX_LINKS = 8;
+
+export function SourcePanel({ run, at, go }: Props) {
+  const selected = at - 1;
+  const { sources } = run;
+  const source = sources?.find(({ event }) => event === selected);
+  const nearest = (sources ?? [])
+    .map(({ event }) => event)
+    .toSorted((a, b) => Math.abs(a - selected) - Math.abs(b - selected))
+    .slice(0, MAX_LINKS)
+    .toSorted((a, b) => a - b);
+  return (
+    <>
+      {selected >= 0 && (
+        <p>
+          #{selected} <EventSummary event={run.event(selected)} />
+        </p>
+      )}
+      {source !== undefined ? (
+        <Excerpt source={source} />
+      ) : (
+        <p class="muted">
+          {whyNone(run, selected)}
+          {nearest.length > 0 && ' These events have one:'}
+          {nearest.map((event) => (
+            <span key={event}>
+              {' '}
+              <EventLink event={event} go={go} />
+            </span>
+          ))}
+        </p>
+      )}
+    </>
+  );
+}
+
+function whyNone(run: RunData, selected: number): string {
+  if (run.sources === null) return 'A branch, or a page without code, has no source lines.';
+  if (run.violation === null) return 'Source lines are recorded only for a failing run.';
+  if (run.sources.length === 0) return 'No source lines are known for this peer.';
+  if (selected < 0 || run.nodes[selected] === 0)
+    return 'No server took a step, so there is no line.';
+  return 'Lines are recorded only around the cause.';
+}
+
+function Excerpt({ source }: { readonly source: EventSource }) {
+  const { line, code, text, helpers, callers, condition } = source;
+  const lines = code?.lines.map((each) => each.replaceAll('\t', '  ').trimEnd()) ?? [];
+  const indent = Math.min(...lines.filter(Boolean).map((each) => each.search(/\S/)));
+  return (
+    <>
+      <h2>
+        <Location location={source} />
+      </h2>
+      {text !== undefined && helpers.length === 0 && <p>This line {text}.</p>}
+      {code !== null && (
+        <ol class="code" aria-label="Code">
+          {lines.map((each, i) => (
+            <li key={i} aria-current={code.first + i === line}>
+              <span class="muted">{code.first + i}</span>
+              <code>{each.slice(indent)}</code>
+            </li>
+          ))}
+        </ol>
+      )}
+      {helpers.map((helper, i) => (
+        <p key={i}>
+          Through <Location location={helper} />
+          {text !== undefined && i === helpers.length - 1 && `, which ${text}`}
+        </p>
+      ))}
+      {condition !== undefined && (
+        <p>
+          After <Location location={condition} /> returned {condition.returned}
+        </p>
+      )}
+      {callers.map((caller, i) => (
+        <p key={i}>
+          Called from <Location location={caller} />
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Location({ location }: { readonly location: SourceLocation }) {
+  return (
+    <>
+      <code>{locationText(location)}</code>
+      {location.function && <span class="muted"> in {location.function}</span>}
+    </>
+  );
+}
