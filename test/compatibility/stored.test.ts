@@ -81,6 +81,7 @@ describe('versions', () => {
     '0.2.0': 'semantics 4 schedule 3 trace 2 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
     '0.3.0': 'semantics 4 schedule 3 trace 2 campaign 4 lab-run 2 report 2 coverage 2 trends 1',
     '0.4.0': 'semantics 4 schedule 4 trace 2 campaign 4 lab-run 2 report 2 coverage 2 trends 1',
+    '0.5.0': 'semantics 4 schedule 5 trace 3 campaign 5 lab-run 3 report 3 coverage 3 trends 1',
   };
 
   test('a new format version or new engine semantics need a new package version', () => {
@@ -312,6 +313,15 @@ test('a shard of the newer default scenario is rejected, with the option to give
   await cli('coverage --peers 3 --seeds 1..4 --shard 2/2 --results', folder);
   const err = expect.stringContaining('give --scenario portfolio');
   expect(await cli('merge', folder)).toMatchObject({ code: 3, err });
+});
+
+test.each([
+  ['fuzz', 1, /Vote Once.*4 runs/s],
+  ['lab', 0, /2 runs/],
+])('a %s result of 0.5.0 merges', async (kind, code, text) => {
+  const corpus = kind === 'fuzz' ? ['--no-shrink', ...NO_CORPUS] : [];
+  const outcome = await cli('merge', copyOf(`0.5.0/shards/${kind}`), ...corpus);
+  expect(outcome).toMatchObject({ code, out: expect.stringMatching(text) });
 });
 
 test('coverage JSON keeps its fields', async () => {
