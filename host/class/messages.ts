@@ -84,7 +84,7 @@ const [SNAPSHOT, ENTRIES, GRANTED, ACCEPTED, CANDIDACY, UNKNOWN] = [0, 1, 2, 3, 
 const PRE_VOTE = SHAPES.length;
 
 const TAG =
-  /^(?:_?(?:type|kind|tag)|\$case|method|rpc|action|event|op|(?:msg|message|rpc)_?type|0)$/i;
+  /^(?:[_$]?(?:type|kind|tag)|\$case|method|rpc|action|event|op|(?:msg|message|rpc)_?type|0)$/i;
 const IS_TAG = -1;
 const BY_NAME: readonly (readonly [RegExp, number])[] = [
   [TAG, IS_TAG],

@@ -19,7 +19,7 @@ export async function buildPackage(root: string, directory: string): Promise<voi
   writeFileSync(join(directory, 'THIRD-PARTY-LICENSES.txt'), licenses.join('\n\n'));
 }
 
-/** Modules that are bundled again at run time with the user's code, for a page or a realm. */
+/** Modules that other programs load, or that are bundled at run time for a page or a realm. */
 function embeddedEntries(root: string): readonly string[] {
   const standIns = readdirSync(join(root, 'host/realm/modules'))
     .filter((name) => !name.endsWith('.test.ts'))
@@ -29,6 +29,7 @@ function embeddedEntries(root: string): readonly string[] {
     'explorer/engine/host.ts',
     'host/realm/inside.ts',
     'host/bundle-main.ts',
+    'testkit/property/jest-transformer.ts',
     ...standIns,
   ];
 }
