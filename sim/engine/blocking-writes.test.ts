@@ -58,6 +58,7 @@ test('a blocked server gets no input, and a crash loses its write', () => {
   const cluster = new Cluster(blocking, { peers: 1 });
   cluster.elect(1);
   const { commitIndex, log } = cluster.view(1);
+  cluster.stall(1);
   cluster.propose(1, 'x');
   expect(cluster.view(1).commitIndex).toBe(commitIndex);
   expect(() => cluster.propose(1, 'y')).toThrow('n1 is blocked until its write is durable');

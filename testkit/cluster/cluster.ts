@@ -24,7 +24,7 @@ import { DecisionScheduler } from '../../sim/scheduler/decisions/decision-schedu
 import { enabled, pendingDecisions, timeoutOf } from '../../sim/scheduler/enabled.ts';
 import { blockedReason } from '../../sim/scheduler/preconditions.ts';
 import { summarise } from '../../sim/run.ts';
-import type { Decision, Survival } from '../../sim/schedule/decision.ts';
+import { decisionNode, type Decision, type Survival } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Intervention } from '../../sim/world/interventions.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
@@ -454,7 +454,7 @@ export class Cluster<S, M extends PeerMessage> {
   }
 
   private runningTimers(server: PeerId): { timer: string; meaning: TimerMeaning | null }[] {
-    this.node(server);
+    this.unblock(this.node(server).id);
     return this.underWay().flatMap((decision) => {
       if (decision.do !== 'timeout' || decision.node !== server) return [];
       const { timer } = decision;
@@ -463,8 +463,15 @@ export class Cluster<S, M extends PeerMessage> {
     });
   }
 
+  /** A server that blocks on a write finishes it before it does anything else, unless it is stalled. */
+  private unblock(server: PeerId): void {
+    if (this.stalled.includes(server)) return;
+    while ((this.simulation.nodes[server]?.blockedOn ?? 0) !== 0) this.persist(server);
+  }
+
   /** Throws if `decision` is not possible. */
   private check(decision: Decision): void {
+    if (decision.do !== 'persist' && decision.do !== 'crash') this.unblock(decisionNode(decision));
     const reason = blockedReason(this.simulation, decision);
     if (reason === null) return;
     const possible = this.enabled().filter((each) => each.do === decision.do);

@@ -17,7 +17,8 @@ interface Transformer {
 }
 
 /** A statement at the top level starts in the first column. */
-const TOP_LEVEL = /^((?:export default|(?:export )?(?:const|let|var) [^=\n]+=)\s*\(?)await hostRaft\(/gm;
+const TOP_LEVEL =
+  /^((?:export default|(?:export )?(?:const|let|var) [^=\n]+=)\s*\(?)await hostRaft\(/gm;
 
 let swc: Transformer | undefined;
 

@@ -92,7 +92,7 @@ export const ECONOMY_FACTS: readonly Fact[] = [
   {
     name: 'no more messages are sent ahead than the configuration allows',
     source: 'etcd/raft, MaxInflightMsgs',
-    needs: ['kinds of message'],
+    needs: ['kinds of message', 'settings'],
     cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 2 } },
     mayMiss: true,
     play(cluster) {

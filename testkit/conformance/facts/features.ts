@@ -14,6 +14,7 @@ export const FEATURES = {
   'kinds of message': '`kinds` for votes and appends',
   'pre-vote': '`kinds` for pre-votes',
   snapshots: '`kinds` for snapshots',
+  settings: 'a peer that takes its settings from `PeerConfig`, unlike a hosted class',
   transfer: "`inputs: ['transfer']`",
   reconfigure: "`inputs: ['reconfigure']`",
   read: "`inputs: ['read']`",
@@ -50,6 +51,8 @@ function has(peer: Peer, feature: Feature): boolean {
       return sends(peer, 'vote request', 'vote reply', 'append', 'append reply');
     case 'pre-vote':
       return sends(peer, 'pre-vote request', 'pre-vote reply');
+    case 'settings':
+      return peer.longestElectionUs === undefined;
     case 'snapshots':
       return sends(peer, 'snapshot');
     default:
