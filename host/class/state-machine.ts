@@ -4,26 +4,30 @@
  */
 import type { Command, Effect, LogEntry, LogView } from '../../contract/index.ts';
 import { ownerOf } from '../../sim/node/clients.ts';
-import { digestAfter, type ServiceState } from '../../sim/node/service.ts';
+import type { ServiceHistory } from '../../sim/node/service.ts';
 import { isObject } from './fields.ts';
 
-/** The state after the entry at `index`, as the class gets it for a snapshot. */
-export interface MachineState {
-  readonly index: number;
-  readonly term: number;
-  readonly digest: number;
+/** The state as the class gets it for a snapshot. */
+export interface MachineState extends ServiceHistory {
   /** The following entries that a class may skip. Its snapshot may end at any of them. */
   readonly skipped: readonly LogEntry[];
 }
 
-const EMPTY: MachineState = { index: 0, term: 0, digest: 0, skipped: [] };
+const EMPTY: MachineState = { history: [], skipped: [] };
+
+/** Omits the class's own form of an entry. */
+function plain(entry: LogEntry): LogEntry {
+  const { term } = entry;
+  if (entry.kind === 'config') return { term, kind: 'config', configuration: entry.configuration };
+  return entry.kind === 'noop' ? { term, kind: 'noop' } : { term, command: entry.command };
+}
 
 /** Finds the state in a snapshot's data, which may wrap it. Throws TypeError if there is none. */
 function stateIn(data: unknown): MachineState {
   const find = (value: unknown, depth: number): MachineState | undefined => {
     if (typeof value === 'string' && value.startsWith('{')) return find(JSON.parse(value), depth);
     if (!isObject(value) || depth === 0) return undefined;
-    if ('digest' in value && 'skipped' in value) return value as unknown as MachineState;
+    if ('history' in value && 'skipped' in value) return value as unknown as MachineState;
     return Object.values(value)
       .map((each) => find(each, depth - 1))
       .find((each) => each !== undefined);
@@ -45,13 +49,11 @@ export interface Applier {
 export class StateMachine {
   /** The last index that the service has received. */
   handed: number;
-  /** How far the class has applied. It is below `handed` after no-ops, a restart or a rollback. */
-  private index = 0;
-  private term = 0;
-  private digest = 0;
+  /** What the class has applied. It ends before `handed` after no-ops, a restart or a rollback. */
+  private history: LogEntry[] = [];
   /** The state in the newest snapshot, which holds the skipped entries that left the log. */
   private restored = EMPTY;
-  private readonly applied = new Set<Command>();
+  private applied = new Set<Command>();
   /** A class may apply an entry just before it stores it, so these wait for the end of the step. */
   private readonly waiting: { readonly index: number | null; readonly command: unknown }[] = [];
   private readonly log: LogView;
@@ -61,6 +63,10 @@ export class StateMachine {
     this.log = log;
     this.applier = applier;
     this.handed = log.snapshotIndex;
+  }
+
+  private get index(): number {
+    return this.history.length;
   }
 
   apply(index: number | null, command: unknown): void {
@@ -99,33 +105,36 @@ export class StateMachine {
 
   snapshot(): MachineState {
     this.flush();
-    const { index, term, digest } = this;
+    const { index } = this;
     const skipped: LogEntry[] = [];
     for (let next; (next = this.entryAt(index + skipped.length + 1)) && this.maySkip(next);) {
-      skipped.push(Object.assign({}, next, { original: undefined }));
+      skipped.push(plain(next));
     }
-    return { index, term, digest, skipped };
+    return { history: this.history, skipped };
   }
 
   restore(data: unknown): void {
     this.flush();
     const state = stateIn(data);
-    const { index, term, digest } = state;
-    Object.assign(this, { index, term, digest, restored: state });
-    if (index <= this.handed) return;
-    this.handed = index;
-    this.applier.emit({ type: 'applySnapshot', snapshot: { index, term, data: { digest } } });
+    const { history } = state;
+    this.restored = state;
+    this.history = [...history];
+    this.applied = new Set(history.map(({ command }) => command));
+    if (history.length <= this.handed) return;
+    this.handed = history.length;
+    const snapshot = { index: history.length, term: history.at(-1)!.term, data: { history } };
+    this.applier.emit({ type: 'applySnapshot', snapshot });
   }
 
   /**
    * Precedes the write of a snapshot that ends at `index`. Returns the service's form of its data.
    */
-  compact(data: unknown, index: number): ServiceState {
+  compact(data: unknown, index: number): ServiceHistory {
     this.flush(true);
     const state = stateIn(data);
     this.restored = state;
-    const skipped = state.skipped.slice(0, Math.max(0, index - state.index));
-    return { digest: skipped.reduce(digestAfter, state.digest) };
+    const skipped = state.skipped.slice(0, Math.max(0, index - state.history.length));
+    return { history: [...state.history, ...skipped] };
   }
 
   /** Passes on the skipped entries that the stored snapshot covers, which only its data holds. */
@@ -140,7 +149,7 @@ export class StateMachine {
   private entryAt(index: number): LogEntry | undefined {
     const { log, restored } = this;
     if (index > log.snapshotIndex) return log.entryAt(index);
-    return restored.skipped[index - restored.index - 1];
+    return restored.skipped[index - restored.history.length - 1];
   }
 
   private maySkip({ command }: LogEntry): boolean {
@@ -169,9 +178,7 @@ export class StateMachine {
   }
 
   private accept(index: number, entry: LogEntry): void {
-    this.index = index;
-    this.term = entry.term;
-    this.digest = digestAfter(this.digest, entry);
+    this.history.push(plain(entry));
     this.applied.add(entry.command);
     if (index > this.handed) this.hand(index, entry);
   }

@@ -23,7 +23,7 @@ let jobs: unknown[] = [];
 const unhandled = new Set<JobPromise>();
 
 export class JobPromise {
-  state = PENDING;
+  phase = PENDING;
   result: unknown = undefined;
   /** Null until a handler is attached, and again once the promise is settled. */
   reactions: Reaction[] | null = null;
@@ -99,8 +99,8 @@ for (const name of ['all', 'allSettled', 'any', 'race'] as const) {
 }
 
 function subscribe(promise: JobPromise, reaction: Reaction): void {
-  if (promise.state !== PENDING) {
-    if (promise.state === REJECTED) unhandled.delete(promise);
+  if (promise.phase !== PENDING) {
+    if (promise.phase === REJECTED) unhandled.delete(promise);
     jobs.push(reaction, promise);
   } else if (promise.reactions === null) promise.reactions = [reaction];
   else promise.reactions.push(reaction);
@@ -141,19 +141,19 @@ function resolve(promise: JobPromise, value: unknown): void {
   else enqueue(() => execute(promise, then as Executor, value));
 }
 
-function settle(promise: JobPromise, state: number, result: unknown): void {
+function settle(promise: JobPromise, phase: number, result: unknown): void {
   const { reactions } = promise;
-  promise.state = state;
+  promise.phase = phase;
   promise.result = result;
   promise.reactions = null;
   if (reactions !== null) for (const reaction of reactions) jobs.push(reaction, promise);
-  else if (state === REJECTED) unhandled.add(promise);
+  else if (phase === REJECTED) unhandled.add(promise);
 }
 
-function react({ fulfilled, rejected, next }: Reaction, { state, result }: JobPromise): void {
-  const handler = state === FULFILLED ? fulfilled : rejected;
+function react({ fulfilled, rejected, next }: Reaction, { phase, result }: JobPromise): void {
+  const handler = phase === FULFILLED ? fulfilled : rejected;
   if (next === null) return void (handler as Handler)(result);
-  let isFulfilled = state === FULFILLED;
+  let isFulfilled = phase === FULFILLED;
   let outcome = result;
   if (typeof handler === 'function') {
     try {

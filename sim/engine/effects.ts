@@ -19,7 +19,6 @@ import type { Disk } from '../node/disk.ts';
 import { safeStringify } from '../node/commands.ts';
 import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
-import { stateDigestIn } from '../node/service.ts';
 import type { Step } from '../node/step.ts';
 import { diskRequests } from './blocking-writes.ts';
 import type { Outbox } from './outbox.ts';
@@ -108,7 +107,12 @@ export class Effects<S, M extends PeerMessage> {
         case 'applySnapshot':
           if (!isValidSnapshot(effect.snapshot)) checkEffect(effect, i);
           this.world.tally.reached(SNAPSHOT_INSTALLED);
-          this.world.checker.snapshot(step, effect.snapshot, stateDigestIn(effect.snapshot), false);
+          this.world.checker.snapshot(
+            step,
+            effect.snapshot,
+            node.service.digestIn(effect.snapshot),
+            false,
+          );
           step.installed = true;
           services.hand(node, effect);
           break;
@@ -212,7 +216,7 @@ export class Effects<S, M extends PeerMessage> {
     if (snapshot.configuration !== undefined) {
       checkConfiguration(snapshot.configuration, this.world.size);
     }
-    this.world.checker.snapshot(step, snapshot, stateDigestIn(snapshot));
+    this.world.checker.snapshot(step, snapshot, node.service.digestIn(snapshot));
     snapshotStored(this.world.tally, node, snapshot);
     const { index, term, configuration } = snapshot;
     const drops = lastIndex > index && memory.termAt(index) !== term;

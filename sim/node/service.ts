@@ -14,6 +14,16 @@ export interface ServiceState {
   readonly state?: unknown;
 }
 
+/** The data of a snapshot that an adapter took without the service: all entries from index 1. */
+export interface ServiceHistory {
+  readonly history: readonly LogEntry[];
+}
+
+function historyIn({ data }: Snapshot): readonly LogEntry[] | undefined {
+  const { history } = (data ?? {}) as Partial<ServiceHistory>;
+  return Array.isArray(history) ? history : undefined;
+}
+
 /** Work for the service: committed entries from index `first`, or a snapshot to restore. */
 export type ServiceWork = Extract<Effect, { readonly type: 'apply' | 'applySnapshot' }>;
 
@@ -25,7 +35,7 @@ export function stateDigestIn(snapshot: Snapshot): number | undefined {
 }
 
 /** The digest of the state after applying `entry` to the state with digest `before`. */
-export function digestAfter(before: number, entry: LogEntry): number {
+function digestAfter(before: number, entry: LogEntry): number {
   return mix32(mix32(before, entry.term), digestOfEntry(entry));
 }
 
@@ -81,7 +91,23 @@ export class Service {
     return { digest, state: machine.capture?.(state) ?? state };
   }
 
+  /** Returns the state digest in a snapshot, or undefined if its data is opaque. */
+  digestIn(snapshot: Snapshot): number | undefined {
+    if (historyIn(snapshot) === undefined) return stateDigestIn(snapshot);
+    const scratch = new Service(this.machine);
+    scratch.load(snapshot);
+    return scratch.digest;
+  }
+
   private load(snapshot: Snapshot | null): void {
+    const history = snapshot === null ? undefined : historyIn(snapshot);
+    if (history !== undefined) {
+      const { appliedIndex } = this;
+      this.load(null);
+      for (const entry of history) this.apply(entry);
+      this.appliedIndex = appliedIndex;
+      return;
+    }
     this.digest = snapshot === null ? 0 : (stateDigestIn(snapshot) ?? 0);
     if (this.machine === null) return;
     const data = snapshot?.data as ServiceState | undefined;
