@@ -32,7 +32,7 @@ interface Cost {
 }
 
 /** Runs a command in an empty directory. Throws Error unless it passes. */
-function costOf({ directory }: Build, command: string): Cost {
+export function costOf({ directory }: Build, command: string): Cost {
   const cwd = mkdtempSync(join(tmpdir(), 'raft-sim-bench-'));
   const args = command.split(' ').map((word) => word.replace('BUILD', directory));
   const start = performance.now();

@@ -4,7 +4,7 @@
  *
  *     npm run bench                              runs all benchmarks (about an hour)
  *     npm run bench -- engine                    runs the named ones; see `benches` below
- *     npm run bench -- campaigns --against REV   alternates with a git revision; so can `full`
+ *     npm run bench -- campaigns --against REV   alternates with a git revision; so can `full` and `classes`
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
@@ -12,6 +12,7 @@ import { parseArgs } from 'node:util';
 import { raft } from '../raft/index.ts';
 import { simulate } from '../sim/simulate.ts';
 import { CHAOS, chaosFaults, SEED } from './cases.ts';
+import { classesCost } from './classes.ts';
 import { coverageCost } from './coverage.ts';
 import { adapterCost, blameCost, debuggerCost } from './debugger.ts';
 import { explorerCost } from './explorer.ts';
@@ -109,6 +110,7 @@ const FULL = ['idle', 'load', 'chaos'];
 const comparisons: Record<string, (other: Build) => void> = {
   full: (other) => compare(FULL, other),
   campaigns: campaignsCost,
+  classes: classesCost,
 };
 
 const benches: Record<string, () => void | Promise<void>> = {
@@ -126,6 +128,7 @@ const benches: Record<string, () => void | Promise<void>> = {
   dap: adapterCost,
   explorer: explorerCost,
   hosts: hostsCost,
+  classes: classesCost,
   extensions: extensionsCost,
   clients: clientsCost,
   conformance: conformanceCost,
