@@ -64,6 +64,19 @@ test('a module is copied byte for byte, also into a CommonJS project', async () 
   expect(readdirSync(folder)).toEqual(expect.arrayContaining(['raft.mts', 'raft_sim.h']));
 });
 
+test('the files of a class refer to each other, also in a CommonJS project', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'package.json'), '{"type":"commonjs"}');
+  await run('init', 'class', '--directory', folder);
+  const files = readdirSync(folder).filter((name) => name.endsWith('.mts'));
+  const named = files.flatMap(
+    (name) => readFileSync(join(folder, name), 'utf8').match(/(?<='\.\/)[^']+/g) ?? [],
+  );
+  expect(new Set(named)).toEqual(new Set(['adapter.mts', 'peer.mts', 'raft.mts']));
+  expect(files).toEqual(expect.arrayContaining(named));
+  expect(packageOf(folder).devDependencies).toHaveProperty('fast-check');
+});
+
 test('replaces no file: names all conflicts, and writes nothing', async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'raft.ts'), 'mine');
@@ -145,5 +158,5 @@ describe('an existing package.json', () => {
 
 ciTest('requires a kind when there is no terminal', async () => {
   const { code, err } = await runProgramAlone(['init']);
-  expect([code, err]).toEqual([2, expect.stringContaining('expected one of pure, lab')]);
+  expect([code, err]).toEqual([2, expect.stringContaining('expected one of class, pure, lab')]);
 });

@@ -35,7 +35,7 @@ If a file or a script would be overwritten, nothing is written and the exit
 code is 2. Without a kind, it asks for one at a terminal.
 
 Examples
-  ${invocation()} init pure
+  ${invocation()} init class
   ${invocation()} init lab --directory my-lab`);
 
 interface InitFlags {

@@ -91,7 +91,7 @@ function readTemplate(template: Template, isModule: boolean): Map<string, string
     const bytes = readFileSync(path);
     files.set(
       name,
-      name === given ? bytes : bytes.toString().replaceAll("'./raft.ts'", "'./raft.mts'"),
+      name === given ? bytes : bytes.toString().replaceAll(/('\.\/\w+)\.ts'/g, "$1.mts'"),
     );
   }
   return files;
@@ -175,14 +175,15 @@ function completeManifest(
     manifest.type = 'module';
     changed.push('type');
   }
-  for (const [name, script] of Object.entries({ ...SCRIPTS, ...specOf(template).scripts })) {
+  const { scripts, devDependencies } = specOf(template);
+  for (const [name, script] of Object.entries({ ...SCRIPTS, ...scripts })) {
     const existing = manifest.scripts?.[name];
     if (existing === script) continue;
     const isFree = existing === undefined || existing === PLACEHOLDER_TEST;
     (isFree ? changed : conflicts).push(`scripts.${name}`);
     manifest.scripts = { ...manifest.scripts, [name]: script };
   }
-  for (const [name, range] of Object.entries(DEV_DEPENDENCIES)) {
+  for (const [name, range] of Object.entries({ ...DEV_DEPENDENCIES, ...devDependencies })) {
     if (name in { ...manifest.dependencies, ...manifest.devDependencies }) continue;
     manifest.devDependencies = { ...manifest.devDependencies, [name]: range };
     changed.push(`devDependencies.${name}`);

@@ -7,6 +7,8 @@ export interface TemplateSpec {
   readonly borrows?: readonly string[];
   /** The scripts to add to package.json, besides those of every project. */
   readonly scripts: { readonly simulate: string; readonly [name: string]: string };
+  /** The packages to add to package.json, besides those of every project. */
+  readonly devDependencies?: Readonly<Record<string, string>>;
   /** The commands to suggest after the installation. A line that starts with `#` is a comment. */
   readonly firstCommands: readonly string[];
 }
@@ -14,9 +16,17 @@ export interface TemplateSpec {
 const FUZZ = 'npx --no -- raft-sim fuzz';
 
 const SPECS = {
+  class: {
+    summary:
+      'a working Raft as a TypeScript class with timers, promises and a storage, its adapter and a property test. Replace the class with yours.',
+    borrows: ['examples/class/raft.ts', 'examples/class/adapter.ts'],
+    scripts: { simulate: 'raft-sim fuzz --seeds 1..1000' },
+    devDependencies: { 'fast-check': '^4.0.0' },
+    firstCommands: ['npm test', `${FUZZ} --seeds 1..100`],
+  },
   pure: {
     summary:
-      "a peer of pure functions, for every command. Leader election works; replication is left to you. It has one planted bug, which the first 'fuzz' finds.",
+      "a peer of pure functions. Leader election works; replication is left to you. It has one planted bug, which the first 'fuzz' finds.",
     scripts: { simulate: 'raft-sim fuzz --seeds 1..5000' },
     firstCommands: ['# Run the unit test', 'npm test', '# Find the planted bug', FUZZ],
   },
