@@ -1,4 +1,4 @@
-/** Adapts peers written for the first version of the contract (see docs/reference/peer.md). */
+/** Adapts peers written for the first version of the contract (see docs/upgrading.md). */
 import {
   NONE,
   type AnyInput,

@@ -10,7 +10,7 @@ const isShipped = (path: string) =>
 
 const pagesUnder = (folder: string) =>
   readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? [`${folder}/${name}`] : []));
-const ALL = [...PAGES, ...['docs/bugs', 'docs/mutants', 'examples/rafts'].flatMap(pagesUnder)];
+const ALL = [...PAGES, ...['docs/bugs', 'examples/rafts'].flatMap(pagesUnder)];
 
 const prose = (page: string) => read(page).replaceAll(/^```[\s\S]*?^```/gm, '');
 

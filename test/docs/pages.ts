@@ -8,7 +8,7 @@ function pagesIn(folder: string): string[] {
   return names.map((name) => (folder === '.' ? name : `${folder}/${name}`));
 }
 
-/** Paths from the root of the repository, without the generated pages of bugs and mutants. */
+/** Paths from the root of the repository, without the generated pages of bugs. */
 export const PAGES: readonly string[] = ['.', 'docs', 'docs/reference'].flatMap(pagesIn);
 
 export interface DocumentedCommand {

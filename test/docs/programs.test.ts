@@ -54,6 +54,11 @@ test('the reference covers every entry', () => {
   expect(entryPoints.map((path) => resolve(path)).toSorted()).toEqual(sources.toSorted());
 });
 
+test('the tutorial shows the adapter that init writes', () => {
+  const code = read('examples/class/adapter.ts').replace(/^.*\n/, '');
+  expect(read('docs/tutorial.md')).toContain(code);
+});
+
 /** These need other files or a test runner; the tests of host/ and of the examples cover them. */
 const ELSEWHERE = ['raft-sim/host', 'raft-sim/property/jest', 'raft-sim/jest-preset'];
 

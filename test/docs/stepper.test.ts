@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { stepThrough } from '../stepping.ts';
 import { read, STEPPER_PROMPT as PROMPT } from './pages.ts';
 
-const STEP = / step (\d+) --scenario (\S+)(?: --peers (\d+))? --at-violation$/gm;
+const STEP = / step (\d+) --scenario (\S+)(?: --servers (\d+))? --at-violation$/gm;
 
 /** The stepper sessions on a page, each with the run of the last `step` command above it. */
 function sessionsOf(page: string): [first: string, run: [string, number, number], string[]][] {

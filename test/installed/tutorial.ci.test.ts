@@ -9,7 +9,7 @@ jest.setTimeout(600_000);
 test('the tutorial and the shipped examples work from the tarball', async () => {
   const user = await newUser();
   expectTutorialToWork(user);
-  expect(existsSync(join(user.folder, 'scenarios/regressions/two-votes.test.ts'))).toBe(true);
+  expect(existsSync(join(user.folder, 'scenarios/regressions/early-vote.test.ts'))).toBe(true);
 
   const [cli, shipped] = ['npx --no -- raft-sim', 'node_modules/raft-sim'];
   user.succeed(`${cli} lab TestPersist12C --peer ${shipped}/lab/examples/complete/raft.ts`);

@@ -7,27 +7,30 @@ import type { User } from './installed.ts';
 import { stripVTControlCharacters } from 'node:util';
 
 /** The exit code of each command after the installation. */
-const EXIT_CODES = [0, 0, 0, 1, 0, 0, 1, 0, 0, 0];
+const EXIT_CODES = [0, 0, 0, 1, 0, 0, 1, 0, 0];
 
 /** Follows the tutorial from `init` on, in a folder in which raft-sim is installed. */
 export function expectTutorialToWork(user: User): void {
   const page = read('docs/tutorial.md');
-  const [before, diff, after] = page.slice(page.indexOf('## Create')).split(/```diff\n([^`]*)```/);
+  const parts = page.slice(page.indexOf('## Create')).split(/```diff\n([^`]*)```/);
   const codes = [...EXIT_CODES];
   const paste = (text: string): void => {
     for (const { command, shown } of commandsIn(text)) {
       const { status, output } = runInTerminal(user, command);
       expect({ command, status, output }).toMatchObject({ status: codes.shift() });
       if (shown !== null) expect(output).toContain(shown);
+      // The property test may fail too, so the exit code says nothing about the saved one.
+      if (command === 'npm test' && status === 1) expect(output).toMatch(/✖ .*early-vote/);
       if (!command.includes('raft-sim')) continue;
       // A printed command must stay on one line to be pasted.
       const tooWide = output.split('\n').filter((line) => line.length > 80);
       expect(tooWide.filter((line) => !/ (?:npx|node) /.test(line))).toEqual([]);
     }
   };
-  paste(before!);
-  applyDiff(join(user.folder, 'raft.ts'), diff!);
-  paste(after!);
+  for (const [i, part] of parts.entries()) {
+    if (i % 2 === 0) paste(part);
+    else applyDiff(join(user.folder, 'raft.ts'), part);
+  }
   expect(codes).toEqual([]);
 }
 

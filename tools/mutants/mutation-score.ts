@@ -4,7 +4,7 @@
  *
  *     --file raft/election --events 100000   some files, with a small budget
  *     --every 10 --no-audit                  one mutant in ten, without the audit rules
- *     --list docs/mutants/README.md          all mutants, and a page that lists them
+ *     --list mutants.md                      all mutants, and a page that lists them
  *     --journal mutants.jsonl                resumable; delete the file when the code changes
  *
  * The exit code is 1 if a run contradicts a label in arguments.txt, or if a label has no mutant.

@@ -66,11 +66,11 @@ test('a corpus that passes has a line, and is no substitute for seeds (exit code
   const { code, text } = await replay(chaos);
   const { length } = corpus;
   expect(text).toContain(
-    `Corpus     ${length} regressions replayed first, of which ${length} pass`,
+    `Saved      ${length} regressions replayed first, of which ${length} pass`,
   );
   expect([code, text]).toEqual([5, expect.stringContaining('UNKNOWN: no run was finished')]);
   expect((await replay(canary)).text).toContain(
-    'Corpus     1 regression replayed first, of which 1 shows the planted bug',
+    'Saved      1 regression replayed first, of which 1 shows the planted bug',
   );
 });
 

@@ -86,7 +86,7 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
       'Known',
       `${plural(runs, 'run')} violated ${property} like ${file}`,
     ]),
-    ['Corpus', describeRegressions(regressions, scenario)],
+    ['Saved', describeRegressions(regressions, scenario)],
     ...(options.skipped ?? []).map((text): Row => ['Skipped', text, 'yellow']),
     ...(totals.runs > 0 ? numberRows(outcome, scenario, checks) : []),
   ];
@@ -207,7 +207,10 @@ function numberRows(
       `${grouped(committed)} log entries; ${grouped(answered)} commands answered to clients`,
     ],
     ['Recovery', totals.judged > 0 && checksRecovery(checks) && describeRecovery(totals)],
-    ['Reached', `situations ${situations} of ${named.length}, cells ${reached} of ${possible}`],
+    [
+      'Reached',
+      `${situations} of ${named.length} Raft situations, ${reached} of ${possible} pairs of role and event`,
+    ],
     ...determinismRows(totals.repeats, hash, outcome),
   ];
 }
