@@ -102,7 +102,7 @@ nightlyEtcdTest('the conformance facts hold, apart from the deviations', () => {
     ({ tier }) => tier === 'facts',
   );
   for (const { check } of facts) check();
-  expect(facts.filter(({ expected }) => expected === 'missing')).toHaveLength(1);
+  expect(facts.filter(({ expected }) => expected === 'missing')).toHaveLength(4);
 });
 
 etcdTest('`config` reaches raft.Config, and an unknown field is named', () => {

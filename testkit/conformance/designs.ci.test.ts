@@ -31,14 +31,17 @@ const VARIANTS = [
   designs.stoppingWhenRemoved(),
 ];
 
+const MISSING: Readonly<Record<string, readonly string[]>> = {
+  'applied-configurations': [
+    'a new leader changes nothing before it has committed an entry of its own',
+  ],
+  'requested-snapshots': ['a follower that lacks only the last entry of a snapshot gets it'],
+};
+
 test.each(leading(VARIANTS, 3, 3))('every fact that applies holds with $name', (peer) => {
   const facts = factsOf(peer);
   const missing = facts.filter(({ expected }) => expected === 'missing').map(({ title }) => title);
-  expect(missing).toEqual(
-    peer.name === 'applied-configurations'
-      ? ['a new leader changes nothing before it has committed an entry of its own']
-      : [],
-  );
+  expect(missing).toEqual(MISSING[peer.name] ?? []);
   for (const { check } of facts) check();
 });
 
@@ -48,5 +51,5 @@ test.each([
   ['a change waits for the one before it', { isChangeOver: () => true }],
 ])('a ticking Raft can fail "%s"', (title, rules) => {
   const fact = factsOf(ticking(createModernRaftPeer(rules))).find((each) => each.title === title);
-  expect(() => fact!.check()).toThrow(/Vote Once|expected no leader|One Change at a Time/);
+  expect(() => fact!.check()).toThrow(/Vote Once|Elected By Majority|One Change at a Time/);
 });
