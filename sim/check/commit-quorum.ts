@@ -4,7 +4,7 @@ import { sameEntry } from '../node/commands.ts';
 import type { NodeFacts } from '../node/node.ts';
 import { configurationsFrom, usableConfigurations } from './configurations.ts';
 import { heldEntry } from './explain.ts';
-import type { InvariantContext } from './invariant.ts';
+import { hasFirstChecks, type InvariantContext } from './invariant.ts';
 import type { ProvisionalCommit } from './ledger.ts';
 import { isQuorum, quorumsOverlap } from './quorum.ts';
 
@@ -38,7 +38,7 @@ export function countingConfigurations(
     node.configuration,
     ...(node.design['applied-configurations']
       ? usableConfigurations(world.ledger, node, index - 1)
-      : loggedConfigurations(node, index)),
+      : loggedConfigurations(world, node, index)),
     ...(provisionalCommitOf(world, node)?.configurations ?? []),
   ];
 }
@@ -49,7 +49,12 @@ export function countingConfigurations(
  * The entry that changes a single voter may also be committed by the previous configuration, as when
  * a sole voter adds a second: each quorum of either configuration then has a server that holds it.
  */
-function loggedConfigurations(node: NodeFacts, index: number): Configuration[] {
+function loggedConfigurations(
+  world: InvariantContext,
+  node: NodeFacts,
+  index: number,
+): Configuration[] {
+  if (hasFirstChecks(world)) return [];
   const logged = configurationsFrom(node, index);
   const [previous, next] = [node.configurationAt(index - 1), logged[0]!];
   const isSimple = previous.outgoing.length === 0 && next.outgoing.length === 0;

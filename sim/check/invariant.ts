@@ -23,6 +23,18 @@ export interface InvariantContext {
   readonly nodes: readonly NodeFacts[];
   /** Number of servers. */
   readonly size: number;
+  /** @internal */
+  readonly config?: { readonly checksVersion?: number | undefined };
+}
+
+/**
+ * Whether the run has the checks of version 1, which forbade some safe changes and truncations. They
+ * still do, because shrinking may have reduced a real bug to such a case: its file must not pass.
+ *
+ * @internal
+ */
+export function hasFirstChecks({ config }: InvariantContext): boolean {
+  return config?.checksVersion === 1;
 }
 
 /** An invariant's hooks, all optional. A hook returns null if the invariant holds. */

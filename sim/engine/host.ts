@@ -18,6 +18,7 @@ import {
 } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { contractViolation, type Blame, type ContractFinding } from '../check/contract.ts';
+import { hasFirstChecks } from '../check/invariant.ts';
 import { trackUnheeded } from '../check/unheeded.ts';
 import { ServiceRunner, type ServiceRunnerImage } from '../clients/service-runner.ts';
 import { countInput, countMessage, countOther, RESTART } from '../coverage/count.ts';
@@ -295,7 +296,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
       memory.termAt(sharedIndex) < view.term &&
       lastIndex >= Math.max(before.commitIndex, memory.snapshotIndex) &&
       (revealed.matchTerm < view.term || revealed.matchIndex <= lastIndex);
-    if (mayConflict) {
+    if (mayConflict && !hasFirstChecks(this.world)) {
       memory.shareUpTo(lastIndex);
       revealed.recordCut(view.term, lastIndex);
     } else {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { NONE, votersOnly, type LogEntry, type Peer } from '../../../contract/index.ts';
+import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { raft } from '../../../raft/index.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { Recording } from '../../../record/recording.ts';
@@ -249,6 +250,18 @@ describe('a file from before these checks', () => {
       status: 'disabled',
       reason: 'it is newer than the recorded run: use --with',
     });
+  });
+
+  test('still fails if it shows a real bug by a change that is now allowed', () => {
+    const { file: shrunk, scenario } = readSchedule('test/fixtures/overlapping-changes-v4.json');
+    const { config } = shrunk.schedule;
+    const violated = (checksVersion?: number) =>
+      runSchedule(scenario.peer, { ...shrunk.schedule, config: { ...config, checksVersion } })
+        .violation?.property;
+    expect([violated(config.checksVersion), violated()]).toEqual([
+      'One Change at a Time',
+      undefined,
+    ]);
   });
 
   test('gets a newer check on request', () => {

@@ -5,7 +5,7 @@ import type { NodeFacts } from '../../node/node.ts';
 import { usableConfigurations, wasRemoved } from '../configurations.ts';
 import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
-import { invariant } from '../invariant.ts';
+import { hasFirstChecks, invariant } from '../invariant.ts';
 import type { Ledger } from '../ledger.ts';
 import { electorateOf, isSameConfiguration, quorumsOverlap } from '../quorum.ts';
 
@@ -167,19 +167,21 @@ export const oneChangeAtATime = invariant({
   compares: 'own',
   judges: 'reconfigure',
   readsDisk: true,
-  onAppend: (_world, node, prevIndex, entries) => {
+  onAppend: (world, node, prevIndex, entries) => {
     const { id: server, view, memory } = node;
     const { term, role, commitIndex } = view;
     if (role !== 'leader') return null;
     let before = node.configurationAt(prevIndex);
-    let pending = -1;
+    const isStrict = hasFirstChecks(world);
+    const isAlike = isStrict ? isSameConfiguration : hasSameVoters;
+    let pending = isStrict ? memory.changedAt(prevIndex) : -1;
     for (let i = 0; i < entries.length; i++) {
       const entry = entries[i]!;
       if (entry.kind !== 'config' || entry.term !== term) continue;
       const index = prevIndex + 1 + i;
       const change = { server, term, index };
       const after = entry.configuration;
-      if (hasSameVoters(before, after)) {
+      if (!isStrict && hasSameVoters(before, after)) {
         before = after;
         continue;
       }
@@ -193,7 +195,7 @@ export const oneChangeAtATime = invariant({
       if (changed > 1) return { code: 'several-voters', facts: { ...change, before, after } };
       if (node.design['applied-configurations']) {
         const used = node.configuration;
-        if (!hasSameVoters(used, before) && !hasSameVoters(used, after)) {
+        if (!isAlike(used, before) && !isAlike(used, after)) {
           return { code: 'change-not-applied', facts: { ...change, used, before } };
         }
       } else if (changed === 1 && committedTerm >= 0 && committedTerm !== term) {
