@@ -15,6 +15,8 @@ const SERVERS = 3;
 const STEP_US = 10_000;
 /** How long the script waits for each of its goals. */
 const PATIENCE_US = 6_000_000;
+/** How long a patient script waits after a server has rejoined. */
+const REJOIN_US = 2_000_000;
 /** Stops a solution that makes calls in an endless loop. */
 const MAX_INPUTS = 60_000;
 const MAX_DEPTH = 3;
@@ -111,6 +113,9 @@ class Script {
     if (this.solution.edition.tests.some((name) => name.endsWith('2D'))) this.compact();
     this.commit(2);
     first.isCut = false;
+    // The old leader may start an election at once, after which a new entry would never commit.
+    const calmUs = this.nowUs + (this.isPatient ? REJOIN_US : 0);
+    this.until('no time passed', () => this.nowUs >= calmUs);
     this.commit(1);
     for (const server of this.servers) {
       server.guest = this.solution.create(server.owner);
@@ -409,7 +414,7 @@ export function calibrate(solution: Solution): Calibration {
     });
   }
   const noVotes = whyNoVotes(script);
-  const noLog = log === false ? 'fields.log is false' : whyNoLog(trial);
+  const noLog = log === false ? 'fields.log is false' : whyNoLog(trial, solution);
   const gaps: (readonly [checks: readonly string[], why: string | null])[] = [
     [['Vote Once', 'Election Restriction', 'Elected By Majority'], noVotes],
     [['Commit Own Term'], whyNoAppends(script)],
@@ -444,9 +449,14 @@ function whyNoAppends({ understood, examples, logs }: Script): string | null {
   return `${examples.get('AppendEntries') ?? 'each RPC'} lacks one of Term, PrevLogIndex, PrevLogTerm, Entries and LeaderCommit, or a similar name`;
 }
 
-function whyNoLog({ failure, layout }: Trial): string {
+function whyNoLog({ failure, layout }: Trial, { origin }: Solution): string {
   if (layout === undefined) return failure ?? 'no field held the log throughout a trial run';
-  return `the log of a leader that sends entries only with heartbeats is read if goLab is given fields: { log: '${layout.log}' }`;
+  const why =
+    'the log is not read if a leader waits before it sends a new entry (that is no mistake)';
+  // Only a compiled solution can name its fields.
+  return origin === undefined
+    ? why
+    : `${why}, unless goLab is given fields: { log: '${layout.log}' }`;
 }
 
 function whyNoVoteField({ failure }: Trial): string {
