@@ -295,3 +295,17 @@ describe('version 1', () => {
     expect(() => scripted(EMPTY, {}, 1).reply(value)).toThrow(words);
   });
 });
+
+test('a program is asked for its source lines only for a report', () => {
+  const lines: string[] = [];
+  const stack = [{ file: 'raft.py', line: 9, function: 'campaign' }];
+  const peer = answering(() => (line) => {
+    lines.push(line);
+    return JSON.stringify({ sources: [{ action: 'send', dest: 'n2', stack }] });
+  });
+  expect(peer.init(CONFIG, EMPTY).sources).toBeUndefined();
+  const config = { ...CONFIG, sources: true };
+  const { state } = peer.init(config, EMPTY);
+  expect(peer.step(config, state, TIMER).sources).toEqual([{ action: 'send', to: 2, stack }]);
+  expect(lines.map((line) => line.includes('"sources":true'))).toEqual([false, true, false]);
+});
