@@ -52,7 +52,10 @@ let workerInspector: WorkerInspector | null = null;
 export function locateWorker(threadId: number, onLocation: LocationListener): void {
   workerInspector ??= new WorkerInspector();
   const connection = workerInspector.connect(threadId);
-  if (connection === null) return onLocation(null);
+  if (connection === null) {
+    workerInspector.closeIfIdle();
+    return onLocation(null);
+  }
   const timer = setTimeout(() => cancel(), WORKER_TIMEOUT_MS);
   const cancel = pauseAndLocate(connection, (location) => {
     clearTimeout(timer);
@@ -101,8 +104,8 @@ function pauseAndLocate(connection: Connection, onLocation: LocationListener): (
 }
 
 /**
- * Reaches the inspectors of all workers through that of the main thread. There is one instance,
- * because every session receives the messages of all workers.
+ * Reaches the inspectors of all workers through that of the main thread. There is at most one
+ * instance, because every session receives the messages of all workers.
  */
 class WorkerInspector {
   private readonly session = new Session();
@@ -149,8 +152,20 @@ class WorkerInspector {
         if (this.listeners.get(sessionId) !== listeners) return;
         this.listeners.delete(sessionId);
         post('Debugger.disable');
+        this.closeIfIdle();
       },
     };
+  }
+
+  /**
+   * Detaches from all workers. While it is attached, a worker that pauses itself to trace the lines
+   * of a step would wait for this thread to resume it, and could not even be terminated.
+   */
+  closeIfIdle(): void {
+    if (this.listeners.size > 0) return;
+    workerInspector = null;
+    // A session must not be closed while it delivers a message.
+    setImmediate(() => this.session.disconnect());
   }
 }
 
