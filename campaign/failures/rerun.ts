@@ -29,6 +29,8 @@ export interface RerunSubject {
 /** A rerun may take this many steps, and per event of the original this many more, and more time. */
 const BASE_STEPS = 2_000_000;
 const STEPS_PER_EVENT = 100;
+/** Tracing the user's lines takes seconds, even in a short run. */
+const BASE_MS = 20_000;
 const MS_PER_EVENT = 1;
 
 /** One worker, started on first use. It does not keep the process alive. */
@@ -60,7 +62,10 @@ export async function inWorker<R>(
   events: number,
 ): Promise<R> {
   const task: Task = { kind, setup: currentSetup(), form: 'job', spec, job };
-  const bounds = { steps: BASE_STEPS + STEPS_PER_EVENT * events, extraMs: MS_PER_EVENT * events };
+  const bounds = {
+    steps: BASE_STEPS + STEPS_PER_EVENT * events,
+    extraMs: BASE_MS + MS_PER_EVENT * events,
+  };
   try {
     return await (threads ??= createThreads(1)).perform<R>(task, source, bounds);
   } catch (error) {
