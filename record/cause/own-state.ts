@@ -378,10 +378,6 @@ function blameLoss(
     write !== undefined && (write.number > step.number || (write === step && isTotal));
   const isUnstored = write === undefined || write.number < step.number;
   const outcome = isUnstored ? 'answered without storing it' : 'no longer had it after a restart';
-  const focused = (each: Lead, ...actions: Focus['actions']): Lead => ({
-    ...each,
-    focus: { actions },
-  });
   return [
     focused(lead(step, isStored ? 83 : 95, `${did}, and ${outcome}`), action),
     focused(lead(start, isStored ? 95 : 84, `restarted without ${what}`), action, 'term', 'log'),
@@ -394,6 +390,10 @@ function blameLoss(
           ),
         ]),
   ];
+}
+
+function focused(each: Lead, ...actions: Focus['actions']): Lead {
+  return { ...each, focus: { actions } };
 }
 
 /** Whether the program writes in a step. An adapter's own records do not count. */
