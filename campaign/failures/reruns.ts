@@ -105,6 +105,7 @@ export const RERUNS = {
 
   /** The HTML of the explorer. */
   async page({ peer }: Scenario, { schedule, ...options }: PageRequest): Promise<string> {
+    beginRun(1, true);
     const { runPage } = await import('../../explorer/run-page.ts');
     return runPage(new Recording(peer, schedule), options);
   },
@@ -132,5 +133,7 @@ const MAX_RECORDED_EVENTS = 200_000;
 export function conflictOfRun(peer: Peer, schedule: Schedule, result: RunResult): Conflict | null {
   if (result.violation === null || result.violation.kind === 'contract') return null;
   if (result.events > MAX_RECORDED_EVENTS || peer.states === 'unrepeatable') return null;
-  return locateConflict(new Recording(peer, schedule, { strict: false }));
+  const recording = new Recording(peer, schedule, { strict: false });
+  beginRun(1, true);
+  return locateConflict(recording);
 }

@@ -8,6 +8,7 @@ import { isReplaceable, writeArtefactTo } from '../../project/files/artefact.ts'
 import { readSchedule } from '../../project/files/read-schedule.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 import { locateEvents } from '../../project/source/locate.ts';
+import type { Locator } from '../../record/source.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { isShorter, shrinkWithin, type Shrunk } from '../../search/shrink/driver.ts';
 import { shrink, type ShrinkProgress } from '../../search/shrink/shrink.ts';
@@ -83,7 +84,11 @@ export function shrinkToFile(
   };
   const time = timeMs === undefined ? undefined : { ms: timeMs, nowMs };
   const options = { runs, time, earlier, analyses: true, stops, onProgress };
-  const shrunk = shrinkWithin(peer, schedule, { ...options, locate: locateEvents });
+  const locate: Locator = (...request) => {
+    beginRun(counters[COUNTERS.runs]! + 1, true);
+    return locateEvents(...request);
+  };
+  const shrunk = shrinkWithin(peer, schedule, { ...options, locate });
   if (shrunk === null) throw notFailing(source);
   const report = { ...shrunk, ...record(shrunk.result.best) };
   if (output !== null && !shrunk.isEarlier) writeArtefactTo(output, report.text, '--output');

@@ -165,7 +165,13 @@ class WorkerInspector {
     if (this.listeners.size > 0) return;
     workerInspector = null;
     // A session must not be closed while it delivers a message.
-    setImmediate(() => this.session.disconnect());
+    setImmediate(() => {
+      // Closing the session alone would leave the workers attached.
+      for (const sessionId of this.sessionIds.values()) {
+        this.session.post('NodeWorker.detach', { sessionId });
+      }
+      this.session.disconnect();
+    });
   }
 }
 

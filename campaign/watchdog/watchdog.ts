@@ -214,7 +214,9 @@ class WorkerWatchdog {
     this.last = now;
     if (!isSameRun) this.baselineMb = residentMb();
     if (!isSameStep) this.beforeStepMb = residentMb();
-    const isStuck = this.stuckMs >= patienceMs;
+    // A bounded repeat is traced or rendered, which can take seconds without a step.
+    const extraMs = now.isRepeat ? (this.bounds?.extraMs ?? 0) : 0;
+    const isStuck = this.stuckMs >= patienceMs + extraMs;
     if (this.isLocating || isDebugged()) return;
     if (isStuck || residentMb() - this.baselineMb >= MAX_STEP_MB) this.locate(isStuck);
     else if (!isSameStep && this.isOutOfBounds()) {
