@@ -95,11 +95,23 @@ function headLines(
     ...wrap(printable(`${property} is violated (${kind})`), width).map((line) =>
       style('broken', line),
     ),
+    ...placeLines(counterexample, width - 2).map((line) => `  ${line}`),
     ...wrap(printable(`${statement} [${source}]`), width - 2).map((line) => `  ${line}`),
     ...wrap(describeSize(counterexample), width - 2).map((line) => `  ${line}`),
     '',
     ...conflictLines(counterexample, width),
   ];
+}
+
+/** Names the user's lines ahead of their explanations, which may not fit on the first screen. */
+function placeLines({ diagnosis }: CounterexampleTrace, width: number): string[] {
+  const places = (diagnosis?.suspects ?? []).flatMap(({ source }) => {
+    if (source === undefined) return [];
+    const place = `${source.file.replace(/^.*[/\\]/, '')}:${source.line}`;
+    return source.function ? `${place} in ${source.function}` : place;
+  });
+  if (places.length === 0) return [];
+  return wrapBelow(printable(`Look at ${[...new Set(places)].join(', then ')}`), 2, width);
 }
 
 const stepName = (step: number): string => `step ${step}`;
