@@ -21,7 +21,7 @@ const PICTURES = [
 const directory = mkdtempSync(join(tmpdir(), 'pictures-'));
 try {
   const page = join(directory, 'run.html');
-  const command = ['--import', 'tsx', join(ROOT, 'cli/main.ts'), 'explore', ...RUN, '-o', page];
+  const command = [join(ROOT, 'tools/build/run-cached.js'), 'explore', ...RUN, '-o', page];
   execFileSync(process.execPath, command, { cwd: ROOT });
   const browser = await chromium.launch({
     executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
