@@ -36,7 +36,7 @@ export async function runPage<S, M extends PeerMessage>(
   { commands = [], story, opensAt = 'cause', code }: PageOptions = {},
 ): Promise<string> {
   argumentsOf('runPage').recording('recording', recording);
-  const sources = code === undefined ? null : sourcesOf(recording as Recording);
+  const sources = code === undefined ? null : sourcesOf(recording);
   const payload = zip(
     packRun(recording, {
       story: counterexampleLines(recording, story),

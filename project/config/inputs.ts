@@ -10,6 +10,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, delimiter, dirname, extname, join, resolve } from 'node:path';
+import type * as esbuild from 'esbuild';
 import { hostedCode, type HostedProgram } from '../../lib/hosted-code.ts';
 import { currentSetup, type Setup } from './under-test.ts';
 
@@ -112,7 +113,7 @@ interface Packages {
 /** Follows the imports of the entry files of installed or linked packages. */
 function readPackages(entries: readonly string[]): Packages {
   if (entries.length === 0) return { files: [], builtins: [], problem: null };
-  const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof import('esbuild');
+  const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof esbuild;
   try {
     const { inputs } = buildSync({
       stdin: {

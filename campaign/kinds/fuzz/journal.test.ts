@@ -1,3 +1,4 @@
+import '../../../test/without-threads.ts';
 import {
   existsSync,
   mkdirSync,
