@@ -72,6 +72,11 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'saveSnapshot.token': null,
       'saveBlob.token': null,
       'saveBlob.says': null,
+      // Internal: only hosted classes mix blocking and other writes.
+      'saveHardState.background': null,
+      'appendEntries.background': null,
+      'saveSnapshot.background': null,
+      'saveBlob.background': null,
     },
   ],
   [
@@ -93,7 +98,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
     'PeerView',
     objectsOf('PeerView'),
     listFields($defs.view),
-    { lastApplied: null, countedCommit: null },
+    { lastApplied: null, countedCommit: null, finding: null },
   ],
   [
     'ProgressView',
