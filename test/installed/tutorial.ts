@@ -7,7 +7,7 @@ import type { User } from './installed.ts';
 import { stripVTControlCharacters } from 'node:util';
 
 /** The exit code of each command after the installation. */
-const EXIT_CODES = [0, 0, 0, 1, 0, 0, 1, 0, 0];
+const EXIT_CODES = [0, 0, 1, 0, 0, 1, 0, 0];
 
 /** Follows the tutorial from `init` on, in a folder in which raft-sim is installed. */
 export function expectTutorialToWork(user: User): void {
