@@ -152,7 +152,7 @@ describe('Leader Heeded', () => {
 
   test('names the step that ignored the last of them', () => {
     const cluster = new Cluster(stubborn, { raft: { noopOnElection: false } });
-    expect(() => contest(stubborn, 3, cluster)).toThrow();
+    expect(() => contest(stubborn, 3, cluster)).toThrow('Leader Heeded');
     const recording = new Recording(stubborn, cluster.schedule());
     const { later } = conflictOf(recording)!;
     expect(later.text).toBe('n2 ignored a message from n1, leader of term 1');
