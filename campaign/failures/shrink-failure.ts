@@ -84,9 +84,9 @@ export function shrinkToFile(
   };
   const time = timeMs === undefined ? undefined : { ms: timeMs, nowMs };
   const options = { runs, time, earlier, analyses: true, stops, onProgress };
-  const locate: Locator = (...request) => {
+  const locate: Locator = (recording, events) => {
     beginRun(counters[COUNTERS.runs]! + 1, true);
-    return locateEvents(...request);
+    return locateEvents(recording, events);
   };
   const shrunk = shrinkWithin(peer, schedule, { ...options, locate });
   if (shrunk === null) throw notFailing(source);
