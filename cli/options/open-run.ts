@@ -326,7 +326,7 @@ function checkTrace(resolved: ResolvedRun & { kind: 'trace' }, given?: Recording
       found: found === null ? 'no such event' : `hash ${found}`,
       expected: `hash ${recorded ?? 'none'} and the same steps, as the trace recorded`,
       message: `${source}: the run differs from the trace at event #${event}`,
-      hint: 'The peer or the simulator has changed since, or the trace was edited.',
+      hint: 'A trace does not name the module of its peer: is --peer missing? Otherwise the peer or the simulator has changed since, or the trace was edited.',
     }),
   );
 }
@@ -337,7 +337,8 @@ function oneLineStatus(line: string, isStale: boolean): FileStatus {
 
 function diverged(divergence: RaftSimError): FileStatus {
   const lines = ['NOT reproduced: this is not the run that the file recorded', divergence.message];
-  return { rows: labelled('File', lines), isStale: true, divergence };
+  const stale = ['this is not the run that the file recorded'];
+  return { rows: labelled('File', lines), isStale: true, divergence, stale };
 }
 
 type Recorded = Pick<ScheduleFile, 'engine' | 'peer' | 'expect'>;

@@ -1,3 +1,5 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { replayRegression } from '../../campaign/regression.ts';
 import type { Peer } from '../../contract/peer.ts';
@@ -5,6 +7,7 @@ import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { fileOfBug } from '../../test/marked-bugs.ts';
 import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { expectSafe, schedulesFrom } from '../../testkit/property/index.ts';
 import { readSchedule } from './read-schedule.ts';
@@ -71,4 +74,12 @@ test('a saved example of a property cannot pass by missing its bug', () => {
   const [schedule] = schedulesFrom(fileOfBug('double-vote'));
   expect(() => expectSafe(withRenamedMessages(doubleVote), schedule!)).toThrow('no longer applies');
   expect(() => expectSafe(raft, schedule!)).not.toThrow();
+});
+
+test('an old failure that names no module does not pass with the built-in Raft', () => {
+  const path = join(temporaryFolder(), 'old.json');
+  const file = JSON.parse(readFileSync('test/compatibility/stored/0.4.0/shrunk.json', 'utf8'));
+  writeFileSync(path, JSON.stringify({ ...file, scenario: 'portfolio', peer: { name: 'raft' } }));
+  expect(replayRegression(path).outcome).toContain('the built-in Raft ran');
+  expect(replayRegression(path, raft).outcome).toBe('pass');
 });

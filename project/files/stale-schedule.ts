@@ -9,6 +9,9 @@ import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { describeReason } from '../../record/format/notes.ts';
 import { drawAdaptive } from '../../scenarios/adaptive.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import { modernPeer } from '../../scenarios/modern.ts';
+import { ownRaft } from '../../scenarios/subject.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runToEnd, type RunResult } from '../../sim/run.ts';
@@ -34,21 +37,13 @@ const MAX_ROUNDS = 4;
  * Says why `result`, a run of `schedule` with `peer`, says nothing about the recorded violation.
  * Empty if it does, if it is no pass, or if the file records no violation. Deterministic.
  */
-export function whyStale(
-  peer: Peer,
-  file: Pick<ScheduleFile, 'schedule' | 'expect'>,
-  result: RunResult,
-): readonly string[] {
+export function whyStale(peer: Peer, file: ScheduleFile, result: RunResult): readonly string[] {
   const reason = findReason(peer, file, result);
   return reason === null ? [] : [`the schedule no longer applies: ${reason}`];
 }
 
 /** For library results, whose `verdict` must not be `pass` if {@link whyStale} has a reason. */
-export function withStaleness<R extends RunResult>(
-  peer: Peer,
-  file: Pick<ScheduleFile, 'schedule' | 'expect'>,
-  result: R,
-): R {
+export function withStaleness<R extends RunResult>(peer: Peer, file: ScheduleFile, result: R): R {
   const [message] = whyStale(peer, file, result);
   if (message === undefined) return result;
   return Object.assign(result, { verdict: 'limit', limit: { code: 'stale', message } } as const);
@@ -56,11 +51,14 @@ export function withStaleness<R extends RunResult>(
 
 function findReason(
   peer: Peer,
-  { schedule, expect }: Pick<ScheduleFile, 'schedule' | 'expect'>,
+  file: ScheduleFile,
   { verdict, checks, inapplicable }: RunResult,
 ): string | null {
+  const { schedule, expect } = file;
   if (verdict !== 'pass' || expect?.property == null) return null;
-  const { property } = expect;
+  const { property, kind } = expect;
+  if (mayBeAnotherPeers(peer, file))
+    return 'it names no module, so the built-in Raft ran; give your peer';
   const status = checks?.find(({ name }) => name === property)?.status;
   if (status === undefined) return `${property} is not registered; load its configuration`;
   if (status === 'disabled' || status === 'not applicable') return `${property} is ${status}`;
@@ -76,12 +74,27 @@ function findReason(
   if (failsWhenAdapted(peer, schedule, property)) {
     return `the peer takes other steps, and still violates ${property} when they are added`;
   }
-  if (2 * inapplicable.length <= schedule.decisions!.length) return null;
+  // Unrelated bugs often share these checks, so another violation says less.
+  const isCatchAll = kind === 'liveness' || kind === 'contract';
+  if (isCatchAll && 2 * inapplicable.length <= schedule.decisions!.length) return null;
   for (const probe of probes(peer, schedule, VIOLATION_PROBES)) {
     if (runToEnd(peer, probe).violation?.property !== property) continue;
-    return `most decisions are skipped, and other runs still violate ${property}`;
+    return `decisions are skipped, and other runs still violate ${property}`;
   }
   return null;
+}
+
+/**
+ * Before 0.5.0, property tests saved no module, and a user's peer may have the name of the built-in
+ * one. A violation that the built-in Raft does not repeat is then almost certainly not its own.
+ */
+function mayBeAnotherPeers(
+  peer: Peer,
+  { engine, peer: recorded, schedule }: ScheduleFile,
+): boolean {
+  const scenario = scenarioNamed(schedule.scenario);
+  const isUnnamed = recorded.file === undefined && /^0\.[0-4]\./.test(engine.version);
+  return isUnnamed && scenario?.planted === false && (peer === ownRaft || peer === modernPeer);
 }
 
 /** Generates runs with the options and the checks of `schedule`. */

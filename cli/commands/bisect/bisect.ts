@@ -98,11 +98,7 @@ export interface BisectVerdict {
  * Classifies a commit by its run of a failure file. A wrong "good" ruins a bisection and a skip costs
  * little, so a pass also counts as a skip if most decisions do not apply.
  */
-export function classifyCommit(
-  peer: Peer,
-  file: Pick<ScheduleFile, 'schedule' | 'expect'>,
-  result: RunResult,
-): BisectVerdict {
+export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult): BisectVerdict {
   const property = file.expect!.property!;
   const { violation, inapplicable } = result;
   if (violation?.property === property)
