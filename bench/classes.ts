@@ -1,6 +1,6 @@
 /**
- * Measures plain `fuzz` on hosted classes. Each class runs with typed storage and with `store`, and
- * in another revision with `store`.
+ * Measures plain `fuzz` on hosted classes. Each class runs with typed storage, and with `store` in
+ * another revision or, without one, in this.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,7 @@ const CLASSES = [
 ] as const;
 
 /** Each campaign takes a similar time, so that start-up has a similar share of it. */
-const [OWN_SEEDS, OTHER_SEEDS] = [2_000, 200];
+const [OWN_SEEDS, OTHER_SEEDS] = [1_000, 100];
 
 /** Returns a function that measures runs per CPU second, including start-up. */
 function measure(build: Build, folder: string, adapter: string, seeds: number): () => number {
@@ -26,7 +26,9 @@ function measure(build: Build, folder: string, adapter: string, seeds: number): 
   const entry = JSON.stringify(join(ROOT, 'test/guests', adapter));
   const text = `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft({ entry: ${entry} });\n`;
   writeFileSync(peer, text);
-  return () => seeds / costOf(build, `fuzz --peer ${peer} --seeds 1..${seeds} --jobs 1`).cpuSeconds;
+  // Release 0.4.0 raises a false alarm for a synchronous class on a single server.
+  const command = `fuzz --peer ${peer} --peers 2..7 --seeds 1..${seeds} --jobs 1`;
+  return () => seeds / costOf(build, command).cpuSeconds;
 }
 
 export function classesCost(other?: Build, own = buildWorkingTree(), rounds = ROUNDS): void {
@@ -36,8 +38,11 @@ export function classesCost(other?: Build, own = buildWorkingTree(), rounds = RO
   for (const [name, typed, opaque] of CLASSES) {
     const rows = [
       ['typed storage', own, measure(own, folder, typed, OWN_SEEDS)],
-      ['store', own, measure(own, folder, opaque, OWN_SEEDS)],
-      ...(other ? [['store', other, measure(other, folder, opaque, OTHER_SEEDS)] as const] : []),
+      [
+        'store',
+        other ?? own,
+        measure(other ?? own, folder, opaque, other ? OTHER_SEEDS : OWN_SEEDS),
+      ],
     ] as const;
     const results = alternate(
       rows.map(([, , each]) => each),

@@ -3,7 +3,7 @@
  * interface. It runs in a realm whose time, randomness and disk are simulated. To rewind, the
  * simulator starts the server again and replays its inputs.
  */
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Claims, MessageMeaning, Peer, PeerId, TimerMeaning } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
@@ -102,7 +102,7 @@ function entryOf(options: HostOptions): string {
     if (options[name] !== undefined) check.function(name, options[name]);
   }
   check.that('entry', entry, typeof entry === 'string' || entry instanceof URL, 'a URL or a path');
-  return typeof entry === 'string' ? entry : fileURLToPath(entry);
+  return typeof entry === 'string' ? resolve(entry) : fileURLToPath(entry);
 }
 
 function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {

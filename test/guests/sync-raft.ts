@@ -151,6 +151,7 @@ export class SyncRaft {
   private follow(): void {
     if (this.state === 'LEADER') this.resetElectionTimer();
     clearInterval(this.heartbeatTimer);
+    this.heartbeatTimer = undefined;
     this.state = 'FOLLOWER';
     this.successor = null;
   }
@@ -184,6 +185,7 @@ export class SyncRaft {
     this.matchIndex = {};
     this.nextIndex = {};
     clearTimeout(this.electionTimer);
+    this.electionTimer = undefined;
     this.heartbeatTimer = setInterval(() => this.broadcast(), TIMEOUT_MS / 3);
     this.append({ term: this.currentTerm, data: null });
   }

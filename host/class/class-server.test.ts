@@ -1,0 +1,201 @@
+/** Classes on typed storage: correct ones pass, and each usual mistake meets its own check. */
+import { describe, expect, test } from '@jest/globals';
+import type { Peer } from '../../contract/index.ts';
+import { Session } from '../../debugger/session.ts';
+import { resolveSubject } from '../../scenarios/resolve-subject.ts';
+import { runSchedule, type RunResult } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { leading, sized } from '../../test/tier.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { Cluster } from '../../testkit/cluster/index.ts';
+import { checkConformance } from '../../testkit/conformance/index.ts';
+import { hostRaft } from '../host-raft.ts';
+import { ASYNC_CLASS, hostEdited, hostScript, SYNC_CLASS, type Edit } from './testing.ts';
+
+const SEEDS = sized({ check: 4, ci: 15, nightly: 3_000 });
+const folder = temporaryFolder();
+
+function drawn(given: Peer, low: number): { readonly peer: Peer; readonly schedule: Schedule } {
+  const subject = resolveSubject({ source: 'test', peer: given, scenario: 'adaptive-1' });
+  const seed = { high: 0, low };
+  const schedule = { scenario: 'test', seed, ...subject.draw(seed, [3, 5, 1, 3, 2][low % 5]!) };
+  return { peer: subject.peer, schedule };
+}
+
+function run(given: Peer, low: number): RunResult {
+  const { peer, schedule } = drawn(given, low);
+  return runSchedule(peer, schedule);
+}
+
+function runs(peer: Peer, count = SEEDS): RunResult[] {
+  return Array.from({ length: count }, (_, i) => run(peer, i + 1));
+}
+
+const SLOW: Edit = ['TIMEOUT_MS = 150', 'TIMEOUT_MS = 5000'];
+
+describe('a correct class passes', () => {
+  const CORRECT: readonly (readonly [string, readonly string[], readonly Edit[]])[] = [
+    ['with calls, snapshots and reads', ASYNC_CLASS, [['EVERY = 20', 'EVERY = 3']]],
+    ['with blocking writes', SYNC_CLASS, []],
+    ['with timeouts of seconds', SYNC_CLASS, [SLOW]],
+    ['that names no index', SYNC_CLASS, [['execute: apply', 'execute: (_, c) => apply(null, c)']]],
+    ['that stores commands as text', SYNC_CLASS, [['submit(command)', 'submit(String(command))']]],
+    [
+      'that starts slowly',
+      ASYNC_CLASS,
+      [
+        [
+          'await raft.start',
+          'await new Promise((done) => setTimeout(done, 30));\nawait raft.start',
+        ],
+      ],
+    ],
+  ];
+
+  test.each(leading(CORRECT, 2))('%s', async (_, files, edits) => {
+    const results = runs(await hostEdited(folder, files, edits));
+    expect(results.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
+    expect(results.reduce((sum, each) => sum + each.committed, 0)).toBeGreaterThan(SEEDS);
+  });
+});
+
+const MISTAKES: readonly (readonly [string, string, readonly string[], Edit])[] = [
+  [
+    'a missing await',
+    'Effect Ordering',
+    ASYNC_CLASS,
+    [
+      'await this.options.storage.saveVote(this.term, from)',
+      'this.options.storage.saveVote(this.term, from)',
+    ],
+  ],
+  [
+    'a vote that is not stored',
+    'Effect Ordering',
+    SYNC_CLASS,
+    ['this.votedFor = from;\n      this.persist();', 'this.votedFor = from;'],
+  ],
+  [
+    'truncation on a stale append',
+    'Acknowledged Kept|Committed Never Truncated',
+    SYNC_CLASS,
+    ['if (entries.some(', 'if (true || entries.some('],
+  ],
+  [
+    'a snapshot that is not restored',
+    'Peer Contract',
+    ASYNC_CLASS,
+    ['this.options.machine.restore(snapshot.data);', ''],
+  ],
+  [
+    'a stale read',
+    'Fresh Reads|Linearizability',
+    ASYNC_CLASS,
+    ['read: () => raft.read()', 'read() {}'],
+  ],
+];
+
+test.each(leading(MISTAKES, 2))('%s violates %s', async (_, checks, files, edit) => {
+  const peer = await hostEdited(folder, files, [edit]);
+  let found: string | undefined;
+  for (let low = 1; low <= 200 && found === undefined; low++) {
+    found = run(peer, low).violation?.property;
+  }
+  expect(found).toMatch(new RegExp(checks));
+});
+
+test('a scripted cluster elects, changes the members and transfers leadership', async () => {
+  const cluster = new Cluster(await hostRaft({ entry: 'test/guests/operated-adapter.ts' }));
+  cluster.elect(1);
+  cluster.propose(1, 'a');
+  expect(cluster.propose(1, 'b')).toMatchObject({ index: 3 });
+  expect(cluster.propose(2, 'c')).toMatchObject({ index: 0 });
+  cluster.settle();
+  const change = { type: 'reconfigure', id: 'x', voters: [1, 2], learners: [] } as const;
+  expect(cluster.ask(1, change)).toMatchObject({ index: 4 });
+  cluster.ask(1, { type: 'transfer', to: 2 });
+  cluster.settle();
+  expect(cluster.isLeader(2)).toBe(true);
+  expect(cluster.view(2).log.entryAt(4)).toMatchObject({ configuration: { voters: [1, 2] } });
+  expect(cluster.appliedIndex(2)).toBe(5);
+});
+
+ciTest('a class can be rewound and branched', async () => {
+  const { peer, schedule } = drawn(await hostEdited(folder, ASYNC_CLASS), 1);
+  const session = new Session(peer, schedule);
+  session.seek(100);
+  session.seek(40);
+  expect(session.inject({ kind: 'crash', node: 1 }).recording.length).toBeGreaterThan(40);
+});
+
+nightlyTest('a class conforms', async () => {
+  const outcomes = checkConformance(await hostEdited(folder, ASYNC_CLASS));
+  expect(outcomes.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
+  expect(outcomes.filter(({ outcome }) => outcome === 'passes').length).toBeGreaterThan(70);
+});
+
+describe('calibration', () => {
+  const RENAMED: Edit = ['granted', 'sure'];
+
+  test('reports what it cannot read, and disables the checks that need it', async () => {
+    const peer = await hostEdited(folder, SYNC_CLASS, [RENAMED]);
+    expect(peer.adapterNotes?.at(-1)).toBe(
+      'not learned: which replies grant a vote (option `claims`)',
+    );
+    expect(peer.unchecked).toHaveProperty(['Vote Once']);
+  });
+
+  ciTest('yields to `claims`', async () => {
+    const peer = await hostEdited(folder, SYNC_CLASS, [RENAMED, MISTAKES[1]![3]], {
+      claims: ({ term, sure }: { term: number; sure?: boolean }, _from, to) =>
+        sure === true ? { term, vote: to } : undefined,
+    });
+    expect(peer.unchecked).not.toHaveProperty(['Vote Once']);
+    expect(() => new Cluster(peer).elect(1)).toThrow('Effect Ordering');
+  });
+
+  ciTest('does not take the length of the log for a match index', async () => {
+    const edit: Edit = ['ok: true, index }', 'ok: true, index: this.log.length }'];
+    const peer = await hostEdited(folder, SYNC_CLASS, [edit]);
+    expect(peer.unchecked).toHaveProperty(['Acknowledged Kept']);
+  });
+});
+
+test.each(
+  leading(
+    [
+      [
+        'io.storage.append([{ term: 1 }], 3)',
+        'first entry to store is 3; expected an integer from 1 to 1',
+      ],
+      ['io.storage.append([{ value: 1 }])', 'the `term` of an entry to store is'],
+      ["io.storage.saveState(1, 'alice')", 'the vote to store is "alice"'],
+      ['io.storage.saveSnapshot({ index: 1, term: 1, data: {} })', 'must hold a result'],
+      ['io.send(9, {})', 'the receiver of a message is 9'],
+      ['io.apply(0, 1)', 'the index to apply is 0'],
+    ],
+    2,
+  ),
+)('%s fails with its cause', async (code, words) => {
+  expect(run(await hostScript(folder, code!), 1).violation?.message).toContain(words);
+});
+
+describe('an adapter that uses `store`', () => {
+  const OPAQUE = ['test/guests/sync-glue.ts', SYNC_CLASS[1]!];
+
+  ciTest('applies nothing before a synchronous write of a sole server is durable', async () => {
+    const peer = await hostEdited(folder, OPAQUE);
+    const results = [2, 7, 12, 17].map((low) => run(peer, low));
+    expect(results.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
+  });
+
+  ciTest('gets time to recover in proportion to its timeouts', async () => {
+    const results = runs(
+      await hostEdited(folder, OPAQUE, [['TIMEOUT_MS = 150', 'TIMEOUT_MS = 20000']]),
+      6,
+    );
+    expect(results.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
+    expect(results.map(({ recovery }) => recovery)).toContain('recovered');
+  });
+});
