@@ -70,32 +70,36 @@ const HELPERS = [
  */
 export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> {
   const { build } = await import('esbuild');
+  const buildGuest = (prelude: string) =>
+    build({
+      ...OPTIONS,
+      stdin: {
+        contents: `${prelude}import boot from ${JSON.stringify(entry)};\nraftSimExports.boot = boot;`,
+        resolveDir: resolve(entry, '..'),
+        // This must differ from the entry's name, or the script would import itself.
+        sourcefile: 'realm.js',
+      },
+      plugins: [substituteModules(stubs, resolve(entry, '..'))],
+      // Transpile async functions, so that they use the promises of realm/promises.ts.
+      supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
+      keepNames: true,
+      metafile: true,
+      define: { global: 'globalThis', __dirname: '"/"', __filename: '"/guest.js"' },
+      banner: { js: `{ ${READ_GLOBALS} raftSim.define((raftSimExports) => {` },
+      footer: { js: '}); }' },
+    });
   try {
-    const [runtime, guest] = await Promise.all([
+    const [runtime, plain] = await Promise.all([
       build({
         ...OPTIONS,
         entryPoints: [INSIDE],
         banner: { js: `{ const { ${BUILT_IN} } = globalThis;` },
         footer: { js: '}' },
       }),
-      build({
-        ...OPTIONS,
-        stdin: {
-          contents: `import 'raft-sim:buffer';\nimport boot from ${JSON.stringify(entry)};\nraftSimExports.boot = boot;`,
-          resolveDir: resolve(entry, '..'),
-          // This must differ from the entry's name, or the script would import itself.
-          sourcefile: 'realm.js',
-        },
-        plugins: [substituteModules(stubs, resolve(entry, '..'))],
-        // Transpile async functions, so that they use the promises of realm/promises.ts.
-        supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
-        keepNames: true,
-        metafile: true,
-        define: { global: 'globalThis', __dirname: '"/"', __filename: '"/guest.js"' },
-        banner: { js: `{ ${READ_GLOBALS} raftSim.define((raftSimExports) => {` },
-        footer: { js: '}); }' },
-      }),
+      buildGuest(''),
     ]);
+    const usesBuffer = /\bBuffer\b/.test(plain.outputFiles[0]!.text);
+    const guest = usesBuffer ? await buildGuest("import 'raft-sim:buffer';\n") : plain;
     const { text } = guest.outputFiles[0]!;
     return {
       inputs: Object.keys(guest.metafile.inputs).map((source) => resolve(source)),
