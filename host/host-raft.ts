@@ -15,6 +15,7 @@ import type { EntryContent } from './class/storage.ts';
 import { nodeRealms } from './realm/node-realm.ts';
 import { quickJsRealms } from './realm/quickjs-realm.ts';
 import type { Realms } from './realm/realm.ts';
+import type { Unchecked } from './realm/runtime.ts';
 
 export type { HostedMessage };
 
@@ -47,18 +48,18 @@ export interface HostOptions {
    */
   readonly isolate?: boolean;
   /** Returns the purpose of a message, or null if none fits. `request` is the call that it answers. */
-  readonly kind?: (message: any, request: any) => MessageMeaning | null | undefined;
+  readonly kind?: (message: Unchecked, request: Unchecked) => MessageMeaning | null | undefined;
   /** Returns what a message asserts about its sender, which must be durable, or null for nothing. */
   readonly claims?: (
-    message: any,
+    message: Unchecked,
     from: PeerId,
     to: PeerId,
-    request: any,
+    request: Unchecked,
   ) => Claims | null | undefined;
   /** Returns the purpose of a timer with this delay, or null if none fits. */
   readonly timer?: (delayMs: number) => TimerMeaning | null | undefined;
   /** Returns the command or the configuration in a stored entry, or null for a no-op. */
-  readonly content?: (entry: any) => EntryContent | undefined;
+  readonly content?: (entry: Unchecked) => EntryContent | undefined;
 }
 
 /** A hosted server. Its members are not part of the interface. */

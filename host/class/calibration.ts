@@ -139,8 +139,7 @@ function learnEntries({ servers }: CalmRun, format: EntryFormat): string | null 
     .flatMap((entry) => leavesOf(entry))
     .filter(({ value }) => value === COMMANDS[0] || value === String(COMMANDS[0]));
   // An adapter may use the command as the id of its request too.
-  const isPreferred = ({ path }: Leaf): boolean => !/id$|serial|seq/i.test(path.at(-1)!);
-  const found = candidates.find(isPreferred) ?? candidates[0];
+  const found = candidates.find(({ name }) => !/id$|serial|seq/i.test(name)) ?? candidates[0];
   if (found === undefined) return null;
   format.path = found.path;
   format.isText = typeof found.value === 'string';
@@ -158,9 +157,8 @@ function learnMessages(samples: readonly Sample[], vocabulary: Vocabulary): Read
   }
   const lastIndices = new Map<Sample, number>();
   // Appends come first, because their replies are checked against them.
-  const isAppend = ([first]: readonly Sample[]): number => Number(first!.kind === 'AppendEntries');
   return [...groups.values()]
-    .sort((a, b) => isAppend(b) - isAppend(a))
+    .sort((a, b) => Number(b[0]!.kind === 'AppendEntries') - Number(a[0]!.kind === 'AppendEntries'))
     .map((group) => {
       const { kind, message, request } = group[0]!;
       const reading = group.every((each) => each.kind === kind)

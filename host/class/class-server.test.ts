@@ -178,7 +178,7 @@ test.each(
     2,
   ),
 )('%s fails with its cause', async (code, words) => {
-  expect(run(await hostScript(folder, code!), 1).violation?.message).toContain(words);
+  expect(run(await hostScript(folder, code), 1).violation?.message).toContain(words);
 });
 
 describe('an adapter that uses `store`', () => {

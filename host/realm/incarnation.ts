@@ -4,7 +4,7 @@ import { copyJson } from './copy.ts';
 import { EventLoop } from './event-loop.ts';
 import { JobPromise } from './promises.ts';
 import { OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
-import type { ClassBoot, ClassGuest, ClassRuntime, RaftStorage } from './runtime.ts';
+import type { ClassBoot, ClassGuest, ClassRuntime, RaftStorage, Unchecked } from './runtime.ts';
 
 type Input<K> = Extract<GuestInput, { readonly kind: K }>;
 
@@ -162,8 +162,12 @@ export class Incarnation {
     let done!: PendingWrite['done'];
     const promise = new JobPromise((resolve) => (done = resolve));
     this.pending.push({ token, promise, done });
-    return promise as unknown as Promise<void>;
+    return promise as Promise<void>;
   }
+}
+
+function copy<T>(value: T): T {
+  return value === undefined ? value : (copyJson(value) as T);
 }
 
 /** `finish` turns the token of a write into its result. */
@@ -171,8 +175,7 @@ function createStorage<Done>(
   port: Port,
   isBlocking: boolean,
   finish: (token: number) => Done,
-): RaftStorage<any, Done> {
-  const copy = (value: unknown): never => (value === undefined ? value : copyJson(value)) as never;
+): RaftStorage<Unchecked, Done> {
   return {
     get term() {
       return port.typed().disk.term;

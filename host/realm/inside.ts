@@ -52,7 +52,9 @@ for (const name of ['WeakRef', 'FinalizationRegistry', 'Intl']) {
 Object.defineProperty(globalThis, 'Buffer', {
   configurable: true,
   get: () => (current.buffer.value ??= current.buffer.load?.()),
-  set: (value: unknown) => void (current.buffer = { value }),
+  set(value: unknown) {
+    current.buffer = { value };
+  },
 });
 
 function load(): ClassBoot {

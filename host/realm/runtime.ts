@@ -10,6 +10,10 @@ export type Json =
   | readonly Json[]
   | { readonly [key: string]: Json };
 
+/** A value in the class's own format. It is not `unknown`, so that an adapter needs no casts. */
+// oxlint-disable-next-line typescript/no-explicit-any -- see above
+export type Unchecked = any;
+
 /**
  * A server's id, or a string that ends with it, such as `'2'` or `'node-2'`. Null, undefined, `''`,
  * 0 and -1 mean no server.
@@ -27,7 +31,7 @@ export interface StoredSnapshot {
   readonly index: number;
   readonly term: number;
   /** A result of {@link Runtime.snapshot}, or its JSON text. */
-  readonly data: any;
+  readonly data: Unchecked;
   /** The membership as of `index`, if the class changes it. */
   readonly configuration?: Configuration | undefined;
 }
@@ -39,7 +43,7 @@ export interface StoredSnapshot {
  *
  * @typeParam Done What a write returns.
  */
-export interface RaftStorage<Entry extends StoredEntry = any, Done = Promise<void>> {
+export interface RaftStorage<Entry extends StoredEntry = Unchecked, Done = Promise<void>> {
   /** 0 on an empty disk. */
   readonly term: number;
   readonly votedFor: PeerId | null;
@@ -96,7 +100,7 @@ export interface Runtime {
  * The runtime of an adapter that keeps the term, the vote and the log in `storage` or `syncStorage`,
  * where the checks can read them. Messages may be any value that survives `JSON.stringify`.
  */
-export interface ClassRuntime<Entry extends StoredEntry = any> extends Runtime {
+export interface ClassRuntime<Entry extends StoredEntry = Unchecked> extends Runtime {
   /** All servers but this one. */
   readonly others: PeerId[];
   /** The initial membership. It has all servers as voters, unless the guest has `reconfigure`. */
@@ -107,7 +111,7 @@ export interface ClassRuntime<Entry extends StoredEntry = any> extends Runtime {
   readonly syncStorage: RaftStorage<Entry, void>;
   /** Sends a message at once. It may be lost, duplicated or delayed. */
   readonly send: (to: ServerName, message: unknown) => void;
-  readonly call: (to: ServerName, request: unknown, timeoutMs?: number) => Promise<any>;
+  readonly call: (to: ServerName, request: unknown, timeoutMs?: number) => Promise<Unchecked>;
   /**
    * Applies a command to the simulator's state machine. With `index` null, it is the next command in
    * the log. No-ops, configurations and repetitions of an applied command may be skipped.
@@ -166,11 +170,11 @@ export interface Guest {
  */
 export interface ClassGuest {
   /** Handles a message or a call. The reply to a call is the result, which may be a promise. */
-  receive?(from: PeerId, message: any): unknown;
+  receive?(from: PeerId, message: Unchecked): unknown;
   /** Handles calls in place of `receive`. */
-  answer?(from: PeerId, request: any): unknown;
+  answer?(from: PeerId, request: Unchecked): unknown;
   /** Handles a client's command. It counts as accepted once the server writes it to its log. */
-  propose(command: any): unknown;
+  propose(command: Unchecked): unknown;
   /** Returns, or resolves, when a client may read this server's state machine. */
   read?(): unknown;
   /** Starts a change of membership. Entries that change it need a member `configuration`. */
@@ -187,6 +191,6 @@ export type Boot = (runtime: Runtime) => Guest;
  * The default export of an adapter module. It is called at each start of a server, which drops
  * messages and refuses requests until the result is there.
  */
-export type ClassBoot<Entry extends StoredEntry = any> = (
+export type ClassBoot<Entry extends StoredEntry = Unchecked> = (
   runtime: ClassRuntime<Entry>,
 ) => ClassGuest | Promise<ClassGuest>;
