@@ -85,10 +85,35 @@ export class SafetyViolation extends Error {
 
   constructor(result: RunResult, violation: Violation) {
     const hasCause = violation.code === 'threw' && 'thrown' in result;
-    super(describeViolation(result, violation), hasCause ? { cause: result.thrown } : {});
+    const message = isExplainedLate(result) ? PENDING : describeViolation(result, violation);
+    super(message, hasCause ? { cause: result.thrown } : {});
     this.name = violation.kind === 'liveness' ? 'LivenessViolation' : 'SafetyViolation';
     this.property = violation.property;
     defineHidden(this, { violation, schedule: origins.get(result)?.schedule ?? null });
+    if (message === PENDING) explainWhenRead(this, () => describeViolation(result, violation));
+  }
+}
+
+const PENDING = '(explained when read)';
+
+/**
+ * fast-check discards all errors but its last. Shrinking each would take minutes for a mutable peer,
+ * such as a hosted class, whose runs are slow.
+ */
+function isExplainedLate(result: RunResult): boolean {
+  return origins.get(result)?.peer.states === 'mutable';
+}
+
+/** Computes the message, which also begins the stack trace, when either is first read. */
+function explainWhenRead(error: Error, describe: () => string): void {
+  let text: string | undefined;
+  const frames = (error.stack ?? '').split(PENDING)[1] ?? '';
+  const message = (): string => (text ??= describe());
+  const stack = (): string => `${error.name}: ${message()}${frames}`;
+  for (const [name, get] of Object.entries({ message, stack })) {
+    const set = (value: unknown): void =>
+      void Object.defineProperty(error, name, { value, writable: true, configurable: true });
+    Object.defineProperty(error, name, { get, set, configurable: true });
   }
 }
 
@@ -119,7 +144,8 @@ export function throwIfFailed(
   if (violation === null && limit === null) return;
   const error =
     violation !== null ? new SafetyViolation(result, violation) : new NothingProven(result, limit!);
-  Error.captureStackTrace(error, caller);
+  // Capturing reads the message.
+  if (!isExplainedLate(result)) Error.captureStackTrace(error, caller);
   throw error;
 }
 
