@@ -58,16 +58,20 @@ function assertThat(holds: boolean): void {
   if (!holds) throw new Error('assertion failed');
 }
 
+function insist(holds: boolean): void {
+  if (!holds) throw new Error('assertion failed');
+}
+
 describe('an exception', () => {
   test('is one failure for each line that throws it, whatever the input', () => {
-    expect(throwing('message', first)).toMatch(/ at identity\.test\.ts:\d+:\d+$/);
+    expect(throwing('message', first)).toMatch(/ at identity\.test\.ts:\d+:\d+ from /);
     expect(throwing('message', first)).toBe(throwing('timer', first));
     expect(throwing('message', first)).not.toBe(throwing('message', second));
   });
 
-  test('is one failure for each caller of an assertion', () => {
-    const one = throwing('timer', () => assertThat(false));
-    expect(throwing('timer', () => assertThat(false))).not.toBe(one);
+  test.each([assertThat, insist])('is one failure for each caller of %p', (helper) => {
+    const one = throwing('timer', () => helper(false));
+    expect(throwing('timer', () => helper(false))).not.toBe(one);
   });
 });
 

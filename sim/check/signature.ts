@@ -25,15 +25,17 @@ export function signatureOf(violation: Violation): string {
 
 /**
  * The part of a failure's identity that needs no recording: its signature, the kind of a liveness
- * violation, and the place at which the peer threw. The place holds a line number, so a symptom
+ * violation, and the place at which the peer threw, with its caller. The place holds a line number, so a symptom
  * may be compared only with those of the same code.
  */
 export function symptomOf(violation: Violation): string {
-  const { kind, code, place = '' } = violation;
+  const { kind, code, place = '', caller = '' } = violation;
   const signature = signatureOf(violation);
   if (kind === 'liveness') return `${signature}: ${code}`;
   const line = SOURCE_LINE.exec(place.replace(/(?:^|, on )the (?:line|reply) .*/s, ''))?.[0];
-  return line === undefined ? signature : `${signature} at ${line}`;
+  if (line === undefined) return signature;
+  // The line may be in a helper that throws for unrelated callers.
+  return [`${signature} at ${line}`, ...(SOURCE_LINE.exec(caller) ?? [])].join(' from ');
 }
 
 /**

@@ -82,6 +82,8 @@ export interface Violation extends Pick<Property, 'kind' | 'statement' | 'source
   readonly peer: PeerId;
   /** For a contract violation, the location in the peer's code, if known. */
   readonly place?: string;
+  /** For an exception, the line of the peer's code that called the function at `place`, if any. */
+  readonly caller?: string;
 }
 
 /** Builds the violation of `property` by `peer`. Throws if the finding's code is undeclared. */

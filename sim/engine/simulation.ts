@@ -63,7 +63,7 @@ import { keepState, withImmutableStates } from '../peer/mutable/replaying-peer.t
 import { resolveOptions } from '../peer/peer-options.ts';
 import { leaveStep, stepUnderWay, withTripwires, type StepUnderWay } from '../peer/purity-guard.ts';
 import { asShapeError } from '../peer/shapes.ts';
-import { describeThrown, thrownAt } from '../peer/thrown.ts';
+import { describeThrown, thrownAt, thrownThrough } from '../peer/thrown.ts';
 import {
   streamKey,
   seedOf,
@@ -630,8 +630,9 @@ function reportThrown<S, M extends PeerMessage>(
     checker.report(violation);
   } else if (shapeError === null) {
     const facts = { error: describeThrown(error), during };
-    const place = thrownAt(error);
-    checker.report(contractViolation(peer, { code: 'threw', facts }, place));
+    const [place = '', caller] = thrownThrough(error);
+    const threw = contractViolation(peer, { code: 'threw', facts }, place);
+    checker.report({ ...threw, ...(caller && { caller }) });
     observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
   } else {
     const { path, found, expected } = shapeError;

@@ -23,14 +23,19 @@ export function describeThrown(error: unknown): string {
  * user's code called into this library or a package, it returns the line of that call.
  */
 export function thrownAt(error: unknown): string {
+  return thrownThrough(error)[0] ?? '';
+}
+
+/** The place of {@link thrownAt}, followed by its callers in the user's code. */
+export function thrownThrough(error: unknown): readonly string[] {
   const known = safely('', () => (error instanceof PlacedError ? error.place : ''));
-  if (known !== '') return known;
+  if (known !== '') return [known];
   const all = placesIn(error);
   // Frames beyond the engine belong to the caller of the simulation.
   const end = all.findIndex((place) => /^sim[/\\]engine[/\\]/.test(pathInLibrary(place) ?? ''));
   const places = end < 0 ? all : all.slice(0, end);
   const own = places.filter((place) => !isLibraryCode(place));
-  return own[0] ?? places.find((place) => isBuiltInRaft(place)) ?? '';
+  return own.length > 0 ? own : places.filter((place) => isBuiltInRaft(place));
 }
 
 /** A function that only throws for its callers, each of which is a place of its own. */
