@@ -59,7 +59,7 @@ export function readKnownFailures(
         violation === null
           ? 'If its bug is fixed, move it to the regressions'
           : 'Replace it with a shrunk run of its bug';
-      onSkipped?.(printable(`Skipped the known failure ${each}, which ${change}. ${advice}.`));
+      onSkipped?.(printable(`the known failure ${each}, which ${change}. ${advice}.`));
       continue;
     }
     const { schedule } = file;

@@ -176,12 +176,13 @@ export function requireSame(
   expected: string | number,
 ): void {
   if (found === expected) return;
+  const isPeer = path === 'peer.name';
   throw new RaftSimError('E_OTHER_ENGINE', {
     source,
     path,
     found: describeValue(found),
-    expected: `${describeValue(expected)}, as in this raft-sim`,
-    hint: 'Use the version of raft-sim that started the campaign, or start again.',
+    expected: `${describeValue(expected)}, ${isPeer ? 'the peer under test' : 'as in this raft-sim'}`,
+    hint: `Use the ${isPeer ? '--peer' : 'version of raft-sim'} that started the campaign, or start again.`,
   });
 }
 

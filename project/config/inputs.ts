@@ -1,7 +1,7 @@
 /**
  * Digests what decides the verdict of a run besides its request and the code of its peer's
- * module, so that stored
- * results are never taken for those of other code. The digests are equal on every machine.
+ * module, so that stored results are never taken for those of other code. The digests are equal on
+ * every machine.
  *
  * They are complete for code that can read only its inputs. For a program, or a module that uses
  * files, they cover what its sources name, which detects most changes but proves nothing.
@@ -41,7 +41,8 @@ const UNNAMED_READ = new RegExp(
 
 const READS_FILES = /read_?(?:file|text|bytes|to_string)|open\(|^#!/i;
 /** A line that writes a file, in a program or a shell script. */
-const WRITES_FILE = /write|append|create\(|['"][wa][b+]?['"]|[ 2]>+ ?[\w./-]+\.\w+\s*$/i;
+const WRITES_FILE =
+  /(?:write|append)_?(?:file|text|bytes|stream)\w*\(|\.create\(|::create\(|['"][wa][b+]?['"]|[ 2]>+ ?[\w./-]+\.\w+\s*$/i;
 
 const PROGRAM_SOURCE = /\.(?:c|cc|cpp|cs|erl|exs?|go|h|hs|java|kt|lua|ml|php|py|rb|rs|scala|zig)$/;
 const NOT_SOURCES = /^(?:\.|(?:node_modules|venv|target|build|dist)$)/;

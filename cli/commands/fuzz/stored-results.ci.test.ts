@@ -87,7 +87,7 @@ test.each<[what: string, files: Files, change: Files | null, named: string]>(
       [
         'a file that the peer reads',
         {
-          'peer.ts': `import { readFileSync } from 'node:fs';\nreadFileSync('mode.txt');\n${PLAIN}`,
+          'peer.ts': `import { readFileSync } from 'node:fs';\nconst maxAppendEntries = readFileSync('mode.txt');\n${PLAIN}`,
           'mode.txt': '',
         },
         { 'mode.txt': 'x' },
