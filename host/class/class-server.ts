@@ -20,6 +20,7 @@ import { describeValue } from '../../lib/errors.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import { copyJson } from '../realm/copy.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
+import { withoutProbes } from '../realm/instrument.ts';
 import type { GuestInput, Port, RequestMethod, TypedPort } from '../realm/realm.ts';
 import type { ClassShown, Json } from '../realm/runtime.ts';
 import { isObject, serverNamed, valueAt } from './fields.ts';
@@ -295,7 +296,7 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
 
   setTimer(id: number, ms: number, kind: TimerKind, callback: unknown): void {
     const isKnown = kind !== 'call' && typeof callback === 'function';
-    const site = isKnown ? Function.prototype.toString.call(callback) : '';
+    const site = isKnown ? withoutProbes(Function.prototype.toString.call(callback)) : '';
     this.unnamed.push(addTimer(this.timers, id, ms, kind, site));
   }
 

@@ -58,7 +58,7 @@ export function classPeer(
     },
     init(config, durable) {
       const state = new ClassServer(config, durable, conventions);
-      state.realm = create(state);
+      state.realm = create(state, config.sources);
       return { state, effects: state.start(durable, { isTyped: true, callTimeoutMs }) };
     },
     step: (config, state, input) => ({ state, effects: state.step(config, input) }),
@@ -109,7 +109,7 @@ export function opaquePeer(
     unchecked: { ...SIMULATED_SERVICE, ...NEEDS_STORAGE },
     init(config, durable) {
       const state = new OpaqueServer(config);
-      state.realm = create(state);
+      state.realm = create(state, config.sources);
       const settings = { isTyped: false, callTimeoutMs: CALL_TIMEOUT_MS };
       return { state, effects: state.start(durable, settings) };
     },

@@ -38,6 +38,14 @@ export class GuestState {
     return undefined;
   }
 
+  /** Returns the state, or its variables if they are private or in a closure; null if not found. */
+  find(): object | null {
+    if (this.instance !== null || this.failures >= MAX_FAILED_SEARCHES) return this.instance;
+    const state = this.search();
+    if (state === null && this.guest() !== undefined) this.failures++;
+    return state;
+  }
+
   private search(): object | null {
     const guest = this.guest();
     if (guest === undefined) return null;

@@ -9,9 +9,11 @@
  */
 import { createContext, Script } from 'node:vm';
 import { held, HELD_GLOBAL } from '../../lib/held.ts';
+import { probes } from '../../lib/probes.ts';
 import { GuestState } from './guest-state.ts';
 import type { Incarnation } from './incarnation.ts';
 import type { Inside } from './inside.ts';
+import { instrument, probe, PROBE_GLOBAL, probePort } from './instrument.ts';
 import {
   READ_GLOBALS,
   type GuestInput,
@@ -31,7 +33,7 @@ const GLOBAL = new Script('globalThis');
 
 class Context {
   readonly inside: Inside;
-  private readonly sandbox: Fields = { [HELD_GLOBAL]: held };
+  private readonly sandbox: Fields = { [HELD_GLOBAL]: held, [PROBE_GLOBAL]: probe };
   private readonly global: Fields;
   private builtIns: Map<string, unknown> | null = null;
 
@@ -96,16 +98,20 @@ class NodeRealm implements Realm {
   private server!: Incarnation;
   private globals: Fields | null = null;
   private state: GuestState | undefined;
+  /** The name of the guest's script, if it has probes. */
+  private readonly probed: string | null;
 
-  constructor(context: Context, port: Port) {
+  constructor(context: Context, port: Port, probed: string | null = null) {
     this.context = context;
-    this.port = port;
+    this.port = probed === null ? port : probePort(port);
+    this.probed = probed;
   }
 
   ask(input: GuestInput): boolean {
     const { context } = this;
     if (input.kind === 'start') this.server = context.inside.create(this.port, input);
     if (this.globals !== null) context.putGlobals(this.globals);
+    if (this.probed !== null) probes.listener?.begin(this.probed, () => this.guestState().find());
     const hasImmediates = context.inside.act(this.server, input);
     this.globals = context.takeGlobals();
     return hasImmediates;
@@ -114,22 +120,38 @@ class NodeRealm implements Realm {
   show(): Shown | null {
     const { context } = this;
     if (this.globals !== null) context.putGlobals(this.globals);
+    // The getters that `show` calls are no part of the step.
+    const { listener } = probes;
+    probes.listener = null;
     try {
       return context.inside.show(this.server) as Shown | null;
     } finally {
+      probes.listener = listener;
       this.globals = context.takeGlobals();
     }
   }
 
   copyState(): unknown {
-    this.state ??= new GuestState(() => this.server.guest);
-    return this.state.copy();
+    return this.guestState().copy();
+  }
+
+  private guestState(): GuestState {
+    return (this.state ??= new GuestState(() => this.server.guest));
   }
 }
 
 export interface NodeRealms extends Realms {
   /** Names a built-in that a server has changed in the shared context, or returns null. */
   readonly findChange: () => string | null;
+}
+
+/** Returns null if the script does not parse with probes. The inspector then traces it. */
+function withProbes(runtime: Script, text: string, filename: string): Script[] | null {
+  try {
+    return [runtime, new Script(instrument(text), { filename })];
+  } catch {
+    return null;
+  }
 }
 
 /** Creates the realm factory. Unless `isShared`, each start gets a new context. */
@@ -142,9 +164,17 @@ export function nodeRealms({ runtime, guest }: GuestScripts, isShared: boolean):
   let shared: Context | null = null;
   let starts = 0;
   const findChange = (): string | null => shared?.findChange() ?? null;
+  let probed: Script[] | null | undefined;
+  let sharedProbed: Context | null = null;
   return {
     findChange,
-    create(port) {
+    create(port, wantsProbes = false) {
+      if (wantsProbes && probed === undefined) probed = withProbes(scripts[0]!, text, guest.path);
+      if (wantsProbes && probed != null) {
+        probes.started++;
+        if (sharedProbed === null || !isShared) sharedProbed = new Context(probed, isShared);
+        return new NodeRealm(sharedProbed, port, guest.path);
+      }
       if (!isShared) return new NodeRealm(new Context(scripts, false), port);
       const change = ++starts % STARTS_PER_INSPECTION === 0 ? findChange() : null;
       if (change !== null) {

@@ -40,8 +40,8 @@ export interface Realm {
 
 /** Creates realms for one guest. */
 export interface Realms {
-  /** Creates the realm of a starting server. */
-  readonly create: (port: Port) => Realm;
+  /** Creates the realm of a starting server, with probes in its code if wanted and possible. */
+  readonly create: (port: Port, wantsProbes?: boolean) => Realm;
   /** Absent if the engine cannot copy a realm. */
   readonly images?: {
     readonly save: (realm: Realm) => unknown;

@@ -7,6 +7,7 @@ import type {
   PeerMessage,
   StepResult,
 } from '../../contract/index.ts';
+import { probes } from '../../lib/probes.ts';
 import type { Recording } from '../../record/recording.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -22,6 +23,7 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
   private readonly text: SourceText;
   private watched: PeerId | null = null;
   private reportsSources = false;
+  private readonly probedBefore = probes.started;
   /** A tick timer may fire many times in one event, and only the last tick does anything. */
   private skippedTicks = 0;
   private notes: TracedNote[] = [];
@@ -55,6 +57,7 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
   private collect(id: PeerId, step: () => StepResult<unknown>): StepResult<unknown> {
     const isWatched = id === this.watched && this.skippedTicks-- <= 0;
     const pauses = Math.min(MAX_STEP_PAUSES, this.pausesLeft - this.reserved);
+    if (isWatched && probes.started > this.probedBefore) return this.trace(step, 'probes');
     if (isWatched && !this.reportsSources && pauses > 0) return this.trace(step, pauses);
     try {
       const result = step();
@@ -69,8 +72,8 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     }
   }
 
-  private trace(step: () => StepResult<unknown>, pauses: number): StepResult<unknown> {
-    const trace = new StepTrace(this.text, pauses);
+  private trace(step: () => StepResult<unknown>, budget: number | 'probes'): StepResult<unknown> {
+    const trace = new StepTrace(this.text, budget);
     try {
       return trace.run(step);
     } finally {

@@ -7,10 +7,12 @@ import type {
   SourceNote,
   StepResult,
 } from '../../contract/index.ts';
+import { hostedCode } from '../../lib/hosted-code.ts';
 import { fieldsOf } from '../../lib/raft-fields.ts';
 import type { Condition } from '../../record/source.ts';
 import { safeStringify } from '../../sim/node/commands.ts';
 import { inspectorSession, scripts } from './own-inspector.ts';
+import { isPackage, ProbeTracer } from './probe-tracer.ts';
 import { canonicalPath, IN_REALM } from './scripts.ts';
 import type { SourceText } from './source-text.ts';
 import { ANONYMOUS, callStack, Tracer, type TracedLine } from './trace.ts';
@@ -44,20 +46,22 @@ const MAX_LAST_LINES = 50;
 
 export class StepTrace {
   private readonly text: SourceText;
-  private readonly tracer: Tracer;
-  private readonly watcher: Watcher;
+  private readonly tracer: Tracer | ProbeTracer;
+  private readonly watcher = new Watcher();
   /** The files that were built from others, which are missing. */
   private readonly generated = new Set<string>();
   private start: Debugger.Location | null = null;
   /** Null if the step threw. */
   private result: StepResult<unknown> | null = null;
 
-  /** The trace ends after `maxPauses` pauses, each of which takes a few milliseconds. */
-  constructor(text: SourceText, maxPauses: number) {
-    const session = inspectorSession();
+  /** `budget` is the number of the inspector's pauses, unless the peer's code has probes. */
+  constructor(text: SourceText, budget: number | 'probes') {
     this.text = text;
-    this.watcher = new Watcher(session);
-    this.tracer = new Tracer(session, {
+    this.tracer = budget === 'probes' ? new ProbeTracer(text, this.watcher) : this.stepper(budget);
+  }
+
+  private stepper(maxPauses: number): Tracer {
+    return new Tracer(inspectorSession(), {
       maxPauses,
       watch: (pause) => {
         const { line, source, frame } = pause;
@@ -69,11 +73,12 @@ export class StepTrace {
   }
 
   get pauses(): number {
-    return this.tracer.pauses;
+    return this.tracer instanceof Tracer ? this.tracer.pauses : 0;
   }
 
   /** Traces `step`, and returns its result or throws its error. */
   run(step: () => StepResult<unknown>): StepResult<unknown> {
+    if (this.tracer instanceof ProbeTracer) return (this.result = this.tracer.during(step));
     const result = this.tracer.during(() => {
       // oxlint-disable-next-line no-debugger -- the trace starts at this pause
       debugger;
@@ -86,7 +91,8 @@ export class StepTrace {
   /** The notes of the step, in the order of execution. */
   notes(): readonly TracedNote[] {
     if (this.result?.sources !== undefined) return this.result.sources;
-    const { lines, isForeign } = this.tracer;
+    const { lines } = this.tracer;
+    const isForeign = this.tracer instanceof Tracer && this.tracer.isForeign;
     // Whatever JavaScript ran around a program or a module is its adapter.
     if (isForeign || lines.length === 0) return [];
     const files = this.ownFiles();
@@ -136,7 +142,11 @@ export class StepTrace {
   /** The files of the Raft itself, without its adapter and the packages that it uses. */
   private ownFiles(): Set<string> {
     const ran = [...new Set(this.tracer.lines.map(({ file }) => file))];
-    const { path, files: bundled } = scripts.bundleOf(this.start!);
+    const { tracer } = this;
+    const { path, files: bundled } =
+      tracer instanceof Tracer
+        ? scripts.bundleOf(this.start!)
+        : { path: tracer.path, files: filesOfGuest(tracer.path) };
     const isHosted = IN_REALM.test(path);
     const entry = isHosted ? canonicalPath(path.replace(IN_REALM, '')) : null;
     const imports = isHosted ? /['"]raft-sim\/host['"]|\/host\/index\.ts['"]/ : /['"]raft-sim['"/]/;
@@ -144,7 +154,7 @@ export class StepTrace {
       file === entry || this.text.linesOf(file).some((line) => imports.test(line));
     // A Raft may be in one file with its adapter, or be written against the contract.
     const hasAdapter = (isHosted ? bundled : [...this.watcher.owners]).some(
-      (file) => !this.tracer.isLibrary(file) && !isGlue(file),
+      (file) => !(tracer instanceof Tracer && tracer.isLibrary(file)) && !isGlue(file),
     );
     const isOwner = (file: string): boolean => this.watcher.owners.has(file);
     const files = ran.filter(
@@ -218,6 +228,8 @@ function outline(value: unknown): string {
     .join(',');
 }
 
-function isPackage(file: string): boolean {
-  return /[/\\]node_modules[/\\]/.test(file);
+function filesOfGuest(script: string): string[] {
+  const code = hostedCode.get(script.replace(IN_REALM, ''));
+  const files = code !== undefined && 'files' in code ? code.files() : [];
+  return files.flatMap((file) => canonicalPath(file) ?? []);
 }

@@ -2,10 +2,10 @@
  * Observes what each traced line of JavaScript does: which objects it creates, and which fields of
  * the Raft state it changes. It reads only data properties, so none of the peer's code runs.
  */
-import type { Runtime, Session } from 'node:inspector';
+import type { Runtime } from 'node:inspector';
 import type { SourceAction } from '../../contract/index.ts';
 import { fieldsOf, readRaftFields, type RaftFields } from '../../lib/raft-fields.ts';
-import { readValues, request } from './own-inspector.ts';
+import { inspectorSession, readValues, request } from './own-inspector.ts';
 import type { Pause, TracedLine } from './trace.ts';
 
 /** Something that a line did. */
@@ -13,6 +13,16 @@ export interface Observation {
   readonly action: SourceAction;
   readonly line: TracedLine;
   readonly text?: string | undefined;
+}
+
+/** The values that a line can see. */
+interface Sight extends Pick<Pause, 'line' | 'actor' | 'isEntry'> {
+  readonly self: unknown;
+  /** The `#private` fields of `self`. */
+  readonly own: object | null;
+  readonly roots: readonly unknown[];
+  /** The roots that cannot be the state. */
+  readonly locals: readonly unknown[];
 }
 
 /** The functions of the hosts of classes that write and apply, by file and name. */
@@ -37,7 +47,6 @@ export class Watcher {
   readonly inherited = new Set<object>();
   /** The files whose functions ran as methods of the state. */
   readonly owners = new Set<string>();
-  private readonly session: Session;
   /** The objects that hold Raft's fields, newest last, each with its last reading. */
   private readonly states = new Map<object, RaftFields>();
   /** The older versions that are no longer compared. */
@@ -45,8 +54,10 @@ export class Watcher {
   /** For each class with `#private` fields, an object that holds them; null for other classes. */
   private readonly hidden = new Map<string, Record<string, unknown> | null>();
 
-  constructor(session: Session) {
-    this.session = session;
+  /** Starts to compare a state, as it is now. */
+  adopt(state: object | null): void {
+    const fields = state && readRaftFields(state);
+    if (fields !== null) this.states.set(state!, fields);
   }
 
   see({ frame, line, actor, source, isEntry }: Pause): void {
@@ -56,16 +67,20 @@ export class Watcher {
     const scopes = frame.scopeChain.filter(({ type }) =>
       line === null ? type === 'local' : /^(?:local|block|closure)$/.test(type),
     );
-    const [self, ...roots] = readValues(this.session, [
+    const [self, ...roots] = readValues(inspectorSession(), [
       line === null ? { type: 'undefined' } : frame.this,
       frame.returnValue ?? { type: 'undefined' },
       ...scopes.map(({ object }) => object),
     ]);
     const own = line === null ? null : this.privateFields(frame.this);
-    const fresh = this.scan([self, own, ...roots], actor);
-    if (isEntry) for (const object of fresh) this.inherited.add(object);
     // Local variables only copy the state, but a closure may be the state.
     const locals = roots.filter((_, at) => at > 0 && scopes[at - 1]!.type !== 'closure');
+    this.observe({ line, actor, isEntry, self, own, roots, locals });
+  }
+
+  observe({ line, actor, isEntry, self, own, roots, locals }: Sight): void {
+    const fresh = this.scan([self, own, ...roots], actor);
+    if (isEntry) for (const object of fresh) this.inherited.add(object);
     const candidates = fresh.filter((object) => !locals.includes(object));
     // An object under construction becomes a state.
     const receiver = own ?? self;
@@ -77,7 +92,7 @@ export class Watcher {
   }
 
   /** Returns the objects near `roots` that are seen for the first time, outermost first. */
-  private scan(roots: readonly unknown[], actor: TracedLine): object[] {
+  scan(roots: readonly unknown[], actor: TracedLine): object[] {
     const fresh: object[] = [];
     const seen = new Set<object>();
     for (let level = roots, depth = 0; depth <= SCAN_DEPTH; depth++) {
@@ -129,7 +144,7 @@ export class Watcher {
   /** Only the inspector can read `#private` fields. */
   private privateFields({ objectId, className = '' }: Runtime.RemoteObject): object | null {
     if (objectId === undefined || this.hidden.get(className) === null) return null;
-    const { privateProperties = [] } = request(this.session, 'Runtime.getProperties', {
+    const { privateProperties = [] } = request(inspectorSession(), 'Runtime.getProperties', {
       objectId,
       ownProperties: true,
     }) as { readonly privateProperties?: readonly Runtime.PropertyDescriptor[] };
@@ -137,7 +152,7 @@ export class Watcher {
     const fields = data.length === 0 ? null : (this.hidden.get(className) ?? {});
     this.hidden.set(className, fields);
     const values = readValues(
-      this.session,
+      inspectorSession(),
       data.map(({ value }) => value!),
     );
     for (const [at, { name }] of data.entries()) fields![name] = values[at];

@@ -1,0 +1,206 @@
+/**
+ * Traces a step of a hosted class through the probes in its code. A probe takes microseconds,
+ * whereas the inspector parses every function on the stack again at each pause.
+ */
+import type { SourceAction } from '../../contract/index.ts';
+import { probes, type ProbeKind, type ProbeListener } from '../../lib/probes.ts';
+import { readRaftFields, variableNamed } from '../../lib/raft-fields.ts';
+import { originalLocation } from '../../lib/source-locations.ts';
+import { partText } from '../../sim/node/values.ts';
+import { enterStep, leaveStep, stepUnderWay } from '../../sim/peer/purity-guard.ts';
+import { canonicalPath, type Place } from './scripts.ts';
+import type { SourceText } from './source-text.ts';
+import { ANONYMOUS, type Call, type TracedLine } from './trace.ts';
+import type { Watcher } from './watcher.ts';
+
+/** Later probes of a step are ignored. */
+const MAX_PROBES = 6_000;
+const MAX_FRAMES = 100;
+
+const PORT_ACTIONS: readonly (readonly [method: RegExp, action: SourceAction | null])[] = [
+  [/^(?:store|save\w+|append|truncate)$/, 'write'],
+  [/^(?:apply|restore)$/, 'apply'],
+  [/^(?:send|call)$/, null],
+];
+
+/** Loggers, metrics and our substitutes for Node's modules decide nothing. */
+const BYSTANDERS =
+  /[/\\](?:[\w.-]*(?:logger|logging|metrics)[\w.-]*|realm[/\\]modules[/\\]\w+\.[jt]s)$/i;
+
+export function isPackage(file: string): boolean {
+  return /[/\\]node_modules[/\\]/.test(file);
+}
+
+export class ProbeTracer implements ProbeListener {
+  readonly lines: TracedLine[] = [];
+  /** The guest's script. */
+  path = '';
+  private readonly text: SourceText;
+  private readonly watcher: Watcher;
+  private readonly places = new Map<number, Place | null>();
+  private readonly isState = new WeakMap<object, boolean>();
+  private findState: () => object | null = () => null;
+  private count = 0;
+  /** The latest line of each active call, outermost first. */
+  private open: { readonly height: number; readonly start: string; readonly line: TracedLine }[] =
+    [];
+  /** The line that has begun and not ended, if the last probe was before one. */
+  private running: TracedLine | null = null;
+
+  constructor(text: SourceText, watcher: Watcher) {
+    this.text = text;
+    this.watcher = watcher;
+  }
+
+  during<T>(body: () => T): T {
+    probes.listener = this;
+    try {
+      return body();
+    } finally {
+      probes.listener = null;
+    }
+  }
+
+  begin(path: string, findState: () => object | null): void {
+    if (this.path === '') this.guarded(() => this.watcher.adopt(findState()));
+    [this.path, this.findState, this.open, this.running] = [path, findState, [], null];
+  }
+
+  probe(
+    kind: ProbeKind,
+    line: number,
+    column: number,
+    getSelf: () => unknown,
+    values: readonly unknown[],
+  ): void {
+    this.guarded(() => {
+      const place = this.placeOf(line, column);
+      if (place === null) return;
+      const self = receiverOf(getSelf);
+      if (isPackage(place.file) && !this.watcher.owners.has(place.file) && !this.holdsState(self))
+        return;
+      this.count++;
+      const { running } = this;
+      const own = this.note(kind, place);
+      const isDone = kind === 'after' || kind === 'return';
+      this.running = isDone ? null : own;
+      if (kind === 'return' && Object(values[0]) !== values[0] && values[0] !== undefined)
+        own.call.returned = partText(values[0], 40);
+      // A state in a closure or in private fields is copied, which takes a millisecond.
+      const state = isDone && this.namesVariable(place) ? this.findState() : null;
+      const actor = isDone ? own : kind === 'enter' ? own.call.caller : running;
+      this.watcher.observe({
+        line: own,
+        actor: actor ?? own,
+        isEntry: actor === null,
+        self,
+        own: null,
+        roots: [state, ...values],
+        locals: values,
+      });
+    });
+  }
+
+  call(method: string, values: readonly unknown[]): void {
+    const action = PORT_ACTIONS.find(([pattern]) => pattern.test(method))?.[1];
+    if (action === undefined) return;
+    this.guarded(() => {
+      const actor = this.unwind().open.at(-1)?.line;
+      if (actor === undefined) return;
+      if (action !== null) this.watcher.observations.push({ action, line: actor });
+      this.watcher.scan(values, actor);
+    });
+  }
+
+  /** The purity guard is meant for the peer, and an error here must not reach the peer. */
+  private guarded(body: () => void): void {
+    if (this.count >= MAX_PROBES) return;
+    const step = stepUnderWay();
+    leaveStep();
+    try {
+      body();
+    } catch {
+      this.count = MAX_PROBES;
+    }
+    if (step !== null) enterStep(step.peer, step.input);
+  }
+
+  /** Forgets the calls that have ended. Returns the guest's frames, outermost first. */
+  private unwind(): { readonly frames: NodeJS.CallSite[]; readonly open: ProbeTracer['open'] } {
+    const frames = callSites()
+      .filter((site) => site.getFileName() === this.path)
+      .toReversed();
+    this.open = this.open.filter(({ height, start }) => start === startOf(frames[height - 1]));
+    return { frames, open: this.open };
+  }
+
+  private note(kind: ProbeKind, place: Place): TracedLine {
+    const { frames, open } = this.unwind();
+    const height = frames.length;
+    const last = open.at(-1)?.height === height ? open.pop()!.line : null;
+    const before = kind === 'enter' ? null : last;
+    const call: Call = before?.call ?? {
+      ...place,
+      name: frames.at(-1)!.getFunctionName() ?? ANONYMOUS,
+      caller: open.at(-1)?.line ?? null,
+      depth: open.length,
+      gets: null,
+    };
+    const line = before?.line === place.line ? before : { ...place, call, locals: {} };
+    if (line !== before) this.lines.push(line);
+    open.push({ height, start: startOf(frames.at(-1)), line });
+    return line;
+  }
+
+  private placeOf(line: number, column: number): Place | null {
+    if (!this.places.has(line)) {
+      const original = originalLocation(`${this.path}:${line}:${column}`);
+      const [, path = '', number] = /^(.*):(\d+):\d+$/.exec(original) ?? [];
+      const file = BYSTANDERS.test(path) ? null : canonicalPath(path);
+      this.places.set(line, file === null ? null : { file, line: Number(number) });
+    }
+    return this.places.get(line)!;
+  }
+
+  private holdsState(self: unknown): boolean {
+    if (typeof self !== 'object' || self === null) return false;
+    if (!this.isState.has(self)) this.isState.set(self, readRaftFields(self) !== null);
+    return this.isState.get(self)!;
+  }
+
+  private namesVariable({ file, line }: Place): boolean {
+    const text = this.text.linesOf(file)[line - 1] ?? '';
+    const changed = /^.*?(?:[^=!<>]=(?![=>])|\.(?:push|pop|shift|splice|set)\(|(?:\+\+|--).*)/;
+    const names = changed.exec(text)?.[0].match(/[\w#]+/g) ?? [];
+    return names.some((name) => variableNamed(name) !== null);
+  }
+}
+
+function receiverOf(getSelf: () => unknown): unknown {
+  try {
+    const self = getSelf();
+    // A plain function in sloppy mode gets the global object.
+    return typeof self === 'object' && self !== null && 'globalThis' in self ? undefined : self;
+  } catch {
+    // A constructor has not called `super` yet.
+    return undefined;
+  }
+}
+
+function startOf(site: NodeJS.CallSite | undefined): string {
+  return `${site?.getEnclosingLineNumber()}:${site?.getEnclosingColumnNumber()}`;
+}
+
+function callSites(): NodeJS.CallSite[] {
+  // oxlint-disable-next-line typescript/unbound-method -- it is only put back
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Object.assign(Error, {
+    prepareStackTrace: (_: Error, sites: NodeJS.CallSite[]) => sites,
+    stackTraceLimit: MAX_FRAMES,
+  });
+  try {
+    return new Error('probe').stack as unknown as NodeJS.CallSite[];
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+}
