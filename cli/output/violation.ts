@@ -32,5 +32,7 @@ export function diagnosisLines(conflict: Conflict): string[] {
 export function printDisabled(terminal: Terminal, unwatched: readonly DisabledCheck[]): void {
   const text = printable(describeDisabled(unwatched));
   if (text === '') return;
-  for (const line of wrapRow(label('Disabled'), text)) terminal.out(line);
+  // Summaries count a check that cannot apply as not applicable, and not as disabled.
+  const name = unwatched.some(({ why }) => why === 'left-out') ? 'Disabled' : 'Not run';
+  for (const line of wrapRow(label(name), text)) terminal.out(line);
 }

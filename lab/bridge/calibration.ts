@@ -446,7 +446,7 @@ function whyNoVotes({ understood, examples, logs }: Script): string | null {
 
 function whyNoAppends({ understood, examples, logs }: Script): string | null {
   if (understood.append || logs.length === 0) return null;
-  return `${examples.get('AppendEntries') ?? 'each RPC'} lacks one of Term, PrevLogIndex, PrevLogTerm, Entries and LeaderCommit, or a similar name`;
+  return `${examples.get('AppendEntries') ?? 'each RPC'} must have numbers named like Term, PrevLogIndex, PrevLogTerm and LeaderCommit, and exactly one field that is a slice, whose entries have a Term`;
 }
 
 function whyNoLog({ failure, layout }: Trial, { origin }: Solution): string {

@@ -37,6 +37,7 @@ import {
 } from './messages.ts';
 import { logEndIn, logView, toLabCommand, voteIn } from './readings.ts';
 import { RpcChecks } from './rpc-checks.ts';
+import { Senders } from './senders.ts';
 import { ApplyError, BridgedService } from './service.ts';
 
 /** How far a tick advances the guest's clock. */
@@ -110,7 +111,7 @@ export class BridgedServer {
   /** The last index that the simulator has been given. */
   #handedIndex = 0;
   #shownReading: Reading | null = null;
-  #installSource: SourceNote | null = null;
+  readonly #senders = new Senders();
   readonly #lastSources = new Map<SourceAction, SourceNote>();
 
   // The current step.
@@ -265,31 +266,26 @@ export class BridgedServer {
       const outputs = guest.run(input, this.#nowUs, chance!.word());
       hasActed ||= outputs.length > 0;
       if (diagnostics === true) this.#print(guest.takePrinted());
+      this.#collectSources(input, outputs);
       try {
         for (const output of outputs) this.#carryOut(output);
       } catch (error) {
-        if (error instanceof ApplyError) error.sources = this.#sourcesOfApply(input);
+        if (error instanceof ApplyError) error.sources = this.sources;
         throw error;
       }
-      this.#collectSources(input);
     }
     this.#queue = [];
     return hasActed;
   }
 
-  #collectSources(input: GuestInput): void {
+  #collectSources(input: GuestInput, outputs: readonly GuestOutput[]): void {
     if (this.sources === undefined) return;
-    const notes = this.#guest.sources!(input);
-    this.sources.push(...notes);
-    if (input.kind === 'request' && kindOfMethod(input.method) === 'InstallSnapshot')
-      this.#installSource = notes.find(({ action }) => action === 'log') ?? this.#installSource;
-  }
-
-  /** After an older snapshot, the line that accepted it is at fault rather than the sender. */
-  #sourcesOfApply(input: GuestInput): readonly SourceNote[] | undefined {
-    this.#collectSources(input);
-    if (this.#service.hasMovedBack && this.#installSource !== null) return [this.#installSource];
-    return this.sources?.filter(({ action }) => action === 'apply');
+    const sent = outputs.find((output) => output.kind === 'apply')?.message;
+    for (const note of this.#guest.sources!(input)) {
+      if (note.action !== 'apply') this.sources.push(note);
+      // Reports name the last sender of a step, which must be the one at fault.
+      else if (!this.#service.isOutOfOrder) this.sources.push(this.#senders.describe(note, sent));
+    }
   }
 
   /** Completes a step, and returns its effects. */

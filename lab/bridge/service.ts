@@ -43,6 +43,11 @@ export class BridgedService {
     this.#solution = solution;
   }
 
+  /** Whether it has stopped after an index out of turn. */
+  get isOutOfOrder(): boolean {
+    return this.#isOutOfOrder;
+  }
+
   /** Whether a snapshot has undone commands that it had applied. */
   get hasMovedBack(): boolean {
     return this.#index < this.applied.length;

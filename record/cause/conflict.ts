@@ -11,7 +11,7 @@ import type { Violation } from '../../sim/check/violation.ts';
 import { Recording } from '../recording.ts';
 import { printSource } from '../format/source.ts';
 import type { Locator, SourceRequest } from '../source.ts';
-import { traceOffence } from './data-flow.ts';
+import { isOutOfTurn, traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
 import { focusOf } from './focus.ts';
 import { findIrregularities } from './irregularities.ts';
@@ -19,7 +19,7 @@ import { findOwnIrregularities } from './own-state.ts';
 import { resolveReference, type Side } from './references.ts';
 import { describeRepetition } from './repetition.ts';
 import { traceStall } from './stalls.ts';
-import { inputOf, lead, Steps, type Lead, type ServerStep } from './steps.ts';
+import { inputOf, lead, Steps, takesOffice, type Lead, type ServerStep } from './steps.ts';
 
 export type { Misstep, Side };
 
@@ -136,7 +136,9 @@ function explain(recording: Recording, violation: Violation): Conflict {
   // If a local invariant fails in a step that is itself wrong, other servers' mistakes are beside the point.
   const offending = violation.kind === 'local' ? steps.at(offence.event) : undefined;
   const isSelfContained = offending !== undefined && findDeviation(steps, offending) !== null;
-  const relevant = isSelfContained ? past.filter(({ node }) => node === offending.node) : past;
+  const related = isSelfContained ? past.filter(({ node }) => node === offending.node) : past;
+  // Where the log is hidden, the rules are about terms and elections, and not about applying.
+  const relevant = isOutOfTurn(violation) && !steps.showsLog ? [] : related;
   const last = steps.at(detection);
   const detected = (weight: number): Lead =>
     last === undefined
@@ -172,14 +174,21 @@ function weigh(
     misstep,
     suspects: [sideOf(misstep)],
   });
+  const { kind, code } = steps.recording.violation!;
+  // An irregular election that has given its term only one leader does not explain a crash.
+  const isHarmless = ({ rule, event }: Misstep): boolean =>
+    kind === 'contract' &&
+    !steps.showsLog &&
+    rule === 'Raft §5.2' &&
+    event !== steps.recording.violationAt &&
+    !hasRivalLeaders(steps);
   for (const step of candidates) {
     const deviation = findDeviation(steps, step);
-    if (deviation !== null) return proven(deviation);
+    if (deviation !== null && !isHarmless(deviation)) return proven(deviation);
   }
   if (local !== null) return proven(local);
   // What endangers safety seldom explains a lack of progress, or an exception.
-  const { kind, code } = steps.recording.violation!;
-  const discount = kind === 'liveness' ? 74 : code === 'threw' ? 30 : 0;
+  const discount = kind === 'liveness' ? 74 : code.startsWith('threw') ? 30 : 0;
   const own = (): Lead[] =>
     findOwnIrregularities(steps, candidates).map((each) => ({
       ...each,
@@ -191,9 +200,15 @@ function weigh(
   const [best] = leads;
   if (best?.rule !== undefined) return proven({ ...sideOf(best), rule: best.rule });
   const distinct = leads.filter(
-    ({ event }, at) => leads.findIndex((each) => each.event === event) === at,
+    ({ event, isSeparate }, at) =>
+      leads.findIndex((each) => each.event === event && each.isSeparate === isSeparate) === at,
   );
   return { misstep: null, suspects: distinct.slice(0, MAX_SUSPECTS).map(sideOf) };
+}
+
+function hasRivalLeaders({ all }: Steps): boolean {
+  const terms = all.filter(takesOffice).map(({ after }) => after.term);
+  return new Set(terms).size < terms.length;
 }
 
 function sideOf({ event, node, text, focus }: Side): Side {

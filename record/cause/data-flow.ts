@@ -30,6 +30,11 @@ export function traceOffence(steps: Steps, violation: Violation, offence: Side):
   ];
 }
 
+/** Whether a server has given its service something out of turn, which no other server can cause. */
+export function isOutOfTurn({ property, message }: Violation): boolean {
+  return property === 'Apply Order' || message.includes('applyCh: expected index');
+}
+
 /** Entries are mostly applied out of order because of an old snapshot, or one that overtakes them. */
 function traceAppliedOrder(steps: Steps, { property, message }: Violation, offence: Side): Lead[] {
   if (property !== 'Apply Order' && !message.includes('applyCh')) return [];
@@ -39,7 +44,10 @@ function traceAppliedOrder(steps: Steps, { property, message }: Violation, offen
     own.findLast(({ event }) => event.name === 'snapshot');
   if (step === undefined) return [];
   const words = `handled ${inputOf(step)}, its last snapshot before the violation`;
-  return [{ ...lead(step, 66, words), focus: { actions: ['log', 'apply', 'commitIndex'] } }];
+  // After an older snapshot, the line that accepted it is at fault rather than the next sender.
+  const weight = message.includes('an older snapshot') ? 68 : 66;
+  const focus = { actions: ['log', 'write', 'handle'] } as const;
+  return [{ ...lead(step, weight, words), focus, isSeparate: true }];
 }
 
 function traceInput(steps: Steps, step: ServerStep): Lead[] {

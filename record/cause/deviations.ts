@@ -96,15 +96,32 @@ function obeysOlderTerm({ arrived, meaning, event, before, after }: ServerStep):
   return isFromLeader(meaning) && follows && `took n${arrived.from} for the leader ${why}`;
 }
 
-function changesVote({ before: { term, votedFor }, after }: ServerStep): string | false {
+function changesVote(step: ServerStep, steps: Steps): string | false {
+  const { node, number, before, after } = step;
+  const { term, votedFor } = before;
   if (after.term !== term || votedFor === NONE || after.votedFor === votedFor) return false;
+  if (!steps.showsLog) {
+    const inTerm = steps.of(node, 0, number).filter((each) => each.after.term === term);
+    const isCast = inTerm.some(({ event }) => event.sent.some(({ vote }) => vote === votedFor));
+    // The field still held the vote of an earlier term.
+    if (!isCast && inTerm[0]!.after.votedFor === votedFor && carriesVote(inTerm[0]!)) return false;
+  }
   if (after.votedFor === NONE) return `forgot its vote for n${votedFor} within term ${term}`;
   // Some designs record the elected leader as their vote.
   if (after.votedFor === after.leader) return false;
   return `voted for n${after.votedFor} in term ${term}, in which it had voted for n${votedFor}`;
 }
 
-function keepsVote({ node, arrived, before, after }: ServerStep): string | false {
+/**
+ * An adapter that reads the vote from a field proves nothing: the program may store the vote's term
+ * beside it, or may have paused before it clears the vote.
+ */
+function keepsVote(step: ServerStep, steps: Steps): string | false {
+  return steps.showsLog && carriesVote(step);
+}
+
+/** Describes a step that enters a term and still shows its old vote, or returns false. */
+export function carriesVote({ node, arrived, before, after }: ServerStep): string | false {
   const { votedFor, term, role, leader } = after;
   if (term <= before.term || votedFor === NONE || votedFor !== before.votedFor) return false;
   if (arrived === null || votedFor === arrived.from || votedFor === leader) return false;

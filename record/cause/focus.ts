@@ -41,7 +41,9 @@ const BY_CHECK: Table = [
 ];
 
 /** Returns the focus of a suspect that `text` describes, or undefined if any action may matter. */
-export function focusOf(text: string, { property }: Violation): Focus | undefined {
+export function focusOf(text: string, { property, message }: Violation): Focus | undefined {
+  if (text.endsWith('the check failed') && message.includes('applyCh: '))
+    return { actions: ['apply'] };
   const words = text.replace(/^n\d+ /, '');
   const [, actions] =
     BY_VERB.find(([pattern]) => pattern.test(words)) ??

@@ -180,7 +180,7 @@ function leavesTermUnsaved(step: ServerStep, steps: Steps): string | false {
   return `entered term ${term}${vote} without writing that to its disk`;
 }
 
-function ignoresNewerTerm(step: ServerStep): string | false {
+function ignoresNewerTerm(step: ServerStep, steps: Steps): string | false {
   const { arrived, meaning, after } = step;
   if (
     arrived === null ||
@@ -188,6 +188,9 @@ function ignoresNewerTerm(step: ServerStep): string | false {
     !(isFromLeader(meaning) || meaning === 'append reply')
   )
     return false;
+  // A handler may pause before it takes the lock, and go on in the next step.
+  const next = steps.showsLog ? undefined : steps.of(step.node, step.number + 1)[0];
+  if (next !== undefined && next.after.term >= arrived.term) return false;
   return `stayed in term ${after.term} after ${inputOf(step)}`;
 }
 

@@ -9,6 +9,7 @@ import type { Variable } from '../../lib/raft-fields.ts';
 import { safeStringify } from '../../sim/node/commands.ts';
 import { plural } from '../format/format.ts';
 import type { Focus } from '../source.ts';
+import { carriesVote } from './deviations.ts';
 import { inputOf, lead, namesOf, takesOffice } from './steps.ts';
 import type { Lead, ServerStep, Steps } from './steps.ts';
 
@@ -209,6 +210,7 @@ function differsFromLeader(step: ServerStep, run: OwnRun): string | false {
 function newVote(step: ServerStep, run: OwnRun): PeerId {
   const { before, after, arrived } = step;
   const { vote } = run.of(after);
+  if (carriesVote(step) !== false) return NONE;
   if (vote !== NONE) return vote === before.votedFor && after.term === before.term ? NONE : vote;
   const [old, now] = [before, after].map(({ state }) => variableIn(state, 'votedFor'));
   const votes = now !== run.noVote && now != null && (now !== old || after.term !== before.term);
@@ -289,6 +291,27 @@ function lastProgress({ node, number }: ServerStep, run: OwnRun): Lead[] {
   if (step === undefined) return [];
   const words = 'last changed its record of what its followers hold';
   return [{ ...lead(step, 85, words), focus: { actions: ['progress'] } }];
+}
+
+/** The last step up to `sender` in which that leader changed its next or match index of `follower`. */
+export function traceProgress(
+  steps: Steps,
+  sender: ServerStep,
+  follower: PeerId,
+  weight: number,
+): Lead[] {
+  const position = follower - 1 + (steps.recording.peer.firstServerNumber ?? 1);
+  const progressIn = ({ state }: PeerView): string =>
+    fieldsIn(state)
+      .flatMap(({ action, raw }) =>
+        action === 'progress' && Array.isArray(raw) ? safeStringify(raw[position]) : [],
+      )
+      .join();
+  const step = steps
+    .of(sender.node, 0, sender.number)
+    .findLast(({ before, after }) => progressIn(before) !== progressIn(after));
+  const words = `last changed its record of what n${follower} holds`;
+  return step === undefined ? [] : [focused(lead(step, weight, words), 'progress')];
 }
 
 function commitsOtherEntries(step: ServerStep, run: OwnRun): string | false {

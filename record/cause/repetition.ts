@@ -2,7 +2,7 @@
 import type { PeerId } from '../../contract/peer.ts';
 import { formatList } from '../format/format.ts';
 import type { RunMessage } from '../recorder/run-event.ts';
-import { describeOwnSnapshot, endAlike } from './own-state.ts';
+import { describeOwnSnapshot, endAlike, traceProgress } from './own-state.ts';
 import { REPEATS } from './stalled-replication.ts';
 import {
   endOf,
@@ -132,6 +132,7 @@ export function traceRepetition(steps: Steps): Lead[] {
       weight + (blamesLeader ? 1 : -1),
       (each) => `received ${inputOf(each)}${times}`,
     ),
+    ...(isStuck ? traceProgress(steps, sender, step.node, weight - 1.5) : []),
     ...leadAt(sender, weight - 2, () => `sent n${step.node} ${step.arrived!.says}`),
   ];
 }

@@ -4,12 +4,20 @@
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import { carriesVote } from './deviations.ts';
 import { traceDeposition, traceIsolatedLeader } from './leadership.ts';
 import { traceRepetition } from './repetition.ts';
 import { traceElections } from './stalled-elections.ts';
 import { REPEATS, traceReplication } from './stalled-replication.ts';
 import { finalLeader, traceRequests } from './stalled-requests.ts';
-import { stepsDown, type Lead, type Request, type ServerStep, type Steps } from './steps.ts';
+import {
+  leadAt,
+  stepsDown,
+  type Lead,
+  type Request,
+  type ServerStep,
+  type Steps,
+} from './steps.ts';
 
 /** The kind of request that each kind of violation is about, unless its facts name an operation. */
 const REQUESTS: Readonly<Record<string, Request['type']>> = {
@@ -66,9 +74,22 @@ export function traceStall(steps: Steps, { code, facts }: Violation): Lead[] {
     ...(current === undefined ? [] : traceReplication(steps, current, quorum ?? steps.ids)),
     ...(current === undefined ? [] : traceIsolatedLeader(steps, current)),
     ...(isLeaderless || isUnstable ? traceElections(steps, calm) : []),
+    ...(isLeaderless && !steps.showsLog ? traceKeptVote(steps, healed) : []),
     ...(isUnstable ? traceRepeatedDeposition(steps, depositions) : []),
     ...traceRepetition(steps),
   ];
+}
+
+/** A server that enters a term with its old vote, and never changes it, may block elections. */
+function traceKeptVote(steps: Steps, healed: number): Lead[] {
+  const isKept = ({ node, number, after }: ServerStep): boolean =>
+    steps
+      .of(node, number)
+      .every((each) => each.after.term !== after.term || each.after.votedFor === after.votedFor);
+  const step = steps.all.find(
+    (each) => each.number >= healed && carriesVote(each) !== false && isKept(each),
+  );
+  return leadAt(step, 95, (each) => carriesVote(each) as string);
 }
 
 /** The first leaders after the faults may fall for good reasons, so take the most common way. */

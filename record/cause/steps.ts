@@ -40,6 +40,8 @@ export interface Lead extends Side {
   readonly weight: number;
   /** Set only if the text proves the step wrong: the requirement that it breaks. */
   readonly rule?: string;
+  /** Whether it is about another line than the other leads of its step, and is listed beside them. */
+  readonly isSeparate?: boolean;
 }
 
 /** Builds a lead. `words` describes the step without naming its server. */

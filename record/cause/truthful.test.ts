@@ -1,16 +1,20 @@
 /** A diagnosis says only what the run shows. */
 import { expect, test } from '@jest/globals';
-import type { Peer } from '../../contract/peer.ts';
+import type { AnyInput, Peer } from '../../contract/peer.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
+import { contractViolation } from '../../sim/check/contract.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { buildCounterexample } from '../counterexample/counterexample.ts';
 import { printCounterexample } from '../counterexample/print.ts';
 import { decided, deliver, timeout, TWO_VOTES } from '../counterexample/testing.ts';
 import { sentenceOf } from '../format/events.ts';
-import { formatEntries } from '../format/format.ts';
+import { formatEntries, formatState } from '../format/format.ts';
 import { Recording } from '../recording.ts';
 import { drawn } from '../testing.ts';
 import { conflictOf } from './conflict.ts';
+import { carriesVote, findDeviation } from './deviations.ts';
+import { Steps } from './steps.ts';
 
 const { peer } = scenarioNamed('bug-double-vote')!;
 const raft = scenarioNamed('calm')!.peer;
@@ -26,6 +30,92 @@ test('a disabled check gives no cause', () => {
   expect(conflict([]).misstep).toMatchObject({ node: 3, rule: 'Raft §5.2' });
   expect(conflict(['Vote Once'])).toMatchObject({ misstep: null });
 });
+
+/** Marks its views as those of an adapter that cannot read the log. */
+function opaque(given: Peer): Peer {
+  return { ...given, view: (state) => ({ ...given.view(state), finding: null }) };
+}
+
+interface Pausing {
+  readonly own: unknown;
+  readonly held: AnyInput | null;
+}
+
+function textOf(given: Peer, decisions: readonly Decision[]): string {
+  const lines = printCounterexample(buildCounterexample(given, decided(decisions)));
+  return lines.join(' ').replaceAll(/\s+/g, ' ');
+}
+
+test('a field that holds the vote of an earlier term gives no cause', () => {
+  // It enters a term when a request arrives, and answers the request when its timer fires.
+  const pausing = opaque({
+    ...peer,
+    init: (config, durable) => {
+      const { state, effects } = peer.init(config, durable);
+      return { state: { own: state, held: null }, effects };
+    },
+    step(config, { own, held }: Pausing, input) {
+      if (input.type === 'message' && input.from === 1)
+        return { state: { own, held: input }, effects: [] };
+      const { state, effects } = peer.step(config, own, held ?? input);
+      return { state: { own: state, held: null }, effects };
+    },
+    view: ({ own, held }: Pausing) => ({ ...peer.view(own), ...(held !== null && { term: 2 }) }),
+  } as Peer);
+  const asks = { ...deliver('RequestVote', 1, 3), nth: 2 };
+  const first = [timeout(2), deliver('RequestVote', 2, 3)];
+  const schedule = decided([...first, timeout(1), timeout(1), asks, timeout(3)]);
+  const config = { ...schedule.config, checks: 'end-to-end' } as const;
+  const steps = new Steps(new Recording(pausing, { ...schedule, config }));
+  expect(steps.of(3).map(carriesVote)).toContain('carried its vote for n2 from term 1 into term 2');
+  expect(steps.finalView(3)).toMatchObject({ term: 2, votedFor: 1 });
+  expect(steps.all.flatMap((step) => findDeviation(steps, step) ?? [])).toEqual([]);
+});
+
+test('a report on a hidden log prints no term for a server that is down, and no end of its log', () => {
+  const crash = { do: 'crash', node: 3, writes: 0, torn: null } as const;
+  expect(textOf(opaque(raft), [crash])).toContain('| down - ');
+  expect(textOf(raft, [crash])).toContain('| down t0 ');
+  const view = new Recording(opaque(raft), decided([timeout(1)])).viewAt(2, 1)!;
+  expect(formatState(view, view.log)).toMatch(/ applied 0$/);
+});
+
+test.each([
+  ['panic: boom', 'n2 stopped with panic: boom', 'does not panic'],
+  ['deadlock: Start does not return', 'n2 is in a deadlock: Start', 'does not deadlock'],
+  ['applyCh: expected index 2', 'n2 sent a wrong message on applyCh: expected', 'in log order'],
+  ['Error: panic: boom', 'n2 threw Error: panic: boom (timer)', 'does not throw'],
+])('"%s" is called a throw only if it was one', (error, message, statement) => {
+  expect(contractViolation(2, { code: 'threw', facts: { error, during: 'timer' } })).toMatchObject({
+    message: expect.stringContaining(message),
+    statement: expect.stringContaining(statement),
+  });
+});
+
+test.each(['applyCh: expected index 2, found 3', 'panic: boom'])(
+  'an earlier election is not the cause of "%s"',
+  (text) => {
+    const [name, message] = text.split(': ');
+    const failing = opaque({
+      ...peer,
+      step(config, state, input) {
+        if (input.type === 'message' && input.message.type === 'RequestVoteReply')
+          throw Object.assign(new Error(message), { name });
+        return peer.step(config, state, input);
+      },
+      claims: () => null,
+    });
+    const votes = [1, 2].map((id) => deliver('RequestVote', id, 3));
+    const schedule = decided([timeout(1), timeout(2), ...votes, deliver('RequestVoteReply', 3, 2)]);
+    const config = { ...schedule.config, checks: 'end-to-end' } as const;
+    const recording = new Recording(failing, { ...schedule, config });
+    const steps = new Steps(recording);
+    expect(steps.all.some((step) => findDeviation(steps, step) !== null)).toBe(true);
+    const { misstep, suspects, detection } = conflictOf(recording)!;
+    expect(misstep).toBeNull();
+    expect(suspects![0]!.event).toBe(detection);
+  },
+);
 
 test('a report states how the peer numbers its servers', () => {
   const text = (given: Peer): string =>

@@ -1,4 +1,5 @@
 /** Renders a counterexample as text, one row per step in fixed-width columns, or as Markdown. */
+import type { SourceLocation } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { diagnosisRows, printSides } from '../cause/conflict.ts';
@@ -103,12 +104,22 @@ function headLines(
   ];
 }
 
+/** A function such as `becomeLeader`, whose caller has made the decision. */
+const TRANSITION = /(?:^|[._#])(?:become|convert|change|switch|trans|turn|update|set|init|to)\w*$/i;
+
+function placeOf({ file, line, function: name }: SourceLocation): string {
+  return `${file.replace(/^.*[/\\]/, '')}:${line}${name ? ` in ${name}` : ''}`;
+}
+
 /** Names the user's lines ahead of their explanations, which may not fit on the first screen. */
 function placeLines({ diagnosis }: CounterexampleTrace, width: number): string[] {
   const places = (diagnosis?.suspects ?? []).flatMap(({ source }) => {
     if (source === undefined) return [];
-    const place = `${source.file.replace(/^.*[/\\]/, '')}:${source.line}`;
-    return source.function ? `${place} in ${source.function}` : place;
+    const [caller] = source.callers;
+    const isObeying = source.action === 'role' && TRANSITION.test(source.function ?? '');
+    return isObeying && caller !== undefined
+      ? `${placeOf(source)}, called from ${placeOf(caller)}`
+      : placeOf(source);
   });
   if (places.length === 0) return [];
   return wrapBelow(printable(`Look at ${[...new Set(places)].join(', then ')}`), 2, width);
@@ -168,7 +179,7 @@ function computeLayout(
   const { hidden = [] } = header;
   const formats = [
     formatRole,
-    formatTerm,
+    hidden.includes('log') ? formatKnownTerm : formatTerm,
     ...(hidden.includes('vote') ? [] : [formatVote]),
     ...(hidden.includes('log') ? [formatApplied] : [formatCommit, formatLog]),
   ];
@@ -213,6 +224,9 @@ function stepLines(
 
 const formatRole = ({ role }: CounterexampleState): string => (role === 'leader' ? 'LEADER' : role);
 const formatTerm = ({ term }: CounterexampleState): string => `t${term}`;
+/** The disk of a peer that hides its log does not show its term either. */
+const formatKnownTerm = (state: CounterexampleState): string =>
+  state.role === 'down' && state.term === 0 ? '-' : formatTerm(state);
 const formatVote = ({ vote }: CounterexampleState): string => (vote === 0 ? '-' : `n${vote}`);
 const formatCommit = ({ commit }: CounterexampleState): string =>
   commit === null ? '-' : `c${commit}`;

@@ -58,8 +58,8 @@ export function formatState(
   stored: { readonly lastIndex: number; readonly lastTerm: number },
 ): string {
   const { role, term, votedFor, commitIndex, log } = view;
-  // A view without terms shows only the applied part of its log.
-  if (log.lastIndex > 0 && log.lastTerm === 0) {
+  // A view without terms shows only the applied part of its log, which may be none of it.
+  if (log.lastTerm === 0 && (log.lastIndex > 0 || view.finding !== undefined)) {
     return `${role} t${term} ${formatVotedFor(votedFor)} applied ${commitIndex}`;
   }
   const last = `${log.lastIndex}/${log.lastTerm}`;

@@ -17,10 +17,32 @@ import { violationOf, type Property, type Violation } from './violation.ts';
 // The messages omit their subject; `contractViolation` adds the server's name. Values that come
 // from an untyped peer can be anything, so the facts hold them as strings.
 
+/** Failures of hosted code that reach the engine as errors, although the code has thrown nothing. */
+const UNTHROWN = [
+  {
+    start: /^(?:panic|fatal error): /,
+    verb: 'stopped with',
+    statement: 'A server does not panic or exit.',
+  },
+  { start: /^deadlock: /, verb: 'is in a', statement: 'A server does not deadlock.' },
+  {
+    start: /^applyCh: /,
+    verb: 'sent a wrong message on',
+    statement:
+      'A server sends its service each command in log order, and only snapshots that a service wrote.',
+  },
+];
+
+/** `stopped with panic: ...`, or null for an error that was really thrown. */
+function describeUnthrown(error: string): string | null {
+  const kind = UNTHROWN.find(({ start }) => start.test(error));
+  return kind === undefined ? null : `${kind.verb} ${error}`;
+}
+
 const BREACHES = {
   /** `error` holds the error's name and message; `during` describes the input. */
   threw: breach<{ error: string; during: string }>({
-    words: ({ error, during }) => `threw ${error} (${during})`,
+    words: ({ error, during }) => describeUnthrown(error) ?? `threw ${error} (${during})`,
   }),
   /** `path` locates the invalid part of the return value; `during` describes the input. */
   'returned-misshapen': breach<{ path: string; found: string; expected: string; during: string }>({
@@ -78,7 +100,9 @@ const BREACHES = {
     words: ({ method, caller }) =>
       `has no method '${method}', which ${caller === NONE ? 'a client' : peerName(caller)} called`,
   }),
-  'threw-in-task': breach<{ error: string }>({ words: ({ error }) => `threw ${error}` }),
+  'threw-in-task': breach<{ error: string }>({
+    words: ({ error }) => describeUnthrown(error) ?? `threw ${error}`,
+  }),
   'threw-outside-tasks': breach<{ error: string }>({
     words: ({ error }) => `a task not started with env.go threw ${error}`,
   }),
@@ -147,5 +171,7 @@ export function contractViolation(peer: PeerId, finding: ContractFinding, place 
   const subject = peer === NONE ? '' : `${peerName(peer)} `;
   const at = place === '' ? '' : `, at ${place}`;
   const message = `${subject}${violation.message}${at}`;
-  return { ...violation, message, ...(place === '' ? {} : { place }) };
+  const error = 'error' in finding.facts ? finding.facts.error : '';
+  const { statement } = UNTHROWN.find(({ start }) => start.test(error)) ?? violation;
+  return { ...violation, statement, message, ...(place === '' ? {} : { place }) };
 }

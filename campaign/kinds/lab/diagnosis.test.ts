@@ -4,6 +4,7 @@ import { voteResetByAppendEntries } from '../../../lab/examples/testing/raft-bug
 import forgetful from '../../../lab/examples/figure-2-raft.ts';
 import type { MakeRaft } from '../../../lab/api/api.ts';
 import { classSubject } from '../../../project/config/lab-subject.ts';
+import { Steps } from '../../../record/cause/steps.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import { diagnoseLabFailure, type LabDiagnosis } from './diagnosis.ts';
@@ -22,6 +23,13 @@ test('a failure that the course would also report leaves the grade in doubt', as
   const { file, line, code } = conflict!.suspects!.find(({ source }) => source)!.source!;
   expect(file).toBe('lab/examples/figure-2-raft.ts');
   expect(code!.lines[line - code!.first]).toBe(readFileSync(file, 'utf8').split('\n')[line - 1]);
+});
+
+test("a server's first start is no restart", async () => {
+  const subject = classSubject(forgetful);
+  const { recording } = await subject.record(registeredTest('TestInitialElection2A'), toSeed(1n));
+  const steps = new Steps(recording);
+  expect(steps.ids.flatMap((id) => steps.restartOf(id) ?? [])).toEqual([]);
 });
 
 ciTest('a failure that only an invariant sees leaves the grade unaffected', async () => {
