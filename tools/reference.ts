@@ -53,7 +53,8 @@ function printCommands(program: Command): string {
 }
 
 function optionRows(command: Command): readonly (readonly string[])[] {
-  return command.options.filter(({ hidden }) => !hidden).map(optionRow);
+  // docs/upgrading.md has the former name of --servers.
+  return command.options.filter(({ hidden, long }) => !hidden && long !== '--peers').map(optionRow);
 }
 
 function optionRow(option: Option): readonly string[] {
