@@ -8,14 +8,14 @@ import type { Port } from './realm.ts';
 /** The global through which the script calls {@link probe}. */
 export const PROBE_GLOBAL = 'raftSimProbe';
 
-/** The lines whose children are statements. */
+/** The lines whose children are statements, apart from a lone brace. */
 const BLOCK =
-  /^(?!switch \(|.*\bclass\b[^"'`]*\{$)(?:.*(?:\)|=>|\b(?:else|try|catch|finally|do)) \{|\{|(?:case .*|default):(?: \{)?)$/;
+  /^(?:(?!.*\bclass\b[^"'`]*\{$).*(?:\)|=>|\b(?:else|try|catch|finally|do)) \{|(?:case .*|default):(?: \{)?)$/;
 /** The lines whose only child is a statement without braces. */
 const UNBRACED = /^(?:\} )?(?:(?:else )?(?:if|for|while) \(.*\)|else)$/;
 const CONTROL =
   /^(?:\} )?(?:(?:else )?(?:if|for|while|switch|catch) \(|(?:else|try|catch|finally|do) \{|\{|case |default:)/;
-const CONTINUATION = /^(?:[)\]}]|\/[/*]|\*|else\b|while \(.*\);$|"use strict")/;
+const CONTINUATION = /^(?:[)\]}]|\/[/*]|\*|(?:else|case|default)\b|while \(.*\);$|"use strict")/;
 const PARAMETERS = /\(((?:[\w$]+, )*[\w$]+)\) (?:=> )?\{$/;
 const DECLARATION = /^(?:const|let|var) ([\w$]+) = /;
 
@@ -33,6 +33,8 @@ export function instrument(script: string): string {
   const code = lines.map((line) => line.trim());
   const indents = lines.map((line) => line.search(/\S/));
   const parents: number[] = [];
+  const statements = new Set<number>();
+  let previous = -1;
   let isInTemplate = false;
   // The bundler's helpers come before the comment that names the first module.
   const first = code.findIndex((text) => text.startsWith('// '));
@@ -40,17 +42,23 @@ export function instrument(script: string): string {
     const [text, indent] = [code[at]!, indents[at]!];
     const isText = isInTemplate;
     if (hasOpenTemplate(text, isInTemplate)) isInTemplate = !isInTemplate;
-    if (isText || indent < 0) continue;
+    if (isText || indent < 0 || text.startsWith('//')) continue;
     while (parents.length > 0 && indents[parents.at(-1)!]! >= indent) parents.pop();
     const parent = parents.at(-1) ?? -1;
     parents.push(at);
-    if (parent < 0 || CONTINUATION.test(text)) continue;
-    const header = code[parent]!;
+    const isAtStart = previous === parent || /[;}]$/.test(code[previous] ?? '');
+    const isFirstChild = previous === parent;
+    previous = at;
+    const header = code[parent] ?? '';
+    const isInBlock = BLOCK.test(header) || (header === '{' && statements.has(parent));
+    const call = (kind: ProbeKind): string => `$probe("${kind}",${at + 1},${indent + 1},()=>this,`;
+    if (isInBlock) lines[at] = probeElse(lines[at]!, `${call('before')})`);
+    if (!isAtStart || CONTINUATION.test(text)) continue;
     const end = lastLineOf(code, indents, at);
     const isUnbraced = UNBRACED.test(header) && end !== null && !CONTROL.test(text);
-    if (!isUnbraced && !BLOCK.test(header)) continue;
-    const call = (kind: ProbeKind): string => `$probe("${kind}",${at + 1},${indent + 1},()=>this,`;
-    const isFirst = at === parent + 1 && (!CONTROL.test(header) || /=> \{$/.test(header));
+    if (!isUnbraced && !isInBlock) continue;
+    statements.add(at);
+    const isFirst = isFirstChild && (!CONTROL.test(header) || /=> \{$/.test(header));
     const before = isFirst
       ? `${call('enter')}${PARAMETERS.exec(header)?.[1] ?? ''});`
       : `${call('before')});`;
@@ -68,6 +76,15 @@ export function instrument(script: string): string {
     );
   }
   return `{ const $probe = ${PROBE_GLOBAL}; ${lines.join('\n')}\n}`;
+}
+
+/** Adds a probe to an `else` that has a condition or a statement in its line. */
+function probeElse(line: string, call: string): string {
+  const [start, condition] = /^\s*(?:\} )?else (if \()?/.exec(line) ?? [];
+  if (start === undefined) return line;
+  const rest = line.slice(start.length);
+  if (condition !== undefined) return start + added(`${call},`) + rest;
+  return rest.endsWith(';') ? start + added(`{${call};`) + rest + added('}') : line;
 }
 
 /** Whether a line begins or ends a template literal that has several lines. */

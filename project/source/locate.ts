@@ -77,7 +77,9 @@ function thrownIn(
 
 function chooseNote(notes: readonly TracedNote[], focus: Focus | undefined): TracedNote | null {
   const located = notes.filter(({ stack }) => stack.length > 0);
-  for (const action of [...(focus?.actions ?? []), ...BY_IMPORTANCE]) {
+  const actions = [...(focus?.actions ?? []), ...BY_IMPORTANCE];
+  // The action that is wanted may come after the end of a partial trace.
+  for (const action of notes.some(({ isPartial }) => isPartial) ? actions.slice(0, 1) : actions) {
     const alike = located.filter((note) => note.action === action);
     // A field has the value of its last change, but a log is cut before it is extended.
     const other = action === 'send' || action === 'log' ? alike[0] : alike.at(-1);

@@ -52,6 +52,11 @@ export class ProbeTracer implements ProbeListener {
     this.watcher = watcher;
   }
 
+  /** Whether the trace ended before the step. */
+  get isCut(): boolean {
+    return this.count >= MAX_PROBES;
+  }
+
   during<T>(body: () => T): T {
     probes.listener = this;
     try {
@@ -114,7 +119,7 @@ export class ProbeTracer implements ProbeListener {
 
   /** The purity guard is meant for the peer, and an error here must not reach the peer. */
   private guarded(body: () => void): void {
-    if (this.count >= MAX_PROBES) return;
+    if (this.isCut) return;
     const step = stepUnderWay();
     leaveStep();
     try {

@@ -80,7 +80,7 @@ export function traceCode(
   const entry = recording.events[number]!.name === 'restart' ? 'init' : 'step';
   tracer.breakpoints.push(breakOnCall(session, recording.peer[entry]));
   tracer.during(() => world.runTo(number + 1));
-  return { lines: tracer.lines, isCut: tracer.pauses > MAX_PAUSES };
+  return { lines: tracer.lines, isCut: tracer.isCut };
 }
 
 /** A pause of a trace. */
@@ -136,6 +136,11 @@ export class Tracer {
     this.options = options;
   }
 
+  /** Whether the trace ended before the step. */
+  get isCut(): boolean {
+    return this.pauses > (this.options.maxPauses ?? MAX_PAUSES);
+  }
+
   /** Runs `body`, and traces from its first pause until the function that paused is back. */
   during<T>(body: () => T): T {
     const stopListening = onPause((frames) => this.pausedAt(frames));
@@ -162,7 +167,7 @@ export class Tracer {
   /** Records a pause and returns how to continue. */
   private pausedAt(frames: readonly Debugger.CallFrame[]): Resumption {
     const [frame, height] = [frames[0]!, frames.length];
-    const { watch, maxPauses = MAX_PAUSES } = this.options;
+    const { watch } = this.options;
     const mapped = scripts.locate(frame.location);
     // The first pause is in a file two folders deep, which locates the library's root.
     this.entry ??= {
@@ -174,7 +179,8 @@ export class Tracer {
     if (watch !== undefined) {
       this.blackbox ??= new Blackbox(this.session, scriptId, (source) => this.isSkipped(source));
     }
-    this.isOver ||= ++this.pauses > maxPauses || (this.hasEntered && height <= this.entry.height);
+    if (!this.isOver) this.pauses++;
+    this.isOver ||= this.isCut || (this.hasEntered && height <= this.entry.height);
     if (this.isOver) return 'resume';
     this.hasEntered = height > this.entry.height;
     // Stepping out would also skip whatever the blackboxed callers go on to call.

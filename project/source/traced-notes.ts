@@ -22,6 +22,8 @@ export interface TracedNote extends SourceNote {
   readonly condition?: Condition | undefined;
   /** The line that called the condition. */
   readonly tested?: SourceLocation | undefined;
+  /** Whether the rest of the step is unknown, because its trace was cut off. */
+  readonly isPartial?: boolean;
   /** For a step that threw, the stacks of its last lines. */
   readonly ran?: readonly SourceNote['stack'][] | undefined;
 }
@@ -102,7 +104,8 @@ export class StepTrace {
       ...this.watcher.observations,
       ...(this.result?.effects ?? []).flatMap((effect) => this.originOf(effect) ?? []),
     ].toSorted((a, b) => order.get(a.line)! - order.get(b.line)!);
-    const handler = this.handlerAmong(own);
+    const isPartial = this.tracer.isCut;
+    const handler = isPartial ? undefined : this.handlerAmong(own);
     if (handler !== undefined) observations.push({ action: 'handle', line: handler });
     const stackOf = (line: TracedLine): SourceLocation[] =>
       callStack(line).flatMap((each) => (files.has(each.file) ? this.locate(each) : []));
@@ -122,6 +125,7 @@ export class StepTrace {
       return {
         ...rest,
         stack: stackOf(line),
+        isPartial,
         condition,
         tested: test && this.locate(test.call.caller!),
         ...(rest.action === 'handle' && { ran }),
