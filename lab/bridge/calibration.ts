@@ -440,7 +440,7 @@ function whyNoVotes({ understood, examples, logs }: Script): string | null {
   const [request, reply] = [examples.get('RequestVote'), examples.get('RequestVoteReply')];
   if (request === undefined) return 'no RPC has "Vote" in its name';
   return understood.ballot
-    ? `the reply ${reply} has no single flag named like VoteGranted`
+    ? `the reply ${reply} must have exactly one flag named like VoteGranted, Ok or Success`
     : `${request} may be a pre-vote; a vote request has its sender's term in a field named Term, and no flag`;
 }
 

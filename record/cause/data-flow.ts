@@ -7,7 +7,15 @@ import type { Violation } from '../../sim/check/violation.ts';
 import { describeCommand } from '../../sim/node/clients.ts';
 import { traceRead } from './reads.ts';
 import type { Side } from './references.ts';
-import { inputOf, lead, leadAt, type Lead, type ServerStep, type Steps } from './steps.ts';
+import {
+  inputOf,
+  lead,
+  leadAt,
+  snapshotIndexOf,
+  type Lead,
+  type ServerStep,
+  type Steps,
+} from './steps.ts';
 import { findTurningPoints } from './turning-point.ts';
 
 /** The checks that compare the states and answers of services, and not logs. */
@@ -98,7 +106,7 @@ function writes({ event }: ServerStep): boolean {
 function lastSnapshot(steps: Steps, node: number, to: number): ServerStep | undefined {
   return steps
     .of(node, 0, to)
-    .findLast(({ before, after }) => after.log.snapshotIndex !== before.log.snapshotIndex);
+    .findLast(({ before, after }) => snapshotIndexOf(after) !== snapshotIndexOf(before));
 }
 
 function describeSnapshot({ event, after }: ServerStep): string {

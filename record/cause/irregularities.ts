@@ -13,6 +13,7 @@ import {
   isFromLeader,
   lead,
   leadAt,
+  snapshotIndexOf,
   takesOffice,
   termAt,
   type Lead,
@@ -196,7 +197,7 @@ function ignoresNewerTerm(step: ServerStep, steps: Steps): string | false {
 
 function heedsOldSnapshot(step: ServerStep, steps: Steps): string | false {
   const { event, before } = step;
-  if (event.name !== 'snapshot' || Number(event.what) >= before.log.snapshotIndex) return false;
+  if (event.name !== 'snapshot' || Number(event.what) >= snapshotIndexOf(before)) return false;
   if (actionsOf(step).length === 0 && changedFields(steps, step).length === 0) return false;
   return `acted on ${inputOf(step)}, although it had one up to ${before.log.snapshotIndex}`;
 }

@@ -5,7 +5,7 @@
  */
 import { NONE, type PeerId, type PeerView } from '../../contract/peer.ts';
 import { fieldsOf, readRaftFields, variableNamed } from '../../lib/raft-fields.ts';
-import type { Variable } from '../../lib/raft-fields.ts';
+import type { RaftField, Variable } from '../../lib/raft-fields.ts';
 import { safeStringify } from '../../sim/node/commands.ts';
 import { plural } from '../format/format.ts';
 import type { Focus } from '../source.ts';
@@ -52,7 +52,9 @@ export function findOwnIrregularities(steps: Steps, candidates: readonly ServerS
     const step = candidates.find((each) => check(each, run) !== false);
     if (step === undefined) return [];
     const own = { ...lead(step, weight, check(step, run) as string), focus: { actions } };
-    return check === commitsWithoutMajority ? [own, ...lastProgress(step, run)] : [own];
+    return check === commitsWithoutMajority
+      ? [own, ...lastAnswer(step, run), ...lastProgress(step, run)]
+      : [own];
   });
   return [...found, ...traceRestarts(run)];
 }
@@ -129,7 +131,7 @@ class OwnRun {
 
 const readings = new WeakMap<object, ReturnType<typeof readRaftFields>>();
 
-function fieldsIn(state: unknown): { action: Variable; value: string; raw: unknown }[] {
+function fieldsIn(state: unknown): RaftField[] {
   if (typeof state !== 'object' || state === null) return [];
   if (!readings.has(state)) readings.set(state, readRaftFields(state));
   return [...(readings.get(state)?.values() ?? [])];
@@ -281,7 +283,28 @@ function commitsWithoutMajority(step: ServerStep, run: OwnRun): string | false {
   if (commit === null || run.steps.recording.peer.inputs.includes('reconfigure')) return false;
   const holders = run.holders(step, ...commit);
   if (run.isMajority(holders)) return false;
-  return `committed entry ${commit[0] + 1}, which only ${namesOf(holders)} had stored`;
+  return `committed entry ${commit[0] + 1}, which only ${namesOf(holders)} held`;
+}
+
+/** A follower may store an entry, drop it again within the same step, and still acknowledge it. */
+function lastAnswer(step: ServerStep, run: OwnRun): Lead[] {
+  const { steps } = run;
+  const [at, entry] = newCommit(step, run)!;
+  const holders = run.holders(step, at, entry);
+  const answer = steps
+    .of(step.node, 0, step.number)
+    .flatMap(
+      ({ meaning, arrived }) => (meaning === 'append reply' && steps.senderOf(arrived)) || [],
+    )
+    .findLast(
+      (each) =>
+        !holders.includes(each.node) &&
+        stores(each) &&
+        run.logIn(steps.senderOf(each.arrived)?.after, each)?.[at]?.key === entry.key,
+    );
+  if (answer === undefined) return [];
+  const words = `wrote to its disk and answered n${step.node}, but did not hold entry ${at + 1} afterwards`;
+  return [focused(lead(answer, 86, words), 'log', 'send')];
 }
 
 function lastProgress({ node, number }: ServerStep, run: OwnRun): Lead[] {
@@ -303,9 +326,8 @@ export function traceProgress(
   const position = follower - 1 + (steps.recording.peer.firstServerNumber ?? 1);
   const progressIn = ({ state }: PeerView): string =>
     fieldsIn(state)
-      .flatMap(({ action, raw }) =>
-        action === 'progress' && Array.isArray(raw) ? safeStringify(raw[position]) : [],
-      )
+      .filter(({ action, name }) => action === 'progress' && name.includes(`[${position}]`))
+      .map(({ value }) => value)
       .join();
   const step = steps
     .of(sender.node, 0, sender.number)

@@ -9,6 +9,7 @@ import {
   inputOf,
   lead,
   leadAt,
+  snapshotIndexOf,
   takesOffice,
   type Lead,
   type ServerStep,
@@ -28,7 +29,12 @@ function findRepetition(steps: Steps, suspect?: ServerStep): Repetition | null {
   for (const id of steps.ids) {
     const own = steps.of(id, Math.max(0, healed));
     for (const step of own.slice(own.findLastIndex(progresses) + 1)) {
-      const isQuiet = steps.timerOf(step) === 'tick' && step.event.sent.length === 0;
+      // A reply that leaves with a tick belongs to its request.
+      const isQuiet =
+        steps.timerOf(step) === 'tick' &&
+        step.event.sent.every(
+          (each) => !steps.showsLog && steps.meaningOf(each)?.endsWith(' reply'),
+        );
       if (isQuiet || (step.arrived === null && step.event.name !== 'timer')) continue;
       const key = keyOf(step);
       if (!groups.has(key)) groups.set(key, []);
@@ -60,13 +66,22 @@ function progresses({ before, after }: ServerStep): boolean {
   );
 }
 
-/** The message to the sender that a step sends, at once or when its write has completed. */
-function replyTo({ node, number, arrived }: ServerStep, steps: Steps): RunMessage | undefined {
+/**
+ * The message to the sender that a step sends, at once or when its write has completed. The handler of
+ * a hosted program may also pause, and return in a later step.
+ */
+export function replyTo(
+  { node, number, arrived, meaning }: ServerStep,
+  steps: Steps,
+): RunMessage | undefined {
   const [own, ...later] = steps.of(node, number, number + 50);
   const end = later.findIndex(({ event }) => event.name !== 'persisted');
-  return [own!, ...later.slice(0, end < 0 ? later.length : end)]
-    .flatMap((each) => steps.sentBy(each.number))
-    .find(({ to }) => to === arrived?.from);
+  const sentIn = (some: readonly ServerStep[]): RunMessage[] =>
+    some.flatMap((each) => steps.sentBy(each.number)).filter(({ to }) => to === arrived?.from);
+  const [prompt] = sentIn([own!, ...later.slice(0, end < 0 ? later.length : end)]);
+  if (prompt !== undefined || steps.showsLog || meaning === null) return prompt;
+  const expected = `${meaning.replace(/ request$/, '')} reply`;
+  return sentIn(later).find((each) => steps.meaningOf(each) === expected);
 }
 
 /** The last step of a repetition whose consequences the run still shows. */
@@ -102,7 +117,9 @@ export function describeRepetition(steps: Steps, suspect?: number): string | nul
     ...(steps.showsLog
       ? [`its log ends at ${endOf(log)}`, `its commit index is ${commitIndex}`]
       : [`it has applied up to ${lastApplied}`]),
-    log.snapshotIndex > 0 ? `its snapshot is at ${log.snapshotIndex}` : describeOwnSnapshot(after),
+    snapshotIndexOf(after) > 0
+      ? `its snapshot is at ${log.snapshotIndex}`
+      : describeOwnSnapshot(after),
     next === undefined ? null : `its next index at n${arrived!.from} is ${next}`,
   ].filter((each) => each !== null);
   return `n${node} handles ${input} and ${outcome}; ${formatList(state)}`;

@@ -243,6 +243,11 @@ function hidesTerms({ view: { log, finding } }: Touch<unknown>): boolean {
   return last?.term === 0 && last.command !== undefined;
 }
 
+/** The end of a server's snapshot, or 0 if unknown. An adapter shows unread entries as compacted. */
+export function snapshotIndexOf({ log, finding }: PeerView): number {
+  return finding === undefined ? log.snapshotIndex : 0;
+}
+
 /** The term of the entry at `index`, or undefined if the log does not show it. */
 export function termAt(log: LogView, index: number): number | undefined {
   return index === log.snapshotIndex ? log.snapshotTerm : log.entryAt(index)?.term;

@@ -14,7 +14,9 @@ import { Recording } from '../recording.ts';
 import { drawn } from '../testing.ts';
 import { conflictOf } from './conflict.ts';
 import { carriesVote, findDeviation } from './deviations.ts';
-import { Steps } from './steps.ts';
+import { findOwnIrregularities, traceProgress } from './own-state.ts';
+import { replyTo } from './repetition.ts';
+import { snapshotIndexOf, Steps } from './steps.ts';
 
 const { peer } = scenarioNamed('bug-double-vote')!;
 const raft = scenarioNamed('calm')!.peer;
@@ -46,7 +48,7 @@ function textOf(given: Peer, decisions: readonly Decision[]): string {
   return lines.join(' ').replaceAll(/\s+/g, ' ');
 }
 
-test('a field that holds the vote of an earlier term gives no cause', () => {
+test('a handler that pauses gives no cause with its old vote, and is known to answer', () => {
   // It enters a term when a request arrives, and answers the request when its timer fires.
   const pausing = opaque({
     ...peer,
@@ -70,6 +72,42 @@ test('a field that holds the vote of an earlier term gives no cause', () => {
   expect(steps.of(3).map(carriesVote)).toContain('carried its vote for n2 from term 1 into term 2');
   expect(steps.finalView(3)).toMatchObject({ term: 2, votedFor: 1 });
   expect(steps.all.flatMap((step) => findDeviation(steps, step) ?? [])).toEqual([]);
+  const paused = steps.of(3).findLast(({ arrived }) => arrived !== null)!;
+  expect(replyTo(paused, steps)).toMatchObject({ to: 1, kind: 'RequestVoteReply' });
+});
+
+test('a hidden log has suspects where a follower drops what it acknowledges', () => {
+  // Its own fields say that n2 never holds an entry.
+  const dropping: Peer = {
+    ...raft,
+    view(state) {
+      const view = raft.view(state);
+      const { role, term, votedFor, commitIndex, log, progress } = view;
+      const length = role === 'leader' ? log.lastIndex : 0;
+      const matchIndex = [0, 1, 2, 3].map((id) => progress?.[id]?.matchIndex ?? 0);
+      const entries = Array.from({ length }, () => ({ term }));
+      const own = { role, term, votedFor, commitIndex, log: entries, matchIndex };
+      return { ...view, finding: null, state: own };
+    },
+  };
+  const schedule = decided([
+    timeout(1),
+    ...['RequestVote', 'AppendEntries'].flatMap((kind) => [
+      deliver(kind, 1, 2),
+      deliver(`${kind}Reply`, 2, 1),
+    ]),
+  ]);
+  const steps = new Steps(new Recording(dropping, schedule));
+  expect(findOwnIrregularities(steps, steps.all).map(({ text }) => text)).toEqual(
+    expect.arrayContaining([
+      'n1 committed entry 1, which only n1 held',
+      'n2 wrote to its disk and answered n1, but did not hold entry 1 afterwards',
+    ]),
+  );
+  const last = steps.of(1).at(-1)!;
+  const { number } = steps.all.find(({ meaning }) => meaning === 'append reply')!;
+  expect(traceProgress(steps, last, 2, 50)).toMatchObject([{ event: number }]);
+  expect(traceProgress(steps, last, 3, 50)).toEqual([]);
 });
 
 test('a report on a hidden log prints no term for a server that is down, and no end of its log', () => {
@@ -78,6 +116,9 @@ test('a report on a hidden log prints no term for a server that is down, and no 
   expect(textOf(raft, [crash])).toContain('| down t0 ');
   const view = new Recording(opaque(raft), decided([timeout(1)])).viewAt(2, 1)!;
   expect(formatState(view, view.log)).toMatch(/ applied 0$/);
+  const read = { ...view, log: { ...view.log, snapshotIndex: 2, lastIndex: 3, lastTerm: 1 } };
+  expect(formatState(read, view.log)).toMatch(/ last 3\/1$/);
+  expect([read, { ...read, finding: undefined }].map(snapshotIndexOf)).toEqual([0, 2]);
 });
 
 test.each([

@@ -252,7 +252,9 @@ function stateAfter({ after, down }: RecordedStep): CounterexampleState {
     return { role: 'down', term: down.term, vote: down.votedFor, log: down.log, commit: null };
   }
   const { role, term, votedFor, log, commitIndex } = after;
-  return { role, term, vote: votedFor, log: compactLog(log), commit: commitIndex };
+  // Nobody votes in term 0. A field that starts at zero may look like a vote for the first server.
+  const vote = term === 0 ? NONE : votedFor;
+  return { role, term, vote, log: compactLog(log), commit: commitIndex };
 }
 
 /** Maps each step to the message that it receives. */

@@ -64,7 +64,8 @@ export function formatState(
   }
   const last = `${log.lastIndex}/${log.lastTerm}`;
   const disk = `${stored.lastIndex}/${stored.lastTerm}`;
-  const lag = disk === last ? '' : ` disk ${disk}`;
+  // Such an adapter cannot read the log on the disk.
+  const lag = disk === last || view.finding !== undefined ? '' : ` disk ${disk}`;
   return `${role} t${term} ${formatVotedFor(votedFor)} commit ${commitIndex} last ${last}${lag}`;
 }
 
