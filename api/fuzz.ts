@@ -12,7 +12,7 @@ import { printable, RaftSimError } from '../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
 import { printCounterexample } from '../record/counterexample/print.ts';
 import { summariseChecks } from '../record/format/checks.ts';
-import { identityOf } from '../record/identity.ts';
+import { identityOf } from '../record/cause/identity.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
 import { shrinkIfPossible } from '../search/shrink/driver.ts';
 import { checkResults, type CheckResult } from '../sim/check/invariants/catalogue.ts';

@@ -10,7 +10,7 @@
  * A hash of its name puts each bug in one of the two sets. The diagnosis has been tuned on both.
  */
 import { createHash } from 'node:crypto';
-import { identityOf } from '../record/identity.ts';
+import { identityOf } from '../record/cause/identity.ts';
 import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
 import type { PlantedBug } from '../scenarios/bugs/planting.ts';
 import { scenarioNamed } from '../scenarios/index.ts';

@@ -176,7 +176,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'explorer',
     'explorer/data',
   ],
-  'explorer/app': ['lib', 'sim/node', 'record', 'explorer', 'explorer/data'],
+  'explorer/app': ['contract', 'lib', 'sim/node', 'record', 'explorer', 'explorer/data'],
   'testkit/cluster': ['contract', 'lib', 'raft', 'sim/*', 'record', 'testkit/property'],
   // The Raft conformance suite. It relies only on the meanings that a peer declares.
   'testkit/conformance': ['contract', 'lib', 'sim/*', 'testkit/property', 'testkit/cluster'],

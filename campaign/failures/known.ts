@@ -12,7 +12,7 @@ import {
   scheduleFilesIn,
 } from '../../project/files/read-schedule.ts';
 import { conflictOf } from '../../record/cause/conflict.ts';
-import { identityOf, type FailedRun } from '../../record/identity.ts';
+import { identityOf, type FailedRun } from '../../record/cause/identity.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { runToEnd, type RunResult } from '../../sim/run.ts';

@@ -3,7 +3,7 @@ import type { Peer } from '../../contract/index.ts';
 import { withMembers } from '../../lib/with-members.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
 import { raft } from '../../raft/index.ts';
-import { identityOf } from '../../record/identity.ts';
+import { identityOf } from '../../record/cause/identity.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { seedOf } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';

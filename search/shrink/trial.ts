@@ -1,6 +1,6 @@
 /** Runs candidate schedules and checks whether they still fail in the same way. */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import { identityOf } from '../../record/identity.ts';
+import { identityOf } from '../../record/cause/identity.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';

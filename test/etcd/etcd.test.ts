@@ -8,7 +8,7 @@ import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Peer } from '../../contract/index.ts';
 import { etcdPeer } from '../../host/index.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
-import { identityOf } from '../../record/identity.ts';
+import { identityOf } from '../../record/cause/identity.ts';
 import { DEFAULT_SCENARIO, scenarioNamed } from '../../scenarios/index.ts';
 import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 import { withClients } from '../../scenarios/subject.ts';

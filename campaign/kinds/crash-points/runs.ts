@@ -1,5 +1,5 @@
 /** The worker side of `crash-points`: tries a batch of crash points. */
-import { identityOf } from '../../../record/identity.ts';
+import { identityOf } from '../../../record/cause/identity.ts';
 import type { CrashPoint } from '../../../search/crash-points/find.ts';
 import { CrashTrials, type CrashFinding } from '../../../search/crash-points/trials.ts';
 import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';

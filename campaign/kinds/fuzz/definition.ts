@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { describeValue, RaftSimError, didYouMean } from '../../../lib/errors.ts';
-import { identityOf } from '../../../record/identity.ts';
+import { identityOf } from '../../../record/cause/identity.ts';
 import { scenarioNamed, scenarios } from '../../../scenarios/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { allChecks } from '../../../sim/check/invariants/catalogue.ts';

@@ -1,6 +1,6 @@
 /** The worker side of a fuzz campaign: generates and executes its runs. */
 import { subjectNamed } from '../../../project/config/under-test.ts';
-import { identityOf } from '../../../record/identity.ts';
+import { identityOf } from '../../../record/cause/identity.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { outcomeOf, runSchedule, runToEnd, summarise, type RunResult } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';

@@ -1,12 +1,12 @@
 /** The identity of a failure, which decides whether two failing runs show the same bug. */
-import type { Peer } from '../contract/peer.ts';
-import { symptomOf } from '../sim/check/signature.ts';
-import type { Violation } from '../sim/check/violation.ts';
-import type { Schedule } from '../sim/schedule/schedule.ts';
-import { conflictOf } from './cause/conflict.ts';
-import { findIrregularities } from './cause/irregularities.ts';
-import { inputOf, Steps, takesOffice } from './cause/steps.ts';
-import { Recording } from './recording.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { symptomOf } from '../../sim/check/signature.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { conflictOf } from './conflict.ts';
+import { findIrregularities } from './irregularities.ts';
+import { inputOf, Steps, takesOffice } from './steps.ts';
+import { Recording } from '../recording.ts';
 
 /** A recording holds every state, so longer runs are not diagnosed. */
 const MAX_EVENTS = 200_000;

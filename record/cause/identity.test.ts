@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Peer } from '../contract/peer.ts';
-import { raft } from '../raft/index.ts';
-import { scenarioNamed } from '../scenarios/index.ts';
-import { runSchedule } from '../sim/run.ts';
-import { CALM_CONFIG } from '../sim/schedule/config.ts';
-import type { Schedule } from '../sim/schedule/schedule.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { raft } from '../../raft/index.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { identityOf } from './identity.ts';
 
 function identify(peer: Peer, schedule: Schedule): string {
