@@ -6,6 +6,7 @@
  */
 // oxlint-disable import/no-unassigned-import -- their mock and hook apply to the whole batch
 import './without-threads.ts';
+import './without-stepping.ts';
 import './temporary-folder.ts';
 import { relative } from 'node:path';
 import { afterAll, describe } from '@jest/globals';

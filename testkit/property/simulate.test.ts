@@ -7,6 +7,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { schedulesFrom } from './recorded.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { createRaftPeer, raft } from '../../raft/index.ts';
+import { keyValue } from '../../scenarios/services/key-value.ts';
 import { doubleVote } from '../../scenarios/bugs/votes.ts';
 import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -52,9 +53,9 @@ function caught(run: () => void): Error {
 }
 
 describe('simulate', () => {
-  ciTest('runs like runSchedule, and returns plain data with a counterexample', () => {
+  ciTest('runs like runSchedule with a service, and returns plain data with a counterexample', () => {
     const result = simulate(raft, CALM);
-    expect({ ...result }).toEqual(runSchedule(raft, CALM));
+    expect({ ...result }).toEqual(runSchedule({ ...raft, service: keyValue }, CALM));
     expect(structuredClone({ ...result })).toEqual({ ...result });
     expect(Object.keys(result)).not.toContain('story');
     expect(result.schedule).toBe(CALM);
