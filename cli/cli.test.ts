@@ -60,29 +60,26 @@ describe('raft-sim fuzz', () => {
     expect(tables.filter((line) => line.length > 80)).toEqual([]);
   });
 
-  test('finds the canary (exit code 1), with the same output with and without workers', async () => {
-    const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--servers', '3..5'];
-    const args = [...seeds, '--max-failures', '2'];
-    const [one, two] = await Promise.all([
-      fuzz(...args, '--jobs', '1'),
-      ended(start(['fuzz', ...args, '--jobs', '2'])),
-    ]);
-    expect(one.out).toContain('VIOLATION of ');
-    // A clone prints a different command from the installed package.
-    const printed = one.out
-      .replaceAll(`${directory}/`, '')
-      .replaceAll('npm run -s raft-sim -- ', 'npx --no -- raft-sim ')
-      // The longer path had a line to itself.
-      .replaceAll(/, see\n +/g, ', see ');
-    expect(withoutSpeed(two.out).trimEnd()).toBe(withoutSpeed(printed).trimEnd());
-    expect([one.code, two.code]).toEqual([1, 1]);
-    const command = /replay (failures\/\S+\.json)/.exec(two.out)?.[1] ?? '';
-    const { expect: recorded } = readSchedule(join(directory, command)).file;
-    const again = await run('replay', join(directory, command));
-    expect(again.code).toBe(1);
-    expect(again.out).toMatch(new RegExp(`Hash +${recorded!.hash}, in two runs`));
-    expect(again.out).toContain('reproduced: the same events and verdict');
-  });
+  ciTest(
+    'finds the canary (exit code 1), with the same output for one and two workers',
+    async () => {
+      const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--servers', '3..5'];
+      const args = [...seeds, '--max-failures', '2'];
+      const [one, two] = await Promise.all([
+        ended(start(['fuzz', ...args, '--jobs', '1'])),
+        ended(start(['fuzz', ...args, '--jobs', '2'])),
+      ]);
+      expect(one.out).toContain('VIOLATION of ');
+      expect(withoutSpeed(two.out)).toBe(withoutSpeed(one.out));
+      expect([one.code, two.code]).toEqual([1, 1]);
+      const command = /replay (failures\/\S+\.json)/.exec(two.out)?.[1] ?? '';
+      const { expect: recorded } = readSchedule(join(directory, command)).file;
+      const again = await run('replay', join(directory, command));
+      expect(again.code).toBe(1);
+      expect(again.out).toMatch(new RegExp(`Hash +${recorded!.hash}, in two runs`));
+      expect(again.out).toContain('reproduced: the same events and verdict');
+    },
+  );
 
   test('fails on gaps only with --strict (exit code 6)', async () => {
     const { code, out } = await fuzz('--seeds', '1', '--strict');

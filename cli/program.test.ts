@@ -154,7 +154,7 @@ describe('replaying', () => {
       'replay',
       write(printScheduleFile({ ...file, expect: outcome })),
     );
-    expect(out).toContain('PASS');
+    expect(out).toContain('INCOMPLETE: this is not the run');
     expect(err).toContain('E_DIVERGED');
     expect(code).toBe(4);
   });

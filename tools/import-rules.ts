@@ -147,7 +147,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // Modules that may use files, processes and the real clock.
-  project: ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'lab', 'lab/go'],
+  project: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'lab', 'lab/go'],
   campaign: [
     'project',
     'contract',

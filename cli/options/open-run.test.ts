@@ -74,7 +74,7 @@ describe('a trace', () => {
     const { jump } = JSON.parse(readFileSync(inFolder('curve.json'), 'utf8')) as {
       jump: { event: number };
     };
-    expect(out.split('\n')[1]).toMatch(/Cause +#4: /);
+    expect(out.split('\n')[2]).toMatch(/Cause +#4: /);
     expect(out).toMatch(new RegExp(`\n +Blame +#${jump.event} `));
     expect(out).toContain(`step ${path} --at 4\n`);
     expect(out).toMatch(new RegExp(`^ +#${jump.event}\\b.*<- #${jump.event}$`, 'm'));

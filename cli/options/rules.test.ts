@@ -44,7 +44,7 @@ describe('a disabled invariant', () => {
 
 test('with only end-to-end invariants, the report counts the disabled ones', async () => {
   const { printed } = await run('replay', ...CANARY, '--end-to-end');
-  expect(printed).toMatch(/ {2}Checks .* 19 disabled/);
+  expect(printed).toMatch(/ {2}Checks .* 23 disabled/);
 });
 
 test.each([

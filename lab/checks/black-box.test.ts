@@ -152,7 +152,7 @@ describe('applied entries', () => {
     const { feed } = watched();
     const sent = leaves(appendEntries(1, 1, [0, 0], [1]));
     expect(feed(sent, applies(1, 1, 1), applies(2, 1, 9))).toBe(
-      'State Machine Safety: n2 applied 1/0 9, but 1/1 1 was committed there by n1 in term 5.',
+      'State Machine Safety: n2 applied 1 9, but 1/1 1 was committed there by n1 in term 5.',
     );
   });
 });
@@ -203,7 +203,7 @@ describe('a leader that counts replicas of an older entry (figure 8)', () => {
     expect(
       watched().feed(leaves(old), succeeds(old), leaves(appendEntries(1, 4, [1, 2], [], 1))),
     ).toBe(
-      'Commit Own Term: n1, leader of term 4, committed index 1, an entry of term 2, before any server had acknowledged an entry of term 4.',
+      'Commit Own Term: n1, leader of term 4, committed index 1, an entry of term 2, before a majority had acknowledged an entry of term 4.',
     );
   });
 

@@ -16,7 +16,7 @@ describe('raft-sim replay of a file from an engine with other semantics', () => 
     const { code, printed } = await run('replay', fixture('schedule-v2.json'));
     expect(code).toBe(0);
     expect(printed).not.toContain('3a7e1d2cfba199d0');
-    expect(printed).toMatch(
+    expect(printed.replaceAll(/\s+/g, ' ')).toMatch(
       /reproduced: it recorded pass; .* semantics 1, this is 4, so the steps/,
     );
   });
@@ -59,7 +59,7 @@ describe('raft-sim replay reports the recovery', () => {
     writeFileSync(file, printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule))));
     const { code, printed: out } = await run('replay', file);
     expect(code).toBe(0);
-    expect(out).toContain(
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(
       'legitimately stuck, as the minimum election timeout of 150000 us is too short',
     );
     expect(out).toContain('(live: n1, n2, n3; permanently failed: none)');

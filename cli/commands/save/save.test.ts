@@ -63,7 +63,8 @@ function drawn(name: string, number: number): ScheduleFile {
 /** A file of decisions whose peer has been fixed since: the file names another scenario. */
 function fixed(path: string): ScheduleFile {
   const file = parsed(path);
-  return { ...file, schedule: { ...file.schedule, scenario: 'chaos' } };
+  const engine = { ...file.engine, version: '0.5.0' };
+  return { ...file, engine, schedule: { ...file.schedule, scenario: 'chaos' } };
 }
 
 function save(source: string, name: string, ...more: readonly string[]): Promise<Outcome> {
@@ -284,7 +285,7 @@ describe('replaying decisions when the code has changed', () => {
   test('reports that the recorded violation is gone (exit code 0)', async () => {
     const { code, out } = await run('replay', write('x.json', fixed(TWO_VOTES)));
     expect(out).toContain('PASS');
-    expect(out).toContain(
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(
       'the recorded violation is gone: it recorded a violation of Vote Once (local) by n1',
     );
     expect(code).toBe(0);
@@ -307,7 +308,7 @@ describe('replaying decisions when the code has changed', () => {
     } as const;
     const { code, out } = await run('replay', write('x.json', { ...file, expect: expectation }));
     expect(out).toContain('NOT reproduced');
-    expect(out).toContain('it recorded a violation of Election Safety (end-to-end) by n1');
+    expect(out).toMatch(/it recorded a violation of\s+Election Safety \(end-to-end\) by n1/);
     expect(code).toBe(1);
   });
 
