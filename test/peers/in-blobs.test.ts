@@ -55,7 +55,7 @@ describe('the report lists the invariants that are disabled for it', () => {
     const [{ unwatched, evaluations }] = runs(inBlobs, 'timed', 1) as [RunResult];
     expect(describeDisabled(unwatched)).toBe('11 checks (the log is stored in blobs)');
     // The report omits opt-in checks, but the result lists them.
-    expect(unwatched).toHaveLength(11);
+    expect(unwatched).toHaveLength(13);
     expect(unwatched.map(({ name }) => name)).toEqual(
       expect.arrayContaining(['Next Beyond Match', 'Economy After Heal']),
     );

@@ -53,16 +53,19 @@ function caught(run: () => void): Error {
 }
 
 describe('simulate', () => {
-  ciTest('runs like runSchedule with a service, and returns plain data with a counterexample', () => {
-    const result = simulate(raft, CALM);
-    expect({ ...result }).toEqual(runSchedule({ ...raft, service: keyValue }, CALM));
-    expect(structuredClone({ ...result })).toEqual({ ...result });
-    expect(Object.keys(result)).not.toContain('story');
-    expect(result.schedule).toBe(CALM);
-    expect(result.story()).toEqual(simulate(raft, CALM).story());
-    expect(result.story()[0]).toMatch(/^the last 30 of \d+ events; /);
-    expect(result.story().length).toBeGreaterThan(30);
-  });
+  ciTest(
+    'runs like runSchedule with a service, and returns plain data with a counterexample',
+    () => {
+      const result = simulate(raft, CALM);
+      expect({ ...result }).toEqual(runSchedule({ ...raft, service: keyValue }, CALM));
+      expect(structuredClone({ ...result })).toEqual({ ...result });
+      expect(Object.keys(result)).not.toContain('story');
+      expect(result.schedule).toBe(CALM);
+      expect(result.story()).toEqual(simulate(raft, CALM).story());
+      expect(result.story()[0]).toMatch(/^the last 30 of \d+ events; /);
+      expect(result.story().length).toBeGreaterThan(30);
+    },
+  );
 
   test('with strict, detects a peer that mutates its state', () => {
     const impure: Peer = {
