@@ -14,6 +14,9 @@ interface Layout {
 
 const WHOLE_SCRIPT: Layout = { positions: [{ lineNumber: 0, columnNumber: 0 }], generators: [] };
 
+/** From this many characters, a line may begin with generated code. */
+const LONG_LINE = 80;
+
 /** By script id. */
 const layouts = new Map<string, Layout>();
 
@@ -84,11 +87,20 @@ export class Blackbox {
     // What a bundler added belongs to the code before it.
     let isSkipped = true;
     for (const [lineNumber, text] of scriptSource.split('\n').entries()) {
-      const columnNumber = text.search(/\S|$/);
-      const source = scripts.locate({ scriptId, lineNumber, columnNumber })?.source;
-      if (source !== undefined) {
+      // A loader may put a whole module in one line, after helpers that have no source.
+      const columns = [
+        text.search(/\S|$/),
+        ...(text.length > LONG_LINE ? [text.length >> 1, text.length - 1] : []),
+      ];
+      const sources = columns.flatMap(
+        (columnNumber) => scripts.locate({ scriptId, lineNumber, columnNumber })?.source ?? [],
+      );
+      for (const source of sources)
         if (!skips.has(source)) skips.set(source, this.isSkipped(source));
-        isSkipped = skips.get(source)! && !isPortOf(source, DEFINITION.exec(text)?.[1] ?? '');
+      if (sources.length > 0) {
+        isSkipped = sources.every(
+          (source) => skips.get(source)! && !isPortOf(source, DEFINITION.exec(text)?.[1] ?? ''),
+        );
       }
       if (!isSkipped && /function\* ?\(.*\{$/.test(text)) generators.push(lineNumber + 1);
       const wasSkipped = positions.length % 2 === 1;

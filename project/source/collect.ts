@@ -27,6 +27,11 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
   /** A tick timer may fire many times in one event, and only the last tick does anything. */
   private skippedTicks = 0;
   private notes: TracedNote[] = [];
+  /**
+   * The steps of a pure peer are traced when the simulator has returned. A pause copies the scopes of
+   * every frame, and the simulator's are large.
+   */
+  private readonly deferred: (() => StepResult<unknown>)[] = [];
   pausesLeft = MAX_PAUSES;
   /** The pauses that are kept for later events. */
   reserved = 0;
@@ -41,6 +46,13 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     [this.watched, this.notes, this.skippedTicks] = [node, [], ticks - 1];
     body();
     this.watched = null;
+    for (const step of this.deferred.splice(0)) {
+      try {
+        if (this.allowance > 0) this.trace(step, this.allowance);
+      } catch {
+        // The step threw in the run too.
+      }
+    }
     return this.notes;
   }
 
@@ -54,11 +66,20 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     return this.collect(config.id, () => this.peer.step(asking, state, input));
   }
 
+  private get allowance(): number {
+    return Math.min(MAX_STEP_PAUSES, this.pausesLeft - this.reserved);
+  }
+
   private collect(id: PeerId, step: () => StepResult<unknown>): StepResult<unknown> {
     const isWatched = id === this.watched && this.skippedTicks-- <= 0;
-    const pauses = Math.min(MAX_STEP_PAUSES, this.pausesLeft - this.reserved);
     if (isWatched && probes.started > this.probedBefore) return this.trace(step, 'probes');
-    if (isWatched && !this.reportsSources && pauses > 0) return this.trace(step, pauses);
+    const isTraced = isWatched && !this.reportsSources && this.allowance > 0;
+    const isPure = this.states === 'immutable' && this.needs.length === 0;
+    if (isTraced && !isPure) return this.trace(step, this.allowance);
+    if (isTraced) {
+      this.deferred.push(step);
+      return step();
+    }
     try {
       const result = step();
       this.reportsSources ||= result.sources !== undefined;

@@ -12,7 +12,7 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { locateConflict, locateEvents } from './locate.ts';
 import { SourceText } from './source-text.ts';
 
@@ -168,7 +168,14 @@ describe('a class', () => {
     });
   });
 
-  nightlyTest('is named where it throws, with its callers', async () => {
+  ciTest('is named at no line if the step is too long to trace', async () => {
+    const busy = 'for (let i = 0; i < 9000; i++) {\nMath.abs(i);\n}\n$&';
+    const peer = await mistaken([/this\.role = 'candidate';/, busy]);
+    const focus = { actions: ['write'] } as const;
+    expect(locateEvents(record(peer, [stand(1)]), [{ event: 0, focus }])).toEqual([null]);
+  });
+
+  ciTest('is named where it throws, with its callers', async () => {
     const peer = await mistaken(["this.role = 'leader';", "throw new Error('no');"]);
     const { source } = locateConflict(record(peer, elect(1)))!.suspects![0]!;
     expect(source).toMatchObject({ function: 'count', text: 'throws' });
