@@ -177,6 +177,13 @@ export interface Peer<
    */
   readonly adapterNotes?: readonly string[] | undefined;
   /**
+   * Set if an adapter has found that the code makes no progress even without faults. The message of
+   * a liveness violation begins with this clause.
+   *
+   * @internal
+   */
+  readonly obstacle?: string | undefined;
+  /**
    * The longest election timeout of a peer that does not take it from its configuration. A cluster
    * gets at least 20 of them to recover.
    *

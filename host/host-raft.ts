@@ -12,6 +12,7 @@ import { calibrate, type Calibration } from './class/calibration.ts';
 import type { HostedMessage } from './class/opaque-server.ts';
 import { classPeer, opaquePeer } from './class/peers.ts';
 import type { EntryContent } from './class/storage.ts';
+import { mentionedGlobals, watchGlobals } from './realm/missing-globals.ts';
 import { nodeRealms } from './realm/node-realm.ts';
 import { quickJsRealms } from './realm/quickjs-realm.ts';
 import type { Realms } from './realm/realm.ts';
@@ -110,7 +111,26 @@ function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const realms = nodeRealms(scripts, options.isolate !== true);
   const calibration = calibrate(realms, options);
   if (realms.findChange() !== null) return hostInNode(scripts, { ...options, isolate: true });
-  return createPeer(scripts, realms, calibration, options);
+  const missing = findMissingGlobals(scripts, options);
+  if (missing.length === 0) return createPeer(scripts, realms, calibration, options);
+  const names = missing.map((name) => `\`${name}\``).join(', ');
+  const note = `the class reads ${names}, which a realm lacks and the adapter must define on \`globalThis\``;
+  const notes = [note, ...calibration.notes];
+  const obstacle = calibration.obstacle && `${calibration.obstacle}: ${note}`;
+  return createPeer(scripts, realms, { ...calibration, notes, obstacle }, options);
+}
+
+/** Repeats the run without faults, if the class mentions a global that it may lack. */
+function findMissingGlobals(scripts: Bundle, options: HostOptions): string[] {
+  const { text } = scripts.guest;
+  const names = mentionedGlobals(text.slice(0, text.lastIndexOf('//# sourceMappingURL')));
+  if (names.length === 0) return [];
+  const read = new Set<string>();
+  calibrate(
+    nodeRealms(scripts, false, (global) => watchGlobals(global, names, read)),
+    options,
+  );
+  return [...read];
 }
 
 function createPeer(

@@ -48,9 +48,16 @@ export interface Calibration {
   readonly showsLeader: boolean;
   /** The longest election timeout, on the clock of the class; 0 if it is unknown. */
   readonly longestElectionMs: number;
+  /** The default timeout of `call`, on the clock of the class. */
+  readonly callTimeoutMs: number;
+  /** See `Peer.obstacle`. */
+  readonly obstacle: string | undefined;
   /** What was learned and what was not, as sentences. */
   readonly notes: readonly string[];
 }
+
+/** How long `call` waits by default, on the clock of the class. */
+export const CALL_TIMEOUT_MS = 1_000;
 
 /** Only an endless loop takes this long. Under the watchdog, a real run then reports where it is. */
 const TIMEOUT_MS = 20_000;
@@ -102,10 +109,12 @@ export function calibrate(realms: Realms, overrides: Overrides): Calibration {
   ].filter(Boolean);
   const shows = (member: keyof ClassShown): boolean =>
     servers.some(({ shown }) => shown === null || member in shown);
+  const failure = messages.length === 0 ? 'sent no message' : 'elected no leader';
+  const obstacle = run.hasNoLeader ? `even without faults, three servers ${failure}` : undefined;
   const notes = [
-    problem !== null && `a run without faults stopped early: ${problem}`,
+    obstacle ?? (problem !== null && `a run without faults stopped early: ${problem}`),
     learned.length > 0 && `learned: ${learned.join('; ')}`,
-    unlearned.length > 0 && `not learned: ${unlearned.join('; ')}`,
+    obstacle === undefined && unlearned.length > 0 && `not learned: ${unlearned.join('; ')}`,
   ];
   return {
     usesStorage,
@@ -118,6 +127,8 @@ export function calibrate(realms: Realms, overrides: Overrides): Calibration {
     showsMatch: shows('matchIndex'),
     showsLeader: shows('leader'),
     longestElectionMs: timing.longestElectionMs,
+    callTimeoutMs: timing.callTimeoutMs,
+    obstacle,
     notes: notes.filter((each) => each !== false),
   };
 }
@@ -293,6 +304,7 @@ const LEAST_DEADLINE_US = 100_000;
 interface Timing {
   readonly meaningOf: (timer: Timer) => TimerMeaning | null;
   readonly usPerMs: number;
+  readonly callTimeoutMs: number;
   readonly longestElectionMs: number;
   readonly learned: readonly string[];
   readonly unlearned: readonly string[];
@@ -322,21 +334,27 @@ function learnTimers(run: CalmRun, override: Overrides['timer']): Timing {
       each.followsRequest &&
       each.kind !== 'interval' &&
       each.ms > 1 &&
-      each.ms !== DEFAULT_CALL_MS &&
       (each.kind === 'call' || meaningOf(each) === null),
   );
-  const usPerMs = chooseScale(Math.min(...timeouts), Math.min(...deadlines.map(({ ms }) => ms)));
+  const limits = deadlines.map(({ ms }) => (ms === DEFAULT_CALL_MS ? CALL_TIMEOUT_MS : ms));
+  const usPerMs = chooseScale(Math.min(...timeouts), Math.min(...limits));
+  // With election timeouts of minutes, a second would be shorter than a round trip.
+  const callTimeoutMs = Math.max(CALL_TIMEOUT_MS, LEAST_DEADLINE_US / usPerMs);
   const pace =
     usPerMs > 1_000 ? `${usPerMs / 1_000} times slower` : `${1_000 / usPerMs} times faster`;
   return {
     meaningOf,
     usPerMs,
+    callTimeoutMs,
     longestElectionMs: Math.max(0, ...timeouts),
     learned: [
       elections.length > 0 ? `election timeout ${describeRange(elections)}` : '',
       heartbeats.length > 0 ? `heartbeat ${describeRange(heartbeats)}` : '',
       ticks.length > 0 ? `tick ${describeRange(ticks)}` : '',
       usPerMs === 1_000 ? '' : `its clock runs ${pace} than virtual time, to suit the scenarios`,
+      callTimeoutMs > CALL_TIMEOUT_MS && samples.some(({ ms }) => ms === DEFAULT_CALL_MS)
+        ? `\`call\` waits ${callTimeoutMs} ms by default`
+        : '',
     ],
     unlearned: [
       ...(elections.length + ticks.length > 0 ? [] : ['the election timer (option `timer`)']),
@@ -353,7 +371,9 @@ function meaningsAt(samples: readonly TimerSample[]): (ms: number) => TimerMeani
     delays('heartbeat'),
     delays('other'),
   ];
-  const isRoutine = (ms: number): boolean => others.filter((each) => each === ms).length > 2;
+  const counts = new Map<number, number>();
+  for (const ms of others) counts.set(ms, (counts.get(ms) ?? 0) + 1);
+  const isRoutine = (ms: number): boolean => (counts.get(ms) ?? 0) > 2;
   // A timer that mostly does nothing, and sometimes starts an election, counts or polls.
   const tickMs = elections.find(isRoutine);
   const routine = new Set(others.filter(isRoutine));

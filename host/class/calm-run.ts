@@ -45,6 +45,8 @@ const EMPTY_DISK: Durable = { term: 0, votedFor: NONE, snapshot: null, entries: 
 const BURSTS = [0, 1, 0, 2, 0, 0, 1, 0, 0, 0];
 export const COMMANDS = [1, 2, 3, 4].map((sequence) => commandOf(1, sequence));
 const MAX_STEPS = 30_000;
+/** A run without a leader ends once it has exceeded both of these. */
+const LEADERLESS = { steps: 3_000, ms: 60_000 };
 
 export class CalmRun {
   readonly messages: Sample[] = [];
@@ -55,6 +57,9 @@ export class CalmRun {
   firstElectionMs = Infinity;
   /** Why the run is incomplete, or null. */
   problem: string | null = 'it did not end';
+  /** Whether the run gave up before any server had led. */
+  hasNoLeader = false;
+  private hasLed = false;
   private readonly realms: Realms;
   private readonly conventions: Conventions;
   private readonly configs: PeerConfig[] = [];
@@ -142,8 +147,13 @@ export class CalmRun {
       if (this.servers[id]!.timers.byId.get(timer.id) !== timer) this.deadlines.delete(timer);
       else if (timer.queue!.running === timer && atMs < (next?.[1].atMs ?? Infinity)) next = each;
     }
-    if (next === null) throw new Error('no timer was left, and no leader sent heartbeats');
+    if (next === null) throw this.giveUp('no timer was left, and no leader sent heartbeats');
     return next;
+  }
+
+  private giveUp(reason: string): Error {
+    this.hasNoLeader = !this.hasLed;
+    return new Error(reason);
   }
 
   private deliver(sample: Sample): void {
@@ -158,7 +168,9 @@ export class CalmRun {
     const sent: { readonly to: PeerId; readonly message: ClassMessage }[] = [];
     const lastSetting = server.timers.settings;
     for (let next = input, isFirst = true; isFirst || next !== null; isFirst = false) {
-      if (++this.steps > MAX_STEPS) throw new Error('no leader sent heartbeats');
+      const isHopeless =
+        !this.hasLed && this.steps > LEADERLESS.steps && this.nowMs > LEADERLESS.ms;
+      if (++this.steps > MAX_STEPS || isHopeless) throw this.giveUp('no leader sent heartbeats');
       const effects =
         next === null
           ? server.start(EMPTY_DISK, { isTyped: true, callTimeoutMs: DEFAULT_CALL_MS })
@@ -170,6 +182,7 @@ export class CalmRun {
       else next = flushes ? { type: 'timer', timer: FLUSH } : null;
     }
     const { role, term, votedFor, log } = server.view();
+    this.hasLed ||= role === 'leader';
     const sender = { role, term, votedFor, lastIndex: log.lastIndex };
     const samples = sent.map(({ to, message }): Sample => {
       const request =

@@ -146,6 +146,34 @@ describe('calibration', () => {
     expect(peer.unchecked).toHaveProperty(['Vote Once']);
   });
 
+  const callingWith = (code: string): Edit[] => [
+    ['rpc: call', `rpc: async (to, request) => (${code}, call(to, request))`],
+  ];
+
+  ciTest('names a missing global whose error the class catches', async () => {
+    const peer = await hostEdited(folder, ASYNC_CLASS, callingWith("new URL('http://a')"));
+    expect(run(peer, 5).violation?.message).toMatch(
+      /^even without faults, three servers sent no message: the class reads `URL`, which/,
+    );
+  });
+
+  ciTest.each(['AbortSignal.timeout(1000)', '(globalThis.fetch ??= () => 0), fetch()'])(
+    'finds nothing missing in %s',
+    async (code) => {
+      const peer = await hostEdited(folder, ASYNC_CLASS, callingWith(code));
+      expect(peer.adapterNotes).toEqual([expect.stringMatching(/^learned/)]);
+    },
+  );
+
+  ciTest('lets a call wait for one second of a faster clock', async () => {
+    const edit: Edit = ['ELECTION_MS = 150', 'ELECTION_MS = 1500'];
+    const given: Edit = ['rpc: call', 'rpc: (to, request) => call(to, request, 1000)'];
+    const plain = await hostEdited(folder, ASYNC_CLASS, [edit]);
+    const explicit = await hostEdited(folder, ASYNC_CLASS, [edit, given]);
+    expect(plain.adapterNotes![0]).toContain('times faster');
+    expect(run(plain, 1).hash).toBe(run(explicit, 1).hash);
+  });
+
   ciTest('yields to `claims`', async () => {
     const peer = await hostEdited(folder, SYNC_CLASS, [RENAMED, MISTAKES[1]![3]], {
       claims: ({ term, sure }: { term: number; sure?: boolean }, _from, to) =>

@@ -2,7 +2,7 @@
 import type { MessageMeaning, Peer, TimerMeaning } from '../../contract/index.ts';
 import { plainMeaning } from '../../contract/index.ts';
 import type { Realms } from '../realm/realm.ts';
-import type { Calibration } from './calibration.ts';
+import { CALL_TIMEOUT_MS, type Calibration } from './calibration.ts';
 import { ClassServer } from './class-server.ts';
 import { describeMessage, digestMessage, KINDS, type ClassMessage, type Kind } from './messages.ts';
 import {
@@ -11,8 +11,6 @@ import {
   type HostedMessage,
   type OpaqueImage,
 } from './opaque-server.ts';
-
-const CALL_TIMEOUT_MS = 1_000;
 
 function because(reason: string, ...checks: readonly string[]): Record<string, string> {
   return Object.fromEntries(checks.map((check) => [check, reason]));
@@ -27,9 +25,9 @@ export function classPeer(
   { create }: Realms,
   calibration: Calibration,
 ): Peer<ClassServer, ClassMessage> {
-  const { conventions, methods, kinds, notes, longestElectionMs } = calibration;
+  const { conventions, methods, kinds, notes, obstacle, longestElectionMs, callTimeoutMs } =
+    calibration;
   const { usPerMs } = conventions;
-  const callTimeoutMs = Math.max(CALL_TIMEOUT_MS, (CALL_TIMEOUT_MS * 1_000) / usPerMs);
   // A declared meaning tells searches and the conformance suite that the class has the feature.
   const meaningOf = (kind: Kind): MessageMeaning | null => (kinds.has(kind) ? KINDS[kind] : null);
   const unread = 'pass `claims` to hostRaft, because the replies could not be read';
@@ -44,6 +42,7 @@ export function classPeer(
       (Object.keys(KINDS) as Kind[]).map((kind) => [kind, meaningOf(kind)]),
     ),
     adapterNotes: notes,
+    obstacle,
     longestElectionUs: longestElectionMs * usPerMs,
     unchecked: {
       ...SIMULATED_SERVICE,
@@ -95,7 +94,7 @@ const NEEDS_STORAGE = because(
 export function opaquePeer(
   name: string,
   { create, images }: Realms,
-  { longestElectionMs }: Calibration,
+  { longestElectionMs, obstacle }: Calibration,
 ): Peer<OpaqueServer, HostedMessage> {
   const peer: Peer<OpaqueServer, HostedMessage> = {
     name,
@@ -105,6 +104,7 @@ export function opaquePeer(
     adapterNotes: [
       'without `storage` or `syncStorage`, the log, votes and durability are not checked, and a missing `await` cannot be found',
     ],
+    obstacle,
     longestElectionUs: longestElectionMs * 1_000,
     unchecked: { ...SIMULATED_SERVICE, ...NEEDS_STORAGE },
     init(config, durable) {

@@ -9,6 +9,7 @@ import { Incarnation } from './incarnation.ts';
 import { discardJobs, JobPromise, runAsync } from './promises.ts';
 import type { Actions, GuestInput, Port, Start } from './realm.ts';
 import type { ClassBoot, ClassShown } from './runtime.ts';
+import { createWebGlobals } from './web-globals.ts';
 
 /** Supplies random numbers. Only engines that share no objects with the host define this global. */
 declare const raftSimWord: () => number;
@@ -24,6 +25,10 @@ const silent = (): void => undefined;
 const CONSOLE = 'assert debug dir error group groupEnd info log table time timeEnd trace warn';
 
 const simulated = {
+  ...createWebGlobals({
+    setDeadline: (run, ms) => current.loop.setTimer(run, ms, 'call', []),
+    attempt: (run) => current.loop.attempt(run),
+  }),
   Promise: JobPromise,
   setTimeout: (run: Callback, ms?: unknown, ...args: unknown[]) =>
     current.loop.setTimer(run, ms, 'timeout', args),

@@ -37,13 +37,14 @@ class Context {
   private readonly global: Fields;
   private builtIns: Map<string, unknown> | null = null;
 
-  constructor(scripts: readonly Script[], isShared: boolean) {
+  constructor(scripts: readonly Script[], isShared: boolean, prepare?: (global: object) => void) {
     const { sandbox } = this;
     // Jobs of native promises then never run outside a step.
     createContext(sandbox, { microtaskMode: 'afterEvaluate' });
     this.global = GLOBAL.runInContext(sandbox) as Fields;
     scripts[0]!.runInContext(sandbox);
     this.inside = sandbox['raftSim'] as Inside;
+    prepare?.(sandbox);
     scripts[1]!.runInContext(sandbox);
     if (!isShared) return;
     for (const key in sandbox) Object.defineProperty(sandbox, key, { enumerable: false });
@@ -154,8 +155,12 @@ function withProbes(runtime: Script, text: string, filename: string): Script[] |
   }
 }
 
-/** Creates the realm factory. Unless `isShared`, each start gets a new context. */
-export function nodeRealms({ runtime, guest }: GuestScripts, isShared: boolean): NodeRealms {
+/** Creates the realm factory. Unless `isShared`, each start gets a new context, whose global object is passed to `prepare`. */
+export function nodeRealms(
+  { runtime, guest }: GuestScripts,
+  isShared: boolean,
+  prepare?: (global: object) => void,
+): NodeRealms {
   const text = isShared ? guest.text : guest.text.replace(READ_GLOBALS, '');
   const scripts = [
     new Script(runtime.text, { filename: runtime.path }),
@@ -175,7 +180,7 @@ export function nodeRealms({ runtime, guest }: GuestScripts, isShared: boolean):
         if (sharedProbed === null || !isShared) sharedProbed = new Context(probed, isShared);
         return new NodeRealm(sharedProbed, port, guest.path);
       }
-      if (!isShared) return new NodeRealm(new Context(scripts, false), port);
+      if (!isShared) return new NodeRealm(new Context(scripts, false, prepare), port);
       const change = ++starts % STARTS_PER_INSPECTION === 0 ? findChange() : null;
       if (change !== null) {
         // Every later start fails too, so that the error has a seed.

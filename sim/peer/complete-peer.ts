@@ -89,6 +89,8 @@ export class Traits {
   readonly unchecked?: Readonly<Record<string, string>> | undefined;
   /** See `Peer.adapterNotes`. */
   readonly adapterNotes?: readonly string[] | undefined;
+  /** See `Peer.obstacle`. */
+  readonly obstacle?: string | undefined;
   /** See `Peer.longestElectionUs`. */
   readonly longestElectionUs?: number | undefined;
   /** See `Peer.firstServerNumber`. */
@@ -114,6 +116,7 @@ export class Traits {
     this.isAudited = traits.isAudited;
     this.unchecked = traits.unchecked;
     this.adapterNotes = traits.adapterNotes;
+    this.obstacle = traits.obstacle;
     this.longestElectionUs = traits.longestElectionUs;
     this.firstServerNumber = traits.firstServerNumber;
   }
@@ -143,6 +146,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     isAudited: (peer as Audited).isAudited,
     unchecked: peer.unchecked,
     adapterNotes: peer.adapterNotes,
+    obstacle: peer.obstacle,
     longestElectionUs: peer.longestElectionUs,
     firstServerNumber: peer.firstServerNumber,
   };

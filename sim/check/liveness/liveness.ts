@@ -47,7 +47,7 @@ export interface RecoveringWorld {
   readonly size: number;
   readonly nowUs: Us;
   readonly ledger: Ledger;
-  readonly peer?: Pick<Peer, 'storage'>;
+  readonly peer?: Pick<Peer, 'storage' | 'obstacle'>;
   /** By peer id; slot 0 is a placeholder. */
   readonly nodes: readonly (NodeFacts & {
     readonly service: { readonly appliedIndex: number };
@@ -100,7 +100,10 @@ export function checkLiveness(
 ): LivenessReport {
   const { missing, closing } = whatIsMissing(world, index, earlier, healedUs);
   if (missing === null) return { verdict: 'recovered', reason: '', violation: null, closing };
-  const violation = violationOf(livenessAfterHeal, findLeader(world) || 1, missing);
+  const found = violationOf(livenessAfterHeal, findLeader(world) || 1, missing);
+  const obstacle = world.peer?.obstacle;
+  const violation =
+    obstacle === undefined ? found : { ...found, message: `${obstacle}; so ${found.message}` };
   const reason = violation.message;
   const excuse = whyRecoveryIsImpossible(world, aftermathUs);
   return excuse === null
