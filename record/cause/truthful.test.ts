@@ -63,7 +63,7 @@ test('a handler that pauses gives no cause with its old vote, and is known to an
       return { state: { own: state, held: null }, effects };
     },
     view: ({ own, held }: Pausing) => ({ ...peer.view(own), ...(held !== null && { term: 2 }) }),
-  } as Peer);
+  });
   const asks = { ...deliver('RequestVote', 1, 3), nth: 2 };
   const first = [timeout(2), deliver('RequestVote', 2, 3)];
   const schedule = decided([...first, timeout(1), timeout(1), asks, timeout(3)]);
