@@ -135,6 +135,14 @@ nightlyTest('a class conforms', async () => {
   expect(outcomes.filter(({ outcome }) => outcome === 'passes').length).toBeGreaterThan(70);
 });
 
+test('a class keeps its vote while it writes a term that it has not entered', async () => {
+  const code = `term = 1;
+  io.storage.saveState(1, io.id).then(() => io.storage.saveState(2, io.id));`;
+  const cluster = new Cluster(await hostScript(folder, code));
+  cluster.settle();
+  expect(cluster.view(1)).toMatchObject({ term: 1, votedFor: 1 });
+});
+
 describe('calibration', () => {
   const RENAMED: Edit = ['granted', 'sure'];
 

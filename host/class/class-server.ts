@@ -206,8 +206,10 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
       );
     }
     this.role = ROLES.get(shown.role) ?? roleNamed(shown.role);
+    // A class may write its next term before it enters it.
+    const earlierVote = term === this.term ? this.votedFor : NONE;
+    const storedVote = storage.term === term ? storage.vote : earlierVote;
     this.term = term;
-    const storedVote = storage.term === term ? storage.vote : NONE;
     this.votedFor =
       votedFor === undefined ? storedVote : serverNamed(votedFor, peers, 'show().votedFor');
     this.leader = serverNamed(shown.leader, peers, 'show().leader');
