@@ -29,7 +29,8 @@ export function withoutProbes(text: string): string {
 
 /** Returns the script with probes. Code in an unusual layout may not parse any more. */
 export function instrument(script: string): string {
-  const lines = script.split('\n');
+  // The map's columns no longer fit, and debuggers must not use it.
+  const lines = script.split('\n').filter((line) => !line.startsWith('//# sourceMappingURL='));
   const code = lines.map((line) => line.trim());
   const indents = lines.map((line) => line.search(/\S/));
   const parents: number[] = [];
@@ -58,7 +59,7 @@ export function instrument(script: string): string {
     const isUnbraced = UNBRACED.test(header) && end !== null && !CONTROL.test(text);
     if (!isUnbraced && !isInBlock) continue;
     statements.add(at);
-    const isFirst = isFirstChild && (!CONTROL.test(header) || /=> \{$/.test(header));
+    const isFirst = isFirstChild && (!CONTROL.test(header) || header.endsWith('=> {'));
     const before = isFirst
       ? `${call('enter')}${PARAMETERS.exec(header)?.[1] ?? ''});`
       : `${call('before')});`;

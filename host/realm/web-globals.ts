@@ -79,7 +79,7 @@ function emptyLike(value: object): object {
   if (!ArrayBuffer.isView(value)) return {};
   const { buffer, byteOffset, byteLength } = value;
   const type = (value as Uint8Array)[Symbol.toStringTag];
-  const View = Reflect.get(globalThis, type) as Uint8ArrayConstructor;
+  const View = Reflect.get(globalThis, type);
   return new View(buffer.slice(byteOffset, byteOffset + byteLength));
 }
 

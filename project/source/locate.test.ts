@@ -1,6 +1,6 @@
 /** @isolated The inspector steps through code, which undoes V8's optimisation of it. */
 import { describe, expect, test } from '@jest/globals';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { Peer, SourceNote } from '../../contract/index.ts';
 import { hostRaft } from '../../host/index.ts';
@@ -14,6 +14,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { locateConflict, locateEvents } from './locate.ts';
+import { inspectorSession, request, scripts } from './own-inspector.ts';
 import { SourceText } from './source-text.ts';
 
 const doubleVote = scenarioNamed('bug-double-vote')!.peer;
@@ -166,6 +167,15 @@ describe('a class', () => {
       function: 'stand',
       helpers: [{ function: 'save' }],
     });
+  });
+
+  ciTest('keeps its script without probes for debuggers', async () => {
+    const run = record(await mistaken(UNSTORED), [stand(1)]);
+    inspectorSession();
+    const file = realpathSync(locateEvents(run, [{ event: 0 }])[0]!.file);
+    const [{ scriptId } = {}] = scripts.containing(file);
+    const script = request(inspectorSession(), 'Debugger.getScriptSource', { scriptId });
+    expect(script).toMatchObject({ scriptSource: expect.not.stringContaining('$probe') });
   });
 
   ciTest('is named at no line if the step is too long to trace', async () => {

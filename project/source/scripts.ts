@@ -88,7 +88,11 @@ export class Scripts {
    * once for each realm, and only the newest copy is listed.
    */
   containing(file: string): { readonly scriptId: string; readonly name: string }[] {
-    const newest = new Map([...this.known.values()].map((script) => [script.name, script]));
+    // A hosted peer's script without a map is the copy that has probes.
+    const plain = [...this.known.values()].filter(
+      ({ name, mapUrl }) => mapUrl !== '' || !IN_REALM.test(name),
+    );
+    const newest = new Map(plain.map((script) => [script.name, script]));
     return [...newest.values()].filter(
       (script) =>
         canonicalPath(fileURLToPath(script.url)) === file ||
