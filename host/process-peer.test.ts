@@ -57,6 +57,30 @@ function drawn(strategy: string, low: number): Schedule {
     },
   );
 
+  ciTest('needs neither `requires` nor `persisted` if its writes block', () => {
+    const directory = temporaryFolder();
+    const source = readFileSync('examples/python/raft.py', 'utf8')
+      .replace('self.do("send", dest=dest,', '$& requires=0,')
+      .replace('self.in_flight[self.writes] = self.last', 'pass')
+      .replace(
+        /self\.do\("appendEntries".*/,
+        '$&\n        if self.role == "leader": self.holds(self.id, self.last)',
+      );
+    writeFileSync(join(directory, 'raft.py'), source);
+    const outcomes = (design: Peer['design']): unknown[] => {
+      const peer = processPeer({
+        command: ['python3', 'raft.py'],
+        directory,
+        startsOver: true,
+        design,
+      });
+      const results = [1, 2].map((low) => runSchedule(peer, drawn('timed', low)));
+      return results.map(({ violation, committed }) => violation?.property ?? committed > 0);
+    };
+    expect(outcomes(['blocking-writes'])).toEqual([true, true]);
+    expect(outcomes([])).toContain('Effect Ordering');
+  });
+
   test('leads a single-server cluster', () => {
     const alone = { ...drawn('timed', 1), config: { ...CALM_CONFIG, peers: 1 }, faults: [] };
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
