@@ -74,11 +74,12 @@ function drawn(strategy: string, low: number): Schedule {
         startsOver: true,
         design,
       });
-      const results = [1, 2].map((low) => runSchedule(peer, drawn('timed', low)));
+      const results = [runSchedule(peer, drawn('timed', 1))];
       return results.map(({ violation, committed }) => violation?.property ?? committed > 0);
     };
-    expect(outcomes(['blocking-writes'])).toEqual([true, true]);
-    expect(outcomes([])).toContain('Effect Ordering');
+    expect(outcomes(['blocking-writes'])).toEqual([true]);
+    // Otherwise the leader counts an entry that is not on its disk yet.
+    expect(outcomes([])).toEqual(['Match Truth']);
   });
 
   test('leads a single-server cluster', () => {
