@@ -17,6 +17,8 @@ interface Campaign {
   readonly command: string;
   /** Options that make one machine run as long as all shards together. */
   readonly alone?: string;
+  /** Options that only spare the shards work. */
+  readonly inShard?: string;
   /** The output files of both commands. FOLDER stands for a separate folder for each. */
   readonly files?: string;
 }
@@ -28,6 +30,7 @@ const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   fuzz: {
     command: 'fuzz --scenario canary@uniform --seeds 11..50 --servers 3..5',
     alone: ALL,
+    inShard: ' --no-shrink',
     files: REPORTERS,
   },
   coverage: {
@@ -106,29 +109,32 @@ async function told(words: string, results: string, written = ''): Promise<Told>
   return { code, out: timeless(out), files: Object.fromEntries(files) };
 }
 
-describe.each(Object.entries(CAMPAIGNS))('%s', (_, { command, alone = '', files }) => {
-  ciTest(
-    'matches one machine for any number and order of shards, even if they are restarted',
-    async () => {
-      const unsplit = temporaryFolder();
-      const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);
-      await fc.assert(
-        fc.asyncProperty(parts, places, turns, async (count, order, stops) => {
-          const results = temporaryFolder();
-          for (let index = 1; index <= count; index++) {
-            // Results are read in the order of their names.
-            const folder = join(results, String(order[index - 1]));
-            mkdirSync(folder, { recursive: true });
-            const words = `${command} --shard ${index}/${count} --results ${folder}`;
-            const { code, err } = await runStopped(words.split(' '), folder, stops[index - 1]!);
-            expect([0, 1]).toContain(code);
-            expect(err).not.toContain('E_');
-          }
-          expect(await told(`merge ${results}`, results, files)).toEqual(whole);
-          rmSync(results, { recursive: true });
-        }),
-        { numRuns: sized({ check: 1, nightly: 100 }), examples: [[7, BACKWARDS, STOPS]] },
-      );
-    },
-  );
-});
+describe.each(Object.entries(CAMPAIGNS))(
+  '%s',
+  (_, { command, alone = '', inShard = '', files }) => {
+    ciTest(
+      'matches one machine for any number and order of shards, even if they are restarted',
+      async () => {
+        const unsplit = temporaryFolder();
+        const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);
+        await fc.assert(
+          fc.asyncProperty(parts, places, turns, async (count, order, stops) => {
+            const results = temporaryFolder();
+            for (let index = 1; index <= count; index++) {
+              // Results are read in the order of their names.
+              const folder = join(results, String(order[index - 1]));
+              mkdirSync(folder, { recursive: true });
+              const words = `${command} --shard ${index}/${count} --results ${folder}${inShard}`;
+              const { code, err } = await runStopped(words.split(' '), folder, stops[index - 1]!);
+              expect([0, 1]).toContain(code);
+              expect(err).not.toContain('E_');
+            }
+            expect(await told(`merge ${results}`, results, files)).toEqual(whole);
+            rmSync(results, { recursive: true });
+          }),
+          { numRuns: sized({ check: 1, nightly: 100 }), examples: [[7, BACKWARDS, STOPS]] },
+        );
+      },
+    );
+  },
+);
