@@ -189,6 +189,8 @@ function ignoresNewerTerm(step: ServerStep, steps: Steps): string | false {
     !(isFromLeader(meaning) || meaning === 'append reply')
   )
     return false;
+  if (step.event.effects.some((each) => each.type === 'saveHardState' && each.term >= arrived.term))
+    return false;
   // A handler may pause before it takes the lock, and go on in the next step.
   const next = steps.showsLog ? undefined : steps.of(step.node, step.number + 1)[0];
   if (next !== undefined && next.after.term >= arrived.term) return false;

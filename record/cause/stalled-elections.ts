@@ -12,6 +12,7 @@ import {
   lead,
   leadAt,
   namesOf,
+  stepsDown,
   type Lead,
   type ServerStep,
   type Steps,
@@ -53,7 +54,11 @@ export function traceElections(steps: Steps, since: number): Lead[] {
       ),
     ];
   });
-  return [...refusals, ...steps.ids.flatMap((id) => traceTimer(steps, id)), ...lockstep(steps)];
+  const timers = steps.ids.flatMap((id) => [
+    ...traceTimer(steps, id),
+    ...traceRetirement(steps, id),
+  ]);
+  return [...refusals, ...timers, ...lockstep(steps)];
 }
 
 /** Whether the leader that a server follows is really in office. */
@@ -72,11 +77,22 @@ function answers({ arrived, event }: ServerStep): boolean {
   return event.effects.some((each) => each.type === 'send' && each.to === arrived?.from);
 }
 
+/** Whether a vote request is granted, at once or later: a handler may first await a write. */
+export function isGranted(step: ServerStep, steps: Steps): boolean {
+  const { node, number, arrived } = step;
+  const term = steps.senderOf(arrived)?.after.term;
+  for (const { after } of steps.of(node, number)) {
+    if (after.term === term && after.votedFor === arrived!.from) return true;
+    if (after.term > (term ?? 0)) break;
+  }
+  return false;
+}
+
 function refusesVote(step: ServerStep, steps: Steps): string | false {
   const { arrived, meaning, before, after } = step;
   if (meaning !== 'vote request' || after.votedFor === arrived!.from) return false;
   const hasVoted = before.votedFor !== NONE && steps.senderOf(arrived)?.after.term === before.term;
-  if (hasVoted || !isEligible(step, steps)) return false;
+  if (hasVoted || !isEligible(step, steps) || isGranted(step, steps)) return false;
   return `did not grant ${inputOf(step)}, although it had not voted in that term and its own log ends at ${endOf(before.log)}`;
 }
 
@@ -110,6 +126,9 @@ function discardsPreVote(step: ServerStep, steps: Steps): string | false {
 function ignoresNewerTerm(step: ServerStep, steps: Steps): string | false {
   const { arrived, after } = step;
   if (arrived === null || arrived.term <= after.term || hasLiveLeader(step, steps)) return false;
+  // It may enter the term in memory only once it has written it.
+  if (step.event.effects.some((each) => each.type === 'saveHardState' && each.term >= arrived.term))
+    return false;
   return `stayed in term ${after.term} after ${inputOf(step)}`;
 }
 
@@ -122,10 +141,15 @@ function ignoresOlderTerm(step: ServerStep, steps: Steps): string | false {
   return `did not answer ${inputOf(step)}, so that server never learns of term ${before.term}`;
 }
 
+function stands({ before, after }: ServerStep): boolean {
+  return after.role === 'candidate' && after.term > before.term;
+}
+
 function ignoresMajority(step: ServerStep, steps: Steps): string | false {
   const { node, number, arrived, after } = step;
-  if (arrived?.vote !== node || arrived.term !== after.term || after.role !== 'candidate')
-    return false;
+  // A sole voter has its majority as soon as it stands.
+  const isVote = (arrived?.vote === node && arrived.term === after.term) || stands(step);
+  if (!isVote || after.role !== 'candidate') return false;
   const configuration = steps.configurationOf(after);
   const voters = votersFor(step, steps);
   if (configuration === null || !isQuorum(configuration, (id) => voters.has(id))) return false;
@@ -159,7 +183,7 @@ function staysFollower(step: ServerStep, steps: Steps): string | false {
   const { node, number, before } = step;
   if (steps.timerOf(step) !== 'election' || requestedFrom(step, steps).length > 0) return false;
   const campaigns = (each: ServerStep): boolean =>
-    each.after.role === 'leader' || requestedFrom(each, steps).length > 0;
+    each.after.role === 'leader' || stands(each) || requestedFrom(each, steps).length > 0;
   if (steps.of(node, number).some(campaigns) || !steps.mayVote(step, before.commitIndex))
     return false;
   return 'did not campaign on its election timeout, although it is a voter';
@@ -168,6 +192,7 @@ function staysFollower(step: ServerStep, steps: Steps): string | false {
 function postponesElection(step: ServerStep, steps: Steps): string | false {
   const { arrived, meaning, before, after } = step;
   if (arrived === null || after.votedFor === arrived.from || before.role === 'leader') return false;
+  if (meaning === 'vote request' && isGranted(step, steps)) return false;
   if ((isFromLeader(meaning) && arrived.term >= before.term) || after.role === 'candidate')
     return false;
   return (
@@ -207,6 +232,18 @@ function traceTimer(steps: Steps, node: PeerId): Lead[] {
     ({ before, after }) => before.configuration !== after.configuration,
   );
   return leadAt(promoted, 84, () => 'became a voter and started no election timer');
+}
+
+/** A leader that steps down must start its election timer, whatever other timers still run. */
+function traceRetirement(steps: Steps, node: PeerId): Lead[] {
+  const step = steps.of(node, steps.restartOf(node)?.number ?? 0).findLast(stepsDown);
+  if (step === undefined || steps.finalView(node) === null) return [];
+  const later = steps.of(node, step.number + 1);
+  const wakes = (each: ServerStep): boolean =>
+    stands(each) || steps.timerOf(each) === 'election' || requestedFrom(each, steps).length > 0;
+  const last = later.at(-1) ?? step;
+  if (later.some(wakes) || !steps.mayVote(last, last.after.commitIndex)) return [];
+  return [lead(step, 65, `stepped down on ${inputOf(step)}, and never campaigned again`)];
 }
 
 /** Fixed election timeouts split the vote again and again (Raft §5.2). */

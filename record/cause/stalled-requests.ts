@@ -2,6 +2,7 @@
 import type { PeerId } from '../../contract/peer.ts';
 import { isQuorum } from '../../sim/check/quorum.ts';
 import { confirmersOf } from './reads.ts';
+import { isGranted } from './stalled-elections.ts';
 import { repeated } from './stalled-replication.ts';
 import {
   actionsOf,
@@ -221,7 +222,7 @@ function traceTransfers(steps: Steps, asked: readonly ServerStep[], target: Peer
   const refusals = steps
     .sentBy(received.number)
     .flatMap((each) => steps.receiverOf(each) ?? [])
-    .filter(({ after }) => after.term !== term || after.votedFor !== target)
+    .filter((step) => !isGranted(step, steps))
     .toSorted((a, b) => a.number - b.number);
   return [
     ...early,

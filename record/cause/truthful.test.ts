@@ -16,6 +16,7 @@ import { conflictOf } from './conflict.ts';
 import { carriesVote, findDeviation } from './deviations.ts';
 import { findOwnIrregularities, traceProgress } from './own-state.ts';
 import { replyTo } from './repetition.ts';
+import { isGranted, traceElections } from './stalled-elections.ts';
 import { snapshotIndexOf, Steps } from './steps.ts';
 
 const { peer } = scenarioNamed('bug-double-vote')!;
@@ -73,7 +74,34 @@ test('a handler that pauses gives no cause with its old vote, and is known to an
   expect(steps.finalView(3)).toMatchObject({ term: 2, votedFor: 1 });
   expect(steps.all.flatMap((step) => findDeviation(steps, step) ?? [])).toEqual([]);
   const paused = steps.of(3).findLast(({ arrived }) => arrived !== null)!;
+  expect(isGranted(paused, steps)).toBe(true);
   expect(replyTo(paused, steps)).toMatchObject({ to: 1, kind: 'RequestVoteReply' });
+});
+
+test('a lone server that never counts its own vote is not said to stay a follower', () => {
+  // Its own vote counts once it is durable, which it never learns.
+  const waiting: Peer = {
+    ...raft,
+    step: (config, state, input) =>
+      input.type === 'persisted' ? { state, effects: [] } : raft.step(config, state, input),
+  };
+  const schedule = decided([timeout(1), timeout(1), timeout(1)]);
+  const config = { ...schedule.config, peers: 1 };
+  const steps = new Steps(new Recording(waiting, { ...schedule, config }));
+  expect(traceElections(steps, 0).map(({ text }) => text)).toEqual([
+    expect.stringContaining('had the votes of n1 in term 1, a majority, and did not take office'),
+  ]);
+});
+
+test('a former leader that never campaigns again is a suspect', () => {
+  const elected = [timeout(1), deliver('RequestVote', 1, 2), deliver('RequestVoteReply', 2, 1)];
+  const deposed = [...elected, timeout(2), deliver('RequestVote', 2, 1)];
+  const texts = (decisions: readonly Decision[]): string =>
+    traceElections(new Steps(new Recording(raft, decided(decisions))), 0)
+      .map(({ text }) => text)
+      .join();
+  expect(texts(deposed)).toMatch(/n1 stepped down on .*, and never campaigned again/);
+  expect(texts([...deposed, timeout(1)])).not.toContain('never campaigned');
 });
 
 test('a hidden log has suspects where a follower drops what it acknowledges', () => {

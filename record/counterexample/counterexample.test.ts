@@ -241,7 +241,14 @@ describe('a long counterexample', () => {
   });
 
   ciTest('of a lost entry refers to the step of its first commit', () => {
-    const { references, steps, header } = storyOf('bug-commit-by-counting', 22);
+    const scenario = scenarioNamed('bug-commit-by-counting')!;
+    // That check ends the run before the entry is lost.
+    const schedule = drawn(scenario, 22);
+    const config = { ...schedule.config, without: ['Commit Own Term'] };
+    const { references, steps, header } = buildCounterexample(scenario.peer, {
+      ...schedule,
+      config,
+    });
     const [, index, term] = / without (\d+)\/(\d+) /.exec(header.violation!.message)!.map(Number);
     const { step, text } = references[0]!;
     const { node, state, changes } = steps[step - 1]!;
