@@ -102,7 +102,9 @@ function diagnosisOf(recording: Recording): Diagnosis {
 
 /** The words of a sentence's first clause, without servers, values, roles and configurations. */
 function firstClause(text: string): string {
-  const [clause = ''] = text.replaceAll(/, n[0-9]+\b|with learners?/g, '').split(/[,;:]/);
+  const [clause = ''] = text
+    .replaceAll(/(?:,|,? and) n[0-9]+\b|with learners?/g, '')
+    .split(/[,;:]/);
   return clause
     .split(' ')
     .filter((word) => /^(?!follower|candidate)(?:[a-z]+|`\w+`)$/.test(word))
