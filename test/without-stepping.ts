@@ -4,11 +4,10 @@
  * tests of project/source/ and those that start the built program do step.
  */
 import { jest } from '@jest/globals';
+import type * as notes from '../project/source/traced-notes.ts';
 
 jest.mock('../project/source/traced-notes.ts', () => {
-  const actual = jest.requireActual<typeof import('../project/source/traced-notes.ts')>(
-    '../project/source/traced-notes.ts',
-  );
+  const actual = jest.requireActual<typeof notes>('../project/source/traced-notes.ts');
   function StepTrace(...[text, budget]: ConstructorParameters<typeof actual.StepTrace>) {
     if (budget === 'probes') return new actual.StepTrace(text, budget);
     return { pauses: 0, run: (step: () => unknown) => step(), notes: () => [] };

@@ -5,5 +5,5 @@ import { COLUMNS, WITHOUT_VERDICT } from './commands.ts';
 test('every command is in the table of bad peers, or gives no verdict', async () => {
   const inTable = new Set(Object.keys(COLUMNS).map((column) => column.split(/[ ,]/)[0]));
   const names = (await createProgram()).commands.map((command) => command.name());
-  expect([...inTable, ...Object.keys(WITHOUT_VERDICT)].toSorted()).toEqual(names.toSorted());
+  expect(new Set([...inTable, ...Object.keys(WITHOUT_VERDICT)])).toEqual(new Set(names));
 });

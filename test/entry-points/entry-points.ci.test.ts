@@ -40,7 +40,7 @@ function node(args: readonly string[], cwd = root): Promise<{ code: number; outp
 async function raftSim(line: string, cwd = root) {
   let last;
   for (const words of line.split(' && ')) last = await node([MAIN, ...words.split(' ')], cwd);
-  return last!;
+  return last;
 }
 
 beforeAll(async () => {
@@ -58,7 +58,7 @@ beforeAll(async () => {
     write(`${name}.config.js`, `import peer from './${name}.js';\nexport default { peer };`);
     if (recordedWith !== undefined) continue;
     const shrunk = await raftSim(`shrink ${seed} --peer ${name}.js --runs 60 -o ${name}.json`);
-    expect(shrunk).toMatchObject({ output: expect.stringContaining(`${name}.json`) });
+    if (shrunk.code !== 0) throw new Error(`seed ${seed} of ${name}: ${shrunk.output}`);
   }
 });
 

@@ -1,5 +1,5 @@
 /** The same peer with other names for its messages or timers, as after a refactoring. */
-import type { Peer, PeerMessage, StepResult } from '../../contract/peer.ts';
+import type { Peer, StepResult } from '../../contract/peer.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 
 /** Renames the message kind `only`, or all kinds. */
@@ -16,10 +16,7 @@ export function withRenamedMessages(peer: Peer, only?: string): Peer {
 
 export function withRenamedTimer(peer: Peer, old: string): Peer {
   const next = `${old}-2`;
-  const renamed = ({
-    state,
-    effects,
-  }: StepResult<unknown, PeerMessage>): StepResult<unknown, PeerMessage> => ({
+  const renamed = ({ state, effects }: StepResult<unknown>): StepResult<unknown> => ({
     state,
     effects: effects.map((each) =>
       'timer' in each && each.timer === old ? { ...each, timer: next } : each,

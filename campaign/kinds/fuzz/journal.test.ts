@@ -1,3 +1,4 @@
+// oxlint-disable-next-line import/no-unassigned-import -- it replaces the worker threads
 import '../../../test/without-threads.ts';
 import {
   existsSync,

@@ -58,7 +58,7 @@ describe('many seeds', () => {
     expect(loaded.out).toContain('Lab with peer good.ts, 4 tests');
     const same = unwrapped(timeless(loaded.out))
       .replace(' with peer good.ts', '')
-      .replace(', from good.ts', ', built in')
+      .replace('(good.ts)', '(built in)')
       .replace('the same on any machine, if the peer is pure', PROMISE);
     expect(same).toBe(unwrapped(timeless(own.out)));
     expect([own.code, loaded.code]).toEqual([0, 0]);

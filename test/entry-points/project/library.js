@@ -7,7 +7,7 @@ import { replayRegression } from 'raft-sim/regression';
 import * as peers from './peers.js';
 
 const [name, seed, file] = process.argv.slice(2);
-const peer = peers[name];
+const peer = Reflect.get(peers, name);
 const [schedule] = schedulesFrom(file);
 const quiet = { failures: null };
 
