@@ -10,7 +10,9 @@ import type {
 import { probes } from '../../lib/probes.ts';
 import type { Recording } from '../../record/recording.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
+import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import { simulate } from '../../sim/simulate.ts';
+import { isDebugged } from './own-inspector.ts';
 import type { SourceText } from './source-text.ts';
 import { StepTrace, type TracedNote } from './traced-notes.ts';
 
@@ -48,7 +50,7 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     this.watched = null;
     for (const step of this.deferred.splice(0)) {
       try {
-        if (this.allowance > 0) this.trace(step, this.allowance);
+        if (this.allowance > 0) withTripwires(() => this.trace(step, this.allowance));
       } catch {
         // The step threw in the run too.
       }
@@ -67,6 +69,7 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
   }
 
   private get allowance(): number {
+    if (isDebugged()) return 0;
     return Math.min(MAX_STEP_PAUSES, this.pausesLeft - this.reserved);
   }
 

@@ -14,14 +14,26 @@ let connected: Session | undefined;
 /** The shared session. Enabling the debugger lists every loaded script, so it is done once. */
 export function inspectorSession(): Session {
   if (connected !== undefined) return connected;
-  // The module is slow to load, and some runtimes lack it.
-  const inspector = createRequire(import.meta.url)('node:inspector') as typeof Inspector;
-  Reflect.defineProperty(globalThis, HELD_GLOBAL, { value: held, configurable: true });
-  connected = new inspector.Session();
+  exposeHeld();
+  connected = new (loadInspector().Session)();
   connected.connect();
   connected.on('Debugger.scriptParsed', ({ params }) => scripts.add(params));
   request(connected, 'Debugger.enable');
   return connected;
+}
+
+/** The module is slow to load, and some runtimes lack it. */
+function loadInspector(): typeof Inspector {
+  return createRequire(import.meta.url)('node:inspector') as typeof Inspector;
+}
+
+function exposeHeld(): void {
+  Reflect.defineProperty(globalThis, HELD_GLOBAL, { value: held, configurable: true });
+}
+
+/** Whether the user's own debugger may be attached. It would stop at every pause of a trace. */
+export function isDebugged(): boolean {
+  return loadInspector().url() !== undefined;
 }
 
 /** How to continue after a pause. */
@@ -56,6 +68,8 @@ export function request(session: Session, method: string, params: object = {}): 
 
 /** Pauses at the first statement of `called`. Returns the id of the breakpoint. */
 export function breakOnCall(session: Session, called: unknown): string {
+  // `session` need not be the shared one.
+  exposeHeld();
   held.values = [called];
   const { result } = request(session, 'Runtime.evaluate', {
     expression: `${HELD_GLOBAL}.values[0]`,
