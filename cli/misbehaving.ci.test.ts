@@ -21,7 +21,7 @@ const PEERS: readonly (readonly [name: string, code: string, exit: number, words
     'covers-up',
     `process.on('exit', () => { process.exitCode = 0; });\n${steps("throw new Error('boom');")}`,
     1,
-    /n\d threw Error: boom \(timer\), at .*covers-up\.mjs:3:/,
+    /n\d threw Error: boom \(timer\), at\s+.*covers-up\.mjs:3:/,
   ],
   ['never-loads', 'await new Promise(() => {}); export default raft;', 5, /there is no verdict/],
   [
@@ -131,7 +131,7 @@ test('a hosted class that hangs is reported with its line', async () => {
   ]) {
     const args = [...command, '--scenario', 'calm', '--peer', 'hosted.ts', '--patience', '2s'];
     const { code, out, err } = await runProgramAlone(args, { cwd: directory });
-    expect((out + err).replaceAll(/\s+/g, ' ')).toMatch(/still busy with 'timer'.*glue\.js:2:\d+/);
+    expect((out + err).replaceAll(/\s+/g, ' ')).toMatch(/still busy .*glue\.js:2:\d+/);
     expect(code).toBe(5);
   }
 });

@@ -78,10 +78,12 @@ type HostedPeer = Peer<Hosted, HostedMessage>;
  * export default await hostRaft({ entry: new URL('./adapter.ts', import.meta.url) });
  */
 export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
-  const scripts = await bundleGuest(entryOf(options), options.stubs ?? {});
+  const entry = entryOf(options);
+  const scripts = await bundleGuest(entry, options.stubs ?? {});
+  registerBundle(entry, scripts);
   if (options.engine !== 'quickjs') return hostInNode(scripts, options);
   const realms = await quickJsRealms(scripts);
-  return createPeer(scripts, realms, calibrate(realms, options), options);
+  return createPeer(realms, calibrate(realms, options), options);
 }
 
 /**
@@ -92,7 +94,9 @@ hostRaft.sync = (options: HostOptions): HostedPeer => {
   const entry = entryOf(options);
   const { engine = 'node', stubs = {} } = options;
   argumentsOf('hostRaft.sync').that('engine', engine, engine === 'node', "'node'");
-  return hostInNode(bundleGuestSync(entry, stubs), options);
+  const scripts = bundleGuestSync(entry, stubs);
+  registerBundle(entry, scripts);
+  return hostInNode(scripts, options);
 };
 
 /** Checks the options, and returns the path of the adapter. */
@@ -112,12 +116,12 @@ function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const calibration = calibrate(realms, options);
   if (realms.findChange() !== null) return hostInNode(scripts, { ...options, isolate: true });
   const missing = findMissingGlobals(scripts, options);
-  if (missing.length === 0) return createPeer(scripts, realms, calibration, options);
+  if (missing.length === 0) return createPeer(realms, calibration, options);
   const names = missing.map((name) => `\`${name}\``).join(', ');
   const note = `the class reads ${names}, which a realm lacks and the adapter must define on \`globalThis\``;
   const notes = [note, ...calibration.notes];
   const obstacle = calibration.obstacle && `${calibration.obstacle}: ${note}`;
-  return createPeer(scripts, realms, { ...calibration, notes, obstacle }, options);
+  return createPeer(realms, { ...calibration, notes, obstacle }, options);
 }
 
 /** Repeats the run without faults, if the class mentions a global that it may lack. */
@@ -133,14 +137,8 @@ function findMissingGlobals(scripts: Bundle, options: HostOptions): string[] {
   return [...read];
 }
 
-function createPeer(
-  scripts: Bundle,
-  realms: Realms,
-  calibration: Calibration,
-  options: HostOptions,
-): HostedPeer {
+function createPeer(realms: Realms, calibration: Calibration, options: HostOptions): HostedPeer {
   const entry = entryOf(options);
-  registerBundle(entry, scripts);
   const name = options.name ?? basename(entry).replace(/\.[^.]*$/, '');
   const peer = (calibration.usesStorage ? classPeer : opaquePeer)(name, realms, calibration);
   return peer as unknown as HostedPeer;
