@@ -95,7 +95,11 @@ function diagnosisOf(recording: Recording): Diagnosis {
     firstClause(text),
     isWrong && (takesOffice(step) || meaning === 'snapshot') && `on a ${meaning ?? event.name}`,
     truncates && !isWrong && 'and truncated its log',
-    irregular === undefined && misstep !== null && `[${misstep.rule}]`,
+    // Whether a read provably breaks a rule depends on the leases that the run's options allow.
+    irregular === undefined &&
+      misstep !== null &&
+      property !== 'Fresh Reads' &&
+      `[${misstep.rule}]`,
   ];
   return { words: words.filter(Boolean).join(' '), isWrong };
 }
