@@ -37,6 +37,8 @@ export interface Evidence {
   readonly progress?: { readonly elected: boolean; readonly committed: boolean } | undefined;
   /** Whether a planted bug ran in place of the user's peer. */
   readonly bypassesPeer?: boolean | undefined;
+  /** Whether no leader was elected, in runs too few to require one. A pass then says so. */
+  readonly isLeaderless?: boolean;
   /** A sentence for each schedule that no longer reaches the bug that it was saved for. */
   readonly stale?: readonly string[];
   /** Names the shards that have no result. */
@@ -101,7 +103,7 @@ export function decide(evidence: Evidence, wording: Partial<Wording> = {}): Verd
       ? `no new failure, but ${plural(known, 'run')} ended in a known one`
       : runs === 0
         ? 'this shard has no runs'
-        : words.passed;
+        : words.passed + (evidence.isLeaderless === true ? ', but no leader was elected' : '');
   const [verdict, exitCode, reason] = all[0] ?? (['passed', ExitCode.Pass, passed] as const);
   const title = verdict === 'failed' ? words.failed[0] : TITLES[verdict];
   return { verdict, exitCode, reasons: all.map((each) => each[2]), summary: `${title}: ${reason}` };

@@ -35,8 +35,8 @@ import { leading, sized } from './tier.ts';
 /** A planted bug, a seed that shows it, and the violated invariant. */
 const FAILURES = [
   ['double-vote', 'uniform', 1, 'Vote Once'],
-  ['half-a-quorum', 'chaos', 3, 'Election Safety'],
-  ['length-only-comparison', 'uniform', 17, 'Leader Completeness'],
+  ['half-a-quorum', 'chaos', 3, 'Elected By Majority'],
+  ['length-only-comparison', 'uniform', 17, 'Election Restriction'],
   ['commit-to-end-of-log', 'uniform', 10, 'State Machine Safety'],
   ['entries-appended-not-placed', 'uniform', 4, 'Log Matching'],
   ['snapshot-past-applied', 'chaos', 18, 'Replica Agreement'],

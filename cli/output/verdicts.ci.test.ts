@@ -61,7 +61,7 @@ async function fuzzed(words: string, ...more: readonly string[]): Promise<Campai
   );
   expect(report.exitCode).toBe(code);
   for (const text of [out, read('junit'), read('github'), read('index.html')]) {
-    expect(text).toContain(`${report.peer.name}, `);
+    expect(text).toContain(`${report.peer.name} (`);
   }
   return report;
 }
@@ -77,7 +77,10 @@ test('a peer that elects no leader does not pass, even without the liveness chec
 
 test('a short campaign may end before its first election', async () => {
   useProject({ ...EMPTY_PROJECT, scenarios: [short('brief', { durationUs: 100_000 })] });
-  expect(await fuzzed('--scenario brief --seeds 1..2')).toMatchObject({ exitCode: 0 });
+  expect(await fuzzed('--scenario brief --seeds 1..2')).toMatchObject({
+    exitCode: 0,
+    summary: 'PASS: no invariant was violated, but no leader was elected',
+  });
 });
 
 test('an empty shard passes', async () => {

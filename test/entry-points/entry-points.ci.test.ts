@@ -16,7 +16,7 @@ const ROWS = [
   { name: 'votesTwice', seed: 1 },
   { name: 'wrongAnswer', seed: 8 },
   { name: 'brokenService', seed: 2 },
-  { name: 'inert', seed: 1, recordedWith: 'votesTwice' },
+  { name: 'inert', seed: 4, recordedWith: 'votesTwice' },
   { name: 'rejectsReads', seed: 4 },
   { name: 'renamedMessages', seed: 1, recordedWith: 'votesTwice' },
   { name: 'renamedTimer', seed: 1, recordedWith: 'votesTwice' },

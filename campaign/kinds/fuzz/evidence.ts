@@ -27,6 +27,7 @@ export function fuzzEvidence(totals: Totals, checks: readonly CheckResult[], kno
     known,
     limited: limits,
     checks,
+    isLeaderless: !elected,
     progress: isProgressDue ? { elected, committed: committed > 0 } : undefined,
   };
 }
