@@ -16,6 +16,7 @@ import {
 } from '../../project/config/under-test.ts';
 import type { Config } from '../../project/config/config.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
+import { requireOwnPass } from '../../project/files/recorded-peer.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 import { regressionTest, testFileName } from './test-file.ts';
 import { compare, replay } from '../failures/replay.ts';
@@ -114,6 +115,7 @@ interface SavedForm {
 function toSavedForm(file: ScheduleFile, scenario: Scenario, source: string): SavedForm {
   const { schedule, expect } = file;
   const run = replay(scenario.peer, schedule, source);
+  requireOwnPass(file.peer, run.result, source);
   if (schedule.decisions === undefined) requireRecorded(file, run, source);
   const comparison = schedule.decisions === undefined ? null : compare(file, run, source);
   const isOther = comparison?.kind === 'changed' && comparison.outcome !== 'same';

@@ -9,6 +9,7 @@ import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { BUILT_IN } from '../../scenarios/built-in.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { peerUnderTest } from '../../scenarios/subject.ts';
+import type { RunOutcome } from '../../sim/run.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import { currentSetup, originOf } from '../config/under-test.ts';
 
@@ -38,14 +39,30 @@ export function withRecordedPeer(
 }
 
 /**
- * Throws RaftSimError E_SCHEMA unless the peer called `name` is the recorded one, or `--peer` has
- * selected it.
+ * Throws RaftSimError E_SCHEMA unless the peer called `name` may be the recorded one, or `--peer`
+ * has selected it.
  */
 export function requireRecordedPeer(recorded: PeerOrigin, name: string, source: string): void {
   if (currentSetup().peer !== null) return;
   const now = originOf({ name });
-  if (recorded.name === name && isSameModule(recorded, now)) return;
+  const isUsersIfNeeded = recorded.file === undefined || now.file !== undefined;
+  if (recorded.name === name && isUsersIfNeeded) return;
   throw otherPeerError(recorded, describeOrigin(now), source);
+}
+
+/**
+ * The configuration's peer may run a file of another module of the same name, such as a bug that
+ * ships with an adapter. A violation is then that peer's own, but a pass says nothing. Throws
+ * RaftSimError E_SCHEMA for such a pass.
+ */
+export function requireOwnPass(
+  recorded: PeerOrigin,
+  { verdict }: RunOutcome,
+  source: string,
+): void {
+  if (verdict !== 'pass' || currentSetup().peer !== null) return;
+  const now = originOf(recorded);
+  if (!isSameModule(recorded, now)) throw otherPeerError(recorded, describeOrigin(now), source);
 }
 
 function isSameModule({ file, toolchain }: PeerOrigin, now: PeerOrigin): boolean {

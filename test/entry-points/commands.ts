@@ -18,6 +18,7 @@ export const COLUMNS: Readonly<Record<string, Call>> = {
   'replay seed': ({ peer, seed }) => `replay ${seed} --peer ${peer}`,
   'replay file': ({ peer, file }) => `replay ${file} --peer ${peer}`,
   'replay, no peer': ({ file }) => `replay ${file}`,
+  'replay, namesake': ({ file }) => `replay ${file} --config namesake.config.js`,
   bisect: ({ peer, file }) => `bisect ${file} --peer ${peer}`,
   'bisect, no peer': ({ file }) => `bisect ${file}`,
   'save, no peer': ({ file }) => `save ${file} --as refused --directory refused`,

@@ -6,6 +6,7 @@ import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { describePeer } from '../../../project/config/under-test.ts';
 import { readForAnyPeer, readSchedule } from '../../../project/files/read-schedule.ts';
+import { requireOwnPass } from '../../../project/files/recorded-peer.ts';
 import { whyStale } from '../../../project/files/stale-schedule.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { ScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
@@ -61,7 +62,9 @@ function bisect(terminal: Terminal, path: string): ExitCode {
   // Every commit has other code than the file, so the verdicts below replace the staleness check.
   const { file, scenario } = readSchedule(path);
   const { peer } = scenario;
-  const { commit, because } = classifyCommit(peer, file, replay(peer, file.schedule, path).result);
+  const { result } = replay(peer, file.schedule, path);
+  requireOwnPass(file.peer, result, path);
+  const { commit, because } = classifyCommit(peer, file, result);
   terminal.out(printable(`${commit}: ${because}`));
   terminal.out(printable(`peer: ${describePeer(peer)}`));
   return CODES[commit];

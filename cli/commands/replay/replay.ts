@@ -7,6 +7,7 @@ import { decide, evidenceOfRun, type Verdict } from '../../../campaign/verdict.t
 import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { describePeer, subjectUnderTest } from '../../../project/config/under-test.ts';
+import { requireOwnPass } from '../../../project/files/recorded-peer.ts';
 import { locateConflict } from '../../../project/source/locate.ts';
 import type { Conflict } from '../../../record/cause/conflict.ts';
 import { describeExpected } from '../../../record/format/checks.ts';
@@ -96,6 +97,7 @@ async function replayTarget(
   const inspects = wantsInspector(flags);
   // Under a debugger, the trace is printed by the run that stops, as its events happen.
   const run = replay(peer, schedule, source, inspects ? undefined : sink);
+  if (resolved.kind === 'schedule') requireOwnPass(resolved.file.peer, run.result, source);
   const { rows, divergence, stale = [] } = checkRun(resolved, run);
   if (inspects) inspect(terminal, { peer, schedule, source, run }, flags, sink);
   const name = resolved.kind === 'seed' ? `Seed ${resolved.seed}` : printable(source);
@@ -136,6 +138,7 @@ async function replayLabRun(
   }
   const labRun = await openLabRun(path);
   const { file, run, recording } = labRun;
+  requireOwnPass(file.peer, recording.result, path);
   const { test } = file;
   const seed = BigInt(formatSeed(file.seed));
   const subject = subjectUnderTest().without(labRun.disabled);
