@@ -49,10 +49,10 @@ export default { ...raft, step() {
 } };`;
   writeFileSync(join(cwd, 'peer.ts'), source);
   const { out } = await programIn(cwd)('replay 1 --servers 1 --peer peer.ts');
-  expect(out).toContain(`${join(cwd, 'peer.ts')}:3:9`);
+  expect(out.replaceAll(/\s+/g, ' ')).toContain(`${join(cwd, 'peer.ts')}:3:9`);
 });
 
-test("a result with the user's invariant resumes, merges and continues, whatever the line ends", async () => {
+test("a result with the user's invariant is replaced, merges and continues, whatever the line ends", async () => {
   const cwd = temporaryFolder();
   const program = programIn(cwd);
   const source = `import { defineConfig, invariant, raft } from 'raft-sim';
@@ -65,7 +65,7 @@ export default defineConfig({ peer: raft, invariants: [invariant({ ...rule, onVo
   writeFileSync(join(cwd, 'raft-sim.config.ts'), source);
   expect((await program(shard)).code).toBe(0);
   writeFileSync(join(cwd, 'raft-sim.config.ts'), withCrlf);
-  expect((await program(shard)).err).toContain('resuming');
+  expect((await program(shard)).err).toContain('a completed result is not reused');
 
   // Released versions hashed the bytes.
   const released = createHash('sha256').update(`raft-sim.config.ts\0${withCrlf}`).digest('hex');

@@ -1,5 +1,5 @@
 /** A configuration with every field gives the same results however a campaign is divided. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from '@jest/globals';
@@ -10,11 +10,13 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 const cwd = temporaryFolder();
 
 const config = (invariants: string) => `
-  import { writeFileSync } from 'node:fs';
+  import { existsSync, writeFileSync } from 'node:fs';
   import { defineConfig, invariant, modernRaft, scenarioNamed, strategyNamed } from 'raft-sim';
+  const isSlow = existsSync('slow');
   const peer = {
     ...modernRaft, name: 'mine', rules: [], options: { ...modernRaft.options, knob: { default: 1 } },
     init(config, durable) {
+      if (isSlow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 15);
       if (config.options.knob !== 2) throw new Error('the options were not applied');
       return modernRaft.init(config, durable);
     },
@@ -78,11 +80,14 @@ test('shards merge to the same report, also if one is run twice', async () => {
 });
 
 test('an interrupted campaign resumes to the same report', async () => {
+  // A campaign has no journal in its first two seconds.
+  writeFileSync(join(cwd, 'slow'), '');
   const child = startProgram(`${FUZZ} --seeds 1..120 --jobs 1`.split(' '), { cwd });
   const end = ended(child);
   while (journalsIn('found').length === 0 && child.exitCode === null) await sleep(2);
   child.kill('SIGINT');
   await end;
+  rmSync(join(cwd, 'slow'));
   expect(await reportOf('fuzz --resume --jobs 1')).toEqual(whole);
 });
 

@@ -18,8 +18,10 @@ const KILLS = Number(process.env['KILLS'] ?? sized({ check: 2, nightly: 50 }));
 jest.setTimeout(60_000 + KILLS * 60_000);
 
 const REQUEST =
-  'fuzz --scenario bug-truncates-always --seeds 1..60 --max-failures 9 --jobs 1'.split(' ');
-const RESUME = ['fuzz', '--resume', '--jobs', '1'];
+  'fuzz --scenario bug-snapshot-past-applied --seeds 1..150 --max-failures 30 --jobs 1 --no-shrink'.split(
+    ' ',
+  );
+const RESUME = ['fuzz', '--resume', '--jobs', '1', '--no-shrink'];
 
 function newDirectory(): string {
   return temporaryFolder();
