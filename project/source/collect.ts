@@ -10,7 +10,7 @@ import type {
 import { probes } from '../../lib/probes.ts';
 import type { Recording } from '../../record/recording.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
-import { withTripwires } from '../../sim/peer/purity-guard.ts';
+import { enterStep, leaveStep, withTripwires } from '../../sim/peer/purity-guard.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { isDebugged } from './own-inspector.ts';
 import type { SourceText } from './source-text.ts';
@@ -50,9 +50,13 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     this.watched = null;
     for (const step of this.deferred.splice(0)) {
       try {
+        // The guard keeps a step that exits from ending the process, as it did in the run.
+        enterStep(node, 'trace');
         if (this.allowance > 0) withTripwires(() => this.trace(step, this.allowance));
       } catch {
         // The step threw in the run too.
+      } finally {
+        leaveStep();
       }
     }
     return this.notes;
