@@ -25,11 +25,13 @@ const ROWS = [
 ];
 
 const root = temporaryFolder();
+/** The test runners leave files here. */
+const caches = temporaryFolder();
 const write = (path: string, text: string) => writeFileSync(join(root, path), text);
 const MAIN = join(root, 'node_modules/raft-sim/dist/cli/main.js');
 
 function node(args: readonly string[], cwd = root): Promise<{ code: number; output: string }> {
-  const env = { PATH: process.env['PATH'], TMPDIR: process.env['TMPDIR'], NO_COLOR: '1' };
+  const env = { PATH: process.env['PATH'], TMPDIR: caches, NO_COLOR: '1' };
   return new Promise((done) => {
     const child = execFile(process.execPath, args, { cwd, env }, (_, out, err) => {
       done({ code: child.exitCode!, output: out + err });

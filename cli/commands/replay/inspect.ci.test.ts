@@ -8,10 +8,16 @@ import { parseSeed } from '../../../sim/random/choose.ts';
 import { simulate } from '../../../sim/simulate.ts';
 import { run } from '../../../test/command-line.ts';
 import { JsDebugger, startDebuggee, type Debuggee } from '../../../test/js-debugger.ts';
-import { MAIN } from '../../../test/program.ts';
+import { MAIN, runProgramAlone } from '../../../test/program.ts';
 import { nightlyTest } from '../../../test/tiered-test.ts';
 
 const CANARY = ['2', '--scenario', 'canary'];
+/** The report of a replay without a debugger, less its last line break. */
+async function plainly(...args: readonly string[]) {
+  const ended = await runProgramAlone(['replay', ...args]);
+  return { ...ended, out: ended.out.slice(0, -1) };
+}
+
 const DOUBLE_VOTE = ['5', '--scenario', 'bug-double-vote', '--servers', '3'];
 const CRASHES = ['2', '--scenario', 'crashes', '--servers', '3'];
 
@@ -54,7 +60,7 @@ async function stopsOf(args: readonly string[]): Promise<readonly unknown[]> {
 
 describe('--inspect-at', () => {
   test('stops before the event, shows it, and one step into leads into the peer', async () => {
-    const plain = await run('replay', ...CANARY);
+    const plain = await plainly(...CANARY);
     const { url, ended } = await start(...CANARY, '--inspect-at', '114');
     const tool = await JsDebugger.attach(url);
     const frames = (await tool.stop())!;
@@ -117,13 +123,13 @@ describe('--inspect-at', () => {
     while (!out.includes('\n#2 ')) await once(child.stdout!, 'data');
     expect(out).toMatch(/^#0 .*\n#1 .*\n#2 .*\n$/);
     await tool.resume();
-    expect((await ended).out).toBe(`${(await run('replay', ...CANARY, '--trace')).out}\n`);
+    expect((await ended).out).toBe(`${(await plainly(...CANARY, '--trace')).out}\n`);
   });
 });
 
 describe('--break-at-violation', () => {
   test('stops before the event that violates the invariant', async () => {
-    const { out } = await run('replay', ...DOUBLE_VOTE);
+    const { out } = await plainly(...DOUBLE_VOTE);
     const number = Number(/at event #([0-9]+)/.exec(out)![1]);
     const { url, ended } = await start(...DOUBLE_VOTE, '--break-at-violation');
     const tool = await JsDebugger.attach(url);
@@ -255,7 +261,7 @@ describe('the user of the debugger', () => {
     await tool.evaluate(inside, 'console.log("printed")');
     await tool.resume();
     const { code, out } = await ended;
-    expect([code, out]).toEqual([1, `printed\n${(await run('replay', ...CANARY)).out}\n`]);
+    expect([code, out]).toEqual([1, `printed\n${(await plainly(...CANARY)).out}\n`]);
   });
 
   test('is notified if the run diverges, and the peer still may not read the clock', async () => {
@@ -278,7 +284,7 @@ describe('the user of the debugger', () => {
     tool.detach();
     expect(await ended).toMatchObject({
       code: 1,
-      out: `${(await run('replay', ...CANARY)).out}\n`,
+      out: `${(await plainly(...CANARY)).out}\n`,
     });
   });
 
