@@ -3,12 +3,14 @@ import type { Peer } from '../../../contract/peer.ts';
 import { modernRaft, raft } from '../../../raft/index.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { readSchedule } from '../../../project/files/read-schedule.ts';
+import { withClients } from '../../../scenarios/subject.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { fileOfBug } from '../../../test/marked-bugs.ts';
 import { classifyCommit } from './bisect.ts';
 import { leading } from '../../../test/tier.ts';
 
-function verdict(bug: string, peer: Peer): string {
+function verdict(bug: string, given: Peer): string {
+  const peer = withClients(given);
   const { file } = readSchedule(fileOfBug(bug));
   const { commit, because } = classifyCommit(peer, file, runSchedule(peer, file.schedule));
   return `${commit}: ${because}`;

@@ -41,7 +41,7 @@ ciTest('another failure is still reported', async () => {
   copyFileSync(known, other);
   const args = ['fuzz', '--scenario', scenario, '--seeds', '1..8', '--no-shrink', '--known', other];
   const failures = ['--failures', join(folder, 'other')];
-  expect((await run(...args, ...failures)).code).toBe(0);
+  expect((await run(...args, ...failures)).out).toContain('every run ended in a known failure');
   // Without the local invariant, the same bug violates a different one.
   const { code, out } = await run(
     ...args,

@@ -52,10 +52,6 @@ const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   },
 };
 
-// Votes twice in a term, so that the lab finds something.
-beforeAll(() => testPeer(createRaftPeer({ mayVoteFor: () => true })));
-afterAll(() => testPeer());
-
 const MOST_PARTS = 32;
 const parts = fc.integer({ min: 1, max: MOST_PARTS });
 const places = fc.array(fc.nat(), { minLength: MOST_PARTS, maxLength: MOST_PARTS });
@@ -111,7 +107,13 @@ async function told(words: string, results: string, written = ''): Promise<Told>
 
 describe.each(Object.entries(CAMPAIGNS))(
   '%s',
-  (_, { command, alone = '', inShard = '', files }) => {
+  (kind, { command, alone = '', inShard = '', files }) => {
+    // Votes twice in a term, so that the lab finds something. The others run planted bugs.
+    beforeAll(() =>
+      testPeer(kind === 'lab' ? createRaftPeer({ mayVoteFor: () => true }) : undefined),
+    );
+    afterAll(() => testPeer());
+
     ciTest(
       'matches one machine for any number and order of shards, even if they are restarted',
       async () => {

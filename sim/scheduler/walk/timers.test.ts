@@ -51,5 +51,5 @@ ciTest('the Figure 8 bug is found despite an idle timer', () => {
     oracles: 'all',
     repetition: 0,
   });
-  expect(caught?.property).toBe('Leader Completeness');
+  expect(caught?.property).toBe('Commit Own Term');
 });
