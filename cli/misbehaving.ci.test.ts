@@ -15,7 +15,7 @@ const steps = (code: string): string =>
   `export default { ...raft, step(c, s, i) { if (i.type === 'timer') { ${code} } return raft.step(c, s, i); } };`;
 
 const PEERS: readonly (readonly [name: string, code: string, exit: number, words: RegExp])[] = [
-  ['exits', steps('process.exit(0);'), 1, /n\d threw .*n\d called process\.exit while handling/],
+  ['exits', steps('process.exit(0);'), 1, /n\d threw .*n\d called process\.exit while\s+handling/],
   ['exits-as-it-loads', 'process.exit(0); export default raft;', 5, /there is no verdict/],
   [
     'covers-up',

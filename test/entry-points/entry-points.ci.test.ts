@@ -8,21 +8,26 @@ import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { leading } from '../tier.ts';
 import { COLUMNS } from './commands.ts';
 
-/** `recordedWith` is the peer as it was when its failure was saved. */
-const ROWS = [
-  { name: 'cannotStart', seed: 1 },
-  { name: 'votesTwice', seed: 1 },
-  { name: 'wrongAnswer', seed: 8 },
-  { name: 'brokenService', seed: 2 },
-  { name: 'inert', seed: 4, recordedWith: 'votesTwice' },
-  { name: 'rejectsReads', seed: 4 },
-  { name: 'renamedMessages', seed: 1, recordedWith: 'votesTwice' },
-  { name: 'renamedTimer', seed: 1, recordedWith: 'votesTwice' },
-  { name: 'missing', seed: 1, recordedWith: 'votesTwice' },
-  { name: 'notAwaited', seed: 1, recordedWith: 'votesTwice' },
-];
+/** `recordedWith` is the peer as it was when its failure was saved. A row starts 20 processes. */
+const ROWS = leading(
+  [
+    { name: 'votesTwice', seed: 1 },
+    { name: 'wrongAnswer', seed: 8 },
+    { name: 'renamedTimer', seed: 1, recordedWith: 'votesTwice' },
+    { name: 'missing', seed: 1, recordedWith: 'votesTwice' },
+    { name: 'inert', seed: 4, recordedWith: 'votesTwice' },
+    { name: 'cannotStart', seed: 1 },
+    { name: 'brokenService', seed: 2 },
+    { name: 'rejectsReads', seed: 4 },
+    { name: 'renamedMessages', seed: 1, recordedWith: 'votesTwice' },
+    { name: 'notAwaited', seed: 1, recordedWith: 'votesTwice' },
+  ],
+  0,
+  4,
+);
 
 const root = temporaryFolder();
 /** The test runners leave files here. */
