@@ -9,25 +9,23 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading } from '../tier.ts';
+import { nightlyTest } from '../tiered-test.ts';
 import { COLUMNS } from './commands.ts';
 
 /** `recordedWith` is the peer as it was when its failure was saved. A row starts 20 processes. */
-const ROWS = leading(
-  [
-    { name: 'votesTwice', seed: 1 },
-    { name: 'wrongAnswer', seed: 8 },
-    { name: 'renamedTimer', seed: 1, recordedWith: 'votesTwice' },
-    { name: 'missing', seed: 1, recordedWith: 'votesTwice' },
-    { name: 'inert', seed: 4, recordedWith: 'votesTwice' },
-    { name: 'cannotStart', seed: 1 },
-    { name: 'brokenService', seed: 2 },
-    { name: 'rejectsReads', seed: 4 },
-    { name: 'renamedMessages', seed: 1, recordedWith: 'votesTwice' },
-    { name: 'notAwaited', seed: 1, recordedWith: 'votesTwice' },
-  ],
-  0,
-  4,
-);
+const ALL_ROWS = [
+  { name: 'votesTwice', seed: 1 },
+  { name: 'wrongAnswer', seed: 8 },
+  { name: 'renamedTimer', seed: 1, recordedWith: 'votesTwice' },
+  { name: 'missing', seed: 1, recordedWith: 'votesTwice' },
+  { name: 'inert', seed: 4, recordedWith: 'votesTwice' },
+  { name: 'cannotStart', seed: 1 },
+  { name: 'brokenService', seed: 2 },
+  { name: 'rejectsReads', seed: 4 },
+  { name: 'renamedMessages', seed: 1, recordedWith: 'votesTwice' },
+  { name: 'notAwaited', seed: 1, recordedWith: 'votesTwice' },
+];
+const ROWS = leading(ALL_ROWS, 0, 4);
 
 const root = temporaryFolder();
 /** The test runners leave files here. */
@@ -69,7 +67,7 @@ beforeAll(async () => {
   }
 });
 
-test.each(ROWS)('$name', async ({ name, seed, recordedWith = name }) => {
+async function checkRow({ name, seed, recordedWith = name }): Promise<void> {
   const row = { peer: `${name}.js`, seed, file: `${recordedWith}.json` };
   const cells: Record<string, number | string> = {};
   for (const [column, call] of Object.entries(COLUMNS)) {
@@ -88,7 +86,11 @@ test.each(ROWS)('$name', async ({ name, seed, recordedWith = name }) => {
     expect(`${column}: ${outcome}`).not.toMatch(/: (0|pass)$/);
   }
   expect(cells).toMatchSnapshot();
-});
+}
+
+// The other rows are declared as skipped, because Jest fails for a snapshot without a test.
+for (const row of ALL_ROWS)
+  (ROWS.includes(row) ? test : nightlyTest)(row.name, () => checkRow(row));
 
 const RUNNERS = {
   node: ['--import', 'tsx', '--test', '--test-reporter=tap'],
