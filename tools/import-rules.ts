@@ -136,6 +136,8 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   lab: ['contract', 'lib', 'linearizability', 'sim/*', 'record', 'lab/go', 'deprecated/sim'],
   // Compiles and hosts solutions in Go. It may use files and processes.
   'lab/go': ['contract', 'lib', 'lab', 'host'],
+  // Builds and runs a directory's own Go tests. It may use files and processes.
+  'lab/native': ['lib', 'host'],
   scenarios: [
     'contract',
     'lib',

@@ -1,0 +1,89 @@
+/** The plain data that describes a build of a directory's own Go tests, and one run of it. */
+
+export interface TestBuildOptions {
+  /** Builds with Go's race detector. */
+  readonly race?: boolean;
+  /** Builds without optimisations, for a debugger. A seed gives the same run. */
+  readonly debug?: boolean;
+}
+
+/** A compiled test binary. It is plain data, so workers can receive it. */
+export interface TestBuild {
+  /** The absolute path of the binary, in the cache. */
+  readonly binary: string;
+  /** The absolute path of the package. */
+  readonly directory: string;
+  /** Such as `go1.26.3`. */
+  readonly toolchain: string;
+  /** A digest of the user's sources. It is the same on every machine, with or without `race`. */
+  readonly code: string;
+  readonly race: boolean;
+  /** The names of the top-level tests, in the order of `go test`. There is at least one. */
+  readonly tests: readonly string[];
+  /** What reports call the user's files, by the paths that stack traces have. */
+  readonly names: Readonly<Record<string, string>>;
+}
+
+export interface TestRunOptions {
+  /** Keeps everything that the test prints. Otherwise `output` has the last lines of a failure. */
+  readonly output?: boolean;
+  /** The virtual time after which the test fails. The default is 10 minutes, as in `go test`. */
+  readonly timeoutMs?: number;
+}
+
+export type TestFailureKind =
+  /** `t.Fatal`, `t.Error` and their relatives. */
+  | 'assertion'
+  /** A panic or a fatal error of the runtime. */
+  | 'panic'
+  /** `os.Exit` or `log.Fatal` before the test ended, with any status. */
+  | 'exit'
+  | 'race'
+  | 'deadlock'
+  | 'busy-loop'
+  | 'timeout';
+
+export interface TestFailure {
+  readonly kind: TestFailureKind;
+  /** Such as `config.go:580`, or empty. Failures of one test are grouped by `kind` and `site`. */
+  readonly site: string;
+  /** One line, such as `one(105) failed to reach agreement`. */
+  readonly message: string;
+  /** Further lines: callers, the two sides of a race, or where the goroutines wait. */
+  readonly details: readonly string[];
+}
+
+export interface PrintedLine {
+  /** The virtual time since the program started. */
+  readonly timeUs: number;
+  readonly text: string;
+}
+
+/** Only `passed` is a pass. */
+export type TestVerdict =
+  | { readonly outcome: 'passed' }
+  | { readonly outcome: 'failed'; readonly failure: TestFailure }
+  /** The test called `t.Skip`. */
+  | { readonly outcome: 'skipped'; readonly reason: string }
+  /** There is no verdict: the process was killed, or reached a limit of the simulation. */
+  | { readonly outcome: 'unfinished'; readonly reason: string };
+
+export type TestRun = TestVerdict & {
+  /** 16 hexadecimal digits that identify the schedule. Prints do not change them. */
+  readonly hash: string;
+  readonly virtualUs: number;
+  /** How often the scheduler chose a goroutine. */
+  readonly switches: number;
+  /** The scheduling policy that the seed selected, in a few words. */
+  readonly policy: string;
+  readonly output: readonly PrintedLine[];
+  /** How many earlier lines `output` lacks. */
+  readonly omittedLines: number;
+};
+
+/** How to start the process of one run. */
+export interface TestCommand {
+  readonly args: readonly string[];
+  /** To be added to the environment. */
+  readonly env: Readonly<Record<string, string>>;
+}
