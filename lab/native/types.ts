@@ -25,8 +25,10 @@ export interface TestBuild {
 }
 
 export interface TestRunOptions {
-  /** Keeps everything that the test prints. Otherwise `output` has the last lines of a failure. */
-  readonly output?: boolean;
+  /** Receives each line that the test prints. */
+  readonly onLine?: (line: PrintedLine) => void;
+  /** Kills the process. The run is then `unfinished`. */
+  readonly signal?: AbortSignal;
   /** The virtual time after which the test fails. The default is 10 minutes, as in `go test`. */
   readonly timeoutMs?: number;
 }
@@ -76,9 +78,6 @@ export type TestRun = TestVerdict & {
   readonly switches: number;
   /** The scheduling policy that the seed selected, in a few words. */
   readonly policy: string;
-  readonly output: readonly PrintedLine[];
-  /** How many earlier lines `output` lacks. */
-  readonly omittedLines: number;
 };
 
 /** How to start the process of one run. */
