@@ -1,0 +1,14 @@
+/**
+ * Checks of hosted code that cost too much for every step. A host adds one when that code runs, and a
+ * simulation performs them before it returns to its caller, so that no result escapes them.
+ */
+export const deferredChecks = new Set<() => void>();
+
+/** Performs and removes the checks. Throws what they throw. */
+export function performDeferredChecks(): void {
+  if (deferredChecks.size === 0) return;
+  for (const check of deferredChecks) {
+    deferredChecks.delete(check);
+    check();
+  }
+}
