@@ -10,7 +10,7 @@ const MAX_INT32 = 2 ** 31 - 1;
 
 // Threads inherit the environment data of the thread that starts them.
 const cells =
-  (getEnvironmentData(KEY) as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(8));
+  (getEnvironmentData(KEY) as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(12));
 setEnvironmentData(KEY, cells);
 
 /** The timeout that the command line gives, in milliseconds; 0 if it gives none. */
@@ -30,4 +30,23 @@ export function setProgramPatience(ms: number | undefined): void {
 /** The timeout that overrides those of all programs, in milliseconds; undefined if none does. */
 export function programPatienceMs(): number | undefined {
   return patience[0] || undefined;
+}
+
+/** The number of threads that are in {@link withoutStepTimeout}. */
+const untimed = cells.subarray(2, 3);
+
+/** Runs a blocking `action` that is no step of a peer, such as a build, however long it takes. */
+export function withoutStepTimeout<T>(action: () => T): T {
+  Atomics.add(untimed, 0, 1);
+  try {
+    return action();
+  } finally {
+    Atomics.sub(untimed, 0, 1);
+    Atomics.add(programWaitTicks, 0, 1);
+  }
+}
+
+/** Whether some thread is in {@link withoutStepTimeout}. */
+export function isStepTimeoutSuspended(): boolean {
+  return Atomics.load(untimed, 0) > 0;
 }

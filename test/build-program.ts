@@ -1,6 +1,6 @@
 /** Builds the package before all tests. Tests that need a separate process start this build. */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 export default function buildProgram(): void {
@@ -11,8 +11,9 @@ export default function buildProgram(): void {
   const build = ['--import', 'tsx', 'tools/build/main.ts', 'package', join(folder, 'dist')];
   execFileSync(process.execPath, build, { stdio: 'inherit' });
   copyFileSync('package.json', join(folder, 'package.json'));
-  cpSync('cli/templates', join(folder, 'cli/templates'), { recursive: true });
-  cpSync('host/go', join(folder, 'host/go'), { recursive: true });
-  cpSync('lab/go/guest', join(folder, 'lab/go/guest'), { recursive: true });
+  // The templates and the Go sources ship beside dist/.
+  const { files } = JSON.parse(readFileSync('package.json', 'utf8')) as { files: string[] };
+  for (const path of files.filter((each) => /^(?:cli|host|lab)\//.test(each)))
+    cpSync(path, join(folder, path), { recursive: true });
   process.env['TEST_PROGRAM'] = folder;
 }

@@ -4,7 +4,7 @@
  */
 import { writeSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
-import { programWaitTicks } from '../../lib/program-waits.ts';
+import { isStepTimeoutSuspended, programWaitTicks } from '../../lib/program-waits.ts';
 import { locateMainThread } from './inspector.ts';
 
 /** Each array holds one counter, which the main thread increments. */
@@ -51,6 +51,7 @@ const silentSeconds = idleTimer(heartbeats, lines);
 const stuckSeconds = idleTimer(heartbeats, steps, programWaitTicks);
 
 setInterval(() => {
+  if (isStepTimeoutSuspended()) return;
   const silent = silentSeconds();
   if (showsProgress && silent % 5 === 2) printProgress(silent);
   const stuck = stuckSeconds();

@@ -7,7 +7,7 @@ import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
 import { processPeer } from '../process-peer.ts';
-import { buildAdapter, librarySources, LIBRARIES } from './build.ts';
+import { buildAdapter, LIBRARIES } from './build.ts';
 import { claims, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
 
 /** The ways to configure and drive the library. A campaign varies all of them but `leaseReads`. */
@@ -31,8 +31,8 @@ export interface EtcdFeatures {
 export interface EtcdOptions {
   /**
    * A directory of the Go module that requires the library, or of the library itself. Outside a
-   * module, the library comes from GOPATH or from Debian's package. The build is kept in
-   * `node_modules/.cache` there. Default: the current directory.
+   * module, the library comes from GOPATH or from Debian's package. Default: the
+   * current directory.
    */
   readonly directory?: string | URL;
   /** The import path of the library. Default: that of 3.4, 3.5 or 3.6, whichever is available. */
@@ -99,7 +99,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   const flags = options.deferInputs === false ? ['-every-input'] : [];
   const path = directory instanceof URL ? fileURLToPath(directory) : directory;
   const request = { directory: resolve(path), library: options.library, env };
-  const { program, library } = buildAdapter(request);
+  const { program, library, files } = buildAdapter(request);
   const args = config === undefined ? [] : [JSON.stringify(config)];
   if (config !== undefined) checkConfig(program, args);
   const fixed = Object.entries(features).filter(([, value]) => value !== undefined);
@@ -125,7 +125,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
     digest,
   });
   // Unlike other programs, this one reads no file.
-  hostedCode.set(command.join(' '), { files: () => librarySources(request, library) });
+  hostedCode.set(command.join(' '), { files: () => files });
   return peer;
 }
 

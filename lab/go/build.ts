@@ -1,27 +1,25 @@
 /** Compiles a Go solution to WebAssembly with the user's Go, and caches the result. */
-import { execFile, spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { basename, dirname, resolve } from 'node:path';
+import { findCached, storeCached, type Cached } from '../../host/toolchain/cache.ts';
 import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { describeSystemError, printable, RaftSimError } from '../../lib/errors.ts';
+  announceBuild,
+  compilationKey,
+  compile,
+  type Compilation,
+} from '../../host/toolchain/compile.ts';
+import { findGo, shippedPath, type Toolchain } from '../../host/toolchain/go.ts';
+import { listPackages } from '../../host/toolchain/packages.ts';
+import { printable, RaftSimError } from '../../lib/errors.ts';
 import type { Edition } from '../api/guest.ts';
 import { restructure } from './control-flow.ts';
-import { patchedLibrary, unsupportedGo, type Toolchain } from './runtime-patches.ts';
-import { displayPath, readSources, requireSolution } from './sources.ts';
+import { patchedLibrary } from './runtime-patches.ts';
+import {
+  displayPath,
+  readSources,
+  requireSolution,
+  type Selection,
+  type Sources,
+} from './sources.ts';
 import { GENERATED, OURS, stage, type Staged } from './stage.ts';
 import type { SourceIndex } from './trace.ts';
 
@@ -39,209 +37,154 @@ export interface GoBuild {
   readonly index: SourceIndex;
 }
 
-/** `go:wasmexport` needs Go 1.24. */
-const OLDEST_MINOR = 24;
 /** Part of the cache's keys. Raise it when `restructure` changes its output. */
-const REVISION = 1;
-/** The cache holds this many modules, of about 6 MB each. */
-const CACHED_MODULES = 40;
+const REVISION = '1';
 
-/** The user's settings for other builds must not apply, and another Go must not be downloaded. */
-const GO_ENVIRONMENT = {
-  GOOS: 'wasip1',
-  GOARCH: 'wasm',
-  GOTOOLCHAIN: 'local',
-  GO111MODULE: 'on',
-  GOFLAGS: '-mod=mod',
-  GOWORK: 'off',
-  CGO_ENABLED: '0',
-};
+const WASM = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
+/** Another Go must not be downloaded. */
+const LOCAL = { GOTOOLCHAIN: 'local', GOWORK: 'off' };
 
 /**
- * Builds the solution in `directory`, and reports progress on standard error. Throws RaftSimError:
- * E_USAGE if Go is missing or unsupported, E_SYNTAX if the solution does not compile, E_WRITE if the
- * cache cannot be written, and the errors of `readSources`.
+ * Builds the solution in `directory`, and reports progress on standard error. `file` is a Go file
+ * by which the user named that directory. Throws RaftSimError: E_USAGE if Go is missing or
+ * unsupported or `file` is not part of the build, E_SYNTAX if the solution does not compile, E_WRITE
+ * if the cache cannot be written, and the errors of `readSources`.
  */
-export async function buildGo(directory: string): Promise<GoBuild> {
+export function buildGo(directory: string, file?: string): GoBuild {
   requireSolution(directory);
-  const toolchain = await findGo(directory);
-  const sources = readSources(directory, toolchain.root);
-  const guest = guestDirectory();
-  const library = patchedLibrary(toolchain, guest);
+  const toolchain = findGo({ source: directory, directory, env: LOCAL });
+  const read = (env: Readonly<Record<string, string>>): Sources =>
+    readSources(directory, toolchain.root, selection(directory, toolchain, env));
+  // Files for WebAssembly come first. Otherwise those of `go test` on this machine are tried.
+  let build: GoBuild;
+  let sources: Sources | undefined;
+  try {
+    sources = read(WASM);
+    build = buildSources(directory, toolchain, sources);
+    if (hasConstraints(sources)) warnOfOmissions(sources, () => read({}));
+  } catch (error) {
+    const native = read({});
+    if (sources !== undefined && pathsOf(native).join() === pathsOf(sources).join()) throw error;
+    build = buildSources(directory, toolchain, (sources = native));
+  }
+  if (file !== undefined) requireIncluded(file, sources);
+  return build;
+}
+
+/** Asks Go which files it would compile for the system that `env` selects. */
+function selection(
+  source: string,
+  { tagsFlag }: Toolchain,
+  env: Readonly<Record<string, string>>,
+): Selection {
+  // Outside module mode, Go reads the one directory and neither go.mod nor the network.
+  const variables = { ...LOCAL, ...env, GO111MODULE: 'off', GOFLAGS: tagsFlag || '-tags=' };
+  return (directory) => listPackages({ source, directory, env: variables }, ['.'])[0] ?? {};
+}
+
+function pathsOf({ packages }: Sources): readonly string[] {
+  return packages.flatMap(({ files }) => files.map(({ path }) => path));
+}
+
+function hasConstraints({ packages }: Sources): boolean {
+  return packages.some(({ hasIgnored }) => hasIgnored);
+}
+
+function warnOfOmissions(built: Sources, readNative: () => Sources): void {
+  let native: readonly string[];
+  try {
+    native = pathsOf(readNative());
+  } catch (error) {
+    // A file was excluded because it imports what a simulated server cannot have.
+    if (error instanceof RaftSimError) return;
+    throw error;
+  }
+  const omitted = native.filter((path) => !pathsOf(built).includes(path)).map(displayPath);
+  if (omitted.length > 0)
+    process.stderr.write(
+      `warning: not tested, because their build constraints exclude WebAssembly: ${printable(omitted.join(', '))}\n`,
+    );
+}
+
+function requireIncluded(file: string, sources: Sources): void {
+  const { files, tester } = sources.packages[0]!;
+  if ([...files, ...tester].some(({ path }) => path === resolve(file))) return;
+  throw new RaftSimError('E_USAGE', {
+    source: file,
+    found: basename(file),
+    expected: 'a file of the package',
+    message: `${file} would not be tested: Go leaves it out of the package in ${dirname(file)}`,
+    hint: 'A Go file stands for its whole package. Check its name and its //go:build line; GOFLAGS=-tags=NAME sets a tag.',
+  });
+}
+
+function buildSources(directory: string, toolchain: Toolchain, sources: Sources): GoBuild {
+  const guest = shippedPath('lab/go/guest');
+  const overlay = patchedLibrary(toolchain);
+  const compilationOf = ({ files }: Staged): Compilation => {
+    const mode = files.has('vendor/modules.txt') ? '-mod=vendor' : '-mod=mod';
+    // Of the user's settings for other builds, only the tags apply.
+    const env = { ...LOCAL, ...WASM, GO111MODULE: 'on', GOFLAGS: `${mode} ${toolchain.tagsFlag}` };
+    const command = [
+      'build',
+      '-trimpath',
+      '-buildvcs=false',
+      '-buildmode=c-shared',
+      '-ldflags=-buildid=',
+    ];
+    return {
+      source: directory,
+      directory,
+      env,
+      toolchain,
+      command,
+      target: `./${OURS}`,
+      overlay,
+      tree: files,
+    };
+  };
   const staged = stage(sources, guest, 'all');
-  const key = digest(
-    JSON.stringify([REVISION, toolchain.version, [...library], [...staged.files]]),
-  );
-  const module = join(cacheDirectory(), `${key}.wasm`);
-  // A dependency may be a local directory, whose changes only Go's own cache notices.
-  if (!existsSync(module) || sources.hasDependencies) {
-    const progress = new Progress(directory, toolchain, !existsSync(module));
-    if ((await compile(toolchain, library, staged, module, progress)) !== null) {
+  const key = compilationKey(compilationOf(staged), REVISION);
+
+  const compileNow = (): Cached => {
+    let compiled = compile(compilationOf(staged));
+    if ('messages' in compiled) {
       // Without our insertions, the compiler's messages are about the student's own text.
       const plain = stage(sources, guest, 'none');
-      const own = await compile(toolchain, library, plain, null, progress);
-      const untraced = stage(sources, guest, 'scheduling');
-      const failure = own ?? (await compile(toolchain, library, untraced, module, progress));
-      progress.end();
-      if (failure !== null) throw compileError(directory, toolchain, failure, plain, own === null);
+      const own = compile(compilationOf(plain));
+      if ('messages' in own) throw compileError(directory, own.messages, plain, false);
+      compiled = compile(compilationOf(stage(sources, guest, 'scheduling')));
+      if ('messages' in compiled) throw compileError(directory, compiled.messages, plain, true);
       process.stderr.write(
         'warning: reports will not name the lines that change fields or apply entries, because the solution does not compile with the calls that trace them. This is a bug in raft-sim.\n',
       );
     }
-    progress.end();
-  }
-  const names = Object.fromEntries([...staged.origins].map(([path, { name }]) => [path, name]));
-  const code = digest(readFileSync(module));
-  touch(module);
+    return storeCached(key, '.wasm', restructure(compiled.program));
+  };
+  const cached = findCached(key);
+  if (cached === null) announceBuild(directory, toolchain);
+  // A dependency may be a local directory, whose changes only Go's own cache notices.
+  const { path, digest } = cached === null || sources.hasDependencies ? compileNow() : cached;
+  const names = Object.fromEntries([...staged.origins].map(([each, { name }]) => [each, name]));
   const { edition } = sources;
-  return { module, code, toolchain: toolchain.version, edition, names, index: staged.index };
-}
-
-function digest(content: string | Uint8Array): string {
-  return createHash('sha256').update(content).digest('hex').slice(0, 16);
-}
-
-async function findGo(source: string): Promise<Toolchain> {
-  let output: string;
-  try {
-    const options = { cwd: tmpdir(), env: { ...process.env, ...GO_ENVIRONMENT } };
-    output = (await promisify(execFile)('go', ['env', 'GOVERSION', 'GOROOT'], options)).stdout;
-  } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const found = isMissing ? 'there is no go in PATH' : describeSystemError(error);
-    throw new RaftSimError('E_USAGE', {
-      source,
-      found,
-      expected: `Go 1.${OLDEST_MINOR} or later`,
-      message: `${source} is a directory, so it is built as a Raft in Go, but ${found}`,
-      hint: `Install Go 1.${OLDEST_MINOR} or later. For a peer in TypeScript, name its file.`,
-    });
-  }
-  const [line = '', root = ''] = output.split(/\r?\n/);
-  const toolchain = { version: /go1\S*/.exec(line)?.[0] ?? 'this release of Go', root };
-  if (!(Number(/^go1\.(\d+)/.exec(toolchain.version)?.[1]) >= OLDEST_MINOR))
-    throw unsupportedGo(toolchain, `Go 1.${OLDEST_MINOR} or later is needed`);
-  return toolchain;
-}
-
-/** The Go sources ship next to `dist/`, not inside it. */
-function guestDirectory(): string {
-  const isSource = import.meta.url.endsWith('.ts');
-  return fileURLToPath(new URL(isSource ? 'guest' : '../../../lab/go/guest', import.meta.url));
-}
-
-function cacheDirectory(): string {
-  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'raft-sim', 'go');
-}
-
-/** Returns the compiler's messages if it fails. A null `module` only checks that it compiles. */
-async function compile(
-  { root }: Toolchain,
-  library: ReadonlyMap<string, string>,
-  { files }: Staged,
-  module: string | null,
-  progress: Progress,
-): Promise<string | null> {
-  const cache = cacheDirectory();
-  const work = writing(cache, () => {
-    mkdirSync(cache, { recursive: true });
-    return mkdtempSync(join(cache, 'build-'));
-  });
-  try {
-    const replace: Record<string, string> = {};
-    for (const [path, text] of library)
-      replace[join(root, 'src', path)] = write(join(work, 'overlay', path), text);
-    for (const [path, text] of files) write(join(work, 'module', path), text);
-    const overlay = write(join(work, 'overlay.json'), JSON.stringify({ Replace: replace }));
-    const output = join(work, 'raft.wasm');
-    const flags = ['-v', '-trimpath', '-buildvcs=false', '-buildmode=c-shared'];
-    const args = ['build', ...flags, '-ldflags=-buildid=', '-overlay', overlay, '-o', output];
-    const failure = await runGo([...args, `./${OURS}`], join(work, 'module'), progress);
-    if (failure === null && module !== null) {
-      const faster = write(join(work, 'restructured.wasm'), restructure(readFileSync(output)));
-      writing(cache, () => renameSync(faster, module));
-      prune(cache);
-    }
-    return failure;
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
-}
-
-function runGo(args: readonly string[], cwd: string, progress: Progress): Promise<string | null> {
-  return new Promise((resolve) => {
-    const env = { ...process.env, ...GO_ENVIRONMENT };
-    const child = spawn('go', args, { cwd, env, stdio: ['ignore', 'ignore', 'pipe'] });
-    let printed = '';
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      printed += text;
-      progress.compiled(printed.split('\n').length - 1);
-    });
-    child.on('error', (error) => resolve(describeSystemError(error)));
-    child.on('close', (code, signal) => {
-      // With -v, a line of one word is the name of a package.
-      const messages = printed
-        .split(/\r?\n/)
-        .filter((line) => /^(?!#|go: downloading).*\s\S/.test(line));
-      resolve(code === 0 ? null : messages.join('\n') || `go ended with ${signal ?? code}`);
-    });
-  });
-}
-
-function write(path: string, content: string | Uint8Array): string {
-  writing(path, () => {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, content);
-  });
-  return path;
-}
-
-function writing<T>(source: string, action: () => T): T {
-  try {
-    return action();
-  } catch (error) {
-    const found = describeSystemError(error);
-    throw new RaftSimError('E_WRITE', {
-      source,
-      found,
-      expected: 'a directory for compiled solutions',
-      message: `cannot write ${source}: ${found}`,
-      hint: 'Set XDG_CACHE_HOME to a directory that can be written.',
-    });
-  }
-}
-
-/** Marks a module as recently used. A read-only cache still works. */
-function touch(module: string): void {
-  try {
-    utimesSync(module, new Date(), new Date());
-  } catch {}
-}
-
-/** Deletes the least recently used modules. Another process may be doing the same. */
-function prune(cache: string): void {
-  const modules = readdirSync(cache)
-    .filter((name) => name.endsWith('.wasm'))
-    .map((name) => join(cache, name))
-    .map((path) => ({ path, usedMs: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
-    .toSorted((a, b) => b.usedMs - a.usedMs);
-  for (const { path } of modules.slice(CACHED_MODULES)) rmSync(path, { force: true });
+  return {
+    module: path,
+    code: digest,
+    toolchain: toolchain.version,
+    edition,
+    names,
+    index: staged.index,
+  };
 }
 
 /** `isOurs` means that the solution compiles without the scheduling points. */
 function compileError(
   source: string,
-  toolchain: Toolchain,
   messages: string,
   { origins }: Staged,
   isOurs: boolean,
 ): RaftSimError {
   const lines = messages.split('\n').map((line) => line.trim().replaceAll('\\', '/'));
-  const inLibrary = lines.find((line) =>
-    /(?:overlay|src)\/(?:runtime|os|math)\/.*\.go:/.test(line),
-  );
-  if (inLibrary !== undefined)
-    return unsupportedGo(toolchain, `the runtime does not compile with our hooks: ${inLibrary}`);
   const placed = lines.map((line) =>
     line.replaceAll(/(?:\.\/)?\b(p\d+\/[^\s:]+\.go)/g, (all, path: string) => {
       const origin = origins.get(path);
@@ -266,28 +209,4 @@ function compileError(
     message: `${source}: cannot compile: ${found}`,
     hint,
   });
-}
-
-/** Announces a build. At a terminal, it also counts the compiled packages. */
-class Progress {
-  private isCounting = false;
-  private hasExplained = false;
-
-  constructor(directory: string, { version }: Toolchain, isAnnounced: boolean) {
-    if (isAnnounced) process.stderr.write(`Building ${printable(directory)} with ${version}\n`);
-  }
-
-  compiled(packages: number): void {
-    // A solution alone has only a few packages.
-    if (packages < 15) return;
-    if (!this.hasExplained)
-      process.stderr.write("The first build also compiles Go's library, in about a minute\n");
-    this.hasExplained = true;
-    this.isCounting = process.stderr.isTTY;
-    if (this.isCounting) process.stderr.write(`\r${packages} packages`);
-  }
-
-  end(): void {
-    if (this.isCounting) process.stderr.write('\r\u001B[K');
-  }
 }

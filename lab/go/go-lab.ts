@@ -42,5 +42,5 @@ export async function goLab(
     import('./build.ts'),
     import('./solution.ts'),
   ]);
-  return loadGo(path, await buildGo(path), fields);
+  return loadGo(path, buildGo(path), fields);
 }

@@ -1,24 +1,9 @@
-/**
- * The changes to Go's standard library that make a solution deterministic. They go into an overlay,
- * so the installed Go is not modified. They use private names, so each one is verified first.
- */
-import { readFileSync } from 'node:fs';
+/** The changes to Go's standard library that make a WebAssembly guest deterministic. */
 import { join } from 'node:path';
-import { RaftSimError } from '../../lib/errors.ts';
+import type { Toolchain } from '../../host/toolchain/go.ts';
+import { patchLibrary, readLibraryFile, type Patches } from '../../host/toolchain/patches.ts';
 
-export interface Toolchain {
-  /** Such as `go1.26.3`. */
-  readonly version: string;
-  readonly root: string;
-}
-
-/** The releases with which the patches were tested. */
-export const TESTED_RELEASES = 'Go 1.24 to 1.26';
-
-/** Text that must occur exactly once in a file, and what replaces it. `$&` is that text. */
-type Patch = readonly [anchor: string, replacement: string];
-
-const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
+const PATCHES: Patches = {
   'runtime/lock_wasip1.go': [['func beforeIdle(', 'func unusedBeforeIdle(']],
   'runtime/proc.go': [
     ['func runqget(pp *p) (gp *g, inheritTime bool) {', '$& simPick(pp);'],
@@ -52,8 +37,6 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
     ['persistentChunkSize = 256 << 10', 'persistentChunkSize = 64 << 10'],
     ['maxBlock = 64 << 10', 'maxBlock = 48 << 10'],
   ],
-  'runtime/traceback.go': [['func isSystemGoroutine(', 'func uncachedIsSystemGoroutine(']],
-  'runtime/select.go': [['cheaprandn(', 'SimOrder.Below(']],
   'runtime/rand.go': [
     ['func rand() uint64 {', '$& if SimStarted { return SimUser.Next() };'],
     ['func maps_rand() uint64 {', '$& if SimStarted { return simMaps.Next() };'],
@@ -90,47 +73,18 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
 
 const ATOMICS = 'internal/runtime/atomic/atomic_wasm.go';
 
-/** The files of guest/ that are added to the standard library. */
-const ADDED = { 'runtime/raftsim.go': 'runtime/sim.go', 'math/rand/raftsim.go': 'rand/sim.go' };
+const ADDED = {
+  'runtime/raftsim.go': 'lab/go/guest/runtime/sim.go',
+  'math/rand/raftsim.go': 'lab/go/guest/rand/sim.go',
+};
 
-/**
- * Returns the content of each changed or added file, by its path below GOROOT/src. `guest` is the
- * directory of our Go sources. Throws RaftSimError E_USAGE if a patch does not apply.
- */
-export function patchedLibrary(toolchain: Toolchain, guest: string): ReadonlyMap<string, string> {
-  const files = new Map<string, string>();
-  for (const [path, patches] of Object.entries(PATCHES)) {
-    let text = readLibraryFile(toolchain, path);
-    for (const [anchor, replacement] of patches) {
-      if (text.split(anchor).length !== 2)
-        throw unsupportedGo(toolchain, `${path} does not contain "${anchor}" exactly once`);
-      text = text.replace(anchor, replacement);
-    }
-    files.set(path, text);
-  }
+/** Returns the overlay for a guest. Throws RaftSimError E_USAGE if a patch does not apply. */
+export function patchedLibrary(
+  toolchain: Pick<Toolchain, 'version' | 'root'>,
+): ReadonlyMap<string, string> {
+  const overlay = patchLibrary(toolchain, PATCHES, ADDED);
   // With one thread, atomic operations are plain ones, and a call costs more than they do.
   const onIntegers = /go:noinline(?=\r?\nfunc \w+\(\w+ \*u?int)/g;
-  files.set(ATOMICS, readLibraryFile(toolchain, ATOMICS).replaceAll(onIntegers, ''));
-  for (const [path, own] of Object.entries(ADDED))
-    files.set(path, readFileSync(join(guest, own), 'utf8'));
-  return files;
-}
-
-function readLibraryFile(toolchain: Toolchain, path: string): string {
-  try {
-    return readFileSync(join(toolchain.root, 'src', path), 'utf8');
-  } catch {
-    throw unsupportedGo(toolchain, `${join(toolchain.root, 'src', path)} cannot be read`);
-  }
-}
-
-/** The error for a release of Go that cannot be used, and `why`. */
-export function unsupportedGo({ version }: Toolchain, why: string): RaftSimError {
-  return new RaftSimError('E_USAGE', {
-    source: 'go',
-    found: version,
-    expected: 'a supported release of Go',
-    message: `${version} is not supported: ${why}`,
-    hint: `raft-sim is tested with ${TESTED_RELEASES}. Put it first in PATH.`,
-  });
+  const atomics = readLibraryFile(toolchain, ATOMICS).replaceAll(onIntegers, '');
+  return overlay.set(join(toolchain.root, 'src', ATOMICS), atomics);
 }

@@ -119,7 +119,7 @@ test.each([
 
 test('a release of Go in which a private name has changed is rejected', () => {
   const root = tree({ 'src/runtime/lock_wasip1.go': 'func whenIdle() {}' });
-  expect(() => patchedLibrary({ version: 'go1.99', root }, GUEST)).toThrow(
+  expect(() => patchedLibrary({ version: 'go1.99', root })).toThrow(
     'go1.99 is not supported: runtime/lock_wasip1.go does not contain "func beforeIdle("',
   );
 });

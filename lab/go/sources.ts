@@ -4,10 +4,11 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import type { GoPackage } from '../../host/toolchain/packages.ts';
 import { describeSystemError, RaftSimError } from '../../lib/errors.ts';
 import type { Edition } from '../api/guest.ts';
 import { LAB_TESTS } from '../suite/index.ts';
-import { importsOf, tokenise, type Token } from './tokens.ts';
+import { importsOf, tokenise, type Token } from '../../host/toolchain/tokens.ts';
 
 export interface SourceFile {
   /** Absolute. */
@@ -27,7 +28,14 @@ export interface Package {
   readonly files: readonly SourceFile[];
   /** The files that belong to the course's tester. */
   readonly tester: readonly SourceFile[];
+  /** The relative paths of the files that it embeds. */
+  readonly embedded: readonly string[];
+  /** Whether build constraints exclude one of its files. */
+  readonly hasIgnored: boolean;
 }
+
+/** Says which Go files of a directory build constraints exclude, and which files the others embed. */
+export type Selection = (directory: string) => Pick<GoPackage, 'IgnoredGoFiles' | 'EmbedFiles'>;
 
 export interface Sources {
   /** The package with `Make` comes first. */
@@ -52,14 +60,20 @@ const UNSUPPORTED = ['C', 'os/exec', 'os/signal', 'plugin'];
  * `given` is the directory as the user wrote it, and `goRoot` is GOROOT. Throws RaftSimError: E_FILE
  * if it cannot be read, and E_SCHEMA if it has no `Make` or an import that cannot be provided.
  */
-export function readSources(given: string, goRoot: string): Sources {
+export function readSources(
+  given: string,
+  goRoot: string,
+  select: Selection = () => ({}),
+): Sources {
   const directory = resolve(given);
   const module = findModule(directory);
   const packages: Package[] = [];
   let hasDependencies = false;
   const queue = new Set([directory]);
   for (const each of queue) {
-    const all = readGoFiles(each, each === directory ? given : each);
+    const present = readGoFiles(each, each === directory ? given : each);
+    const { IgnoredGoFiles: ignored = [], EmbedFiles: embedded = [] } = select(each);
+    const all = present.filter(({ path }) => !ignored.includes(basename(path)));
     const tester = all.filter((file) => isTester(file, all));
     const own = all.filter((file) => !tester.includes(file));
     if (each === directory) requireMake(given, own);
@@ -73,7 +87,7 @@ export function readSources(given: string, goRoot: string): Sources {
       });
       return { ...file, imports };
     });
-    packages.push({ directory: each, files, tester });
+    packages.push({ directory: each, files, tester, embedded, hasIgnored: ignored.length > 0 });
   }
   return { packages, module, hasDependencies, edition: editionOf(packages) };
 }

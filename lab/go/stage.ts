@@ -2,11 +2,12 @@
  * Turns a solution's sources into the files of a Go module that builds to a guest. The module is a
  * copy, so nothing is written into the student's directories.
  */
-import { readdirSync, readFileSync, existsSync } from 'node:fs';
+import { readdirSync, readFileSync, existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { SourceLocation } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { HOST, importEdit, persisterEdits, schedulingEdits } from './instrument.ts';
+import { HOST, importEdit, schedulingEdits } from '../../host/toolchain/scheduling-points.ts';
+import { persisterEdits } from './persister-edits.ts';
 import {
   DECLARES_PERSISTER,
   displayPath,
@@ -14,7 +15,7 @@ import {
   type SourceFile,
   type Sources,
 } from './sources.ts';
-import { applyEdits, closing, type Edit } from './tokens.ts';
+import { applyEdits, closing, type Edit } from '../../host/toolchain/tokens.ts';
 import { traceEdits } from './trace-points.ts';
 import type { SourceIndex } from './trace.ts';
 
@@ -27,11 +28,13 @@ export const GENERATED = 'raftsim_generated.go';
 
 export interface Staged {
   /** By path within the module. */
-  readonly files: ReadonlyMap<string, string>;
+  readonly files: ReadonlyMap<string, string | Uint8Array>;
   /** For each of the student's files, by that path: where it came from, and what reports call it. */
   readonly origins: ReadonlyMap<string, { readonly path: string; readonly name: string }>;
   readonly index: SourceIndex;
 }
+
+type StagedFile = readonly [path: string, content: string | Uint8Array];
 
 /** What is inserted: nothing, scheduling points, or also the calls that trace the solution. */
 export type Insertions = 'none' | 'scheduling' | 'all';
@@ -43,7 +46,7 @@ export type Insertions = 'none' | 'scheduling' | 'all';
 export function stage(sources: Sources, guest: string, insertions: Insertions): Staged {
   const { packages } = sources;
   const raft = packages[0]!;
-  const files = new Map<string, string>();
+  const files = new Map<string, string | Uint8Array>();
   const origins = new Map<string, { path: string; name: string }>();
   const traced: Record<string, string> = {};
   const functions: Record<string, SourceLocation> = {};
@@ -52,14 +55,16 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
     `p${packages.findIndex((each) => each.directory === directory)}`;
   const persister = findDeclaration(packages, DECLARES_PERSISTER, 'Persister');
   const fields = persisterFields(persister.file);
-  for (const { directory, files: own } of packages) {
+  for (const { directory, files: own, embedded } of packages) {
+    for (const name of embedded)
+      files.set(`${folderOf(directory)}/${name}`, readFileSync(join(directory, name)));
     for (const file of own) {
       const name = relative(raft.directory, file.path).replaceAll(sep, '/');
       const hooks: Edit[] = [];
       if (directory === persister.directory) hooks.push(...persisterEdits(file.tokens, fields));
       // The persister's lock must not make a write interruptible.
       const isPersister = file === persister.file && !/\bfunc Make \(/.test(file.code);
-      const path = `${folderOf(directory)}/${basename(file.path)}`;
+      const path = `${folderOf(directory)}/${stagedName(file.path)}`;
       if (insertions !== 'none' && !isPersister) {
         const trace = traceEdits(file.tokens);
         // A mark at the start of a branch must precede a scheduling point there.
@@ -76,7 +81,7 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
           'replaced' in target ? `${OURS}/${target.replaced}` : folderOf(target.directory);
         return { at, length: text.length, text: `"${MODULE}/${folder}"` };
       });
-      files.set(path, applyEdits(file.text, [...hooks, ...imports]));
+      files.set(path, withoutConstraint(applyEdits(file.text, [...hooks, ...imports])));
       origins.set(path, { path: file.path, name });
     }
   }
@@ -103,6 +108,16 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
   }
   for (const [name, text] of moduleFiles(sources)) files.set(name, text);
   return { files, origins, index: { files: traced, functions } };
+}
+
+/** The files have been selected already, so the compiler must not exclude one by its name. */
+function stagedName(path: string): string {
+  return basename(path).replace(/_(?:linux|darwin|windows|\w+bsd|amd64|arm64)(?=\.go$)/, '$&_');
+}
+
+/** Removes a build constraint, but for the version of the language that it may set. */
+function withoutConstraint(text: string): string {
+  return text.replaceAll(/^\/\/(?:go:build| \+build) (?!go1\.\d+$).*/gm, '//');
 }
 
 interface Declaration {
@@ -271,13 +286,24 @@ func top() uint32 { return uint32(runtime.SimTop()) }
  * The `go` line is kept, because loop variables and timers depend on it. Requirements are kept only
  * if the solution imports a dependency, so that the tester's are not downloaded.
  */
-function moduleFiles({ module, hasDependencies }: Sources): readonly (readonly [string, string])[] {
+function moduleFiles({ module, hasDependencies }: Sources): readonly StagedFile[] {
   const version = module === null ? '1.21' : (/^\s*go\s+(\S+)/m.exec(module.text)?.[1] ?? '1.16');
   if (module === null || !hasDependencies)
     return [['go.mod', `module ${MODULE}\n\ngo ${version}\n`]];
-  const text = module.text
-    .replace(/^\s*module\s.*/m, `module ${MODULE}`)
-    .replaceAll(/(?<==>\s*)\.\.?\/\S*/g, (path) => JSON.stringify(resolve(module.root, path)));
+  const renamed = module.text.replace(/^\s*module\s.*/m, `module ${MODULE}`);
+  const vendor = join(module.root, 'vendor');
+  if (existsSync(join(vendor, 'modules.txt'))) {
+    const vendored = readdirSync(vendor, { recursive: true, encoding: 'utf8' })
+      .filter((path) => statSync(join(vendor, path)).isFile())
+      .map((path): StagedFile => [
+        `vendor/${path.replaceAll(sep, '/')}`,
+        readFileSync(join(vendor, path)),
+      ]);
+    return [['go.mod', renamed], ...vendored];
+  }
+  const text = renamed.replaceAll(/(?<==>\s*)\.\.?\/\S*/g, (path) =>
+    JSON.stringify(resolve(module.root, path)),
+  );
   const sums = join(module.root, 'go.sum');
   return [
     ['go.mod', text],

@@ -2,8 +2,8 @@
  * Finds the edits that let guest/host/trace.go tell which line of a solution acts. Each inserted
  * call is guarded by a flag that only the replay of a failure sets, and no edit adds a line.
  */
-import { HOST } from './instrument.ts';
-import { closing, isOpening, isWord, type Edit, type Token } from './tokens.ts';
+import { HOST } from '../../host/toolchain/scheduling-points.ts';
+import { closing, isOpening, isWord, type Edit, type Token } from '../../host/toolchain/tokens.ts';
 
 /** A function or a method at the top level of a file. */
 export interface Declared {

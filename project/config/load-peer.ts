@@ -32,7 +32,8 @@ export interface Export {
 export async function transpileExport(text: string): Promise<Export> {
   const directory = goDirectoryOf(text);
   if (directory !== null) {
-    const go = await (await import('../../lab/go/build.ts')).buildGo(directory);
+    const { buildGo } = await import('../../lab/go/build.ts');
+    const go = buildGo(directory, directory === text ? undefined : text);
     const module = { path: directory, url: pathToFileURL(go.module).href, code: go.code };
     return { module, name: 'default', go };
   }

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { schedulingEdits } from './instrument.ts';
+import { schedulingEdits } from './scheduling-points.ts';
 import { applyEdits, tokenise } from './tokens.ts';
 
 /** Instruments a function body, with short names for what is inserted. */

@@ -1,11 +1,11 @@
 /**
- * Finds the edits that connect a copy of a solution's file to guest/host: scheduling points, loop
- * counters, and a call after each write to the persister. No edit adds a line, so stack traces keep
- * the student's line numbers.
+ * Finds the edits that add scheduling points and loop counters to a copy of a Go file. They call
+ * `Point`, `Count` and `Loop` of a package that the host provides. No edit adds a line, so stack
+ * traces keep their line numbers.
  */
 import { closing, isOpening, isWord, type Edit, type Token } from './tokens.ts';
 
-/** The name under which an edited file imports guest/host. */
+/** The name under which an edited file imports the host's package. */
 export const HOST = '_raftsim';
 
 /** How much an iteration counts if the loop has an init statement but no post statement. */
@@ -83,28 +83,7 @@ function loopEdits(tokens: readonly Token[], start: number, place: string): read
   return [];
 }
 
-/** Makes each method of Persister that assigns to one of `fields` report the write when it returns. */
-export function persisterEdits(
-  tokens: readonly Token[],
-  fields: readonly [state: string, snapshot: string],
-): readonly Edit[] {
-  return tokens.flatMap((_, i) => {
-    const head = tokens.slice(i, i + 6).map(({ text }) => text);
-    const [, receiver] = /^func \( (\S+) \* Persister \)$/.exec(head.join(' ')) ?? [];
-    if (receiver === undefined) return [];
-    const open = tokens.findIndex(({ text }, at) => at > i && text === '{');
-    const body = tokens.slice(open, closing(tokens, open)).map(({ text }) => text);
-    const writes = body.some(
-      (text, at) =>
-        text === receiver && fields.includes(body[at + 2]!) && /^[=,]$/.test(body[at + 3] ?? ''),
-    );
-    if (!writes) return [];
-    const stored = `${HOST}.Stored(${fields.map((field) => `${receiver}.${field}`).join(', ')})`;
-    return [insert(tokens[open]!.at + 1, `defer func() { ${stored} }();`)];
-  });
-}
-
-/** Imports guest/host from `path`, on the line of the package clause. */
+/** Imports the host's package from `path`, on the line of the package clause. */
 export function importEdit(tokens: readonly Token[], path: string): Edit {
   const name = tokens[1]!;
   return insert(name.at + name.text.length, `; import ${HOST} "${path}"`);

@@ -1,0 +1,134 @@
+/** Asks `go list` where the user's packages are, and which files belong to them. */
+import { readFileSync, statSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { RaftSimError } from '../../lib/errors.ts';
+import { cacheKey } from './cache.ts';
+import { runGo, type GoContext } from './go.ts';
+
+/** Where Debian's packages install Go sources. */
+const SYSTEM_GOPATH = '/usr/share/gocode';
+
+/** How to run `go` so that it finds the user's packages. */
+export interface Workspace extends GoContext {
+  /** The root directory and the path of the Go module; null in GOPATH mode. */
+  readonly module: { readonly root: string; readonly path: string } | null;
+}
+
+/**
+ * Returns the module that contains `context.directory`. Outside a module it selects GOPATH mode,
+ * with Debian's sources last. Throws RaftSimError E_USAGE if the directory or Go is missing.
+ */
+export function findWorkspace(context: GoContext): Workspace {
+  const { source, directory, env } = context;
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
+    const details = { path: 'directory', found: directory, expected: 'an existing directory' };
+    throw new RaftSimError('E_USAGE', { source, ...details });
+  }
+  const hint = 'Install Go, and put it in PATH.';
+  const [manifest = '', gopath = ''] = runGo(context, ['env', 'GOMOD', 'GOPATH'], hint).split('\n');
+  if (manifest === '' || manifest === devNull) {
+    const GOPATH = [gopath, SYSTEM_GOPATH].filter((path) => path !== '').join(delimiter);
+    return { source, directory, env: { ...env, GO111MODULE: 'off', GOPATH }, module: null };
+  }
+  const { Module } = JSON.parse(runGo(context, ['mod', 'edit', '-json', manifest])) as {
+    readonly Module: { readonly Path: string };
+  };
+  return { source, directory, env, module: { root: dirname(manifest), path: Module.Path } };
+}
+
+/** The fields of `go list -json` that are used. Go omits empty lists. Files are relative to `Dir`. */
+export interface GoPackage {
+  readonly ImportPath: string;
+  readonly Name?: string;
+  readonly Dir?: string;
+  readonly Standard?: boolean;
+  /** Set for a package as it is compiled into the tests of this import path. */
+  readonly ForTest?: string;
+  readonly Module?: {
+    readonly Path: string;
+    readonly Version?: string;
+    readonly Main?: boolean;
+    readonly Dir?: string;
+    readonly GoVersion?: string;
+  };
+  readonly GoFiles?: readonly string[];
+  readonly CgoFiles?: readonly string[];
+  readonly SFiles?: readonly string[];
+  readonly CFiles?: readonly string[];
+  readonly HFiles?: readonly string[];
+  readonly EmbedFiles?: readonly string[];
+  readonly TestGoFiles?: readonly string[];
+  readonly XTestGoFiles?: readonly string[];
+  /** The files that build constraints exclude. */
+  readonly IgnoredGoFiles?: readonly string[];
+  readonly Imports?: readonly string[];
+  /** Set if the package cannot be loaded. */
+  readonly Error?: { readonly Err: string; readonly Pos?: string };
+}
+
+/**
+ * Runs `go list -e -json` with `args`, which are flags and patterns. A package that cannot be loaded
+ * has an `Error`. Throws RaftSimError as `runGo` does.
+ */
+export function listPackages(context: GoContext, args: readonly string[]): readonly GoPackage[] {
+  const objects = runGo(context, ['list', '-e', '-json', ...args]);
+  return JSON.parse(`[${objects.replaceAll(/^\}\r?\n\{/gm, '},{')}]`) as GoPackage[];
+}
+
+/** The absolute paths of the files from which `packages` are compiled, except Go's own. */
+export function sourceFiles(packages: readonly GoPackage[]): readonly string[] {
+  const paths = packages
+    // The main package of a test is generated.
+    .filter(({ Standard, ImportPath }) => Standard !== true && !ImportPath.endsWith('.test'))
+    .flatMap(({ Dir = '', GoFiles, CgoFiles, SFiles, CFiles, HFiles, EmbedFiles }) =>
+      [GoFiles, CgoFiles, SFiles, CFiles, HFiles, EmbedFiles].flatMap((names = []) =>
+        names.map((name) => join(Dir, name)),
+      ),
+    );
+  return [...new Set(paths)];
+}
+
+/** A digest of the paths, language versions and content of {@link sourceFiles}. */
+export function sourceKey(packages: readonly GoPackage[]): string {
+  const versions = packages.map(({ Module }) => Module?.GoVersion ?? '').join();
+  return cacheKey([
+    versions,
+    ...sourceFiles(packages).flatMap((path) => [path, readFileSync(path)]),
+  ]);
+}
+
+/**
+ * Returns the one of the import paths `candidates` that the workspace provides. `name` is what
+ * errors call the library, and `hint` says how to get it. Throws RaftSimError E_USAGE if there is
+ * none, or more than one.
+ */
+export function findLibrary(
+  workspace: Workspace,
+  candidates: readonly string[],
+  name: string,
+  hint: string,
+): string {
+  const listed = listPackages(workspace, ['-find', '--', ...candidates]);
+  const found = listed.filter((each) => each.Error === undefined).map((each) => each.ImportPath);
+  if (found.length === 1) return found[0]!;
+  const { source, module, env, directory } = workspace;
+  const details = { source, path: 'library', expected: `one copy of ${name}` };
+  if (found.length > 1) {
+    throw new RaftSimError('E_USAGE', {
+      ...details,
+      found: found.join(' and '),
+      hint: 'Choose one with the option `library`.',
+    });
+  }
+  const place =
+    module === null
+      ? `GOPATH (${env['GOPATH']}), and ${directory} is in no Go module`
+      : `the Go module in ${module.root}`;
+  // A module may require the library and still fail to load it, for example without go.sum.
+  const cause = listed
+    .map((each) => each.Error?.Err.replaceAll(/\s+/g, ' ') ?? '')
+    .find((error) => !/provides package|providing|cannot find/.test(error));
+  const message = `${source}: ${name} is not in ${place}${cause ? `: ${cause}` : ''}`;
+  throw new RaftSimError('E_USAGE', { ...details, found: 'none', message, hint });
+}
