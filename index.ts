@@ -9,7 +9,7 @@ export type { Counterexample, FuzzFailure, FuzzOptions, FuzzResult } from './api
 export { RaftSimError } from './lib/errors.ts';
 export type { ErrorCode, ErrorDetails } from './lib/errors.ts';
 export * from './raft/index.ts';
-export * from './simulator.ts';
+export * from './api/simulator.ts';
 export { defineConfig } from './project/config/config.ts';
 export type { Config } from './project/config/config.ts';
 export type {

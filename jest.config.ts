@@ -15,7 +15,7 @@ const config: Config = {
   // By default Jest leaves one core idle, which is half of a two-core machine.
   maxWorkers: '100%',
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/test/compatibility/(stored|projects)/'],
-  // Some examples fail on purpose, and some use other test runners. The tests of testkit/property/
+  // Some examples fail on purpose, and some use other test runners. The tests of api/property/
   // and cli/commands/init/ run them.
   testPathIgnorePatterns: [
     '/node_modules/',

@@ -1,5 +1,5 @@
 /** Measures optional features: each Raft extension, client checks and the conformance suite. */
-import { checkConformance } from '../testkit/conformance/index.ts';
+import { checkConformance } from '../api/conformance/index.ts';
 import type { OptionValues, Peer } from '../contract/index.ts';
 import { EXTENSIONS, modernRaft, raft } from '../raft/index.ts';
 import { withClients } from '../scenarios/subject.ts';

@@ -15,7 +15,7 @@ import type { Schedule } from '../sim/schedule/schedule.ts';
 import type { Recording } from '../record/recording.ts';
 import { countBelow } from '../lib/arrays.ts';
 import type { RunMessage } from '../record/recorder/run-event.ts';
-import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
+import { type SingleChoice, upgradeTurn } from './deprecated-turn.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 /** How a branch diverges from its parent. */

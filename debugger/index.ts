@@ -43,7 +43,7 @@ export { conflictOf } from '../record/cause/conflict.ts';
 export type { Conflict, Misstep, Side } from '../record/cause/conflict.ts';
 export { align, differencesOf } from '../record/align.ts';
 export type { Alignment, Row } from '../record/align.ts';
-export * from '../deprecated/debugger/index.ts';
+export * from './deprecated.ts';
 export type { Turn } from './branch.ts';
 export {
   /** @deprecated Use `describeWhatIf`. */

@@ -6,7 +6,7 @@
  * It has no user interface, clock or I/O. Moving to any position is cheap in both directions.
  */
 import type { Peer, PeerId, PeerMessage } from '../contract/peer.ts';
-import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
+import { type SingleChoice, upgradeTurn } from './deprecated-turn.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { countBelow } from '../lib/arrays.ts';
 import { RaftSimError } from '../lib/errors.ts';

@@ -50,7 +50,7 @@ import {
 import { onPropose } from './replication/proposals.ts';
 import { onInstallSnapshot, onSnapshotTaken } from './replication/snapshot.ts';
 import { onSendFailed } from './replication/unreachable.ts';
-import { withFirstMembers } from '../deprecated/contract/built-in.ts';
+import { withFirstMembers } from '../contract/deprecated.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 /** The opt-in checks that this implementation satisfies. */

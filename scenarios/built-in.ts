@@ -20,7 +20,7 @@ import {
   rollingUpgrade,
 } from './modern.ts';
 import { peerUnderTest } from './subject.ts';
-import { DEPRECATED_BUGS } from '../deprecated/scenarios/bugs.ts';
+import { DEPRECATED_BUGS } from './deprecated.ts';
 import { adaptive } from './adaptive.ts';
 
 const NOTHING: SwarmOptions = {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { replayRegression } from '../campaign/regression.ts';
+import { replayRegression } from '../api/regression.ts';
 import { readRegressions, type Regression } from '../campaign/corpus/regressions.ts';
 import { raft } from '../raft/index.ts';
 

@@ -1,16 +1,16 @@
 /** Public functions check their arguments, because most test runners do not check types. */
 import { describe, expect, test } from '@jest/globals';
-import * as regression from '../campaign/regression.ts';
-import * as conformance from '../testkit/conformance/index.ts';
+import * as regression from '../api/regression.ts';
+import * as conformance from '../api/conformance/index.ts';
 import * as debug from '../debugger/index.ts';
 import * as explorer from '../explorer/index.ts';
 import * as host from '../host/index.ts';
 import * as root from '../index.ts';
 import * as lab from '../lab/index.ts';
 import * as linearizability from '../linearizability/index.ts';
-import * as property from '../testkit/property/index.ts';
+import * as property from '../api/property/index.ts';
 import * as messages from '../raft/messages/messages.ts';
-import * as testing from '../testkit/cluster/index.ts';
+import * as testing from '../api/cluster/index.ts';
 
 const { CALM_CONFIG, drawSwarm, EVERYTHING, raft, runSchedule } = root;
 const SHORT = { ...CALM_CONFIG, peers: 3, durationUs: 400_000 };

@@ -7,14 +7,14 @@ import { findFolderCycles, folderOf, isProduct, type Source } from './imports.ts
  */
 export const MODULES: Readonly<Record<string, readonly string[]>> = {
   lib: [],
-  contract: [],
-  raft: ['contract', 'lib', 'deprecated/contract'],
+  contract: ['lib'],
+  raft: ['contract', 'lib'],
   // The linearizability checker, which works on the history of any system.
   linearizability: ['contract', 'lib'],
 
   // The simulator. It knows Raft only through the peer contract.
   'sim/random': ['contract', 'lib'],
-  'sim/peer': ['contract', 'lib', 'sim/node', 'deprecated/contract'],
+  'sim/peer': ['contract', 'lib', 'sim/node'],
   'sim/peer/mutable': ['contract', 'lib', 'sim/random', 'sim/peer', 'sim/node'],
   'sim/schedule': ['contract', 'lib', 'sim/random'],
   'sim/schedule/file': [
@@ -85,8 +85,6 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'sim/peer/mutable',
     'sim/schedule',
     'sim/world',
-    'deprecated/invariants',
-    'deprecated/contract',
   ],
   // Schedulers that the caller passes to a simulation.
   'sim/scheduler/decisions': [
@@ -130,23 +128,15 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   // Recording, searching for and debugging runs.
   record: ['contract', 'lib', 'linearizability', 'sim/*'],
   search: ['contract', 'lib', 'sim/*', 'record'],
-  debugger: ['contract', 'lib', 'sim/*', 'record', 'deprecated/debugger'],
+  debugger: ['contract', 'lib', 'sim/*', 'record'],
 
   // The test suites and scenarios that peers run in.
-  lab: ['contract', 'lib', 'linearizability', 'sim/*', 'record', 'lab/go', 'deprecated/sim'],
+  lab: ['contract', 'lib', 'linearizability', 'sim/*', 'record', 'lab/go'],
   // Compiles and hosts solutions in Go. It may use files and processes.
   'lab/go': ['contract', 'lib', 'lab', 'host'],
   // Builds and runs a directory's own Go tests. It may use files and processes.
   'lab/native': ['lib', 'host'],
-  scenarios: [
-    'contract',
-    'lib',
-    'linearizability',
-    'raft',
-    'sim/*',
-    'search',
-    'deprecated/scenarios',
-  ],
+  scenarios: ['contract', 'lib', 'linearizability', 'raft', 'sim/*', 'search'],
 
   // Modules that may use files, processes and the real clock.
   project: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'lab', 'lab/go'],
@@ -161,7 +151,6 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'explorer',
     'scenarios',
     'lab',
-    'deprecated/scenarios',
   ],
   'explorer/data': ['contract', 'sim/schedule/file', 'record', 'debugger'],
   explorer: ['contract', 'lib', 'sim/*', 'record', 'project', 'host', 'explorer/data'],
@@ -179,21 +168,12 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'explorer/data',
   ],
   'explorer/app': ['contract', 'lib', 'sim/node', 'record', 'explorer', 'explorer/data'],
-  'testkit/cluster': ['contract', 'lib', 'raft', 'sim/*', 'record', 'testkit/property'],
+  'api/cluster': ['contract', 'lib', 'raft', 'sim/*', 'record', 'api/property'],
   // The Raft conformance suite. It relies only on the meanings that a peer declares.
-  'testkit/conformance': ['contract', 'lib', 'sim/*', 'testkit/property', 'testkit/cluster'],
+  'api/conformance': ['contract', 'lib', 'sim/*', 'api/property', 'api/cluster'],
   // Runs unmodified Rafts in separate realms or processes.
   host: ['contract', 'lib', 'sim/node', 'sim/random'],
-  'testkit/property': [
-    'contract',
-    'lib',
-    'raft',
-    'sim/*',
-    'record',
-    'search',
-    'scenarios',
-    'project',
-  ],
+  'api/property': ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'project'],
   cli: [
     'campaign',
     'contract',
@@ -208,28 +188,11 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'explorer',
     'explorer/data',
     'linearizability',
-    'deprecated/scenarios',
   ],
-  // Adapters for programs written against earlier releases, one folder for each layer.
-  'deprecated/contract': ['contract', 'lib'],
-  'deprecated/invariants': ['sim/check', 'sim/node'],
-  'deprecated/sim': ['contract', 'lib', 'sim/*', 'record', 'deprecated/contract'],
-  'deprecated/debugger': ['contract', 'lib', 'sim/schedule', 'record'],
-  'deprecated/scenarios': ['raft', 'sim/random', 'scenarios'],
-  // The library's `run` and `fuzz`.
-  api: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'campaign'],
+  // The library's `run`, `fuzz`, simulator and regression tests.
+  api: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'project', 'campaign'],
   // The entry points of the package.
-  '.': [
-    'lib',
-    'api',
-    'raft',
-    'sim/*',
-    'record',
-    'search',
-    'scenarios',
-    'project',
-    'deprecated/sim',
-  ],
+  '.': ['lib', 'api', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'project'],
 };
 
 /** Development folders. They may import any module, and no module may import them. */

@@ -11,7 +11,7 @@ import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/sc
 import { errorOf } from '../../test/error-of.ts';
 import { findGaps, listGaps } from '../coverage/gaps.ts';
 import type { FailureReport } from '../failures/failure.ts';
-import { replayRegression } from '../regression.ts';
+import { replayRegression } from '../../api/regression.ts';
 import { replayRegressions, type RegressionOutcome } from './round.ts';
 import { readRegressions, regressionsFor, type Regression } from './regressions.ts';
 import { compare, replay } from '../failures/replay.ts';

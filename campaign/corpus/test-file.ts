@@ -150,7 +150,7 @@ function detectEnvironment(directory: string): Environment {
         .join('/')
         .replace(/^(?!\.)/, './');
     return {
-      helper: specifier('campaign/regression.ts'),
+      helper: specifier('api/regression.ts'),
       raft: specifier('raft/index.ts'),
       runner: 'jest',
     };

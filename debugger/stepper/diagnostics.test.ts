@@ -8,7 +8,7 @@ import { searchExhaustively } from '../../search/exhaustive/search.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { Cluster } from '../../testkit/cluster/index.ts';
+import { Cluster } from '../../api/cluster/index.ts';
 import { Session } from '../session.ts';
 import { Stepper } from './stepper.ts';
 

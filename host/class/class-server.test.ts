@@ -8,8 +8,8 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
-import { Cluster } from '../../testkit/cluster/index.ts';
-import { checkConformance } from '../../testkit/conformance/index.ts';
+import { Cluster } from '../../api/cluster/index.ts';
+import { checkConformance } from '../../api/conformance/index.ts';
 import { hostRaft } from '../host-raft.ts';
 import { ASYNC_CLASS, hostEdited, hostScript, SYNC_CLASS, type Edit } from './testing.ts';
 

@@ -3,7 +3,7 @@
  * simulation with the lab's network. The harness drives it and replaces the services.
  */
 import type { LogEntry, Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
-import { upgradeObserver } from '../../deprecated/sim/observer.ts';
+import { upgradeObserver } from '../../record/format/deprecated-observer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 import type { CheckCounts } from '../../sim/check/invariants/catalogue.ts';

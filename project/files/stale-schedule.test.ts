@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { replayRegression } from '../../campaign/regression.ts';
+import { replayRegression } from '../../api/regression.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
@@ -9,7 +9,7 @@ import { fileOfBug } from '../../test/marked-bugs.ts';
 import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
-import { expectSafe, schedulesFrom } from '../../testkit/property/index.ts';
+import { expectSafe, schedulesFrom } from '../../api/property/index.ts';
 import { readSchedule } from './read-schedule.ts';
 
 const outcome = (bug: string, peer: Peer) => replayRegression(fileOfBug(bug), peer).outcome;

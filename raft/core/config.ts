@@ -1,6 +1,6 @@
 /** Validates a peer's configuration at start-up. The rest of raft/ assumes that it is valid. */
 import type { PeerConfig } from '../../contract/peer.ts';
-import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
+import { bootstrapIn } from '../../contract/deprecated.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /** The highest server id. Sets of servers are stored as 32-bit masks. */

@@ -4,7 +4,7 @@ import { configurationAt, isMember } from '../log/configuration.ts';
 import { probing, replicating, type Progress } from './progress.ts';
 import { countVotes } from './rules.ts';
 import type { Turn } from './turn.ts';
-import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
+import { bootstrapIn } from '../../contract/deprecated.ts';
 
 /** Whether the servers in the bit mask `votes` form a quorum that can elect or confirm a leader. */
 export function isQuorum(

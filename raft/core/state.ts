@@ -19,7 +19,7 @@ import { NO_WRITES, type PendingWrites } from '../log/pending-writes.ts';
 import type { Inheritance } from './lease-guard.ts';
 import type { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';
-import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
+import { bootstrapIn } from '../../contract/deprecated.ts';
 
 /** A read that waits for a majority to confirm the leadership. */
 export interface PendingRead {

@@ -5,7 +5,7 @@ import { dated } from '../core/lease-guard.ts';
 import { writeEntries } from '../core/persistence.ts';
 import { startFlushTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
-import { acceptanceOf, refusalOf } from '../../deprecated/contract/built-in.ts';
+import { acceptanceOf, refusalOf } from '../../contract/deprecated.ts';
 
 /** Appends a command to the leader's log. It is sent to followers at the end of the instant. */
 export function onPropose(turn: Turn, id: RequestId, command: Command): void {

@@ -13,7 +13,7 @@ import type { Turn } from '../core/turn.ts';
 import { configurationAt } from '../log/configuration.ts';
 import { RaftLog } from '../log/log.ts';
 import { installSnapshotReply, type InstallSnapshot } from '../messages/messages.ts';
-import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
+import { bootstrapIn } from '../../contract/deprecated.ts';
 
 /** Compacts the log to the service's snapshot, unless `index` is already compacted or unapplied. */
 export function onSnapshotTaken(turn: Turn, index: number, data: unknown): void {

@@ -9,7 +9,7 @@
 
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
-import { replayRegression } from '../../campaign/regression.ts';
+import { replayRegression } from '../../api/regression.ts';
 
 const schedule = new URL('./acknowledged-before-written.json', import.meta.url);
 

@@ -26,7 +26,7 @@
 
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
-import { replayRegression } from '../../campaign/regression.ts';
+import { replayRegression } from '../../api/regression.ts';
 
 const schedule = new URL('./figure-8.json', import.meta.url);
 

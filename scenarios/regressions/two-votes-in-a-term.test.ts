@@ -8,7 +8,7 @@
 
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
-import { replayRegression } from '../../campaign/regression.ts';
+import { replayRegression } from '../../api/regression.ts';
 
 const schedule = new URL('./two-votes-in-a-term.json', import.meta.url);
 

@@ -23,7 +23,7 @@ import {
   type Strategy,
   type Walker,
   type WalkerPlan,
-} from '../../simulator.ts';
+} from '../../api/simulator.ts';
 import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';

@@ -4,7 +4,7 @@ import type { Peer, Service } from '../../contract/index.ts';
 import { modernRaft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { keyValue } from '../../scenarios/services/key-value.ts';
-import { Cluster } from '../../testkit/cluster/index.ts';
+import { Cluster } from '../../api/cluster/index.ts';
 import { runSchedule } from '../run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { commandOf, requestOf } from '../node/clients.ts';

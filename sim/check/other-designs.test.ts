@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
 import { wrapped } from '../../test/metamorphic/wrappers.ts';
-import { Cluster } from '../../testkit/cluster/index.ts';
+import { Cluster } from '../../api/cluster/index.ts';
 import { requestAfter } from '../faults/recovery-requests.ts';
 import { describeFields } from '../peer/complete-peer.ts';
 

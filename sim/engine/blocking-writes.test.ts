@@ -3,7 +3,7 @@ import type { Effect, Peer, PeerConfig, StepResult } from '../../contract/index.
 import { raft } from '../../raft/index.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../../test/tier.ts';
-import { Cluster } from '../../testkit/cluster/index.ts';
+import { Cluster } from '../../api/cluster/index.ts';
 import { isWrite } from '../node/disk.ts';
 import { runSchedule } from '../run.ts';
 import type { Schedule } from '../schedule/schedule.ts';

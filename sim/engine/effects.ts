@@ -25,7 +25,7 @@ import type { Outbox } from './outbox.ts';
 import type { AnswerEffect, Requests } from './requests.ts';
 import type { Timekeeper } from './timekeeper.ts';
 import type { EngineWorld } from './engine-world.ts';
-import { upgradeAnswer } from '../../deprecated/contract/peer.ts';
+import { upgradeAnswer } from '../peer/deprecated.ts';
 
 const SNAPSHOT_INSTALLED = situation('snapshot-installed');
 

@@ -9,7 +9,7 @@
  */
 import type { Peer, StateMachine, TimerMeaning } from '../../contract/index.ts';
 import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/peer.ts';
-import { upgradeInvariants } from '../../deprecated/invariants/invariants.ts';
+import { upgradeInvariants } from '../check/deprecated.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { asHookError } from '../check/hooks.ts';

@@ -12,7 +12,7 @@ import { alarmsOf } from '../../test/metamorphic/alarms.ts';
 import { isTimer, layered, type AnyPeer } from '../../test/metamorphic/layer.ts';
 import { withTicks, type TickOptions } from '../../test/metamorphic/timers.ts';
 import { sized } from '../../test/tier.ts';
-import { Cluster } from '../../testkit/cluster/index.ts';
+import { Cluster } from '../../api/cluster/index.ts';
 import { runSchedule } from '../run.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';

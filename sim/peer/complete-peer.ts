@@ -27,7 +27,7 @@ import {
   type Storage,
 } from '../../contract/index.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
-import { upgradePeer } from '../../deprecated/contract/peer.ts';
+import { upgradePeer } from './deprecated.ts';
 import { safeStringify, structuralDigest } from '../node/commands.ts';
 import { partText } from '../node/values.ts';
 import { checkPeer } from './check-peer.ts';

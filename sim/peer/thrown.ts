@@ -85,7 +85,7 @@ function isLibraryCode(place: string): boolean {
   const path = pathInLibrary(place);
   // Examples count as user code, because users are meant to edit them.
   if (path === null || /\.test\.|^lab[/\\]examples[/\\]/.test(path)) return false;
-  return /^(?:api|campaign|cli|contract|debugger|deprecated|dist|explorer|host|lab|lib|linearizability|project|raft|record|search|sim|testkit)[/\\]/.test(
+  return /^(?:api|campaign|cli|contract|debugger|dist|explorer|host|lab|lib|linearizability|project|raft|record|search|sim)[/\\]/.test(
     path,
   );
 }

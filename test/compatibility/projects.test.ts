@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { copyProject, RELEASES } from './project.ts';
-import { upgradePeer } from '../../deprecated/contract/peer.ts';
+import { upgradePeer } from '../../sim/peer/deprecated.ts';
 import { raft, scenarios } from '../../index.ts';
 
 test.each(RELEASES)('a program written against %s prints what it printed then', async (release) => {

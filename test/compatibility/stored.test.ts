@@ -8,7 +8,7 @@ import { LAB_RUN_VERSION, parseLabRunFile } from '../../project/files/lab-run-fi
 import { packageVersion } from '../../project/files/package-version.ts';
 import { JOURNAL_VERSION } from '../../campaign/journal/file.ts';
 import { findJournal } from '../../campaign/kinds/fuzz/journal.ts';
-import { replayRegression } from '../../campaign/regression.ts';
+import { replayRegression } from '../../api/regression.ts';
 import { REPORT_VERSION } from '../../project/config/reporter.ts';
 import { COVERAGE_VERSION } from '../../cli/commands/coverage/report.ts';
 import { TRENDS_VERSION } from '../../cli/commands/trends/trends.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { DESIGN_CHOICES, type Effect, type Peer } from '../../contract/index.ts';
 import { modernRaft } from '../../raft/index.ts';
 import { withClients } from '../../scenarios/subject.ts';
-import { Cluster } from '../../testkit/cluster/index.ts';
+import { Cluster } from '../../api/cluster/index.ts';
 import { alarmsOf } from '../metamorphic/alarms.ts';
 import { layered, type AnyPeer } from '../metamorphic/layer.ts';
 import { sized } from '../tier.ts';

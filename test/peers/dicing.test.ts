@@ -7,7 +7,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
-import { Cluster } from '../../testkit/cluster/index.ts';
+import { Cluster } from '../../api/cluster/index.ts';
 import { dicing, type DicingState } from './dicing.ts';
 import { ciTest } from '../tiered-test.ts';
 

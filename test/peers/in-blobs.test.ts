@@ -8,7 +8,7 @@ import { describeConsequences } from '../../record/format/events.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
-import { Cluster } from '../../testkit/cluster/cluster.ts';
+import { Cluster } from '../../api/cluster/cluster.ts';
 import { sized } from '../tier.ts';
 import { inBlobs } from './in-blobs.ts';
 import { ciTest } from '../tiered-test.ts';

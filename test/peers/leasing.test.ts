@@ -16,7 +16,7 @@ import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
-import { Cluster } from '../../testkit/cluster/cluster.ts';
+import { Cluster } from '../../api/cluster/cluster.ts';
 import { sized } from '../tier.ts';
 import { leasing } from './leasing.ts';
 import { lending, usedInTurn } from './lending.ts';

@@ -29,7 +29,7 @@ function embeddedEntries(root: string): readonly string[] {
     'explorer/engine/host.ts',
     'host/realm/inside.ts',
     'host/bundle-main.ts',
-    'testkit/property/jest-transformer.ts',
+    'api/property/jest-transformer.ts',
     ...standIns,
   ];
 }

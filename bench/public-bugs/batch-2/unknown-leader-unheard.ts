@@ -6,7 +6,7 @@
  *
  * Faulty step: a member drops a request from a current leader that its configuration does not list.
  */
-import { bootstrapIn } from '../../../deprecated/contract/built-in.ts';
+import { bootstrapIn } from '../../../contract/deprecated.ts';
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
 import { configurationAt, isMember } from '../../../raft/log/configuration.ts';
 import { faultyPeer, modelPeer, received, type Input, type Result } from '../model.ts';

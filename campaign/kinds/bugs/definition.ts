@@ -3,7 +3,7 @@
  * how its shards merge.
  */
 import { z } from 'zod';
-import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
+import { DEPRECATED_BUGS } from '../../../scenarios/deprecated.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';

@@ -11,7 +11,7 @@ import {
   type TrialRequest,
   type OracleSet,
 } from '../../../campaign/kinds/bugs/trial.ts';
-import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
+import { DEPRECATED_BUGS } from '../../../scenarios/deprecated.ts';
 import { didYouMean } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { allStrategies, strategyNamed } from '../../../search/strategies/index.ts';

@@ -17,7 +17,7 @@ test('the test that raft-sim save writes runs in a package that depends on this 
   const stub = join(directory, 'node_modules/raft-sim');
   mkdirSync(stub, { recursive: true });
   // Stands in for the built package.
-  const modules = { './regression': 'campaign/regression.ts', './raft': 'raft/index.ts' };
+  const modules = { './regression': 'api/regression.ts', './raft': 'raft/index.ts' };
   const exports = Object.entries(modules).map(([name, path], i) => {
     writeFileSync(
       join(stub, `${i}.js`),

@@ -11,7 +11,7 @@ import {
 import { join, relative, resolve } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { thisEngine, expectationOf, recordRun } from '../../../project/files/recorded-run.ts';
-import { replayRegression } from '../../../campaign/regression.ts';
+import { replayRegression } from '../../../api/regression.ts';
 import { regressionTest } from '../../../campaign/corpus/test-file.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { parseSeed } from '../../../sim/random/choose.ts';
@@ -214,7 +214,7 @@ describe('the generated test', () => {
 
   test('imports the sources or the package, and the runner in use', () => {
     const inside = regressionTest({ ...request, directory: resolve('test/not/there') });
-    expect(inside).toContain(`from '../../../campaign/regression.ts'`);
+    expect(inside).toContain(`from '../../../api/regression.ts'`);
     expect(inside).toContain(`import { expect, test } from '@jest/globals';`);
     const runners = [
       ['{}', `import { test } from 'node:test';`],

@@ -4,7 +4,7 @@ import { Launch } from './debuggee.ts';
 
 test('the VS Code extension describes the options that the adapter accepts', () => {
   const { required, properties } = Launch.toJSONSchema();
-  const manifest: unknown = JSON.parse(readFileSync('editors/vscode/package.json', 'utf8'));
+  const manifest: unknown = JSON.parse(readFileSync('cli/servers/vscode/package.json', 'utf8'));
   expect(manifest).toHaveProperty('contributes.debuggers.0.configurationAttributes.launch', {
     required,
     properties,

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Effect } from '../../../contract/index.ts';
 import { modernRaft } from '../../../raft/index.ts';
 import { layered } from '../../../test/metamorphic/layer.ts';
-import { Cluster } from '../../../testkit/cluster/index.ts';
+import { Cluster } from '../../../api/cluster/index.ts';
 import { describeConsequences } from '../../format/events.ts';
 import { Recording } from '../../recording.ts';
 import { traceOf } from './from-recording.ts';

@@ -11,7 +11,7 @@ import { commitByCounting } from '../../../scenarios/bugs/commitment.ts';
 import { rewritingInputs } from '../../../scenarios/bugs/planting.ts';
 import { isTimer, layered, setTimer, type AnyPeer } from '../../../test/metamorphic/layer.ts';
 import { withTicks } from '../../../test/metamorphic/timers.ts';
-import { Cluster } from '../../../testkit/cluster/index.ts';
+import { Cluster } from '../../../api/cluster/index.ts';
 import { runSchedule } from '../../run.ts';
 import { CALM_CONFIG, withRules, type RuleChoice } from '../../schedule/config.ts';
 import { parseScheduleFile, printScheduleFile } from '../../schedule/file/schedule-file.ts';

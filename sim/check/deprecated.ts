@@ -1,7 +1,7 @@
 /** Adapts invariants that declare no `breaches` and whose hooks return a sentence. */
-import type { Finding } from '../../sim/check/finding.ts';
-import type { Invariant } from '../../sim/check/invariant.ts';
-import type { Envelope } from '../../sim/node/envelope.ts';
+import type { Finding } from './finding.ts';
+import type { Invariant } from './invariant.ts';
+import type { Envelope } from '../node/envelope.ts';
 
 type Hook = (...args: readonly unknown[]) => unknown;
 

@@ -1,8 +1,8 @@
 /** Planted bugs that left the catalogue, but that commands and stored files may still name. */
-import { ELECTION_TIMER, raft, type RaftPeer } from '../../raft/index.ts';
-import type { PlantedBug } from '../../scenarios/bugs/index.ts';
-import { FIGURE_8_WITH_FAILURES } from '../../scenarios/recipes/recipes.ts';
-import { Sequence } from '../../sim/random/choose.ts';
+import { ELECTION_TIMER, raft, type RaftPeer } from '../raft/index.ts';
+import type { PlantedBug } from './bugs/index.ts';
+import { FIGURE_8_WITH_FAILURES } from './recipes/recipes.ts';
+import { Sequence } from '../sim/random/choose.ts';
 
 const timerResetByAnyRequest: RaftPeer = {
   ...raft,

@@ -1,5 +1,5 @@
 /** The former shape of a what-if that chooses the next event. */
-import type { Decision } from '../../sim/schedule/decision.ts';
+import type { Decision } from '../sim/schedule/decision.ts';
 
 /** @deprecated Use `{ kind: 'choose', decisions: [decision] }`. */
 export interface SingleChoice {

@@ -298,7 +298,7 @@ test('each planted bug is caught, or there is a reason', () => {
 });
 
 test('each fact and each scenario catches a bug', () => {
-  // testkit/cluster/cluster.test.ts shows that the peer contract checks can fail.
+  // api/cluster/cluster.test.ts shows that the peer contract checks can fail.
   const claims = conformanceCases(planted['double-vote']!).filter(
     ({ tier }) => tier !== 'contract',
   );

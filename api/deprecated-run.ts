@@ -2,25 +2,25 @@
  * The exported `Simulation` and `runSchedule`, which also accept deprecated options. Campaigns use
  * the engine directly and do not pay for the adapters.
  */
-import { NONE, type Peer, type PeerMessage } from '../../contract/index.ts';
+import { NONE, type Peer, type PeerMessage } from '../contract/index.ts';
 import {
   Simulation as Engine,
   type SimulationOptions as EngineOptions,
-} from '../../sim/engine/simulation.ts';
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
+} from '../sim/engine/simulation.ts';
+import { decisionsOf } from '../sim/scheduler/decisions/decision-scheduler.ts';
 import {
   runSchedule as runCurrent,
   summarise,
   type RunOptions as CurrentOptions,
   type RunResult,
-} from '../../sim/run.ts';
-import type { ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { schedulerFor, type SimulateOptions } from '../../sim/simulate.ts';
-import { type Observer, observers } from '../../sim/world/observer.ts';
-import { upgradeObserver } from './observer.ts';
-import type { Recorder } from './recorder.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
-import { scheduleOf } from '../../sim/schedule/arguments.ts';
+} from '../sim/run.ts';
+import type { ScheduleLike } from '../sim/schedule/schedule.ts';
+import { schedulerFor, type SimulateOptions } from '../sim/simulate.ts';
+import { type Observer, observers } from '../sim/world/observer.ts';
+import { upgradeObserver } from '../record/format/deprecated-observer.ts';
+import type { Recorder } from './deprecated-recorder.ts';
+import { argumentsOf } from '../lib/arguments.ts';
+import { scheduleOf } from '../sim/schedule/arguments.ts';
 
 export interface RunOptions<M extends PeerMessage> extends CurrentOptions<M> {
   /** @deprecated Use `observer`, or a `Recording`. */

@@ -1,17 +1,17 @@
 /** Former exports and result fields of `raft-sim/debugger`. */
-import { textDiff, type TextDifference } from '../../record/diff.ts';
-import { allExports, type ExportFormat } from '../../record/exports/index.ts';
+import { textDiff, type TextDifference } from '../record/diff.ts';
+import { allExports, type ExportFormat } from '../record/exports/index.ts';
 import {
   downtimesOf as downtimes,
   faultsOf as faults,
   type Stretch,
-} from '../../record/fault-intervals.ts';
-import { valueAt as valueAtPath } from '../../record/paths.ts';
-import type { Server } from '../../record/server.ts';
-import { describeStretch } from '../../record/format/notes.ts';
-import type { Recording } from '../../record/recording.ts';
-import type { PeerMessage } from '../../contract/index.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
+} from '../record/fault-intervals.ts';
+import { valueAt as valueAtPath } from '../record/paths.ts';
+import type { Server } from '../record/server.ts';
+import { describeStretch } from '../record/format/notes.ts';
+import type { Recording } from '../record/recording.ts';
+import type { PeerMessage } from '../contract/index.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** @deprecated Use `Stretch`. */
 export interface FaultStretch extends Omit<Stretch, 'fault'> {

@@ -1,6 +1,6 @@
 /** Gives a user's observer the arguments and fields that observers first had. */
 import type { Effect, PeerMessage } from '../../contract/index.ts';
-import { describeDiscarded, describeNote } from '../../record/format/notes.ts';
+import { describeDiscarded, describeNote } from './notes.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
 import {
   observers,
@@ -8,7 +8,7 @@ import {
   type Happening,
   type Observer,
 } from '../../sim/world/observer.ts';
-import { proposalDropped } from '../contract/built-in.ts';
+import { proposalDropped } from '../../contract/deprecated.ts';
 
 /** The old fields are getters, so they do not appear when a happening is compared or serialised. */
 class CompatibleHappening<M extends PeerMessage> implements Happening<M> {

@@ -8,7 +8,7 @@ import {
   type PeerMessage,
   type StepResult,
 } from '../../contract/index.ts';
-import { hasOnlyDerivedMembers } from './built-in.ts';
+import { hasOnlyDerivedMembers } from '../../contract/deprecated.ts';
 import { withMembers } from '../../lib/with-members.ts';
 
 /** The first contract had no meanings: the simulator recognised Raft's messages by name. */

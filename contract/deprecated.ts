@@ -7,8 +7,8 @@ import {
   type PeerConfig,
   type PeerId,
   type PeerMessage,
-} from '../../contract/index.ts';
-import { addHiddenMembers } from '../../lib/with-members.ts';
+} from './index.ts';
+import { addHiddenMembers } from '../lib/with-members.ts';
 
 const MEMBERS = ['messageKinds', 'messageKind', 'claimedVote', 'claimedMatch'] as const;
 const derived = new WeakSet<object>();

@@ -1,7 +1,7 @@
 /** Records each event as a packed row of 32 bytes, so that two runs can be compared by position. */
-import type { PeerId, PeerView, Us } from '../../contract/index.ts';
-import type { EventKind, SimEvent } from '../../sim/node/events.ts';
-import type { TraceHash } from '../../sim/engine/trace-hash.ts';
+import type { PeerId, PeerView, Us } from '../contract/index.ts';
+import type { EventKind, SimEvent } from '../sim/node/events.ts';
+import type { TraceHash } from '../sim/engine/trace-hash.ts';
 
 const WORDS = 8;
 const ROWS_PER_CHUNK = 4_096;

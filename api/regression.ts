@@ -10,7 +10,7 @@ import { transpileExport } from '../project/config/load-peer.ts';
 import { transpile } from '../project/config/transpile.ts';
 import { peerOfConfig, useSetup } from '../project/config/under-test.ts';
 import { ownRaft, peerUnderTest } from '../scenarios/subject.ts';
-import { readRegression, runRegression } from './corpus/regressions.ts';
+import { readRegression, runRegression } from '../campaign/corpus/regressions.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
 
 export interface RegressionReplay extends RunResult {
