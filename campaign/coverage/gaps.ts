@@ -167,12 +167,17 @@ export function listGaps(gaps: Gaps, scenario: string): readonly Gap[] {
     list.push({ count: plural(features.length, 'feature'), text, isOfPeer: true });
   }
   add('fault', 'faults that never took effect', gaps.faults);
-  add('situation', 'situations never reached', gaps.situations);
-  add('cell', 'cells that this many runs should reach and did not', gaps.cells, MAX_CELLS_NAMED);
+  add('situation', 'Raft situations never reached', gaps.situations);
+  add(
+    'pair',
+    'pairs of role and event that this many runs should reach and did not',
+    gaps.cells,
+    MAX_CELLS_NAMED,
+  );
   const { contradicted } = gaps;
   add(
-    'impossible cell',
-    'cells declared impossible that were reached',
+    'impossible pair',
+    'pairs of role and event that Raft rules out, but that occurred',
     contradicted,
     MAX_CELLS_NAMED,
   );

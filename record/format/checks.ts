@@ -37,7 +37,7 @@ const REASONS: Readonly<
 > = {
   'no-promise': 'not end-to-end',
   'nothing-claimed': 'the peer has no `claims`',
-  'log-in-blobs': 'the log is stored in blobs',
+  'log-in-blobs': 'the log is in the peer’s own format',
   'log-not-shown': 'the view hides part of the log',
   'state-hidden': 'the peer does not expose its state',
   'nothing-to-judge': 'nothing to check in this run',
@@ -47,7 +47,7 @@ const REASONS: Readonly<
 };
 
 /**
- * The text after the label `Disabled`: `Vote Once; 2 checks (the log is stored in blobs)`.
+ * The text after the label `Disabled`: `Vote Once; 2 checks (the log is in the peer’s own format)`.
  *
  * Checks that were disabled by name are named. Those that cannot apply are counted by reason.
  * Opt-in checks that were not requested are omitted. Returns '' if nothing remains.

@@ -46,12 +46,12 @@ import { checkFiles, reportCoverage, type CoverageFiles } from './report.ts';
 import { fillHelp } from '../../output/help.ts';
 
 const COVERAGE_HELP = fillHelp(`
-A cell is a combination of a server's role and an event. For a message, it also compares the message's term and the sender's
-log with the receiver's. Some cells are declared impossible. A coverage point is a named situation, such as a split vote.
+The matrix counts each pair of a server's role and an event. For a message, it also compares the message's term and the sender's
+log with the receiver's. Some pairs are impossible in Raft. A coverage point is a named situation, such as a split vote.
 See docs/fuzzing.md.
 
 With --strict the exit code is 6, as for 'fuzz --strict', if a fault never took effect or the campaign missed a coverage
-point or a cell that it should have reached. A violation is written to a file and sets the exit code to 1, but the runs
+point or a pair that it should have reached. A violation is written to a file and sets the exit code to 1, but the runs
 continue. Only the progress line depends on --jobs.
 
 Examples

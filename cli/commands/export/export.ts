@@ -36,7 +36,7 @@ ${allExports()
   .join('\n')}
 
 The run is repeated and compared with its file, as in 'replay'. A trace from an older engine is exported from its stored events.
-The same run gives the same bytes on every machine. docs/debugging.md describes what each format is for.
+The same run gives the same bytes on every machine. docs/reference/formats.md describes what each format is for.
 
 Examples
   ${command} export trace 42 -o run.jsonl

@@ -156,7 +156,7 @@ function failureRow(
 function headline(outcome: FuzzOutcome, scenario: Scenario): string {
   const { spec, totals, endedBy } = outcome;
   if (totals.runs === 0 && endedBy === 'failures') {
-    return `Scenario ${scenario.name}, no seeds: ended by failures of the corpus`;
+    return `Scenario ${scenario.name}, no seeds: ended by failing regressions`;
   }
   const peers =
     scenario.size !== undefined || spec.peersMin === spec.peersMax

@@ -27,7 +27,7 @@ import { fillHelp } from '../../output/help.ts';
 const SAVE_HELP = fillHelp(`
 Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test
 that replays it. The test fails while the schedule violates any invariant. So
-does every 'fuzz' of the same peer, which replays the corpus first.
+does every 'fuzz' of the same peer, which replays the regressions first.
 
 Save before you fix the bug: once the code changes, a generated schedule gives
 another run. Shrink before you save: a small schedule is easier to read, and
@@ -56,12 +56,12 @@ export function addSaveCommand(
 ): void {
   program
     .command('save')
-    .description('add a failing schedule and a test to the regression corpus')
+    .description('save a failing schedule as a regression test')
     .argument('<file>', 'a schedule file or a trace')
-    .requiredOption('--as <name>', 'its name in the corpus', parseName)
+    .requiredOption('--as <name>', 'the name of the regression', parseName)
     .option(
       '--directory <directory>',
-      'the directory of the corpus',
+      'the directory of regressions',
       outputDirectory('--directory'),
       CORPUS_DIRECTORY,
     )
