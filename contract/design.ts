@@ -50,6 +50,12 @@ export const DESIGN_CHOICES = [
    * meanwhile may lose any suffix of them. It excludes the input `writeFailed`.
    */
   'blocking-writes',
+  /**
+   * A promise about a cluster without faults: it keeps its leader, loses no request, and no
+   * replication, commit or read waits for a timer. Enables Leadership, Requests and Replication Without
+   * Faults, and the calm periods of the default scenario in which they are evaluated.
+   */
+  'fault-free-progress',
 ] as const;
 
 export type DesignChoice = (typeof DESIGN_CHOICES)[number];

@@ -16,13 +16,20 @@ import { Patience } from './process/patience.ts';
 import { ChildProgram } from './process/program.ts';
 
 /** The declarations that need lines which version 1 of the protocol lacks. */
-const LATER_DECLARATIONS = ['inputs', 'options', 'needs', 'design'] as const;
+const LATER_DECLARATIONS = [
+  'inputs',
+  'options',
+  'needs',
+  'design',
+  'ticks',
+  'tracksRequests',
+] as const;
 
 export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends LineOptions<M> {
   /**
    * The version of the line protocol that the program speaks; new programs use 2. Version 1 covers
    * part of the peer interface and ignores unknown fields. Default: 2 if `inputs`, `options`,
-   * `needs` or `design` is given, otherwise 1.
+   * `needs`, `design`, `ticks` or `tracksRequests` is given, otherwise 1.
    */
   readonly protocol?: 1 | 2;
   /** The program and its arguments: `['python3', 'raft.py']`. */

@@ -76,9 +76,12 @@ type Config struct {
 	Bootstrap                                  Configuration
 	ElectionTimeoutMinUs, ElectionTimeoutMaxUs uint64
 	HeartbeatUs                                uint64
-	NoopOnElection                             bool
-	MaxEntriesPerMessage, MaxInflight          uint64
-	ClockDriftPpm                              uint64
+	// TickUs, ElectionTicks and HeartbeatTicks express those durations for a library that counts
+	// ticks. ElectionTicks is the shortest timeout, and exceeds HeartbeatTicks.
+	TickUs, ElectionTicks, HeartbeatTicks uint64
+	NoopOnElection                        bool
+	MaxEntriesPerMessage, MaxInflight     uint64
+	ClockDriftPpm                         uint64
 	// Options is an object with the value of each option that the peer declares.
 	Options JSON
 	// Diagnostics is true if the run is recorded. Only Output.Logf and View.State may depend on it.
@@ -198,6 +201,12 @@ func (c *Config) decodeField(name []byte, value JSON) {
 		c.ElectionTimeoutMaxUs = value.Uint()
 	case "heartbeatUs":
 		c.HeartbeatUs = value.Uint()
+	case "tickUs":
+		c.TickUs = value.Uint()
+	case "electionTicks":
+		c.ElectionTicks = value.Uint()
+	case "heartbeatTicks":
+		c.HeartbeatTicks = value.Uint()
 	case "noopOnElection":
 		c.NoopOnElection = value.Bool()
 	case "maxEntriesPerMessage":

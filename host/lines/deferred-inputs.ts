@@ -5,8 +5,8 @@
  */
 import type { AnyInput, Chance, Effect } from '../../contract/index.ts';
 import type { Reply } from './reply.ts';
+import { isTick, TICK } from './ticks.ts';
 
-const TICK = 'tick';
 const NO_EFFECTS: readonly Effect[] = [];
 
 /** The state of a {@link DeferredInputs} as plain data. */
@@ -54,13 +54,14 @@ export class DeferredInputs {
     return ticks + token;
   }
 
-  /** Notes the reply to `input`, which is null for `init`. */
-  follow(input: AnyInput | null, { effects, quietTicks = 0, quietWrites = false }: Reply): void {
+  /** Notes the reply to `input`, which is null for `init`, and all effects of its step. */
+  follow(input: AnyInput | null, reply: Reply, effects: readonly Effect[]): void {
+    const { quietTicks = 0, quietWrites = false } = reply;
     const state = this.#state;
     state.quietTicks = quietTicks;
     state.quietWrites = quietWrites;
     if (input === null || !isTick(input)) return;
-    const next = effects?.findLast((each) => 'timer' in each && each.timer === TICK);
+    const next = effects.findLast((each) => 'timer' in each && each.timer === TICK);
     state.tickEffects = next?.type === 'setTimer' ? [next] : null;
   }
 
@@ -71,8 +72,4 @@ export class DeferredInputs {
   restore(saved: Readonly<Deferral>): void {
     Object.assign(this.#state, saved);
   }
-}
-
-function isTick(input: AnyInput): boolean {
-  return input.type === 'timer' && input.timer === TICK;
 }

@@ -11,6 +11,7 @@ import type {
   Snapshot,
 } from '../../contract/index.ts';
 import { serverName } from './shape.ts';
+import { tickSettings } from './ticks.ts';
 
 /** The `src` of lines that do not come from another server. */
 export const SIMULATOR = 'sim';
@@ -27,6 +28,7 @@ export function startLine(config: PeerConfig, durable: Durable): string {
     electionTimeoutMinUs: config.electionTimeoutMinUs,
     electionTimeoutMaxUs: config.electionTimeoutMaxUs,
     heartbeatUs: config.heartbeatUs,
+    ...tickSettings(config),
     noopOnElection: config.noopOnElection,
     maxEntriesPerMessage: config.maxEntriesPerMessage,
     maxInflight: config.maxInflight,

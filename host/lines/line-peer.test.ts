@@ -8,6 +8,7 @@ import { runSchedule } from '../../sim/run.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
+import { startLine } from './input.ts';
 import type { LineOptions } from './line-peer.ts';
 import { CONFIG, EMPTY, thrownBy } from './testing/one-server.ts';
 import { answering, overLines } from './testing/over-lines.ts';
@@ -112,6 +113,55 @@ describe('quiet inputs', () => {
     reply({}, TICK);
     expect(parsed(lines)).toHaveLength(6);
     expect(lines.join()).not.toContain('deferred');
+  });
+});
+
+describe('the duties of the host', () => {
+  const TICK: AnyInput = { type: 'timer', timer: 'tick' };
+  const read = (id: string): AnyInput => ({ type: 'read', id });
+  const ready = (id: string) => ({ type: 'readReady', id, index: 1 });
+  const dropped = (id: string, leader = 0) => ({ type: 'requestDropped', id, leader });
+
+  test.each([
+    [150, 50, [50, 4, 1]],
+    [200, 180, [67, 4, 2]],
+    [300, 20, [20, 16, 1]],
+    [90, 300, [30, 11, 10]],
+  ])('a timeout of %i us and a heartbeat of %i us are ticks', (minUs, heartbeatUs, expected) => {
+    const config = { ...CONFIG, electionTimeoutMinUs: minUs, heartbeatUs };
+    const { tickUs, electionTicks, heartbeatTicks } = JSON.parse(startLine(config, EMPTY)).body;
+    expect([tickUs, electionTicks, heartbeatTicks]).toEqual(expected);
+  });
+
+  test('it keeps the tick timer running, also through quiet ticks', () => {
+    const timer = { type: 'setTimer', timer: 'tick', minUs: 50, maxUs: 50 };
+    const peer = answering(() => () => '{}', { ticks: true });
+    expect(peer.init(CONFIG, EMPTY).effects).toEqual([{ ...timer, minUs: 1 }]);
+    const { reply } = scripted(EMPTY, { ticks: true });
+    expect(reply({})).toEqual([]);
+    expect([reply({ quietTicks: 1 }, TICK), reply('not asked', TICK)]).toEqual([[timer], [timer]]);
+  });
+
+  test('it passes on one answer for each request, and only the retries of reads', () => {
+    const { reply, lines } = scripted(EMPTY, { tracksRequests: true });
+    const propose: AnyInput = { type: 'propose', id: 'p', command: 1 };
+    for (const input of [read('r'), read('r'), propose, propose]) reply({}, input);
+    expect(lines.slice(1).map((line) => JSON.parse(line).body.id)).toEqual(['r', 'r', 'p']);
+    const accepted = { type: 'proposalAccepted', id: 'p', index: 1, term: 1 };
+    const effects = [ready('r'), ready('r'), ready('unasked'), accepted, accepted];
+    expect(reply({ effects })).toEqual([ready('r'), accepted]);
+    expect(reply({ effects: [ready('r')] }, read('r'))).toEqual([ready('r')]);
+  });
+
+  test('it rejects a read after three election timeouts, or 150 steps', () => {
+    const { reply } = scripted(EMPTY, { tracksRequests: true });
+    const repeat = (count: number, input: AnyInput) =>
+      Array.from({ length: count }, () => reply({}, input)).flat();
+    reply({ view: { leader: 'n2' } }, read('idle'));
+    expect([repeat(11, TICK), repeat(1, TICK)]).toEqual([[], [dropped('idle', 2)]]);
+    reply({}, read('busy'));
+    expect([repeat(148, TIMER), repeat(1, TIMER)]).toEqual([[], [dropped('busy', 2)]]);
+    expect(reply({ effects: [ready('busy')] })).toEqual([]);
   });
 });
 

@@ -28,11 +28,22 @@ const IGNORABLE = ['persisted', 'applied', 'snapshot'] as const;
 export interface LineOptions<M extends PeerMessage = PeerMessage> extends Declarations<M> {
   /** Inputs that the program has no use for. They are not sent, which saves time. Default: none. */
   readonly ignores?: readonly (typeof IGNORABLE)[number][];
+  /**
+   * Set this for a library that is driven by `Tick()`. The host then fires the timer `tick` every
+   * `tickUs` of the `init` line, and the program sets no timer for it. Default: false.
+   */
+  readonly ticks?: boolean;
+  /**
+   * Set this to let the host track open requests. It then rejects a read that stays unanswered for
+   * three election timeouts of ticks or for 150 steps, ignores answers to requests that are not open,
+   * and withholds the retry of a proposal or change that is still open. Default: false.
+   */
+  readonly tracksRequests?: boolean;
 }
 
 /**
  * Creates a peer whose servers answer on the channels that `open` returns. `source` names the
- * caller. Throws RaftSimError E_USAGE if `ignores` is invalid.
+ * caller. Throws RaftSimError E_USAGE if an option is invalid.
  */
 export function linePeer<M extends PeerMessage, C extends Channel>(
   source: string,
@@ -40,20 +51,30 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
   protocol: Protocol,
   open: (config: PeerConfig) => C,
 ): Peer<Server<C>, M> {
-  const { ignores = [], needs = [], ...declarations } = options;
+  const {
+    ignores = [],
+    ticks = false,
+    tracksRequests = false,
+    needs = [],
+    ...declarations
+  } = options;
   const check = argumentsOf(source).list('ignores', ignores).list('needs', needs);
   for (const name of ignores) {
     check.that('ignores', name, IGNORABLE.includes(name), `any of ${IGNORABLE.join(', ')}`);
   }
+  for (const [name, value] of Object.entries({ ticks, tracksRequests })) {
+    check.that(name, value, typeof value === 'boolean', 'true or false');
+  }
+  const duties = { ignores, ticks, tracksRequests };
   return {
     ...declarations,
     states: 'mutable',
     needs: [...new Set(['chance' as const, ...needs])],
     init(config, durable) {
       const state = new Server(protocol, open(config), config);
-      return resultOf(config, state, state.start(config, durable));
+      return resultOf(config, state, state.start(config, durable, duties));
     },
-    step: (config, state, input) => resultOf(config, state, state.step(config, input, ignores)),
+    step: (config, state, input) => resultOf(config, state, state.step(config, input, duties)),
     view: (state) => state.view,
   };
 }

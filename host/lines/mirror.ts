@@ -1,4 +1,4 @@
-/** The host's copy of what a program has reported: its view, log, writes and quiet inputs. */
+/** The host's copy of what a program has reported: its view, log, writes, quiet inputs and answers. */
 import {
   NONE,
   type Durable,
@@ -8,6 +8,7 @@ import {
 } from '../../contract/index.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
 import { DeferredInputs, type Deferral } from './deferred-inputs.ts';
+import { OpenRequests, type Tracking } from './open-requests.ts';
 import { UNNUMBERED, type LogChange, type ViewChange } from './reply.ts';
 import { reject, ShapeError } from './shape.ts';
 
@@ -24,6 +25,7 @@ export interface SavedMirror {
   readonly log: Pick<LogImage, 'snapshotIndex' | 'snapshotTerm' | 'entries'>;
   readonly writes: number;
   readonly deferred: Readonly<Deferral>;
+  readonly requests: Readonly<Tracking>;
 }
 
 export class Mirror {
@@ -39,6 +41,7 @@ export class Mirror {
     progress: null,
   };
   readonly deferred = new DeferredInputs();
+  readonly requests = new OpenRequests();
   /** The number of servers in the cluster. */
   readonly #size: number;
   #writes = 0;
@@ -104,16 +107,18 @@ export class Mirror {
       log: { snapshotIndex, snapshotTerm, entries: entries.slice() },
       writes: this.#writes,
       deferred: this.deferred.save(),
+      requests: this.requests.save(),
     };
   }
 
   /** Loads the result of `save` into a new mirror. */
-  restore({ view, log, writes, deferred }: SavedMirror): void {
+  restore({ view, log, writes, deferred, requests }: SavedMirror): void {
     Object.assign(this.view, view, { progress: view.progress?.slice() ?? null });
     this.view.log.saveSnapshot(log.snapshotIndex, log.snapshotTerm);
     this.view.log.append(log.snapshotIndex, log.entries, log.entries.length);
     this.#writes = writes;
     this.deferred.restore(deferred);
+    this.requests.restore(requests);
   }
 
   /** Drops the entries up to `index`, except the last `keep` of them. */

@@ -1,5 +1,12 @@
 /** A server that speaks the line protocol, whether it runs in a process or in WebAssembly. */
-import type { AnyInput, Durable, Effect, LogView, PeerConfig } from '../../contract/index.ts';
+import {
+  NONE,
+  type AnyInput,
+  type Durable,
+  type Effect,
+  type LogView,
+  type PeerConfig,
+} from '../../contract/index.ts';
 import type { PeerView } from '../../contract/view.ts';
 import * as firstVersion from './first-version.ts';
 import { inputLine, startLine } from './input.ts';
@@ -7,6 +14,7 @@ import { Mirror } from './mirror.ts';
 import { panicError, ProgramError, shapeError, truncate } from './program-error.ts';
 import { reply, type Reply } from './reply.ts';
 import { ShapeError } from './shape.ts';
+import { isTick, nextTick } from './ticks.ts';
 
 /** The connection to the code of one server. */
 export interface Channel {
@@ -37,6 +45,13 @@ export const PROTOCOLS: { readonly 1: Protocol; readonly 2: Protocol } = {
   1: { ...firstVersion, idleReplies: new Map() },
   2: { startLine, inputLine, readReply: reply.read, idleReplies: new Map() },
 };
+
+/** What the host does in place of the program. `LineOptions` describes the members. */
+export interface Duties {
+  readonly ignores: readonly string[];
+  readonly ticks: boolean;
+  readonly tracksRequests: boolean;
+}
 
 const MAX_IDLE_LENGTH = 128;
 const MAX_IDLE_REPLIES = 256;
@@ -85,33 +100,50 @@ export class Server<C extends Channel = Channel> {
   }
 
   /** Sends the `init` line and returns the effects. Throws ProgramError as {@link step} does. */
-  start(config: PeerConfig, durable: Durable): readonly Effect[] {
-    this.#mirror.start(durable);
-    return this.#tell(config, null, this.#protocol.startLine(config, durable));
+  start(config: PeerConfig, durable: Durable, duties: Duties): readonly Effect[] {
+    const mirror = this.#mirror;
+    mirror.start(durable);
+    const effects = this.#tell(config, null, this.#protocol.startLine(config, durable), duties);
+    return duties.tracksRequests ? mirror.requests.settle(config, null, effects, NONE) : effects;
   }
 
   /**
-   * Sends an input, unless its type is in `ignored` or it can be deferred, and returns the effects.
-   * Throws ProgramError if there is no valid reply.
+   * Sends an input, unless the host can handle it or defer it, and returns the effects. Throws
+   * ProgramError if there is no valid reply.
    */
-  step(config: PeerConfig, input: AnyInput, ignored: readonly string[]): readonly Effect[] {
+  step(config: PeerConfig, input: AnyInput, duties: Duties): readonly Effect[] {
+    if (!duties.tracksRequests) return this.#pass(config, input, duties);
+    const { requests, view } = this.#mirror;
+    const effects = requests.admit(input) ? this.#pass(config, input, duties) : NO_EFFECTS;
+    return requests.settle(config, input, effects, view.leader);
+  }
+
+  #pass(config: PeerConfig, input: AnyInput, duties: Duties): readonly Effect[] {
     if (input.type === 'applied') this.#mirror.view.lastApplied = input.index;
-    if (ignored.includes(input.type)) return NO_EFFECTS;
+    if (duties.ignores.includes(input.type)) return NO_EFFECTS;
     const { deferred } = this.#mirror;
     return (
       deferred.defer(input, config.chance!) ??
-      this.#tell(config, input, this.#protocol.inputLine(config, input, deferred.take()))
+      this.#tell(config, input, this.#protocol.inputLine(config, input, deferred.take()), duties)
     );
   }
 
-  #tell({ diagnostics }: PeerConfig, input: AnyInput | null, line: string): readonly Effect[] {
+  #tell(
+    config: PeerConfig,
+    input: AnyInput | null,
+    line: string,
+    { ticks }: Duties,
+  ): readonly Effect[] {
     const text = this.#channel.ask(line);
     const known = text.length > MAX_IDLE_LENGTH ? undefined : this.#protocol.idleReplies.get(text);
     const read = known ?? this.#read(text, line);
-    this.#mirror.deferred.follow(input, read);
+    let { effects = NO_EFFECTS }: { effects?: readonly Effect[] | undefined } = read;
+    if (ticks && (input === null || isTick(input))) {
+      effects = [nextTick(config, input === null), ...effects];
+    }
+    this.#mirror.deferred.follow(input, read, effects);
     this.#sources = read.sources;
-    const { effects = NO_EFFECTS } = read;
-    const output = diagnostics === true ? this.#channel.takeOutput() : '';
+    const output = config.diagnostics === true ? this.#channel.takeOutput() : '';
     return output === '' ? effects : [...logEffects(output), ...effects];
   }
 

@@ -43,7 +43,7 @@ export interface WasmOptions<M extends PeerMessage = WasmMessage> extends LineOp
 }
 
 /** The options that need what the binary ABI lacks. */
-const LINE_OPTIONS = ['inputs', 'needs', 'ignores'] as const;
+const LINE_OPTIONS = ['inputs', 'needs', 'ignores', 'ticks', 'tracksRequests'] as const;
 
 /**
  * Creates a peer from a module. `source` is its file name. Throws as {@link loadProgram}, and

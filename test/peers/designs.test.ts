@@ -44,7 +44,11 @@ function led(peer: AnyPeer, servers = 3): Cluster<unknown, { type: string }> {
 
 test('every design has a variant', () => {
   // sim/engine/blocking-writes.test.ts has the last one.
-  expect([...CORRECT.flatMap(({ design }) => design), 'blocking-writes']).toEqual(DESIGN_CHOICES);
+  expect([
+    ...CORRECT.flatMap(({ design }) => design),
+    'blocking-writes',
+    'fault-free-progress',
+  ]).toEqual(DESIGN_CHOICES);
 });
 
 test.each(CORRECT)('the correct variant with $name raises no alarm', (peer) => {
