@@ -65,7 +65,7 @@ export function createModulePeer<M extends PeerMessage>(
   const expected = `nothing, because ${source} uses the binary ABI and does not export \`line\``;
   for (const member of LINE_OPTIONS) {
     const given = options[member];
-    argumentsOf('wasmPeer').that(member, given, (given?.length ?? 0) === 0, expected);
+    argumentsOf('wasmPeer').that(member, given, ![given].flat().some(Boolean), expected);
   }
   const { needs: _none, ...declared } = declarations;
   return { ...binaryPeer(program, name, fields ?? {}), ...declared } as unknown as Peer<Server, M>;
