@@ -11,12 +11,12 @@ import {
   type CampaignRequest,
 } from '../../../campaign/kinds/fuzz/definition.ts';
 import {
-  discardJournal,
   findJournal,
   openJournal,
   openResult,
   type ResumableCampaign,
 } from '../../../campaign/kinds/fuzz/journal.ts';
+import { discardJournal } from '../../../campaign/journal/resume.ts';
 import { isLegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
