@@ -139,7 +139,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   scenarios: ['contract', 'lib', 'linearizability', 'raft', 'sim/*', 'search'],
 
   // Modules that may use files, processes and the real clock.
-  project: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'lab', 'lab/go'],
+  project: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'lab', 'lab/go', 'lab/native'],
   campaign: [
     'project',
     'contract',
@@ -151,6 +151,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'explorer',
     'scenarios',
     'lab',
+    'lab/native',
   ],
   'explorer/data': ['contract', 'sim/schedule/file', 'record', 'debugger'],
   explorer: ['contract', 'lib', 'sim/*', 'record', 'project', 'host', 'explorer/data'],
@@ -184,6 +185,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'debugger',
     'scenarios',
     'lab',
+    'lab/native',
     'project',
     'explorer',
     'explorer/data',

@@ -8,8 +8,8 @@ import type { Outcome } from '../engine/campaign.ts';
 import type { Shard } from '../engine/shard.ts';
 import type { ProcessId } from './ownership.ts';
 
-/** The kinds, named after the commands that run them. */
-export const KIND_NAMES = ['fuzz', 'coverage', 'lab', 'bugs', 'crash-points'] as const;
+/** The kinds, named after the commands or options that run them. */
+export const KIND_NAMES = ['fuzz', 'coverage', 'lab', 'bugs', 'crash-points', 'own-tests'] as const;
 
 export type KindName = (typeof KIND_NAMES)[number];
 

@@ -1,7 +1,7 @@
 /** Numeric options and their parsers. A parser throws RaftSimError E_USAGE for a bad value. */
 import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import { Option } from 'commander';
+import { Option, type Command } from 'commander';
 import type { SeedSet } from '../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import type { Range } from '../../campaign/engine/shard.ts';
@@ -153,6 +153,13 @@ export function usageError(
   { found, ...details }: Pick<ErrorDetails, 'source' | 'found' | 'expected' | 'hint'>,
 ): RaftSimError {
   return new RaftSimError('E_USAGE', { ...details, found: describeValue(found), message });
+}
+
+/** The options that are on the command line, such as `--seeds`. */
+export function givenOptions(command: Command): readonly string[] {
+  return command.options
+    .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
+    .map(({ long }) => long!);
 }
 
 /** `--jobs N`: 1..256, by default one for each processor. */

@@ -9,9 +9,20 @@ import { Option, type Command } from 'commander';
 import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/watchdog.ts';
 import { printable } from '../../lib/errors.ts';
 import { setProgramPatience } from '../../lib/program-waits.ts';
-import { transpileExport } from '../../project/config/load-peer.ts';
+import {
+  goDirectoryOf,
+  hasOwnTests,
+  OnlyOwnTests,
+  transpileExport,
+} from '../../project/config/load-peer.ts';
 import { transpile } from '../../project/config/transpile.ts';
-import { configUnderTest, currentSetup, useSetup } from '../../project/config/under-test.ts';
+import {
+  configUnderTest,
+  currentSetup,
+  useSetup,
+  type Setup,
+} from '../../project/config/under-test.ts';
+import { isTestRunFile, testRunIsNoSchedule } from '../../project/files/test-run-format.ts';
 import { parseDurationOf } from './parse.ts';
 
 const PEER = '--peer';
@@ -43,12 +54,40 @@ export async function loadSetup(args: readonly string[]): Promise<void> {
   const named = findOptionValue(args, CONFIG);
   const config = named ?? nearestConfig(process.cwd());
   const peer = findOptionValue(args, PEER);
+  const hasTestRun = namesTestRun(args);
   await useSetup({
     config: config === null ? null : await transpile(config),
     isConfigNamed: named !== null,
-    peer: peer === null ? null : await transpileExport(peer),
+    ...(peer === null ? { peer } : await choosePeer(args, peer, hasTestRun)),
     isLabOnly: args[0] === 'lab',
   });
+}
+
+/** Whether an argument is a run of a directory's own tests. Throws E_USAGE unless for `replay`. */
+function namesTestRun(args: readonly string[]): boolean {
+  const path = args.find((arg) => arg.endsWith('.json') && isTestRunFile(arg));
+  if (path !== undefined && args[0] !== 'replay') throw testRunIsNoSchedule(path);
+  return path !== undefined;
+}
+
+/** Loads the peer, unless the command runs a directory's own tests, which it builds itself. */
+async function choosePeer(
+  [command, ...args]: readonly string[],
+  peer: string,
+  hasTestRun: boolean,
+): Promise<Pick<Setup, 'peer' | 'ownTests'>> {
+  const directory = goDirectoryOf(peer);
+  if (directory === null) return { peer: await transpileExport(peer) };
+  const own = { peer: null, ownTests: directory };
+  if (hasTestRun || (command === 'lab' && args.includes('--own-tests'))) return own;
+  // `merge` loads the Raft later, if the results turn out to be of another kind.
+  if (command === 'merge' && (await hasOwnTests(directory))) return own;
+  try {
+    return { peer: await transpileExport(peer) };
+  } catch (error) {
+    if (error instanceof OnlyOwnTests && (command === 'lab' || command === 'replay')) return own;
+    throw error;
+  }
 }
 
 /**

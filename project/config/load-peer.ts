@@ -32,8 +32,7 @@ export interface Export {
 export async function transpileExport(text: string): Promise<Export> {
   const directory = goDirectoryOf(text);
   if (directory !== null) {
-    const { buildGo } = await import('../../lab/go/build.ts');
-    const go = buildGo(directory, directory === text ? undefined : text);
+    const go = await buildSolution(directory, directory === text ? undefined : text);
     const module = { path: directory, url: pathToFileURL(go.module).href, code: go.code };
     return { module, name: 'default', go };
   }
@@ -42,8 +41,36 @@ export async function transpileExport(text: string): Promise<Export> {
   return { module: await transpile(path), name: at < 0 ? 'default' : text.slice(at + 1) };
 }
 
+/** E_SCHEMA: a directory holds no Raft that the simulator can host, but it has Go tests. */
+export class OnlyOwnTests extends RaftSimError {
+  constructor(directory: string, { source, found, expected, message, hint }: RaftSimError) {
+    const near = hint.startsWith('Did you mean') ? ` ${hint}` : '';
+    super('E_SCHEMA', {
+      source,
+      found,
+      expected,
+      message: `this command cannot work on ${directory}, of which only its own Go tests can be run: ${message}`,
+      hint: `Run those with lab --peer ${directory}. fuzz and the debugging commands take the directory of the Raft.${near}`,
+    });
+  }
+}
+
+async function buildSolution(directory: string, file: string | undefined): Promise<GoBuild> {
+  try {
+    return (await import('../../lab/go/build.ts')).buildGo(directory, file);
+  } catch (error) {
+    if (!(error instanceof RaftSimError) || error.code !== 'E_SCHEMA') throw error;
+    throw (await hasOwnTests(directory)) ? new OnlyOwnTests(directory, error) : error;
+  }
+}
+
+/** Whether `directory` holds Go tests. */
+export async function hasOwnTests(directory: string): Promise<boolean> {
+  return (await import('../../lab/native/index.ts')).hasGoTests(directory);
+}
+
 /** A Go file stands for its package. Returns null for anything but such a file or a directory. */
-function goDirectoryOf(path: string): string | null {
+export function goDirectoryOf(path: string): string | null {
   try {
     if (statSync(path).isDirectory()) return path;
     return path.endsWith('.go') ? dirname(path) : null;

@@ -32,6 +32,11 @@ export interface Setup {
   readonly isLabOnly?: boolean;
   /** The second transpilation of a lab-style class, once it has been made. */
   readonly stepped?: UserModule;
+  /**
+   * The directory that `--peer` named, if the command runs its own Go tests. `peer` is then null
+   * until {@link useTestBinary} is called.
+   */
+  readonly ownTests?: string | undefined;
 }
 
 const EMPTY_SETUP: Setup = { config: null, isConfigNamed: false, peer: null };
@@ -61,6 +66,14 @@ export async function useSetup(next: Setup = EMPTY_SETUP): Promise<void> {
     useProject(EMPTY_PROJECT);
     throw error;
   }
+}
+
+/** Makes the compiled tests of `Setup.ownTests` the code under test. No worker can load them. */
+export function useTestBinary(url: string, code: string): void {
+  current = {
+    ...current,
+    peer: { module: { path: current.ownTests!, url, code }, name: 'default' },
+  };
 }
 
 async function load(next: Setup): Promise<void> {
@@ -151,8 +164,9 @@ export function exportUnderTest(): Export | null {
   return peer ?? (module === null ? null : { module, name: 'default' });
 }
 
-function setupKey({ config: file, peer, isLabOnly = false }: Setup): string {
+function setupKey({ config: file, peer, isLabOnly = false, ownTests }: Setup): string {
   return JSON.stringify([
+    ownTests,
     file?.url,
     peer?.module.url,
     peer?.name,
@@ -175,6 +189,8 @@ export function nameUnderTest(): string | null {
 /** How stored files identify a peer: by name, and by file and code digest if it is the user's. */
 export function originOf({ name }: Pick<Peer, 'name'>): PeerOrigin {
   const module = current.peer?.module ?? current.config;
+  if (current.ownTests !== undefined)
+    return { name, file: current.ownTests, code: current.peer?.module.code };
   if (module === null || subject === null || subject.name !== name) return { name };
   return {
     name,

@@ -9,6 +9,7 @@ import { requireHeap } from './heap.ts';
 import { isLabRun } from './lab-run-file.ts';
 import { unreadable, readTextFile } from './read-text.ts';
 import { withRecordedPeer } from './recorded-peer.ts';
+import { isTestRun, testRunIsNoSchedule } from './test-run-format.ts';
 
 export { otherPeerError } from './recorded-peer.ts';
 
@@ -18,7 +19,7 @@ export interface LoadedSchedule {
 }
 
 /**
- * Throws RaftSimError: E_FILE if the file cannot be read, E_USAGE for a lab run file,
+ * Throws RaftSimError: E_FILE if the file cannot be read, E_USAGE for a lab or test run file,
  * E_TOO_LARGE if its decisions do not fit the heap,
  * E_UNKNOWN_SCENARIO, E_SCHEMA if another peer is under test, and the errors of
  * `parseScheduleFile`.
@@ -32,6 +33,7 @@ export function readSchedule(path: string): LoadedSchedule {
 export function readForAnyPeer(path: string): LoadedSchedule {
   const text = readTextFile(path, 'a schedule file');
   if (isLabRun(text)) throw labRunIsNoSchedule(path);
+  if (isTestRun(text)) throw testRunIsNoSchedule(path);
   requireHeapForDecisions(text, path);
   const file = parseScheduleFile(text, path);
   return { file, scenario: scenarioOfFile(file.schedule.scenario, path) };

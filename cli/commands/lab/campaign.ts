@@ -35,7 +35,7 @@ import { formatDuration, grouped, plural, describeRate } from '../../output/form
 import { ITEM, LINE, printRows, titleRows, verdictRows, type Row } from '../../output/report.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
-import { printLabDetails, printWarnings, replayCommand } from './failure.ts';
+import { ownTestsRows, printLabDetails, printWarnings, replayCommand } from './failure.ts';
 import { decideLab, labChecks, labReport } from './lab-report.ts';
 
 export interface SeedRangeOptions {
@@ -115,6 +115,7 @@ export function concludeLab(
     const speed = speedRow(outcome, end.work, { runs }, seconds * 1_000_000);
     printRows(terminal, [[LINE, ''], speed, ['Continue', nextCommand(outcome)]]);
   }
+  printRows(terminal, ownTestsRows());
   return reporters.conclude(labReport(outcome, verdict, title, end));
 }
 

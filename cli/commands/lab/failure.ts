@@ -1,6 +1,6 @@
 /** Prints the details of a failed lab run, for both single-seed runs and campaigns. */
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
-import { subjectUnderTest } from '../../../project/config/under-test.ts';
+import { currentSetup, subjectUnderTest } from '../../../project/config/under-test.ts';
 import { describeOpenCall } from '../../../lab/acts/act-trace.ts';
 import { printDebugCommands } from '../fuzz/failure.ts';
 import type { OpenCall } from '../../../lab/acts/act.ts';
@@ -9,7 +9,9 @@ import { printable } from '../../../lib/errors.ts';
 import { printConflict, printDisabled } from '../../output/violation.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { commandLine, ruleOptions } from '../../output/command-lines.ts';
-import { shellQuote } from '../../output/format.ts';
+import { usage } from '../../options/parse.ts';
+import { hasGoTests } from '../../../lab/native/index.ts';
+import { invocation, shellQuote } from '../../output/format.ts';
 import { ITEM, printRows, type Row } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
@@ -35,6 +37,26 @@ export function runCommand(
 /** Returns the command that repeats a run and prints every event. */
 export function replayCommand(run: RunId, without?: readonly string[]): string {
   return runCommand(run, without, ' --trace');
+}
+
+/** Throws RaftSimError E_USAGE unless `--trace` has one test and one seed. */
+export function checkTrace(tests: number, isOneSeed: boolean): void {
+  const hint = `For example: ${invocation()} lab TestBackup2B --seeds 17 --trace`;
+  if (tests !== 1) throw usage('--trace', `${tests} tests`, 'the name of one', hint);
+  if (!isOneSeed) throw usage('--trace', 'a range of seeds', 'one seed', hint);
+}
+
+/** Recommends the tests in the directory of a Go solution, if it has any. */
+export function ownTestsRows(): readonly Row[] {
+  const { peer } = currentSetup();
+  if (peer?.go === undefined || !hasGoTests(peer.module.path)) return [];
+  return [
+    [
+      'Own tests',
+      "these were raft-sim's port of the tests; your directory's own decide the grade:",
+    ],
+    ['', commandLine('lab --own-tests --seeds 1..100'), 'cyan'],
+  ];
 }
 
 /** Prints the violated invariant, the last events, and the commands to investigate further. */

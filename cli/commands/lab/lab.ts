@@ -1,7 +1,9 @@
 /** The `lab` command: its options and the selection of tests. */
 import { Option, type Command } from 'commander';
 import {
+  givenOptions,
   jobsOption,
+  parseDuration,
   parseInteger,
   parseSeedRange,
   toSeedSet,
@@ -27,6 +29,7 @@ import type { Edition } from '../../../lab/api/guest.ts';
 import { didYouMean } from '../../../lib/errors.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
+import { checkTrace } from './failure.ts';
 import { runSeedRange } from './campaign.ts';
 import { runSingleSeed, runTrace } from './single-seed.ts';
 import { reporterOption, Reporters, type ReporterChoice } from '../../options/reporters.ts';
@@ -44,6 +47,14 @@ import { withoutOption } from '../../options/rules.ts';
 import { fillHelp } from '../../output/help.ts';
 
 const LAB_HELP = fillHelp(`
+With --peer DIRECTORY --own-tests, the Go tests in that directory run with a virtual clock and a
+seeded scheduler (see docs/go-lab.md). This is the default for a directory without a Raft, such as
+kvraft. An argument selects the test of that name, or else all whose names contain it. Every seed is
+run, the summary counts the failures of each test by assertion, and 'replay' repeats one with its
+prints. Such a campaign can be resumed with --resume, and a killed shard by the same command.
+
+The rest of this text is about raft-sim's port of the tests, which runs otherwise.
+
 The tests follow the 2022 edition of the course: parts 2A to 2D test Raft, and 3A and 3B test a
 key/value service on top of it. Newer editions call the Raft parts 3A to 3D. Their full Raft test
 names (TestInitialElection3A) are accepted, and so are 3C and 3D. The parts 3A and 3B always mean
@@ -67,7 +78,8 @@ Examples
   ${invocation()} lab --seeds 1..1000   all Raft tests, 1000 seeds
   ${invocation()} lab TestBackup2B --seeds 17 --trace
   ${invocation()} lab 2A 2B --peer my-raft.ts --seeds 1..100
-  ${invocation()} lab 3C --peer ~/6.5840/src/raft1`);
+  ${invocation()} lab --peer src/kvraft --seeds 1..500
+  ${invocation()} lab 3C --peer src/raft --own-tests --race`);
 
 const PARTS: readonly string[] = [
   '2A',
@@ -81,13 +93,16 @@ const PARTS: readonly string[] = [
 /** The Raft parts of newer editions whose names are unused in the 2022 edition. */
 const NEWER_PARTS: readonly string[] = ['3C', '3D'];
 
-interface LabFlags extends ShardFlags {
+export interface LabFlags extends ShardFlags {
   readonly seeds: SeedRange;
   readonly jobs: number;
   readonly trace?: true;
+  readonly race?: true;
+  readonly time?: number;
+  readonly resume?: string | true;
   readonly without?: readonly string[];
   readonly failures?: string;
-  readonly maxFailures: number;
+  readonly maxFailures?: number;
   readonly reporter?: readonly ReporterChoice[];
 }
 
@@ -98,8 +113,8 @@ export function addLabCommand(
 ): void {
   program
     .command('lab')
-    .description("run the Raft and key/value tests of MIT's 6.824 in virtual time")
-    .argument('[tests...]', 'parts or test names (default: the Raft parts, 2A to 2D)')
+    .description("run the tests of MIT's 6.824 in virtual time, from a seed")
+    .argument('[tests...]', 'parts or test names (default: the Raft parts, or all own tests)')
     .addOption(
       new Option(
         '--seeds <A..B>',
@@ -109,7 +124,14 @@ export function addLabCommand(
         .default(parseSeedRange('1'), '1'),
     )
     .addOption(jobsOption('worker threads, with more than one seed'))
-    .option('--trace', 'print every event of one test with one seed')
+    .option(
+      '--own-tests',
+      "run the Go tests in --peer's directory (default unless it holds a Raft)",
+    )
+    .option('--race', "own tests: use Go's race detector")
+    .option('--time <duration>', 'own tests: start no new runs after this long', parseDuration)
+    .option('--resume [file]', 'own tests: resume an interrupted campaign')
+    .option('--trace', 'print every event of one test with one seed; own tests: what it prints')
     .option(
       '--failures <directory>',
       'directory for failure files (default: failures)',
@@ -117,9 +139,8 @@ export function addLabCommand(
     )
     .option(
       '--max-failures <N>',
-      'with more than one seed: stop after this many distinct failures',
+      'with more than one seed: stop after this many distinct failures (default: 1; own tests: no limit)',
       (text) => parseInteger('--max-failures', text, 1, 1_000_000),
-      1,
     )
     .addOption(withoutOption())
     .addOption(shardOption('runs'))
@@ -128,8 +149,14 @@ export function addLabCommand(
     .addHelpText('after', withShardHelp(LAB_HELP))
     .action(async (words: readonly string[], flags: LabFlags, command: Command) => {
       const results = resultsDirectory(flags, givenFailures(command));
-      const given = failureLimit(flags, command.getOptionValueSource('maxFailures') === 'cli');
-      const asked = { ...flags, maxFailures: given };
+      if (currentSetup().ownTests !== undefined) {
+        const { runOwnTestsCommand } = await import('./own-tests/command.ts');
+        return finish(await runOwnTestsCommand(terminal, command, results));
+      }
+      rejectOwnTestOptions(command);
+      const { maxFailures = 1 } = flags;
+      const isGiven = flags.maxFailures !== undefined;
+      const asked = { ...flags, maxFailures: failureLimit({ ...flags, maxFailures }, isGiven) };
       const edition = subjectUnderTest().solution?.edition;
       const tests = edition === undefined ? parseLabTests(words) : parseGoTests(words, edition);
       if (edition === undefined) for (const note of await editionNotes(words)) terminal.err(note);
@@ -137,16 +164,30 @@ export function addLabCommand(
     });
 }
 
+/** Throws RaftSimError E_USAGE if an option was given that needs a directory's own tests. */
+function rejectOwnTestOptions(command: Command): void {
+  const given = givenOptions(command);
+  const option = ['--own-tests', '--race', '--time', '--resume'].find((name) =>
+    given.includes(name),
+  );
+  if (option === undefined) return;
+  const expected =
+    currentSetup().peer?.go === undefined
+      ? '--peer with a directory that has Go tests'
+      : '--own-tests';
+  throw usageError(`${option} needs ${expected}`, { source: option, found: option, expected });
+}
+
 async function runLabCommand(
   terminal: Terminal,
   tests: readonly LabTest[],
-  flags: LabFlags,
+  flags: LabFlags & { readonly maxFailures: number },
   results: string | null,
 ): Promise<ExitCode> {
   const { first, last } = flags.seeds;
   const isOne = last === first;
   if (results !== null) checkFiniteRange(flags);
-  if (flags.trace === true) checkTrace(tests, isOne);
+  if (flags.trace === true) checkTrace(tests.length, isOne);
   if (flags.trace === true && flags.failures !== undefined) {
     throw usageError('--failures cannot be used with --trace, which writes no files.', {
       source: '--failures',
@@ -175,12 +216,6 @@ function checkFiniteRange({ seeds: { first, last }, shard }: LabFlags): void {
   const found = last === undefined ? `--seeds ${first}..` : `--seeds ${first}`;
   const option = shard === undefined ? '--results' : '--shard';
   throw usage(option, found, 'a range of seeds that ends, such as --seeds 1..1000');
-}
-
-function checkTrace(tests: readonly LabTest[], isOne: boolean): void {
-  const hint = `For example: ${invocation()} lab TestBackup2B --seeds 17 --trace`;
-  if (tests.length !== 1) throw usage('--trace', `${tests.length} tests`, 'the name of one', hint);
-  if (!isOne) throw usage('--trace', 'a range of seeds', 'one seed', hint);
 }
 
 /**

@@ -30,7 +30,7 @@ import { printError } from '../../output/errors.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { formatDuration, plural } from '../../output/format.ts';
 import { colourOf, factsOf, printRows } from '../../output/report.ts';
-import { printLabDetails, printWarnings, runCommand } from './failure.ts';
+import { ownTestsRows, printLabDetails, printWarnings, runCommand } from './failure.ts';
 import type { Reporters } from '../../options/reporters.ts';
 import { decideLab, labChecks, labReport } from './lab-report.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
@@ -132,6 +132,7 @@ export async function runSingleSeed(
   }
   terminal.out(`${passed}${unknown}: ${virtual}, ${factor} times faster`);
   terminal.out(`Hash ${hash}`);
+  printRows(terminal, ownTestsRows());
   const title = `Lab, ${plural(tests.length, 'test')}, seed ${seed}`;
   return reporters.conclude(labReport(outcome, verdict, title, { missing: null }));
 }

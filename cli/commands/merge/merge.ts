@@ -27,6 +27,9 @@ import {
 import { isLegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
 import { labKind } from '../../../campaign/kinds/lab/definition.ts';
+import { ownTestsKind } from '../../../campaign/kinds/own-tests/definition.ts';
+import { transpileExport } from '../../../project/config/load-peer.ts';
+import { currentSetup, useSetup } from '../../../project/config/under-test.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
@@ -55,6 +58,8 @@ import { loadCorpus, requireCorpus } from '../fuzz/fuzz.ts';
 import { reportStored } from '../fuzz/stored.ts';
 import { concludeLab, printLabFailure } from '../lab/campaign.ts';
 import { printLabDetails } from '../lab/failure.ts';
+import { allowOnly, buildOwnTests } from '../lab/own-tests/prepare.ts';
+import { concludeOwnTests, printTestFailure } from '../lab/own-tests/report.ts';
 
 const HELP = fillHelp(`
 Machines share a campaign by running the same command with different values of --shard. merge combines their --results. The
@@ -62,7 +67,7 @@ report, the hash, the exit code and the first seed of each failure are those of 
 times and speeds differ. merge also replays the regressions and applies --strict to the whole.
 
 If a shard is missing or was killed, the report names it, and the exit code is 6 unless something failed. Run that shard's
-command again; 'fuzz' and 'coverage' resume where they stopped, if the code is known to be unchanged.
+command again; 'fuzz', 'coverage' and own Go tests resume where they stopped, if the code is known to be unchanged.
 
 If the results belong to several campaigns, merge lists them. Choose one with --campaign.
 
@@ -117,6 +122,7 @@ const MERGERS: Readonly<Record<KindName, Merger>> = {
   lab: { kind: labKind, run: mergeLab, options: ['reporter'] },
   bugs: { kind: bugsKind, run: mergeBugs, options: ['json', 'update'] },
   'crash-points': { kind: crashPointsKind, run: mergeCrashPoints, options: [] },
+  'own-tests': { kind: ownTestsKind, run: mergeOwnTests, options: ['reporter'] },
 };
 
 const DISPLAY: Display<MergeProgress> = {
@@ -161,6 +167,7 @@ export function addMergeCommand(
         const files = flags.campaign === undefined ? all : selectCampaign(all, flags.campaign);
         const kind = readResultKind(files[0]!);
         rejectOtherOptions(command, kind);
+        await loadCodeFor(kind, command);
         const { run } = MERGERS[kind];
         finish(
           await withProgress(terminal, DISPLAY, (watch) => run({ terminal, files, flags, watch })),
@@ -186,6 +193,22 @@ function rejectOtherOptions(command: Command, kind: KindName): void {
     if (kinds.includes(kind)) continue;
     throw usage(`--${option}`, `results of ${kind}`, `those of ${kinds.join(' or ')}`);
   }
+}
+
+/** A Go directory is built only now, because its own tests and its Raft need different builds. */
+async function loadCodeFor(kind: KindName, command: Command): Promise<void> {
+  const { ownTests, ...setup } = currentSetup();
+  if (kind === 'own-tests') {
+    allowOnly(command, ['--campaign', '--reporter']);
+    await buildOwnTests({});
+  } else if (ownTests !== undefined)
+    await useSetup({ ...setup, peer: await transpileExport(ownTests) });
+}
+
+/** Whether the code that campaigns of this kind run has been loaded. */
+function isLoadedFor(kind: KindName): boolean {
+  const { ownTests, peer } = currentSetup();
+  return ownTests === undefined ? kind !== 'own-tests' : kind === 'own-tests' && peer !== null;
 }
 
 function campaignsIn(files: readonly string[]): readonly FoundCampaign[] {
@@ -228,7 +251,7 @@ function listCampaigns(
     terminal.err(printable(`  ${id}  ${kind.name}, ${paths.length} of ${shards}${date}`));
     terminal.err(printable(`    peer ${name}${code === undefined ? '' : `, code ${code}`}`));
     terminal.err(
-      isCurrentCode(campaign)
+      !isLoadedFor(kind.name) || isCurrentCode(campaign)
         ? `    ${commandLine(`merge --campaign ${id} ${words.join(' ')}`)}`
         : '    ran with other code: restore that code to merge it',
     );
@@ -332,6 +355,16 @@ async function mergeLab(request: MergeRequest): Promise<ExitCode> {
     ...circumstances(merged),
     interrupt: request.watch.interrupt,
   });
+}
+
+async function mergeOwnTests(request: MergeRequest): Promise<ExitCode> {
+  const merged = readResults(request, ownTestsKind);
+  const reporters = new Reporters(request.terminal, request.flags.reporter);
+  const outcome = await restore(request, ownTestsKind, merged, (report) =>
+    printTestFailure(reporters.console, merged.request, report),
+  );
+  const end = { ...circumstances(merged), interrupt: request.watch.interrupt };
+  return concludeOwnTests(outcome, reporters, end);
 }
 
 async function mergeBugs(request: MergeRequest): Promise<ExitCode> {

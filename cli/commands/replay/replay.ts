@@ -6,7 +6,12 @@ import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
 import { decide, evidenceOfRun, type Verdict } from '../../../campaign/verdict.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
-import { describePeer, subjectUnderTest } from '../../../project/config/under-test.ts';
+import { isTestRunFile } from '../../../project/files/test-run-format.ts';
+import {
+  currentSetup,
+  describePeer,
+  subjectUnderTest,
+} from '../../../project/config/under-test.ts';
 import { requireOwnPass } from '../../../project/files/recorded-peer.ts';
 import { locateConflict } from '../../../project/source/locate.ts';
 import type { Conflict } from '../../../record/cause/conflict.ts';
@@ -19,7 +24,8 @@ import type { RunResult } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { fillHelp } from '../../output/help.ts';
 import { checkLabRun, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
-import { usageError, parseInteger } from '../../options/parse.ts';
+import { outputFile } from '../../options/output.ts';
+import { usage, usageError, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { printCheckSummary } from '../../output/campaign.ts';
 import { printConflict } from '../../output/violation.ts';
@@ -32,6 +38,8 @@ const REPLAY_HELP = fillHelp(`
 Runs the schedule twice and compares the hashes. The exit code is that of the run: 1 if it violates an invariant, even if the file expects that.
 
 A file also holds the recorded result. If the peer's code has changed since, the report says whether the recorded violation still occurs and how many decisions no longer apply. With unchanged code, a run that diverges or a decision that does not apply is an error (exit code 4); --lenient skips such decisions. For a file with other engine semantics, only the verdicts are compared.
+
+For a failure of a directory's own Go tests, replay runs the test once and shows what it prints, with virtual times. If changed code or another Go gives a different run that passes, the exit code is 6, because that proves no fix. See docs/go-lab.md.
 
 A line of the trace shows the event number, time, server, sender and input, then the server's new state and its effects:
   #812  12.153200s  n2 <- n1  AppendEntries t3 ...  | follower t3 ...  -> n1 ...
@@ -53,6 +61,7 @@ interface ReplayFlags extends InspectOptions, TargetFlags {
   readonly trace?: true;
   readonly from?: number;
   readonly to?: number;
+  readonly binary?: string;
 }
 
 /** Adds the command to `program`. */
@@ -77,8 +86,19 @@ export function addReplayCommand(
     .option('--break-at-cause', 'the same, before the first step that went wrong')
     .option('--break-at-violation', 'the same, before the event that violates an invariant')
     .option('--break-on <predicate>', 'the same, before each event that the predicate matches')
+    .option(
+      '--binary <file>',
+      'own Go tests: write the test binary, and print the command for Delve',
+      outputFile('--binary'),
+    )
     .addHelpText('after', REPLAY_HELP)
-    .action(async (target: string, flags: ReplayFlags) => {
+    .action(async (target: string, flags: ReplayFlags, command: Command) => {
+      if (currentSetup().ownTests !== undefined || isTestRunFile(target)) {
+        const { replayTestRun } = await import('../lab/own-tests/replay.ts');
+        return finish(await replayTestRun(terminal, target, command));
+      }
+      if (flags.binary !== undefined)
+        throw usage('--binary', target, "the file of a failure of a directory's own Go tests");
       finish(await replayTarget(terminal, target, flags));
     });
 }

@@ -1,0 +1,208 @@
+/** Shows one run of a Go test with what it prints: `replay` of its file, and `lab --trace`. */
+import { chmodSync, copyFileSync, mkdirSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import type { Command } from 'commander';
+import type { LabRunId } from '../../../../campaign/kinds/lab/runs.ts';
+import { NONDETERMINISM_HINT } from '../../../../campaign/kinds/own-tests/own-tests.ts';
+import { decide, type Evidence, type Verdict } from '../../../../campaign/verdict.ts';
+import {
+  runTest,
+  SCHEDULER_VERSION,
+  testCommand,
+  type PrintedLine,
+  type TestBuild,
+  type TestRun,
+} from '../../../../lab/native/index.ts';
+import { describeSystemError, printable, RaftSimError } from '../../../../lib/errors.ts';
+import { shellWord } from '../../../../lib/shell.ts';
+import { nameUnderTest } from '../../../../project/config/under-test.ts';
+import { isReplaceable } from '../../../../project/files/artefact.ts';
+import { readTextFile } from '../../../../project/files/read-text.ts';
+import { parseTestRunFile, type TestRunFile } from '../../../../project/files/test-run-file.ts';
+import { requireOther } from '../../../options/output.ts';
+import { usage } from '../../../options/parse.ts';
+import { isSeed } from '../../../options/target.ts';
+import type { ExitCode } from '../../../output/exit-codes.ts';
+import { formatDuration, grouped, label, shellQuote } from '../../../output/format.ts';
+import { printRows, titleRows, verdictRows, type Row } from '../../../output/report.ts';
+import { catchSignals } from '../../../output/signals.ts';
+import type { Terminal } from '../../../output/terminal.ts';
+import { allowOnly, buildOwnTests } from './prepare.ts';
+import { buildRow, describeFailure, expandTabs, failureRows, labCommand } from './report.ts';
+
+/** Runs a test with one seed, and prints its output and its result. Returns the exit code. */
+export async function traceTest(
+  terminal: Terminal,
+  build: TestBuild,
+  id: LabRunId,
+): Promise<ExitCode> {
+  const { run, signalCode } = await runPrinting(terminal, build, id);
+  const verdict = decideRun(run, { isInterrupted: signalCode !== undefined });
+  printRows(terminal, runRows(build, id, run, verdict));
+  return signalCode ?? verdict.exitCode;
+}
+
+/**
+ * Repeats the run of a test run file. Returns the exit code. Throws RaftSimError if the file or an
+ * option is wrong, and E_DIVERGED if the run differs although nothing has changed.
+ */
+export async function replayTestRun(
+  terminal: Terminal,
+  path: string,
+  command: Command,
+): Promise<ExitCode> {
+  allowOnly(command, ['--binary', '--trace']);
+  if (isSeed(path)) {
+    const hint = `To see one run: ${labCommand('TEST', path, false, ' --trace')}`;
+    throw usage(
+      'replay',
+      path,
+      'the file of a failure, because a seed does not name the test',
+      hint,
+    );
+  }
+  const { binary } = command.opts<{ binary?: string }>();
+  if (binary !== undefined) {
+    if (!isReplaceable(binary)) throw usage('--binary', binary, 'the name of a file');
+    requireOther('--binary', binary, [path], "another file than the failure's");
+  }
+  const file = parseTestRunFile(readTextFile(path, 'a run of a Go test'), path);
+  const build = await buildOwnTests(
+    { race: file.race, debug: binary !== undefined },
+    file.directory,
+  );
+  const id = { test: file.test, seed: BigInt(file.seed) };
+  if (!build.tests.includes(id.test)) {
+    throw new RaftSimError('E_SCHEMA', {
+      source: path,
+      path: 'test',
+      found: id.test,
+      expected: `a test of ${nameUnderTest()}`,
+      hint: `The file was recorded with --peer ${shellQuote(file.directory)}.`,
+    });
+  }
+  if (binary !== undefined) writeBinary(build, binary);
+  const { run, signalCode } = await runPrinting(terminal, build, id);
+  const changes = changesSince(file, build);
+  const isFinished = run.outcome !== 'unfinished';
+  const isSameRun = run.hash === file.expect.hash;
+  const isDiverged = isFinished && changes.length === 0 && !(isSameRun && run.outcome === 'failed');
+  const verdict = decideRun(run, {
+    isInterrupted: signalCode !== undefined,
+    isDiverged,
+    stale:
+      run.outcome === 'passed' && !isSameRun ? ['a different run passed, which proves no fix'] : [],
+  });
+  printRows(terminal, [
+    ...runRows(build, id, run, verdict),
+    ['File', isFinished && compare(file, run, changes)],
+    ['Changed', changes.length > 0 && changes.join('; ')],
+    ['', isDiverged && `Neither the code nor Go has changed. ${NONDETERMINISM_HINT}`],
+    ['Next', run.outcome === 'passed' && 'one passing run does not prove a fix; test many seeds:'],
+    ['', run.outcome === 'passed' && labCommand(id.test, '1..1000', file.race), 'cyan'],
+  ]);
+  // A command must not be wrapped.
+  if (binary !== undefined) terminal.data(label('Debug') + printable(delveCommand(id, binary)));
+  return signalCode ?? verdict.exitCode;
+}
+
+async function runPrinting(
+  terminal: Terminal,
+  build: TestBuild,
+  { test, seed }: LabRunId,
+): Promise<{ readonly run: TestRun; readonly signalCode: ExitCode | undefined }> {
+  const signals = catchSignals(terminal, () => undefined);
+  const onLine = ({ timeUs, text }: PrintedLine): void => {
+    const time = `${(timeUs / 1_000_000).toFixed(6)}s`.padStart(12);
+    terminal.out(`${terminal.style('dim', time)}  ${printable(expandTabs(text))}`);
+  };
+  try {
+    const run = await runTest(build, test, seed, { onLine, signal: signals.interrupt });
+    return { run, signalCode: signals.exitCode() };
+  } finally {
+    signals.release();
+  }
+}
+
+function decideRun({ outcome }: TestRun, more: Partial<Evidence>): Verdict {
+  return decide(
+    {
+      runs: Number(outcome !== 'skipped'),
+      failed: Number(outcome === 'failed'),
+      limited: Number(outcome === 'unfinished'),
+      ...more,
+    },
+    { input: 'seed', failed: ['FAILED', 'the test failed'], passed: 'the test passed' },
+  );
+}
+
+function runRows(
+  build: TestBuild,
+  { test, seed }: LabRunId,
+  run: TestRun,
+  verdict: Verdict,
+): readonly Row[] {
+  const length = `${formatDuration(run.virtualUs / 1_000)} of virtual time, ${grouped(run.switches)} switches`;
+  return [
+    ...titleRows(`${test} of ${nameUnderTest()}, seed ${seed}`),
+    ...verdictRows(verdict),
+    ...(run.outcome === 'failed' ? failureRows(run.failure) : []),
+    ['Skipped', run.outcome === 'skipped' && run.reason],
+    ['Unfinished', run.outcome === 'unfinished' && run.reason],
+    buildRow(build),
+    ['Schedule', `${run.policy}; ${length}`],
+    ['Hash', run.hash],
+  ];
+}
+
+/** What differs from when the file was written, among the things that determine a run. */
+function changesSince(file: TestRunFile, { code, toolchain }: TestBuild): readonly string[] {
+  return [
+    ...(code === file.code ? [] : ['the code, since the file was written']),
+    ...(toolchain === file.toolchain ? [] : [`Go, from ${file.toolchain} to ${toolchain}`]),
+    ...(file.scheduler === SCHEDULER_VERSION
+      ? []
+      : [`the scheduler, since raft-sim ${file.engine.version}`]),
+  ];
+}
+
+function compare({ expect }: TestRunFile, run: TestRun, changes: readonly string[]): string {
+  const which = run.hash === expect.hash ? 'the same run' : 'a different run';
+  const recorded = `it recorded ${describeFailure(expect)}`;
+  if (run.outcome !== 'failed') return `NOT reproduced: ${which} does not fail; ${recorded}`;
+  const { kind, site, message } = run.failure;
+  // An edit moves the lines below it.
+  const isMoved = changes.length > 0 && withoutNumbers(message) === withoutNumbers(expect.message);
+  if (kind !== expect.kind || (site !== expect.site && !isMoved)) {
+    return `NOT reproduced: ${which} fails in another way; ${recorded}`;
+  }
+  return run.hash === expect.hash
+    ? 'reproduced: the same run and the same failure'
+    : 'the same failure, but in a different run than the recorded one';
+}
+
+function withoutNumbers(text: string): string {
+  return text.replaceAll(/[0-9]+/g, '#');
+}
+
+function writeBinary({ binary }: TestBuild, path: string): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    copyFileSync(binary, path);
+    chmodSync(path, 0o755);
+  } catch (error) {
+    const found = describeSystemError(error);
+    throw new RaftSimError('E_WRITE', {
+      source: path,
+      found,
+      expected: 'to be able to write there',
+    });
+  }
+}
+
+function delveCommand({ test, seed }: LabRunId, binary: string): string {
+  const { env, args } = testCommand(test, seed);
+  const settings = Object.entries(env).map(([name, value]) => `${name}=${shellWord(value)}`);
+  const words = ['dlv', 'exec', resolve(binary), '--', ...args].map((word) => shellWord(word));
+  return [...settings, ...words].join(' ');
+}

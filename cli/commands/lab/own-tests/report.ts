@@ -1,0 +1,307 @@
+/** The verdict, the summary and the report of a campaign of a directory's own Go tests. */
+import { formatSeeds } from '../../../../campaign/engine/seed-set.ts';
+import { labRunAt, labRunCount, labRunRange } from '../../../../campaign/kinds/lab/runs.ts';
+import type { RunId } from '../../../../campaign/engine/kind.ts';
+import {
+  noRunsOf,
+  OWN_TESTS,
+  sumOfTests,
+  type FailureGroup,
+  type OwnTestsOutcome,
+  type OwnTestsRequest,
+  type TestFailureReport,
+  type TestTotals,
+} from '../../../../campaign/kinds/own-tests/definition.ts';
+import { NONDETERMINISM_HINT } from '../../../../campaign/kinds/own-tests/own-tests.ts';
+import { decide, type Verdict } from '../../../../campaign/verdict.ts';
+import { abridge } from '../../../../lib/arrays.ts';
+import { printable } from '../../../../lib/errors.ts';
+import type { CampaignReport, ReportedFailure } from '../../../../project/config/reporter.ts';
+import { nameUnderTest } from '../../../../project/config/under-test.ts';
+import type { Reporters } from '../../../options/reporters.ts';
+import {
+  commonFields,
+  ENDINGS,
+  engineEvidence,
+  missingRow,
+  printUnwritten,
+  problemRows,
+  speedRow,
+  type Circumstances,
+} from '../../../output/campaign.ts';
+import { commandLine } from '../../../output/command-lines.ts';
+import type { ExitCode } from '../../../output/exit-codes.ts';
+import { grouped, plural, shellQuote, shorten } from '../../../output/format.ts';
+import { ITEM, LINE, printRows, titleRows, verdictRows, type Row } from '../../../output/report.ts';
+import type { Terminal } from '../../../output/terminal.ts';
+
+type Conditions = Pick<OwnTestsRequest, 'toolchain' | 'race'>;
+type Failure = Pick<FailureGroup, 'kind' | 'site' | 'message' | 'details'>;
+
+const UNCHECKED =
+  'assertions about speed, such as TestSpeed and time limits, see virtual time with an estimated cost of code; confirm them with go test';
+
+/** The command that runs `test` with `seeds`. */
+export function labCommand(test: string, seeds: string, race: boolean, more = ''): string {
+  return commandLine(`lab ${test} --own-tests --seeds ${seeds}${race ? ' --race' : ''}${more}`);
+}
+
+function traceCommand({ test = '', seed }: RunId, { race }: Conditions): string {
+  return labCommand(test, String(seed), race, ' --trace');
+}
+
+function replayCommand(report: TestFailureReport, conditions: Conditions): string {
+  const { file } = report;
+  return typeof file === 'string'
+    ? commandLine(`replay ${shellQuote(file)}`)
+    : traceCommand(report, conditions);
+}
+
+/** `config.go:580: one(105) failed to reach agreement`. */
+export function describeFailure({ site, message }: Pick<Failure, 'site' | 'message'>): string {
+  return site === '' || message.includes(site) ? message : `${site}: ${message}`;
+}
+
+export function failureRows(failure: Failure): readonly Row[] {
+  return [
+    ['Failure', describeFailure(failure), 'bold'],
+    ...failure.details.map((line): Row => [ITEM, expandTabs(line)]),
+  ];
+}
+
+/** Go indents with tabs, which would otherwise be escaped. */
+export function expandTabs(line: string): string {
+  return line.replaceAll('\t', '    ');
+}
+
+export function buildRow({ toolchain, race }: Conditions): Row {
+  return ['Build', `${toolchain}, ${race ? 'with' : 'without'} the race detector`];
+}
+
+/** Prints the first run of a group. */
+export function printTestFailure(
+  terminal: Terminal,
+  request: OwnTestsRequest,
+  report: TestFailureReport,
+): void {
+  printRows(terminal, [
+    ...titleRows(`FAILED ${report.test} with seed ${report.seed}`, 'red'),
+    ...failureRows(report),
+    ['Replay', replayCommand(report, request), 'cyan'],
+  ]);
+  if (typeof report.file !== 'string') printUnwritten(terminal, "failure's file", report.file);
+}
+
+/**
+ * Prints and reports the outcome of a campaign or a merge. `journal` is the path from which it can
+ * be resumed. Returns the exit code.
+ */
+export function concludeOwnTests(
+  outcome: OwnTestsOutcome,
+  reporters: Reporters,
+  end: Circumstances,
+  journal: string | null = null,
+): Promise<ExitCode> {
+  const { request, state, divergences } = outcome;
+  const { all, skipped } = sumOfTests(state);
+  const verdict = decideOwnTests(outcome, end);
+  const title = headline(outcome, end);
+  const same = divergences.length > 0 ? 'some with a different hash' : 'with the same hash';
+  const facts: readonly Row[] = [
+    buildRow(request),
+    ['Skipped', skipped > 0 && `${plural(skipped, 'run')}, which count neither way`, 'yellow'],
+    ['Unchecked', UNCHECKED],
+    ['Repeated', state.repeats > 0 && `${plural(state.repeats, 'passing run')} run twice, ${same}`],
+    ['Hash', all > 0 && state.digest.slice(0, 16)],
+  ];
+  printRows(reporters.console, [
+    ...titleRows(title),
+    ...testRows(outcome),
+    [LINE, ''],
+    missingRow(end.missing),
+    ...verdictRows(verdict),
+    ...problemRows({ ...outcome, furtherFailures: 0 }, '', (run) => traceCommand(run, request)),
+    [ITEM, divergences.length > 0 && NONDETERMINISM_HINT],
+    ...facts,
+    ...(all > 0
+      ? [speedRow(outcome, end.work, { switches: state.switches }, state.virtualUs)]
+      : []),
+    ['Continue', journal && commandLine(`lab --own-tests --resume ${shellQuote(journal)}`), 'cyan'],
+  ]);
+  return reporters.conclude({
+    ...commonFields(OWN_TESTS, verdict, outcome, facts, end),
+    ...ownFields(outcome, end),
+    title,
+  });
+}
+
+/** The totals of every requested test, in the order of the request. */
+function totalsOf({ request, state }: OwnTestsOutcome): readonly TestTotals[] {
+  return request.tests.map(
+    (test) => state.tests.find((each) => each.test === test) ?? noRunsOf(test),
+  );
+}
+
+/** Names the tests that `--time` did not reach. A shard has only some of the tests' runs. */
+function gapsOf(outcome: OwnTestsOutcome, { missing }: Circumstances): readonly string[] {
+  const { request, state, endedBy } = outcome;
+  const idle = request.tests.filter((test) => !state.tests.some((each) => each.test === test));
+  const isWhole = request.shard === undefined && missing === null;
+  const isExplained = !isWhole || (endedBy !== 'time' && endedBy !== 'done');
+  return idle.length === 0 || isExplained ? [] : [`${abridge(idle, 3)} did not run`];
+}
+
+function decideOwnTests(outcome: OwnTestsOutcome, end: Circumstances): Verdict {
+  const { request, state } = outcome;
+  const { all, failed, skipped, unfinished } = sumOfTests(state);
+  const runs = all - skipped;
+  return decide(
+    {
+      ...engineEvidence(outcome, end),
+      runs,
+      failed,
+      limited: unfinished,
+      isEmptyShard: request.shard !== undefined && labRunCount(request) === 0n,
+      gaps: gapsOf(outcome, end),
+    },
+    {
+      input: 'seed',
+      failed: ['FAILED', `${grouped(failed)} of ${plural(runs, 'run')}`],
+      passed: skipped > 0 ? 'every run passed or was skipped' : 'every run passed',
+    },
+  );
+}
+
+/** The first and the last seed that ran; null if none did, or if they are not known. */
+function seedsRun(
+  { request, state, endedBy }: OwnTestsOutcome,
+  { missing }: Circumstances,
+): { readonly first: bigint; readonly last: bigint } | null {
+  const done = BigInt(sumOfTests(state).all);
+  // Merged shards that stopped early leave gaps.
+  const hasGaps = missing !== null || (endedBy === 'done' && done < labRunCount(request));
+  if (done === 0n || hasGaps) return null;
+  const { first } = labRunRange(request);
+  return { first: labRunAt(request, first).seed, last: labRunAt(request, first + done - 1n).seed };
+}
+
+function headline(outcome: OwnTestsOutcome, end: Circumstances): string {
+  const { request, state, endedBy } = outcome;
+  const { tests, shard, firstSeed, lastSeed } = request;
+  const { first, last } = seedsRun(outcome, end) ?? { first: firstSeed, last: lastSeed };
+  const seeds = first === last ? `seed ${first}` : `seeds ${formatSeeds(request, { first, last })}`;
+  const part = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
+  const runs = plural(sumOfTests(state).all, 'run');
+  return `Own tests of ${nameUnderTest()}, ${plural(tests.length, 'test')}, ${seeds}${part}: ${runs}${ENDINGS[endedBy]}`;
+}
+
+const MAX_SEEDS_LISTED = 8;
+const MAX_SUMMARY_TEXT = 200;
+
+/** A line for each test, followed by its groups of failures. */
+function testRows(outcome: OwnTestsOutcome): readonly Row[] {
+  const { request, failures } = outcome;
+  const width = Math.max(...request.tests.map(({ length }) => length));
+  return totalsOf(outcome).flatMap((totals): Row[] => {
+    const { test, passed, failed, unfinished } = totals;
+    const colour = failed > 0 ? 'red' : unfinished > 0 || passed === 0 ? 'yellow' : undefined;
+    return [
+      [LINE, `  ${test.padEnd(width)}  ${describeTotals(totals)}`, colour],
+      ...failures
+        .filter((each) => each.test === test)
+        .flatMap((group): Row[] => {
+          const seeds = abridge(group.seeds.map(String), MAX_SEEDS_LISTED);
+          const count = group.seeds.length;
+          return [
+            [ITEM, `${grouped(count)} x ${shorten(describeFailure(group), MAX_SUMMARY_TEXT)}`],
+            [ITEM, `  ${count === 1 ? 'seed' : 'seeds'} ${seeds}`],
+            [ITEM, `  ${replayCommand(group, request)}`, 'cyan'],
+          ];
+        }),
+    ];
+  });
+}
+
+/** `failed 3 of 500`. */
+function describeTotals({ passed, failed, skipped, unfinished, skipReason }: TestTotals): string {
+  const runs = passed + failed + unfinished;
+  const count = failed > 0 ? `failed ${grouped(failed)}` : `passed ${grouped(passed)}`;
+  const parts = [
+    runs > 0 && `${count} of ${grouped(runs)}`,
+    unfinished > 0 && `${grouped(unfinished)} unfinished`,
+    skipped > 0 && `skipped ${plural(skipped, 'time')}${skipReason && `: ${skipReason}`}`,
+  ];
+  return parts.filter(Boolean).join(', ') || 'not run';
+}
+
+function ownFields(
+  outcome: OwnTestsOutcome,
+  end: Circumstances,
+): Pick<
+  CampaignReport,
+  | 'scenario'
+  | 'seeds'
+  | 'hash'
+  | 'counts'
+  | 'checks'
+  | 'unwatched'
+  | 'catalogue'
+  | 'excused'
+  | 'failures'
+  | 'gaps'
+> {
+  const { request, state, failures } = outcome;
+  const { all, failed, skipped, unfinished } = sumOfTests(state);
+  const seeds = seedsRun(outcome, end);
+  return {
+    scenario: 'lab',
+    seeds: seeds && { first: String(seeds.first), last: String(seeds.last) },
+    hash: state.digest.slice(0, 16),
+    counts: {
+      runs: all - skipped,
+      violations: failed,
+      limits: unfinished,
+      skipped,
+      repeats: state.repeats,
+      events: state.switches,
+    },
+    checks: totalsOf(outcome).map((totals) => ({
+      name: totals.test,
+      kind: 'lab',
+      times: totals.passed + totals.failed,
+      failedSeeds: failures
+        .flatMap((each) => (each.test === totals.test ? each.seeds : []))
+        .sort((a, b) => Number(a - b))
+        .map(String),
+    })),
+    unwatched: [],
+    catalogue: [],
+    excused: null,
+    failures: failures.map((each) => toReportedFailure(each, request)),
+    gaps: gapsOf(outcome, end),
+  };
+}
+
+function toReportedFailure(report: TestFailureReport, request: OwnTestsRequest): ReportedFailure {
+  const { test, seed, seeds, site, switches, virtualUs, hash, file } = report;
+  return {
+    property: test,
+    kind: 'lab',
+    statement: `${test} must pass`,
+    source: printable(site || nameUnderTest()!),
+    message: printable(describeFailure(report)),
+    seed: String(seed),
+    furtherSeeds: seeds.slice(1).map(String),
+    regression: null,
+    servers: 0,
+    events: switches,
+    timeUs: virtualUs,
+    hash,
+    file: typeof file === 'string' ? file : null,
+    commands: {
+      run: labCommand(test, String(seed), request.race),
+      replay: replayCommand(report, request),
+    },
+    shrunk: null,
+  };
+}
