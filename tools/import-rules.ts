@@ -139,7 +139,17 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   scenarios: ['contract', 'lib', 'linearizability', 'raft', 'sim/*', 'search'],
 
   // Modules that may use files, processes and the real clock.
-  project: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'lab', 'lab/go', 'lab/native'],
+  project: [
+    'contract',
+    'lib',
+    'sim/*',
+    'record',
+    'search',
+    'scenarios',
+    'lab',
+    'lab/go',
+    'lab/native',
+  ],
   campaign: [
     'project',
     'contract',

@@ -9,9 +9,8 @@ import { printable } from '../../../lib/errors.ts';
 import { printConflict, printDisabled } from '../../output/violation.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { commandLine, ruleOptions } from '../../output/command-lines.ts';
-import { usage } from '../../options/parse.ts';
 import { hasGoTests } from '../../../lab/native/index.ts';
-import { invocation, shellQuote } from '../../output/format.ts';
+import { shellQuote } from '../../output/format.ts';
 import { ITEM, printRows, type Row } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
@@ -37,13 +36,6 @@ export function runCommand(
 /** Returns the command that repeats a run and prints every event. */
 export function replayCommand(run: RunId, without?: readonly string[]): string {
   return runCommand(run, without, ' --trace');
-}
-
-/** Throws RaftSimError E_USAGE unless `--trace` has one test and one seed. */
-export function checkTrace(tests: number, isOneSeed: boolean): void {
-  const hint = `For example: ${invocation()} lab TestBackup2B --seeds 17 --trace`;
-  if (tests !== 1) throw usage('--trace', `${tests} tests`, 'the name of one', hint);
-  if (!isOneSeed) throw usage('--trace', 'a range of seeds', 'one seed', hint);
 }
 
 /** Recommends the tests in the directory of a Go solution, if it has any. */

@@ -9,7 +9,6 @@ import {
   toSeedSet,
   usage,
   usageError,
-  type SeedRange,
 } from '../../options/parse.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { loadModule } from '../../../project/config/load-peer.ts';
@@ -29,10 +28,10 @@ import type { Edition } from '../../../lab/api/guest.ts';
 import { didYouMean } from '../../../lib/errors.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
-import { checkTrace } from './failure.ts';
+import { checkTrace, type LabFlags } from '../../options/lab.ts';
 import { runSeedRange } from './campaign.ts';
 import { runSingleSeed, runTrace } from './single-seed.ts';
-import { reporterOption, Reporters, type ReporterChoice } from '../../options/reporters.ts';
+import { reporterOption, Reporters } from '../../options/reporters.ts';
 import {
   givenFailures,
   failureLimit,
@@ -40,7 +39,6 @@ import {
   resultsOption,
   shardOption,
   withShardHelp,
-  type ShardFlags,
 } from '../../options/shard.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withoutOption } from '../../options/rules.ts';
@@ -92,19 +90,6 @@ const PARTS: readonly string[] = [
 
 /** The Raft parts of newer editions whose names are unused in the 2022 edition. */
 const NEWER_PARTS: readonly string[] = ['3C', '3D'];
-
-export interface LabFlags extends ShardFlags {
-  readonly seeds: SeedRange;
-  readonly jobs: number;
-  readonly trace?: true;
-  readonly race?: true;
-  readonly time?: number;
-  readonly resume?: string | true;
-  readonly without?: readonly string[];
-  readonly failures?: string;
-  readonly maxFailures?: number;
-  readonly reporter?: readonly ReporterChoice[];
-}
 
 export function addLabCommand(
   program: Command,

@@ -27,10 +27,11 @@ import {
   type OwnTestsRequest,
   type OwnTestsState,
 } from '../../../../campaign/kinds/own-tests/definition.ts';
-import { runOwnTests, type TestRunner } from '../../../../campaign/kinds/own-tests/own-tests.ts';
+import { runOwnTests } from '../../../../campaign/kinds/own-tests/own-tests.ts';
 import { runTest, SCHEDULER_VERSION, type TestBuild } from '../../../../lab/native/index.ts';
 import { abridge } from '../../../../lib/arrays.ts';
 import { didYouMean, printable } from '../../../../lib/errors.ts';
+import { checkTrace, type LabFlags } from '../../../options/lab.ts';
 import { givenOptions, toSeedSet, usage } from '../../../options/parse.ts';
 import { Reporters } from '../../../options/reporters.ts';
 import { printRestart } from '../../../options/shard.ts';
@@ -39,8 +40,6 @@ import type { ExitCode } from '../../../output/exit-codes.ts';
 import { formatDuration, grouped, plural } from '../../../output/format.ts';
 import type { Terminal } from '../../../output/terminal.ts';
 import { withProgress, type Display } from '../../../output/watch.ts';
-import { checkTrace } from '../failure.ts';
-import type { LabFlags } from '../lab.ts';
 import { allowOnly, buildOwnTests } from './prepare.ts';
 import { traceTest } from './replay.ts';
 import { concludeOwnTests, printTestFailure } from './report.ts';
@@ -253,10 +252,16 @@ function conduct(
       const done = `${plural(before.all, 'run')} done, ${grouped(before.failed)} failed`;
       terminal.err(`raft-sim: resuming ${printable(resumed.name)}: ${done}`);
     }
-    const run: TestRunner = ({ test, seed }, signal) => runTest(build, test, seed, { signal });
     const onState = journal.note.bind(journal);
     const outcome = await runOwnTests(
-      { request, run, jobs, directory, from, onState },
+      {
+        request,
+        run: ({ test, seed }, signal) => runTest(build, test, seed, { signal }),
+        jobs,
+        directory,
+        from,
+        onState,
+      },
       {
         ...watch,
         onFailure(report): void {

@@ -11,7 +11,7 @@ jobs:
           node-version: 24
       - uses: actions/setup-go@v5
         with:
-          go-version: stable
+          go-version: '1.26'
       # package.json says where raft-sim comes from: a file in this repository, or a URL.
       - run: npm ci
       - run: npm run typecheck
