@@ -19,6 +19,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type * as esbuild from 'esbuild';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
 import { STEP_PROMISE } from '../../lab/api/guest.ts';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
@@ -62,7 +63,8 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
   const folder = temporaryFolder();
   const output = join(folder, `${basename(file).replace(/\.[^.]*$/, '')}.mjs`);
   const externals = new Set<string>();
-  const { build } = await import('esbuild');
+  // An import would scan the whole module for its exports, in each thread.
+  const { build } = createRequire(import.meta.url)('esbuild') as typeof esbuild;
   try {
     const { outputFiles, metafile } = await build({
       entryPoints: [file],
