@@ -7,11 +7,13 @@ import { existsSync } from 'node:fs';
 import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { resolve, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type * as esbuild from 'esbuild';
 import type { BuildOptions, Plugin, PluginBuild, ResolveResult } from 'esbuild';
 import { RaftSimError } from '../lib/errors.ts';
 import { hostedCode } from '../lib/hosted-code.ts';
 import { registerSourceMap } from '../lib/source-locations.ts';
 import { BUILT_IN, READ_GLOBALS, type GuestScripts, type Script } from './realm/realm.ts';
+import { withDefinitions } from './realm/stateless.ts';
 
 const RUNS_SOURCES = import.meta.url.endsWith('.ts');
 const INSIDE = fileURLToPath(
@@ -69,7 +71,8 @@ const HELPERS = [
  * if a module is missing or does not parse.
  */
 export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> {
-  const { build } = await import('esbuild');
+  // An import would scan the whole module for its exports, in each thread.
+  const { build, transform } = createRequire(import.meta.url)('esbuild') as typeof esbuild;
   const buildGuest = (prelude: string) =>
     build({
       ...OPTIONS,
@@ -100,14 +103,16 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
     ]);
     const usesBuffer = /\bBuffer\b/.test(plain.outputFiles[0]!.text);
     const guest = usesBuffer ? await buildGuest("import 'raft-sim:buffer';\n") : plain;
-    const { text } = guest.outputFiles[0]!;
+    const text = HELPERS.reduce(
+      (all, [old, replacement]) => all.replace(old, replacement),
+      guest.outputFiles[0]!.text,
+    );
+    const stateless = await withDefinitions(text, transform);
     return {
       inputs: Object.keys(guest.metafile.inputs).map((source) => resolve(source)),
       runtime: { path: `${entry}.runtime`, text: runtime.outputFiles[0]!.text },
-      guest: {
-        path: `${entry}${IN_REALM}`,
-        text: HELPERS.reduce((all, [old, replacement]) => all.replace(old, replacement), text),
-      },
+      guest: { path: `${entry}${IN_REALM}`, text: stateless ?? text },
+      isStateless: stateless !== null,
     };
   } catch (error) {
     const errors =

@@ -134,7 +134,8 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
         return this.request('', 'transfer', input.to);
       case 'persisted':
         this.storage.persisted(input.token);
-        return this.run({ kind: 'durable', token: input.token });
+        if (this.storage.hasBackgroundWrites) this.run({ kind: 'durable', token: input.token });
+        return;
       case 'applied':
         this.lastApplied = input.index;
         return;
@@ -308,6 +309,7 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
 
   store(key: string, value: unknown): WriteToken {
     const token = ++this.storage.token;
+    this.storage.hasBackgroundWrites = true;
     this.emit({ type: 'saveBlob', token, key, data: copyJson(value ?? null), background: true });
     return token;
   }

@@ -37,10 +37,23 @@ export function leavesOf(root: unknown, path: Path = []): Leaf[] {
   return leaves.sort((a, b) => a.path.length - b.path.length);
 }
 
+const MAX_NAMES = 1_000;
+const numbers = new Map<string, number>();
+
+/** The number with which a name ends, or NaN. */
+function numberIn(name: string): number {
+  let number = numbers.get(name);
+  if (number === undefined) {
+    number = Number(/\d+$/.exec(name)?.[0]);
+    if (numbers.size < MAX_NAMES) numbers.set(name, number);
+  }
+  return number;
+}
+
 /** Converts a `ServerName`. Throws TypeError, naming `what`, unless it is none or one of `peers`. */
 export function serverNamed(name: unknown, peers: readonly PeerId[], what: string): PeerId {
   if (name === null || name === undefined || name === '' || name === 0 || name === -1) return NONE;
-  const id = typeof name === 'string' ? Number(/\d+$/.exec(name)?.[0]) : name;
+  const id = typeof name === 'string' ? numberIn(name) : name;
   if (peers.includes(id as PeerId)) return id as PeerId;
   throw new TypeError(
     `${what} is ${describeValue(name)}; expected a server from 1 to ${peers.length}, or a string that ends with its number`,

@@ -75,6 +75,8 @@ export class Storage implements Disk {
   /** The last write issued, and the last that is durable. */
   token: WriteToken = 0;
   durableToken: WriteToken = 0;
+  /** Whether the class has issued a write that does not block. */
+  hasBackgroundWrites = false;
   /** The term and vote that a crash cannot lose, once the blocking writes so far have finished. */
   safe: { readonly term: number; readonly vote: PeerId };
   private stored: WithOriginal<Snapshot, StoredSnapshot> | null;
@@ -231,7 +233,8 @@ export class Storage implements Disk {
 
   private issue(write: Extract<Effect<never>, { readonly token: WriteToken }>): void {
     this.writer.emit(write);
-    if (write.background !== true) this.persisted(write.token);
+    if (write.background === true) this.hasBackgroundWrites = true;
+    else this.persisted(write.token);
   }
 }
 

@@ -34,7 +34,8 @@ function copyArray(list: readonly unknown[], level: number): Json {
 
 function copyObject(value: Readonly<Record<string, unknown>>, level: number): Json {
   const copy: Record<string, Json> = {};
-  for (const key of Object.keys(value)) {
+  for (const key in value) {
+    if (!Object.prototype.hasOwnProperty.call(value, key)) continue;
     const field = value[key];
     if (isOmitted(field)) {
       if (key === 'toJSON') return copyViaText(value);

@@ -8,6 +8,7 @@ import { simulate } from '../../sim/simulate.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
+import { Cluster } from '../../api/cluster/index.ts';
 import { hostScript } from '../class/testing.ts';
 import { hostRaft } from '../host-raft.ts';
 
@@ -115,11 +116,41 @@ ciTest.each([
   expect([outcome(peer, 3), outcome(peer, 1)]).toEqual([[1, 1, 1], [1]]);
 });
 
-ciTest('a change of a built-in that only some runs make is noticed', async () => {
-  const peer = await hostScript(folder, 'if (io.peers.length === 2) Math.leak = 1;');
-  outcome(peer, 2);
-  const failures = Array.from({ length: 150 }, () => outcome(peer, 7));
-  expect(failures.at(-1)).toContain('changed Math.leak, which all servers share');
+describe('a change of a shared object that only some runs make', () => {
+  const refusal = (name: string): unknown =>
+    expect.objectContaining({ code: 'E_USAGE', found: expect.stringContaining(` ${name},`) });
+
+  ciTest.each([
+    ['Math.leak', 'Math.leak = 1;'],
+    ['Math.leak', "Math.leak = 1; throw new Error('misleading');"],
+    ['Array.prototype.at', 'setTimeout(() => delete Array.prototype.at, 10);'],
+    ['globalThis.Symbol(n)', "globalThis[Symbol.for('n')] = 1;"],
+    ['globalThis.Map', 'globalThis.Map = Set;'],
+    ['process.argv.length', "process.argv.push('a');"],
+    ['Iterator.prototype.n', 'Object.getPrototypeOf(Object.getPrototypeOf([].keys())).n = 1;'],
+    ['Set.prototype.__proto__', 'Object.setPrototypeOf(Set.prototype, {});'],
+    ['boot.n', 'Object.assign(boot, { n: 1 });'],
+  ])('ends that run with an error: %s', async (name, code) => {
+    const peer = await hostScript(folder, `if (io.peers.length === 2) { ${code} }`);
+    expect(outcome(peer, 1)).toEqual([0]);
+    expect(() => outcome(peer, 2)).toThrow(refusal(name) as Error);
+  });
+
+  test('ends the action of a scripted cluster', async () => {
+    const body = 'if (io.peers.length === 2) setTimeout(() => (Math.leak = 1), 10);';
+    const cluster = new Cluster(await hostScript(folder, body), { servers: 2 });
+    expect(() => cluster.timeout(1, 'timeout')).toThrow(refusal('Math.leak') as Error);
+  });
+});
+
+test('a write that changes nothing is durable once the earlier ones are', async () => {
+  const body = `(async () => {
+    await io.storage.append([]);
+    await io.storage.saveState(1, null);
+    await io.storage.truncate(1);
+    term = 1;
+  })();`;
+  expect(outcome(await hostScript(folder, body))).toEqual([1]);
 });
 
 test('Buffer is there without a package', async () => {

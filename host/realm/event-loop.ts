@@ -17,6 +17,11 @@ class Timeout {
     this.#restart = restart;
   }
 
+  /** Like `Number(handle)`, which is several times slower. */
+  static idOf(handle: unknown): number {
+    return handle instanceof Timeout && #id in handle ? handle.#id : Number(handle ?? 0);
+  }
+
   ref(): this {
     return this;
   }
@@ -95,7 +100,7 @@ export class EventLoop {
   }
 
   clearTimer(handle: unknown): void {
-    const id = Number(handle ?? 0);
+    const id = Timeout.idOf(handle);
     const timer = this.timers.get(id);
     if (timer === undefined) return;
     timer.isCleared = true;

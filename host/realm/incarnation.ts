@@ -147,7 +147,12 @@ export class Incarnation {
       others: copies.peers.filter((peer) => peer !== id),
       bootstrap: copies.bootstrap,
       disk: copies.disk,
-      storage: createStorage(port, false, (token) => this.whenDurable(token)),
+      storage: createStorage(port, false, (token) =>
+        // A write that changes nothing has the token of the previous one.
+        token <= port.typed().disk.durableToken
+          ? (JobPromise.resolve() as Promise<void>)
+          : this.whenDurable(token),
+      ),
       syncStorage: createStorage(port, true, () => undefined),
       send: (to, message) => port.send(to, message),
       call: (to, request, timeoutMs = callTimeoutMs) => calls.call(to, request, timeoutMs),
@@ -170,28 +175,45 @@ function copy<T>(value: T): T {
   return value === undefined ? value : (copyJson(value) as T);
 }
 
+/**
+ * What was written last. These getters are on a prototype, because V8 allocates those of a literal in
+ * the old generation, from where they keep a whole run alive until the next full collection.
+ */
+class Written {
+  readonly #port: Port;
+
+  constructor(port: Port) {
+    this.#port = port;
+  }
+
+  get term(): number {
+    return this.#port.typed().disk.term;
+  }
+
+  get votedFor(): RaftStorage['votedFor'] {
+    return this.#port.typed().disk.votedFor;
+  }
+
+  get snapshot(): RaftStorage['snapshot'] {
+    return copy(this.#port.typed().disk.snapshot);
+  }
+
+  get lastIndex(): number {
+    return this.#port.typed().disk.lastIndex;
+  }
+
+  get lastTerm(): number {
+    return this.#port.typed().disk.lastTerm;
+  }
+}
+
 /** `finish` turns the token of a write into its result. */
 function createStorage<Done>(
   port: Port,
   isBlocking: boolean,
   finish: (token: number) => Done,
 ): RaftStorage<Unchecked, Done> {
-  return {
-    get term() {
-      return port.typed().disk.term;
-    },
-    get votedFor() {
-      return port.typed().disk.votedFor;
-    },
-    get snapshot() {
-      return copy(port.typed().disk.snapshot);
-    },
-    get lastIndex() {
-      return port.typed().disk.lastIndex;
-    },
-    get lastTerm() {
-      return port.typed().disk.lastTerm;
-    },
+  const methods: Omit<RaftStorage<Unchecked, Done>, keyof Written> = {
     entry: (index) => copy(port.typed().disk.entry(index)),
     entries: (first, last) => copy(port.typed().disk.entries(first, last)),
     saveState: (term, vote) => finish(port.typed().disk.saveState(term, vote, isBlocking)),
@@ -200,4 +222,5 @@ function createStorage<Done>(
     saveAll: (term, vote, log) => finish(port.typed().disk.saveAll(term, vote, log, isBlocking)),
     saveSnapshot: (snapshot) => finish(port.typed().disk.saveSnapshot(snapshot, isBlocking)),
   };
+  return Object.assign(new Written(port), methods);
 }

@@ -14,9 +14,16 @@ import { createWebGlobals } from './web-globals.ts';
 /** Supplies random numbers. Only engines that share no objects with the host define this global. */
 declare const raftSimWord: () => number;
 
+interface Exports {
+  readonly boot: ClassBoot;
+  /** The functions and classes of stateless modules, by name. */
+  readonly definitions: Readonly<Record<string, object>>;
+}
+
 let current: Incarnation;
 let isInTurn = false;
-let evaluate: (exports: { boot?: ClassBoot }) => void;
+let evaluate: (exports: Partial<Exports>) => void;
+let loaded: Exports | null = null;
 
 const nowMs = (): number => current.loop.nowMs;
 const word = (): number => current.port.word();
@@ -62,11 +69,13 @@ Object.defineProperty(globalThis, 'Buffer', {
   },
 });
 
-function load(): ClassBoot {
-  const exports: { boot?: ClassBoot } = {};
+function load(): Exports {
+  const exports = {};
   evaluate(exports);
-  return exports.boot!;
+  return exports as Exports;
 }
+
+const loadBoot = (): ClassBoot => (loaded ?? load()).boot;
 
 function act(server: Incarnation, input: GuestInput): boolean {
   if (isInTurn) discardJobs();
@@ -106,7 +115,8 @@ const raftSim = {
   define: (factory: typeof evaluate): void => void (evaluate = factory),
   provideBuffer: (loadBuffer: () => unknown): void => void (current.buffer = { load: loadBuffer }),
   runAsync,
-  create: (port: Port, start: Start): Incarnation => new Incarnation(port, start, load),
+  create: (port: Port, start: Start): Incarnation => new Incarnation(port, start, loadBoot),
+  loadOnce: (): Exports['definitions'] => (loaded = load()).definitions,
   act,
   show,
   tell(text: string): void {

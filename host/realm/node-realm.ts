@@ -2,12 +2,15 @@
  * Realms in node:vm contexts. Their state cannot be copied.
  *
  * A context costs more than most runs, so all servers share one. Each start evaluates the guest's
- * modules afresh, and a global variable that a server creates is visible only in its own steps. A
- * guest that changes a built-in object needs a context for each start.
+ * modules afresh unless they are stateless, and a global variable that a server creates is visible only in its own steps. A
+ * guest that changes a built-in object needs a context for each start, and no simulation returns
+ * before that has been ruled out.
  *
  * This is not a security sandbox. Only code that the user has named runs in it.
  */
 import { createContext, Script } from 'node:vm';
+import { deferredChecks } from '../../lib/deferred-checks.ts';
+import { RaftSimError } from '../../lib/errors.ts';
 import { held, HELD_GLOBAL } from '../../lib/held.ts';
 import { probes } from '../../lib/probes.ts';
 import { GuestState } from './guest-state.ts';
@@ -23,19 +26,28 @@ import {
   type Realms,
 } from './realm.ts';
 import type { Shown } from './runtime.ts';
+import { watchObjects } from './shared-objects.ts';
 
 type Fields = Record<PropertyKey, unknown>;
 
-/** A shared context is compared with its first state after this many starts. */
-const STARTS_PER_INSPECTION = 1_000;
-
 const GLOBAL = new Script('globalThis');
+/** The global object, and the built-in objects that it does not lead to. */
+const BUILT_INS = new Script(`(({ getPrototypeOf: parentOf }) => ({
+  globalThis,
+  TypedArray: parentOf(Int8Array),
+  'Iterator.prototype': parentOf(parentOf([].keys())),
+  'ArrayIterator.prototype': parentOf([].keys()),
+  'MapIterator.prototype': parentOf(new Map().keys()),
+  'SetIterator.prototype': parentOf(new Set().keys()),
+  'GeneratorFunction.prototype': parentOf(function* () {}),
+}))(Object)`);
 
 class Context {
   readonly inside: Inside;
   private readonly sandbox: Fields = { [HELD_GLOBAL]: held, [PROBE_GLOBAL]: probe };
   private readonly global: Fields;
-  private builtIns: Map<string, unknown> | null = null;
+  /** Each names a change of the shared objects. There are none unless the context is shared. */
+  private readonly watches: (() => string | null)[] = [];
 
   constructor(scripts: readonly Script[], isShared: boolean, prepare?: (global: object) => void) {
     const { sandbox } = this;
@@ -48,12 +60,26 @@ class Context {
     scripts[1]!.runInContext(sandbox);
     if (!isShared) return;
     for (const key in sandbox) Object.defineProperty(sandbox, key, { enumerable: false });
-    this.builtIns = listBuiltIns(this.global);
+    // V8 gives a prototype a fixed shape, which makes the loop in `takeGlobals` nearly free.
+    for (const key in Object.create(sandbox)) void key;
+    const isSkipped = (member: unknown, owner: object): boolean =>
+      owner === this.global
+        ? member === held || member === probe
+        : typeof member === 'function' && !Object.hasOwn(member, 'prototype');
+    const builtIns = BUILT_INS.runInContext(sandbox) as Record<string, object>;
+    this.watches.push(watchObjects(builtIns, isSkipped));
   }
 
-  /** Removes and returns the global variables that the guest has created. */
+  /** Evaluates stateless modules for all later starts. */
+  shareModules(): this {
+    this.watches.push(watchObjects(this.inside.loadOnce()));
+    return this;
+  }
+
+  /** Follows each call of the guest. Removes and returns the global variables that it has created. */
   takeGlobals(): Fields | null {
-    if (this.builtIns === null) return null;
+    if (this.watches.length === 0) return null;
+    deferredChecks.add(this.requireUnchanged);
     let taken: Fields | null = null;
     for (const key in this.sandbox) {
       (taken ??= {})[key] = this.sandbox[key];
@@ -66,31 +92,24 @@ class Context {
     Object.assign(this.global, globals);
   }
 
-  /** Names a built-in that the guest has changed, or returns null. */
+  /** Names a shared object that the guest has changed, or returns null. */
   findChange(): string | null {
-    const { builtIns } = this;
-    if (builtIns === null) return null;
-    const now = listBuiltIns(this.global);
-    const names = [...now.keys(), ...builtIns.keys()];
-    return names.find((name) => !Object.is(now.get(name), builtIns.get(name))) ?? null;
+    deferredChecks.delete(this.requireUnchanged);
+    const change = this.watches.map((watch) => watch()).find((each) => each !== null);
+    return change?.replace(/^globalThis\.(?=.*\.)/, '') ?? null;
   }
-}
 
-/** Lists the globals, their members and those of their prototypes, by path. It calls no getter. */
-function listBuiltIns(global: object): Map<string, unknown> {
-  const found = new Map<string, unknown>();
-  const visit = (owner: object, path: string, depth: number): void => {
-    for (const key of Reflect.ownKeys(owner)) {
-      if (key === 'globalThis' || key === HELD_GLOBAL) continue;
-      const { value, get } = (Reflect.getOwnPropertyDescriptor(owner, key) ?? {}) as Fields;
-      const name = path + String(key);
-      found.set(name, value ?? get);
-      const isEntered = depth === 0 || (depth === 1 && (key === 'prototype' || key === 'env'));
-      if (isEntered && Object(value) === value) visit(value as object, `${name}.`, depth + 1);
-    }
+  private readonly requireUnchanged = (): void => {
+    const change = this.findChange();
+    if (change === null) return;
+    throw new RaftSimError('E_USAGE', {
+      source: 'hostRaft',
+      path: 'isolate',
+      found: `a class that changes ${change}, which all servers and runs share`,
+      expected: 'true, which gives each start of a server its own built-in objects',
+      hint: 'Pass `isolate: true` to hostRaft. Runs are then several times slower.',
+    });
   };
-  visit(global, '', 0);
-  return found;
 }
 
 class NodeRealm implements Realm {
@@ -142,7 +161,7 @@ class NodeRealm implements Realm {
 }
 
 export interface NodeRealms extends Realms {
-  /** Names a built-in that a server has changed in the shared context, or returns null. */
+  /** Names an object that a server has changed in the shared context, or returns null. */
   readonly findChange: () => string | null;
 }
 
@@ -157,7 +176,7 @@ function withProbes(runtime: Script, text: string, filename: string): Script[] |
 
 /** Creates the realm factory. Unless `isShared`, each start gets a new context, whose global object is passed to `prepare`. */
 export function nodeRealms(
-  { runtime, guest }: GuestScripts,
+  { runtime, guest, isStateless }: GuestScripts,
   isShared: boolean,
   prepare?: (global: object) => void,
 ): NodeRealms {
@@ -167,7 +186,6 @@ export function nodeRealms(
     new Script(text, { filename: guest.path }),
   ];
   let shared: Context | null = null;
-  let starts = 0;
   const findChange = (): string | null => shared?.findChange() ?? null;
   let probed: Script[] | null | undefined;
   let sharedProbed: Context | null = null;
@@ -181,15 +199,10 @@ export function nodeRealms(
         return new NodeRealm(sharedProbed, port, guest.path);
       }
       if (!isShared) return new NodeRealm(new Context(scripts, false, prepare), port);
-      const change = ++starts % STARTS_PER_INSPECTION === 0 ? findChange() : null;
-      if (change !== null) {
-        // Every later start fails too, so that the error has a seed.
-        starts--;
-        throw new Error(
-          `an earlier server changed ${change}, which all servers share; pass \`isolate: true\` to hostRaft`,
-        );
-      }
-      return new NodeRealm((shared ??= new Context(scripts, true)), port);
+      shared ??= isStateless
+        ? new Context(scripts, true).shareModules()
+        : new Context(scripts, true);
+      return new NodeRealm(shared, port);
     },
   };
 }

@@ -26,6 +26,8 @@ export interface GuestScripts {
   readonly runtime: Script;
   /** Passes `raftSim.define` a function that evaluates the adapter and its imports afresh. */
   readonly guest: Script;
+  /** Whether one evaluation can serve all servers; see stateless.ts. */
+  readonly isStateless: boolean;
 }
 
 /** One incarnation of a server. */
@@ -89,6 +91,8 @@ export type RequestMethod = 'propose' | (typeof OPTIONAL_METHODS)[number];
 
 /** A write returns its token. `isBlocking` is the last argument of each. */
 export interface Disk extends Omit<RaftStorage, `save${string}` | 'append' | 'truncate'> {
+  /** The last write that is durable. */
+  readonly durableToken: number;
   saveState(term: unknown, votedFor: unknown, isBlocking: boolean): number;
   append(entries: unknown, first: unknown, isBlocking: boolean): number;
   truncate(from: unknown, isBlocking: boolean): number;

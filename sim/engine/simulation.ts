@@ -11,6 +11,7 @@ import type { Peer, StateMachine, TimerMeaning } from '../../contract/index.ts';
 import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/peer.ts';
 import { upgradeInvariants } from '../check/deprecated.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { performDeferredChecks } from '../../lib/deferred-checks.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { asHookError } from '../check/hooks.ts';
 import { violationIn, type Violation } from '../check/violation.ts';
@@ -336,6 +337,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
         this.onPeerThrew({ peer: trap.peer, input: 'view' }, trap.error);
       }
     });
+    // The starts of the servers are checked together with the events that follow them.
+    if (this.position > 0 || this.ended) performDeferredChecks();
   }
 
   /** Reports an error thrown by a peer. The current event becomes the last of the run. */

@@ -1,0 +1,68 @@
+/** Finds out whether a guest has changed the objects that all servers of a context share. */
+
+type Fields = Record<PropertyKey, unknown>;
+
+/** An object, and what it held at first. */
+interface Original {
+  /** Precedes the names of its members. */
+  readonly path: string;
+  readonly owner: Fields;
+  readonly parent: unknown;
+  readonly keys: readonly PropertyKey[];
+  /** The value of each key, or its getter. */
+  readonly values: readonly unknown[];
+  readonly isAccessor: readonly boolean[];
+}
+
+function getterOf(owner: object, key: PropertyKey): unknown {
+  return Reflect.getOwnPropertyDescriptor(owner, key)?.get;
+}
+
+/**
+ * Records `roots` by name, and the objects that can be reached from them through members that
+ * `isSkipped` does not exclude. Returns a function that names a member that has since been changed,
+ * added or deleted, or returns null. That takes about a microsecond for each object.
+ */
+export function watchObjects(
+  roots: Readonly<Record<string, object>>,
+  isSkipped: (member: unknown, owner: object) => boolean = () => false,
+): () => string | null {
+  const paths = new Map<unknown, string>();
+  const add = (path: string, value: unknown): void => {
+    if (Object(value) === value && !paths.has(value)) paths.set(value, `${path}.`);
+  };
+  for (const [path, value] of Object.entries(roots)) add(path, value);
+  const originals: Original[] = [];
+  for (const [owner, path] of paths as Map<Fields, string>) {
+    const keys = Reflect.ownKeys(owner);
+    const isAccessor = keys.map((key) => getterOf(owner, key) !== undefined);
+    const values = keys.map((key, at) => (isAccessor[at] ? getterOf(owner, key) : owner[key]));
+    values.forEach((value, at) => {
+      if (!isSkipped(value, owner)) add(path + String(keys[at]), value);
+    });
+    originals.push({ path, owner, parent: Object.getPrototypeOf(owner), keys, values, isAccessor });
+  }
+  return () => {
+    for (const original of originals) {
+      const key = changedKey(original);
+      if (key !== undefined) return original.path + String(key);
+    }
+    return null;
+  };
+}
+
+function changedKey({
+  owner,
+  parent,
+  keys,
+  values,
+  isAccessor,
+}: Original): PropertyKey | undefined {
+  for (let at = 0; at < keys.length; at++) {
+    const key = keys[at]!;
+    if (!Object.is(isAccessor[at] ? getterOf(owner, key) : owner[key], values[at])) return key;
+  }
+  if (Object.getPrototypeOf(owner) !== parent) return '__proto__';
+  const now = Reflect.ownKeys(owner);
+  return now.length > keys.length ? now.find((key) => !keys.includes(key)) : undefined;
+}

@@ -1,0 +1,56 @@
+import { expect, test } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { leading } from '../../test/tier.ts';
+import { bundleGuest } from '../bundle.ts';
+
+const entry = join(temporaryFolder(), 'guest.ts');
+
+async function isStateless(top: string, body: string): Promise<boolean> {
+  writeFileSync(entry, `${top}\nexport default function boot(x) { ${body} }`);
+  return (await bundleGuest(entry, {})).isStateless;
+}
+
+test('definitions and constants are no state', async () => {
+  const top = `const MS = 2 * 75;
+    const NAME = 'a';
+    const twice = (n) => 2 * n;
+    class Failure extends Error {}
+    class Raft { #n = MS; async step(n) { let MS = 0; MS++; return new Raft(twice(MS), NAME); } }`;
+  const body = 'return [new Raft(), new Failure()];';
+  expect(await isStateless(top, body)).toBe(true);
+  expect((await bundleGuest(resolve('examples/class/adapter.ts'), {})).isStateless).toBe(true);
+});
+
+test.each(
+  leading(
+    [
+      ['let n = 0;', 'n++;'],
+      ['const seen = new Map();', 'return seen;'],
+      ['let n = 0;', '[n] = x;'],
+      ['let n = 0;', 'for (n of x);'],
+      ['let n;', 'return n ??= x;'],
+      ['const a = 1, list = [];', 'return [a, list];'],
+      ['const f = () => 1, list = [];', 'return [f, list];'],
+      ['const f = () => { x(); }, list = [];', 'return [f, list];'],
+      ['const A = class {}, list = [];', 'return [A, list];'],
+      ['const pattern = /e/g;', 'return pattern.test(x);'],
+      ['const ms = Math.random();', 'return ms;'],
+      ['const next = (() => { let n = 0; return () => n++; })();', 'return next();'],
+      ['function f() {}', 'f = x;'],
+      ['function f() {}', 'f.n = 1;'],
+      ['class A { static n = 0; }', 'return A;'],
+      ['class A { static #n = 0; f() { A.#n++; } }', 'return A;'],
+      ['class A { static f() { this.n = 1; } }', 'return A;'],
+      ['class A { f() { A.n = 1; } }', 'return A;'],
+      ['class A { f() { this.constructor.n = 1; } }', 'return A;'],
+      ['class A extends mix(Object) {}', 'return A;'],
+      ['let n = 0;', "return [n, eval('n++')];"],
+      ['setTimeout(() => {});', ''],
+    ],
+    2,
+  ),
+)('%s with %s may be state', async (top, body) => {
+  expect(await isStateless(top, body)).toBe(false);
+});
