@@ -56,6 +56,11 @@ export const DESIGN_CHOICES = [
    * Faults, and the calm periods of the default scenario in which they are evaluated.
    */
   'fault-free-progress',
+  /**
+   * An id names one member for good, as etcd/raft demands. In generated runs the operator never adds
+   * a removed server again, although that server keeps running.
+   */
+  'unique-ids',
 ] as const;
 
 export type DesignChoice = (typeof DESIGN_CHOICES)[number];

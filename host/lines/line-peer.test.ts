@@ -133,6 +133,15 @@ describe('the duties of the host', () => {
     expect([tickUs, electionTicks, heartbeatTicks]).toEqual(expected);
   });
 
+  test.each([true, false])('the options of a run choose the ignored inputs: %s', (awaits) => {
+    const lines: string[] = [];
+    const ignores: LineOptions['ignores'] = (options) => (options['awaits'] ? [] : ['applied']);
+    const peer = answering(() => (line) => (lines.push(line), '{}'), { ignores });
+    const config = { ...CONFIG, options: { awaits } };
+    peer.step(config, peer.init(config, EMPTY).state, { type: 'applied', index: 0 });
+    expect(lines).toHaveLength(awaits ? 2 : 1);
+  });
+
   test('it keeps the tick timer running, also through quiet ticks', () => {
     const timer = { type: 'setTimer', timer: 'tick', minUs: 50, maxUs: 50 };
     const peer = answering(() => () => '{}', { ticks: true });

@@ -1,7 +1,14 @@
 /** Adapts servers that speak the line protocol to the peer interface. */
-import type { Effect, Peer, PeerConfig, PeerMessage, StepResult } from '../../contract/index.ts';
+import type {
+  Effect,
+  OptionValues,
+  Peer,
+  PeerConfig,
+  PeerMessage,
+  StepResult,
+} from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
-import { Server, type Channel, type Protocol } from './server.ts';
+import { Server, type Channel, type Duties, type Protocol } from './server.ts';
 
 /**
  * The members of {@link Peer} that describe a Raft, such as `inputs`, `design`, `options`, `kinds`
@@ -25,9 +32,14 @@ export type Declarations<M extends PeerMessage = PeerMessage> = Omit<
 /** The inputs that need no answer. */
 const IGNORABLE = ['persisted', 'applied', 'snapshot'] as const;
 
+type Ignored = readonly (typeof IGNORABLE)[number][];
+
 export interface LineOptions<M extends PeerMessage = PeerMessage> extends Declarations<M> {
-  /** Inputs that the program has no use for. They are not sent, which saves time. Default: none. */
-  readonly ignores?: readonly (typeof IGNORABLE)[number][];
+  /**
+   * Inputs that the program has no use for. They are not sent, which saves time. A function gives
+   * them for the options of a run. Default: none.
+   */
+  readonly ignores?: Ignored | ((options: OptionValues) => Ignored);
   /**
    * Set this for a library that is driven by `Tick()`. The host then fires the timer `tick` every
    * `tickUs` of the `init` line, and the program sets no timer for it. Default: false.
@@ -58,23 +70,35 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
     needs = [],
     ...declarations
   } = options;
-  const check = argumentsOf(source).list('ignores', ignores).list('needs', needs);
-  for (const name of ignores) {
-    check.that('ignores', name, IGNORABLE.includes(name), `any of ${IGNORABLE.join(', ')}`);
-  }
+  const check = argumentsOf(source).list('needs', needs);
+  const dutiesFor = (values: OptionValues): Duties => {
+    const ignored = typeof ignores === 'function' ? ignores(values) : ignores;
+    check.list('ignores', ignored);
+    for (const name of ignored) {
+      check.that('ignores', name, IGNORABLE.includes(name), `any of ${IGNORABLE.join(', ')}`);
+    }
+    return { ignores: ignored, ticks, tracksRequests };
+  };
   for (const [name, value] of Object.entries({ ticks, tracksRequests })) {
     check.that(name, value, typeof value === 'boolean', 'true or false');
   }
-  const duties = { ignores, ticks, tracksRequests };
+  const fixed = typeof ignores === 'function' ? null : dutiesFor({});
+  const byRun = new WeakMap<PeerConfig, Duties>();
+  const dutiesOf = (config: PeerConfig): Duties => {
+    if (fixed !== null) return fixed;
+    if (!byRun.has(config)) byRun.set(config, dutiesFor(config.options ?? {}));
+    return byRun.get(config)!;
+  };
   return {
     ...declarations,
     states: 'mutable',
     needs: [...new Set(['chance' as const, ...needs])],
     init(config, durable) {
       const state = new Server(protocol, open(config), config);
-      return resultOf(config, state, state.start(config, durable, duties));
+      return resultOf(config, state, state.start(config, durable, dutiesOf(config)));
     },
-    step: (config, state, input) => resultOf(config, state, state.step(config, input, duties)),
+    step: (config, state, input) =>
+      resultOf(config, state, state.step(config, input, dutiesOf(config))),
     view: (state) => state.view,
   };
 }

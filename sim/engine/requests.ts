@@ -66,7 +66,7 @@ export class Requests<S, M extends PeerMessage> {
   /** Sends any other request to a node that is up. Returns its answer in that step, or null. */
   ask(node: Node<S, M>, given: PeerRequest, shown?: number): ProposalOutcome | null {
     if (this.isPostponed(node, { kind: 'ask', node: node.id, request: given })) return null;
-    const request = node.design['stops-when-removed'] ? this.withoutRemoved(given) : given;
+    const request = node.design['unique-ids'] ? this.withoutRemoved(given) : given;
     if (request === null) return null;
     const { observer, tally } = this.world;
     observer?.onRequest?.(node.id, request);

@@ -3,7 +3,12 @@
  * leadership transfers and membership changes. These come from separate random streams, so the rest
  * of the schedule does not change.
  */
-import type { OptionalInput, OptionSpecs, OptionValues } from '../../contract/index.ts';
+import type {
+  DesignChoice,
+  OptionalInput,
+  OptionSpecs,
+  OptionValues,
+} from '../../contract/index.ts';
 import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
 import type { AdversaryConfig, Bootstrap, SimulationConfig } from '../schedule/config.ts';
 import type { FaultKind } from '../schedule/fault.ts';
@@ -16,6 +21,7 @@ import { argumentsOf } from '../../lib/arguments.ts';
 interface PeerCapabilities {
   readonly inputs?: readonly OptionalInput[];
   readonly options?: OptionSpecs;
+  readonly design?: readonly DesignChoice[] | undefined;
 }
 
 /** The rates at which a walk tries to fail a write, per million events: off, weak or strong. */
@@ -71,7 +77,7 @@ function drawMidChange(seed: Seed): AdversaryConfig[] {
 }
 
 function adaptConfig(
-  { inputs = [], options }: PeerCapabilities,
+  { inputs = [], options, design }: PeerCapabilities,
   seed: Seed,
   config: SimulationConfig,
 ): SimulationConfig {
@@ -80,6 +86,7 @@ function adaptConfig(
   const tuned = {
     ...config,
     clients,
+    ...(design?.includes('unique-ids') === true && { uniqueIds: true as const }),
     ...(options && { options: { ...drawOptions({ options }, seed), ...config.options } }),
   };
   if (!inputs.includes('reconfigure') || config.bootstrap !== undefined) return tuned;

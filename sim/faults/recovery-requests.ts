@@ -163,10 +163,9 @@ function mayVote<S, M extends PeerMessage>(node: Node<S, M>): boolean {
 /** Promotes a learner, or adds a server from outside. */
 function chooseAddition<S, M extends PeerMessage>(
   world: World<S, M>,
-  { configuration: { voters, learners } }: Node<S, M>,
+  { configuration: { voters, learners }, design }: Node<S, M>,
 ): RequestSpec | null {
-  const mayJoin = (id: PeerId): boolean =>
-    learners.includes(id) || !world.peer.design.includes('stops-when-removed');
+  const mayJoin = (id: PeerId): boolean => learners.includes(id) || !design['unique-ids'];
   const free = world.nodes.filter(({ id, up }) => up && !voters.includes(id) && mayJoin(id));
   if (free.length === 0) return null;
   const { id } = new Sequence(world.seed, 'recovery addition').pick(free);
@@ -192,7 +191,7 @@ function chooseRemoval<S, M extends PeerMessage>(
   if (leaving !== undefined && voters.length > 1) {
     return { kind: 'reconfigure', voters: voters.filter((id) => id !== leaving) };
   }
-  if (world.peer.design.includes('stops-when-removed')) return null;
+  if (leader.design['unique-ids']) return null;
   const free = nodes.find(({ id, up }) => up && !voters.includes(id) && !learners.includes(id));
   return free === undefined
     ? null

@@ -10,6 +10,8 @@ function flagsOf(choices: readonly DesignChoice[]): Design {
 /** The design of the Raft paper. */
 export const PAPER_DESIGN = flagsOf([]);
 
-export function designOf(choices: readonly DesignChoice[]): Design {
-  return choices.length === 0 ? PAPER_DESIGN : flagsOf(choices);
+/** `unique-ids` follows the run and not the peer, so that a schedule saved without it keeps its run. */
+export function designOf(choices: readonly DesignChoice[], uniqueIds = false): Design {
+  if (choices.length === 0 && !uniqueIds) return PAPER_DESIGN;
+  return { ...flagsOf(choices), 'unique-ids': uniqueIds || choices.includes('stops-when-removed') };
 }

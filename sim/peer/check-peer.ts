@@ -105,7 +105,7 @@ function checkMembers(value: unknown, fail: Fail): Peer {
 /** A peer of the first contract needs all its members, or invariants would be disabled silently. */
 function checkFormer(members: Readonly<Record<string, unknown>>, fail: Fail): void {
   if (Object.keys(FORMER).every((member) => members[member] === undefined)) return;
-  const hint = 'This peer uses the first version of the contract: see docs/reference/peer.md.';
+  const hint = 'This peer uses the first version of the contract: see docs/upgrading.md.';
   for (const [member, replacement] of Object.entries(FORMER)) {
     const found = members[member];
     if (found === undefined && members[replacement] !== undefined) continue;

@@ -141,6 +141,8 @@ export interface SimulationConfig extends RuleChoice {
    * contain fewer than half of the voters. Default: none.
    */
   readonly lostForGood?: readonly PeerId[] | undefined;
+  /** Set if the operator never adds a removed server again. See the design `unique-ids`. */
+  readonly uniqueIds?: true | undefined;
   /**
    * Extends the heal phase. With `thorough`, every member of the recovered cluster gets requests,
    * and the operator adds and removes voters. `partial` also heals only a quorum at first, if the
@@ -291,6 +293,7 @@ export function uniformConfig(config: SimulationConfig): SimulationConfig {
     options: config.options,
     bootstrap: config.bootstrap,
     lostForGood: config.lostForGood,
+    uniqueIds: config.uniqueIds,
     recovery: config.recovery,
     checks: config.checks,
     without: config.without,

@@ -20,7 +20,7 @@ import type { Envelope } from '../node/envelope.ts';
 export function mayEmptyDisk<S, M extends PeerMessage>(world: World<S, M>, id: PeerId): boolean {
   const { nodes, peer, ledger } = world;
   const node = nodes[id]!;
-  if (!peer.inputs.includes('reconfigure') || peer.design.includes('stops-when-removed')) {
+  if (!peer.inputs.includes('reconfigure') || node.design['unique-ids']) {
     return false;
   }
   if (node.disk.isOpaque || nodes.some(({ firstMessage }) => firstMessage > 0)) return false;

@@ -48,6 +48,7 @@ test('every design has a variant', () => {
     ...CORRECT.flatMap(({ design }) => design),
     'blocking-writes',
     'fault-free-progress',
+    'unique-ids',
   ]).toEqual(DESIGN_CHOICES);
 });
 

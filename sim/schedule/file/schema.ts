@@ -132,6 +132,8 @@ const config = z.strictObject({
   /** Since version 3. */
   bootstrap: z.strictObject({ voters: list(node), learners: list(node) }).optional(),
   lostForGood: list(node).optional(),
+  /** Since version 5. */
+  uniqueIds: z.literal(true).optional(),
   /** Since version 4. */
   recovery: oneOf(['thorough', 'partial']).optional(),
   ...ruleChoice.shape,
