@@ -1,6 +1,7 @@
 /** `raft-sim/host`: runs existing Rafts in a JavaScript realm, a process or WebAssembly. */
 export { etcdPeer } from './etcd/etcd-peer.ts';
-export type { EtcdFeatures, EtcdOptions } from './etcd/etcd-peer.ts';
+export type { EtcdOptions } from './etcd/etcd-peer.ts';
+export type { EtcdFeatures } from './etcd/features.ts';
 export type { EtcdMessage } from './etcd/messages.ts';
 export { hostRaft } from './host-raft.ts';
 export type { HostOptions } from './host-raft.ts';

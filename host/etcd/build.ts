@@ -4,7 +4,7 @@
  * vendor directory apply, and none of its files change.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { RaftSimError } from '../../lib/errors.ts';
 import { cacheDirectory, findCached, storeCached } from '../toolchain/cache.ts';
@@ -19,8 +19,8 @@ import {
   type Workspace,
 } from '../toolchain/packages.ts';
 
-/** The import paths of etcd/raft 3.4, 3.5 and 3.6. The adapter's sources use the first. */
-export const LIBRARIES = [
+/** The import paths of etcd/raft 3.4, 3.5, and 3.6 or later. The adapter's sources use the first. */
+const LIBRARIES = [
   'go.etcd.io/etcd/raft',
   'go.etcd.io/etcd/raft/v3',
   'go.etcd.io/raft/v3',
@@ -30,7 +30,7 @@ export const LIBRARIES = [
 const PACKAGE = 'raftsim';
 const VIRTUAL_DIRECTORY = 'raft-sim-adapter';
 
-/** The adapter uses generics. */
+/** Older releases lack `-buildvcs`. */
 const OLDEST_MINOR = 18;
 
 export interface BuildRequest {
@@ -42,11 +42,20 @@ export interface BuildRequest {
   readonly env: Readonly<Record<string, string>>;
 }
 
+/** The first version with the API that the library has. 3.5 has that of 3.4. */
+export type Api = '3.4' | '3.6' | '3.7';
+
+/** The files for each API. They are selected here, since `-tags` would replace the user's tags. */
+const API_FILES: Readonly<Record<Api, readonly string[]>> = {
+  '3.4': ['api_34.go', 'api_values.go'],
+  '3.6': ['api_36.go', 'api_values.go'],
+  '3.7': ['api_37.go'],
+};
+
 export interface Build {
   /** The path of the executable. */
   readonly program: string;
-  /** The import path of the library in it. */
-  readonly library: string;
+  readonly api: Api;
   /** The files of the library and of its dependencies outside Go's own. */
   readonly files: readonly string[];
 }
@@ -72,14 +81,22 @@ function buildNow({ directory, env, library: wanted }: BuildRequest): Build {
     "Require your version in a Go module (`go mod init`, `go get`), or install Debian's golang-etcd-server-dev and use a directory outside any module.",
   );
   const packages = listPackages(workspace, ['-deps', library]);
-  const compilation = adapterCompilation(workspace, library);
+  const api = apiOf(sourceFiles(packages.slice(-1)));
+  const compilation = adapterCompilation(workspace, library, api);
   const key = compilationKey(compilation, sourceKey(packages));
   const { path } = findCached(key) ?? storeCached(key, '', compileAdapter(compilation));
-  return { program: path, library, files: sourceFiles(packages) };
+  return { program: path, api, files: sourceFiles(packages) };
+}
+
+/** Reads the library's `files`, because a fork may have any import path and version number. */
+function apiOf(files: readonly string[]): Api {
+  const text = files.map((file) => readFileSync(file, 'utf8')).join('\n');
+  if (/^\tCommittedEntries +\[\]\*/m.test(text)) return '3.7';
+  return /^\tAsyncStorageWrites +bool/m.test(text) ? '3.6' : '3.4';
 }
 
 /** The adapter exists only in the overlay: in the user's module, or else in a GOPATH of its own. */
-function adapterCompilation(workspace: Workspace, library: string): Compilation {
+function adapterCompilation(workspace: Workspace, library: string, api: Api): Compilation {
   const { module, env } = workspace;
   const gopath = join(cacheDirectory(), 'gopath');
   const [ownPath, root] =
@@ -92,7 +109,9 @@ function adapterCompilation(workspace: Workspace, library: string): Compilation 
     toolchain: findGo(workspace, OLDEST_MINOR),
     command: ['build', '-buildvcs=false'],
     target: `${ownPath}/etcd`,
-    overlay: new Map(readSources(library, ownPath).map(([file, text]) => [join(root, file), text])),
+    overlay: new Map(
+      readSources(library, ownPath, api).map(([file, text]) => [join(root, file), text]),
+    ),
   };
 }
 
@@ -105,20 +124,27 @@ function compileAdapter(compilation: Compilation): Uint8Array {
     found,
     expected: "that 'go build' succeeds",
     message: `etcdPeer: 'go build' failed in ${compilation.directory}: ${found}`,
-    hint: 'The adapter needs the API of etcd/raft 3.4, 3.5 or 3.6.',
+    hint: 'The adapter needs the API of etcd/raft 3.4 to 3.7.',
   });
 }
 
 /** Returns the Go sources by relative path, with the import paths that the build needs. */
-function readSources(library: string, ownPath: string): readonly (readonly [string, string])[] {
+function readSources(
+  library: string,
+  ownPath: string,
+  api: Api,
+): readonly (readonly [string, string])[] {
   const root = shippedPath('host/go');
+  const isUsed = (file: string): boolean =>
+    !file.includes('api_') || API_FILES[api].includes(basename(file));
   return ['', 'etcd']
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => join(folder, name)))
-    .filter((file) => file.endsWith('.go') && !file.endsWith('_test.go'))
+    .filter((file) => file.endsWith('.go') && !file.endsWith('_test.go') && isUsed(file))
     .toSorted()
     .map((file) => [
       file,
       readFileSync(join(root, file), 'utf8')
+        .replace(/^\/\/go:build .*etcd.*/, '')
         .replaceAll(`"${LIBRARIES[0]}`, () => `"${library}`)
         .replaceAll(`"${PACKAGE}"`, () => `"${ownPath}"`),
     ]);

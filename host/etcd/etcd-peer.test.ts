@@ -6,7 +6,10 @@ import { etcdPeer, type EtcdOptions } from './etcd-peer.ts';
 import { claims, describe, type EtcdMessage } from './messages.ts';
 
 test.each<[unknown, string]>([
-  [{ preVote: true }, 'expected directory, library, features, config, deferInputs, env or name'],
+  [
+    { preVote: true },
+    'expected directory, library, features, config, deferInputs, reuseIds, env or name',
+  ],
   [{ features: { prevote: true } }, 'expected one of preVote, checkQuorum'],
   [{ features: { preVote: 1 } }, 'at features.preVote: found 1, expected true or false'],
   [{ features: { trailingEntries: -1 } }, 'at features.trailingEntries: found -1'],

@@ -15,7 +15,9 @@ export interface EtcdMessage {
   readonly entries?: number;
   readonly snapshotIndex?: number;
   readonly snapshotTerm?: number;
-  /** The id of a read, or `CampaignTransfer`. */
+  /** The sender has not stored `term`, and need not have. */
+  readonly unsynced?: true;
+  /** The context of a read, or `CampaignTransfer`. */
   readonly context?: string;
   /** The whole message as a protocol buffer in base64. The receiver reads only this. */
   readonly wire: string;
@@ -42,13 +44,20 @@ export function claims(message: EtcdMessage, from: PeerId, to: PeerId): Claims |
   const { type, term, reject = false, index = 0 } = message;
   // A pre-vote and its grant carry a term that the sender has not entered.
   if (term === 0 || type === 'MsgPreVote' || (type === 'MsgPreVoteResp' && !reject)) return null;
+  if (message.unsynced) return null;
   const vote = type === 'MsgVote' ? from : type === 'MsgVoteResp' && !reject ? to : NONE;
   return { term, vote, match: type === 'MsgAppResp' && !reject ? index : 0 };
 }
 
 export function describe(message: EtcdMessage): string {
   const { type, term, context } = message;
-  const words = [type, term === 0 ? '' : `t${term}`, describeFields(message), context ?? ''];
+  // Of the part that makes a read's context unique, only the number of the attempt is of interest.
+  const words = [
+    type,
+    term === 0 ? '' : `t${term}`,
+    describeFields(message),
+    context?.replace(/#.*\./, '#') ?? '',
+  ];
   return words.filter((word) => word !== '').join(' ');
 }
 

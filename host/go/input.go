@@ -86,7 +86,9 @@ type Config struct {
 	Options JSON
 	// Diagnostics is true if the run is recorded. Only Output.Logf and View.State may depend on it.
 	Diagnostics bool
-	Durable     Durable
+	// Sources is true if the run is repeated for a report. Only Output.Source may depend on it.
+	Sources bool
+	Durable Durable
 	// Random and Clock are as in Input.
 	Random uint32
 	Clock  Clock
@@ -219,6 +221,8 @@ func (c *Config) decodeField(name []byte, value JSON) {
 		c.Options = value
 	case "diagnostics":
 		c.Diagnostics = value.Bool()
+	case "sources":
+		c.Sources = value.Bool()
 	case "durable":
 		value.Fields(c.Durable.decodeField)
 	}

@@ -17,6 +17,8 @@ type Output struct {
 	quietTicks   uint64
 	quietWrites  bool
 	diagnostics  bool
+	// sources is nil unless they are wanted.
+	sources []JSON
 	// panic is the report of a panic in this step, or nil.
 	panic JSON
 }
@@ -188,8 +190,11 @@ func (o *Output) write() Token {
 }
 
 // reset prepares for a new incarnation.
-func (o *Output) reset(diagnostics bool) {
-	o.writes, o.diagnostics = 0, diagnostics
+func (o *Output) reset(config *Config) {
+	o.writes, o.diagnostics, o.sources = 0, config.Diagnostics, nil
+	if config.Sources {
+		o.sources = []JSON{}
+	}
 	o.view.reset()
 }
 
@@ -212,6 +217,10 @@ func (o *Output) end() []byte {
 	if o.quietWrites {
 		reply.Bool("quietWrites", true)
 		o.quietWrites = false
+	}
+	if o.sources != nil {
+		reply.list("sources", len(o.sources), func(text []byte, i int) []byte { return append(text, o.sources[i]...) })
+		o.sources = o.sources[:0]
 	}
 	if o.panic != nil {
 		reply.Raw("panic", o.panic)

@@ -4,7 +4,7 @@
 //
 // A server must depend only on its inputs. It must not start goroutines, read the clock, use
 // ambient randomness or depend on the iteration order of a map. The simulator treats a panic as a
-// failure of the run, and reports its reason and source line.
+// failure of the run, and reports its reason and stack.
 package raftsim
 
 import (
@@ -101,11 +101,11 @@ func (s *session) step(current *slot, config *Config) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			current.server = nil
-			current.out.panic = describePanic(reason)
+			current.out.reportPanic(reason)
 		}
 	}()
 	if config != nil {
-		current.out.reset(config.Diagnostics)
+		current.out.reset(config)
 		current.server = s.start(config, &current.out)
 	} else {
 		current.server.Step(&s.in, &current.out)

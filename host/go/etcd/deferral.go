@@ -17,18 +17,18 @@ const deferralHint = "; if a fork intends that, pass `deferInputs: false` to etc
 // it began the Ready in flight.
 func (s *server) announceQuietInputs(hasTicked, isReadyNew bool) {
 	leads := s.view.Role == raftsim.Leader
-	// Any step may end a read, or complete a configuration change.
-	if len(s.requests.reads) > 0 || leads && (isJoint(s.storage.configuration()) || !isVoter(s.storage.configuration(), s.config.ID)) {
+	// Any step may complete a configuration change.
+	if s.wantsCampaign || leads && (isJoint(s.storage.configuration()) || !isVoter(s.storage.configuration(), s.config.ID)) {
 		return
 	}
 	if !s.transport.isSending() {
 		if leads {
-			s.out.QuietTicks(s.ticker.quietLeaderTicks(s.library.HeartbeatTick))
+			s.out.QuietTicks(s.node.ticker.quietLeaderTicks(s.library.HeartbeatTick))
 		} else {
-			s.out.QuietTicks(s.ticker.quietTicks(hasTicked))
+			s.out.QuietTicks(s.node.ticker.quietTicks(hasTicked))
 		}
 	}
-	if s.durable < s.out.LastWrite() && (!s.inFlight || isReadyNew && s.endsQuietly()) {
+	if s.loop.durable < s.out.LastWrite() && len(s.loop.appends) == 0 && (!s.loop.inFlight || isReadyNew && s.endsQuietly()) {
 		s.out.QuietWrites()
 	}
 }
@@ -36,7 +36,7 @@ func (s *server) announceQuietInputs(hasTicked, isReadyNew bool) {
 // endsQuietly reports whether the Ready in flight has nothing to apply and will lead to no other.
 // The node must have had no input since that Ready.
 func (s *server) endsQuietly() bool {
-	rd := &s.ready
+	rd := &s.loop.ready
 	if len(rd.CommittedEntries) > 0 || len(rd.ReadStates) > 0 || !raft.IsEmptySnap(rd.Snapshot) ||
 		s.view.CommitIndex != s.storage.hard.Commit {
 		return false
@@ -59,17 +59,16 @@ func (s *server) endsQuietly() bool {
 // takeDeferredInputs begins a step.
 func (s *server) takeDeferredInputs(in *raftsim.Input) {
 	if in.DeferredToken != 0 {
-		s.durable = in.DeferredToken
-		if s.inFlight && s.durable >= s.awaited {
+		s.loop.durable = in.DeferredToken
+		if s.loop.inFlight {
 			s.finishReady()
 		}
-		if !s.inFlight && s.node.HasReady() {
+		if !s.loop.inFlight && s.node.HasReady() {
 			panic("the library acted on a Ready that had nothing to apply" + deferralHint)
 		}
 	}
-	// The counters in s.requests matter only while a read is open.
 	for _, random := range in.DeferredTicks {
-		if !s.ticker.quietTick(random) {
+		if !s.node.ticker.quietTick(random) {
 			panic("the library acted on a tick that is not a timeout" + deferralHint)
 		}
 	}

@@ -1,16 +1,9 @@
 package main
 
-import (
-	"fmt"
-
-	"raftsim"
-)
+import "fmt"
 
 // A logger attaches the library's log lines to the event that caused them.
-type logger struct {
-	out     *raftsim.Output
-	enabled bool
-}
+type logger struct{ *tracer }
 
 func (l logger) Debug(v ...interface{})                   { l.print("DEBUG", v) }
 func (l logger) Debugf(format string, v ...interface{})   { l.printf("DEBUG", format, v) }
@@ -26,13 +19,15 @@ func (l logger) Panic(v ...interface{})                   { panic(fmt.Sprint(v..
 func (l logger) Panicf(format string, v ...interface{})   { panic(fmt.Sprintf(format, v...)) }
 
 func (l logger) print(level string, v []interface{}) {
-	if l.enabled {
+	l.sample()
+	if l.logs {
 		l.out.Logf("%s %s", level, fmt.Sprint(v...))
 	}
 }
 
 func (l logger) printf(level, format string, v []interface{}) {
-	if l.enabled {
+	l.sample()
+	if l.logs {
 		l.out.Logf("%s %s", level, fmt.Sprintf(format, v...))
 	}
 }

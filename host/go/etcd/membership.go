@@ -1,7 +1,9 @@
 package main
 
 import (
+	"fmt"
 	"sort"
+	"strings"
 
 	pb "go.etcd.io/etcd/raft/raftpb"
 
@@ -13,44 +15,86 @@ type history []configurationAt
 
 type configurationAt struct {
 	index uint64
-	state pb.ConfState
+	state confState
 }
 
 // at returns the configuration as of index.
-func (h history) at(index uint64) pb.ConfState {
+func (h history) at(index uint64) confState {
 	return h.upTo(index).last().state
 }
 
 // upTo returns the history without the configurations after index.
 func (h history) upTo(index uint64) history {
-	for h.last().index > index {
+	for len(h) > 1 && h.last().index > index {
 		h = h[:len(h)-1]
 	}
 	return h
 }
 
+// with returns the history extended by a change. A change that a snapshot has overtaken replaces the
+// snapshot's configuration, as it does in the library.
+func (h history) with(index uint64, state confState) history {
+	if index < h.last().index {
+		index = h.last().index
+	}
+	return append(h, configurationAt{index, state})
+}
+
 func (h history) last() *configurationAt { return &h[len(h)-1] }
 
-func toConfiguration(state pb.ConfState) *raftsim.Configuration {
+func toConfiguration(state confState) *raftsim.Configuration {
 	return &raftsim.Configuration{Voters: state.Voters, Outgoing: state.VotersOutgoing, Learners: state.Learners}
 }
 
-func isJoint(state pb.ConfState) bool { return len(state.VotersOutgoing) > 0 }
+func isJoint(state confState) bool { return len(state.VotersOutgoing) > 0 }
 
-func isVoter(state pb.ConfState, id uint64) bool {
+func isVoter(state confState, id uint64) bool {
 	return contains(state.Voters, id) || contains(state.VotersOutgoing, id)
 }
 
-func decodeChange(e pb.Entry) (change pb.ConfChangeV2) {
-	must(change.Unmarshal(e.Data))
-	return change
+func isChange(e entry) bool { return e.Type != pb.EntryNormal }
+
+func decodeChange(e entry) change {
+	v2 := &pb.ConfChangeV2{}
+	if e.Type == pb.EntryConfChange {
+		v1 := &pb.ConfChange{}
+		unmarshal(e.Data, v1)
+		v2 = upgradeChange(v1)
+	} else {
+		unmarshal(e.Data, v2)
+	}
+	result := readChange(v2)
+	result.IsV1 = e.Type == pb.EntryConfChange
+	return result
 }
+
+// String formats a change for reports.
+func (c change) String() string {
+	var fields []string
+	if c.Transition != pb.ConfChangeTransitionAuto {
+		fields = append(fields, c.Transition.String())
+	}
+	for _, single := range c.Changes {
+		fields = append(fields, fmt.Sprintf("%v %d", single.Type, single.NodeID))
+	}
+	if c.Context != "" {
+		fields = append(fields, "to "+c.Context)
+	}
+	text := "{" + strings.ReplaceAll(strings.Join(fields, ", "), "ConfChange", "") + "}"
+	if c.IsV1 {
+		return "ConfChange" + text
+	}
+	return "ConfChangeV2" + text
+}
+
+// bytesOf returns nil for the empty text, so that a protocol buffer omits the field.
+func bytesOf(text string) []byte { return append([]byte(nil), text...) }
 
 // changeTo returns the change from a configuration to the one that an operator asks for. The
 // library uses a joint configuration if the change affects more than one server.
-func changeTo(from pb.ConfState, voters, learners, servers []uint64, autoLeave bool) (change pb.ConfChangeV2) {
+func changeTo(from confState, voters, learners, servers []uint64, autoLeave bool) (change change) {
 	add := func(kind pb.ConfChangeType, id uint64) {
-		change.Changes = append(change.Changes, pb.ConfChangeSingle{Type: kind, NodeID: id})
+		change.Changes = append(change.Changes, singleChange{kind, id})
 	}
 	for _, id := range servers {
 		wasVoter, wasLearner := contains(from.Voters, id), contains(from.Learners, id)
@@ -79,15 +123,19 @@ func changeTo(from pb.ConfState, voters, learners, servers []uint64, autoLeave b
 // afterChange returns the membership that a change should produce. The simulator needs it when the
 // entry is appended, and compares it with what the library uses once the entry is applied. It does
 // not use the library's confchange package, so that this comparison also tests that package.
-func afterChange(state pb.ConfState, change pb.ConfChangeV2) pb.ConfState {
+func afterChange(state confState, change change) confState {
+	if change.Context != "" {
+		return state
+	}
 	if len(change.Changes) == 0 {
 		for _, id := range state.LearnersNext {
 			state.Learners = with(state.Learners, id)
 		}
-		return pb.ConfState{Voters: state.Voters, Learners: state.Learners}
+		return confState{Voters: state.Voters, Learners: state.Learners}
 	}
 	if len(change.Changes) > 1 || change.Transition != pb.ConfChangeTransitionAuto {
 		state.VotersOutgoing = state.Voters
+		state.AutoLeave = change.Transition != pb.ConfChangeTransitionJointExplicit
 	}
 	for _, single := range change.Changes {
 		if single.Type == pb.ConfChangeUpdateNode {

@@ -2,61 +2,51 @@ package main
 
 import (
 	"bytes"
+	"fmt"
+	"strings"
 
 	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
 
 	"raftsim"
 )
 
-// requests tracks the requests that the library has taken and the server has yet to answer.
+// requests matches the library's output with the requests that it has taken. The host times out
+// reads, and ignores answers to requests that are no longer open.
 type requests struct {
 	out       *raftsim.Output
 	proposals []proposal
-	reads     []read
-	// steps counts the inputs of the server, including the `applied` inputs that it is not sent.
-	steps int
-	// ticks counts its ticks, and readTimeoutTicks is how long a read may take.
-	ticks, readTimeoutTicks int
+	// contexts holds the context of the latest attempt of each unanswered read. It is nil if a read's
+	// ID is its context.
+	contexts map[string]string
+	// incarnation and attempts make a context unique among all servers and their restarts.
+	incarnation string
+	attempts    int
 }
 
 // A proposal waits for the next Ready, which reveals its index.
 type proposal struct {
 	id    string
-	entry pb.Entry
+	entry entry
 }
 
-type read struct {
-	id string
-	// The values of requests.steps and requests.ticks when the read arrived.
-	steps, ticks int
-}
-
-// The library forgets a read without notice when a message is lost or the leader changes, so reads
-// time out. On a busy server readTimeoutSteps comes first, because the simulator demands an answer
-// within 200 steps.
-const readTimeoutSteps = 150
-
-func (r *requests) addProposal(id string, entry pb.Entry) {
-	r.proposals = append(r.proposals, proposal{id, entry})
-}
-
-func (r *requests) hasProposal(id string) bool {
-	for _, p := range r.proposals {
-		if p.id == id {
-			return true
-		}
+func newRequests(config *raftsim.Config, o options, out *raftsim.Output) requests {
+	if o.ReuseReadContexts {
+		return requests{out: out}
 	}
-	return false
+	return requests{out: out, contexts: map[string]string{}, incarnation: fmt.Sprintf("%d.%08x", config.ID, config.Random)}
+}
+
+func (r *requests) addProposal(id string, e entry) {
+	r.proposals = append(r.proposals, proposal{id, e})
 }
 
 // answerProposals answers all proposals, given the new entries of a Ready. A proposal is missing
 // from them if another leader has overwritten it, or if the library has refused a configuration
 // change and appended an empty entry instead.
-func (r *requests) answerProposals(entries []pb.Entry, leader uint64) {
+func (r *requests) answerProposals(entries []entry, leader uint64) {
 	for _, p := range r.proposals {
-		if e := findEntry(entries, p.entry); e != nil {
-			r.out.ProposalAccepted(p.id, e.Index, e.Term)
+		if at := findEntry(entries, p.entry); at >= 0 {
+			r.out.ProposalAccepted(p.id, entries[at].Index, entries[at].Term)
 		} else {
 			r.out.RequestDropped(p.id, leader)
 		}
@@ -64,59 +54,33 @@ func (r *requests) answerProposals(entries []pb.Entry, leader uint64) {
 	r.proposals = r.proposals[:0]
 }
 
-func findEntry(entries []pb.Entry, wanted pb.Entry) *pb.Entry {
-	for i := range entries {
-		if e := &entries[i]; e.Term == wanted.Term && e.Type == wanted.Type && bytes.Equal(e.Data, wanted.Data) {
-			return e
-		}
-	}
-	return nil
-}
-
-// addRead opens a read. One answer serves all attempts with the same ID.
-func (r *requests) addRead(id string) {
-	if r.findRead(id) < 0 {
-		r.reads = append(r.reads, read{id, r.steps, r.ticks})
-	}
-}
-
-func (r *requests) answerReads(states []raft.ReadState) {
-	for _, state := range states {
-		if id := string(state.RequestCtx); r.closeRead(id) {
-			r.out.ReadReady(id, state.Index)
-		}
-	}
-}
-
-func (r *requests) dropRead(id string, leader uint64) {
-	r.closeRead(id)
-	r.out.RequestDropped(id, leader)
-}
-
-func (r *requests) expireReads(leader uint64) {
-	for len(r.reads) > 0 {
-		oldest := r.reads[0]
-		if r.steps-oldest.steps < readTimeoutSteps && r.ticks-oldest.ticks < r.readTimeoutTicks {
-			return
-		}
-		r.dropRead(oldest.id, leader)
-	}
-}
-
-// closeRead reports whether the read was open.
-func (r *requests) closeRead(id string) bool {
-	i := r.findRead(id)
-	if i >= 0 {
-		r.reads = append(r.reads[:i], r.reads[i+1:]...)
-	}
-	return i >= 0
-}
-
-func (r *requests) findRead(id string) int {
-	for i := range r.reads {
-		if r.reads[i].id == id {
+func findEntry(entries []entry, wanted entry) int {
+	for i, e := range entries {
+		if e.Term == wanted.Term && e.Type == wanted.Type && bytes.Equal(e.Data, wanted.Data) {
 			return i
 		}
 	}
 	return -1
+}
+
+// addRead returns the context for an attempt of a read.
+func (r *requests) addRead(id string) string {
+	if r.contexts == nil {
+		return id
+	}
+	r.attempts++
+	r.contexts[id] = fmt.Sprintf("%s#%s.%d", id, r.incarnation, r.attempts)
+	return r.contexts[id]
+}
+
+func (r *requests) answerReads(states []raft.ReadState) {
+	for _, state := range states {
+		context := string(state.RequestCtx)
+		if r.contexts == nil {
+			r.out.ReadReady(context, state.Index)
+		} else if end := strings.LastIndexByte(context, '#'); end >= 0 && r.contexts[context[:end]] == context {
+			delete(r.contexts, context[:end])
+			r.out.ReadReady(context[:end], state.Index)
+		}
+	}
 }

@@ -3,7 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"math"
+	"reflect"
 
 	"go.etcd.io/etcd/raft"
 
@@ -12,78 +12,68 @@ import (
 
 // options holds the peer options of a run. etcdPeer declares and documents them.
 type options struct {
-	preVote, checkQuorum, leaseReads bool
-	forwardProposals, parallelAppend bool
-	autoLeave                        bool
-	trailingEntries                  uint64
-}
+	PreVote, CheckQuorum, LeaseReads, ForwardProposals bool
+	AsyncStorageWrites, StepDownOnRemoval              bool
+	ValidateChanges                                    bool
+	MaxCommittedSizePerReady                           uint64
+	MaxUncommittedEntriesSize, MaxInflightBytes        uint64
 
-func decodeOptions(text raftsim.JSON) (o options) {
-	text.Fields(func(name []byte, value raftsim.JSON) {
-		switch string(name) {
-		case "preVote":
-			o.preVote = value.Bool()
-		case "checkQuorum":
-			o.checkQuorum = value.Bool()
-		case "leaseReads":
-			o.leaseReads = value.Bool()
-		case "forwardProposals":
-			o.forwardProposals = value.Bool()
-		case "parallelAppend":
-			o.parallelAppend = value.Bool()
-		case "autoLeave":
-			o.autoLeave = value.Bool()
-		case "trailingEntries":
-			o.trailingEntries = value.Uint()
-		}
-	})
-	return o
+	Writes, AppliedAtRestart                            string
+	ParallelAppend, SendUnsavedCommit, HoldVoteRequests bool
+	ApplyDuringWrite, AwaitService, SlowSnapshots       bool
+	TrailingEntries                                     uint64
+
+	AutoLeave, VariedChanges, RejectChanges bool
+	Campaigns, ReuseReadContexts            bool
 }
 
 // entryBytes is the encoded size of an entry with a command of a simulated client. The simulator
 // limits a message in entries and the library in bytes, so the limit is approximate.
 const entryBytes = 16
 
-// tickUs returns the period of the ticker: the heartbeat interval, or a third of the minimum
-// election timeout if that is shorter. With longer ticks, timeouts would take few distinct values
-// and far exceed the scenario's, and a correct cluster could miss its deadline for recovery.
-func tickUs(config *raftsim.Config) uint64 {
-	if third := divideUp(config.ElectionTimeoutMinUs, 3); third < config.HeartbeatUs {
-		return third
-	}
-	return config.HeartbeatUs
-}
-
-func divideUp(a, b uint64) uint64 { return (a + b - 1) / b }
-
-// libraryConfig translates the settings of a run.
-func libraryConfig(config *raftsim.Config, o options, overrides []byte) raft.Config {
-	// The first tick may follow a reset of the timer at once, so it does not count.
-	electionTicks := 1 + divideUp(config.ElectionTimeoutMinUs, tickUs(config))
-	heartbeatTicks := config.HeartbeatUs / tickUs(config)
-	if electionTicks <= heartbeatTicks {
-		// The library demands this, even of a scenario whose heartbeats are too rare.
-		electionTicks = heartbeatTicks + 1
-	}
-	c := raft.Config{
+// settings translates the settings of a run. The options that it returns describe the result: they
+// follow overrides, and are off if this version of the library lacks their field.
+func settings(config *raftsim.Config, overrides []byte) (c raft.Config, o options) {
+	must(json.Unmarshal(config.Options, &o))
+	c = raft.Config{
 		ID:                        config.ID,
-		ElectionTick:              int(electionTicks),
-		HeartbeatTick:             int(heartbeatTicks),
+		ElectionTick:              int(config.ElectionTicks),
+		HeartbeatTick:             int(config.HeartbeatTicks),
 		MaxSizePerMsg:             config.MaxEntriesPerMessage * entryBytes,
-		MaxCommittedSizePerReady:  math.MaxUint32,
+		MaxCommittedSizePerReady:  o.MaxCommittedSizePerReady,
+		MaxUncommittedEntriesSize: o.MaxUncommittedEntriesSize,
 		MaxInflightMsgs:           int(config.MaxInflight),
-		PreVote:                   o.preVote,
-		CheckQuorum:               o.checkQuorum || o.leaseReads,
-		DisableProposalForwarding: !o.forwardProposals,
+		PreVote:                   o.PreVote,
+		CheckQuorum:               o.CheckQuorum || o.LeaseReads,
+		DisableProposalForwarding: !o.ForwardProposals,
 	}
 	if config.MaxEntriesPerMessage == 1 {
 		c.MaxSizePerMsg = 0
 	}
-	if o.leaseReads {
+	if o.LeaseReads {
 		c.ReadOnlyOption = raft.ReadOnlyLeaseBased
 	}
+	async := newerField(&c, "AsyncStorageWrites", o.AsyncStorageWrites)
+	stepDown := newerField(&c, "StepDownOnRemoval", o.StepDownOnRemoval)
+	unvalidated := newerField(&c, "DisableConfChangeValidation", !o.ValidateChanges)
+	inflight := newerField(&c, "MaxInflightBytes", o.MaxInflightBytes)
 	must(override(&c, overrides))
-	return c
+	if limit := inflight.Uint(); limit != 0 && limit < c.MaxSizePerMsg {
+		// The library demands room for one message.
+		inflight.SetUint(c.MaxSizePerMsg)
+	}
+	o.AsyncStorageWrites, o.StepDownOnRemoval, o.ValidateChanges = async.Bool(), stepDown.Bool(), !unvalidated.Bool()
+	return c, o
+}
+
+// newerField sets and returns a field that 3.6 has added. It returns a zero if c has no such field.
+func newerField(c *raft.Config, name string, value interface{}) reflect.Value {
+	field := reflect.ValueOf(c).Elem().FieldByName(name)
+	if !field.IsValid() {
+		return reflect.Zero(reflect.TypeOf(value))
+	}
+	field.Set(reflect.ValueOf(value))
+	return field
 }
 
 // override sets the fields of c that the JSON object text names. text may be nil.

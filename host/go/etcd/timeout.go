@@ -7,8 +7,8 @@ import (
 	"go.etcd.io/etcd/raft"
 )
 
-// A seededTicker makes the election timeout of a RawNode reproducible. This file is the only place
-// that uses more than the library's public API.
+// A seededTicker makes the election timeout of a RawNode reproducible. This is the only change
+// that the adapter makes without the library's public API.
 //
 // The library draws each timeout from a private generator that cannot be seeded, stores it in
 // raft.randomizedElectionTimeout, and reads it only during Tick. Between ticks the field therefore
@@ -39,13 +39,19 @@ func newSeededTicker(node *raft.RawNode, electionTick int) seededTicker {
 	return seededTicker{node: node, field: field, elapsed: elapsed, sinceBeat: sinceBeat, electionTick: electionTick}
 }
 
-// privateInt returns the address of an int field of node.raft, or nil if there is none.
-func privateInt(node *raft.RawNode, name string) *int {
+// privateField returns a field of node.raft, or an invalid value if there is none.
+func privateField(node *raft.RawNode, name string) reflect.Value {
 	field := reflect.ValueOf(node).Elem().FieldByName("raft")
 	if field.Kind() != reflect.Ptr {
-		return nil
+		return reflect.Value{}
 	}
-	if field = field.Elem().FieldByName(name); field.Kind() != reflect.Int {
+	return field.Elem().FieldByName(name)
+}
+
+// privateInt returns the address of an int field of node.raft, or nil if there is none.
+func privateInt(node *raft.RawNode, name string) *int {
+	field := privateField(node, name)
+	if field.Kind() != reflect.Int {
 		return nil
 	}
 	return (*int)(unsafe.Pointer(field.UnsafeAddr()))
@@ -57,10 +63,10 @@ func (t *seededTicker) tick(random uint32) {
 	}
 	// Tick may draw too, and even the value that the field already has. It does so exactly when it
 	// changes the role or the term, apart from the start of a pre-vote.
-	before := t.node.BasicStatus()
+	before := statusOf(t.node)
 	*t.field = t.timeout
 	t.node.Tick()
-	after := t.node.BasicStatus()
+	after := statusOf(t.node)
 	if after.Term == before.Term && (after.RaftState == before.RaftState || after.RaftState == raft.StatePreCandidate) {
 		*t.field = notRedrawn
 	}
@@ -104,10 +110,10 @@ func ticksBefore(timeout, elapsed int) uint64 {
 
 // quietTick delivers a tick that was announced as quiet, and reports whether it was.
 func (t *seededTicker) quietTick(random uint32) bool {
-	before, hadReady := t.node.BasicStatus(), t.node.HasReady()
+	before, hadReady := statusOf(t.node), t.node.HasReady()
 	elapsed, sinceBeat := *t.elapsed, *t.sinceBeat
 	t.tick(random)
-	after := t.node.BasicStatus()
+	after := statusOf(t.node)
 	if before.RaftState == raft.StateLeader {
 		sinceBeat++
 	}

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"encoding/binary"
+	"strconv"
+
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 
@@ -17,8 +20,18 @@ type transport struct {
 	sending       []int
 }
 
-// send sends m once the writes up to requires are durable.
-func (t *transport) send(m *pb.Message, requires raftsim.Token) {
+func newTransport(out *raftsim.Output, servers int, o options, electionTick int) transport {
+	t := transport{out: out, snapshotTicks: 1, sending: make([]int, servers+1)}
+	if o.SlowSnapshots {
+		t.snapshotTicks = electionTick
+	}
+	return t
+}
+
+// send sends a message once the writes up to requires are durable. isUnsynced marks a message whose
+// term need not be durable.
+func (t *transport) send(original pbMessage, requires raftsim.Token, isUnsynced bool) {
+	m := readMessage(original)
 	body := t.body.Reset().Text("type", m.Type.String()).Uint("term", m.Term)
 	optional := func(name string, value uint64) {
 		if value != 0 {
@@ -31,33 +44,38 @@ func (t *transport) send(m *pb.Message, requires raftsim.Token) {
 	if m.Reject {
 		body.Bool("reject", true)
 	}
+	if isUnsynced {
+		body.Bool("unsynced", true)
+	}
 	context := m.Context
 	switch m.Type {
 	case pb.MsgSnap:
 		t.sending[m.To] = t.snapshotTicks
-		body.Uint("snapshotIndex", m.Snapshot.Metadata.Index).Uint("snapshotTerm", m.Snapshot.Metadata.Term)
+		sent := readSnapshot(m.Snapshot)
+		body.Uint("snapshotIndex", sent.Index).Uint("snapshotTerm", sent.Term)
 	case pb.MsgReadIndex, pb.MsgReadIndexResp:
-		context = m.Entries[0].Data
+		context = readEntry(m.Entries[0]).Data
 	default:
 		optional("entries", uint64(len(m.Entries)))
 	}
-	if len(context) > 0 {
+	if len(context) == 8 && context[7] == 0 {
+		// Since 3.7, a heartbeat carries the number of the leader's reads.
+		body.Text("context", "read "+strconv.FormatUint(binary.LittleEndian.Uint64(context), 10))
+	} else if len(context) > 0 {
 		body.Text("context", string(context))
 	}
-	wire, err := m.Marshal()
-	must(err)
-	t.out.Send(m.To, body.Bytes("wire", wire).JSON(), requires)
+	t.out.Send(m.To, body.Bytes("wire", marshalMessage(original)).JSON(), requires)
 }
 
 // tick tells node which snapshots have been sent. As with etcd's transport, that does not mean that
 // they have arrived.
-func (t *transport) tick(node *raft.RawNode) {
+func (t *transport) tick(node *node) {
 	for to, ticks := range t.sending {
 		if ticks > 0 {
 			t.sending[to]--
 		}
 		if ticks == 1 {
-			node.ReportSnapshot(uint64(to), raft.SnapshotFinish)
+			node.reportSnapshot(uint64(to), raft.SnapshotFinish)
 		}
 	}
 }
@@ -72,16 +90,15 @@ func (t *transport) isSending() bool {
 	return false
 }
 
-func decodeMessage(body raftsim.JSON) (m pb.Message) {
-	must(m.Unmarshal(body.Field("wire").Bytes()))
-	return m
+func decodeMessage(body raftsim.JSON) pbMessage {
+	return unmarshalMessage(body.Field("wire").Bytes())
 }
 
 // reportFailure tells node that m may not have arrived.
-func (t *transport) reportFailure(node *raft.RawNode, m pb.Message) {
-	node.ReportUnreachable(m.To)
+func (t *transport) reportFailure(node *node, m message) {
+	node.reportUnreachable(m.To)
 	if m.Type == pb.MsgSnap {
 		t.sending[m.To] = 0
-		node.ReportSnapshot(m.To, raft.SnapshotFailure)
+		node.reportSnapshot(m.To, raft.SnapshotFailure)
 	}
 }

@@ -18,7 +18,7 @@ type view struct {
 // show reports the state of the node. The library reveals new entries only through Ready, so the
 // log in the view is that of the latest Ready, and the commit index is limited to that log.
 func (s *server) show() {
-	status, v := s.node.BasicStatus(), &s.view
+	status, v := s.node.status(), &s.view
 	v.Role, v.PreCandidate = raftsim.Follower, status.RaftState == raft.StatePreCandidate
 	v.Term, v.VotedFor, v.Leader = status.Term, status.Vote, status.Lead
 	v.Progress = v.Progress[:0]
@@ -37,10 +37,10 @@ func (s *server) show() {
 		})
 	}
 	// A leader that is deposed before its next Ready has shown more than that Ready.
-	if !s.inFlight || commit > v.CommitIndex {
+	if !s.loop.inFlight || commit > v.CommitIndex {
 		v.CommitIndex = commit
 	}
-	v.TickLease = s.options.leaseReads && v.Role == raftsim.Leader
+	v.TickLease = s.options.LeaseReads && v.Role == raftsim.Leader
 	v.configuration = *toConfiguration(s.storage.configuration())
 	v.Configuration = &v.configuration
 	if s.config.Diagnostics {
@@ -50,10 +50,10 @@ func (s *server) show() {
 }
 
 // describe returns what a debugger shows beyond the view.
-func (s *server) describe(status raft.BasicStatus) raftsim.JSON {
+func (s *server) describe(status status) raftsim.JSON {
 	var state, progress raftsim.Object
 	state.Text("raftState", status.RaftState.String()).Uint("committed", status.Commit).Uint("applied", status.Applied)
-	state.Text("config", s.node.Status().Config.String()).Bool("readyInFlight", s.inFlight)
+	state.Text("config", s.node.Status().Config.String()).Bool("readyInFlight", s.loop.inFlight)
 	if status.RaftState == raft.StateLeader {
 		all := s.node.Status().Progress
 		for _, id := range s.config.Peers {
