@@ -316,6 +316,8 @@ export interface OptionSpec {
    * campaigns use only the default.
    */
   readonly tries?: readonly OptionValue[];
+  /** The values under which the design `fault-free-progress` holds. Default: all. */
+  readonly withoutFaults?: readonly OptionValue[];
 }
 
 /** A peer's option declarations, by name. */

@@ -1,6 +1,6 @@
 /**
  * The default scenario. It adapts to what the peer declares: its inputs and options, whether it
- * needs a clock, and whether it promises a stable leader.
+ * needs a clock, and whether it promises a stable leader or progress without faults.
  *
  * A seed of a named scenario keeps its run, so a better mix needs a new name: `adaptive-2`.
  */
@@ -12,6 +12,8 @@ import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { Sequence, type Seed } from '../sim/random/choose.ts';
 import type { SimulationConfig } from '../sim/schedule/config.ts';
+import { serverIds, withBootstrap } from '../sim/schedule/bootstrap.ts';
+import { STEP_US } from '../sim/world/scheduler.ts';
 import { withLost } from '../sim/schedule/lost-for-good.ts';
 import type { GeneratedSchedule } from '../sim/schedule/schedule.ts';
 import { drawEarlySuccessors } from './recipes/adversaries.ts';
@@ -77,6 +79,8 @@ export const adaptive: Scenario = {
 export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {
   const draw = new Sequence(seed, 'adaptive');
   const walks = peers <= 3 ? SMALL_CLUSTERS : LARGE_CLUSTERS;
+  const calm = peer.design?.includes('fault-free-progress') ? drawCalm(peer, seed, peers) : null;
+  if (calm !== null) return calm;
   const generator = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : walks);
   const drawn = adaptToPeer(peer, seed, generator.draw(seed, peers));
   const { config } = drawn;
@@ -89,6 +93,43 @@ export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSc
   const recovering = { ...config, recovery: 'thorough' as const, ...(drawn.walk && { service }) };
   const run = heals ? { ...drawn, config: recovering } : drawn;
   return inputs.includes('sendFailed') && draw.chance(100_000) ? onConnections(run) : run;
+}
+
+/** The share of runs that end with a calm period, for a peer that promises progress without faults. */
+const CALM_PPM = 100_000;
+
+/**
+ * Returns a run that ends with a calm period, or null if the seed is to have none. Half of them have
+ * a walk before it, which may leave stale state behind. The others begin with few members, and so
+ * have servers to add.
+ */
+function drawCalm(peer: Peer, seed: Seed, peers: number): GeneratedSchedule | null {
+  const draw = new Sequence(seed, 'calm');
+  if (!draw.chance(CALM_PPM)) return null;
+  const hasPast = draw.chance(500_000) && peer.needs?.includes('clock') !== true;
+  const drawn = adaptToPeer(peer, seed, withHealPhase(traffic.draw(seed, peers), seed, 300));
+  const { config } = drawn;
+  const options = { ...config.options };
+  for (const [name, spec] of Object.entries(peer.options ?? {})) {
+    const { tries = [spec.default], withoutFaults = tries } = spec;
+    const allowed = tries.filter((value) => withoutFaults.includes(value));
+    if (allowed.length === 0) return null;
+    if (!allowed.includes(options[name]!)) options[name] = draw.pick(allowed);
+  }
+  const heartbeatUs = Math.floor(config.raft.electionTimeoutMinUs / 3);
+  const calm: SimulationConfig = {
+    ...withLost(config, []),
+    recovery: 'calm',
+    raft: { ...config.raft, heartbeatUs, noopOnElection: true },
+    network: { ...config.network, fifo: true },
+    service: { ...config.service, snapshotEvery: draw.pick([0, 0, 3, 20]) },
+    ...(peer.options && { options }),
+  };
+  if (hasPast) return { ...drawn, config: calm };
+  const size = peer.inputs?.includes('reconfigure') ? draw.int(1, peers) : peers;
+  const fresh = withBootstrap(calm, { voters: serverIds(size), learners: [] });
+  const durationUs = STEP_US + config.durationUs - config.healAtUs;
+  return { config: { ...fresh, healAtUs: STEP_US, durationUs }, faults: [] };
 }
 
 function pickFrom(draw: Sequence, mix: Mix): Generator {

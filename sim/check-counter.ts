@@ -6,6 +6,7 @@ import { LACK_NAMES, type CheckCounts, type Lack } from './check/invariants/cata
 import { availabilityDuringFaults } from './check/liveness/availability.ts';
 import { economyAfterHeal } from './check/liveness/economy.ts';
 import { livenessAfterHeal } from './check/liveness/liveness.ts';
+import { CHECKS_WITHOUT_FAULTS } from './check/liveness/without-faults.ts';
 import type { Simulation } from './engine/simulation.ts';
 
 const VIEW_PARTS = ['progress', 'configuration', 'entry terms', 'leader'] as const;
@@ -30,6 +31,9 @@ export class CheckCounter {
     countIfEnabled(livenessAfterHeal.name, isLivenessChecked ? 1 : 0);
     countIfEnabled(availabilityDuringFaults.name, recovery.wasPartial ? 1 : 0);
     countIfEnabled(economyAfterHeal.name, recovery.isMetered ? 1 : 0);
+    if (recovery.calm !== null) {
+      for (const { name } of CHECKS_WITHOUT_FAULTS) countIfEnabled(name, recovery.calm.episodes);
+    }
     countIfEnabled(peerContract.name, steps);
     countIfEnabled(effectConsistency.name, steps);
     if (peer.isAudited === true) {

@@ -4,6 +4,7 @@
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import { traceCalm } from './calm.ts';
 import { carriesVote } from './deviations.ts';
 import { traceDeposition, traceIsolatedLeader } from './leadership.ts';
 import { traceRepetition } from './repetition.ts';
@@ -39,7 +40,10 @@ interface StallFacts {
 }
 
 /** Returns the leads for a liveness violation. */
-export function traceStall(steps: Steps, { code, facts }: Violation): Lead[] {
+export function traceStall(steps: Steps, violation: Violation): Lead[] {
+  const inCalm = traceCalm(steps, violation);
+  if (inCalm !== null) return inCalm;
+  const { code, facts } = violation;
   const { leader = NONE, term = 0, server, quorum, operation }: StallFacts = facts;
   const healed = Math.max(
     0,

@@ -155,7 +155,8 @@ function isUndisturbed<S, M extends PeerMessage>(world: World<S, M>, leader: Nod
   );
 }
 
-function mayVote<S, M extends PeerMessage>(node: Node<S, M>): boolean {
+/** Whether a server may believe that it is a voter. */
+export function mayVote<S, M extends PeerMessage>(node: Node<S, M>): boolean {
   const applied = node.configurationAt(node.view.lastApplied);
   return hasVote(node) || electorateOf(applied).includes(node.id);
 }

@@ -6,7 +6,7 @@
  * time is up, but gets an extension while it is still catching up.
  *
  * A recovered cluster must then complete further requests (recovery-requests.ts). A run may also
- * heal only a quorum at first (partial-heal.ts).
+ * heal only a quorum at first (partial-heal.ts), or end with a calm period (calm.ts).
  */
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import { contractViolation } from '../check/contract.ts';
@@ -26,6 +26,7 @@ import { commandOf, requestOf, OPERATOR_CLIENT } from '../node/clients.ts';
 import type { Envelope } from '../node/envelope.ts';
 import { lostServers } from '../schedule/lost-for-good.ts';
 import type { World } from '../world/world.ts';
+import { CalmPeriod } from './calm.ts';
 import { beginPartialHeal, pollPartialHeal, type PartialHeal } from './partial-heal.ts';
 import {
   failedTransfer,
@@ -74,6 +75,8 @@ export interface RecoveryImage {
   readonly disruptedUs?: Us;
   readonly routineKinds?: readonly number[];
   readonly wasPartial?: boolean;
+  /** @internal */
+  readonly calm?: { clone(): unknown } | null;
 }
 
 export class Recovery<S, M extends PeerMessage> {
@@ -87,6 +90,8 @@ export class Recovery<S, M extends PeerMessage> {
   isMetered = false;
   /** Whether Availability During Faults has been evaluated. */
   wasPartial = false;
+  /** The calm period, once it has begun. @internal */
+  calm: CalmPeriod<S, M> | null = null;
   /** The partial heal in progress, or null. */
   private partial: PartialHeal | null = null;
   /** When the last fault ended. */
@@ -168,6 +173,7 @@ export class Recovery<S, M extends PeerMessage> {
    */
   private get isBrief(): boolean {
     const { config, seed } = this.world;
+    if (config.recovery === 'calm') return true;
     return config.recovery !== undefined && new Sequence(seed, 'brief recovery').chance(800_000);
   }
 
@@ -205,11 +211,13 @@ export class Recovery<S, M extends PeerMessage> {
     }
   }
 
-  /** Counts a sent message for Economy After Heal. */
+  /** Counts a sent message for Economy After Heal or the calm period. */
   sent(envelope: Envelope): void {
     const { world } = this;
-    if (this.healed && world.config.recovery !== undefined) this.noteKind(envelope);
-    if (!this.healed || world.nowUs < this.endUs - METERED_US || this.request !== null) return;
+    if (!this.healed) return;
+    if (this.calm !== null) return this.calm.sent(envelope);
+    if (world.config.recovery !== undefined) this.noteKind(envelope);
+    if (world.nowUs < this.endUs - METERED_US || this.request !== null) return;
     if (this.partial !== null || this.deadlineUs !== null) return;
     if (this.meter === null && world.nowUs > this.aftermathUs) {
       const isOff = world.checker.unwatched.some(({ name }) => name === economyAfterHeal.name);
@@ -232,6 +240,7 @@ export class Recovery<S, M extends PeerMessage> {
   timeIsUp(): void {
     const { world } = this;
     const { healAtUs, durationUs } = world.config;
+    if (this.calm !== null) return this.pollCalm(this.calm);
     if (this.partial !== null) {
       this.wasPartial ||= this.partial.stage === 'serving';
       this.partial = pollPartialHeal(world, this.partial, this.aftermathUs);
@@ -282,11 +291,19 @@ export class Recovery<S, M extends PeerMessage> {
         this.isMetered = this.meter !== null;
         const waste = this.meter?.waste(world) ?? null;
         if (waste !== null) world.checker.report(waste);
-        this.beginRequest(waste === null ? requestAfter(world) : null);
+        if (waste === null && world.config.recovery === 'calm') this.calm = CalmPeriod.begin(world);
+        if (this.calm !== null) this.pollCalm(this.calm);
+        else this.beginRequest(waste === null ? requestAfter(world) : null);
         return;
       }
     }
     this.finished = true;
+  }
+
+  private pollCalm(calm: CalmPeriod<S, M>): void {
+    const afterUs = calm.poll();
+    if (afterUs === null) this.finished = true;
+    else this.endUs = this.world.nowUs + afterUs;
   }
 
   /** Starts the next request, or finishes the run if it is null. */
@@ -402,10 +419,14 @@ export class Recovery<S, M extends PeerMessage> {
       disruptedUs: this.disruptedUs,
       routineKinds: this.routineKinds,
       wasPartial: this.wasPartial,
+      calm: this.calm?.clone() ?? null,
     };
   }
 
   load(image: RecoveryImage): void {
-    Object.assign(this, image, { meter: image.meter?.clone() ?? null });
+    Object.assign(this, image, {
+      meter: image.meter?.clone() ?? null,
+      calm: image.calm?.clone() ?? null,
+    });
   }
 }

@@ -134,12 +134,13 @@ function checkOptions(options: unknown, fail: Fail): void {
     return fail('options', describeValue(options), 'an object of option definitions by name');
   }
   for (const [option, spec] of Object.entries(options)) {
-    const { default: plain, tries } = (spec ?? {}) as Partial<OptionSpec>;
+    const { default: plain, tries, withoutFaults } = (spec ?? {}) as Partial<OptionSpec>;
     if (!['number', 'boolean', 'string'].includes(typeof plain)) {
       fail(`options.${option}.default`, describeValue(plain), 'a number, a string, true or false');
     }
-    if (tries !== undefined && (!Array.isArray(tries) || tries.length === 0)) {
-      fail(`options.${option}.tries`, describeValue(tries), 'a list of at least one value');
+    for (const [name, values] of Object.entries({ tries, withoutFaults })) {
+      if (values === undefined || (Array.isArray(values) && values.length > 0)) continue;
+      fail(`options.${option}.${name}`, describeValue(values), 'a list of at least one value');
     }
   }
 }

@@ -146,9 +146,10 @@ export interface SimulationConfig extends RuleChoice {
   /**
    * Extends the heal phase. With `thorough`, every member of the recovered cluster gets requests,
    * and the operator adds and removes voters. `partial` also heals only a quorum at first, if the
-   * peer declares `stableLeader`. Default: one read, one transfer and one removal.
+   * peer declares `stableLeader`. With `calm`, a calm period follows instead, if the peer has the
+   * design `fault-free-progress`. Default: one read, one transfer and one removal.
    */
-  readonly recovery?: 'thorough' | 'partial' | undefined;
+  readonly recovery?: 'thorough' | 'partial' | 'calm' | undefined;
 }
 
 export const DEFAULT_LIMITS: LimitConfig = { maxEvents: 10_000_000, maxEventsPerInstant: 10_000 };

@@ -6,6 +6,7 @@ import { effectConsistency, peerContract } from '../contract.ts';
 import { AUDIT_CHECKS } from '../external-checks.ts';
 import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
+import { CHECKS_WITHOUT_FAULTS } from '../liveness/without-faults.ts';
 import type { DisabledCheck } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
@@ -27,6 +28,7 @@ export function allChecks(): readonly Check[] {
     inGroup('liveness', livenessAfterHeal),
     inGroup('liveness', availabilityDuringFaults),
     inGroup('liveness', economyAfterHeal),
+    ...CHECKS_WITHOUT_FAULTS.map((each) => inGroup('liveness', each)),
     inGroup('contract', peerContract),
     inGroup('contract', effectConsistency),
     ...declared('audit', AUDIT_CHECKS),

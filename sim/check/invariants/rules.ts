@@ -19,6 +19,7 @@ import { effectConsistency } from '../contract.ts';
 import type { Invariant } from '../invariant.ts';
 import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
+import { CHECKS_WITHOUT_FAULTS } from '../liveness/without-faults.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
 import { AUDIT_CHECKS } from '../external-checks.ts';
@@ -59,6 +60,7 @@ export function allRules(): readonly Property[] {
     livenessAfterHeal,
     availabilityDuringFaults,
     economyAfterHeal,
+    ...CHECKS_WITHOUT_FAULTS,
   ];
 }
 

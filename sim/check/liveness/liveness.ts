@@ -79,7 +79,7 @@ export function recoveryProgress(world: RecoveringWorld, earlier?: Progress): Pr
 }
 
 /** Returns the last index on disk, or the one in the view if the disk is opaque. */
-function storedIndex({ durable, view }: NodeFacts): number {
+export function storedIndex({ durable, view }: NodeFacts): number {
   return durable.isOpaque ? view.log.lastIndex : durable.log.lastIndex;
 }
 

@@ -134,8 +134,8 @@ const config = z.strictObject({
   lostForGood: list(node).optional(),
   /** Since version 5. */
   uniqueIds: z.literal(true).optional(),
-  /** Since version 4. */
-  recovery: oneOf(['thorough', 'partial']).optional(),
+  /** Since version 4, and `calm` since version 5. */
+  recovery: oneOf(['thorough', 'partial', 'calm']).optional(),
   ...ruleChoice.shape,
 }) satisfies z.ZodType<SimulationConfig>;
 
