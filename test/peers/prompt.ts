@@ -3,7 +3,7 @@ import type { Peer } from '../../contract/index.ts';
 import { EXTENSIONS, HEARTBEAT_TIMER, modernRaft } from '../../raft/index.ts';
 
 /**
- * The built-in Raft leaves a new commit index to its next heartbeat, so this wrapper of `base` sends
+ * The built-in Raft leaves a new commit index, and at times a new member, to its next heartbeat, so this wrapper of `base` sends
  * that heartbeat at once. It also leaves out the features with which the built-in Raft loses time.
  */
 export function promptRaft(base: Peer = modernRaft): Peer {
@@ -23,6 +23,7 @@ export function promptRaft(base: Peer = modernRaft): Peer {
       const [before, after] = [base.view(state), base.view(result.state)];
       if (after.role !== 'leader') return result;
       const isDue = (id: number): boolean => {
+        if (after.progress?.[id] && !before.progress?.[id]) return before.role === 'leader';
         const matched = before.progress?.[id]?.matchIndex ?? 0;
         const { matchIndex = 0 } = after.progress?.[id] ?? {};
         return Math.min(matchIndex, after.commitIndex) > Math.min(matched, before.commitIndex);
