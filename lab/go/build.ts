@@ -1,6 +1,13 @@
 /** Compiles a Go solution to WebAssembly with the user's Go, and caches the result. */
 import { basename, dirname, resolve } from 'node:path';
-import { findCached, storeCached, type Cached } from '../../host/toolchain/cache.ts';
+import {
+  guestCompilation,
+  LOCAL,
+  REVISION,
+  storeGuest,
+  WASM,
+} from '../../host/goroutines/compilation.ts';
+import { findCached, type Cached } from '../../host/toolchain/cache.ts';
 import {
   announceBuild,
   compilationKey,
@@ -11,8 +18,6 @@ import { findGo, shippedPath, type Toolchain } from '../../host/toolchain/go.ts'
 import { listPackages } from '../../host/toolchain/packages.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
 import type { Edition } from '../api/guest.ts';
-import { restructure } from './control-flow.ts';
-import { patchedLibrary } from './runtime-patches.ts';
 import {
   displayPath,
   readSources,
@@ -36,13 +41,6 @@ export interface GoBuild {
   readonly names: Readonly<Record<string, string>>;
   readonly index: SourceIndex;
 }
-
-/** Part of the cache's keys. Raise it when `restructure` changes its output. */
-const REVISION = '1';
-
-const WASM = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
-/** Another Go must not be downloaded. */
-const LOCAL = { GOTOOLCHAIN: 'local', GOWORK: 'off' };
 
 /**
  * Builds the solution in `directory`, and reports progress on standard error. `file` is a Go file
@@ -120,29 +118,8 @@ function requireIncluded(file: string, sources: Sources): void {
 
 function buildSources(directory: string, toolchain: Toolchain, sources: Sources): GoBuild {
   const guest = shippedPath('lab/go/guest');
-  const overlay = patchedLibrary(toolchain);
-  const compilationOf = ({ files }: Staged): Compilation => {
-    const mode = files.has('vendor/modules.txt') ? '-mod=vendor' : '-mod=mod';
-    // Of the user's settings for other builds, only the tags apply.
-    const env = { ...LOCAL, ...WASM, GO111MODULE: 'on', GOFLAGS: `${mode} ${toolchain.tagsFlag}` };
-    const command = [
-      'build',
-      '-trimpath',
-      '-buildvcs=false',
-      '-buildmode=c-shared',
-      '-ldflags=-buildid=',
-    ];
-    return {
-      source: directory,
-      directory,
-      env,
-      toolchain,
-      command,
-      target: `./${OURS}`,
-      overlay,
-      tree: files,
-    };
-  };
+  const compilationOf = ({ files }: Staged): Compilation =>
+    guestCompilation({ source: directory, directory, env: {} }, toolchain, files, `./${OURS}`);
   const staged = stage(sources, guest, 'all');
   const key = compilationKey(compilationOf(staged), REVISION);
 
@@ -159,7 +136,7 @@ function buildSources(directory: string, toolchain: Toolchain, sources: Sources)
         'warning: reports will not name the lines that change fields or apply entries, because the solution does not compile with the calls that trace them. This is a bug in raft-sim.\n',
       );
     }
-    return storeCached(key, '.wasm', restructure(compiled.program));
+    return storeGuest(key, compiled.program);
   };
   const cached = findCached(key);
   if (cached === null) announceBuild(directory, toolchain);

@@ -1,21 +1,14 @@
-/**
- * An instance of a compiled solution, which runs one server at a time. guest/host/step.go is the
- * other side of its interface.
- */
+/** The inputs and outputs of a compiled solution. guest/host/step.go is the other side. */
 import type { Us } from '../../contract/peer.ts';
 import {
-  Instance,
-  Module,
-  type WasmGlobal,
-  type WasmMemory,
-  type WasmModule,
-} from '../../host/wasm/module/web-assembly.ts';
-import { WASI } from '../../host/wasm/module/program.ts';
-import { Wasi } from '../../host/wasm/wasi.ts';
+  HEADER_BYTES,
+  Machine,
+  RECORD_BYTES,
+  TRACED,
+  WARNING,
+} from '../../host/goroutines/machine.ts';
 import type { LabCommand, StateResult } from '../api/api.ts';
 import type { GuestInput, GuestOutput, Reading } from '../api/guest.ts';
-import { InputLog, type Step } from './input-log.ts';
-import { toGoCrash, type FileNames } from './stacks.ts';
 
 /** The inputs, in the order of step.go. */
 const IN = {
@@ -30,13 +23,7 @@ const IN = {
   observe: 8,
   watch: 9,
   fields: 10,
-  stacks: 11,
-  trace: 12,
-  frame: 13,
 } as const;
-
-/** Added to an input whose actions are to be recorded. */
-const TRACED = 256;
 
 /** The outputs, in the order of step.go. */
 const OUT = {
@@ -53,53 +40,13 @@ const OUT = {
   installed: 10,
   status: 11,
   reading: 12,
-  text: 13,
-  warning: 14,
+  warning: WARNING,
 } as const;
 
 const [START_STRING, START_ALONE] = [1, 2];
-const [HEADER_BYTES, RECORD_BYTES] = [32, 24];
 const SLAB_BYTES = 16_384;
-const PAGE = 65_536;
-/** An image is divided into blocks, and its zeros are checked in runs of at most this size. */
-const [BLOCK_BYTES, ZEROS] = [4_096, Buffer.alloc(131_072)];
-const PIECE_BYTES = 32_768;
 const NO_BYTES = new Uint8Array();
 const NO_OUTPUTS: readonly GuestOutput[] = [];
-
-interface Exports {
-  readonly memory: WasmMemory;
-  _initialize(): void;
-  input(size: number): number;
-  step(...numbers: Parameters<Step>): number;
-  bottom(): number;
-  top(): number;
-}
-
-export interface GoProgram {
-  readonly module: WasmModule;
-  /** The names under which its mutable globals are exported. */
-  readonly globals: readonly string[];
-  readonly names: FileNames;
-}
-
-/** The state after Go's packages have been initialised, from which every server starts. */
-export interface Image {
-  readonly memory: Uint8Array;
-  /**
-   * The memory that may change, in order. Most of it is zero and is never written. Reading such
-   * pages is fast, because the operating system maps them all to one.
-   */
-  readonly parts: readonly Part[];
-  readonly globals: readonly (number | bigint)[];
-}
-
-interface Part {
-  readonly from: number;
-  readonly to: number;
-  /** Null for zeros. */
-  readonly content: Uint8Array | null;
-}
 
 /** What a step reports besides its outputs. */
 export interface Observed {
@@ -110,110 +57,11 @@ export interface Observed {
   reading: Reading | null;
 }
 
-export class Machine {
-  readonly wasi: Wasi;
-  private readonly program: GoProgram;
-  private readonly exports: Exports;
-  private readonly globals: readonly WasmGlobal[];
-  private view = Buffer.alloc(0);
-  private buffer: ArrayBufferLike = this.view.buffer;
-  private numbers = new DataView(this.buffer);
-  private log = new InputLog();
-  /** The guest's input buffer. */
-  private address = 0;
-  private capacity = 0;
-  /** Whether the memory may differ from the image's. */
-  private isUsed = false;
-  /** After a crash, the runtime's stack pointer and locks are in an unknown state. */
-  private hasCrashed = false;
-  private text = '';
+export class LabMachine extends Machine {
   /** The names of the methods that have been called, with their bytes. */
   private readonly methods: { readonly name: string; readonly bytes: Uint8Array }[] = [];
   private slab = new ArrayBuffer(0);
   private slabUsed = 0;
-  /** Only `crypto/rand` and the runtime's start ask for random bytes. */
-  private random = 1;
-
-  constructor(program: GoProgram) {
-    this.program = program;
-    this.wasi = new Wasi({
-      bytes: () => this.memory,
-      random: () => (this.random = (Math.imul(this.random, 1_664_525) + 1_013_904_223) | 0) >>> 8,
-      exit: (code) => {
-        throw new Error(`the program exited with code ${code}`);
-      },
-    });
-    const names = Module.imports(program.module).map(({ name }) => name);
-    const { exports } = new Instance(program.module, { [WASI]: this.wasi.imports(names) });
-    this.exports = exports as unknown as Exports;
-    this.globals = program.globals.map((name) => exports[name] as WasmGlobal);
-  }
-
-  /** Growing the memory detaches the old view, which makes it empty. */
-  private get memory(): Buffer {
-    if (this.view.length === 0) {
-      this.buffer = this.exports.memory.buffer;
-      this.view = Buffer.from(this.buffer);
-      this.numbers = new DataView(this.buffer);
-    }
-    return this.view;
-  }
-
-  /** Initialises a new instance, and returns its state. Throws GoCrash. */
-  initialise(): Image {
-    try {
-      // oxlint-disable-next-line no-underscore-dangle -- WASI's name
-      this.exports._initialize();
-    } catch (error) {
-      throw toGoCrash(this.wasi.takeOutput(), error, this.program.names);
-    }
-    const bottom = this.exports.bottom() >>> 0;
-    const memory = new Uint8Array(this.memory.subarray(0, this.exports.top() >>> 0));
-    this.isUsed = true;
-    return {
-      memory,
-      parts: partsOf(memory, bottom),
-      globals: this.globals.map(({ value }) => value),
-    };
-  }
-
-  /**
-   * Returns to the initial state, which is much faster than creating an instance, and repeats the
-   * steps in `log`. Later steps are added to it.
-   */
-  load({ memory, parts, globals }: Image, log: InputLog): void {
-    const top = this.hasCrashed ? this.memory.length : this.isUsed ? this.exports.top() >>> 0 : 0;
-    const end = memory.length;
-    const missing = end - this.memory.length;
-    if (missing > 0) this.exports.memory.grow(Math.ceil(missing / PAGE));
-    const view = this.memory;
-    if (!this.isUsed) view.set(memory.subarray(0, parts[0]!.from));
-    for (const { from, to, content } of parts) {
-      if (content !== null) view.set(content, from);
-      else if (view.compare(ZEROS, 0, to - from, from, to) !== 0) this.clear(from, to);
-    }
-    if (this.hasCrashed) this.clear(end, top);
-    else if (top > end) view.fill(0, end, top);
-    for (const [i, global] of this.globals.entries()) global.value = globals[i]!;
-    this.capacity = 0;
-    this.isUsed = true;
-    this.hasCrashed = false;
-    this.log = log;
-    log.replay(
-      (data) => this.write('', data),
-      (...numbers) => this.call(...numbers),
-    );
-    this.wasi.takeOutput();
-  }
-
-  /** Writes only to the pieces that are not zero, so that the others stay unmapped. */
-  private clear(from: number, to: number): void {
-    const { view } = this;
-    for (let at = from; at < to; at += PIECE_BYTES) {
-      const end = Math.min(to, at + PIECE_BYTES);
-      if (view.compare(ZEROS, 0, end - at, at, end) !== 0) view.fill(0, at, end);
-    }
-  }
 
   /** Runs one step, and updates `observed`. Throws GoCrash. */
   run(
@@ -277,69 +125,13 @@ export class Machine {
     return this.outputs(at, observed);
   }
 
-  /**
-   * Returns the server's fields as JSON, the stacks of all goroutines, the trace of the last step, or
-   * the frame of a return address.
-   */
-  inspect(what: 'fields' | 'stacks' | 'trace' | 'frame', observed: Observed, address = 0): string {
-    this.outputs(this.call(IN[what], address, 0, 0, 0, 0), observed);
-    return this.text;
-  }
-
-  /** Returns the address of the step's header. The guest gets `prefix` followed by `data`. */
-  private step(
-    kind: number,
-    a: number,
-    b: number,
-    prefix: string,
-    data: Uint8Array,
-    nowUs: Us,
-    seed: number,
-  ): number {
-    const size = prefix === '' && data.length === 0 ? 0 : this.write(prefix, data);
-    const nowNs = nowUs * 1000;
-    const at = this.call(kind, a, b, size, nowNs, seed);
-    this.log.add(this.buffer, this.address, kind, a, b, size, nowNs, seed);
-    return at;
-  }
-
-  /** Fills the input buffer, and returns the number of bytes. */
-  private write(prefix: string, data: Uint8Array): number {
-    // A UTF-16 unit takes at most three bytes.
-    this.reserve(3 * prefix.length + data.length);
-    const { memory, address } = this;
-    const size = prefix === '' ? 0 : memory.write(prefix, address);
-    memory.set(data, address + size);
-    return size + data.length;
-  }
-
-  private call(
-    kind: number,
-    a: number,
-    b: number,
-    size: number,
-    nowNs: number,
-    seed: number,
-  ): number {
-    this.random = seed;
-    try {
-      const at = this.exports.step(kind, a, b, size, nowNs, seed) >>> 0;
-      void this.memory;
-      return at;
-    } catch (error) {
-      this.hasCrashed = true;
-      throw toGoCrash(this.wasi.takeOutput(), error, this.program.names);
-    }
-  }
-
-  private reserve(size: number): void {
-    if (size <= this.capacity) return;
-    this.capacity = Math.max(4096, 2 * size);
-    this.address = this.exports.input(this.capacity) >>> 0;
+  /** Returns the server's fields as JSON. */
+  fields(): string {
+    return this.inspect(IN.fields);
   }
 
   private outputs(header: number, observed: Observed): readonly GuestOutput[] {
-    const { memory, numbers } = this;
+    const { view: memory, numbers } = this;
     const last = header + numbers.getFloat64(header, true);
     if (last === header + HEADER_BYTES) return NO_OUTPUTS;
     const outputs: GuestOutput[] = [];
@@ -403,9 +195,6 @@ export class Machine {
         case OUT.reading:
           observed.reading = JSON.parse(memory.toString('utf8', from, to)) as Reading;
           break;
-        case OUT.text:
-          this.text = memory.toString('utf8', from, to);
-          break;
         case OUT.warning:
           outputs.push({ kind: 'warning', text: memory.toString('utf8', from, to) });
       }
@@ -438,22 +227,6 @@ export class Machine {
     this.slabUsed += size;
     return copied;
   }
-}
-
-function partsOf(memory: Uint8Array, bottom: number): Image['parts'] {
-  const parts: { readonly from: number; to: number; readonly isZero: boolean }[] = [];
-  for (let from = bottom - (bottom % BLOCK_BYTES); from < memory.length; from += BLOCK_BYTES) {
-    const to = Math.min(memory.length, from + BLOCK_BYTES);
-    const isZero = ZEROS.compare(memory, from, to, 0, to - from) === 0;
-    const last = parts.at(-1);
-    if (last?.isZero === isZero && !(isZero && to - last.from > ZEROS.length)) last.to = to;
-    else parts.push({ from, to, isZero });
-  }
-  return parts.map(({ from, to, isZero }) => ({
-    from,
-    to,
-    content: isZero ? null : memory.subarray(from, to),
-  }));
 }
 
 /** A value that no test proposes, such as nil, becomes a text that shows it. */

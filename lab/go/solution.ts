@@ -1,14 +1,10 @@
-/**
- * A compiled Go solution as a source of guests.
- *
- * Guests share a few machines, because an instance is expensive and nothing tells when a run has
- * ended. A guest that has lost its machine and is used again repeats its inputs on another.
- */
+/** A compiled Go solution as a source of guests. */
 import { readFileSync } from 'node:fs';
 import type { SourceNote, Us } from '../../contract/peer.ts';
-import { exposeGlobals } from '../../host/wasm/module/rewrite.ts';
-import { Module } from '../../host/wasm/module/web-assembly.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { compileProgram } from '../../host/goroutines/machine.ts';
+import { Pool, Tenant } from '../../host/goroutines/pool.ts';
+import { GoCrash } from '../../host/goroutines/stacks.ts';
+import { Symbols } from '../../host/goroutines/symbols.ts';
 import type { StateResult } from '../api/api.ts';
 import type {
   Guest,
@@ -21,55 +17,8 @@ import type {
 } from '../api/guest.ts';
 import type { GoBuild } from './build.ts';
 import { decodeGob, GOB_SNAPSHOTS } from './gob.ts';
-import { InputLog } from './input-log.ts';
-import { Machine, type GoProgram, type Image } from './machine.ts';
-import { describeWaits, GoCrash } from './stacks.ts';
-import { Symbols, Tracer } from './trace.ts';
-
-/** Enough for two runs of five servers at once, such as one run with and without recording. */
-const MAX_MACHINES = 10;
-
-interface Slot {
-  readonly machine: Machine;
-  tenant: GoGuest | null;
-  /** The value of the pool's counter at the last use. */
-  used: number;
-}
-
-class Pool {
-  readonly program: GoProgram;
-  readonly symbols: Symbols;
-  private readonly image: Image;
-  private readonly slots: Slot[];
-  /** Few machines stay in the processor's caches. It grows when a guest returns to find its own taken. */
-  private capacity = 0;
-  uses = 0;
-
-  /** Throws GoCrash if a package's initialisation fails. */
-  constructor(program: GoProgram, symbols: Symbols) {
-    this.symbols = symbols;
-    this.program = program;
-    const machine = new Machine(program);
-    this.image = machine.initialise();
-    this.slots = [{ machine, tenant: null, used: 0 }];
-  }
-
-  /** Gives `guest` a machine in the state that `log` leads to. */
-  assign(guest: GoGuest, log: InputLog): Slot {
-    const { slots } = this;
-    const wanted = log.isEmpty ? 0 : Math.min(MAX_MACHINES, this.capacity + guest.servers);
-    this.capacity = Math.max(this.capacity, guest.servers, wanted);
-    let slot = slots.find(({ tenant }) => tenant === null || tenant.owner === guest.owner);
-    if (slot === undefined && slots.length < this.capacity) {
-      slot = { machine: new Machine(this.program), tenant: null, used: 0 };
-      slots.push(slot);
-    }
-    slot ??= slots.reduce((oldest, each) => (each.used < oldest.used ? each : oldest));
-    slot.machine.load(this.image, log);
-    slot.tenant = guest;
-    return slot;
-  }
-}
+import { LabMachine } from './machine.ts';
+import { Tracer } from './trace.ts';
 
 class GoGuest implements Guest {
   nowUs: Us = 0;
@@ -77,22 +26,19 @@ class GoGuest implements Guest {
   status: StateResult = { term: 0, isLeader: false };
   isBlocked = false;
   reading: Reading | null = null;
-  servers = 0;
-  readonly owner: object;
   // Private fields keep the machine out of debuggers' displays of the state.
-  readonly #pool: Pool;
-  #slot: Slot | null = null;
-  readonly #log = new InputLog();
+  readonly #pool: Pool<LabMachine>;
+  readonly #tenant: Tenant<LabMachine>;
   readonly #tracer: Tracer | null;
 
-  constructor(pool: Pool, owner: object, isTraced: boolean) {
-    this.#tracer = isTraced ? new Tracer(pool.symbols) : null;
+  constructor(pool: Pool<LabMachine>, owner: object, tracer: Tracer | null) {
     this.#pool = pool;
-    this.owner = owner;
+    this.#tenant = new Tenant(owner);
+    this.#tracer = tracer;
   }
 
   run(input: GuestInput, nowUs: Us, seed: number): readonly GuestOutput[] {
-    if (input.kind === 'boot') this.servers = input.servers;
+    if (input.kind === 'boot') this.#tenant.servers = input.servers;
     try {
       return this.#machine().run(input, nowUs, seed, this, this.#tracer !== null);
     } catch (error) {
@@ -103,8 +49,7 @@ class GoGuest implements Guest {
 
   sources(input: GuestInput): readonly SourceNote[] {
     const machine = this.#machine();
-    const lookUp = (address: number): string => machine.inspect('frame', this, address);
-    return this.#tracer?.notesOf(input, machine.inspect('trace', this), lookUp) ?? [];
+    return this.#tracer?.notesOf(input, machine.trace(), machine.frame) ?? [];
   }
 
   takePrinted(): string {
@@ -112,17 +57,15 @@ class GoGuest implements Guest {
   }
 
   fields(): unknown {
-    return JSON.parse(this.#machine().inspect('fields', this));
+    return JSON.parse(this.#machine().fields());
   }
 
   waits(): readonly string[] {
-    return describeWaits(this.#machine().inspect('stacks', this), this.#pool.program.names);
+    return this.#machine().waits();
   }
 
-  #machine(): Machine {
-    if (this.#slot?.tenant !== this) this.#slot = this.#pool.assign(this, this.#log);
-    this.#slot.used = ++this.#pool.uses;
-    return this.#slot.machine;
+  #machine(): LabMachine {
+    return this.#pool.machineOf(this.#tenant);
   }
 }
 
@@ -131,16 +74,18 @@ class GoGuest implements Guest {
  * packages are initialised.
  */
 export function loadGo(source: string, build: GoBuild, fields: NamedFields = {}): GuestMake {
-  const { bytes, names: globals } = exposeGlobals(readFileSync(build.module))!;
-  const program = { module: new Module(bytes), globals, names: build.names };
-  const pool = startPool(source, program, new Symbols(build.index));
+  const program = compileProgram(readFileSync(build.module), asInTraces(build.names));
+  const pool = new Pool(source, () => new LabMachine(program));
+  const { files, functions } = build.index;
+  const symbols = new Symbols(asInTraces(files), /\(\*Persister\)/);
   const solution: Solution = {
     name: 'go',
     edition: build.edition,
     snapshots: GOB_SNAPSHOTS,
     fields,
     origin: { code: build.code, toolchain: build.toolchain },
-    create: (owner, isTraced = false) => new GoGuest(pool, owner, isTraced),
+    create: (owner, isTraced = false) =>
+      new GoGuest(pool, owner, isTraced ? new Tracer(symbols, functions) : null),
     decode: (body) => decodeGob(body as Uint8Array)[0],
   };
   // oxlint-disable-next-line unicorn/consistent-function-scoping -- each solution needs its own
@@ -150,18 +95,7 @@ export function loadGo(source: string, build: GoBuild, fields: NamedFields = {})
   return Object.assign(Object.defineProperty(make, 'name', { value: solution.name }), { solution });
 }
 
-function startPool(source: string, program: GoProgram, symbols: Symbols): Pool {
-  try {
-    return new Pool(program, symbols);
-  } catch (error) {
-    if (!(error instanceof GoCrash)) throw error;
-    const found = `${error.name}: ${error.message}`;
-    const message = `${source}: the initialisation of its packages failed with ${found}`;
-    throw new RaftSimError('E_SCHEMA', {
-      source,
-      found,
-      expected: 'a package that starts',
-      message,
-    });
-  }
+/** Stack traces name a file by its module, and its path in that module. */
+function asInTraces(byPath: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(byPath).map(([path, name]) => [`lab/${path}`, name]));
 }

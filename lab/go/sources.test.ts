@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { patchedLibrary } from './runtime-patches.ts';
+import { patchedLibrary } from '../../host/goroutines/runtime-patches.ts';
 import { readSources, type Sources } from './sources.ts';
 import { stage } from './stage.ts';
 

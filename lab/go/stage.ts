@@ -6,6 +6,8 @@ import { readdirSync, readFileSync, existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { SourceLocation } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import { sharedFiles } from '../../host/goroutines/compilation.ts';
+import { traceEdits } from '../../host/goroutines/trace-points.ts';
 import { HOST, importEdit, schedulingEdits } from '../../host/toolchain/scheduling-points.ts';
 import { persisterEdits } from './persister-edits.ts';
 import {
@@ -16,7 +18,6 @@ import {
   type Sources,
 } from './sources.ts';
 import { applyEdits, closing, type Edit } from '../../host/toolchain/tokens.ts';
-import { traceEdits } from './trace-points.ts';
 import type { SourceIndex } from './trace.ts';
 
 /** Every staged module has this name, so that our packages are compiled once for all solutions. */
@@ -102,6 +103,7 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
     `${OURS}/main.go`,
     mainFile(paths, pathOf(persister), pathOf(message), message.file, asksToInstall(raft)),
   );
+  for (const [name, text] of sharedFiles('host')) files.set(`${OURS}/host/${name}`, text);
   for (const folder of ['host', 'labgob', 'labrpc']) {
     for (const name of readdirSync(join(guest, folder)).toSorted())
       files.set(`${OURS}/${folder}/${name}`, readFileSync(join(guest, folder, name), 'utf8'));
@@ -226,8 +228,6 @@ package main
 
 import (
 	"reflect"
-	"runtime"
-	"unsafe"
 
 	${HOST} "${MODULE}/${OURS}/host"
 	raft "${packages[0]}"
@@ -265,20 +265,6 @@ func init() {
 }
 
 func main() {}
-
-//go:wasmexport input
-func input(size int32) unsafe.Pointer { return ${HOST}.Input(int(size)) }
-
-//go:wasmexport step
-func step(kind int32, a, b float64, size int32, nowNs float64, seed uint32) unsafe.Pointer {
-	return ${HOST}.Step(int(kind), int(a), int(b), int(size), int64(nowNs), seed)
-}
-
-//go:wasmexport bottom
-func bottom() uint32 { return uint32(runtime.SimBottom()) }
-
-//go:wasmexport top
-func top() uint32 { return uint32(runtime.SimTop()) }
 `;
 }
 

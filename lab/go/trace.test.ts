@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { Symbols } from '../../host/goroutines/symbols.ts';
 import type { GuestInput } from '../api/guest.ts';
-import { Symbols, Tracer } from './trace.ts';
+import { Tracer } from './trace.ts';
 
 const FRAMES = [
   'lab/raftsim/host/rpc.go\n9\nlab/raftsim/host.serve',
@@ -13,8 +14,8 @@ const REQUEST: GuestInput = { kind: 'request', id: 4, method: 'AppendEntries', b
 /** Returns `action line function: text` for each note after the handler's own. */
 function notes(...trace: string[]): string[] {
   const entry = { file: '/raft.go', line: 10, function: '(*Raft).AppendEntries' };
-  const index = { files: { 'p0/raft.go': '/raft.go' }, functions: { AppendEntries: entry } };
-  return new Tracer(new Symbols(index))
+  const symbols = new Symbols({ 'lab/p0/raft.go': '/raft.go' }, /Persister/);
+  return new Tracer(symbols, { AppendEntries: entry })
     .notesOf(REQUEST, trace.join('\n'), (address) => FRAMES[address]!)
     .slice(1)
     .map(({ action, to = '', stack, text }) => {

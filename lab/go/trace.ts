@@ -1,7 +1,8 @@
 /** Turns what guest/host/trace.go records about one server into the lines that reports name. */
 import type { SourceAction, SourceLocation, SourceNote } from '../../contract/index.ts';
+import type { GoCrash } from '../../host/goroutines/stacks.ts';
+import type { Stack, Symbols } from '../../host/goroutines/symbols.ts';
 import type { GuestInput, Layout } from '../api/guest.ts';
-import type { GoCrash } from './stacks.ts';
 
 /** The student's code, by the paths of the staged module. It omits the persister's file. */
 export interface SourceIndex {
@@ -9,51 +10,6 @@ export interface SourceIndex {
   readonly files: Readonly<Record<string, string>>;
   /** Where the functions of the package with `Make` begin, by their names without a receiver. */
   readonly functions: Readonly<Record<string, SourceLocation>>;
-}
-
-type Stack = readonly SourceLocation[];
-
-/** Resolves return addresses, which are the same in every instance of a module. */
-export class Symbols {
-  readonly index: SourceIndex;
-  private readonly frames = new Map<string, SourceLocation | null>();
-  private readonly stacks = new Map<string, Stack>();
-
-  constructor(index: SourceIndex) {
-    this.index = index;
-  }
-
-  /** `text` is a line number and addresses. `lookUp` returns an address's file, line and function. */
-  stackOf(text: string, lookUp: (address: number) => string): Stack {
-    let stack = this.stacks.get(text);
-    if (stack !== undefined) return stack;
-    const [line, ...addresses] = text.split(' ');
-    stack = addresses
-      .flatMap((address) => {
-        if (!this.frames.has(address)) this.frames.set(address, this.parse(lookUp(+address)));
-        return this.frames.get(address) ?? [];
-      })
-      .map((frame, i) => (i === 0 && line !== '0' ? { ...frame, line: Number(line) } : frame));
-    this.stacks.set(text, stack);
-    return stack;
-  }
-
-  private parse(frame: string): SourceLocation | null {
-    const [path = '', line, symbol = ''] = frame.split('\n');
-    return this.locate(path.replace(/^lab\//, ''), Number(line), symbol);
-  }
-
-  /** Returns null for a frame that is not the student's. */
-  locate(path: string, line: number, symbol: string): SourceLocation | null {
-    const file = this.index.files[path];
-    if (file === undefined || /\(\*Persister\)/.test(symbol)) return null;
-    // A function literal counts as part of the function that contains it.
-    const name = symbol
-      .replace(/^lab\/p\d+\./, '')
-      .replace(/(?:\.(?:func|gowrap|deferwrap)?\d+|-range\d+|-fm)+$/, '')
-      .replace(/^.*\.(?=\(\*)/, '');
-    return { file, line, function: name };
-  }
 }
 
 /** The functions that handle inputs other than requests and replies. */
@@ -87,11 +43,13 @@ interface Handler {
 
 export class Tracer {
   private readonly symbols: Symbols;
+  private readonly functions: SourceIndex['functions'];
   private watch: Layout | null = null;
   /** The handlers that have not returned, by request. */
   private readonly handlers = new Map<number, Handler>();
 
-  constructor(symbols: Symbols) {
+  constructor(symbols: Symbols, functions: SourceIndex['functions']) {
+    this.functions = functions;
     this.symbols = symbols;
   }
 
@@ -99,7 +57,7 @@ export class Tracer {
   notesOf(input: GuestInput, trace: string, lookUp: (address: number) => string): SourceNote[] {
     const notes: SourceNote[] = [];
     const name = input.kind === 'request' ? input.method : ENTRY_POINTS[input.kind];
-    const { functions } = this.symbols.index;
+    const { functions } = this;
     const entry =
       name !== undefined && Object.hasOwn(functions, name) ? functions[name] : undefined;
     if (entry !== undefined) notes.push({ action: 'handle', stack: [entry] });
@@ -159,11 +117,8 @@ export class Tracer {
     return notes.filter(({ stack }) => stack.length > 0);
   }
 
-  notesOfCrash({ name, frames }: GoCrash): SourceNote[] {
-    const stack = frames.flatMap(
-      (each) => this.symbols.locate(each.path, each.line, each.function) ?? [],
-    );
-    return [{ action: 'handle', text: name === 'panic' ? 'panics' : 'fails', stack }];
+  notesOfCrash(crash: GoCrash): SourceNote[] {
+    return this.symbols.notesOfCrash(crash);
   }
 
   private actionOf(path: string): SourceAction | null {

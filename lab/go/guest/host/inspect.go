@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,13 +29,6 @@ func inspect(kind, a int, data []byte) {
 		at := begin(outText, 0, 0)
 		output = appendValue(output, reflect.ValueOf(raft), 0)
 		end(at)
-	case inStacks:
-		text := make([]byte, 1<<20)
-		emit(outText, 0, 0, text[:runtime.Stack(text, true)])
-	case inTrace:
-		emit(outText, 0, 0, trace)
-	case inFrame:
-		emit(outText, 0, 0, appendFrame(nil, uintptr(a)))
 	}
 }
 

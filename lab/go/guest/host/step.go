@@ -1,6 +1,6 @@
 //go:build go1.21
 
-// Package host connects one Raft server to the simulator, which calls Step with one input at a
+// Package host connects one Raft server to the simulator, which calls step with one input at a
 // time. ../../machine.ts is the other side of this interface.
 package host
 
@@ -8,10 +8,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"math"
 	"reflect"
 	"runtime"
-	"slices"
 	"unsafe"
 
 	"lab/raftsim/labgob"
@@ -30,13 +28,7 @@ const (
 	inObserve
 	inWatch
 	inFields
-	inStacks
-	inTrace
-	inFrame
 )
-
-// traced is added to an input whose actions are to be recorded.
-const traced = 1 << 8
 
 // Outputs.
 const (
@@ -53,8 +45,6 @@ const (
 	outInstalled
 	outStatus
 	outReading
-	outText
-	outWarning
 )
 
 // A Server is what the solution's Make returned. Its methods are wrapped, because solutions give
@@ -78,55 +68,32 @@ type Applied struct {
 // Make is set by generated code, and calls the solution's Make.
 var Make func(peers []*ClientEnd, me int, state, snapshot []byte) Server
 
-const (
-	headerSize = 32
-	recordSize = 24
-	// origin is the initial value of runtime.SimNow.
-	origin = 1e9
-)
-
 var (
 	made Server
 	// raft is made.Raft, or nil until Make has returned.
-	raft   any
-	input  = make([]byte, 1<<12)
-	output = make([]byte, headerSize, 1<<12)
+	raft any
 
 	// taken tells the service that the simulator has dealt with the last ApplyMsg.
 	taken = make(chan struct{}, 1)
 
-	// mayObserve is set while an output should make the step end with GetState. That is not needed
-	// after an ApplyMsg, because another step follows at once.
-	mayObserve, hasApplied bool
-	isObserving            bool
+	// hasApplied spares the step its GetState, because another step follows at once.
+	hasApplied  bool
+	isObserving bool
 
 	storedState, storedSnapshot []byte
 	// emitted keeps the states that this step's outputs refer to from being collected.
 	emitted [][]byte
-	warned  = map[string]bool{}
 )
 
 func init() {
-	runtime.SimInit()
 	labgob.Warn = Warn
 }
 
-// Input returns the address of a buffer of at least size bytes, for the data of later steps.
-func Input(size int) unsafe.Pointer {
-	if size > len(input) {
-		input = make([]byte, 2*size)
-	}
-	return unsafe.Pointer(&input[0])
-}
-
-// Step handles one input at the time nowNs, and runs until every goroutine is blocked. It returns
-// the address of a header, which the outputs follow.
-func Step(kind int, a, b int, size int, nowNs int64, seed uint32) unsafe.Pointer {
-	output = output[:headerSize]
-	Tracing, kind = kind&traced != 0, kind&^traced
+// step handles one input at the time until, and runs until every goroutine is blocked.
+func step(kind, a, b int, data []byte, until int64, seed uint32) {
 	if kind >= inWatch {
-		inspect(kind, a, input[:size])
-		return finish()
+		inspect(kind, a, data)
+		return
 	}
 	runtime.SimSeed(seed)
 	hasApplied, trace = false, trace[:0]
@@ -136,42 +103,31 @@ func Step(kind int, a, b int, size int, nowNs int64, seed uint32) unsafe.Pointer
 	// The state at a restart must be known at once.
 	mayPause = kind == inAdvance || kind == inRequest || kind == inReply || kind == inStart
 
-	until := origin + nowNs
 	if kind != inAdvance {
 		// No two steps see the same time.
 		runtime.SimNow = max(runtime.SimNow+100, until)
 	}
-	// Goroutines that paused in an earlier step continue after this input has had its turn.
 	var resumed []chan struct{}
 	if kind == inAdvance || kind == inRequest || kind == inReply {
 		resumed, paused = paused, nil
 	}
-	dispatch(kind, a, b, input[:size])
+	dispatch(kind, a, b, data)
 	if kind == inStart && b&startAlone != 0 {
 		settle(0)
-		return finish()
+		return
 	}
-	if len(resumed) > 0 {
-		settle(0)
-		// The server catches up now. Further pauses would add up to a delay that no machine has.
-		mayPause = false
-		for _, each := range resumed {
-			close(each)
-		}
-	}
+	resume(resumed)
 	// Most timers do nothing, and need no GetState.
 	isQuiet := kind == inAdvance && len(output) == headerSize && len(resumed) == 0
 	mayObserve = !hasApplied
 	runtime.SimObserves = mayObserve && !isQuiet
 	settle(until)
 	mayObserve, runtime.SimObserves = false, false
-	runtime.SimNow = max(runtime.SimNow, until)
-	if runtime.SimHasGarbage() {
-		runtime.GC()
-		settle(0)
-	}
-	return finish()
+	conclude(until)
 }
+
+// isBlocked reports that the state is unknown, because Make or GetState is blocked.
+func isBlocked() bool { return isObserving || raft == nil }
 
 // Flags of inStart.
 const (
@@ -215,68 +171,6 @@ func dispatch(kind, a, b int, data []byte) {
 		go capture(a, bytes.Clone(data))
 	case inCondInstall:
 		go condInstall(a, b, bytes.Clone(data))
-	}
-}
-
-var nextTimer int64
-
-func settle(until int64) { nextTimer = runtime.SimSettle(until) }
-
-func finish() unsafe.Pointer {
-	next, flags := math.Inf(1), 0.0
-	if len(paused) > 0 {
-		next = float64(runtime.SimNow - origin)
-	} else if nextTimer != 0 {
-		next = float64(nextTimer - origin)
-	}
-	// The state is unknown while Make or GetState is blocked.
-	if isObserving || raft == nil {
-		flags = 1
-	}
-	*(*[4]float64)(unsafe.Pointer(&output[0])) = [4]float64{
-		float64(len(output)), next, float64(runtime.SimNow - origin), flags,
-	}
-	return unsafe.Pointer(&output[0])
-}
-
-// begin starts an output record, whose data the caller appends before it calls end.
-func begin(kind, a, b int) int {
-	at := len(output)
-	runtime.SimObserves = mayObserve
-	if cap(output)-at < recordSize {
-		output = slices.Grow(output, recordSize)
-	}
-	output = output[:at+recordSize]
-	binary.LittleEndian.PutUint32(output[at:], uint32(kind))
-	binary.LittleEndian.PutUint64(output[at+8:], math.Float64bits(float64(a)))
-	binary.LittleEndian.PutUint64(output[at+16:], math.Float64bits(float64(b)))
-	return at
-}
-
-func end(at int) {
-	binary.LittleEndian.PutUint32(output[at+4:], uint32(len(output)-at-recordSize))
-}
-
-func emit(kind, a, b int, data []byte) {
-	at := begin(kind, a, b)
-	if len(data) > 0 {
-		output = append(output, data...)
-	}
-	end(at)
-}
-
-func bit(is bool) int {
-	if is {
-		return 1
-	}
-	return 0
-}
-
-// Warn reports a likely mistake, once.
-func Warn(text string) {
-	if !warned[text] {
-		warned[text] = true
-		emit(outWarning, 0, 0, []byte(text))
 	}
 }
 
@@ -384,8 +278,6 @@ func condInstall(term, index int, data []byte) {
 	raft, ok := server().(interface{ CondInstallSnapshot(int, int, []byte) bool })
 	emit(outInstalled, bit(!ok || !AsksToInstall || raft.CondInstallSnapshot(term, index, data)), 0, nil)
 }
-
-var observerID uint64
 
 // observer calls GetState on a goroutine of its own, because that may block.
 func observer() {

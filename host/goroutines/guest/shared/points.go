@@ -1,6 +1,6 @@
 //go:build go1.21
 
-// The calls that ../../instrument.ts inserts into the solution. WebAssembly has no preemption, so
+// The calls that host/toolchain/scheduling-points.ts inserts. WebAssembly has no preemption, so
 // they are the only places where a goroutine loses the processor without blocking.
 
 package host
@@ -17,6 +17,8 @@ var (
 	pausesPerMille uint32
 	mayPause       bool
 	paused         []chan struct{}
+	// observerID is the goroutine that reads the server's state. It passes every point.
+	observerID uint64
 	// lastAtPoint is the goroutine that last reached a point, at lastInstant.
 	lastAtPoint uint64
 	lastInstant uint32

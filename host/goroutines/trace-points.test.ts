@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { applyEdits, tokenise } from '../../host/toolchain/tokens.ts';
+import { applyEdits, tokenise } from '../toolchain/tokens.ts';
 import { traceEdits } from './trace-points.ts';
 
 /** Instruments a function body that begins on line 1, with short names for what is inserted. */

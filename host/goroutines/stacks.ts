@@ -1,15 +1,15 @@
-/** Reads Go's stack traces, and describes them by the lines of the student's files. */
+/** Reads Go's stack traces, and describes them by the lines of the user's files. */
 import type { SourceNote } from '../../contract/index.ts';
-import { findCrash, splitLines } from '../../host/lines/crash-report.ts';
+import { findCrash, splitLines } from '../lines/crash-report.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
 
-/** What reports call the student's files, by their paths in the staged module. */
+/** What reports call the user's files, by their paths in stack traces. */
 export type FileNames = Readonly<Record<string, string>>;
 
 /** A panic, a fatal error or a call of `os.Exit`. */
 export class GoCrash extends PlacedError {
   override readonly name: string;
-  /** The student's frames, innermost first. */
+  /** The user's frames, innermost first. */
   readonly frames: readonly Frame[];
   /** The same for reports, if the guest is traced. */
   sources: readonly SourceNote[] | undefined;
@@ -28,18 +28,23 @@ interface Frame {
   readonly function: string;
   /** Such as `raft.go:120`. */
   readonly place: string;
-  /** The file's path in the staged module. */
+  /** The file's path in stack traces. */
   readonly path: string;
   readonly line: number;
 }
 
-/** Returns the student's frames in the trace of one goroutine, innermost first. */
+/** `(*Raft).run`, for `github.com/hashicorp/raft.(*Raft).run`. */
+export function withoutPackage(symbol: string): string {
+  return symbol.replace(/^(?:[^([]*\/)?[^./]+\./, '');
+}
+
+/** Returns the user's frames in the trace of one goroutine, innermost first. */
 function ownFrames(lines: readonly string[], names: FileNames): readonly Frame[] {
   return lines.flatMap((line, i): Frame[] => {
-    const [, path = '', number] = /^lab\/(p\d+\/.+\.go):(\d+)/.exec(line) ?? [];
+    const [, path = '', number] = /^(.+\.go):(\d+)/.exec(line) ?? [];
     const call = lines[i - 1] ?? '';
     if (!Object.hasOwn(names, path) || call.startsWith('created by ')) return [];
-    const name = call.replace(/^lab\/p\d+\./, '').replace(/\([^()]*\)$/, '');
+    const name = withoutPackage(call).replace(/\([^()]*\)$/, '');
     return [{ function: name, place: `${names[path]}:${number}`, path, line: Number(number) }];
   });
 }
@@ -62,7 +67,7 @@ export function toGoCrash(printed: string, error: unknown, names: FileNames): Go
   // A print without a final newline runs into the report.
   const lines = splitLines(printed.replace(/(?<!^|\n)(?=(?:panic|fatal error): )/, '\n'));
   const crash = findCrash(lines);
-  if (crash === null) return engineCrash(error);
+  if (crash === null) return engineCrash(error, names);
   const [name = '', ...rest] = crash.reason.split(': ');
   const trace = goroutinesIn(lines.slice(crash.start))[0] ?? [];
   // The frames above a panic belong to a deferred function.
@@ -76,9 +81,14 @@ export function toGoCrash(printed: string, error: unknown, names: FileNames): Go
 }
 
 /** Deep recursion overflows the engine's stack before Go's own. */
-function engineCrash(error: unknown): GoCrash {
+function engineCrash(error: unknown, names: FileNames): GoCrash {
   if (!(error instanceof RangeError)) return new GoCrash('fatal error', String(error));
-  const name = /\blab[/_]p\d+\.(\S+)/.exec(error.stack ?? '')?.[1];
+  // The module's function names have underscores in place of most punctuation.
+  const packages = Object.keys(names).map((path) =>
+    path.replaceAll(/@[^/]*|\/[^/]*$/g, '').replaceAll(/\W/g, '.'),
+  );
+  const own = new RegExp(`\\b(?:${[...new Set(packages)].join('|')})\\.(\\S+)`);
+  const name = own.exec(error.stack ?? '')?.[1];
   const where = name === undefined ? '' : ` in ${name.replace(/^__(\w+)_\./, '(*$1).')}`;
   return new GoCrash('fatal error', `stack overflow${where}`);
 }
@@ -99,9 +109,11 @@ export function describeWaits(dump: string, names: FileNames): readonly string[]
   for (const trace of goroutinesIn(splitLines(dump))) {
     const frames = ownFrames(trace, names);
     if (frames.length === 0) continue;
-    const inside = (name: string): boolean => trace.some((line) => line.includes(`/host.${name}`));
+    const inside = (name: string): boolean =>
+      trace.some((line) => /\/(?:host|sim)\./.test(line) && line.includes(`.${name}`));
     let state = /\[([^,\]]+)/.exec(trace[0]!)?.[1] ?? '';
-    if (inside('(*ClientEnd).Call(')) state = 'Call';
+    if (inside('(*ClientEnd).Call(') || inside('(*Pending).Wait(')) state = 'Call';
+    else if (inside('write(')) state = 'a write';
     else if (inside('checkLoop(')) state = 'a busy loop';
     const text = `in ${state} at ${describeFrames(frames)}`;
     const group = groups.get(text) ?? { count: 0, rank: -suspicion(state, frames.length) };

@@ -1,7 +1,7 @@
 /** The changes to Go's standard library that make a WebAssembly guest deterministic. */
 import { join } from 'node:path';
-import type { Toolchain } from '../../host/toolchain/go.ts';
-import { patchLibrary, readLibraryFile, type Patches } from '../../host/toolchain/patches.ts';
+import type { Toolchain } from '../toolchain/go.ts';
+import { patchLibrary, readLibraryFile, type Patches } from '../toolchain/patches.ts';
 
 const PATCHES: Patches = {
   'runtime/lock_wasip1.go': [['func beforeIdle(', 'func unusedBeforeIdle(']],
@@ -39,7 +39,7 @@ const PATCHES: Patches = {
   ],
   'runtime/rand.go': [
     ['func rand() uint64 {', '$& if SimStarted { return SimUser.Next() };'],
-    ['func maps_rand() uint64 {', '$& if SimStarted { return simMaps.Next() };'],
+    ['func maps_rand() uint64 {', '$& if SimStarted { return SimMaps.Next() };'],
   ],
   'runtime/os_wasip1.go': [
     ['func nanotime1() int64 {', '$& return SimNow }; func unusedNanotime() int64 {'],
@@ -61,7 +61,7 @@ const PATCHES: Patches = {
     ],
   ],
   'os/proc.go': [['func Exit(code int) {', '$& runtime.SimExit();']],
-  // What a solution writes to its log files appears with its prints.
+  // What a server writes to its log files appears with its prints.
   'os/file.go': [
     [
       'func OpenFile(name string, flag int, perm FileMode) (*File, error) {',
@@ -74,8 +74,8 @@ const PATCHES: Patches = {
 const ATOMICS = 'internal/runtime/atomic/atomic_wasm.go';
 
 const ADDED = {
-  'runtime/raftsim.go': 'lab/go/guest/runtime/sim.go',
-  'math/rand/raftsim.go': 'lab/go/guest/rand/sim.go',
+  'runtime/raftsim.go': 'host/goroutines/guest/runtime/sim.go',
+  'math/rand/raftsim.go': 'host/goroutines/guest/rand/sim.go',
 };
 
 /** Returns the overlay for a guest. Throws RaftSimError E_USAGE if a patch does not apply. */

@@ -1,9 +1,9 @@
 /**
- * Finds the edits that let guest/host/trace.go tell which line of a solution acts. Each inserted
+ * Finds the edits that let a guest tell which line of the user's code acts. Each inserted
  * call is guarded by a flag that only the replay of a failure sets, and no edit adds a line.
  */
-import { HOST } from '../../host/toolchain/scheduling-points.ts';
-import { closing, isOpening, isWord, type Edit, type Token } from '../../host/toolchain/tokens.ts';
+import { HOST } from '../toolchain/scheduling-points.ts';
+import { closing, isOpening, isWord, type Edit, type Token } from '../toolchain/tokens.ts';
 
 /** A function or a method at the top level of a file. */
 export interface Declared {

@@ -6,8 +6,8 @@
  * to run, and slow for V8 to optimise. Here jumps become branches and loops. A table remains only
  * for resuming, at the start of the function and of each loop that has several entries.
  */
-import { Cursor, encodeLeb128, readSections, SECTION } from '../../host/wasm/module/binary.ts';
-import { skipInstruction } from '../../host/wasm/module/instructions.ts';
+import { Cursor, encodeLeb128, readSections, SECTION } from '../wasm/module/binary.ts';
+import { skipInstruction } from '../wasm/module/instructions.ts';
 
 const [UNREACHABLE, BLOCK, LOOP, IF, END] = [0x00, 0x02, 0x03, 0x04, 0x0b];
 const [BR, BR_IF, BR_TABLE, RETURN, CALL] = [0x0c, 0x0d, 0x0e, 0x0f, 0x10];

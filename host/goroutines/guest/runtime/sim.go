@@ -11,8 +11,9 @@ package runtime
 
 var (
 	// SimUser feeds math/rand.
-	SimUser  SimStream
-	simMaps  SimStream
+	SimUser SimStream
+	// SimMaps seeds maps and their iteration.
+	SimMaps  SimStream
 	simDelay SimStream
 
 	// SimNow is the monotonic clock in nanoseconds. The runtime rejects a clock that reads 0.
@@ -59,7 +60,7 @@ func SimStart() {
 func SimSeed(seed uint32) {
 	root := SimStream(seed)
 	SimOrder, SimUser = SimStream(root.Next()), SimStream(root.Next())
-	simMaps, simDelay = SimStream(root.Next()), SimStream(root.Next())
+	SimMaps, simDelay = SimStream(root.Next()), SimStream(root.Next())
 	// This counter decides when the global run queue is polled.
 	getg().m.p.ptr().schedtick = 1
 	SimInstant++

@@ -1,0 +1,279 @@
+/**
+ * Compiles an adapter with the user's copy of a library. The build uses copies of all packages outside
+ * Go's own, in a vendor directory, so it changes no file of the user's.
+ */
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { RaftSimError } from '../../lib/errors.ts';
+import { findCached, type Cached } from '../toolchain/cache.ts';
+import { announceBuild, compilationKey, compile, type Compilation } from '../toolchain/compile.ts';
+import { findGo, shippedPath, type GoContext } from '../toolchain/go.ts';
+import {
+  findLibrary,
+  findWorkspace,
+  listPackages,
+  sourceFiles,
+  type GoPackage,
+  type Workspace,
+} from '../toolchain/packages.ts';
+import { importEdit, schedulingEdits } from '../toolchain/scheduling-points.ts';
+import { applyEdits, importsOf, tokenise, type Edit } from '../toolchain/tokens.ts';
+import {
+  goFilesIn,
+  guestCompilation,
+  LOCAL,
+  REVISION,
+  sharedFiles,
+  storeGuest,
+  WASM,
+} from './compilation.ts';
+import { traceEdits } from './trace-points.ts';
+
+/** What an adapter needs for one version of its library. */
+export interface Preparation {
+  /** Files for the library's package, by name, such as one that reads private fields. */
+  readonly added?: Readonly<Record<string, string>>;
+  /** Build tags. */
+  readonly tags?: readonly string[];
+}
+
+export interface BuildRequest extends GoContext {
+  /** The absolute path of the adapter's directory. */
+  readonly adapter: string;
+  /** The library's import path. */
+  readonly library: string;
+  readonly prepare?: ((libraryDirectory: string) => Preparation) | undefined;
+}
+
+export interface Build {
+  readonly program: Cached;
+  /** The absolute paths of the files that reports name, by their paths in stack traces. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The absolute paths of all sources but Go's own. */
+  readonly sources: readonly string[];
+}
+
+/** The import path of guest/sim. */
+const SIM = 'raftsim/sim';
+/** The language of packages outside a module, and the defaults of their runtime. */
+const [GOPATH_LANGUAGE, GOPATH_DEFAULTS] = ['1.21', '1.20'];
+
+/** Servers share no generator here, so a constant seed would give them all the same timeouts. */
+const MAIN =
+  '//go:debug randseednop=1\n//go:debug randautoseed=1\npackage main\n\nfunc main() {}\n';
+
+/** What is inserted: nothing, scheduling points, or also the calls that trace the library. */
+type Insertions = 'none' | 'scheduling' | 'all';
+
+/**
+ * Throws RaftSimError: E_USAGE if Go, the library or a package is missing, E_SYNTAX if they do not
+ * compile, and E_WRITE if the build cannot be stored.
+ */
+export function buildAdapter(request: BuildRequest): Build {
+  const { source, library } = request;
+  const workspace = findWorkspace({
+    source,
+    directory: request.directory,
+    env: { ...request.env, ...WASM, GOTOOLCHAIN: LOCAL.GOTOOLCHAIN },
+  });
+  const found = findGo(workspace);
+  const { added = {}, tags = [] } = request.prepare?.(libraryDirectory(workspace, library)) ?? {};
+  const allTags = [...(found.tagsFlag.split('=')[1]?.split(',') ?? []), ...tags];
+  const toolchain = { ...found, tagsFlag: `-tags=${allTags.join(',')}` };
+  const adapter = readAdapter(request);
+  const imports = [...adapter.map(([, text]) => text), ...Object.values(added)].flatMap((text) =>
+    importsOf(tokenise(text)).map((each) => each.text.slice(1, -1)),
+  );
+  const roots = new Set([library, ...imports.filter((path) => path !== SIM)]);
+  const listed = listPackages(workspace, ['-deps', toolchain.tagsFlag, '--', ...roots]);
+  const packages = listed.filter(
+    ({ Standard, GoFiles }) => Standard !== true && GoFiles !== undefined,
+  );
+  const own = packages.find(({ ImportPath }) => stagedPath(ImportPath) === library);
+  if (own === undefined) libraryDirectory(workspace, library);
+  const isOwn = (each: GoPackage): boolean =>
+    each === own ||
+    (each.Module === undefined
+      ? each.ImportPath.startsWith(`${library}/`)
+      : each.Module.Path === own?.Module?.Path);
+
+  const compilationOf = (insertions: Insertions): Compilation => {
+    const tree = new Map<string, string | Uint8Array>(
+      moduleFiles(workspace, toolchain.version, packages),
+    );
+    for (const each of packages) {
+      const level = insertions === 'all' && !isOwn(each) ? 'scheduling' : insertions;
+      for (const [name, content] of packageFiles(each, level))
+        tree.set(`${vendored(each)}/${name}`, content);
+    }
+    for (const [name, text] of Object.entries(added)) tree.set(`vendor/${library}/${name}`, text);
+    for (const [name, text] of [...adapter, ['raftsim_main.go', MAIN] as const])
+      tree.set(`adapter/${name}`, text);
+    for (const [name, text] of [
+      ...goFilesIn(shippedPath('host/goroutines/guest/sim')),
+      ...sharedFiles('sim'),
+    ])
+      tree.set(`sim/${name}`, text);
+    return guestCompilation({ ...workspace, env: request.env }, toolchain, tree, './adapter');
+  };
+  const plain = compilationOf('none');
+  const key = compilationKey(plain, REVISION);
+  const compileNow = (): Cached => {
+    announceBuild(library, toolchain);
+    let compiled = compile(compilationOf('all'));
+    if ('messages' in compiled) {
+      // Without our insertions, the compiler's messages are about the user's own text.
+      const unedited = compile(plain);
+      if ('messages' in unedited) throw compileError(request, listed, unedited.messages, '');
+      compiled = compile(compilationOf('scheduling'));
+      const hint = 'It compiles without the scheduling points, so this is a bug in raft-sim.';
+      if ('messages' in compiled) throw compileError(request, listed, compiled.messages, hint);
+      process.stderr.write(
+        `warning: reports will not name the lines that change the view or reply, because ${library} does not compile with the calls that trace them. This is a bug in raft-sim.\n`,
+      );
+    }
+    return storeGuest(key, compiled.program);
+  };
+  const files = packages.filter(isOwn).flatMap((each) =>
+    each.GoFiles!.map((name) => {
+      const path = stagedPath(each.ImportPath);
+      return [`${path}@${versionOf(path)}/${name}`, join(each.Dir!, name)];
+    }),
+  );
+  return {
+    program: findCached(key) ?? compileNow(),
+    files: Object.fromEntries(files) as Build['files'],
+    sources: [...sourceFiles(packages), ...adapter.map(([name]) => join(request.adapter, name))],
+  };
+}
+
+function libraryDirectory(workspace: Workspace, library: string): string {
+  const [listed] = listPackages(workspace, ['-find', '--', library]);
+  if (listed?.Error !== undefined)
+    findLibrary(
+      workspace,
+      [library],
+      library,
+      `Run 'go get ${library}' in a Go module, or name another directory.`,
+    );
+  return listed!.Dir!;
+}
+
+function readAdapter({ source, adapter }: BuildRequest): readonly (readonly [string, string])[] {
+  try {
+    const files = goFilesIn(adapter);
+    if (files.length > 0) return files;
+  } catch {}
+  throw new RaftSimError('E_USAGE', {
+    source,
+    path: 'adapter',
+    found: adapter,
+    expected: 'a directory with Go files',
+  });
+}
+
+/** A package of a vendor directory in GOPATH has that directory in its import path. */
+function stagedPath(importPath: string): string {
+  return importPath.replace(/^.*\/vendor\//, '');
+}
+
+function vendored({ ImportPath }: GoPackage): string {
+  return `vendor/${stagedPath(ImportPath)}`;
+}
+
+/** Any version that fits the path will do. */
+function versionOf(path: string): string {
+  return `v${/(?:^gopkg\.in\/.*\.|\/)v(\d+)$/.exec(path)?.[1] ?? 0}.0.0`;
+}
+
+/** Each package becomes a module, which keeps its version of the language. */
+function moduleFiles(
+  { module }: Workspace,
+  goVersion: string,
+  packages: readonly GoPackage[],
+): readonly [string, string][] {
+  const modules = packages.map(({ ImportPath, Module }) => {
+    const path = stagedPath(ImportPath);
+    const language = Module === undefined ? GOPATH_LANGUAGE : (Module.GoVersion ?? '1.16');
+    return { path, name: `${path} ${versionOf(path)}`, language };
+  });
+  // Timers behave as in the user's own program.
+  const manifest = module === null ? '' : readFileSync(join(module.root, 'go.mod'), 'utf8');
+  const defaults = /^\s*go\s+(1\.(?:2\d|[3-9]\d))/m.exec(manifest)?.[1] ?? GOPATH_DEFAULTS;
+  const requires = modules.map(({ name }) => `require ${name}\n`).join('');
+  return [
+    [
+      'go.mod',
+      `module raftsim\ngo ${/[\d.]+(?:rc\d+)?/.exec(goVersion)![0]}\ngodebug default=go${defaults}\n${requires}`,
+    ],
+    [
+      'vendor/modules.txt',
+      modules
+        .map(({ path, name, language }) => `# ${name}\n## explicit; go ${language}\n${path}\n`)
+        .join(''),
+    ],
+  ];
+}
+
+function packageFiles(
+  each: GoPackage,
+  insertions: Insertions,
+): readonly (readonly [string, string | Uint8Array])[] {
+  const { Dir = '', GoFiles = [], SFiles = [], HFiles = [], EmbedFiles = [] } = each;
+  const { ImportMap = {} } = each as { readonly ImportMap?: Readonly<Record<string, string>> };
+  const edited = GoFiles.map((name): [string, string] => {
+    const text = readFileSync(join(Dir, name), 'utf8');
+    if (insertions === 'none' && Object.keys(ImportMap).length === 0) return [name, text];
+    const tokens = tokenise(text);
+    // A mark at the start of a branch must precede a scheduling point there.
+    const edits: Edit[] = insertions === 'all' ? [...traceEdits(tokens).edits] : [];
+    if (insertions !== 'none') edits.push(...schedulingEdits(tokens, `${basename(Dir)}/${name}`));
+    if (edits.length > 0) edits.push(importEdit(tokens, SIM));
+    for (const { at, text: quoted } of importsOf(tokens)) {
+      const target = ImportMap[quoted.slice(1, -1)];
+      if (target !== undefined)
+        edits.push({ at, length: quoted.length, text: `"${stagedPath(target)}"` });
+    }
+    return [name, applyEdits(text, edits)];
+  });
+  const others = [...SFiles, ...HFiles, ...EmbedFiles];
+  return [...others.map((name) => [name, readFileSync(join(Dir, name))] as const), ...edited];
+}
+
+function compileError(
+  { source, adapter }: BuildRequest,
+  listed: readonly GoPackage[],
+  messages: string,
+  hint: string,
+): RaftSimError {
+  const missing = listed.find(
+    (each) => each.Error !== undefined && messages.includes(each.ImportPath),
+  );
+  if (missing !== undefined) {
+    const found = missing.Error!.Err.replaceAll(/\s+/g, ' ');
+    return new RaftSimError('E_USAGE', {
+      source,
+      found,
+      expected: 'packages that Go can load for GOOS=wasip1',
+      message: `${source}: cannot load ${missing.ImportPath}: ${found}`,
+      hint: "Run 'go mod tidy' or 'go mod download' in the module. A package must build for GOOS=wasip1, without cgo.",
+    });
+  }
+  const directories = new Map([
+    ['adapter', adapter],
+    ...listed.map((each) => [vendored(each), each.Dir] as const),
+  ]);
+  const found = messages
+    .replaceAll(/(\S+)\/([^\s/]+\.go)\b/g, (all, folder: string, name: string) => {
+      const directory = directories.get(folder);
+      return directory === undefined ? all : join(directory, name);
+    })
+    .replaceAll(/\s*\n\s*/g, '; ');
+  return new RaftSimError('E_SYNTAX', {
+    source,
+    found,
+    expected: 'Go that compiles for GOOS=wasip1',
+    message: `${source}: cannot compile: ${found}`,
+    hint,
+  });
+}

@@ -1,0 +1,60 @@
+/** What all guests have in common when they are compiled to WebAssembly. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { storeCached, type Cached } from '../toolchain/cache.ts';
+import type { Compilation } from '../toolchain/compile.ts';
+import { shippedPath, type GoContext, type Toolchain } from '../toolchain/go.ts';
+import { restructure } from './control-flow.ts';
+import { patchedLibrary } from './runtime-patches.ts';
+
+/** Part of the cache's keys. Raise it when `restructure` or an inserted call changes. */
+export const REVISION = '1';
+
+export const WASM = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
+/** Another Go must not be downloaded. */
+export const LOCAL = { GOTOOLCHAIN: 'local', GOWORK: 'off' };
+
+const COMMAND = [
+  'build',
+  '-trimpath',
+  '-buildvcs=false',
+  '-buildmode=c-shared',
+  '-ldflags=-buildid=',
+];
+
+/** Returns the name and the text of each file in `directory` that is Go but not a test. */
+export function goFilesIn(directory: string): readonly (readonly [string, string])[] {
+  return readdirSync(directory)
+    .filter((name) => /(?<!_test)\.go$/.test(name))
+    .toSorted()
+    .map((name) => [name, readFileSync(join(directory, name), 'utf8')]);
+}
+
+/** Returns the files of guest/shared as part of the package `name`. */
+export function sharedFiles(name: string): readonly (readonly [string, string])[] {
+  return goFilesIn(shippedPath('host/goroutines/guest/shared')).map(([file, text]) => [
+    `shared_${file}`,
+    text.replace(/^package host\b/m, `package ${name}`),
+  ]);
+}
+
+/**
+ * How to compile the package `target` of the module in `tree`. Of the user's settings for other
+ * builds, only the tags apply. Throws RaftSimError E_USAGE if the runtime cannot be patched.
+ */
+export function guestCompilation(
+  { source, directory, env: own }: GoContext,
+  toolchain: Toolchain,
+  tree: NonNullable<Compilation['tree']>,
+  target: string,
+): Compilation {
+  const GOFLAGS = `-mod=${tree.has('vendor/modules.txt') ? 'vendor' : 'mod'} ${toolchain.tagsFlag}`;
+  const env = { ...own, ...LOCAL, ...WASM, GO111MODULE: 'on', GOFLAGS };
+  const overlay = patchedLibrary(toolchain);
+  return { source, directory, env, toolchain, command: COMMAND, target, overlay, tree };
+}
+
+/** Optimises a compiled guest, and stores it. Throws RaftSimError E_WRITE. */
+export function storeGuest(key: string, program: Uint8Array): Cached {
+  return storeCached(key, '.wasm', restructure(program));
+}

@@ -1,0 +1,175 @@
+/** Runs a Raft library in Go that is built on goroutines, timers and blocking calls, as a peer. */
+import { readFileSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { OptionalInput, Peer } from '../../contract/index.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { hostedCode } from '../../lib/hosted-code.ts';
+import { buildAdapter, type Preparation } from './build.ts';
+import { compileProgram, Machine } from './machine.ts';
+import {
+  claimsOf,
+  describeMessage,
+  digestMessage,
+  type CallMessage,
+  type Kinds,
+} from './messages.ts';
+import { Pool } from './pool.ts';
+import { Server, type Library } from './server.ts';
+import { Symbols } from './symbols.ts';
+
+export type { CallMessage };
+
+type Declared = Pick<
+  Peer<unknown, CallMessage>,
+  'name' | 'options' | 'inputs' | 'design' | 'stableLeader' | 'claims' | 'describe'
+>;
+
+export interface GoroutineOptions extends Declared {
+  /** A directory with the adapter: a package `main` that imports `raftsim/sim` and the library. */
+  readonly adapter: string | URL;
+  /** The import path of the library. Reports name the lines of its module. */
+  readonly library: string;
+  /**
+   * A directory of the Go module that requires the library, or of the library itself. Outside a
+   * module, packages come from GOPATH or from Debian. Default: the current directory.
+   */
+  readonly directory?: string | URL;
+  /** Environment variables for the `go` command, in addition to the inherited ones. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Inspects the library's sources before they are built. */
+  readonly prepare?: (libraryDirectory: string) => Preparation;
+  /** The meaning of each `Type` of message, including replies; at most 256. */
+  readonly kinds: Kinds;
+  /** The library's shortest election timeout, on its own clock; 1 to 1,000,000. Default: 1,000. */
+  readonly electionTimeoutMs?: number;
+  /** The number of steps in which its clock advances by that time; 1 to 1,000. Default: 8. */
+  readonly ticks?: number;
+}
+
+const KEYS = [
+  'name',
+  'adapter',
+  'library',
+  'directory',
+  'env',
+  'prepare',
+  'kinds',
+  'electionTimeoutMs',
+  'ticks',
+  'options',
+  'inputs',
+  'design',
+  'stableLeader',
+  'claims',
+  'describe',
+];
+
+/** How often, per thousand scheduling points, a goroutine stops until its server's next input. */
+const PAUSES = { default: 0, tries: [0, 0, 0, 30] };
+
+/**
+ * Builds an adapter and its library for WebAssembly with Go 1.24 or later, and returns them as a
+ * peer. The first build takes as long as Go needs for its standard library.
+ *
+ * Throws RaftSimError: E_USAGE if an option is invalid, or Go or a package is missing; E_SYNTAX if
+ * the build fails; E_SCHEMA if a package's initialisation fails; E_WRITE if the build cannot be stored.
+ */
+export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMessage> {
+  checkOptions(options);
+  const {
+    name,
+    kinds,
+    inputs = [],
+    design = [],
+    env = {},
+    electionTimeoutMs = 1000,
+    ticks = 8,
+  } = options;
+  const {
+    program: built,
+    files,
+    sources,
+  } = buildAdapter({
+    source: name,
+    directory: toPath(options.directory ?? '.'),
+    env,
+    adapter: toPath(options.adapter),
+    library: options.library,
+    prepare: options.prepare,
+  });
+  hostedCode.set(built.path, { files: () => sources });
+  const names = Object.fromEntries(Object.keys(files).map((path) => [path, basename(path)]));
+  const program = compileProgram(readFileSync(built.path), names);
+  const library: Library = {
+    pool: new Pool(name, () => new Machine(program)),
+    symbols: new Symbols(files),
+    kinds: Object.keys(kinds),
+    electionTimeoutUs: 1000 * electionTimeoutMs,
+    ticks,
+    hasWriteErrors: inputs.includes('writeFailed'),
+  };
+  const peer: Peer<Server, CallMessage, OptionalInput> = {
+    name,
+    states: 'mutable',
+    storage: 'log',
+    needs: ['chance'],
+    inputs,
+    design: [...new Set([...design, 'requested-snapshots' as const])],
+    stableLeader: options.stableLeader,
+    options: { pauses: PAUSES, ...options.options },
+    kinds,
+    init(config, durable) {
+      const state = new Server(library, config, durable);
+      return { state, effects: state.start(), sources: state.sources };
+    },
+    step: (config, state, input) => ({
+      state,
+      effects: state.step(config, input),
+      sources: state.sources,
+    }),
+    view: (state) => state.view,
+    claims: options.claims ?? ((message, _from, to) => claimsOf(kinds, message, to)),
+    describe: options.describe ?? ((message) => describeMessage(kinds, message)),
+    digest: digestMessage,
+  };
+  return peer as Peer<unknown, CallMessage>;
+}
+
+function toPath(path: string | URL): string {
+  return path instanceof URL ? fileURLToPath(path) : resolve(path);
+}
+
+function checkOptions(options: GoroutineOptions): void {
+  const check = argumentsOf('goroutinePeer').object('options', options);
+  for (const key of Object.keys(options))
+    check.that('options', key, KEYS.includes(key), `one of ${KEYS.join(', ')}`);
+  const {
+    name,
+    library,
+    adapter,
+    directory = '.',
+    env = {},
+    kinds,
+    inputs = [],
+    design = [],
+  } = options;
+  check.text('name', name).text('library', library).object('env', env).object('kinds', kinds);
+  if (!(adapter instanceof URL)) check.text('adapter', adapter);
+  if (!(directory instanceof URL)) check.text('directory', directory);
+  check.integer('the number of kinds', Object.keys(kinds).length, 1, 256);
+  check.integer('electionTimeoutMs', options.electionTimeoutMs ?? 1, 1, 1_000_000);
+  check.integer('ticks', options.ticks ?? 1, 1, 1000);
+  check.that(
+    'inputs',
+    inputs,
+    Array.isArray(inputs) && !inputs.includes('sendFailed'),
+    "a list without 'sendFailed', because a lost call times out",
+  );
+  check.that(
+    'design',
+    design,
+    Array.isArray(design) && !design.includes('blocking-writes'),
+    "a list without 'blocking-writes', because a write blocks only its goroutine",
+  );
+}

@@ -1,0 +1,187 @@
+//go:build go1.21
+
+// Handles the simulator's inputs. ../../server.ts is the other side.
+
+package sim
+
+import (
+	"encoding/binary"
+	"runtime"
+	"strings"
+	"time"
+)
+
+const (
+	inBoot = iota
+	inAdvance
+	inRequest
+	inReply
+	inPersisted
+	inWriteFailed
+	inPropose
+	inRead
+	inReconfigure
+	inTransfer
+	inSnapshot
+	inCaptured
+)
+
+const (
+	outView = iota
+	outStarted
+	outRequest
+	outReply
+	outState
+	outStore
+	outDelete
+	outSnapshot
+	outApply
+	outRestore
+	outCapture
+	outReadReady
+	outReturned
+)
+
+var (
+	startServer func() Server
+	server      Server
+	hasStarted  bool
+	view        View
+)
+
+func isBlocked() bool { return len(paused) > 0 }
+
+// step handles one input at the time until, and runs until every goroutine is blocked.
+func step(kind, a, b int, data []byte, until int64, seed uint32) {
+	runtime.SimSeed(seed)
+	trace = trace[:0]
+	if kind != inAdvance {
+		// No two steps see the same time.
+		runtime.SimNow = max(runtime.SimNow+100, until)
+	}
+	resumed := paused
+	paused, mayPause = nil, kind != inBoot
+	dispatch(kind, a, b, data)
+	resume(resumed)
+	settle(until)
+	if conclude(until); kind == inAdvance && expire() {
+		settle(0)
+	}
+	if !hasStarted {
+		panic("sim: the function that was passed to Register does not return")
+	}
+	noteDeadlines()
+	emitView()
+}
+
+func dispatch(kind, a, b int, data []byte) {
+	switch kind {
+	case inBoot:
+		runtime.SimStart()
+		// Servers that seed a generator with the time must get different seeds.
+		runtime.SimEpoch += int64(runtime.SimUser.Below(1e6))
+		Me, Servers = a, b
+		load(newReader(data))
+		go start()
+	case inRequest:
+		receiveRequest(a, b, newReader(data))
+	case inReply:
+		receiveReply(a, data)
+	case inPersisted:
+		finishWrites(a, nil)
+	case inWriteFailed:
+		finishWrites(len(writes), ErrDisk)
+	case inPropose:
+		go func() { returned(a, server.Propose(handle(a))) }()
+	case inRead:
+		need(server.Read != nil, "Read")
+		go read(a)
+	case inReconfigure:
+		wanted := newReader(data).configuration()
+		need(server.Reconfigure != nil, "Reconfigure")
+		go func() { returned(a, server.Reconfigure(wanted.Voters, wanted.Learners)) }()
+	case inTransfer:
+		need(server.Transfer != nil, "Transfer")
+		go server.Transfer(a)
+	case inSnapshot:
+		if server.Snapshot != nil {
+			go server.Snapshot()
+		}
+	case inCaptured:
+		for _, each := range captures {
+			each <- Snapshot{Index: uint64(a), Data: handle(b)}
+		}
+		captures = nil
+	}
+}
+
+// handle returns the bytes that stand for a command or for the content of a snapshot.
+func handle(number int) []byte { return binary.LittleEndian.AppendUint32(nil, uint32(number)) }
+
+func need(isSet bool, name string) {
+	if !isSet {
+		panic("sim: the peer needs Server." + name + ", which is nil")
+	}
+}
+
+func load(r *reader) {
+	Bootstrap = r.configuration()
+	ElectionTimeout = time.Duration(r.number()) * time.Microsecond
+	MaxEntries, Verbose, pausesPerMille = int(r.number()), r.number() != 0, uint32(r.number())
+	kinds, options = strings.Split(string(r.bytes()), "\n"), string(r.bytes())
+	state = State{r.number(), ID(r.number()), r.bytes()}
+	if r.number() != 0 {
+		snapshot = r.snapshot()
+		applied = snapshot.Index
+	}
+	for r.at < len(r.data) {
+		for _, each := range r.entries() {
+			insert(each)
+		}
+	}
+}
+
+func start() {
+	if startServer == nil {
+		panic("sim: the adapter does not call Register in an init function")
+	}
+	server = startServer()
+	need(server.Serve != nil, "Serve")
+	need(server.Propose != nil, "Propose")
+	need(server.View != nil, "View")
+	hasStarted = true
+	emit(outStarted, 0, 0, nil)
+}
+
+func read(request int) {
+	if index, err := server.Read(); err != nil {
+		returned(request, err)
+	} else {
+		emit(outReadReady, request, int(index), nil)
+	}
+}
+
+func returned(request int, err error) { emit(outReturned, request, bit(err != nil), nil) }
+
+// observe reads the server's view. It draws none of the random numbers of other goroutines.
+func observe() {
+	maps := runtime.SimMaps
+	view, observerID = View{}, runtime.SimGoroutine()
+	server.View(&view)
+	observerID, runtime.SimMaps = 0, maps
+}
+
+func emitView() {
+	Tracing = false
+	observe()
+	at := begin(outView, int(view.Role), view.Leader)
+	put(view.Term)
+	put(view.Commit)
+	put(view.Applied)
+	putConfiguration(view.Configuration)
+	for id := 1; id <= Servers && view.Role == Leader; id++ {
+		put(view.Progress[id].Match)
+		put(view.Progress[id].Next)
+	}
+	end(at)
+}

@@ -1,0 +1,71 @@
+/** Turns what guest/sim records about one step into the lines that reports name. */
+import { ROLES, type SourceNote } from '../../contract/index.ts';
+import type { Machine } from './machine.ts';
+import type { Stack, Symbols } from './symbols.ts';
+
+/** Returns the notes of the last step of `machine`, which was traced. */
+export function notesOf(machine: Machine, symbols: Symbols): SourceNote[] {
+  const notes: SourceNote[] = [];
+  /** The last line that each goroutine ran, or that sent on a channel since. */
+  const last = new Map<string, Stack>();
+  let lastSent: Stack = [];
+  /** Replies that were taken from a channel before their sender went on. */
+  let unplaced: number[] = [];
+  for (const [, kind, goroutine = '', number, change = '', rest = ''] of machine
+    .trace()
+    .matchAll(/^(\w+) (\d+) (\d+) (\S*) (.*)$/gm)) {
+    const stack = outermostLines(symbols.stackOf(rest, machine.frame));
+    if (notes.length === 0 && stack.length > 0) notes.push({ action: 'handle', stack });
+    switch (kind) {
+      case 'sent':
+        lastSent = stack;
+        for (const to of unplaced) notes.push({ action: 'send', to, text: 'replies', stack });
+        unplaced = [];
+        last.set(goroutine, stack);
+        break;
+      case 'reply': {
+        const decided = last.get(goroutine) ?? lastSent;
+        if (decided.length === 0) unplaced.push(Number(number));
+        else notes.push({ action: 'send', to: Number(number), text: 'replies', stack: decided });
+        break;
+      }
+      case 'send':
+        notes.push({ action: 'send', to: Number(number), stack });
+        break;
+      case 'state':
+        notes.push({ action: 'votedFor', stack }, { action: 'write', stack });
+        break;
+      case 'log':
+        notes.push({ action: 'log', stack }, { action: 'write', stack });
+        break;
+      case 'write':
+      case 'apply':
+        notes.push({ action: kind, stack });
+        break;
+      case 'role':
+      case 'term':
+      case 'commitIndex':
+      case 'progress':
+        notes.push({ action: kind, text: describeChange(kind, change), stack });
+        break;
+      default:
+        last.set(goroutine, stack);
+    }
+  }
+  return notes.filter(({ stack }) => stack.length > 0);
+}
+
+/** A deferred function says less than the `return` that ran it. */
+function outermostLines(stack: Stack): Stack {
+  return stack.filter(
+    (each, at) => at >= stack.length - 2 || each.function !== stack[at + 1]!.function,
+  );
+}
+
+const MEMBERS = { term: 'its term', commitIndex: 'its commit index', progress: 'a match index' };
+
+function describeChange(member: keyof typeof MEMBERS | 'role', change: string): string {
+  const [old, now] = change.split(',');
+  if (member === 'role') return `becomes ${ROLES[Number(now)]}`;
+  return `sets ${MEMBERS[member]} from ${old} to ${now}`;
+}

@@ -1,0 +1,54 @@
+/**
+ * Passes a library's entries and snapshots to the simulator's service. The service needs every
+ * entry, whereas a library's state machine usually gets only the commands.
+ */
+import type { Effect, LogEntry, LogView, Snapshot } from '../../contract/index.ts';
+
+export class Service {
+  /** The last index that the service has reported. */
+  applied: number;
+  /** The index of the last snapshot that it began with or got. It is committed. */
+  restored: number;
+  /** `sim.Capture` waits for the service to catch up, and then for its snapshot. */
+  capture: 'none' | 'waiting' | 'requested' = 'none';
+  private handed: number;
+
+  constructor(snapshotIndex: number) {
+    this.applied = this.restored = this.handed = snapshotIndex;
+  }
+
+  apply(index: number, entry: LogEntry, log: LogView, effects: Effect<never>[]): void {
+    // It may have been passed on while it was queued for the library's state machine.
+    if (index <= this.handed && !isCommand(entry)) return;
+    let first = index;
+    while (first - 1 > this.handed && !isCommand(log.entryAt(first - 1))) first--;
+    const entries: LogEntry[] = [];
+    for (let at = first; at < index; at++) entries.push(log.entryAt(at)!);
+    entries.push(entry);
+    effects.push({ type: 'apply', first, entries });
+    this.handed = index;
+  }
+
+  restore(snapshot: Snapshot, effects: Effect<never>[]): void {
+    effects.push({ type: 'applySnapshot', snapshot });
+    this.handed = snapshot.index;
+    this.restored = Math.max(this.restored, snapshot.index);
+  }
+
+  /** Ends a step, after which the library has dealt with the entries up to `passed`. */
+  advance(passed: number, log: LogView, effects: Effect<never>[]): void {
+    if (this.capture === 'none') {
+      let last = this.handed;
+      while (last < passed && !isCommand(log.entryAt(last + 1))) last++;
+      if (last > this.handed) this.apply(last, log.entryAt(last)!, log, effects);
+    } else if (this.capture === 'waiting' && this.applied >= this.handed) {
+      this.capture = 'requested';
+      effects.push({ type: 'requestSnapshot' });
+    }
+  }
+}
+
+/** A missing entry may be one. */
+function isCommand(entry: LogEntry | undefined): boolean {
+  return entry === undefined || (entry.kind !== 'noop' && entry.kind !== 'config');
+}

@@ -1,0 +1,58 @@
+/** Resolves the return addresses that guest/shared/record.go records into the user's lines. */
+import type { SourceLocation, SourceNote } from '../../contract/index.ts';
+import { withoutPackage, type GoCrash } from './stacks.ts';
+
+export type Stack = readonly SourceLocation[];
+
+/** Addresses are the same in every instance of a module. */
+export class Symbols {
+  private readonly files: Readonly<Record<string, string>>;
+  private readonly omitted: RegExp | undefined;
+  private readonly frames = new Map<string, SourceLocation | null>();
+  private readonly stacks = new Map<string, Stack>();
+
+  /**
+   * `files` has the absolute path of each of the user's files, by its path in stack traces. Functions
+   * that match `omitted` do not count as the user's.
+   */
+  constructor(files: Readonly<Record<string, string>>, omitted?: RegExp) {
+    this.files = files;
+    this.omitted = omitted;
+  }
+
+  /** `text` is a line number and addresses. `lookUp` returns an address's file, line and function. */
+  stackOf(text: string, lookUp: (address: number) => string): Stack {
+    let stack = this.stacks.get(text);
+    if (stack !== undefined) return stack;
+    const [line, ...addresses] = text.split(' ');
+    stack = addresses
+      .flatMap((address) => {
+        if (!this.frames.has(address)) this.frames.set(address, this.parse(lookUp(+address)));
+        return this.frames.get(address) ?? [];
+      })
+      .map((frame, i) => (i === 0 && line !== '0' ? { ...frame, line: Number(line) } : frame));
+    this.stacks.set(text, stack);
+    return stack;
+  }
+
+  notesOfCrash({ name, frames }: GoCrash): SourceNote[] {
+    const stack = frames.flatMap((each) => this.locate(each.path, each.line, each.function) ?? []);
+    return [{ action: 'handle', text: name === 'panic' ? 'panics' : 'fails', stack }];
+  }
+
+  private parse(frame: string): SourceLocation | null {
+    const [path = '', line, symbol = ''] = frame.split('\n');
+    return this.locate(path, Number(line), withoutPackage(symbol));
+  }
+
+  /** Returns null for a frame that is not the user's. */
+  private locate(path: string, line: number, symbol: string): SourceLocation | null {
+    const file = this.files[path];
+    if (file === undefined || this.omitted?.test(symbol)) return null;
+    // A function literal counts as part of the function that contains it.
+    const name = symbol
+      .replace(/(?:\.(?:func|gowrap|deferwrap)?\d+|-range\d+|-fm)+$/, '')
+      .replace(/^.*\.(?=\(\*)/, '');
+    return { file, line, function: name };
+  }
+}
