@@ -175,37 +175,20 @@ function copy<T>(value: T): T {
   return value === undefined ? value : (copyJson(value) as T);
 }
 
+const PORT = Symbol('port');
+
 /**
- * What was written last. These getters are on a prototype, because V8 allocates those of a literal in
- * the old generation, from where they keep a whole run alive until the next full collection.
+ * The getters of a storage. They are its own, so that it can be spread. They are shared, because V8
+ * allocates new ones in the old generation, from where they would keep a finished run alive.
  */
-class Written {
-  readonly #port: Port;
-
-  constructor(port: Port) {
-    this.#port = port;
-  }
-
-  get term(): number {
-    return this.#port.typed().disk.term;
-  }
-
-  get votedFor(): RaftStorage['votedFor'] {
-    return this.#port.typed().disk.votedFor;
-  }
-
-  get snapshot(): RaftStorage['snapshot'] {
-    return copy(this.#port.typed().disk.snapshot);
-  }
-
-  get lastIndex(): number {
-    return this.#port.typed().disk.lastIndex;
-  }
-
-  get lastTerm(): number {
-    return this.#port.typed().disk.lastTerm;
-  }
-}
+const GETTERS = Object.fromEntries(
+  (['term', 'votedFor', 'snapshot', 'lastIndex', 'lastTerm'] as const).map((name) => {
+    function get(this: { readonly [PORT]: Port }): unknown {
+      return copy(this[PORT].typed().disk[name]);
+    }
+    return [name, { get, enumerable: true, configurable: true }];
+  }),
+);
 
 /** `finish` turns the token of a write into its result. */
 function createStorage<Done>(
@@ -213,7 +196,8 @@ function createStorage<Done>(
   isBlocking: boolean,
   finish: (token: number) => Done,
 ): RaftStorage<Unchecked, Done> {
-  const methods: Omit<RaftStorage<Unchecked, Done>, keyof Written> = {
+  const methods: Partial<RaftStorage<Unchecked, Done>> & { readonly [PORT]: Port } = {
+    [PORT]: port,
     entry: (index) => copy(port.typed().disk.entry(index)),
     entries: (first, last) => copy(port.typed().disk.entries(first, last)),
     saveState: (term, vote) => finish(port.typed().disk.saveState(term, vote, isBlocking)),
@@ -222,5 +206,5 @@ function createStorage<Done>(
     saveAll: (term, vote, log) => finish(port.typed().disk.saveAll(term, vote, log, isBlocking)),
     saveSnapshot: (snapshot) => finish(port.typed().disk.saveSnapshot(snapshot, isBlocking)),
   };
-  return Object.assign(new Written(port), methods);
+  return Object.defineProperties(methods, GETTERS) as unknown as RaftStorage<Unchecked, Done>;
 }
