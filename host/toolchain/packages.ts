@@ -51,6 +51,8 @@ export interface GoPackage {
     readonly Main?: boolean;
     readonly Dir?: string;
     readonly GoVersion?: string;
+    /** What go.mod puts in its place. A local directory has no version. */
+    readonly Replace?: { readonly Version?: string };
   };
   readonly GoFiles?: readonly string[];
   readonly CgoFiles?: readonly string[];

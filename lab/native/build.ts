@@ -1,5 +1,20 @@
 /** Builds a directory's own `go test` binary on the deterministic runtime. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { cacheKey, findCached, storeCached } from '../../host/toolchain/cache.ts';
+import {
+  announceBuild,
+  compilationKey,
+  compile,
+  type Compilation,
+} from '../../host/toolchain/compile.ts';
+import { findGo, type GoContext, type Toolchain } from '../../host/toolchain/go.ts';
+import { sourceFiles, sourceKey, type GoPackage } from '../../host/toolchain/packages.ts';
+import { tokenise } from '../../host/toolchain/tokens.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { instrument } from './instrument.ts';
+import { findDaemons, findLayout, loadTests, type Layout } from './layout.ts';
+import { LIBRARY_TAG, nativeLibrary } from './library.ts';
 import type { TestBuild, TestBuildOptions } from './types.ts';
 
 /** Reports whether `directory` is one that holds Go tests. It does not need Go. */
@@ -12,10 +27,167 @@ export function hasGoTests(directory: string): boolean {
 }
 
 /**
- * Builds the tests of the package in `directory`, and reports progress on standard error. Throws
+ * Builds the tests of the package in `source`, and reports progress on standard error. Throws
  * RaftSimError: E_USAGE if Go is missing or unsupported or there is no test, E_SYNTAX if the package
  * does not compile, E_WRITE if the cache cannot be written.
  */
-export function buildTests(directory: string, _options: TestBuildOptions = {}): Promise<TestBuild> {
-  return Promise.reject(new Error(`not implemented: building ${directory}`));
+// oxlint-disable-next-line require-await
+export async function buildTests(
+  source: string,
+  options: TestBuildOptions = {},
+): Promise<TestBuild> {
+  if (!hasGoTests(source)) throw noTests(source, 'no file whose name ends in _test.go');
+  const directory = realpathSync(source);
+  const race = options.race === true;
+  const { toolchain, context } = selectGo(source, directory, race);
+  let layout = findLayout(context);
+  const own = layout.packages.find((each) => each.Dir === directory && each.ForTest === undefined);
+  const daemons = findDaemons(layout, [...readOwnFiles(layout).values()]);
+  if (daemons.length > 0)
+    layout = loadTests(
+      layout.context,
+      daemons.flatMap((each) => each.imports),
+    );
+  const files = readOwnFiles(layout);
+  const names = new Map(
+    [...files.keys()].map((path) => [path, slashes(relative(directory, path))]),
+  );
+
+  const plain = nativeLibrary(toolchain);
+  for (const { name, path, asTestFile } of daemons) {
+    const added = join(directory, `raftsim_${name}_test.go`);
+    plain.set(added, asTestFile(`${own?.Name}_test`));
+    names.set(added, slashes(relative(directory, path)));
+  }
+  const overlay = new Map(plain);
+  for (const [path, text] of files) overlay.set(path, instrument(text, shortName(path)));
+  const command = ['test', '-c', '-vet=off', ...flagsOf(directory, files.keys(), options)];
+  const compilation = { ...layout.context, toolchain, command, target: '.', overlay };
+
+  const tests = [...(own?.TestGoFiles ?? []), ...(own?.XTestGoFiles ?? [])].flatMap((name) =>
+    testsIn(readFileSync(join(directory, name), 'utf8')),
+  );
+  const isLoaded = layout.packages.every((each) => each.Error === undefined);
+  if (tests.length === 0 && isLoaded) throw noTests(source, 'no function TestXxx(t *testing.T)');
+  const key = compilationKey(compilation, sourceKey(layout.packages), manifestOf(own));
+  const binary = (isLoaded && findCached(key)) || compileTests(compilation, plain, key);
+  const digested = [...files].map(
+    ([path, text]) => `${names.get(path)}\n${text.replaceAll('\r\n', '\n')}`,
+  );
+  return {
+    binary: binary.path,
+    directory,
+    toolchain: toolchain.version,
+    code: cacheKey(digested.toSorted()),
+    race,
+    tests: [...new Set(tests)],
+    names: Object.fromEntries([...names].map(([path, name]) => [slashes(path), name])),
+  };
+}
+
+/** Of the user's GOFLAGS only the tags apply. Others could change go.mod or hide the paths. */
+function selectGo(
+  source: string,
+  directory: string,
+  race: boolean,
+): { readonly toolchain: Toolchain; readonly context: GoContext } {
+  const env = { GOTOOLCHAIN: 'local', CGO_ENABLED: race ? '1' : '0', PWD: directory };
+  const toolchain = findGo({ source, directory, env });
+  const tags = [LIBRARY_TAG, 'netgo', toolchain.tagsFlag.replace(/^--?tags=/, '')].filter(Boolean);
+  const GOFLAGS = `-buildvcs=false -tags=${tags.join()}`;
+  return { toolchain, context: { source, directory, env: { ...env, GOFLAGS } } };
+}
+
+function flagsOf(
+  directory: string,
+  files: Iterable<string>,
+  { race = false, debug = false }: TestBuildOptions,
+): readonly string[] {
+  const quote = directory.includes("'") ? '"' : "'";
+  const linker = `-ldflags=${debug ? '' : '-w '}-X ${quote}os.simSource=${directory}${quote}`;
+  // Go's library stays optimised, or it would be compiled again.
+  const patterns = new Set([...files].map((path) => slashes(relative(directory, dirname(path)))));
+  const unoptimised = [...patterns].map((pattern) => `-gcflags=./${pattern}=-N -l`);
+  return [linker, ...(race ? ['-race'] : []), ...(debug ? unoptimised : [])];
+}
+
+/** The Go files that are neither Go's own nor those of a downloaded module, by absolute path. */
+function readOwnFiles({ packages }: Layout): ReadonlyMap<string, string> {
+  const own = packages
+    .filter(({ Module }) => (Module?.Replace ?? Module)?.Version === undefined)
+    .map((each) => ({ ...each, EmbedFiles: [] }));
+  const paths = sourceFiles(own).filter((path) => path.endsWith('.go'));
+  return new Map(paths.map((path) => [path, readFileSync(path, 'utf8')]));
+}
+
+/** go.mod can change the behaviour of the runtime. */
+function manifestOf(own: GoPackage | undefined): string {
+  const root = own?.Module?.Dir;
+  return root === undefined ? '' : readFileSync(join(root, 'go.mod'), 'utf8');
+}
+
+function slashes(path: string): string {
+  return path.replaceAll(sep, '/');
+}
+
+/** Such as `raft/raft.go`. A subdirectory of the tester counts as the tester. */
+function shortName(path: string): string {
+  return (
+    /tester1\/(?:\w+\/)?[^/]+$/.exec(slashes(path))?.[0] ??
+    `${basename(dirname(path))}/${basename(path)}`
+  );
+}
+
+/** The tests that a file declares, by the rule of `go test`. */
+function testsIn(text: string): readonly string[] {
+  const tokens = tokenise(text);
+  return tokens.flatMap((token, i) => {
+    if (token.text !== 'func') return [];
+    const head = tokens.slice(i + 1, i + 9).map((each) => each.text);
+    const name = /^(Test(?!\p{Ll})\S*) \( (?:\S+ )?\* (?:\S+ \. )?T [,)]/u.exec(
+      head.join(' '),
+    )?.[1];
+    return name === undefined ? [] : [name];
+  });
+}
+
+function noTests(source: string, found: string): RaftSimError {
+  const message = `${source} has no tests: there is ${found}`;
+  return new RaftSimError('E_USAGE', { source, found, expected: 'Go tests', message });
+}
+
+function compileTests(
+  compilation: Compilation,
+  plain: ReadonlyMap<string, string>,
+  key: string,
+): { readonly path: string } {
+  const { source, directory, toolchain } = compilation;
+  announceBuild(source, toolchain);
+  const compiled = compile(compilation);
+  if ('program' in compiled)
+    return storeCached(key, process.platform === 'win32' ? '.exe' : '.test', compiled.program);
+  // Without the scheduling points, the compiler's messages are about the user's own text.
+  const again = compile({ ...compilation, overlay: plain });
+  const found = ('messages' in again ? again : compiled).messages
+    .split('\n')
+    .filter((line) => !line.startsWith('FAIL'))
+    .map((line) =>
+      line.trim().replace(/^\S+\.go(?=:\d)/, (path) => relative('', resolve(directory, path))),
+    )
+    .join('; ');
+  let hint = '';
+  if ('program' in again)
+    hint = 'It compiles without the scheduling points, so this is a bug in raft-sim.';
+  else if (/cgo|C compiler/.test(found))
+    hint = 'The race detector needs a C compiler, such as gcc.';
+  else if (/go\.sum|go mod|go get|GOPROXY|https:/.test(found))
+    hint = 'A module that go.mod requires could not be loaded. Try go mod tidy.';
+  throw new RaftSimError('E_SYNTAX', {
+    source,
+    path: /^[^\s:]+\.go:\d+(?::\d+)?/.exec(found)?.[0] ?? '',
+    found,
+    expected: 'Go that compiles',
+    message: `${source}: cannot compile: ${found}`,
+    hint,
+  });
 }

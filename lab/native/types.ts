@@ -74,6 +74,8 @@ export type TestRun = TestVerdict & {
   /** 16 hexadecimal digits that identify the schedule. Prints do not change them. */
   readonly hash: string;
   readonly virtualUs: number;
+  /** The part of the virtual time for which code was running. */
+  readonly workUs: number;
   /** How often the scheduler chose a goroutine. */
   readonly switches: number;
   /** The scheduling policy that the seed selected, in a few words. */

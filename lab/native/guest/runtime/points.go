@@ -1,0 +1,160 @@
+//go:build faketime
+
+// This file is added to package runtime. ../../instrument.ts inserts calls of its functions into the
+// user's code.
+
+package runtime
+
+import "internal/runtime/sys"
+
+const (
+	// simSlice is the number of loop iterations after which a goroutine is preempted.
+	simSlice = 1 << 16
+	// simMaxComputed is the time after which loops run slowly, so that an endless one ends soon.
+	simMaxComputed = 1e9
+	// A loop without progress is busy after this many iterations: fewer if it polls.
+	simPollingTurns = 1 << 12
+	simSilentTurns  = 1 << 22
+	// simMinStall is the shortest stall, in nanoseconds.
+	simMinStall = 1 << 14
+	// simMaxThink is the longest pause of a test's client.
+	simMaxThink = 100e6
+)
+
+var (
+	// simCounted is the number of loop iterations of the running goroutine.
+	simCounted int
+	// simStalled keeps the sum of all stalls below a quarter of the time.
+	simStalled simBucket
+)
+
+// Tick precedes a lock, a send or a select in the tests and their tester. They are never stalled,
+// because a race in the tester is no fault of the solution.
+func Tick() {
+	if s := &getg().sim; s.isOwn && s.quiet == 0 {
+		s.polls++
+		simCharge(simPointCost)
+		Count("", simPointCost/simTurnCost)
+	}
+}
+
+// Point is a place at which another goroutine may go first. id identifies it in the sources.
+func Point(id uint32) {
+	if s := &getg().sim; !s.isOwn || s.quiet != 0 {
+		return
+	}
+	Tick()
+	// The seed makes a few points slow throughout a run, since a race needs the same window twice.
+	place := SimStream(uint64(simSettings.seed) + uint64(id)<<32)
+	stalls := simSettings.stalls
+	if int64(place.Below(1<<16)) < simSettings.slowPoints {
+		stalls = 1 << 15
+	}
+	draw := int64(SimOrder.Below(1 << 16))
+	if draw < stalls && simStalled.level() < 4*simSettings.stallNs {
+		// Each order of magnitude is as likely as the others.
+		halvings := SimOrder.Below(uint32(sys.Len64(uint64(simSettings.stallNs / simMinStall))))
+		half := simSettings.stallNs >> halvings / 2
+		stall := half + int64(SimOrder.Below(uint32(half)))
+		simStalled.add(4 * stall)
+		simHold(stall)
+	} else if draw >= 1<<16-simSettings.yields {
+		simHold(0)
+	}
+}
+
+// Count is called in each iteration of a loop with three clauses, and before a goto.
+func Count(_ string, weight int) {
+	if simCounted += weight; simCounted >= simSlice {
+		simPreempt()
+	}
+}
+
+func simPreempt() {
+	simCounted = 0
+	s := &getg().sim
+	if !s.isOwn {
+		return
+	}
+	simCharge(simSlice * simTurnCost)
+	if s.computed += simSlice * simTurnCost; s.computed < simMaxComputed {
+		simHold(0)
+	} else {
+		simIdleBusy(50e6)
+	}
+}
+
+// simIdleBusy lets time pass for a busy loop, as if it had a core of its own.
+func simIdleBusy(ns int64) {
+	if s := &getg().sim; s.busySince == 0 {
+		s.busySince = faketime
+	}
+	simHold(ns)
+}
+
+// Callback is called by a function in a field of a struct, such as the model of a linearizability
+// checker. The checker's own loops may be in a module that cannot be edited, and its timeout needs
+// time to pass.
+func Callback() {
+	if s := &getg().sim; s.quiet == 0 {
+		s.progress++
+		Count("", 128)
+	}
+}
+
+// Loop counts the iterations of one execution of a loop that has at most a condition.
+type Loop struct {
+	turns, idleTurns, progress, polls uint32
+}
+
+// Turn is called in each iteration.
+func (l *Loop) Turn(string) {
+	if l.turns++; l.turns%16 == 0 {
+		l.check()
+	}
+}
+
+func (l *Loop) check() {
+	s := &getg().sim
+	isPolling := l.polls != s.polls
+	l.polls = s.polls
+	if l.idleTurns = min(l.idleTurns+16, simSilentTurns); l.progress != s.progress {
+		l.progress, l.idleTurns = s.progress, 0
+	}
+	if s.isOwn && (isPolling && l.idleTurns >= simPollingTurns ||
+		l.idleTurns == simSilentTurns && l.turns%1024 == 0) {
+		s.computed = 0
+		simIdleBusy(1e6)
+	} else {
+		Count("", 16)
+	}
+}
+
+// Think is Turn in a test, where such a loop is usually a client. It pauses during an overload.
+func (l *Loop) Think(place string) {
+	l.Turn(place)
+	if overload := simOverload(); overload > 0 && l.turns > 8 && getg().sim.isOwn {
+		simHold(int64(SimOrder.Below(uint32(min(overload, simMaxThink)))))
+	}
+}
+
+// SimQuiet holds what formatting a value must not change.
+type SimQuiet struct {
+	counted int
+	maps    SimStream
+	coding  int64
+}
+
+// SimBeginQuiet is called by package fmt, which iterates over maps and calls the user's methods.
+func SimBeginQuiet() SimQuiet {
+	getg().sim.quiet++
+	saved := SimQuiet{simCounted, simMaps, simCoding}
+	simCounted = 0
+	return saved
+}
+
+// End undoes the effects on the schedule since SimBeginQuiet.
+func (q SimQuiet) End() {
+	getg().sim.quiet--
+	simCounted, simMaps, simCoding = q.counted, q.maps, q.coding
+}

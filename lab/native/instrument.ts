@@ -1,0 +1,82 @@
+/** Connects a copy of a user's file to guest/runtime/points.go. No edit adds a line. */
+import { HOST, importEdit, schedulingEdits } from '../../host/toolchain/scheduling-points.ts';
+import {
+  applyEdits,
+  closing,
+  isOpening,
+  tokenise,
+  type Edit,
+  type Token,
+} from '../../host/toolchain/tokens.ts';
+
+/** The tests, and the course's files that run them. A stall there could expose their own races. */
+const TESTER =
+  /test\.go$|(?:^|\/)(?:config\.go$|raft1\/(?:server|proxy)\.go$|(?:labrpc|tester1|kvtest1|porcupine|linearizability)\/(?!persister\.go))/;
+
+/** The codec holds a global lock, which a killed process must not keep. */
+const UNTOUCHED = /(?:^|\/)labgob\//;
+
+/** Returns the edited text. `name` is the file's directory and name, such as `raft/raft.go`. */
+export function instrument(text: string, name: string): string {
+  if (UNTOUCHED.test(name)) return text;
+  const tokens = tokenise(text);
+  const isTester = TESTER.test(name);
+  const shared = schedulingEdits(tokens, '');
+  // A point is known by its file and its rank there, which a new Printf does not change.
+  let id = [...name].reduce((hash, letter) => Math.imul(hash, 31) + letter.charCodeAt(0), 0);
+  const point = (): string => (isTester ? 'Tick()' : `Point(${id++ >>> 0})`);
+  const turn = name.endsWith('test.go') ? '.Think(' : '.Turn(';
+  const edits = [...shared, ...furtherEdits(tokens), ...processEdits(tokens, name)].map((edit) => ({
+    ...edit,
+    text: edit.text.replace('Point()', point).replace('.Turn(', turn),
+  }));
+  return edits.length === 0 ? text : applyEdits(text, [...edits, importEdit(tokens, 'runtime')]);
+}
+
+function insert(at: number, text: string): Edit {
+  return { at, length: 0, text };
+}
+
+function furtherEdits(tokens: readonly Token[]): readonly Edit[] {
+  return tokens.flatMap(({ text, at }, i): Edit[] => {
+    if (text === 'goto') return [insert(at, `${HOST}.Count("", 1); `)];
+    if (text === 'func' && tokens[i - 1]?.text === ':') {
+      const body = bodyOf(tokens, i);
+      return body === null ? [] : [insert(body.at + 1, `${HOST}.Callback();`)];
+    }
+    // Code after an Unlock often uses what the lock has guarded. A function may have to end with
+    // its last statement, so the point is no use there.
+    if (!/^R?Unlock$/.test(text)) return [];
+    const around = tokens.slice(i - 1, i + 5).map((token) => token.text);
+    const line = tokens.slice(
+      tokens.findLastIndex((each, k) => k < i && each.text === '\n'),
+      i,
+    );
+    const isStatement =
+      /^\. \w+ \( \) \n [^}]/.test(around.join(' ')) &&
+      line.every((each) => /^(?:\n|\.|(?!defer$|go$|return$)\w+)$/.test(each.text));
+    return isStatement ? [insert(tokens[i + 2]!.at + 1, `; ${HOST}.Point()`)] : [];
+  });
+}
+
+/** Returns the brace that opens the body of the function literal at `start`, or null. */
+function bodyOf(tokens: readonly Token[], start: number): Token | null {
+  for (let i = start + 1; i < tokens.length; i++) {
+    const { text } = tokens[i]!;
+    if (text === '{' && !/^(?:interface|struct)$/.test(tokens[i - 1]!.text)) return tokens[i]!;
+    if (isOpening(text)) i = closing(tokens, i);
+    else if (/^[\n,;:)\]}]$/.test(text)) break;
+  }
+  return null;
+}
+
+/** In the tester of 2026, the variable `rpcc` holds each daemon's own connection to the test. */
+function processEdits(tokens: readonly Token[], name: string): readonly Edit[] {
+  if (!/^tester1\/(?:annotator|daemonsrv)\.go$/.test(name)) return [];
+  return tokens.flatMap(({ text, at }, i): Edit[] => {
+    if (text !== 'rpcc' || tokens[i - 1]?.text === '.') return [];
+    const end = at + text.length;
+    if (tokens[i - 1]?.text === 'var') return [insert(end, ` [${HOST}.SimMaxProcesses]`)];
+    return /^[.=]$/.test(tokens[i + 1]?.text ?? '') ? [insert(end, `[${HOST}.SimProcess()]`)] : [];
+  });
+}

@@ -1,0 +1,283 @@
+/** Reads what a test binary writes, and decides the verdict. guest/runtime/report.go is the writer. */
+import { RaftSimError } from '../../lib/errors.ts';
+import {
+  describeFrames,
+  explainHang,
+  ownFrames,
+  printedFrames,
+  recordedFrames,
+  type Frame,
+  type Goroutines,
+} from './stacks.ts';
+import type { PrintedLine, TestBuild, TestFailure, TestRun, TestVerdict } from './types.ts';
+
+const MARK = '\u001E\u001Dsim\u001C';
+const SEPARATOR = '\u001F';
+
+/** The lines that are kept from before a failure, and of a crash or race report. */
+const RECENT_LINES = 64;
+const REPORT_LINES = 1000;
+/** A longer line is passed on in parts. */
+const MAX_LINE = 1 << 20;
+
+/** Why the runtime has ended a run without a verdict. */
+const LIMITS: Readonly<Record<string, string>> = {
+  work: 'the test computed for 120 s of virtual time',
+  memory: 'the test used more than 3 GB of memory',
+};
+
+export class RunReader {
+  /** Counts the signs that the scheduler is still running. */
+  signsOfLife = 0;
+  state: Pick<TestRun, 'hash' | 'switches' | 'virtualUs' | 'workUs'> = {
+    hash: '0'.repeat(16),
+    switches: 0,
+    virtualUs: 0,
+    workUs: 0,
+  };
+
+  private readonly build: TestBuild;
+  private readonly test: string;
+  private readonly onLine: ((line: PrintedLine) => void) | undefined;
+  private unread = '';
+  private isInRecord = false;
+  private timeUs = 0;
+  private line = '';
+  private lineTimeUs = 0;
+  private recent: string[] = [];
+  /** The last message of the test, the switch at which it came, and the place that Go gave it. */
+  private logged: {
+    readonly text: string;
+    readonly at: string;
+    place?: string | undefined;
+  } | null = null;
+  private raceLines: string[] | null = null;
+  private crashLines: string[] | null = null;
+  /** The process of each goroutine outside the test's own, by the race detector's numbers. */
+  private readonly processes = new Map<number, number>();
+  private readonly goroutines: Goroutines[] = [];
+  /** The first failure. Later ones are usually its consequences. */
+  private failure: TestFailure | null = null;
+  private result: TestVerdict | null = null;
+  private hasExited = false;
+  private limit: string | null = null;
+  private error: RaftSimError | null = null;
+
+  constructor(build: TestBuild, test: string, onLine?: (line: PrintedLine) => void) {
+    this.build = build;
+    this.test = test;
+    this.onLine = onLine;
+  }
+
+  read(chunk: string): void {
+    const parts = (this.unread + chunk).split(MARK);
+    this.unread = parts.pop()!;
+    for (const part of parts) {
+      if (this.isInRecord) this.readRecord(part.split(SEPARATOR));
+      else this.readText(part);
+      this.isInRecord = !this.isInRecord;
+    }
+    if (this.isInRecord) return;
+    // The end may be the start of a mark.
+    const start = this.unread.indexOf(MARK[0]!, this.unread.length - MARK.length);
+    this.readText(start < 0 ? this.unread : this.unread.slice(0, start));
+    this.unread = start < 0 ? '' : this.unread.slice(start);
+  }
+
+  /**
+   * Returns the verdict once the process has ended. `mishap` says why it did not end by itself with
+   * status 0, and is null if it did. Throws RaftSimError E_USAGE if the test cannot be simulated.
+   */
+  finish(mishap: string | null, wasStopped: boolean): TestVerdict {
+    if (!this.isInRecord) this.readText(this.unread);
+    if (this.line !== '') this.endLine();
+    if (this.error !== null && this.failure === null) throw this.error;
+    const crash = this.crashLines === null ? null : this.readCrash(this.crashLines);
+    const isKilled =
+      wasStopped || /^SIG|out of memory|cannot allocate|newosproc/.test(crash?.message ?? '');
+    const failure = this.failure ?? (isKilled ? null : crash);
+    if (failure !== null) return { outcome: 'failed', failure };
+    if (this.result !== null && this.hasExited && mishap === null) return this.result;
+    const where = crash?.details[0] === undefined ? '' : ` ${crash.details[0]}`;
+    const cause = wasStopped ? mishap : (crash?.message ?? mishap);
+    return {
+      outcome: 'unfinished',
+      reason: this.limit ?? `${cause ?? 'the test did not run'}${where}`,
+    };
+  }
+
+  private readText(text: string): void {
+    for (let at = 0; at < text.length;) {
+      if (this.line === '') this.lineTimeUs = this.timeUs;
+      const end = text.indexOf('\n', at);
+      this.line += text.slice(at, end < 0 ? undefined : end);
+      if (end >= 0 || this.line.length > MAX_LINE) this.endLine();
+      at = end < 0 ? text.length : end + 1;
+    }
+  }
+
+  private endLine(): void {
+    const text = this.line;
+    this.line = '';
+    this.onLine?.({ timeUs: this.lineTimeUs, text });
+    if (this.recent.push(text) > 2 * RECENT_LINES) this.recent = this.recent.slice(RECENT_LINES);
+    if (this.logged !== null) this.logged.place ??= /([^\s/]+\.go:\d+): /.exec(text)?.[1];
+    const report = this.raceLines ?? this.crashLines;
+    if (report !== null && report.length < REPORT_LINES) report.push(text);
+    if (this.build.race && text === 'WARNING: DATA RACE') this.raceLines = [];
+    if (this.raceLines !== null && text === '==================') {
+      this.failure ??= this.readRace(this.raceLines);
+      this.raceLines = null;
+    }
+  }
+
+  private readRecord([kind, first = '', ...rest]: readonly string[]): void {
+    const text = rest.join(SEPARATOR);
+    switch (kind) {
+      case 'time':
+        this.timeUs = Number(first);
+        break;
+      case 'state': {
+        const [switches = 0, virtualUs = 0, workUs = 0] = rest.map(Number);
+        const hash = BigInt(first).toString(16).padStart(16, '0');
+        this.state = { hash, switches, virtualUs, workUs };
+        this.signsOfLife++;
+        break;
+      }
+      case 'thread':
+        this.processes.set(Number(first), Number(text));
+        break;
+      case 'log':
+        this.logged = { text, at: first };
+        break;
+      case 'fail':
+        this.failure ??= this.readAssertion(this.framesOf(first), text);
+        break;
+      case 'result':
+        if (text === this.test) this.readResult(first);
+        break;
+      case 'exit':
+        this.readExit(this.framesOf(first), Number(text));
+        break;
+      case 'crash':
+        // A fatal error has printed its first line by now.
+        this.crashLines ??= this.recent.slice(-3).filter((line) => line.includes('fatal error: '));
+        break;
+      case 'goroutines': {
+        const [state = '', count, forUs] = rest;
+        const frames = recordedFrames(first);
+        this.goroutines.push({ frames, state, count: Number(count), forUs: Number(forUs) });
+        break;
+      }
+      case 'stop':
+        this.readStop(first);
+        break;
+      case 'unsupported':
+        this.error = this.unsupported(this.framesOf(first), text);
+        break;
+    }
+  }
+
+  private framesOf(field: string): readonly Frame[] {
+    return ownFrames(recordedFrames(field), this.build.names);
+  }
+
+  private readResult(outcome: string): void {
+    if (outcome === 'passed') this.result = { outcome };
+    else if (outcome === 'skipped')
+      this.result = { outcome, reason: this.logged?.text.trim() ?? '' };
+    else this.failure ??= failureAt('assertion', [], 'the test failed');
+  }
+
+  private readAssertion(frames: readonly Frame[], at: string): TestFailure {
+    const logged = this.logged?.at === at ? this.logged : null;
+    // Since 2025 the tester has a Fatalf of its own, which prints the message.
+    const printed = this.recent.findLast((line) => line.startsWith('Fatal: '))?.slice(7);
+    // Go's place is outside the functions that call t.Helper.
+    const start = frames.findIndex(({ place }) => `/${place}`.endsWith(`/${logged?.place}`));
+    const message = logged?.text ?? printed ?? 'the test failed';
+    return failureAt('assertion', frames.slice(Math.max(start, 0)), message);
+  }
+
+  private readExit(frames: readonly Frame[], status: number): void {
+    this.hasExited = status === 0;
+    if (this.result !== null && status === 0) return;
+    const last = this.line || (this.recent.at(-1) ?? '');
+    const said = last.replace(/^[\d/]{10} [\d:.]+ /, '');
+    const words = said === '' || said.startsWith('=== RUN') ? '' : ` after printing "${said}"`;
+    this.failure ??= failureAt('exit', frames, `os.Exit(${status}) was called${words}`);
+  }
+
+  private readStop(why: string): void {
+    const timeUs = this.state.virtualUs;
+    const hang = explainHang(this.goroutines, this.build.names, timeUs, why === 'deadlock');
+    if (Object.hasOwn(LIMITS, why))
+      this.limit = [LIMITS[why], ...hang.details.slice(0, 3)].join('; ');
+    else this.failure ??= hang;
+  }
+
+  private readCrash(lines: readonly string[]): TestFailure {
+    const head = lines
+      .map((line) => /(?:panic|fatal error|^SIG\w+): .*/.exec(line)?.[0])
+      .find(Boolean);
+    const starts = lines.flatMap((line, i) => (/^goroutine [1-9].*:$/.test(line) ? [i] : []));
+    const all = printedFrames(lines.slice(starts[0], starts[1]));
+    // The frames above a panic belong to a deferred function.
+    const below = all.slice(all.findLastIndex((frame) => frame.function === 'panic') + 1);
+    const message = (head ?? 'the program crashed').replace(/ \[recovered.*\]$/, '');
+    return failureAt('panic', ownFrames(below, this.build.names), message);
+  }
+
+  /** Returns null if the accesses are those of different processes. */
+  private readRace(lines: readonly string[]): TestFailure | null {
+    const sides = lines
+      .join('\n')
+      .split('\n\n')
+      .flatMap((part) => {
+        const [, access, thread] = /^(?:Previous )?([\w ]+) at \S+ by \D*(\d*):/.exec(part) ?? [];
+        if (access === undefined) return [];
+        const frames = ownFrames(printedFrames(part.split('\n')), this.build.names);
+        return [
+          { access: access.toLowerCase(), frames, process: this.processes.get(Number(thread)) },
+        ];
+      });
+    if (sides.length === 2 && sides[0]!.process !== sides[1]!.process) return null;
+    // Either access may come first, and both orders are one race.
+    const places = sides.flatMap(({ frames }) => frames[0]?.place ?? []).toSorted();
+    return {
+      kind: 'race',
+      site: places[0] ?? '',
+      message: places.length === 2 ? `data race between ${places.join(' and ')}` : 'data race',
+      details: sides.map(({ access, frames }, i) => {
+        const where = frames.length === 0 ? 'outside your code' : `at ${describeFrames(frames)}`;
+        return `${i === 0 ? '' : 'earlier '}${access} ${where}`;
+      }),
+    };
+  }
+
+  private unsupported(frames: readonly Frame[], action: string): RaftSimError {
+    const where = frames.length === 0 ? '' : `, at ${describeFrames(frames)}`;
+    return new RaftSimError('E_USAGE', {
+      source: this.test,
+      found: `a test that ${action}`,
+      expected: 'a test that stays within its process',
+      message: `${this.test} cannot run on a virtual clock: it ${action}${where}`,
+      hint: 'Run this test with go test, and name the others.',
+    });
+  }
+}
+
+/** Functions that fail on behalf of their caller. */
+const RELAY = /(?:^|\.)(?:fatal|panic|assert)(?:f|ln)?$/i;
+
+function failureAt(kind: TestFailure['kind'], frames: readonly Frame[], text: string): TestFailure {
+  const callers = frames.slice(
+    Math.max(
+      frames.findIndex((frame) => !RELAY.test(frame.function)),
+      0,
+    ),
+  );
+  const [message = '', ...more] = text.trim().split('\n');
+  const stack = callers.length === 0 ? [] : [`at ${describeFrames(callers)}`];
+  return { kind, site: callers[0]?.place ?? '', message, details: [...stack, ...more.slice(0, 8)] };
+}

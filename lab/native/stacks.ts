@@ -1,0 +1,116 @@
+/** Describes Go's stacks by the lines of the user's files. */
+import type { TestBuild, TestFailure } from './types.ts';
+
+type Names = TestBuild['names'];
+
+export interface Frame {
+  /** Such as `6.5840/raft.(*Raft).ticker`. */
+  readonly function: string;
+  /** An absolute path and a line. */
+  readonly place: string;
+}
+
+/** Goroutines with the same stack. */
+export interface Goroutines {
+  readonly frames: readonly Frame[];
+  /** `busy`, `runnable`, or Go's reason for the wait, such as `chan send`. */
+  readonly state: string;
+  readonly count: number;
+  /** The longest time that one of them has been in this state. */
+  readonly forUs: number;
+}
+
+/** Reads the frames in a record. */
+export function recordedFrames(field: string): readonly Frame[] {
+  return [...field.matchAll(/^(.*)\t(.*)$/gm)].map(([, name = '', place = '']) => ({
+    function: name,
+    place,
+  }));
+}
+
+/** Reads the frames that the runtime or the race detector has printed. */
+export function printedFrames(lines: readonly string[]): readonly Frame[] {
+  return lines.flatMap((line, i) => {
+    const place = /^\s+(.+\.\w+:\d+)(?: \+0x\w+| fp=.*)*$/.exec(line)?.[1];
+    const name = lines[i - 1]?.trim().replace(/\([^()]*\)$/, '') ?? '';
+    return place === undefined || name.startsWith('created by ') ? [] : [{ function: name, place }];
+  });
+}
+
+/** Keeps the frames in the user's files, with short names such as `(*Raft).ticker` and `raft.go:9`. */
+export function ownFrames(frames: readonly Frame[], names: Names): readonly Frame[] {
+  return frames.flatMap((frame) => {
+    const [, path = '', line] = /^(.*):(\d+)$/.exec(frame.place) ?? [];
+    // The compiler wraps the call in a go statement.
+    if (!Object.hasOwn(names, path) || /\.gowrap\d+$/.test(frame.function)) return [];
+    const name = frame.function.replace(/^(?:[^[(]*\/)?[^.]*\./, '');
+    return [{ function: name, place: `${names[path]}:${line}` }];
+  });
+}
+
+/** The innermost callers that a description names. */
+const MAX_FRAMES = 4;
+
+export function describeFrames(frames: readonly Frame[]): string {
+  const shown = frames.slice(0, MAX_FRAMES);
+  return shown.map((frame) => `${frame.place} in ${frame.function}`).join(', called from ');
+}
+
+/** The groups of goroutines that a report lists. */
+const MAX_GROUPS = 12;
+
+/** A wait or a loop that has lasted this share of the run is taken to be endless. */
+const ENDLESS = 0.25;
+
+/** Explains a run that could not go on, or that has timed out, after `timeUs`. */
+export function explainHang(
+  all: readonly Goroutines[],
+  names: Names,
+  timeUs: number,
+  isAsleep: boolean,
+): TestFailure {
+  const groups = all
+    .map((group) => ({
+      ...group,
+      isTest: group.frames.some((frame) => frame.function === 'testing.tRunner'),
+      isEndless: isAsleep || group.forUs > timeUs * ENDLESS,
+      frames: ownFrames(group.frames, names),
+    }))
+    .filter(({ frames }) => frames.length > 0);
+  const test = groups.find((group) => group.isTest);
+  const busy = groups.filter(({ state, isEndless }) => state === 'busy' && isEndless);
+  const isLocked = test?.isEndless === true && test.state.includes('Mutex');
+  // A solution may spin and still work, so a busy loop is the cause only if others hang.
+  const loop = test?.isEndless === true ? (busy.find((each) => each.isTest) ?? busy[0]) : undefined;
+  const suspicion = ({ state, isEndless, isTest, frames }: (typeof groups)[number]): number => {
+    if (isTest) return 1000;
+    if (!isEndless) return 0;
+    if (state === 'busy' || state === 'chan send') return 500;
+    // One that takes a lock twice is usually the deepest in its calls.
+    return state.includes('Mutex') ? 100 + frames.length : 1;
+  };
+  const lines = groups
+    .toSorted((a, b) => suspicion(b) - suspicion(a) || b.forUs - a.forUs)
+    .map(({ count, state, forUs, frames, isTest }) => {
+      const who =
+        isTest && count === 1 ? 'the test' : `${count} goroutine${count === 1 ? '' : 's'}`;
+      const doing = { busy: 'in a busy loop', runnable: 'running' }[state] ?? `in ${state}`;
+      const duration = forUs < 1e6 ? '' : ` for ${Math.round(forUs / 1e6)} s`;
+      return `${who} ${doing}${duration} at ${describeFrames(frames)}`;
+    });
+  const more = lines.length - MAX_GROUPS;
+  const details = more > 1 ? [...lines.slice(0, MAX_GROUPS), `and ${more} more places`] : lines;
+  const site = (loop ?? test)?.frames[0]?.place ?? '';
+  const late = `the test did not end within ${Math.floor(timeUs / 1e6)} s`;
+  if (loop !== undefined)
+    return { kind: 'busy-loop', site, message: `a loop never blocks, and ${late}`, details };
+  if (isAsleep) return { kind: 'deadlock', site, message: 'every goroutine is blocked', details };
+  if (isLocked)
+    return {
+      kind: 'deadlock',
+      site,
+      message: 'the test waits for a lock that is never released',
+      details,
+    };
+  return { kind: 'timeout', site, message: late, details };
+}
