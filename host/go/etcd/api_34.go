@@ -2,6 +2,9 @@
 
 package main
 
+// A leader counts its own entries before they are stored.
+const commitsUnstableEntries = true
+
 // 3.4 and 3.5 have no AsyncStorageWrites, so no message goes to these.
 const appendThread, applyThread = ^uint64(0), ^uint64(1)
 

@@ -8,6 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
+const commitsUnstableEntries = false
+
 const appendThread, applyThread = raft.LocalAppendThread, raft.LocalApplyThread
 
 // The protocol buffers of 3.7.

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
@@ -17,6 +19,8 @@ type changes struct {
 	lastLeave attempt
 	// removedAt is the value of ticks at the last change that the server applied as a voter.
 	removedAt int
+	// restoredAt is the index of the last snapshot that replaced the node's configuration.
+	restoredAt uint64
 }
 
 type attempt struct {
@@ -37,7 +41,7 @@ func (s *server) reconfigure(id string, voters, learners []uint64, random uint32
 		random /= n
 		return drawn
 	}
-	if s.options.VariedChanges && s.options.ValidateChanges && draw(4) == 0 {
+	if s.options.VariedChanges && s.options.ValidateChanges && draw(4) == 0 && (status.RaftState != raft.StateLeader || !isJoint(from)) {
 		// An empty change leaves a joint configuration. At any other time the leader must refuse it.
 		defer s.proposeChange(change{})
 	}
@@ -108,11 +112,24 @@ func (s *server) applyChange(e entry) {
 	if isVoter(s.storage.configuration(), s.config.ID) {
 		s.changes.removedAt = s.changes.ticks
 	}
+	if e.Index <= s.changes.restoredAt {
+		defer circumstance("applying a change that a snapshot has overtaken").Panic()
+	}
 	state := s.node.applyConfChange(c)
 	s.storage.applied = s.storage.applied.with(e.Index, state)
 	// The first voter need not wait for a leader that has been removed.
 	if leader := s.node.status().Lead; s.options.Campaigns && leader != raft.None && !isVoter(state, leader) {
 		s.wantsCampaign = state.Voters[0] == s.config.ID
+	}
+}
+
+// A circumstance tells a panic from others with the same reason and line.
+type circumstance string
+
+// Panic adds c to the reason of a panic. It must be deferred.
+func (c circumstance) Panic() {
+	if reason := recover(); reason != nil {
+		panic(fmt.Sprintf("%v, while %s", reason, c))
 	}
 }
 

@@ -29,6 +29,12 @@ type readyLoop struct {
 	taken snapshot
 }
 
+func (l *readyLoop) markServed(index uint64) {
+	if index > l.served {
+		l.served = index
+	}
+}
+
 type pendingAppend struct {
 	message
 	write raftsim.Token
@@ -128,6 +134,11 @@ func (s *server) handOver(received pbSnapshot, committed []pbEntry) {
 		s.out.Apply(entries[0].Index, s.storage.toEntries(entries))
 		s.loop.handed = entries[len(entries)-1].Index
 		s.loop.unapplied = append(s.loop.unapplied, entries...)
+		if commitsUnstableEntries && nextChange(entries, 0) < len(entries) {
+			// A sole voter may have committed entries that no Ready has shown. The view must show them
+			// before the service has applied a change, or they would be counted by the new voters.
+			s.loop.markServed(s.loop.handed)
+		}
 	}
 	s.applyEntries()
 }

@@ -74,13 +74,13 @@ func (s *server) Step(in *raftsim.Input, out *raftsim.Output) {
 	s.takeDeferredInputs(in)
 	switch in.Type {
 	case raftsim.Message:
-		s.node.step(decodeMessage(in.Body))
+		s.receive(decodeMessage(in.Body))
 	case raftsim.Timer:
 		s.tick(in.Random)
 	case raftsim.Persisted:
 		s.loop.durable = in.Token
 	case raftsim.Applied:
-		s.loop.served = in.Index
+		s.loop.markServed(in.Index)
 	case raftsim.SnapshotTaken:
 		s.loop.taken = snapshot{Index: in.Index, Data: in.Data}
 		s.compact()
@@ -99,6 +99,15 @@ func (s *server) Step(in *raftsim.Input, out *raftsim.Output) {
 	s.show()
 	if s.defersInputs {
 		s.announceQuietInputs(in.Type == raftsim.Timer, isReadyNew)
+	}
+}
+
+func (s *server) receive(m pbMessage) {
+	received := readSnapshot(readMessage(m).Snapshot)
+	mayRestore := received.Index > 0 && received.Index > s.node.status().Commit && !s.storage.holds(received)
+	s.node.step(m)
+	if mayRestore && s.node.status().Commit == received.Index {
+		s.changes.restoredAt = received.Index
 	}
 }
 

@@ -133,11 +133,16 @@ func (s *storage) save(hard hardState, received pbSnapshot, appended []pbEntry, 
 	}
 }
 
+// holds reports whether the log has the last entry that a snapshot covers.
+func (s *storage) holds(other snapshot) bool {
+	term, err := s.issued.Term(other.Index)
+	return err == nil && term == other.Term
+}
+
 func (s *storage) saveReceivedSnapshot(received snapshot) {
 	// The library has discarded its whole log, but the disk keeps a log that agrees with a snapshot.
-	term, err := s.issued.Term(received.Index)
 	s.out.SaveSnapshot(toSnapshot(received), 0)
-	if err == nil && term == received.Term && s.lastIndex() > received.Index {
+	if s.holds(received) && s.lastIndex() > received.Index {
 		s.out.AppendEntries(received.Index, nil)
 	}
 	s.startAt(received)
