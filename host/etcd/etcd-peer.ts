@@ -55,6 +55,7 @@ const DESIGN: readonly DesignChoice[] = [
   'forwarded-proposals',
   'requested-snapshots',
   'pre-candidates',
+  'fault-free-progress',
 ];
 
 /**

@@ -93,9 +93,9 @@ const FEATURES = {
   awaitService: { default: false, tries: oneIn(3, true, false) },
   appliedAtRestart: { default: 'snapshot', tries: ['zero', 'snapshot', 'commit'] },
   slowSnapshots: { default: true, tries: BOTH },
-  campaigns: { default: false, tries: oneIn(3, true, false) },
+  campaigns: { default: false, tries: oneIn(3, true, false), withoutFaults: [false] },
   variedChanges: { default: false, tries: BOTH },
-  rejectChanges: { default: false, tries: oneIn(4, true, false) },
+  rejectChanges: { default: false, tries: oneIn(4, true, false), withoutFaults: [false] },
   reuseReadContexts: { default: true, tries: [false] },
   sendUnsavedCommit: { default: true, tries: [false] },
 } as const satisfies Record<keyof EtcdFeatures, OptionSpecs[string]>;
@@ -133,12 +133,14 @@ export function checkFeatures(features: Partial<EtcdFeatures>): void {
 export function optionsFor(fixed: Partial<EtcdFeatures>, isOld: boolean): OptionSpecs {
   const check = argumentsOf('etcdPeer');
   const specOf = (feature: Feature): OptionSpecs[string] => {
-    const spec = FEATURES[feature];
+    const spec: OptionSpecs[string] = FEATURES[feature];
     const value: OptionValue = fixed[feature] ?? spec.default;
     const isMissing = isOld && SINCE_36.includes(feature);
     const expected = `${spec.default}, because other values need etcd/raft 3.6 or later`;
     check.that(`features.${feature}`, value, !isMissing || value === spec.default, expected);
-    return isMissing || fixed[feature] !== undefined ? { default: value } : spec;
+    return isMissing || fixed[feature] !== undefined
+      ? { ...spec, default: value, tries: [value] }
+      : spec;
   };
   return Object.fromEntries(Object.keys(FEATURES).map((each) => [each, specOf(each as Feature)]));
 }

@@ -41,11 +41,16 @@ export function lastWords(stderr: string): { readonly words: string; readonly so
 }
 
 /** The error of a reply that reports a panic. */
-export function panicError({ panic, effects = [] }: Reply, line: string, stderr: string): Error {
+export function panicError(reply: Reply, line: string, stderr: string): Error {
+  const { panic, effects = [], sources } = reply;
   const { reason, stack = '', at = goSource(splitLines(stack)) } = panic!;
   const logged = effects.flatMap((effect) => (effect.type === 'log' ? [effect.text] : []));
   const output = [stderr, ...logged, stack].join('\n');
-  return new ProgramError(`panicked: ${truncate(reason, MAX_REASON)}`, line, output, at);
+  const message = `panicked: ${truncate(reason, MAX_REASON)}`;
+  const error = new ProgramError(message, line, output, at);
+  // A program that names the line and prints nothing is reported like a JavaScript peer.
+  const isPlaced = panic!.at !== undefined && stack === '' && stderr === '';
+  return Object.assign(error, { sources }, isPlaced && { place: at });
 }
 
 /** The error of a reply that is JSON of the wrong shape. */

@@ -8,6 +8,8 @@ import type { SourceExcerpt } from '../source.ts';
 const BEFORE = 2;
 const AFTER = 1;
 const MAX_CALLERS = 2;
+/** The callers of a line that throws. */
+const MAX_STACK = 12;
 
 function describeLocation({ file, line, function: name }: SourceLocation): string {
   return `${file}:${line}${name === undefined || name === '' ? '' : ` in ${name}`}`;
@@ -25,7 +27,9 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
     ...(condition === undefined
       ? []
       : [`after ${describeLocation(condition)} returned ${condition.returned}`]),
-    ...callers.slice(0, MAX_CALLERS).map((each) => `from ${describeLocation(each)}`),
+    ...callers
+      .slice(0, text === 'throws' ? MAX_STACK : MAX_CALLERS)
+      .map((each) => `from ${describeLocation(each)}`),
   ];
   const head = `at ${describeLocation(source)}${helpers.length === 0 ? did : ''}`;
   return [
