@@ -184,6 +184,13 @@ export interface Peer<
    */
   readonly obstacle?: string | undefined;
   /**
+   * Names the step behind a violation if an adapter recognises a known defect of the code that it
+   * hosts. Its type is `Recogniser` in record/cause/steps.ts.
+   *
+   * @internal
+   */
+  readonly recogniser?: unknown;
+  /**
    * The longest election timeout of a peer that does not take it from its configuration. A cluster
    * gets at least 20 of them to recover.
    *

@@ -91,6 +91,8 @@ export class Traits {
   readonly adapterNotes?: readonly string[] | undefined;
   /** See `Peer.obstacle`. */
   readonly obstacle?: string | undefined;
+  /** See `Peer.recogniser`. */
+  readonly recogniser?: unknown;
   /** See `Peer.longestElectionUs`. */
   readonly longestElectionUs?: number | undefined;
   /** See `Peer.firstServerNumber`. */
@@ -117,6 +119,7 @@ export class Traits {
     this.unchecked = traits.unchecked;
     this.adapterNotes = traits.adapterNotes;
     this.obstacle = traits.obstacle;
+    this.recogniser = traits.recogniser;
     this.longestElectionUs = traits.longestElectionUs;
     this.firstServerNumber = traits.firstServerNumber;
   }
@@ -147,6 +150,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     unchecked: peer.unchecked,
     adapterNotes: peer.adapterNotes,
     obstacle: peer.obstacle,
+    recogniser: peer.recogniser,
     longestElectionUs: peer.longestElectionUs,
     firstServerNumber: peer.firstServerNumber,
   };
