@@ -3,6 +3,8 @@ export { etcdPeer } from './etcd/etcd-peer.ts';
 export type { EtcdOptions } from './etcd/etcd-peer.ts';
 export type { EtcdFeatures } from './etcd/features.ts';
 export type { EtcdMessage } from './etcd/messages.ts';
+export { hashicorpPeer } from './hashicorp/hashicorp-peer.ts';
+export type { HashicorpFeatures, HashicorpOptions } from './hashicorp/hashicorp-peer.ts';
 export { hostRaft } from './host-raft.ts';
 export type { HostOptions } from './host-raft.ts';
 export type { Declarations, LineOptions } from './lines/line-peer.ts';

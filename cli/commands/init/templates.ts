@@ -49,6 +49,20 @@ const SPECS = {
     scripts: { simulate: 'raft-sim fuzz --seeds 1..1000' },
     firstCommands: [FUZZ],
   },
+  hashicorp: {
+    summary:
+      'hashicorp/raft, in the version or fork that your Go module requires. Needs Go 1.24 or later.',
+    scripts: {
+      simulate:
+        'raft-sim fuzz --seeds 1..1000 --known node_modules/raft-sim/examples/hashicorp/bugs',
+    },
+    firstCommands: [
+      '# Find a bug of the library',
+      FUZZ,
+      '# Fail only for new bugs',
+      'npm run simulate',
+    ],
+  },
   process: {
     summary:
       'a working Raft in Python that speaks the line protocol. Replace it with a program in any language.',

@@ -1,0 +1,146 @@
+// This program runs hashicorp/raft on the goroutine host. It is an application of the library: it
+// provides a transport, stores and a state machine, and calls the public API. ../library.ts adds
+// the functions named Sim* to the library's package.
+package main
+
+import (
+	"github.com/hashicorp/raft"
+	"raftsim/sim"
+)
+
+type server struct {
+	raft *raft.Raft
+	fsm  *stateMachine
+	// readyTerm is the last term in which a barrier has completed.
+	readyTerm    uint64
+	barrierReads bool
+}
+
+func init() {
+	sim.Register(start)
+	// The codec fills its caches on first use. Done here, that is part of every server's image.
+	raft.DecodeConfiguration(raft.EncodeConfiguration(toConfiguration(sim.Configuration{Voters: sim.Set(0).With(1)})))
+}
+
+func start() sim.Server {
+	config := newConfig()
+	stable, snapshots, network := &stableStore{}, newSnapshotStore(), newTransport()
+	logs := newLogStore()
+	// Non-voters and later members start empty, and learn the configuration from a leader.
+	if sim.IsEmpty() && sim.Bootstrap.Voters.Has(sim.Me) {
+		must(raft.BootstrapCluster(config, logs, stable, snapshots, network, toConfiguration(sim.Bootstrap)))
+	}
+	s := &server{fsm: &stateMachine{snapshots: snapshots}, barrierReads: sim.Bool("barrierReads")}
+	var err error
+	s.raft, err = raft.NewRaft(config, s.fsm.withInterface(sim.String("fsm")), logs, stable, snapshots, network)
+	must(err)
+	return sim.Server{
+		Serve:       func(from sim.ID, m *sim.Message) *sim.Message { return network.serve(from, m, stable) },
+		Propose:     func(command []byte) error { return s.raft.Apply(command, sim.ElectionTimeout).Error() },
+		Read:        s.read,
+		Reconfigure: s.reconfigure,
+		Transfer:    func(to sim.ID) error { return s.raft.LeadershipTransferToServer(idOf(to), addressOf(to)).Error() },
+		Snapshot:    func() { _ = s.raft.Snapshot().Error() },
+		View:        s.view,
+	}
+}
+
+func newConfig() *raft.Config {
+	c, timeout := raft.DefaultConfig(), sim.ElectionTimeout
+	c.LocalID, c.Logger = idOf(sim.Me), newLogger()
+	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = timeout, timeout, timeout
+	c.CommitTimeout, c.SnapshotInterval = timeout/3, timeout
+	c.MaxAppendEntries = min(sim.MaxEntries, 1024)
+	c.TrailingLogs = uint64(sim.Int("trailingLogs"))
+	c.SnapshotThreshold = uint64(sim.Int("snapshotThreshold"))
+	// The simulator's operator may add a removed server again.
+	c.ShutdownOnRemove = false
+	raft.SimConfigure(c, sim.Bool)
+	return c
+}
+
+// read waits for one barrier in each term, so that the state machine has caught up with earlier
+// leaders. Further reads of the term need only VerifyLeader.
+func (s *server) read() (uint64, error) {
+	before := s.raft.SimState()
+	if before.State != raft.Leader {
+		return 0, raft.ErrNotLeader
+	}
+	var future raft.Future
+	if s.barrierReads || s.readyTerm != before.Term {
+		future = s.raft.Barrier(sim.ElectionTimeout)
+	} else {
+		future = s.raft.VerifyLeader()
+	}
+	if err := future.Error(); err != nil {
+		return 0, err
+	}
+	after := s.raft.SimState()
+	if after.Term != before.Term {
+		return 0, raft.ErrLeadershipLost
+	}
+	s.readyTerm = after.Term
+	return after.Commit, nil
+}
+
+// reconfigure changes one server at a time, and waits for each commit.
+func (s *server) reconfigure(voters, learners sim.Set) error {
+	for isFirst := true; ; isFirst = false {
+		now, timeout := fromConfiguration(s.raft.SimState().Configuration), sim.ElectionTimeout
+		var future raft.Future
+		if id := pick(voters &^ now.Voters); id != 0 {
+			future = s.raft.AddVoter(idOf(id), addressOf(id), 0, timeout)
+		} else if id := pick(learners &^ now.Voters &^ now.Learners); id != 0 {
+			future = s.raft.AddNonvoter(idOf(id), addressOf(id), 0, timeout)
+		} else if id := pick(now.Voters&^voters | now.Learners&^learners); learners.Has(id) {
+			future = s.raft.DemoteVoter(idOf(id), 0, timeout)
+		} else if id != 0 {
+			future = s.raft.RemoveServer(idOf(id), 0, timeout)
+		} else if id := pick(voters); isFirst {
+			// The request is answered with the index of an entry, even if nothing changes.
+			future = s.raft.AddVoter(idOf(id), addressOf(id), 0, timeout)
+		} else {
+			return nil
+		}
+		if err := future.Error(); err != nil {
+			return err
+		}
+	}
+}
+
+// pick returns a member of set, or 0. This server comes last, because it steps down once it has
+// lost its vote.
+func pick(set sim.Set) (picked sim.ID) {
+	for _, picked = range set.IDs() {
+		if picked != sim.Me {
+			break
+		}
+	}
+	return picked
+}
+
+func (s *server) view(v *sim.View) {
+	state := s.raft.SimState()
+	v.Term, v.Leader, v.Applied = state.Term, numberOf(state.Leader), state.Applied
+	// The library does not raise its commit index when it restores a snapshot.
+	v.Commit = max(state.Commit, s.fsm.restored)
+	v.Configuration = fromConfiguration(state.Configuration)
+	switch state.State {
+	case raft.Candidate:
+		v.Role = sim.Candidate
+	case raft.Leader:
+		v.Role = sim.Leader
+		for _, each := range state.Configuration.Servers {
+			progress := &v.Progress[numberOf(each.ID)]
+			progress.Match, progress.Next = s.raft.SimProgress(each.ID)
+		}
+	default:
+		v.Role = sim.Follower
+	}
+}
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}

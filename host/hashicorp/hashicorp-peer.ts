@@ -1,0 +1,217 @@
+/** Runs hashicorp/raft, or a fork of it, as a peer. The Go side is in ./adapter. */
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { OptionSpec, OptionSpecs, OptionValue, Peer } from '../../contract/index.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { goroutinePeer, type CallMessage } from '../goroutines/goroutine-peer.ts';
+import type { Kinds } from '../goroutines/messages.ts';
+import { shippedPath } from '../toolchain/go.ts';
+import { findLibrary, findWorkspace, listPackages } from '../toolchain/packages.ts';
+import { addedFile, LATER_FEATURES, readDeclarations, SOURCE } from './library.ts';
+import type { Declarations } from './library.ts';
+
+/** The ways to configure and drive the library. A campaign varies those that the version has. */
+export interface HashicorpFeatures {
+  /** The opposite of `Config.PreVoteDisabled`. */
+  readonly preVote: boolean;
+  /** Whether heartbeats bypass the main goroutine, as they do with `NetworkTransport`. */
+  readonly fastPath: boolean;
+  /** As in `NetworkTransportConfig`: 1 turns pipelines off. Without that field, more means 130. */
+  readonly maxRPCsInFlight: number;
+  /** `Config.TrailingLogs`; 0 or more. */
+  readonly trailingLogs: number;
+  /** `Config.SnapshotThreshold`; 1 or more. The scenario may ask for further snapshots. */
+  readonly snapshotThreshold: number;
+  /** Whether each read uses `Barrier`. Otherwise all but a term's first use `VerifyLeader`. */
+  readonly barrierReads: boolean;
+  /** The interface that the state machine implements. */
+  readonly fsm: (typeof STATE_MACHINES)[number];
+  /** Whether a `LogCache` wraps the log store. `restoreCommittedLogs` overrides it. */
+  readonly logCache: boolean;
+  /** Whether the log store is a `MonotonicLogStore`, which rejects gaps. */
+  readonly monotonicLogs: boolean;
+  /** `Config.BatchApplyCh`. */
+  readonly batchApply: boolean;
+  /** `Config.RestoreCommittedLogs`, with a `CommitTrackingLogStore`. */
+  readonly restoreCommittedLogs: boolean;
+  /** How many of 1,000 locks and channel operations pause their goroutine for a step. */
+  readonly pauses: number;
+}
+
+export interface HashicorpOptions {
+  /**
+   * A directory of the Go module that requires the library, or of the library itself. Outside a
+   * module, the library comes from GOPATH or from Debian's package. Default: the current directory.
+   */
+  readonly directory?: string | URL;
+  /** Features that have the same value in every run. */
+  readonly features?: Partial<HashicorpFeatures>;
+  /** Values for other fields of `raft.Config`, such as a fork's own or `{ MaxAppendEntries: 2 }`. */
+  readonly config?: Readonly<Record<string, OptionValue>>;
+  /** Environment variables for the `go` command, in addition to the inherited ones. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The peer's name in reports and files. Default: `hashicorp`. */
+  readonly name?: string;
+}
+
+const LIBRARY = 'github.com/hashicorp/raft';
+
+/** A heartbeat is an AppendEntries without indices or entries. */
+const KINDS: Kinds = {
+  RequestVote: 'vote request',
+  RequestVoteReply: 'vote reply',
+  RequestPreVote: 'pre-vote request',
+  RequestPreVoteReply: 'pre-vote reply',
+  AppendEntries: 'append',
+  AppendEntriesReply: 'append reply',
+  Heartbeat: 'heartbeat',
+  HeartbeatReply: 'append reply',
+  InstallSnapshot: 'snapshot',
+  InstallSnapshotReply: 'snapshot reply',
+  TimeoutNow: null,
+  TimeoutNowReply: null,
+};
+
+const STATE_MACHINES = ['FSM', 'ConfigurationStore', 'BatchingFSM'] as const;
+
+/**
+ * The defaults are the library's. A value with which a known bug ends many runs is tried less
+ * often, so that the other runs reach other bugs.
+ */
+const FEATURES = {
+  preVote: { default: true, tries: [false, true] },
+  fastPath: { default: true, tries: [false, true] },
+  maxRPCsInFlight: { default: 2, tries: [1, 2, 130] },
+  trailingLogs: { default: 10_240, tries: [0, 2, 10_240, 10_240] },
+  snapshotThreshold: { default: 8192, tries: [3, 8192] },
+  barrierReads: { default: false, tries: [false, false, false, true] },
+  fsm: { default: 'FSM', tries: STATE_MACHINES },
+  logCache: { default: false, tries: [false, false, true] },
+  monotonicLogs: { default: false, tries: [false, false, false, true] },
+  batchApply: { default: false, tries: [false, true] },
+  restoreCommittedLogs: { default: false, tries: [...Array<boolean>(11).fill(false), true] },
+  pauses: { default: 0, tries: [0, 0, 0, 30] },
+} as const satisfies Record<keyof HashicorpFeatures, OptionSpec>;
+
+const RANGES: Readonly<Record<string, readonly [min: number, max: number]>> = {
+  maxRPCsInFlight: [1, 100_000],
+  trailingLogs: [0, 2 ** 31 - 1],
+  snapshotThreshold: [1, 2 ** 31 - 1],
+  pauses: [0, 1000],
+};
+
+/** Fields of `raft.Config` that the adapter must set itself, or that a feature sets. */
+const RESERVED_FIELDS = [
+  'ProtocolVersion',
+  'HeartbeatTimeout',
+  'ElectionTimeout',
+  'LeaderLeaseTimeout',
+  'CommitTimeout',
+  'SnapshotInterval',
+  'SnapshotThreshold',
+  'TrailingLogs',
+  'ShutdownOnRemove',
+  'NoSnapshotRestoreOnStart',
+  'StartAsLeader',
+  'LocalID',
+  'NotifyCh',
+  'LogOutput',
+  'Logger',
+  'PreVoteDisabled',
+  'BatchApplyCh',
+  'RestoreCommittedLogs',
+];
+
+/**
+ * The election timeout on the library's clock. Its retries back off for up to 10 seconds whatever
+ * the timeout, and a shorter one would make a healed cluster look stuck.
+ */
+const ELECTION_TIMEOUT_MS = 10_000;
+
+/**
+ * Builds hashicorp/raft with the `go` command, and returns it as a peer. The first build takes about
+ * a minute of CPU time, because it compiles Go's standard library.
+ *
+ * Throws RaftSimError: E_USAGE if an option is invalid, Go or the library is missing, a private field
+ * that the adapter reads has changed, or the build fails; E_WRITE if the build cannot be stored.
+ *
+ * @example
+ * export default hashicorpPeer({ directory: new URL('.', import.meta.url) });
+ */
+export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, CallMessage> {
+  checkOptions(options);
+  const { features = {}, config = {}, env = {}, name = 'hashicorp', directory: given } = options;
+  const directory = resolve(given instanceof URL ? fileURLToPath(given) : (given ?? '.'));
+  const library = findSources(directory, env);
+  const declared = readDeclarations(library);
+  const added = { 'raftsim.go': addedFile(library, declared, config) };
+  const hasPreVote = declared.has(LATER_FEATURES.preVote);
+  return goroutinePeer({
+    name,
+    directory,
+    env,
+    adapter: shippedPath('host/hashicorp/adapter'),
+    library: LIBRARY,
+    prepare: () => ({ added, tags: hasPreVote ? ['raftsim_prevote'] : [] }),
+    kinds: KINDS,
+    options: optionsOf(features, declared),
+    inputs: ['read', 'reconfigure', 'transfer', 'writeFailed'],
+    stableLeader: hasPreVote && { preVote: true },
+    electionTimeoutMs: ELECTION_TIMEOUT_MS,
+  });
+}
+
+function findSources(directory: string, env: Readonly<Record<string, string>>): string {
+  const workspace = findWorkspace({ source: SOURCE, directory, env });
+  const hint = `Run \`go get ${LIBRARY}\` in a Go module, or install Debian's golang-github-hashicorp-raft-dev and use a directory outside any module.`;
+  findLibrary(workspace, [LIBRARY], 'hashicorp/raft', hint);
+  return listPackages(workspace, ['-find', LIBRARY])[0]!.Dir!;
+}
+
+/** A feature that the version lacks is still declared, so that all versions read the same files. */
+function optionsOf(features: Partial<HashicorpFeatures>, declared: Declarations): OptionSpecs {
+  const specs: Record<string, OptionSpec> = { ...FEATURES };
+  for (const [feature, value] of Object.entries(features)) {
+    if (value !== undefined) specs[feature] = { default: value };
+  }
+  for (const [feature, declaration] of Object.entries(LATER_FEATURES)) {
+    if (declared.has(declaration)) continue;
+    if (features[feature as keyof HashicorpFeatures] === true) {
+      const details = { found: 'true', expected: `false, as this version has no ${declaration}` };
+      throw new RaftSimError('E_USAGE', {
+        source: SOURCE,
+        path: `features.${feature}`,
+        ...details,
+      });
+    }
+    specs[feature] = { default: false };
+  }
+  return specs;
+}
+
+function checkOptions(options: HashicorpOptions): void {
+  const check = argumentsOf(SOURCE).object('options', options);
+  const { directory = '.', features = {}, config = {}, env = {}, name = '', ...unknown } = options;
+  for (const key of Object.keys(unknown)) {
+    check.that('options', key, false, 'directory, features, config, env or name');
+  }
+  if (!(directory instanceof URL)) check.text('directory', directory);
+  check.text('name', name).object('features', features).object('config', config).object('env', env);
+  for (const [feature, value] of Object.entries(features)) {
+    const [names, path, range] = [Object.keys(FEATURES), `features.${feature}`, RANGES[feature]];
+    check.that('features', feature, names.includes(feature), `one of ${names.join(', ')}`);
+    if (value === undefined) continue;
+    if (range !== undefined) check.integer(path, value, ...range);
+    else if (feature !== 'fsm')
+      check.that(path, value, typeof value === 'boolean', 'true or false');
+    else {
+      const isKnown = STATE_MACHINES.some((each) => each === value);
+      check.that(path, value, isKnown, `one of ${STATE_MACHINES.join(', ')}`);
+    }
+  }
+  for (const field of Object.keys(config)) {
+    const isFree = !RESERVED_FIELDS.includes(field);
+    check.that('config', field, isFree, 'a field that the adapter or `features` does not set');
+  }
+}
