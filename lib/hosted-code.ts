@@ -14,3 +14,9 @@ export interface HostedProgram {
 
 /** By the path or the command of the code. */
 export const hostedCode = new Map<string, IsolatedCode | HostedProgram>();
+
+/** The state of a server whose code has tasks of its own, such as goroutines. */
+export abstract class HostedTasks {
+  /** Describes where they wait, without changing the run. */
+  abstract waits(): readonly string[];
+}

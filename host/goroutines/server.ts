@@ -12,6 +12,7 @@ import {
   type ProgressView,
   type SourceNote,
 } from '../../contract/index.ts';
+import { HostedTasks } from '../../lib/hosted-code.ts';
 import { Disk } from './disk.ts';
 import { HEADER_BYTES, RECORD_BYTES, TRACED, WARNING, type Machine } from './machine.ts';
 import { Inbox, type CallMessage } from './messages.ts';
@@ -80,7 +81,7 @@ const writer = new Writer();
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-export class Server {
+export class Server extends HostedTasks {
   /** Changes in place. */
   readonly view: Mutable<PeerView>;
   /** The lines that acted in the last step, if the run asks for them. */
@@ -115,6 +116,7 @@ export class Server {
   readonly #returned: (readonly [handle: number, hasFailed: boolean])[] = [];
 
   constructor(library: Library, config: PeerConfig, durable: Durable) {
+    super();
     this.#library = library;
     this.#config = config;
     this.#tenant = new Tenant(config);
@@ -213,8 +215,7 @@ export class Server {
     return effects;
   }
 
-  /** Lists the library's goroutines by where they wait. */
-  waits(): readonly string[] {
+  override waits(): readonly string[] {
     return this.#library.pool.machineOf(this.#tenant).waits();
   }
 
