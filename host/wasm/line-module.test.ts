@@ -1,10 +1,10 @@
 /** Modules that speak the line protocol: the template's Raft, and one that uses libc through WASI. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
-import { runSchedule } from '../../sim/run.ts';
+import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { canCompile, compile } from '../../test/c-compiler.ts';
@@ -71,6 +71,48 @@ describe('a module of the binary ABI', () => {
     const imports = ['sock_accept', 'random_get'].map((name) => `wasi_snapshot_preview1.${name}`);
     const peer = create({}, imports);
     expect([peer.needs, startServer(peer).effects]).toEqual([['chance'], []]);
+  });
+});
+
+const BARE_CLANG = ['clang', '--target=wasm32', '-nostdlib', '-Wl,--no-entry', '-mbulk-memory'];
+
+(canCompile('WebAssembly', BARE_CLANG, []) ? describe : describe.skip)('blocking writes', () => {
+  /** Each Raft, and the edits that make it send and count its entries without waiting. */
+  const HASTY = [
+    [
+      'cli/templates/wasm',
+      ["'type':'send',", "$&'requires':0,"],
+      ['  replicate();\n}\n\n/* Elections', '  stored(raft.id, last_index());\n$&'],
+      ['  stored(raft.id, index);', ''],
+    ],
+    [
+      'examples/wasm',
+      ['SEND, to, newest_write', 'SEND, to, 0'],
+      [' && slots[self->match + 1].write <= durable_write', ''],
+    ],
+  ] as const;
+
+  test.each(HASTY)('make the Raft in %s correct without waiting', (directory, ...edits) => {
+    const folder = temporaryFolder();
+    const [source, module] = [join(folder, 'raft.c'), join(folder, 'raft.wasm')];
+    let text = readFileSync(join(directory, 'raft.c'), 'utf8');
+    for (const [old, replacement] of edits) {
+      expect(text).toContain(old);
+      text = text.replace(old, replacement);
+    }
+    writeFileSync(source, text);
+    compile([...BARE_CLANG, '-O1', `-I${directory}`, '-Iexamples/wasm'], source, module);
+    const runs = (design: Peer['design']): RunResult[] => {
+      const peer = load(module, { design });
+      const seeds = Array.from({ length: sized({ check: 12, nightly: 1_000 }) }, (_, i) => i + 1);
+      return seeds.map((low) => runSchedule(peer, drawn('portfolio', low)));
+    };
+    const blocking = runs(['blocking-writes']);
+    expect(blocking.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
+    expect(blocking.filter(({ committed }) => committed > 0).length).toBeGreaterThan(5);
+    expect(runs([]).map(({ violation }) => violation?.property)).toContainEqual(
+      expect.stringMatching(/Effect Ordering|Match Truth/),
+    );
   });
 });
 
