@@ -133,6 +133,7 @@ export class OpaqueServer extends Server<HostedMessage> implements Port {
   }
 
   setTimer(id: number, ms: number, kind: TimerKind): void {
+    this.noteOrigin(id);
     this.actions.push(() => {
       const name = this.timers.byId.get(id)?.queue?.name;
       const timer = addTimer(this.timers, id, ms, kind, '');

@@ -7,11 +7,17 @@ import type {
   PeerMessage,
   PeerView,
 } from '../../contract/index.ts';
+import { originalLocation } from '../../lib/source-locations.ts';
 import type { Actions, GuestInput, Realm, Start } from '../realm/realm.ts';
 import { createTimers, removeTimer, type Timer, type Timers } from './timers.ts';
 
 /** More event loop turns than this in one step count as an endless loop. */
 const MAX_TURNS = 10_000;
+
+/** The guest's frame is at most this deep in the stack when it sets a timer. */
+const MAX_FRAMES = 16;
+/** The timers whose names say nothing about their purpose. */
+const UNEXPLAINED = /^(?:\d|timeout|call)/;
 
 /** One incarnation of a server. */
 export abstract class Server<M extends PeerMessage> {
@@ -21,6 +27,8 @@ export abstract class Server<M extends PeerMessage> {
   protected fields: unknown;
   protected config: PeerConfig;
   protected effects: Effect<M>[] = [];
+  /** Where each timer was set, by its id, if the run is recorded. */
+  private readonly origins = new Map<number, Error>();
   private error: Error | null = null;
 
   constructor(config: PeerConfig) {
@@ -67,8 +75,21 @@ export abstract class Server<M extends PeerMessage> {
     }
   }
 
-  protected fire({ id, kind, atMs }: Timer): void {
+  /** Must be called while the guest sets the timer. An interval keeps its first origin. */
+  protected noteOrigin(id: number): void {
+    if (this.config.diagnostics !== true || this.origins.has(id)) return;
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = MAX_FRAMES;
+    this.origins.set(id, new Error('set here'));
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+
+  protected fire({ id, kind, atMs, queue }: Timer): void {
     const { timers } = this;
+    if (this.origins.size > 0 && UNEXPLAINED.test(queue?.name ?? '')) {
+      const line = guestLineIn(this.origins.get(id)?.stack ?? '');
+      if (line !== undefined) this.effects.push({ type: 'log', text: `timer set at ${line}` });
+    }
     timers.nowMs = Math.max(timers.nowMs, atMs);
     if (kind !== 'interval') removeTimer(timers, id);
     this.run({ kind: 'timer', id, nowMs: timers.nowMs });
@@ -85,4 +106,12 @@ export abstract class Server<M extends PeerMessage> {
   fail(error: Parameters<Actions['fail']>[0]): void {
     this.error ??= Object.assign(new Error(error.message), error);
   }
+}
+
+/** The innermost `file:line` of the guest in a stack trace, other than in a substitute for a module. */
+function guestLineIn(stack: string): string | undefined {
+  return [...stack.matchAll(/(?:at |\()([^(\n]+\.realm:\d+:\d+)\)?$/gm)]
+    .map(([, place]) => originalLocation(place!))
+    .filter((place) => !/realm[/\\]modules[/\\]|\.realm:/.test(place))[0]
+    ?.replaceAll(/^.*[/\\]|:\d+$/g, '');
 }

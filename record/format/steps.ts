@@ -107,7 +107,7 @@ function describeTrigger(step: RecordedStep): string {
       return `${describeReceipt(says ?? kind, from, again)}${origin}`;
     }
     case 'timeout':
-      return describeTimeout(decision);
+      return describeTimeout(decision) + describeOrigin(step.effects);
     case 'persist':
       return eventPhrase('persisted', describeWrites(ended));
     case 'fail-write':
@@ -127,6 +127,14 @@ function describeTrigger(step: RecordedStep): string {
     case 'disconnect':
       return `the connection between n${decision.node} and n${decision.other} breaks`;
   }
+}
+
+/** A host logs where a timer was set, if the timer's name says nothing. */
+function describeOrigin(effects: readonly Effect[]): string {
+  const lines = effects.flatMap((effect) =>
+    effect.type === 'log' ? (/^timer set at (.+)$/.exec(effect.text)?.[1] ?? []) : [],
+  );
+  return lines.length === 0 ? '' : ` (set at ${[...new Set(lines)].join(', ')})`;
 }
 
 function describeCrash(
