@@ -198,6 +198,13 @@ export interface Peer<
    */
   readonly longestElectionUs?: Us | undefined;
   /**
+   * Restricts the initial configuration of generated runs, for code that has no learners (`voters`) or
+   * that starts with all servers as voters (`everyone`).
+   *
+   * @internal
+   */
+  readonly initialMembers?: 'voters' | 'everyone' | undefined;
+  /**
    * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
    */
   readonly design?: readonly DesignChoice[] | undefined;

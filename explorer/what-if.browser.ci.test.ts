@@ -31,6 +31,11 @@ function program(args: readonly string[], input = ''): string {
 
 const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
 
+function engineOfPage(): string {
+  const [, encoded] = /id="engine">([^<]*)/.exec(read('page.html'))!;
+  return gunzipSync(Buffer.from(encoded!, 'base64')).toString();
+}
+
 /** Returns the replay status that the page shows. */
 async function open(name: string, hash = ''): Promise<string | null> {
   await page.goto('about:blank');
@@ -152,9 +157,7 @@ describeInBrowser('what if', () => {
   test("the user's peer runs, the user's invariants are checked, and a call into Node is not a violation", async () => {
     writeFileSync(join(folder, 'mine.ts'), CONFIG);
     await explore([...CALM, '--config', 'mine.ts'], '#at=60&sel=n1&tab=what-if');
-    const script = gunzipSync(
-      Buffer.from(/id="engine">([^<]*)/.exec(read('page.html'))![1]!, 'base64'),
-    ).toString();
+    const script = engineOfPage();
     expect([folder, resolve('.')].filter((path) => script.includes(path))).toEqual([]);
     await page.getByLabel('Command').fill('poison');
     await depart('Propose');
@@ -189,6 +192,24 @@ describeInBrowser('what if', () => {
     );
   });
 
+  test.each(['examples/class/adapter.ts', 'test/guests/glue.ts'])(
+    'the class of %s branches as in the stepper',
+    async (adapter) => {
+      const entry = join(folder, 'adapter.js');
+      writeFileSync(entry, `export { default } from ${JSON.stringify(resolve(adapter))};`);
+      writeFileSync(
+        join(folder, 'class.ts'),
+        `import { hostRaft } from 'raft-sim/host';
+         export default await hostRaft({ entry: new URL('./adapter.js', import.meta.url) });`,
+      );
+      const target = ['3', '--servers', '3', '--peer', 'class.ts'];
+      expect(await explore(target, '#at=30&sel=n1&tab=what-if')).toBe('✓ replay verified');
+      expect(engineOfPage()).not.toContain(resolve('.'));
+      await depart('Crash');
+      expect([await saved()]).toEqual(stepped(target, 'g 29\ncrash n1'));
+    },
+  );
+
   test.each([
     [
       'replay diverged: showing the recording',
@@ -198,12 +219,24 @@ describeInBrowser('what if', () => {
     ],
     [
       'recording only',
-      'a realm or a process',
+      'cannot isolate',
       `import { hostRaft } from 'raft-sim/host';
-       export default await hostRaft({ entry: ${JSON.stringify(resolve('test/guests/glue.ts'))} });`,
+       export default await hostRaft({ entry: new URL('./patching.js', import.meta.url) });`,
+    ],
+    [
+      'recording only',
+      'runs in a process',
+      `import { raft } from 'raft-sim';
+       import { processPeer } from 'raft-sim/host';
+       export default typeof processPeer === 'function' ? raft : null;`,
     ],
   ])('%s', async (badge, why, code) => {
     writeFileSync(join(folder, 'other.ts'), code);
+    writeFileSync(
+      join(folder, 'patching.js'),
+      `Array.prototype.last = () => 0;
+       export { default } from ${JSON.stringify(resolve('test/guests/glue.ts'))};`,
+    );
     expect(await explore([...CALM, '--peer', 'other.ts'])).toBe(badge);
     expect(await page.textContent('#details')).toContain(why);
     expect(await page.locator('#details button').count()).toBe(0);

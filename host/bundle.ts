@@ -5,13 +5,14 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
-import { resolve, isAbsolute, sep } from 'node:path';
+import { basename, resolve, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as esbuild from 'esbuild';
 import type { BuildOptions, Plugin, PluginBuild, ResolveResult } from 'esbuild';
 import { RaftSimError } from '../lib/errors.ts';
 import { hostedCode } from '../lib/hosted-code.ts';
 import { registerSourceMap } from '../lib/source-locations.ts';
+import { loadedGuests } from './realm/loaded-guests.ts';
 import { BUILT_IN, READ_GLOBALS, type GuestScripts, type Script } from './realm/realm.ts';
 import { withDefinitions } from './realm/stateless.ts';
 
@@ -143,8 +144,10 @@ export function bundleGuestSync(entry: string, stubs: Stubs): Bundle {
   return outcome;
 }
 
-/** Makes a bundle's lines known to error reports, and its files to the digest of the peer's code. */
-export function registerBundle(entry: string, { runtime, guest, inputs }: Bundle): void {
+/** Makes a bundle's lines known to error reports, and its code to digests and explorer pages. */
+export function registerBundle(entry: string, bundle: Bundle): void {
+  const { runtime, guest, inputs } = bundle;
+  loadedGuests.set(basename(entry), bundle);
   for (const script of [runtime, guest]) registerInlineMap(script);
   hostedCode.set(entry, { files: () => inputs.filter((file) => isGuestFile(file)) });
 }

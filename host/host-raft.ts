@@ -3,14 +3,15 @@
  * interface. It runs in a realm whose time, randomness and disk are simulated. To rewind, the
  * simulator starts the server again and replays its inputs.
  */
-import { basename, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { runInNewContext } from 'node:vm';
 import type { Claims, MessageMeaning, Peer, PeerId, TimerMeaning } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { bundleGuest, bundleGuestSync, registerBundle, type Bundle, type Stubs } from './bundle.ts';
 import { calibrate, type Calibration } from './class/calibration.ts';
 import type { HostedMessage } from './class/opaque-server.ts';
-import { classPeer, opaquePeer } from './class/peers.ts';
+import { hostedPeer } from './class/peers.ts';
 import type { EntryContent } from './class/storage.ts';
 import { mentionedGlobals, watchGlobals } from './realm/missing-globals.ts';
 import { nodeRealms } from './realm/node-realm.ts';
@@ -83,7 +84,7 @@ export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
   registerBundle(entry, scripts);
   if (options.engine !== 'quickjs') return hostInNode(scripts, options);
   const realms = await quickJsRealms(scripts);
-  return createPeer(realms, calibrate(realms, options), options);
+  return createPeer(realms, calibrate(realms, options, withTimeout), options);
 }
 
 /**
@@ -113,7 +114,7 @@ function entryOf(options: HostOptions): string {
 
 function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const realms = nodeRealms(scripts, options.isolate !== true);
-  const calibration = calibrate(realms, options);
+  const calibration = calibrate(realms, options, withTimeout);
   if (realms.findChange() !== null) return hostInNode(scripts, { ...options, isolate: true });
   const missing = findMissingGlobals(scripts, options);
   if (missing.length === 0) return createPeer(realms, calibration, options);
@@ -133,13 +134,22 @@ function findMissingGlobals(scripts: Bundle, options: HostOptions): string[] {
   calibrate(
     nodeRealms(scripts, false, (global) => watchGlobals(global, names, read)),
     options,
+    withTimeout,
   );
   return [...read];
 }
 
 function createPeer(realms: Realms, calibration: Calibration, options: HostOptions): HostedPeer {
-  const entry = entryOf(options);
-  const name = options.name ?? basename(entry).replace(/\.[^.]*$/, '');
-  const peer = (calibration.usesStorage ? classPeer : opaquePeer)(name, realms, calibration);
-  return peer as unknown as HostedPeer;
+  return hostedPeer(entryOf(options), options.name, realms, calibration);
+}
+
+/** Only an endless loop takes this long. Under the watchdog, a real run then reports where it is. */
+const CALM_RUN_TIMEOUT_MS = 20_000;
+
+function withTimeout(run: () => void): void {
+  try {
+    runInNewContext('run()', { run }, { timeout: CALM_RUN_TIMEOUT_MS });
+  } catch {
+    // The run records that it did not end.
+  }
 }

@@ -73,12 +73,12 @@ async function bundle(contents: string): Promise<Bundled> {
   } catch (error) {
     const first = (error as Partial<BuildFailure>).errors?.[0];
     if (first === undefined) throw error;
-    // The browser version of `raft-sim/host` exports only `wasmPeer`.
+    // The browser version of `raft-sim/host` cannot start programs.
     const isHosted =
-      usesHost && /hostRaft|processPeer|etcdPeer/.test(first.location?.lineText ?? '');
+      usesHost && first.text.startsWith('No matching export') && /host\.[jt]s"/.test(first.text);
     return {
       why: isHosted
-        ? 'The peer runs in a realm or a process, which a browser cannot provide.'
+        ? 'The peer runs in a process, which a browser cannot provide.'
         : `The code cannot be bundled for a browser: ${first.text}.`,
     };
   }

@@ -2,6 +2,8 @@
 import { thisEngine } from '../../project/files/recorded-run.ts';
 import { originOf, subjectUnderTest } from '../../project/config/under-test.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
+import { loadedGuests } from '../../host/realm/loaded-guests.ts';
+import { READ_GLOBALS, type GuestScripts } from '../../host/realm/realm.ts';
 import { loadedModules } from '../../host/wasm/loaded-modules.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { EngineInput } from '../data/protocol.ts';
@@ -38,14 +40,27 @@ export async function engineScript<S, M extends PeerMessage>(
   const modules = (bundled.usesHost ? [...loadedModules] : []).map(
     ([name, bytes]) => [name, Buffer.from(bytes).toString('base64')] as const,
   );
+  const guests = (bundled.usesHost ? [...loadedGuests] : []).map(
+    ([name, scripts]) => `[${JSON.stringify(name)}, ${evaluatorOf(scripts)}]`,
+  );
   // A local file cannot start a module worker, and a classic script can await only in a function.
-  const script = `'use strict';
+  const script = `const RAFT_SIM_GUESTS = new Map([${guests.join(', ')}]);
 const RAFT_SIM_INPUT = ${literal(input)};
 const RAFT_SIM_MODULES = ${literal(Object.fromEntries(modules))};
 (async () => {
+'use strict';
 ${bundled.program}
 })().catch((error) => postMessage({ fatal: String(error?.message ?? error) }));`;
   return { script, hasWasm: modules.length > 0 };
+}
+
+/**
+ * The source of a function that runs the scripts of a class with its argument as their global object.
+ * It omits the source maps and the comments that name files, which hold this machine's paths.
+ */
+function evaluatorOf({ runtime, guest }: GuestScripts): string {
+  const code = `${runtime.text}\n${guest.text.replace(READ_GLOBALS, '')}`;
+  return `(scope) => { with (scope) {\n${code.replaceAll(/^ {0,2}\/\/.*\n/gm, '')}\n} }`;
 }
 
 /** Embeds a value so that it is parsed as JSON, never as code. */

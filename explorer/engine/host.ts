@@ -1,16 +1,43 @@
-/** The browser version of `raft-sim/host`. It supports only embedded WebAssembly modules. */
+/** The browser version of `raft-sim/host`. It supports embedded modules and classes. */
+import { calibrate } from '../../host/class/calibration.ts';
+import { hostedPeer } from '../../host/class/peers.ts';
+import type { HostOptions } from '../../host/host-raft.ts';
 import { createModulePeer, type WasmOptions } from '../../host/wasm/module-peer.ts';
 import { decodeBase64 } from '../columns/unpack.ts';
+import { scopedRealms, type Evaluator } from './scoped-realm.ts';
 
 /** The modules in base64, by file name. Defined in ../code/engine-script.ts. */
 declare const RAFT_SIM_MODULES: Readonly<Record<string, string>>;
+/** The scripts of the classes, by the file name of their adapter. */
+declare const RAFT_SIM_GUESTS: ReadonlyMap<string, Evaluator>;
 
 /** Throws Error if the page does not hold the module. */
 export async function wasmPeer(options: WasmOptions): Promise<ReturnType<typeof createModulePeer>> {
-  const { module } = options;
-  const path = module instanceof URL ? decodeURIComponent(module.pathname) : module;
-  const source = path.split(/[/\\]/).at(-1)!;
+  const source = fileNameOf(options.module);
   const held = RAFT_SIM_MODULES[source];
   if (held === undefined) throw new Error(`it lacks the module ${source}`);
   return createModulePeer(source, decodeBase64(held), options);
+}
+
+export async function hostRaft(options: HostOptions): Promise<ReturnType<typeof hostedPeer>> {
+  return hostRaft.sync(options);
+}
+
+/** Throws Error if the page does not hold the class. */
+hostRaft.sync = (options: HostOptions): ReturnType<typeof hostedPeer> => {
+  const entry = fileNameOf(options.entry);
+  const evaluate = RAFT_SIM_GUESTS.get(entry);
+  if (evaluate === undefined) throw new Error(`it lacks the adapter ${entry}`);
+  const realms = scopedRealms(evaluate);
+  return hostedPeer(
+    entry,
+    options.name,
+    realms,
+    calibrate(realms, options, (run) => run()),
+  );
+};
+
+function fileNameOf(file: string | URL): string {
+  const path = file instanceof URL ? decodeURIComponent(file.pathname) : file;
+  return path.split(/[/\\]/).at(-1)!;
 }

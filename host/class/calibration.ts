@@ -2,8 +2,7 @@
  * Learns how to read a class from a calm run. Field names suggest a reading, and it is used only if
  * it agrees with what the servers did throughout that run, because a wrong one causes false alarms.
  */
-import { runInNewContext } from 'node:vm';
-import type { TimerMeaning } from '../../contract/index.ts';
+import type { Peer, PeerId, TimerMeaning } from '../../contract/index.ts';
 import type { Realms, RequestMethod } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
 import {
@@ -39,6 +38,7 @@ export interface Calibration {
   readonly conventions: Conventions;
   /** The optional methods of the guest. */
   readonly methods: readonly RequestMethod[];
+  readonly initialMembers: Peer['initialMembers'];
   /** The kinds of message that the run had. */
   readonly kinds: ReadonlySet<Kind>;
   readonly readsVotes: boolean;
@@ -59,10 +59,12 @@ export interface Calibration {
 /** How long `call` waits by default, on the clock of the class. */
 export const CALL_TIMEOUT_MS = 1_000;
 
-/** Only an endless loop takes this long. Under the watchdog, a real run then reports where it is. */
-const TIMEOUT_MS = 20_000;
-
-export function calibrate(realms: Realms, overrides: Overrides): Calibration {
+/** `bounded` calls its argument, and may abandon it after a while. */
+export function calibrate(
+  realms: Realms,
+  overrides: Overrides,
+  bounded: (run: () => void) => void,
+): Calibration {
   const vocabulary = new Vocabulary(overrides);
   const entries: EntryFormat = { path: ['command'], isText: false, override: overrides.content };
   const run = new CalmRun(realms, {
@@ -71,16 +73,23 @@ export function calibrate(realms: Realms, overrides: Overrides): Calibration {
     timerMeaning: () => null,
     usPerMs: 1_000,
   });
-  try {
-    runInNewContext('play()', { play: () => run.play() }, { timeout: TIMEOUT_MS });
-  } catch {
-    // The run records that it did not end.
-  }
+  bounded(() => run.play());
   const { usesStorage, messages, problem } = run;
   const servers = run.servers.slice(1);
   const entryNote = learnEntries(run, entries);
   const readings = learnMessages(messages, vocabulary);
   const timing = learnTimers(run, overrides.timer);
+  const conventions = {
+    vocabulary,
+    entries,
+    timerMeaning: timing.meaningOf,
+    usPerMs: timing.usPerMs,
+  };
+  const methods = servers[0]?.methods ?? [];
+  const initialMembers =
+    usesStorage && problem === null && methods.includes('reconfigure')
+      ? learnMembers(new CalmRun(realms, run.conventions), bounded)
+      : undefined;
   const find = (kind: Kind, has: (reading: Reading) => unknown): Reading | undefined =>
     readings.find((each) => each.kind === kind && Boolean(has(each)));
   const vote = find('RequestVoteReply', ({ consent }) => consent);
@@ -114,12 +123,14 @@ export function calibrate(realms: Realms, overrides: Overrides): Calibration {
   const notes = [
     obstacle ?? (problem !== null && `a run without faults stopped early: ${problem}`),
     learned.length > 0 && `learned: ${learned.join('; ')}`,
+    initialMembers !== undefined && MEMBER_NOTES[initialMembers],
     obstacle === undefined && unlearned.length > 0 && `not learned: ${unlearned.join('; ')}`,
   ];
   return {
     usesStorage,
-    conventions: { vocabulary, entries, timerMeaning: timing.meaningOf, usPerMs: timing.usPerMs },
-    methods: servers[0]?.methods ?? [],
+    conventions,
+    methods,
+    initialMembers,
     kinds,
     readsVotes: isGiven || vote !== undefined,
     readsAcknowledgements: isGiven || Boolean(match),
@@ -131,6 +142,24 @@ export function calibrate(realms: Realms, overrides: Overrides): Calibration {
     obstacle,
     notes: notes.filter((each) => each !== false),
   };
+}
+
+const MEMBER_NOTES = {
+  voters: 'the class sends nothing to the learners of `bootstrap`, so no run starts with any',
+  everyone: 'the class does not follow `bootstrap`, so every run starts with all servers as voters',
+} as const;
+
+/** Finds out what a leader makes of a learner and of a server outside the initial configuration. */
+function learnMembers(run: CalmRun, bounded: (run: () => void) => void): Peer['initialMembers'] {
+  const [learner, outsider] = [4, 5];
+  const bootstrap = { voters: [1, 2, 3], outgoing: [], learners: [learner] };
+  bounded(() => run.play({ peers: [1, 2, 3, learner, outsider], bootstrap }));
+  if (run.problem !== null) return undefined;
+  const isServed = (id: PeerId): boolean =>
+    run.messages.some(
+      ({ from, to, kind }) => kind === 'AppendEntries' && (to === id || from === id),
+    );
+  return isServed(outsider) ? 'everyone' : isServed(learner) ? undefined : 'voters';
 }
 
 function describeConsent({ consent }: Reading): string {

@@ -1,10 +1,11 @@
 /**
- * Runs three servers without faults or delays, and records what their messages and timers do. Each
+ * Runs a few servers without faults or delays, and records what their messages and timers do. Each
  * input is followed by the completion of its writes, so every message has a known cause.
  */
 import {
   NONE,
   type AnyInput,
+  type Configuration,
   type Durable,
   type PeerConfig,
   type PeerId,
@@ -39,7 +40,17 @@ export interface TimerSample extends Pick<Timer, 'ms' | 'kind' | 'site'> {
   outcome: 'election' | 'heartbeat' | 'other' | null;
 }
 
+/** The servers of a run, and their initial configuration. */
+export interface Members {
+  readonly peers: readonly PeerId[];
+  readonly bootstrap: Configuration;
+}
+
 const PEERS = [1, 2, 3];
+const ALL_VOTE: Members = {
+  peers: PEERS,
+  bootstrap: { voters: PEERS, outgoing: [], learners: [] },
+};
 const EMPTY_DISK: Durable = { term: 0, votedFor: NONE, snapshot: null, entries: [] };
 /** How many commands are proposed at once, at each heartbeat. */
 const BURSTS = [0, 1, 0, 2, 0, 0, 1, 0, 0, 0];
@@ -53,6 +64,7 @@ export class CalmRun {
   readonly timers = new Map<Timer, TimerSample>();
   /** By id, from 1. */
   readonly servers: ClassServer[] = [];
+  readonly conventions: Conventions;
   /** When a timer first started an election, on the clock of the class. */
   firstElectionMs = Infinity;
   /** Why the run is incomplete, or null. */
@@ -61,7 +73,6 @@ export class CalmRun {
   hasNoLeader = false;
   private hasLed = false;
   private readonly realms: Realms;
-  private readonly conventions: Conventions;
   private readonly configs: PeerConfig[] = [];
   private readonly deadlines = new Map<Timer, { readonly id: PeerId; readonly atMs: number }>();
   private readonly network: Sample[] = [];
@@ -80,21 +91,20 @@ export class CalmRun {
   }
 
   /** Never throws: a real run reports the same error, with a schedule. */
-  play(): void {
+  play(members = ALL_VOTE): void {
     try {
-      this.playScript();
+      this.playScript(members);
       this.problem = null;
     } catch (error) {
       this.problem = String((error as Error | null)?.message ?? error);
     }
   }
 
-  private playScript(): void {
+  private playScript({ peers, bootstrap }: Members): void {
     const chance = new StepRandom();
     chance.begin(1);
-    const bootstrap = { voters: PEERS, outgoing: [], learners: [] };
-    for (const id of PEERS) {
-      this.configs[id] = { id, peers: PEERS, bootstrap, chance } as unknown as PeerConfig;
+    for (const id of peers) {
+      this.configs[id] = { id, peers, bootstrap, chance } as unknown as PeerConfig;
       const server = new ClassServer(this.configs[id], EMPTY_DISK, this.conventions);
       server.realm = this.realms.create(server);
       this.servers[id] = server;

@@ -2,9 +2,11 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { Session } from '../../debugger/session.ts';
+import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { resolveSubject } from '../../scenarios/resolve-subject.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
@@ -32,12 +34,16 @@ function runs(peer: Peer, count = SEEDS): RunResult[] {
   return Array.from({ length: count }, (_, i) => run(peer, i + 1));
 }
 
+const OPERATED = ['test/guests/operated-adapter.ts', ...SYNC_CLASS];
 const SLOW: Edit = ['TIMEOUT_MS = 150', 'TIMEOUT_MS = 5000'];
+const ALL_VOTE: Edit = ['bootstrap.voters.map', 'runtime.peers.map'];
 
 describe('a correct class passes', () => {
   const CORRECT: readonly (readonly [string, readonly string[], readonly Edit[]])[] = [
     ['with calls, snapshots and reads', ASYNC_CLASS, [['EVERY = 20', 'EVERY = 3']]],
     ['with blocking writes', SYNC_CLASS, []],
+    ['that changes its members, and has no learners', OPERATED, []],
+    ['that changes its members, and ignores `bootstrap`', OPERATED, [ALL_VOTE]],
     ['with timeouts of seconds', SYNC_CLASS, [SLOW]],
     ['that names no index', SYNC_CLASS, [['execute: apply', 'execute: (_, c) => apply(null, c)']]],
     ['that stores commands as text', SYNC_CLASS, [['submit(command)', 'submit(String(command))']]],
@@ -89,6 +95,12 @@ const MISTAKES: readonly (readonly [string, string, readonly string[], Edit])[] 
     ['this.options.machine.restore(snapshot.data);', ''],
   ],
   [
+    'a change of several members at once',
+    'One Change at a Time',
+    OPERATED,
+    ['changed.length !== 1', 'changed.length === 0'],
+  ],
+  [
     'a stale read',
     'Fresh Reads|Linearizability',
     ASYNC_CLASS,
@@ -121,6 +133,19 @@ test('a scripted cluster elects, changes the members and transfers leadership', 
   expect(cluster.appliedIndex(2)).toBe(5);
 });
 
+ciTest('a leader may reset the match index of a server that joins again', async () => {
+  const cluster = new Cluster(await hostRaft({ entry: OPERATED[0]! }));
+  cluster.elect(1);
+  for (const voters of [
+    [1, 2],
+    [1, 2, 3],
+  ]) {
+    cluster.settle();
+    cluster.ask(1, { type: 'reconfigure', id: voters.join(), voters, learners: [] });
+  }
+  expect(cluster.view(1).progress?.[3]).toMatchObject({ matchIndex: 0 });
+});
+
 ciTest('a class can be rewound and branched', async () => {
   const { peer, schedule } = drawn(await hostEdited(folder, ASYNC_CLASS), 1);
   const session = new Session(peer, schedule);
@@ -143,6 +168,19 @@ test('a class keeps its vote while it writes a term that it has not entered', as
   expect(cluster.view(1)).toMatchObject({ term: 1, votedFor: 1 });
 });
 
+ciTest.each([
+  ['setInterval(count, 7);', true],
+  ['setInterval(count, 7);', false],
+  ['io.others.map((to) => io.call(to, {}, 0).catch(() => setTimeout(count, 7)));', true],
+])('a counterexample says which line has %s', async (code, isTyped) => {
+  const body = `const count = () => { if (++starts === 2) throw new Error('late'); };
+  ${code}`;
+  const { peer, schedule } = drawn(await hostScript(folder, body, isTyped), 1);
+  const { steps } = buildCounterexample(peer, toDecisions(peer, schedule).schedule);
+  const fired = steps.filter(({ decision }) => decision.do === 'timeout');
+  expect(fired[0]!.what).toContain('fires (set at script.js:5)');
+});
+
 describe('calibration', () => {
   const RENAMED: Edit = ['granted', 'sure'];
 
@@ -152,6 +190,20 @@ describe('calibration', () => {
       'not learned: which replies grant a vote (option `claims`)',
     );
     expect(peer.unchecked).toHaveProperty(['Vote Once']);
+  });
+
+  ciTest.each<[Peer['initialMembers'], Edit[]]>([
+    ['voters', []],
+    ['everyone', [ALL_VOTE]],
+    [undefined, [['bootstrap.voters.map', '[...bootstrap.voters, ...bootstrap.learners].map']]],
+  ])('restricts the initial members to %s', async (expected, edits) => {
+    const peer = await hostEdited(folder, OPERATED, edits);
+    expect(peer.initialMembers).toBe(expected);
+    const starts = Array.from({ length: 60 }, (_, i) => drawn(peer, i).schedule.config.bootstrap);
+    expect([starts.some(Boolean), starts.some((each) => each?.learners.length)]).toEqual([
+      expected !== 'everyone',
+      expected === undefined,
+    ]);
   });
 
   const callingWith = (code: string): Edit[] => [

@@ -222,10 +222,19 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
       isList || !(Symbol.iterator in matchIndex) ? Object.entries(matchIndex) : matchIndex;
     for (const [name, index] of pairs as Iterable<readonly [unknown, number]>) {
       const id = name === '0' ? NONE : serverNamed(name, peers, 'a key of show().matchIndex');
-      if (id === NONE || id === this.config.id) continue;
+      if (id === NONE || id === this.config.id || !this.isMember(id)) continue;
       progress[id] = { matchIndex: index, nextIndex: index + 1 };
     }
     this.progress = progress;
+  }
+
+  /** A class may keep the match index of a removed server, and reset it when that joins again. */
+  private isMember(id: PeerId): boolean {
+    if (!this.methods.includes('reconfigure')) return true;
+    const { log } = this.storage;
+    const { voters, outgoing, learners } =
+      log.configurationAt(log.lastIndex) ?? this.config.bootstrap;
+    return voters.includes(id) || outgoing.includes(id) || learners.includes(id);
   }
 
   private giveAnswers(): void {
@@ -298,6 +307,7 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
   }
 
   setTimer(id: number, ms: number, kind: TimerKind, callback: unknown): void {
+    this.noteOrigin(id);
     const isKnown = kind !== 'call' && typeof callback === 'function';
     const site = isKnown ? withoutProbes(Function.prototype.toString.call(callback)) : '';
     this.unnamed.push(addTimer(this.timers, id, ms, kind, site));

@@ -19,8 +19,20 @@ function because(reason: string, ...checks: readonly string[]): Record<string, s
 const COMMIT_CHECKS = ['Commit Before Apply', 'Commit Within Log', 'Monotone Commit'];
 const SIMULATED_SERVICE = because('the simulator keeps the applied index', 'Monotone Applied');
 
+/** Builds the peer for the adapter at the path `entry`, which names it by default. */
+export function hostedPeer(
+  entry: string,
+  name: string | undefined,
+  realms: Realms,
+  calibration: Calibration,
+): Peer<object, HostedMessage> {
+  const create = calibration.usesStorage ? classPeer : opaquePeer;
+  const peer = create(name ?? entry.replaceAll(/^.*[/\\]|\.[^./\\]*$/g, ''), realms, calibration);
+  return peer as unknown as Peer<object, HostedMessage>;
+}
+
 /** The peer for an adapter that uses typed storage. */
-export function classPeer(
+function classPeer(
   name: string,
   { create }: Realms,
   calibration: Calibration,
@@ -43,6 +55,7 @@ export function classPeer(
     ),
     adapterNotes: notes,
     obstacle,
+    initialMembers: calibration.initialMembers,
     longestElectionUs: longestElectionMs * usPerMs,
     unchecked: {
       ...SIMULATED_SERVICE,
@@ -91,7 +104,7 @@ const NEEDS_STORAGE = because(
 );
 
 /** The peer for an adapter that uses `store`. */
-export function opaquePeer(
+function opaquePeer(
   name: string,
   { create, images }: Realms,
   { longestElectionMs, obstacle }: Calibration,

@@ -26,7 +26,7 @@ import {
   type Realms,
 } from './realm.ts';
 import type { Shown } from './runtime.ts';
-import { watchObjects } from './shared-objects.ts';
+import { isMethod, watchObjects } from './shared-objects.ts';
 
 type Fields = Record<PropertyKey, unknown>;
 
@@ -63,9 +63,7 @@ class Context {
     // V8 gives a prototype a fixed shape, which makes the loop in `takeGlobals` nearly free.
     for (const key in Object.create(sandbox)) void key;
     const isSkipped = (member: unknown, owner: object): boolean =>
-      owner === this.global
-        ? member === held || member === probe
-        : typeof member === 'function' && !Object.hasOwn(member, 'prototype');
+      owner === this.global ? member === held || member === probe : isMethod(member);
     const builtIns = BUILT_INS.runInContext(sandbox) as Record<string, object>;
     this.watches.push(watchObjects(builtIns, isSkipped));
   }

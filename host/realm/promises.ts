@@ -1,8 +1,8 @@
 /**
  * Promises whose jobs run when the host says so, in the order that the language specifies. Native
- * promises cannot serve: Node reports an unhandled rejection only when its event loop turns, long
- * after the step and without naming a server. The guest's async functions are transpiled to
- * generators, which {@link runAsync} drives.
+ * promises cannot serve: Node reports an unhandled rejection only when its event loop turns, after
+ * the run has returned its verdict, and promise hooks do not tell whether a rejection has a handler.
+ * The guest's async functions are transpiled to generators, which {@link runAsync} drives.
  */
 type Handler = (value: unknown) => unknown;
 type Executor = (resolve: Handler, reject: Handler) => unknown;

@@ -14,6 +14,11 @@ interface Original {
   readonly isAccessor: readonly boolean[];
 }
 
+/** Whether a member is a function that is no constructor. Most built-in objects are such. */
+export function isMethod(member: unknown): boolean {
+  return typeof member === 'function' && !Object.hasOwn(member, 'prototype');
+}
+
 function getterOf(owner: object, key: PropertyKey): unknown {
   return Reflect.getOwnPropertyDescriptor(owner, key)?.get;
 }

@@ -8,6 +8,7 @@ import type {
   OptionalInput,
   OptionSpecs,
   OptionValues,
+  Peer,
 } from '../../contract/index.ts';
 import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
 import type { AdversaryConfig, Bootstrap, SimulationConfig } from '../schedule/config.ts';
@@ -22,6 +23,8 @@ interface PeerCapabilities {
   readonly inputs?: readonly OptionalInput[];
   readonly options?: OptionSpecs;
   readonly design?: readonly DesignChoice[] | undefined;
+  /** @internal */
+  readonly initialMembers?: Peer['initialMembers'];
 }
 
 /** The rates at which a walk tries to fail a write, per million events: off, weak or strong. */
@@ -77,7 +80,7 @@ function drawMidChange(seed: Seed): AdversaryConfig[] {
 }
 
 function adaptConfig(
-  { inputs = [], options, design }: PeerCapabilities,
+  { inputs = [], options, design, initialMembers }: PeerCapabilities,
   seed: Seed,
   config: SimulationConfig,
 ): SimulationConfig {
@@ -89,10 +92,12 @@ function adaptConfig(
     ...(design?.includes('unique-ids') === true && { uniqueIds: true as const }),
     ...(options && { options: { ...drawOptions({ options }, seed), ...config.options } }),
   };
+  if (initialMembers === 'everyone') return { ...tuned, bootstrap: undefined };
   if (!inputs.includes('reconfigure') || config.bootstrap !== undefined) return tuned;
   const bootstrap = drawBootstrap(seed, config.peers);
   if (bootstrap === null) return tuned;
-  const smaller = { ...tuned, bootstrap };
+  const learners = initialMembers === 'voters' ? [] : bootstrap.learners;
+  const smaller = { ...tuned, bootstrap: { ...bootstrap, learners } };
   return lostProblem(smaller) === null ? smaller : withLost(smaller, []);
 }
 

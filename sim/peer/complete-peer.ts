@@ -95,6 +95,8 @@ export class Traits {
   readonly recogniser?: unknown;
   /** See `Peer.longestElectionUs`. */
   readonly longestElectionUs?: number | undefined;
+  /** See `Peer.initialMembers`. */
+  readonly initialMembers?: Peer['initialMembers'];
   /** See `Peer.firstServerNumber`. */
   readonly firstServerNumber?: number | undefined;
 
@@ -121,6 +123,7 @@ export class Traits {
     this.obstacle = traits.obstacle;
     this.recogniser = traits.recogniser;
     this.longestElectionUs = traits.longestElectionUs;
+    this.initialMembers = traits.initialMembers;
     this.firstServerNumber = traits.firstServerNumber;
   }
 }
@@ -152,6 +155,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     obstacle: peer.obstacle,
     recogniser: peer.recogniser,
     longestElectionUs: peer.longestElectionUs,
+    initialMembers: peer.initialMembers,
     firstServerNumber: peer.firstServerNumber,
   };
 }
