@@ -117,16 +117,18 @@ function drawCalm(peer: Peer, seed: Seed, peers: number): GeneratedSchedule | nu
     if (!allowed.includes(options[name]!)) options[name] = draw.pick(allowed);
   }
   const heartbeatUs = Math.floor(config.raft.electionTimeoutMinUs / 3);
+  // Many small messages show whether a leader pipelines them.
+  const pipelined = draw.chance(250_000) && { maxEntriesPerMessage: 1, maxInflight: 8 };
   const calm: SimulationConfig = {
     ...withLost(config, []),
     recovery: 'calm',
-    raft: { ...config.raft, heartbeatUs, noopOnElection: true },
+    raft: { ...config.raft, ...pipelined, heartbeatUs, noopOnElection: true },
     network: { ...config.network, fifo: true },
-    service: { ...config.service, snapshotEvery: draw.pick([0, 0, 3, 20]) },
+    service: { ...config.service, snapshotEvery: draw.pick([0, 0, 0, 3, 20]) },
     ...(peer.options && { options }),
   };
   if (hasPast) return { ...drawn, config: calm };
-  const size = peer.inputs?.includes('reconfigure') ? draw.int(1, peers) : peers;
+  const size = peer.inputs?.includes('reconfigure') ? draw.pick([1, draw.int(1, peers)]) : peers;
   const fresh = withBootstrap(calm, { voters: serverIds(size), learners: [] });
   const durationUs = STEP_US + config.durationUs - config.healAtUs;
   return { config: { ...fresh, healAtUs: STEP_US, durationUs }, faults: [] };

@@ -139,7 +139,7 @@ function pastSummary({ past, steps, header }: CounterexampleTrace): string[] {
 }
 
 /** Describes the heal phase in sentences; empty if there is none. */
-export function describeHealing({ healing, steps }: CounterexampleTrace): string[] {
+export function describeHealing({ healing, steps, header }: CounterexampleTrace): string[] {
   if (healing === null) return [];
   const { forUs, lost, exchanges } = healing;
   const ids = lost.map((id) => `n${id}`);
@@ -150,8 +150,12 @@ export function describeHealing({ healing, steps }: CounterexampleTrace): string
   const when =
     steps.length === 0 ? 'There are no faults' : `After step ${steps.length} the faults stop`;
   const arrives = steps.length === 0 ? '' : ', except those already in flight';
+  const sequel =
+    header.violation?.facts['occasion'] === undefined
+      ? `A client sends a request, and at least ${forUs / 1_000_000} s pass.`
+      : 'The cluster settles, and clients and an operator use it in episodes.';
   return [
-    `${when}: ${gone}, and every message arrives${arrives}. A client sends a request, and at least ${forUs / 1_000_000} s pass.`,
+    `${when}: ${gone}, and every message arrives${arrives}. ${sequel}`,
     ...(exchanges.length === 0
       ? []
       : [`Repeatedly, ${formatList(exchanges.map(describeExchange))}.`]),

@@ -45,7 +45,7 @@ export function drawEpisode<S, M extends PeerMessage>(
   draw: Sequence,
 ): Plan {
   const { config, nodes, peer, ledger } = world;
-  const { heartbeatUs, electionTimeoutMaxUs } = config.raft;
+  const { heartbeatUs, electionTimeoutMinUs, electionTimeoutMaxUs } = config.raft;
   const { configuration, design } = leader;
   const { voters, learners } = configuration;
   const roundUs = longestRoundUs(config);
@@ -66,7 +66,7 @@ export function drawEpisode<S, M extends PeerMessage>(
 
   /** Puts `action` first or second among requests, or leaves it alone. */
   function amid(action: Action, around: readonly Cue[]): Cue[] {
-    return draw.chance(750_000) ? around.toSpliced(draw.int(0, 1), 0, [0, action]) : [[0, action]];
+    return draw.chance(500_000) ? around.toSpliced(draw.int(0, 1), 0, [0, action]) : [[0, action]];
   }
 
   function single(): Plan {
@@ -130,11 +130,13 @@ export function drawEpisode<S, M extends PeerMessage>(
     };
     const staying = members.filter((id) => !roles.has(id));
     // Operators often announce a server first and then start it.
-    const isLate = newcomer !== NONE && draw.chance(600_000);
+    const isLate = newcomer !== NONE && draw.chance(500_000);
     const cues = amid(action, requests(6, 2 * roundUs, staying, reads && !isLate));
     if (newcomer === NONE) return { occasion: 'change', cues };
     const boot: Action = { kind: 'boot', node: newcomer };
-    if (isLate) cues.push([draw.int(0, Math.max(0, heartbeatUs - 4 * roundUs)), boot]);
+    // The next heartbeat must still reach it within an election timeout of the change.
+    const latestUs = electionTimeoutMinUs - heartbeatUs - 6 * roundUs;
+    if (isLate) cues.push([draw.int(latestUs >> 2, latestUs), boot]);
     else cues.unshift([0, boot]);
     return { occasion: 'add', cues, newcomer, isLate };
   }

@@ -71,12 +71,13 @@ interface Request {
 
 /** What the leader has sent to one server during the episode. */
 interface Stream {
-  /** The end of the server's stored log when the cluster was last idle; -1 if the leader cannot know. */
+  /** The end of the server's log at the start; -1 if it was not a member. */
   readonly known: number;
   readonly nextIndex: number;
   readonly rewinds: number;
   readonly snapshots: number;
-  /** The most entries that were in flight, and that it lacked, once it had acknowledged new ones. */
+  /** Its first acknowledgement of new entries; the entries that it then lacked, and got at once. */
+  readonly firstMatch: number;
   readonly inFlight: number;
   readonly backlog: number;
 }
@@ -237,7 +238,14 @@ export class CalmPeriod<S, M extends PeerMessage> {
     if (this.episodes === EPISODES || leader.id === NONE) return null;
     const previous = this.episodes++;
     const plan = drawEpisode(world, leader, new Sequence(world.seed, `calm episode ${previous}`));
-    const stream = { nextIndex: 0, rewinds: 0, snapshots: 0, inFlight: 0, backlog: 0 };
+    const stream = {
+      nextIndex: 0,
+      rewinds: 0,
+      snapshots: 0,
+      firstMatch: 0,
+      inFlight: 0,
+      backlog: 0,
+    };
     this.episode = {
       plan,
       sinceUs: nowUs,
@@ -295,7 +303,7 @@ export class CalmPeriod<S, M extends PeerMessage> {
         return;
       case 'change': {
         const { voters, learners, isOptional } = action;
-        const request = `operator ${world.nowUs}`;
+        const request = `change ${this.episodes}`;
         const wanted = describeConfiguration({ voters, learners, outgoing: [] });
         this.note(episode, `n${leader} is asked for the members ${wanted}`);
         const mayBeRefused = isOptional || !isFirst;
@@ -367,8 +375,15 @@ export class CalmPeriod<S, M extends PeerMessage> {
     }
     const { view } = world.nodes[from]!;
     const receiver = world.nodes[to]!;
-    if (view.role !== 'leader' || !receiver.up) return;
+    if (view.role !== 'leader') return;
+    const { nextIndex = 0, matchIndex = 0 } = view.progress?.[to] ?? {};
+    const inFlight = nextIndex - 1 - matchIndex;
     const stream = { ...streams[to]! };
+    // In these episodes the leader knows where its followers are, and sends only new entries.
+    if (plan.occasion === 'burst' || (plan.occasion === 'restart' && !receiver.up)) {
+      this.window = Math.max(this.window, inFlight);
+    }
+    if (!receiver.up) return;
     const scene = { server: from, follower: to };
     if (meaning === 'snapshot') {
       // Only new entries can outdate a snapshot.
@@ -377,23 +392,17 @@ export class CalmPeriod<S, M extends PeerMessage> {
         episode.lapse ??= { code: 'needless-snapshot', ...scene };
       }
     }
-    const progress = view.progress?.[to];
-    if (progress != null) {
-      const { nextIndex, matchIndex } = progress;
-      if (nextIndex < stream.nextIndex) stream.rewinds++;
-      stream.nextIndex = nextIndex;
-      const inFlight = nextIndex - 1 - matchIndex;
-      if (to !== plan.newcomer) {
-        if (plan.occasion === 'burst') this.window = Math.max(this.window, inFlight);
-      } else if (matchIndex > episode.newcomerIndex) {
-        stream.inFlight = Math.max(stream.inFlight, inFlight);
-        stream.backlog = Math.max(stream.backlog, view.log.lastIndex - matchIndex);
-      }
-      // A server that joins may hold entries of earlier leaders, which cost an attempt each.
-      const tail = stream.known < 0 ? episode.newcomerIndex : 0;
-      if (stream.rewinds > MAX_REWINDS + this.heartbeats(episode) + tail) {
-        episode.lapse ??= { code: 'resent', ...scene, times: stream.rewinds };
-      }
+    if (nextIndex < stream.nextIndex) stream.rewinds++;
+    stream.nextIndex = nextIndex;
+    // A server that joins may hold entries of earlier leaders, which cost an attempt each.
+    const tail = stream.known < 0 ? episode.newcomerIndex : 0;
+    if (stream.rewinds > MAX_REWINDS + this.heartbeats(episode) + tail) {
+      episode.lapse ??= { code: 'resent', ...scene, times: stream.rewinds };
+    }
+    if (matchIndex > episode.newcomerIndex) stream.firstMatch ||= matchIndex;
+    if (matchIndex === stream.firstMatch && matchIndex > 0) {
+      stream.inFlight = inFlight;
+      stream.backlog = view.log.lastIndex - matchIndex;
     }
     episode.streams = streams.with(to, stream);
   }

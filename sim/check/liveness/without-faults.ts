@@ -52,13 +52,15 @@ const LEADERSHIP = {
 
 type Request = { operation: 'read' | 'proposal' | 'membership change'; request: string };
 
+function nameOf({ operation, request }: Request): string {
+  return operation === 'membership change' ? `the ${operation}` : `the ${operation} ${request}`;
+}
+
 const REQUESTS = {
-  refused: lapse<Request>(
-    ({ operation, request }) => `refused the ${operation} ${request}, although it was the leader`,
-  ),
+  refused: lapse<Request>((facts) => `refused ${nameOf(facts)}, although it was the leader`),
   lost: lapse<Request>(
-    ({ operation, request }) =>
-      `had neither completed nor refused the ${operation} ${request} when nothing was in flight any more`,
+    (facts) =>
+      `had neither completed nor refused ${nameOf(facts)} when nothing was in flight any more`,
   ),
 };
 
@@ -90,7 +92,7 @@ const REPLICATION = {
   ),
   'not-pipelined': lapse<{ follower: PeerId; inFlight: number; window: number }>(
     ({ follower, inFlight, window }) =>
-      `kept at most ${inFlight} entries in flight to ${peerName(follower)}, although it had kept ${window} new ones in flight before`,
+      `sent ${peerName(follower)} only ${inFlight} of the entries that it lacked and then waited, although it had kept ${window} new ones in flight before`,
   ),
   'too-busy': lapse<{ resource: 'messages' | 'writes'; spent: number; most: number }>(
     ({ resource, spent, most }) =>
