@@ -23,6 +23,8 @@ type (
 
 func readEntry(e pbEntry) entry { return entry{e.GetIndex(), e.GetTerm(), e.GetType(), e.GetData()} }
 
+func sizeOf(e pbEntry) int { return proto.Size(e) }
+
 func makeEntry(e entry) pbEntry {
 	return &pb.Entry{Index: &e.Index, Term: &e.Term, Type: &e.Type, Data: e.Data}
 }

@@ -15,6 +15,8 @@ type (
 
 func readEntry(e pbEntry) entry { return entry{e.Index, e.Term, e.Type, e.Data} }
 
+func sizeOf(e pbEntry) int { return e.Size() }
+
 func makeEntry(e entry) pbEntry {
 	return pb.Entry{Index: e.Index, Term: e.Term, Type: e.Type, Data: e.Data}
 }

@@ -146,7 +146,7 @@ func (s *server) completeChange() {
 		// etcd, the application stops it after a while. It starts again as a follower.
 		isIdle := len(s.loop.appends) == 0 && len(s.loop.applies) == 0
 		if !s.options.StepDownOnRemoval && isIdle && s.changes.ticks-s.changes.removedAt >= s.library.ElectionTick {
-			s.library.Applied = s.loop.appliedIndex
+			s.library.Applied, s.loop.soft = s.loop.appliedIndex, raft.SoftState{}
 			s.node.start(s.library)
 		}
 		return

@@ -18,6 +18,8 @@ type readyLoop struct {
 	appends []pendingAppend
 	applies []message
 
+	// soft is the last SoftState in a Ready.
+	soft raft.SoftState
 	// awaited is the latest write of a Ready.
 	awaited, durable raftsim.Token
 	// unapplied lists the entries that the service has been given and that do not count as applied.
@@ -43,7 +45,7 @@ type pendingAppend struct {
 // processReady runs the Ready loop until it has to wait for the disk, the service or an input. It
 // reports whether it began a Ready.
 func (s *server) processReady() (began bool) {
-	for {
+	for count := 1; ; count++ {
 		s.applyEntries()
 		s.runThreads()
 		if s.loop.inFlight && !s.finishReady() {
@@ -56,6 +58,7 @@ func (s *server) processReady() (began bool) {
 			}
 		}
 		s.loop.ready, began = s.node.ready(), true
+		s.checkReady(&s.loop.ready, count)
 		s.changes.isProposed = false
 		if s.options.AsyncStorageWrites {
 			s.dispatchReady()
