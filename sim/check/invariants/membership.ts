@@ -146,9 +146,11 @@ export const oneChangeAtATime = invariant({
       term: number;
       used: Configuration;
       newer: Configuration;
+      /** Present if the server knew that a later configuration than `used` was committed. */
+      commitIndex?: number;
     }>({
-      words: ({ server, term, used, newer }) =>
-        `${peerName(server)} was elected in term ${term} by the configuration ${describeConfiguration(used)}, whose majorities need not overlap with those of ${describeConfiguration(newer)} in its log.`,
+      words: ({ server, term, used, newer, commitIndex }) =>
+        `${peerName(server)} was elected in term ${term} by the configuration ${describeConfiguration(used)}, whose majorities need not overlap with those of ${describeConfiguration(newer)} in its log.${commitIndex === undefined ? '' : ` Its commit index ${commitIndex} covers a change that it has not applied.`}`,
       refersTo: ({ server, term }) => [
         { kind: 'last-write', server, of: 'configuration' },
         { kind: 'first-of-term', server, term },
@@ -216,7 +218,10 @@ export const oneChangeAtATime = invariant({
     if (last.some((each) => isSameConfiguration(each, used))) return null;
     const newer = last.find((each) => !quorumsOverlap(used, each));
     if (newer === undefined) return null;
-    return { code: 'elected-behind', facts: { server, term: view.term, used, newer } };
+    const { term, commitIndex } = view;
+    const isApplied = isSameConfiguration(node.configurationAt(commitIndex), used);
+    const facts = { server, term, used, newer, ...(!isApplied && { commitIndex }) };
+    return { code: 'elected-behind', facts };
   },
 });
 
