@@ -133,13 +133,13 @@ describe('a change of a shared object that only some runs make', () => {
   ])('ends that run with an error: %s', async (name, code) => {
     const peer = await hostScript(folder, `if (io.peers.length === 2) { ${code} }`);
     expect(outcome(peer, 1)).toEqual([0]);
-    expect(() => outcome(peer, 2)).toThrow(refusal(name) as Error);
+    expect(() => outcome(peer, 2)).toThrow(refusal(name));
   });
 
   test('ends the action of a scripted cluster', async () => {
     const body = 'if (io.peers.length === 2) setTimeout(() => (Math.leak = 1), 10);';
     const cluster = new Cluster(await hostScript(folder, body), { servers: 2 });
-    expect(() => cluster.timeout(1, 'timeout')).toThrow(refusal('Math.leak') as Error);
+    expect(() => cluster.timeout(1, 'timeout')).toThrow(refusal('Math.leak'));
   });
 });
 
