@@ -485,7 +485,8 @@ export class CalmPeriod<S, M extends PeerMessage> {
   private findLag(leader: Node<S, M>): Lapse | null {
     const { id: server, view, configuration } = leader;
     const index = view.log.lastIndex;
-    const members = this.membersOf(leader);
+    const isNew = ({ id }: Node<S, M>): number => Number(id === this.episode?.plan.newcomer);
+    const members = this.membersOf(leader).sort((a, b) => isNew(a) - isNew(b));
     const short = members.find((node) => node !== leader && storedIndex(node) < index);
     if (short !== undefined) {
       const reached = storedIndex(short);
@@ -539,7 +540,11 @@ export class CalmPeriod<S, M extends PeerMessage> {
   private report({ plan, sinceUs, lines }: Episode, lapse: Lapse): null {
     const { checker, peer } = this.world;
     const { code, ...rest } = lapse;
-    const facts = { ...rest, occasion: plan.occasion, sinceUs };
+    // One bug in changes should be one failure, unless it concerns the new member itself.
+    const isAboutNewcomer =
+      code === 'stepped-down' || ('follower' in rest && rest.follower === plan.newcomer);
+    const occasion = plan.occasion === 'add' && !isAboutNewcomer ? 'change' : plan.occasion;
+    const facts = { ...rest, occasion, sinceUs };
     const drawing = lines.map(([atUs, line]) => {
       const text =
         typeof line === 'string'
