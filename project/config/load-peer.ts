@@ -49,7 +49,7 @@ export class OnlyOwnTests extends RaftSimError {
       source,
       found,
       expected,
-      message: `this command cannot work on ${directory}, of which only its own Go tests can be run: ${message}`,
+      message: `this command cannot work on ${directory}, which has Go tests but no Raft that it can host (${found === 'no function Make' ? found : message})`,
       hint: `Run those with lab --peer ${directory}. fuzz and the debugging commands take the directory of the Raft.${near}`,
     });
   }

@@ -100,6 +100,8 @@ export interface TestFailureReport extends FailureGroup {
 export interface OwnTestsOutcome extends Outcome<TestFailureReport> {
   readonly request: OwnTestsRequest;
   readonly state: OwnTestsState;
+  /** Failures that are not in `state`, because the campaign ended during an earlier run. */
+  readonly uncounted: readonly FailureGroup[];
 }
 
 export const ownTestsKind: CampaignKind<
@@ -189,7 +191,12 @@ export const ownTestsKind: CampaignKind<
       saveFailure(request, group, group.directory ?? '.'),
     );
     const furtherFailures = sumOfTests(state).failed - failures.length;
-    return { ...mergedOutcome(failures, { ...state, furtherFailures }), request, state };
+    return {
+      ...mergedOutcome(failures, { ...state, furtherFailures }),
+      request,
+      state,
+      uncounted: [],
+    };
   },
 };
 

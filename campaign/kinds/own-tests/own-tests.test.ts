@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -5,6 +6,7 @@ import type { TestRun } from '../../../lab/native/index.ts';
 import { useSetup, useTestBinary } from '../../../project/config/under-test.ts';
 import { parseTestRunFile } from '../../../project/files/test-run-file.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { setAbandoned } from '../../watchdog/watchdog.ts';
 import { addStates, ownTestsKind, type OwnTestsRequest, type OwnTestsState } from './definition.ts';
 import { runOwnTests, type OwnTestsCampaign, type TestRunner } from './own-tests.ts';
 
@@ -97,6 +99,21 @@ test('the limit on failures ends the campaign at that run', async () => {
   const { state, endedBy } = await campaign({ request: { ...REQUEST, maxFailures: 1 } });
   expect(endedBy).toBe('failures');
   expect(state.tests).toMatchObject([{ passed: 20 }, { passed: 19, failed: 1 }]);
+});
+
+test('a failure behind a run that an interrupt kills is still named', async () => {
+  const run: TestRunner = ({ test: name, seed }, signal) => {
+    if (seed === 1n && name === 'TestFlaky') return Promise.resolve(runOf(seed, 'a.go:1'));
+    setImmediate(() => setAbandoned(true));
+    return once(signal, 'abort').then(() => runOf(seed));
+  };
+  const request = { ...REQUEST, lastSeed: 1n };
+  const outcome = await campaign({ request, run }).finally(() => setAbandoned(false));
+  expect(outcome).toMatchObject({
+    endedBy: 'interrupt',
+    state: { tests: [] },
+    uncounted: [{ test: 'TestFlaky', seed: 1n }],
+  });
 });
 
 test('a run that does not repeat is reported, whether it passed or failed', async () => {

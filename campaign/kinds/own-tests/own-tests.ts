@@ -66,18 +66,19 @@ export async function runOwnTests(
   };
   for (const group of from.found) save(group);
   let state = from;
+  const uncounted = new Set<FailureGroup>();
   const range = labRunRange(request);
   const first = range.first + BigInt(sumOfTests(from).all);
   const plan: Plan<LabRunId, Result, FailureGroup, TestFailureReport> = {
     jobAt: (index) =>
       first + BigInt(index) > range.last ? undefined : labRunAt(request, first + BigInt(index)),
-    progressOf: ({ state: { virtualUs, found } }) => ({
-      done: 1,
-      simulatedUs: virtualUs,
-      found: found.length,
-    }),
+    progressOf({ state: { virtualUs, found } }) {
+      for (const group of found) uncounted.add(group);
+      return { done: 1, simulatedUs: virtualUs, found: found.length };
+    },
     add({ state: more, divergences }) {
       state = addStates(request, state, more);
+      for (const group of more.found) uncounted.delete(group);
       return { failures: more.found, limits: more.limits, divergences };
     },
     signatureOf: ({ signature }) => signature,
@@ -102,7 +103,9 @@ export async function runOwnTests(
     host,
   );
   const failures = state.found.map((group) => ({ ...group, file: files.get(group.signature)! }));
-  return { ...outcome, failures, request, state };
+  // What ran beyond the limit on failures depends on the number of jobs.
+  if (outcome.endedBy === 'failures') uncounted.clear();
+  return { ...outcome, failures, request, state, uncounted: [...uncounted] };
 }
 
 /** Limits the number of runs at a time. The engine asks for more, so that no worker idles. */

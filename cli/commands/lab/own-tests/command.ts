@@ -1,8 +1,9 @@
 /** `lab` for a directory's own Go tests: turns the options into a new or a resumed campaign. */
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { Progress } from '../../../../campaign/engine/kind.ts';
 import { formatSeeds } from '../../../../campaign/engine/seed-set.ts';
+import { MAX_SEED } from '../../../../campaign/engine/seeds.ts';
 import type { JournalFile } from '../../../../campaign/journal/campaign-kind.ts';
 import {
   checkEngine,
@@ -207,13 +208,22 @@ function requireSameOptions(
   stored: OwnTestsRequest,
   path: string,
 ): void {
+  const hint = 'A campaign resumes with its own options; only --jobs and --time may differ.';
+  for (const option of ['--failures', '--results'].filter((name) =>
+    givenOptions(command).includes(name),
+  )) {
+    const given = String(command.getOptionValue(option.slice(2)));
+    if (resolve(given) !== resolve(dirname(path)))
+      throw usage(option, given, `the directory of ${path}, or nothing`, hint);
+  }
   for (const option of [...(command.args.length > 0 ? ['lab'] : []), ...givenOptions(command)]) {
     const [found, expected] = [FIXED[option]?.(asked), FIXED[option]?.(stored)];
     if (found === expected) continue;
-    const hint = 'A campaign resumes with its own options; only --jobs and --time may differ.';
     throw usage(option, found!, `"${expected}", as in ${path}, or nothing`, hint);
   }
 }
+
+const NO_PROGRESS: Progress = { done: 0, events: 0, simulatedUs: 0, faultsApplied: 0, found: 0 };
 
 function conduct(
   terminal: Terminal,
@@ -232,7 +242,7 @@ function conduct(
         (from.elapsedMs + elapsedMs) / (request.timeMs ?? Infinity),
       ),
     describe: ({ done, simulatedUs, found }) =>
-      `${plural(before.all + done, 'run')}, ${formatDuration((from.virtualUs + simulatedUs) / 1_000)} simulated, ${grouped(before.failed + found)} failed`,
+      `${grouped(before.all + done)}${request.lastSeed === MAX_SEED ? '' : ` of ${grouped(count)}`} runs, ${formatDuration((from.virtualUs + simulatedUs) / 1_000)} simulated, ${grouped(before.failed + found)} failed`,
   };
   return withProgress(terminal, display, async (watch) => {
     const journal = new JournalWriter({
@@ -253,6 +263,9 @@ function conduct(
       terminal.err(`raft-sim: resuming ${printable(resumed.name)}: ${done}`);
     }
     const onState = journal.note.bind(journal);
+    // One run may take many seconds, in which the display must not stand still.
+    let latest = NO_PROGRESS;
+    const ticker = setInterval(() => watch.onProgress(latest), 1_000);
     const outcome = await runOwnTests(
       {
         request,
@@ -264,12 +277,13 @@ function conduct(
       },
       {
         ...watch,
+        onProgress: (progress) => watch.onProgress((latest = progress)),
         onFailure(report): void {
           watch.pause();
           printTestFailure(reporters.console, request, report);
         },
       },
-    );
+    ).finally(() => clearInterval(ticker));
     watch.pause();
     const path = journal.conclude(outcome.endedBy);
     const { isUnwritten } = journal;

@@ -39,7 +39,7 @@ type Conditions = Pick<OwnTestsRequest, 'toolchain' | 'race'>;
 type Failure = Pick<FailureGroup, 'kind' | 'site' | 'message' | 'details'>;
 
 const UNCHECKED =
-  'assertions about speed, such as TestSpeed and time limits, see virtual time with an estimated cost of code; confirm them with go test';
+  'assertions about speed, because the cost of code is only estimated; confirm those with go test';
 
 /** The command that runs `test` with `seeds`. */
 export function labCommand(test: string, seeds: string, race: boolean, more = ''): string {
@@ -114,13 +114,21 @@ export function concludeOwnTests(
     ['Repeated', state.repeats > 0 && `${plural(state.repeats, 'passing run')} run twice, ${same}`],
     ['Hash', all > 0 && state.digest.slice(0, 16)],
   ];
+  printRows(reporters.console, titleRows(title));
+  printTests(reporters.console, outcome);
   printRows(reporters.console, [
-    ...titleRows(title),
-    ...testRows(outcome),
     [LINE, ''],
     missingRow(end.missing),
     ...verdictRows(verdict),
     ...problemRows({ ...outcome, furtherFailures: 0 }, '', (run) => traceCommand(run, request)),
+    ...outcome.uncounted.flatMap((run): Row[] => [
+      [
+        'Uncounted',
+        `${run.test} failed with seed ${run.seed}, after a run that was stopped:`,
+        'red',
+      ],
+      ['', traceCommand(run, request), 'cyan'],
+    ]),
     [ITEM, divergences.length > 0 && NONDETERMINISM_HINT],
     ...facts,
     ...(all > 0
@@ -195,31 +203,30 @@ function headline(outcome: OwnTestsOutcome, end: Circumstances): string {
   return `Own tests of ${nameUnderTest()}, ${plural(tests.length, 'test')}, ${seeds}${part}: ${runs}${ENDINGS[endedBy]}`;
 }
 
+const MAX_NAME_WIDTH = 46;
 const MAX_SEEDS_LISTED = 8;
 const MAX_SUMMARY_TEXT = 200;
 
-/** A line for each test, followed by its groups of failures. */
-function testRows(outcome: OwnTestsOutcome): readonly Row[] {
+/** Prints a line for each test, followed by its groups of failures. */
+function printTests(terminal: Terminal, outcome: OwnTestsOutcome): void {
   const { request, failures } = outcome;
-  const width = Math.max(...request.tests.map(({ length }) => length));
-  return totalsOf(outcome).flatMap((totals): Row[] => {
+  const width = Math.min(MAX_NAME_WIDTH, Math.max(...request.tests.map(({ length }) => length)));
+  for (const totals of totalsOf(outcome)) {
     const { test, passed, failed, unfinished } = totals;
-    const colour = failed > 0 ? 'red' : unfinished > 0 || passed === 0 ? 'yellow' : undefined;
-    return [
-      [LINE, `  ${test.padEnd(width)}  ${describeTotals(totals)}`, colour],
-      ...failures
-        .filter((each) => each.test === test)
-        .flatMap((group): Row[] => {
-          const seeds = abridge(group.seeds.map(String), MAX_SEEDS_LISTED);
-          const count = group.seeds.length;
-          return [
-            [ITEM, `${grouped(count)} x ${shorten(describeFailure(group), MAX_SUMMARY_TEXT)}`],
-            [ITEM, `  ${count === 1 ? 'seed' : 'seeds'} ${seeds}`],
-            [ITEM, `  ${replayCommand(group, request)}`, 'cyan'],
-          ];
-        }),
-    ];
-  });
+    // Rows would be wrapped, which parts a long name from its counts.
+    const line = printable(`  ${test.padEnd(width)}  ${describeTotals(totals)}`);
+    const isClean = failed === 0 && unfinished === 0 && passed > 0;
+    terminal.out(isClean ? line : terminal.style(failed > 0 ? 'red' : 'yellow', line));
+    for (const group of failures.filter((each) => each.test === test)) {
+      const { length } = group.seeds;
+      const seeds = abridge(group.seeds.map(String), MAX_SEEDS_LISTED);
+      printRows(terminal, [
+        [ITEM, `${grouped(length)} x ${shorten(describeFailure(group), MAX_SUMMARY_TEXT)}`],
+        [ITEM, `  ${length === 1 ? 'seed' : 'seeds'} ${seeds}`],
+        [ITEM, `  ${replayCommand(group, request)}`, 'cyan'],
+      ]);
+    }
+  }
 }
 
 /** `failed 3 of 500`. */
@@ -250,7 +257,7 @@ function ownFields(
   | 'failures'
   | 'gaps'
 > {
-  const { request, state, failures } = outcome;
+  const { state, failures } = outcome;
   const { all, failed, skipped, unfinished } = sumOfTests(state);
   const seeds = seedsRun(outcome, end);
   return {
@@ -277,17 +284,20 @@ function ownFields(
     unwatched: [],
     catalogue: [],
     excused: null,
-    failures: failures.map((each) => toReportedFailure(each, request)),
+    failures: failures.map((each) => toReportedFailure(each, outcome)),
     gaps: gapsOf(outcome, end),
   };
 }
 
-function toReportedFailure(report: TestFailureReport, request: OwnTestsRequest): ReportedFailure {
+function toReportedFailure(
+  report: TestFailureReport,
+  { request, state }: OwnTestsOutcome,
+): ReportedFailure {
   const { test, seed, seeds, site, switches, virtualUs, hash, file } = report;
   return {
     property: test,
     kind: 'lab',
-    statement: `${test} must pass`,
+    statement: `${test} ${describeTotals(state.tests.find((each) => each.test === test)!)}; ${grouped(seeds.length)} in this way`,
     source: printable(site || nameUnderTest()!),
     message: printable(describeFailure(report)),
     seed: String(seed),
