@@ -3,6 +3,8 @@ export { etcdPeer } from './etcd/etcd-peer.ts';
 export type { EtcdOptions } from './etcd/etcd-peer.ts';
 export type { EtcdFeatures } from './etcd/features.ts';
 export type { EtcdMessage } from './etcd/messages.ts';
+export { goroutinePeer } from './goroutines/goroutine-peer.ts';
+export type { CallMessage, GoroutineOptions } from './goroutines/goroutine-peer.ts';
 export { hashicorpPeer } from './hashicorp/hashicorp-peer.ts';
 export type { HashicorpFeatures, HashicorpOptions } from './hashicorp/hashicorp-peer.ts';
 export { hostRaft } from './host-raft.ts';

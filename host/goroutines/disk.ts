@@ -80,6 +80,9 @@ export class Disk {
   }
 
   private issue(writes: readonly Write[], effects: Effect<never>[]): void {
-    for (const write of writes) effects.push({ token: ++this.token, ...write });
+    for (const write of writes) {
+      write.token = ++this.token;
+      effects.push(write);
+    }
   }
 }

@@ -107,6 +107,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     kinds: Object.keys(kinds),
     electionTimeoutUs: 1000 * electionTimeoutMs,
     ticks,
+    tickUs: Math.round((1000 * electionTimeoutMs) / ticks),
     hasWriteErrors: inputs.includes('writeFailed'),
   };
   const peer: Peer<Server, CallMessage, OptionalInput> = {

@@ -11,7 +11,7 @@ export type Step = (
 ) => unknown;
 
 const NUMBERS = 6;
-const [FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES] = [16_384, 1_048_576];
+const [FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES] = [8_192, 1_048_576];
 
 /** It is flat, because a long run would otherwise keep millions of objects from being collected. */
 export class InputLog {
@@ -25,17 +25,8 @@ export class InputLog {
     return this.used === 0;
   }
 
-  /** Adds a step whose data is the `size` bytes at `address` of `memory`. */
-  add(
-    memory: ArrayBufferLike,
-    address: number,
-    kind: number,
-    a: number,
-    b: number,
-    size: number,
-    nowNs: number,
-    seed: number,
-  ): void {
+  add(data: Uint8Array, kind: number, a: number, b: number, nowNs: number, seed: number): void {
+    const size = data.length;
     const words = NUMBERS + ((size + 7) >> 3);
     if (this.used + words > this.numbers.length) this.grow(words);
     const { numbers, used } = this;
@@ -45,7 +36,7 @@ export class InputLog {
     numbers[used + 3] = size;
     numbers[used + 4] = nowNs;
     numbers[used + 5] = seed;
-    if (size > 0) this.bytes.set(new Uint8Array(memory, address, size), 8 * (used + NUMBERS));
+    if (size > 0) this.bytes.set(data, 8 * (used + NUMBERS));
     this.used += words;
   }
 

@@ -187,7 +187,8 @@ export class Machine {
     const size = prefix === '' && data.length === 0 ? 0 : this.write(prefix, data);
     const nowNs = nowUs * 1000;
     const at = this.call(kind, a, b, size, nowNs, seed);
-    this.log.add(this.buffer, this.address, kind, a, b, size, nowNs, seed);
+    const whole = prefix === '' ? data : new Uint8Array(this.buffer, this.address, size);
+    this.log.add(whole, kind, a, b, nowNs, seed);
     return at;
   }
 

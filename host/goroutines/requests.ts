@@ -18,6 +18,10 @@ export class Requests {
   change = 0;
   private readonly open = new Map<number, Open>();
 
+  get isEmpty(): boolean {
+    return this.open.size === 0;
+  }
+
   has(id: RequestId, isRead: boolean): boolean {
     for (const each of this.open.values())
       if (each.id === id && each.isRead === isRead) return true;

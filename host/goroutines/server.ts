@@ -64,8 +64,9 @@ export interface Library {
   readonly kinds: readonly string[];
   /** The time on the library's clock that equals the run's shortest election timeout. */
   readonly electionTimeoutUs: number;
-  /** The number of ticks in that time. */
+  /** The number of ticks in that time, and how far each advances that clock. */
   readonly ticks: number;
+  readonly tickUs: number;
   /** Whether writes may fail. */
   readonly hasWriteErrors: boolean;
 }
@@ -91,9 +92,10 @@ export class Server extends HostedTasks {
   readonly #tenant: Tenant<Machine>;
   #config: PeerConfig;
   #effects: Effect<CallMessage>[] = [];
-  readonly #tick: Effect<never>;
+  readonly #tick: readonly Effect<never>[];
   /** Commands and the content of snapshots, by handle. Requests have handles too. */
   readonly #values: unknown[] = [null];
+  readonly #reader = new Reader(this.#values);
   readonly #disk: Disk;
   readonly #service: Service;
   readonly #requests = new Requests();
@@ -123,7 +125,7 @@ export class Server extends HostedTasks {
     this.#tenant.servers = config.peers.length;
     this.#life = config.chance!.below(2 ** 26);
     const tickUs = Math.max(1, Math.round(config.electionTimeoutMinUs / library.ticks));
-    this.#tick = { type: 'setTimer', timer: 'tick', minUs: tickUs, maxUs: tickUs };
+    this.#tick = [{ type: 'setTimer', timer: 'tick', minUs: tickUs, maxUs: tickUs }];
     this.#disk = new Disk(durable);
     const { loaded, store } = this.#disk;
     this.#service = new Service(store.snapshotIndex);
@@ -145,7 +147,7 @@ export class Server extends HostedTasks {
     const { id, peers, bootstrap, maxEntriesPerMessage, diagnostics, options = {} } = this.#config;
     const { store, loaded } = this.#disk;
     const { state, snapshot } = store;
-    this.#begin(this.#config).push(this.#tick);
+    this.#begin(this.#config).push(this.#tick[0]!);
     writer.configuration(bootstrap).number(this.#library.electionTimeoutUs);
     writer.number(maxEntriesPerMessage).number(diagnostics === true ? 1 : 0);
     writer.number(Number(options['pauses'])).bytes(this.#library.kinds.join('\n'), 'utf8');
@@ -167,14 +169,17 @@ export class Server extends HostedTasks {
   /** Throws GoCrash. */
   step(config: PeerConfig, input: AnyInput<CallMessage>): readonly Effect<CallMessage>[] {
     const effects = this.#begin(config);
+    if (input.type === 'timer') {
+      this.#nowUs += this.#library.tickUs;
+      // Most ticks do nothing. The first step shows the writes of the start.
+      if (this.#nowUs < this.#nextUs && this.#steps > 2 && this.#requests.isEmpty)
+        return this.#tick;
+    }
     switch (input.type) {
-      case 'timer': {
-        const { electionTimeoutUs, ticks } = this.#library;
-        effects.push(this.#tick);
-        this.#nowUs += Math.round(electionTimeoutUs / ticks);
+      case 'timer':
+        effects.push(this.#tick[0]!);
         if (this.#nowUs >= this.#nextUs) this.#run(IN.advance);
         break;
-      }
       case 'message': {
         const { from, message } = input;
         if (!message.isReply) this.#inbox.receive(from, message, this.#serve);
@@ -302,7 +307,8 @@ export class Server extends HostedTasks {
 
   #carryOut(machine: Machine, header: number): void {
     const { numbers } = machine;
-    const reader = new Reader(machine, this.#values);
+    const reader = this.#reader;
+    reader.machine = machine;
     const last = header + numbers.getFloat64(header, true);
     this.#nextUs = numbers.getFloat64(header + 8, true) / 1000;
     this.#isPaused = numbers.getFloat64(header + 24, true) !== 0;

@@ -19,9 +19,8 @@ import {
 import { sameEntry } from '../../sim/node/commands.ts';
 import type { Batch, Entry } from './wire.ts';
 
-/** A write without its token. */
-export type Write = WithoutToken<Extract<Effect, { readonly token: number }>>;
-type WithoutToken<T> = T extends unknown ? Omit<T, 'token'> : never;
+/** A write, whose token is set when it is issued. */
+export type Write = Extract<Effect, { readonly token: number }> & { token: number };
 
 /** A `sim.State`. `own` is bytes, as Latin-1. */
 export interface State {
@@ -110,8 +109,9 @@ export class Store implements LogView {
     const isShown = now.term !== term || now.votedFor !== votedFor;
     const says = isShown ? null : 'its own state';
     // A blob from a torn write must not apply to this one, even if neither has content.
-    writes.push({ type: 'saveBlob', key: 'state', data: { now, before }, says });
-    if (isShown) writes.push({ type: 'saveHardState', term: now.term, votedFor: now.votedFor });
+    writes.push({ type: 'saveBlob', token: 0, key: 'state', data: { now, before }, says });
+    if (isShown)
+      writes.push({ type: 'saveHardState', token: 0, term: now.term, votedFor: now.votedFor });
     return new Store(now, this.snapshot, this.entries, this.others);
   }
 
@@ -119,7 +119,7 @@ export class Store implements LogView {
   withEntries({ first, entries }: Batch, writes: Write[]): Store {
     const { snapshotIndex, lastIndex, state, snapshot } = this;
     if (first === lastIndex + 1 && (this.others.at(-1)?.[0] ?? 0) < first) {
-      writes.push({ type: 'appendEntries', after: lastIndex, entries });
+      writes.push({ type: 'appendEntries', token: 0, after: lastIndex, entries });
       return new Store(state, snapshot, this.entries.concat(entries), this.others);
     }
     const all = this.toMap();
@@ -143,7 +143,7 @@ export class Store implements LogView {
       all,
       snapshot,
       log,
-      { type: 'appendEntries', after, entries: added },
+      { type: 'appendEntries', token: 0, after, entries: added },
       writes,
       kept,
     );
@@ -158,7 +158,13 @@ export class Store implements LogView {
     if (after >= Math.min(lastIndex, to))
       return this.changed(all, snapshot, this.entries, null, writes);
     const log = this.entries.slice(0, after - snapshotIndex);
-    return this.changed(all, snapshot, log, { type: 'appendEntries', after, entries: [] }, writes);
+    return this.changed(
+      all,
+      snapshot,
+      log,
+      { type: 'appendEntries', token: 0, after, entries: [] },
+      writes,
+    );
   }
 
   withSnapshot(snapshot: Snapshot, writes: Write[]): Store {
@@ -167,7 +173,13 @@ export class Store implements LogView {
       return this.changed(this.toMap(), this.snapshot, this.entries, null, writes);
     const log =
       this.entryAt(index)?.term === term ? this.entries.slice(index - this.snapshotIndex) : [];
-    return this.changed(this.toMap(), snapshot, log, { type: 'saveSnapshot', snapshot }, writes);
+    return this.changed(
+      this.toMap(),
+      snapshot,
+      log,
+      { type: 'saveSnapshot', token: 0, snapshot },
+      writes,
+    );
   }
 
   /**
@@ -192,6 +204,7 @@ export class Store implements LogView {
     if (after < Math.max(stored.lastIndex, this.lastIndex))
       writes.push({
         type: 'appendEntries',
+        token: 0,
         after,
         entries: this.entries.slice(after - snapshotIndex),
       });
@@ -230,9 +243,9 @@ export class Store implements LogView {
 }
 
 function othersWrite(data: Others, says: string | null): Write {
-  return { type: 'saveBlob', key: 'others', data, says };
+  return { type: 'saveBlob', token: 0, key: 'others', data, says };
 }
 
 function startingWrite(data: boolean): Write {
-  return { type: 'saveBlob', key: 'starting', data, says: null };
+  return { type: 'saveBlob', token: 0, key: 'starting', data, says: null };
 }

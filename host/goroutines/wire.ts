@@ -45,9 +45,10 @@ export class Writer {
 
   bytes(text: string, encoding: 'latin1' | 'utf8' = 'latin1'): this {
     if (text === '') return this.number(0);
-    const size = Buffer.byteLength(text, encoding);
-    this.number(size).reserve(size);
-    this.size += this.buffer.write(text, this.size, encoding);
+    const latin = encoding === 'utf8' ? Buffer.from(text).toString('latin1') : text;
+    this.number(latin.length).reserve(latin.length);
+    // A native call costs more than a few bytes do.
+    for (let i = 0; i < latin.length; i++) this.buffer[this.size++] = latin.charCodeAt(i);
     return this;
   }
 
@@ -113,11 +114,11 @@ export class Reader {
   at = 0;
   /** The handles of the commands in the last batch, by position; 0 for other entries. */
   readonly handles: number[] = [];
-  private readonly machine: Machine;
+  /** Set it before each step. */
+  machine!: Machine;
   private readonly values: readonly unknown[];
 
-  constructor(machine: Machine, values: readonly unknown[]) {
-    this.machine = machine;
+  constructor(values: readonly unknown[]) {
     this.values = values;
   }
 

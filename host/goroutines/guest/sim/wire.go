@@ -5,7 +5,6 @@
 package sim
 
 import (
-	"bytes"
 	"encoding/binary"
 	"strconv"
 )
@@ -104,9 +103,16 @@ func (r *reader) bytes() []byte {
 	if size == 0 {
 		return nil
 	}
-	r.at += size
-	return bytes.Clone(r.data[r.at-size : r.at])
+	if size > len(slab) {
+		slab = make([]byte, max(size, 1024))
+	}
+	copied := slab[:size:size]
+	slab, r.at = slab[size:], r.at+copy(copied, r.data[r.at:])
+	return copied
 }
+
+// slab is the unused part of a buffer that copies share, because an allocation costs more than a copy.
+var slab []byte
 
 func (r *reader) configuration() Configuration {
 	return Configuration{Set(r.number()), Set(r.number()), Set(r.number())}
