@@ -3,7 +3,7 @@
  * defaults are a 100 ms heartbeat, 15 ms of latency and 10 ms per write.
  *
  * Usage: libraft SERVERS OUTSTANDING SNAPSHOT_EVERY VIRTUAL_SECONDS
- * Prints the number of committed commands and the CPU seconds that they took.
+ * Prints the number of committed commands and of events, and the CPU seconds that they took.
  */
 #include <raft.h>
 #include <raft/fixture.h>
@@ -76,6 +76,7 @@ int main(int argc, char *argv[]) {
     must(raft_fixture_bootstrap(&cluster, &voters), "bootstrap");
     must(raft_fixture_start(&cluster), "start");
 
+    unsigned long long events = 0;
     const clock_t start = clock();
     while (raft_fixture_time(&cluster) < end_ms) {
         const unsigned leader = raft_fixture_leader_index(&cluster);
@@ -86,7 +87,9 @@ int main(int argc, char *argv[]) {
                  "apply");
         }
         raft_fixture_step(&cluster);
+        events++;
     }
-    printf("%llu %f\n", (unsigned long long)committed, (double)(clock() - start) / CLOCKS_PER_SEC);
+    const double seconds = (double)(clock() - start) / CLOCKS_PER_SEC;
+    printf("%llu %llu %f\n", (unsigned long long)committed, events, seconds);
     return 0;
 }

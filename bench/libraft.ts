@@ -32,22 +32,30 @@ const CONFIG: SimulationConfig = {
   service: { ...LOAD.service, snapshotEvery: SNAPSHOT_EVERY },
 };
 
-function simulatorRate(): number {
+interface Work {
+  readonly commands: number;
+  readonly events: number;
+  readonly seconds: number;
+}
+
+function runSimulator(): Work {
   const before = process.cpuUsage();
   const simulation = simulate({ peer: raft, seed: SEED, faults: [], config: CONFIG });
   simulation.runTo(Infinity);
   const { user, system } = process.cpuUsage(before);
   if (simulation.violation !== null) throw new Error(simulation.violation.message);
-  return (simulation.ledger.committedIndex * 1e6) / (user + system);
+  const { ledger, position: events } = simulation;
+  return { commands: ledger.committedIndex, events, seconds: (user + system) / 1e6 };
 }
 
-function fixtureRate(program: string): number {
+function runFixture(program: string): Work {
   const args = [CONFIG.peers, CONFIG.clients.count, SNAPSHOT_EVERY, VIRTUAL_SECONDS].map(String);
-  const [commands, seconds] = execFileSync(program, args, { encoding: 'utf8' }).split(' ');
-  return Number(commands) / Number(seconds);
+  const printed = execFileSync(program, args, { encoding: 'utf8' });
+  const [commands = 0, events = 0, seconds = 0] = printed.split(' ').map(Number);
+  return { commands, events, seconds };
 }
 
-/** Prints both rates and their ratio, or why the comparison was skipped. */
+/** Prints the rates of both and their ratios, or why the comparison was skipped. */
 export function libraftCost(): void {
   const header = spawnSync('cc', ['-E', '-'], { input: '#include <raft/fixture.h>' });
   if (header.status !== 0)
@@ -57,10 +65,17 @@ export function libraftCost(): void {
     const program = join(directory, 'libraft');
     execFileSync('cc', ['-O2', join(import.meta.dirname, 'libraft.c'), '-lraft', '-o', program]);
     // Warms up the JIT.
-    simulatorRate();
-    const [ours, theirs] = alternate([simulatorRate, (): number => fixtureRate(program)], ROUNDS);
-    const rates = `${median(ours!).toFixed(0)} / ${median(theirs!).toFixed(0)}`;
-    console.log(`commands per CPU second, raft-sim / libraft: ${rates}, ${ratios(ours!, theirs!)}`);
+    runSimulator();
+    const both = alternate([runSimulator, (): Work => runFixture(program)], ROUNDS);
+    const perCommand = both.map(([work]) => (work!.events / work!.commands).toFixed(1));
+    console.log(`events per command, raft-sim / libraft: ${perCommand.join(' / ')}`);
+    for (const unit of ['commands', 'events'] as const) {
+      const [ours, theirs] = both.map((all) => all.map((work) => work[unit] / work.seconds));
+      const rates = `${median(ours!).toFixed(0)} / ${median(theirs!).toFixed(0)}`;
+      console.log(
+        `${unit} per CPU second, raft-sim / libraft: ${rates}, ${ratios(ours!, theirs!)}`,
+      );
+    }
   } finally {
     rmSync(directory, { recursive: true });
   }

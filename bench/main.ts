@@ -4,7 +4,7 @@
  *
  *     npm run bench                              runs all benchmarks (about an hour)
  *     npm run bench -- engine                    runs the named ones; see `benches` below
- *     npm run bench -- campaigns --against REV   alternates with a git revision; so can `full` and `classes`
+ *     npm run bench -- campaigns --against REV   alternates with a git revision; so can `full`, `classes`, `programs`
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
@@ -24,6 +24,7 @@ import { startupCost } from './startup.ts';
 import { strategyCost } from './strategies.ts';
 import { campaignMemory, campaignsCost } from './campaigns.ts';
 import { libraftCost } from './libraft.ts';
+import { programsCost } from './programs.ts';
 import { buildRevision, ROOT, type Build } from './revision.ts';
 import { alternate, median, ratios } from './rounds.ts';
 import { logLengthCost } from './log-length.ts';
@@ -111,6 +112,7 @@ const comparisons: Record<string, (other: Build) => void> = {
   full: (other) => compare(FULL, other),
   campaigns: campaignsCost,
   classes: classesCost,
+  programs: programsCost,
 };
 
 const benches: Record<string, () => void | Promise<void>> = {
@@ -129,6 +131,7 @@ const benches: Record<string, () => void | Promise<void>> = {
   explorer: explorerCost,
   hosts: hostsCost,
   classes: classesCost,
+  programs: programsCost,
   extensions: extensionsCost,
   clients: clientsCost,
   conformance: conformanceCost,

@@ -50,3 +50,36 @@ export function withoutStepTimeout<T>(action: () => T): T {
 export function isStepTimeoutSuspended(): boolean {
   return Atomics.load(untimed, 0) > 0;
 }
+
+/** Whether a thread may be bound to the CPU of its programs; see host/process/cpu-binding.ts. */
+export const BINDING = { forbidden: 0, allowed: 1, bound: 2 } as const;
+
+/** This thread's value of {@link BINDING}, which its supervisor shares. */
+export const bindingState = new Int32Array(new SharedArrayBuffer(4));
+
+let unbind = (): void => {};
+
+/** Sets the function that ends a binding and forbids another. It must block until it has. */
+export function onUnbind(action: () => void): void {
+  unbind = action;
+}
+
+/** Lets this thread be bound from now on. Only for a thread that does nothing but simulate. */
+export function allowBinding(): void {
+  Atomics.compareExchange(bindingState, 0, BINDING.forbidden, BINDING.allowed);
+}
+
+/**
+ * Lets this thread be bound while the synchronous `action` runs. New threads and processes would
+ * inherit the binding, so `action` must start none but the programs of a peer.
+ */
+export function withBinding<T>(action: () => T): T {
+  if (Atomics.load(bindingState, 0) !== BINDING.forbidden) return action();
+  allowBinding();
+  try {
+    return action();
+  } finally {
+    const last = Atomics.compareExchange(bindingState, 0, BINDING.allowed, BINDING.forbidden);
+    if (last === BINDING.bound) unbind();
+  }
+}

@@ -6,6 +6,7 @@ import { describeReason } from '../../record/format/notes.ts';
 import { NONE, type Peer } from '../../contract/peer.ts';
 import { describeDecision } from '../../record/format/events.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import { withBinding } from '../../lib/program-waits.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import {
@@ -59,8 +60,13 @@ export function replay(
 ): RecordedRun {
   const trace =
     sink === undefined ? undefined : new TraceLines(completePeer(peer), { keep: 0, sink });
-  const first = recordRun(peer, schedule, trace === undefined ? {} : { trace });
-  const second = recordRun(peer, schedule);
+  const [first, second] = withBinding(
+    () =>
+      [
+        recordRun(peer, schedule, trace === undefined ? {} : { trace }),
+        recordRun(peer, schedule),
+      ] as const,
+  );
   if (first.result.hash === second.result.hash) return first;
   throw nondeterminismError({
     source,

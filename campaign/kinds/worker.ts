@@ -22,11 +22,13 @@ const prepared = prepare();
 /** Runs a job of any kind. */
 export default async function work({ task, status }: WatchedTask<Task>): Promise<Delivery<object>> {
   await prepared;
-  const [{ deliver }, { attachStatus }, { perform }] = await Promise.all([
+  const [{ deliver }, { attachStatus }, { perform }, { allowBinding }] = await Promise.all([
     import('../engine/errors.ts'),
     import('../watchdog/status.ts'),
     import('./index.ts'),
+    import('../../lib/program-waits.ts'),
   ]);
   attachStatus(status);
+  allowBinding();
   return deliver(() => perform(task));
 }

@@ -11,7 +11,8 @@ import {
   Worker,
   type MessagePort,
 } from 'node:worker_threads';
-import { programWaitTicks } from '../../lib/program-waits.ts';
+import { bindingState, onUnbind, programWaitTicks } from '../../lib/program-waits.ts';
+import { BINDING_SOURCE, kernelThreadId } from './cpu-binding.ts';
 
 export interface Start {
   readonly command: readonly string[];
@@ -52,7 +53,14 @@ class Supervisor {
   constructor() {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    const workerData = { port: port2, shared: this.#shared, owner: threadId, programWaitTicks };
+    const workerData = {
+      port: port2,
+      shared: this.#shared,
+      owner: threadId,
+      programWaitTicks,
+      bindingState,
+      ownerThread: kernelThreadId(),
+    };
     const thread = new Worker(THREAD_SOURCE, {
       eval: true,
       workerData,
@@ -60,6 +68,10 @@ class Supervisor {
       execArgv: [],
     });
     thread.unref();
+    onUnbind(() => {
+      this.#send({ unbind: true });
+      this.#receive();
+    });
     // The reaper acts only after this process has ended, which a caller could observe.
     process.once('exit', () => this.#killAll());
   }
@@ -138,13 +150,17 @@ export function getSupervisor(): Supervisor {
  * The indices into `shared` are the constants at the top of this file.
  */
 const THREAD_SOURCE = `
-const { workerData: { port, shared, owner, programWaitTicks } } = require('node:worker_threads');
+const { workerData: { port, shared, owner, programWaitTicks, bindingState, ownerThread } } = require('node:worker_threads');
 const { spawn } = require('node:child_process');
 const { fstatSync } = require('node:fs');
 
 const TICK_MS = 250;
 const programs = new Map();
 let isStoppingAll = false;
+
+${BINDING_SOURCE}
+const binding = createBinding(ownerThread, bindingState);
+const running = () => [...programs].filter(([, { end }]) => end === null).map(([pid]) => pid);
 
 // However this process ends, even by SIGKILL, the shell sees EOF and kills the remaining guests.
 const reaper = spawn('/bin/sh', ['-c',
@@ -154,8 +170,7 @@ reaper.on('error', () => {});
 reaper.stdin.on('error', () => {});
 
 function updateReaper() {
-  const running = [...programs].filter(([, { end }]) => end === null);
-  reaper.stdin.write(running.map(([pid]) => -pid).join(' ') + '\\n');
+  reaper.stdin.write(running().map((pid) => -pid).join(' ') + '\\n');
 }
 
 function reply(message) {
@@ -228,6 +243,7 @@ port.on('message', (message) => {
   if ('start' in message) start(message.start);
   else if ('wait' in message) wait(message.wait);
   else if ('stop' in message) stop(message.stop);
+  else if ('unbind' in message) reply(binding.forbid(running()) ?? null);
   else stopAll();
 });
 
@@ -249,6 +265,7 @@ setInterval(() => {
   const pid = Atomics.load(shared, 1);
   const request = Atomics.load(shared, 2);
   ticks = request === lastRequest ? ticks + 1 : 0;
+  binding.poll((request - lastRequest) | 0, running());
   lastRequest = request;
   const program = programs.get(pid);
   if (program === undefined || program.end !== null || ticks === 0) return;
