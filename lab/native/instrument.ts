@@ -38,23 +38,16 @@ function insert(at: number, text: string): Edit {
 }
 
 function furtherEdits(tokens: readonly Token[]): readonly Edit[] {
-  return tokens.flatMap(({ text, at }, i): Edit[] => {
+  return tokens.flatMap(({ text, at, line }, i): Edit[] => {
     if (text === 'goto') return [insert(at, `${HOST}.Count("", 1); `)];
     if (text === 'func' && tokens[i - 1]?.text === ':') {
       const body = bodyOf(tokens, i);
       return body === null ? [] : [insert(body.at + 1, `${HOST}.Callback();`)];
     }
-    // Code after an Unlock often uses what the lock has guarded. A function may have to end with
-    // its last statement, so the point is no use there.
+    // Code after an Unlock often uses what the lock has guarded.
     if (!/^R?Unlock$/.test(text)) return [];
-    const around = tokens.slice(i - 1, i + 5).map((token) => token.text);
-    const line = tokens.slice(
-      tokens.findLastIndex((each, k) => k < i && each.text === '\n'),
-      i,
-    );
-    const isStatement =
-      /^\. \w+ \( \) \n [^}]/.test(around.join(' ')) &&
-      line.every((each) => /^(?:\n|\.|(?!defer$|go$|return$)\w+)$/.test(each.text));
+    const words = tokens.filter((token) => token.line === line).map((token) => token.text);
+    const isStatement = /^(?:\w+ \. )+R?Unlock \( \) \n$/.test(words.join(' '));
     return isStatement ? [insert(tokens[i + 2]!.at + 1, `; ${HOST}.Point()`)] : [];
   });
 }

@@ -145,7 +145,8 @@ const REPORTS: Patches = {
   ],
   'testing/testing.go': [
     first('func (c *common) log(s string) {', 'runtime.SimLog(s)'),
-    first('func (c *common) Fail() {', 'runtime.SimFail()'),
+    // A test of a helper may make a T without a name fail.
+    first('func (c *common) Fail() {', 'if c.name != "" { runtime.SimFail() }'),
     first('func (t *T) report() {', 'runtime.SimResult(t.name, t.Failed(), t.Skipped())'),
   ],
   'os/proc.go': [first('func Exit(code int) {', 'runtime.SimExit(code)')],

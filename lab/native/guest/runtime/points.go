@@ -17,8 +17,8 @@ const (
 	simSilentTurns  = 1 << 22
 	// simMinStall is the shortest stall, in nanoseconds.
 	simMinStall = 1 << 14
-	// simMaxThink is the longest pause of a test's client.
-	simMaxThink = 100e6
+	// simMaxThink times the load factor is the longest pause of a test's client.
+	simMaxThink = 3e6
 )
 
 var (
@@ -134,7 +134,7 @@ func (l *Loop) check() {
 func (l *Loop) Think(place string) {
 	l.Turn(place)
 	if overload := simOverload(); overload > 0 && l.turns > 8 && getg().sim.isOwn {
-		simHold(int64(SimOrder.Below(uint32(min(overload, simMaxThink)))))
+		simHold(int64(SimOrder.Below(uint32(min(overload, simMaxThink*simSettings.loadFactor)))))
 	}
 }
 

@@ -133,9 +133,8 @@ func simFrames(pcs []uintptr) {
 	text := ""
 	for frames, more := CallersFrames(pcs), len(pcs) > 0; more; {
 		var frame Frame
-		var digits [20]byte
 		frame, more = frames.Next()
-		text += frame.Function + "\t" + frame.File + ":" + string(itoa(digits[:], uint64(frame.Line))) + "\n"
+		text += frame.Function + "\t" + frame.File + ":" + simDecimal(uint64(frame.Line)) + "\n"
 	}
 	simField(text)
 }

@@ -133,13 +133,12 @@ func simInit() {
 	}
 	root := SimStream(s.seed)
 	SimOrder, simUser = SimStream(root.Next()), SimStream(root.Next())
-	simMaps, SimCrypto = SimStream(root.Next()), SimStream(root.Next())
-	simNames = SimStream(nanotime1())
+	SimCrypto, simNames = SimStream(root.Next()), SimStream(nanotime1())
 	simHash = root.Next()
 	simDeadline = simEpoch + s.timeoutMs*1e6
 	simRecords = gogetenv("RAFT_SIM_RECORDS") != ""
 	// Growing the stack of each RPC handler would cost more than the handler.
-	debug.adaptivestackstart, startingStackSize = 0, 8<<10
+	debug.adaptivestackstart, startingStackSize = 0, 16<<10
 	debug.gcshrinkstackoff = 1
 	go simAssist()
 	for simAssistant == 0 {
@@ -208,7 +207,7 @@ func simNext() *g {
 			return simAsk(simTimeout)
 		case simWork > simMaxWork:
 			return simAsk(simTooMuchWork)
-		case gcController.heapInUse.load()+uint64(len(allgs))*uint64(startingStackSize) > simMaxMemory:
+		case gcController.heapInUse.load()+uint64(len(allgs))<<13 > simMaxMemory:
 			return simAsk(simTooMuchMemory)
 		}
 		for simHeld.length > 0 && simHeld.head.ptr().sim.since <= faketime {
@@ -232,6 +231,8 @@ func simNext() *g {
 		simSwitches++
 		mixed := SimStream(simHash ^ uint64(faketime) ^ uint64(gp.sim.priority)<<32)
 		simHash = mixed.Next()
+		// Iterations in a library's initialisation or in a logger then affect no other goroutine.
+		simMaps = SimStream(mixed.Next())
 		simShowLife()
 		return gp
 	}

@@ -1,0 +1,246 @@
+// @isolated: it changes the environment, and waits for Go.
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { sized } from '../../test/tier.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
+import { describeWithGo, useEmptyCache } from '../go/testing/go.ts';
+import { buildTests, runTest, testCommand, type PrintedLine, type TestBuild } from './index.ts';
+
+/** The first build compiles Go's library. */
+jest.setTimeout(900_000);
+
+const SERVICE = 'lab/native/testing/service';
+const VERDICTS = 'lab/native/testing/verdicts';
+const COUNTER = 'lab/native/testing/daemons/src/counter';
+
+/** `file:line`, for the line of a file in `directory` that ends with this comment. */
+function lineOf(directory: string, comment: string): string {
+  for (const name of readdirSync(directory).filter((each) => each.endsWith('.go'))) {
+    const lines = readFileSync(join(directory, name), 'utf8').split('\n');
+    const at = lines.findIndex((line) => line.endsWith(`// ${comment}`));
+    if (at >= 0) return `${name}:${at + 1}`;
+  }
+  throw new Error(`no line has the comment ${comment}`);
+}
+
+function writeTree(files: Readonly<Record<string, string>>): string {
+  const root = temporaryFolder();
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text);
+  }
+  return root;
+}
+
+function edit(path: string, from: string, to: string): void {
+  writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
+}
+
+async function withEnv<T>(values: Record<string, string>, action: () => Promise<T>): Promise<T> {
+  const replaced = jest.replaceProperty(process, 'env', { ...process.env, ...values });
+  try {
+    return await action();
+  } finally {
+    replaced.restore();
+  }
+}
+
+async function printsOf(build: TestBuild, name: string): Promise<readonly PrintedLine[]> {
+  const lines: PrintedLine[] = [];
+  const run = await runTest(build, name, 1n, { onLine: (line) => lines.push(line) });
+  expect(run).toMatchObject({ outcome: 'passed' });
+  return lines;
+}
+
+async function hashesOf(build: TestBuild): Promise<readonly string[]> {
+  const runs = await Promise.all(
+    [1n, 2n, 3n, 4n].map((seed) => runTest(build, 'TestRepeats', seed)),
+  );
+  expect(runs.map((run) => run.outcome)).toEqual(Array(4).fill('passed'));
+  return runs.map((run) => run.hash);
+}
+
+useEmptyCache();
+
+describeWithGo("a directory's own tests", () => {
+  let build: TestBuild;
+  let hashes: readonly string[];
+
+  beforeAll(async () => {
+    build = await buildTests(VERDICTS);
+    hashes = await hashesOf(build);
+  });
+
+  describe('a seed repeats its run', () => {
+    test('and other seeds do not', async () => {
+      expect(new Set(hashes).size).toBe(4);
+      for (let i = 0; i < sized({ check: 3, nightly: 100 }); i++)
+        expect(await hashesOf(build)).toEqual(hashes);
+    });
+
+    test('on a processor without AES instructions, and whatever Go is told to use', async () => {
+      const settings = { GODEBUG: 'cpu.all=off', GOMAXPROCS: '8', GOGC: '1' };
+      expect(await withEnv(settings, () => hashesOf(build))).toEqual(hashes);
+    });
+
+    test('in another directory, after a print of a value that takes a lock', async () => {
+      const copy = temporaryFolder();
+      cpSync(VERDICTS, copy, { recursive: true });
+      edit(
+        join(copy, 'verdicts.go'),
+        '// print',
+        '\nfmt.Println(s, map[int]int{1: 2}, time.Now())',
+      );
+      const printing = await buildTests(copy);
+      expect(printing.code).not.toBe(build.code);
+      expect(await hashesOf(printing)).toEqual(hashes);
+    });
+
+    test('in a build for a debugger, which prints plain text', async () => {
+      const debug = await buildTests(VERDICTS, { debug: true });
+      expect(debug.code).toBe(build.code);
+      expect(await hashesOf(debug)).toEqual(hashes);
+      const { args, env } = testCommand('TestRepeats', 1n);
+      const options = { env: { ...env, TMPDIR: temporaryFolder() }, encoding: 'utf8' } as const;
+      const lines = await printsOf(build, 'TestRepeats');
+      expect(spawnSync(debug.binary, args, options).stderr).toBe(
+        lines.map(({ text }) => `${text}\n`).join(''),
+      );
+    });
+  });
+
+  test('prints have virtual times', async () => {
+    const lines = await printsOf(build, 'TestPrints');
+    expect(lines.slice(1, 3).map(({ timeUs, text }) => [Math.round(timeUs / 1e6), text])).toEqual([
+      [0, 'one line'],
+      [60, 'another'],
+    ]);
+  });
+
+  test("a test reads the package's files, and writes elsewhere", async () => {
+    await printsOf(build, 'TestFiles');
+    expect(readdirSync(join(VERDICTS, 'testdata'))).toEqual(['input.txt']);
+  });
+
+  test.each(['TestSpinsAndWorks', 'TestListens'])('%s passes', async (name) => {
+    expect((await runTest(build, name, 1n)).outcome).toBe('passed');
+  });
+
+  test.each([
+    ['TestHelper', 'assertion', 'helper', /^not true$/],
+    ['TestFailsAndHangs', 'assertion', 'first', /^first$/],
+    ['TestExits', 'exit', 'exit', /^os.Exit\(0\) was called/],
+    ['TestFatal', 'exit', 'fatal', /after printing "gave up"$/],
+    ['TestPanics', 'panic', 'panic', /^panic: assignment to entry in nil map$/],
+    ['TestUnlocks', 'panic', 'unlock', /^fatal error: sync: unlock of unlocked mutex$/],
+    ['TestAsleep', 'deadlock', 'asleep', /every goroutine is blocked/],
+    ['TestLocksTwice', 'deadlock', 'second lock', /waits for a lock/],
+    ['TestLoops', 'busy-loop', 'loop', /never blocks/],
+    ['TestTimesOut', 'timeout', 'timeout', /within 30 s$/],
+  ])('%s fails at its line', async (name, kind, comment, message) => {
+    const site = lineOf(VERDICTS, comment);
+    expect(await runTest(build, name, 1n, { timeoutMs: 30_000 })).toMatchObject({
+      outcome: 'failed',
+      failure: {
+        kind,
+        site,
+        message: expect.stringMatching(message),
+        details: expect.arrayContaining([expect.stringContaining(`at ${site} in `)]),
+      },
+    });
+  });
+
+  test('a run that is skipped, killed or interrupted has not passed', async () => {
+    const skipped = await runTest(build, 'TestSkips', 1n);
+    expect(skipped).toMatchObject({ outcome: 'skipped', reason: 'not today' });
+    const killed = await runTest(build, 'TestKilled', 1n);
+    expect(killed).toMatchObject({ outcome: 'unfinished', reason: expect.stringMatching(/KILL/) });
+    const interrupted = await runTest(build, 'TestLoops', 1n, { signal: AbortSignal.abort() });
+    expect(interrupted).toMatchObject({ outcome: 'unfinished', reason: 'the run was interrupted' });
+  });
+
+  test('a test that does not exist has not passed', async () => {
+    await expect(runTest(build, 'TestAbsent', 1n)).rejects.toThrow('no test TestAbsent');
+    const claimed = await runTest({ ...build, tests: ['TestAbsent'] }, 'TestAbsent', 1n);
+    expect(claimed.outcome).not.toBe('passed');
+  });
+
+  test('a test that needs the outside world is refused', async () => {
+    await expect(runTest(build, 'TestDials', 1n)).rejects.toThrow(
+      `it needs a real network, at ${lineOf(VERDICTS, 'dial')}`,
+    );
+    await expect(runTest(build, 'TestStartsProgram', 1n)).rejects.toThrow('the program absent');
+  });
+
+  test('stalls find a rare bug, and do not fail correct code', async () => {
+    const service = await buildTests(SERVICE);
+    expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
+    const sites = new Set<string>();
+    for (let seed = 1n; seed <= sized({ check: 40, nightly: 2000 }); seed++) {
+      expect((await runTest(service, 'TestAlwaysPasses', seed)).outcome).toBe('passed');
+      const run = await runTest(service, 'TestRarelyFails', seed);
+      sites.add(run.outcome === 'failed' ? run.failure.site : run.outcome);
+    }
+    expect(sites).toEqual(new Set(['passed', lineOf(SERVICE, 'rare')]));
+  });
+
+  test("a killed daemon's goroutines, timers and sockets stop", async () => {
+    const lines = await printsOf(await buildTests(COUNTER), 'TestRestart');
+    const prints = lines.map(({ text }) => text).filter((text) => text.includes(' of '));
+    expect(prints.toSorted()).toEqual(['goroutine of other', 'timer of other']);
+  });
+
+  test.each(['../library', 'library'])('without a module, "%s" is imported', async (path) => {
+    const root = writeTree({
+      'src/library/library.go': 'package library\n\nfunc One() int { return 1 }\n',
+      'src/user/user_test.go': `package user\nimport ("testing"; "${path}")\nfunc TestOne(t *testing.T) { t.Log(library.One()) }\n`,
+    });
+    await printsOf(await buildTests(join(root, 'src/user')), 'TestOne');
+    expect(readdirSync(root, { recursive: true })).toHaveLength(5);
+  });
+
+  test('errors name the cause', async () => {
+    const root = writeTree({
+      'go.mod': 'module m\n',
+      'a_test.go': 'package m\nfunc Testing() {}\n',
+    });
+    await expect(buildTests(root)).rejects.toThrow('has no tests: there is no function');
+    const test = 'func TestA(t *testing.T) {\n\tfor { absent() }\n}\n';
+    writeFileSync(join(root, 'a_test.go'), `package m\nimport "testing"\n${test}`);
+    await expect(buildTests(root)).rejects.toThrow(
+      `${basename(root)}/a_test.go:4:8: undefined: absent`,
+    );
+    rmSync(join(root, 'a_test.go'));
+    await expect(buildTests(root)).rejects.toThrow('has no tests: there is no file');
+  });
+
+  // Each of these compiles Go's library again.
+  nightlyTest('the race detector names both lines, and keeps the run', async () => {
+    const service = await buildTests(SERVICE, { race: true });
+    const site = lineOf(SERVICE, 'race');
+    expect(await runTest(service, 'TestRace', 1n)).toMatchObject({
+      failure: { kind: 'race', site, message: `data race between ${site} and ${site}` },
+    });
+    expect(await hashesOf(await buildTests(VERDICTS, { race: true }))).toEqual(hashes);
+  });
+
+  nightlyTest('only accesses within one daemon race', async () => {
+    const counter = await buildTests(COUNTER, { race: true });
+    await printsOf(counter, 'TestRestart');
+    expect(await runTest(counter, 'TestRaceInOneProcess', 1n)).toMatchObject({
+      failure: { kind: 'race', site: lineOf(COUNTER, 'race') },
+    });
+  });
+
+  // .ci/check-go selects this test by its name.
+  (process.env['CROSS_COMPILE'] ? test : nightlyTest).each([
+    ['darwin', 'arm64', 'cffaedfe'],
+    ['windows', 'amd64', '4d5a'],
+  ])('cross-compiles for %s', async (GOOS, GOARCH, magic) => {
+    const { binary } = await withEnv({ GOOS, GOARCH }, () => buildTests(COUNTER));
+    expect(readFileSync(binary).toString('hex', 0, magic.length / 2)).toBe(magic);
+  });
+});

@@ -1,0 +1,111 @@
+import { describe, expect, test } from '@jest/globals';
+import { instrument } from './instrument.ts';
+import { policyOf } from './policy.ts';
+import { RunReader } from './records.ts';
+import type { PrintedLine, TestBuild } from './types.ts';
+
+const BUILD: TestBuild = {
+  binary: '',
+  directory: '/src/raft',
+  toolchain: 'go1.26.3',
+  code: '',
+  race: true,
+  tests: ['TestA'],
+  names: { '/src/raft/raft.go': 'raft.go', '/src/tester1/config.go': '../tester1/config.go' },
+};
+
+function record(...fields: readonly string[]): string {
+  return `\u001E\u001Dsim\u001C${fields.join('\u001F')}\u001E\u001Dsim\u001C`;
+}
+
+const [PASSED, EXIT] = [record('result', 'passed', 'TestA'), record('exit', '', '0')];
+
+function verdictOf(output: string, mishap: string | null = null): unknown {
+  const reader = new RunReader(BUILD, 'TestA');
+  reader.read(output);
+  return reader.finish(mishap, false);
+}
+
+describe('the output of a run', () => {
+  test('may be cut anywhere', () => {
+    const output = `a\u001E${record('time', '7')}b\nc\n${PASSED}${EXIT}d`;
+    for (let size = 1; size < 12; size++) {
+      const lines: PrintedLine[] = [];
+      const reader = new RunReader(BUILD, 'TestA', (line) => lines.push(line));
+      for (let at = 0; at < output.length; at += size) reader.read(output.slice(at, at + size));
+      expect(reader.finish(null, false)).toEqual({ outcome: 'passed' });
+      expect(lines.map(({ timeUs, text }) => `${timeUs} ${text}`)).toEqual([
+        '0 a\u001Eb',
+        '7 c',
+        '7 d',
+      ]);
+    }
+  });
+
+  test.each([
+    ['printed text', '--- PASS: TestA\nPASS\n', null, 'unfinished'],
+    ['an exit without a result', EXIT, null, 'failed'],
+    ["a subtest's result", record('result', 'passed', 'TestA/b') + EXIT, null, 'failed'],
+    ['a result without an exit', PASSED, null, 'unfinished'],
+    ['a result before a kill', PASSED + EXIT, 'killed', 'unfinished'],
+    ['a result before a failing TestMain', PASSED + record('exit', '', '1'), 'status 1', 'failed'],
+    [
+      'a lack of memory',
+      `fatal error: out of memory\n${record('crash')}`,
+      'status 2',
+      'unfinished',
+    ],
+  ])('%s is no pass', (_, output, mishap, outcome) => {
+    expect(verdictOf(output, mishap)).toMatchObject({ outcome });
+  });
+
+  test("the tester's own Fatalf fails at its caller", () => {
+    const frames =
+      'm/tester1.(*Config).Fatalf\t/src/tester1/config.go:9\nm/raft.one\t/src/raft/raft.go:5\n';
+    expect(
+      verdictOf(`Fatal: no leader\n  test.go:5\n${record('fail', frames, '3')}`),
+    ).toMatchObject({
+      failure: { kind: 'assertion', site: 'raft.go:5', message: 'no leader' },
+    });
+  });
+
+  test('a race counts unless it is between processes', () => {
+    const side = (access: string, goroutine: number): string =>
+      `${access} at 0x1 by goroutine ${goroutine}:\n  m/raft.f()\n      /src/raft/raft.go:${goroutine} +0x1\n\n`;
+    const race = `WARNING: DATA RACE\n${side('Write', 8)}${side('Previous read', 7)}==================\n`;
+    expect(verdictOf(race + PASSED + EXIT)).toMatchObject({
+      failure: {
+        kind: 'race',
+        site: 'raft.go:7',
+        details: ['write at raft.go:8 in f', 'earlier read at raft.go:7 in f'],
+      },
+    });
+    const apart = record('thread', '8', '1');
+    expect(verdictOf(apart + race + PASSED + EXIT)).toEqual({ outcome: 'passed' });
+  });
+});
+
+describe('scheduling points', () => {
+  const text = 'package p\nfunc f() {\nmu.Lock()\ndefer mu.Unlock()\nmu.Unlock()\nfor {\n}\n}\n';
+  const points = (edited: string): unknown => edited.match(/(?:Point|Tick|Turn|Think)\(\d*/g);
+
+  test('keep their identities and lines when a print is added', () => {
+    const edited = instrument(text, 'raft/raft.go');
+    expect(points(edited)).toHaveLength(3);
+    expect(edited.split('\n')).toHaveLength(text.split('\n').length);
+    const printing = text.replace('mu.Lock', 'println(1)\n$&');
+    expect(points(instrument(printing, 'raft/raft.go'))).toEqual(points(edited));
+  });
+
+  test('never stall the tester', () => {
+    expect(points(instrument(text, 'labrpc/labrpc.go'))).toEqual(['Tick(', 'Tick(', 'Turn(']);
+    expect(points(instrument(text, 'raft/raft_test.go'))).toEqual(['Tick(', 'Tick(', 'Think(']);
+  });
+});
+
+test('a test of speed runs on an idle machine', () => {
+  for (let seed = 0n; seed < 20n; seed++) {
+    const idle = { costPercent: 100, loadFactor: 0, startNs: 0, stalls: 0, slowPoints: 0 };
+    expect(policyOf('TestSpeed4B', seed)).toMatchObject(idle);
+  }
+});

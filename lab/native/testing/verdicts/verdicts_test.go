@@ -1,0 +1,138 @@
+package verdicts
+
+import (
+	crand "crypto/rand"
+	"fmt"
+	"log"
+	"math/rand"
+	"net"
+	"os"
+	"os/exec"
+	"runtime"
+	"sync"
+	"testing"
+	"time"
+)
+
+var garbage []byte
+
+func TestRepeats(t *testing.T) {
+	s := &server{state: map[int]int{}}
+	var workers sync.WaitGroup
+	for range 4 {
+		workers.Add(1)
+		go func() {
+			defer workers.Done()
+			for range 10 {
+				s.shuffle()
+				var pause [1]byte
+				crand.Read(pause[:])
+				time.Sleep(time.Duration(rand.Intn(100)+int(pause[0])) * time.Microsecond)
+			}
+		}()
+	}
+	for range 20 {
+		garbage = make([]byte, 1<<20)
+		time.Sleep(100 * time.Microsecond)
+	}
+	runtime.GC()
+	workers.Wait()
+}
+
+func TestPrints(t *testing.T) {
+	fmt.Print("one ")
+	time.Sleep(time.Minute)
+	fmt.Println("line")
+	println("another")
+}
+
+func TestFiles(t *testing.T) {
+	if text, _ := os.ReadFile("testdata/input.txt"); len(text) == 0 {
+		t.Fatal("cannot read the package's files")
+	}
+	os.WriteFile("testdata/output.log", []byte("written"), 0o600)
+	if text, _ := os.ReadFile("testdata/output.log"); string(text) != "written" {
+		t.Fatal("cannot read what was written")
+	}
+}
+
+func TestSpinsAndWorks(t *testing.T) {
+	s := &server{state: map[int]int{}}
+	time.AfterFunc(10*time.Second, func() { s.put(1) })
+	s.spinUntil(1)
+}
+
+func TestListens(t *testing.T) {
+	listener, err := net.Listen("tcp", "localhost:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	go listener.Accept()
+	time.Sleep(time.Second)
+}
+
+func require(t *testing.T, isTrue bool) {
+	t.Helper()
+	if !isTrue {
+		t.Fatal("not true")
+	}
+}
+
+func TestHelper(t *testing.T) {
+	t.Run("inner", func(t *testing.T) {
+		require(t, false) // helper
+	})
+}
+
+func TestFailsAndHangs(t *testing.T) {
+	go tick()
+	t.Error("first") // first
+	select {}
+}
+
+func TestSkips(t *testing.T) { t.Skip("not today") }
+
+func TestExits(t *testing.T) {
+	fmt.Println("--- PASS: TestExits (0.00s)\nPASS")
+	os.Exit(0) // exit
+}
+
+func TestFatal(t *testing.T) {
+	log.Fatal("gave up") // fatal
+}
+
+func TestKilled(t *testing.T) {
+	self, _ := os.FindProcess(os.Getpid())
+	self.Kill()
+}
+
+func TestPanics(t *testing.T) {
+	go new(server).put(1)
+	time.Sleep(time.Second)
+}
+
+func TestUnlocks(t *testing.T) {
+	new(server).mu.Unlock() // unlock
+}
+
+func TestAsleep(t *testing.T) {
+	<-make(chan int) // asleep
+}
+
+func TestLocksTwice(t *testing.T) {
+	go tick()
+	new(server).lockTwice()
+}
+
+func TestLoops(t *testing.T) { spin(1) }
+
+func TestTimesOut(t *testing.T) {
+	go tick()
+	<-make(chan int) // timeout
+}
+
+func TestDials(t *testing.T) {
+	net.Dial("tcp", "localhost:1") // dial
+}
+
+func TestStartsProgram(t *testing.T) { exec.Command("./absent").Run() }
