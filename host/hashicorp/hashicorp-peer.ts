@@ -129,6 +129,9 @@ const RESERVED_FIELDS = [
  */
 const ELECTION_TIMEOUT_MS = 10_000;
 
+/** Ticks per election timeout. A leader sends heartbeats at each, so more make runs longer. */
+const TICKS = 4;
+
 /**
  * Builds hashicorp/raft with the `go` command, and returns it as a peer. The first build takes about
  * a minute of CPU time, because it compiles Go's standard library.
@@ -159,6 +162,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     inputs: ['read', 'reconfigure', 'transfer', 'writeFailed'],
     stableLeader: hasPreVote && { preVote: true },
     electionTimeoutMs: ELECTION_TIMEOUT_MS,
+    ticks: TICKS,
   });
 }
 
