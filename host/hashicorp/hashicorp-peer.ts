@@ -8,6 +8,7 @@ import { goroutinePeer, type CallMessage } from '../goroutines/goroutine-peer.ts
 import type { Kinds } from '../goroutines/messages.ts';
 import { shippedPath } from '../toolchain/go.ts';
 import { findLibrary, findWorkspace, listPackages } from '../toolchain/packages.ts';
+import { recogniseDefect } from './defects.ts';
 import { addedFile, LATER_FEATURES, readDeclarations, SOURCE } from './library.ts';
 import type { Declarations } from './library.ts';
 
@@ -150,7 +151,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
   const declared = readDeclarations(library);
   const added = { 'raftsim.go': addedFile(library, declared, config) };
   const hasPreVote = declared.has(LATER_FEATURES.preVote);
-  return goroutinePeer({
+  const peer = goroutinePeer({
     name,
     directory,
     env,
@@ -164,6 +165,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     electionTimeoutMs: ELECTION_TIMEOUT_MS,
     ticks: TICKS,
   });
+  return { ...peer, recogniser: recogniseDefect };
 }
 
 function findSources(directory: string, env: Readonly<Record<string, string>>): string {

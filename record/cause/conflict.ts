@@ -19,7 +19,9 @@ import { findOwnIrregularities } from './own-state.ts';
 import { resolveReference, type Side } from './references.ts';
 import { describeRepetition } from './repetition.ts';
 import { traceStall } from './stalls.ts';
-import { inputOf, lead, Steps, takesOffice, type Lead, type ServerStep } from './steps.ts';
+import { inputOf, lead, Steps, takesOffice } from './steps.ts';
+import type { Lead, Recogniser, ServerStep } from './steps.ts';
+import { findWaits } from './waits.ts';
 
 export type { Misstep, Side };
 
@@ -49,6 +51,8 @@ export interface Conflict {
   readonly index: number | null;
   /** For a liveness violation, a sentence on what repeats without progress, if anything does. */
   readonly repeats?: string;
+  /** For a liveness violation, where the goroutines of hosted servers wait. */
+  readonly waits?: readonly string[];
   /** `Peer.firstServerNumber`, unless it is 1. */
   readonly firstServerNumber?: number;
 }
@@ -107,8 +111,13 @@ function explain(recording: Recording, violation: Violation): Conflict {
     const cause = suspects[0]?.event ?? earlier?.event ?? detection;
     const later = { ...offence, node: NONE };
     const repeats = describeRepetition(steps, suspects[0]?.event);
+    const waits = findWaits(recording);
     const conflict = { earlier, later, misstep, suspects, cause, detection, index };
-    return repeats === null ? conflict : { ...conflict, repeats };
+    return {
+      ...conflict,
+      ...(repeats !== null && { repeats }),
+      ...(waits.length > 0 && { waits }),
+    };
   }
   const other = violation.refersTo
     .map((reference) =>
@@ -174,6 +183,8 @@ function weigh(
     misstep,
     suspects: [sideOf(misstep)],
   });
+  const defect = recognise(steps);
+  if (defect !== null) return proven(defect);
   const { kind, code } = steps.recording.violation!;
   // An irregular election that has given its term only one leader does not explain a crash.
   const isHarmless = ({ rule, event }: Misstep): boolean =>
@@ -204,6 +215,11 @@ function weigh(
       leads.findIndex((each) => each.event === event && each.isSeparate === isSeparate) === at,
   );
   return { misstep: null, suspects: distinct.slice(0, MAX_SUSPECTS).map(sideOf) };
+}
+
+/** The known defect that the peer's adapter finds behind the violation, if any. */
+export function recognise(steps: Steps): Misstep | null {
+  return (steps.recording.peer.recogniser as Recogniser | undefined)?.(steps) ?? null;
 }
 
 function hasRivalLeaders({ all }: Steps): boolean {
@@ -296,16 +312,18 @@ export function describeNumbering(firstServerNumber = 1): string | null {
   return `In messages and code, n1 is server ${firstServerNumber}, n2 is ${firstServerNumber + 1}, and so on`;
 }
 
+const MAX_WAITS = 12;
+
 /** A labelled row of a report. `below` returns its further lines for a width. */
 export interface DiagnosisRow {
-  readonly label: 'Repeats' | 'Cause' | 'Suspect' | 'Servers';
+  readonly label: 'Repeats' | 'Cause' | 'Suspect' | 'Waiting' | 'Servers';
   readonly text: string;
   readonly below: (width: number) => string[];
 }
 
 /** Returns what repeats, the cause or each suspect with its line, and the peer's numbering. */
 export function diagnosisRows(
-  conflict: Pick<Conflict, 'misstep' | 'suspects' | 'repeats' | 'firstServerNumber'>,
+  conflict: Pick<Conflict, 'misstep' | 'suspects' | 'repeats' | 'waits' | 'firstServerNumber'>,
   name = NUMBERED,
 ): DiagnosisRow[] {
   const plain = (label: DiagnosisRow['label'], text: string | null | undefined): DiagnosisRow[] =>
@@ -331,6 +349,7 @@ export function diagnosisRows(
       };
     }),
     ...plain('Repeats', conflict.misstep === null ? null : conflict.repeats),
+    ...(conflict.waits ?? []).slice(0, MAX_WAITS).flatMap((text) => plain('Waiting', text)),
     ...plain('Servers', describeNumbering(conflict.firstServerNumber)),
   ];
 }

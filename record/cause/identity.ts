@@ -3,7 +3,7 @@ import type { Peer } from '../../contract/peer.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { conflictOf } from './conflict.ts';
+import { conflictOf, recognise } from './conflict.ts';
 import { findIrregularities } from './irregularities.ts';
 import { inputOf, Steps, takesOffice } from './steps.ts';
 import { Recording } from '../recording.ts';
@@ -33,23 +33,30 @@ export interface FailedRun {
 
 /**
  * Returns the symptom of a failure, followed by its diagnosis. This repeats and records the run.
- * If that is impossible or gives another violation, returns the symptom alone.
+ * If that is impossible or gives another violation, returns the symptom alone. A defect that the
+ * peer's adapter recognises is one failure, whatever its symptom.
  */
 export function identityOf(peer: Peer, schedule: Schedule, run: FailedRun): string {
   const { kind, facts, place } = run.violation;
-  // A line that throws is one bug, whichever input reached it.
-  if (kind === 'contract') {
-    return symptomOf({ ...run.violation, facts: place ? { ...facts, during: undefined } : facts });
-  }
   const symptom = symptomOf(run.violation);
-  if (run.events > MAX_EVENTS) return symptom;
+  // A line that throws is one bug, whichever input reached it.
+  const hasThrown = kind === 'contract';
+  const plain =
+    hasThrown && place
+      ? symptomOf({ ...run.violation, facts: { ...facts, during: undefined } })
+      : symptom;
+  if (run.events > MAX_EVENTS || (hasThrown && peer.recogniser === undefined)) return plain;
   try {
     const recording = new Recording(peer, schedule, { strict: false });
-    if (recording.violation === null || symptomOf(recording.violation) !== symptom) return symptom;
-    const { words, isWrong } = diagnosisOf(recording);
+    if (recording.violation === null || symptomOf(recording.violation) !== symptom) return plain;
+    const steps = new Steps(recording);
+    const defect = recognise(steps);
+    if (defect !== null) return `Known defect: ${defect.rule}`;
+    if (hasThrown) return plain;
+    const { words, isWrong } = diagnosisOf(steps);
     return `${isWrong && LOG_SAFETY.has(run.violation.property) ? 'Log safety' : symptom}; ${words}`;
   } catch {
-    return symptom;
+    return plain;
   }
 }
 
@@ -61,9 +68,9 @@ interface Diagnosis {
 }
 
 /** Later suspects and, with a few exceptions, the input vary too much between runs to be used. */
-function diagnosisOf(recording: Recording): Diagnosis {
+function diagnosisOf(steps: Steps): Diagnosis {
+  const { recording } = steps;
   const { misstep, suspects: [first] = [] } = conflictOf(recording)!;
-  const steps = new Steps(recording);
   const step = first && steps.at(first.event);
   if (first === undefined || step === undefined)
     return { words: firstClause(first?.text ?? ''), isWrong: false };

@@ -108,11 +108,16 @@ function skipsPreVote(step: ServerStep, steps: Steps): string | false {
   return usesPreVote && `raised its term to ${after.term} on a timeout, without a new pre-vote`;
 }
 
-function sendsAsLeader({ number, before, after }: ServerStep, steps: Steps): string | false {
+function sendsAsLeader({ node, number, before, after }: ServerStep, steps: Steps): string | false {
   if (before.role === 'leader' || after.role === 'leader') return false;
   const sent = steps.sentBy(number).find((each) => isFromLeader(steps.meaningOf(each)));
   // A message that waited for the disk may be attributed to the step that released it.
-  return sent?.term === after.term && `sent ${sent.says} as a ${after.role}`;
+  if (sent?.term !== after.term) return false;
+  // So may one from a thread of a former leader, which learns later that it has stepped down.
+  const hasLed = steps
+    .of(node, 0, number)
+    .some((each) => takesOffice(each) && each.after.term === sent.term);
+  return !hasLed && `sent ${sent.says} as a ${after.role}`;
 }
 
 function usesUnloggedConfiguration(step: ServerStep, steps: Steps): string | false {
@@ -168,6 +173,10 @@ function leavesTermUnsaved(step: ServerStep, steps: Steps): string | false {
   if (term === before.term && votedFor === before.votedFor) return false;
   if ((steps.recording.peer.storage ?? 'log') !== 'log') return false;
   if (saves(step)) return false;
+  // A term that comes neither from a message nor from an election was written at the start.
+  if (after.role === 'follower' && votedFor === NONE && step.arrived?.term !== term) {
+    if (steps.of(node, steps.restartOf(node, number)?.number)[0] === step) return false;
+  }
   // With blocking writes, the disk changes before the memory does.
   const written = steps
     .of(node, 0, number)

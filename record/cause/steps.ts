@@ -44,6 +44,12 @@ export interface Lead extends Side {
   readonly isSeparate?: boolean;
 }
 
+/**
+ * The type of `Peer.recogniser`. It returns the step at which a known defect led to the violation of
+ * the run, or null. The `rule` names the defect, and is the identity of the failure.
+ */
+export type Recogniser = (steps: Steps) => (Side & { readonly rule: string }) | null;
+
 /** Builds a lead. `words` describes the step without naming its server. */
 export function lead(
   { number, node }: Pick<ServerStep, 'number' | 'node'>,

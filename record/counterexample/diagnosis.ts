@@ -33,6 +33,8 @@ export interface Diagnosis {
   readonly suspects: readonly Pointer[];
   /** For a liveness failure, a sentence on what repeats without progress, if anything does. */
   readonly repeats?: string;
+  /** For a liveness failure, where the goroutines of hosted servers wait. */
+  readonly waits?: readonly string[];
 }
 
 /**
@@ -51,7 +53,7 @@ export function diagnose<S, M extends PeerMessage>(
 export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis | null {
   const conflict = locate === undefined ? conflictOf(recording) : withSources(recording, locate);
   if (conflict === null) return null;
-  const { misstep, suspects = [], detection, repeats } = conflict;
+  const { misstep, suspects = [], detection, repeats, waits } = conflict;
   const starts = stepEvents(recording);
   const heal = recording.events.findIndex(({ name }) => name === 'heal');
   const end = recording.violation!.kind === 'liveness' && heal >= 0 ? heal : Infinity;
@@ -65,5 +67,6 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     cause: misstep && placed(misstep),
     suspects: suspects.map(placed),
     ...(repeats !== undefined && { repeats }),
+    ...(waits !== undefined && { waits }),
   };
 }

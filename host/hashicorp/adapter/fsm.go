@@ -74,11 +74,20 @@ func (f *stateMachine) Snapshot() (raft.FSMSnapshot, error) {
 func (capture) Release() {}
 
 func (c capture) Persist(sink raft.SnapshotSink) error {
-	// The service counts the entries that the library withholds from a state machine. A snapshot
-	// that is labelled with any other index is stored, so that the checks see it.
-	if own, ok := sink.(*snapshot); ok && own.meta.Index >= c.commandIndex && own.meta.Index < c.index {
-		return errors.New("adapter: skipped, because the service has passed entries without a command")
+	// The service also counts the entries that the library withholds from a state machine. A snapshot
+	// that differs from the capture by a command is stored, so that the checks see it.
+	if own, ok := sink.(*snapshot); ok && c.differsWithoutCommand(own.meta.Index) {
+		return errors.New("adapter: skipped, because the service counts entries that are not commands")
 	}
 	_, err := sink.Write(c.data)
 	return err
+}
+
+func (c capture) differsWithoutCommand(index uint64) bool {
+	for at := c.index + 1; at <= index; at++ {
+		if e, ok := sim.Get(at); ok && e.Kind == sim.Command {
+			return false
+		}
+	}
+	return index != c.index && index >= c.commandIndex
 }

@@ -1,0 +1,562 @@
+/**
+ * Recognises the known defects of hashicorp/raft in a failing run, by their mechanisms. One defect
+ * may violate many checks, and two may violate the same, so the symptom cannot tell a known failure
+ * from a new one. This changes no verdict. examples/hashicorp has a schedule and a test for each.
+ */
+import type { LogView, PeerId, PeerView } from '../../contract/index.ts';
+import type { Side } from '../../record/cause/references.ts';
+import type { Recogniser, ServerStep } from '../../record/cause/steps.ts';
+import type { CallMessage } from '../goroutines/messages.ts';
+import { blame, effectsOf, Evidence, logged, received, sent } from './evidence.ts';
+
+type Found = Side | undefined;
+
+/** The first that applies is the cause, so those that explain the fewest symptoms come first. */
+const DEFECTS: Readonly<Record<string, (run: Evidence) => Found>> = {
+  'torn-vote': tornVote,
+  'verify-counts-old-reply': (run) => wrongVerification(run, false),
+  'verify-counts-non-voter': (run) => wrongVerification(run, true),
+  'transfer-to-non-voter': (run) => nonVoterLeads(run, true),
+  'non-voter-campaigns': (run) => nonVoterLeads(run, false),
+  'unstored-configuration': unstoredConfiguration,
+  'snapshot-reverts-configuration': snapshotRevertsConfiguration,
+  'heartbeat-race': heartbeatRace,
+  'restore-skips-configuration': restoreSkipsConfiguration,
+  'old-snapshot': oldSnapshot,
+  'monotonic-store-loses-entries': monotonicStore,
+  'failed-append-after-truncation': failedAppendAfterTruncation,
+  'cached-failed-write': cachedFailedWrite,
+  'stale-entries-replicated': staleEntriesReplicated,
+  'conflict-survives-snapshot': conflictSurvivesSnapshot,
+  'commit-beyond-request': commitBeyondRequest,
+  'append-at-snapshot': appendAtSnapshot,
+  'stuck-pipeline': stuckPipeline,
+  'stuck-transfer': stuckTransfer,
+  'write-during-transfer': writeDuringTransfer,
+  'heartbeat-cancels-transfer': heartbeatCancelsTransfer,
+  'unknown-candidate-refused': unknownCandidateRefused,
+  'removed-voter-blocks-election': removedVoterBlocksElection,
+};
+
+export const recogniseDefect: Recogniser = (steps) => {
+  const run = new Evidence(steps);
+  for (const [name, find] of Object.entries(DEFECTS)) {
+    const side = find(run);
+    if (side !== undefined) return { ...side, rule: `hashicorp/raft: ${name}` };
+  }
+  return null;
+};
+
+function votes(id: PeerId, { configuration }: PeerView): boolean {
+  return configuration?.voters.includes(id) ?? false;
+}
+
+/** The index of the last configuration entry up to `last`, or 0 if `log` shows none. */
+function lastChange(log: LogView, last = log.lastIndex): number {
+  for (let index = last; index > log.snapshotIndex; index--) {
+    if (log.entryAt(index)?.kind === 'config') return index;
+  }
+  return 0;
+}
+
+function tornVote(run: Evidence): Found {
+  if (!run.violates('Election Restriction')) return undefined;
+  const { peer, facts } = run.violation;
+  const step = run.steps
+    .of(peer)
+    .findLast(
+      (each) => each.after.term === facts['term'] && logged(each, /^adapter: LastVoteTerm/),
+    );
+  return blame(
+    step,
+    ['send'],
+    `took its earlier vote for n${String(facts['vote'])} for a vote in term ${String(facts['term'])}, because only the first of the two writes of a vote had happened`,
+  );
+}
+
+/** A read that VerifyLeader allowed on a majority of replies, not all of which should count. */
+function wrongVerification(run: Evidence, needsNonVoter: boolean): Found {
+  if (!run.violates('Fresh Reads', 'Linearizability')) return undefined;
+  const { request } = run.violation.facts;
+  const own = run.lastLife(run.violation.peer);
+  for (const grant of own.toReversed()) {
+    for (const { id } of effectsOf(grant, 'readReady')) {
+      if (id !== (request ?? id)) continue;
+      const attempts = own.filter(
+        ({ event, number }) =>
+          number <= grant.number &&
+          event.asides.some(
+            (each) => each.kind === 'ask' && 'id' in each.request && each.request.id === id,
+          ),
+      );
+      const dropped = own.findLast(
+        (each) =>
+          each.number < grant.number &&
+          effectsOf(each, 'requestDropped').some((drop) => drop.id === id),
+      );
+      const asked = attempts.find(({ number }) => number > (dropped?.number ?? -1));
+      if (asked === undefined) continue;
+      const replies = run.steps
+        .of(grant.node, asked.number, grant.number)
+        .filter(
+          (step) =>
+            step.meaning?.match(/^(?:append|snapshot) reply/) &&
+            (step.arrived!.message as CallMessage).ok,
+        );
+      const count = (keep: (step: ServerStep) => boolean): number =>
+        1 + new Set(replies.filter(keep).map(({ arrived }) => arrived!.from)).size;
+      const isVoter = ({ arrived }: ServerStep): boolean => votes(arrived!.from, asked.before);
+      const isFresh = ({ arrived }: ServerStep): boolean => arrived!.sentIn > asked.number;
+      const quorum = (asked.before.configuration!.voters.length >> 1) + 1;
+      const ownVote = votes(grant.node, asked.before) ? 0 : 1;
+      const lacksVoters = count(isVoter) - ownVote < quorum;
+      const isWrong = count((step) => isVoter(step) && isFresh(step)) - ownVote < quorum;
+      if (count(() => true) < quorum || !isWrong || lacksVoters !== needsNonVoter) continue;
+      const counted = needsNonVoter
+        ? 'a server without a vote'
+        : 'a reply that was sent before the read began';
+      return blame(
+        grant,
+        ['answer'],
+        `allowed read ${id} after VerifyLeader had counted ${counted}`,
+      );
+    }
+  }
+  return undefined;
+}
+
+function nonVoterLeads(run: Evidence, isOrdered: boolean): Found {
+  if (!run.violates('Only Voters Lead')) return undefined;
+  const own = run.lastLife(run.violation.peer);
+  const campaign = own.findLast(
+    (step) => step.before.role !== 'candidate' && step.after.role !== 'follower',
+  );
+  const since = own.filter(({ number }) => number <= (campaign?.number ?? -1));
+  const timeout = since.findLast((step) =>
+    logged(step, /heartbeat timeout reached, starting election/),
+  );
+  const answer = since.findLast(
+    (step) => sent(step, 'TimeoutNowReply') ?? received(step, 'TimeoutNow'),
+  );
+  if ((answer?.number ?? -1) > (timeout?.number ?? -1))
+    return isOrdered
+      ? blame(answer, ['role'], 'obeyed TimeoutNow although it has no vote')
+      : undefined;
+  if (isOrdered || timeout === undefined) return undefined;
+  const { log, commitIndex } = timeout.after;
+  // The library checks its vote only in a configuration that it knows to be committed.
+  if (lastChange(log) <= commitIndex) return undefined;
+  return blame(
+    timeout,
+    ['role'],
+    'started an election without a vote, because its configuration was not known to be committed',
+  );
+}
+
+function unstoredConfiguration(run: Evidence): Found {
+  if (!run.violates('Configuration Truth')) return undefined;
+  const own = run.lastLife(run.violation.peer);
+  const changed = own.findLast((step) => logged(step, /updating configuration/));
+  const next = own.find(
+    (step) =>
+      step.number >= (changed?.number ?? Infinity) &&
+      /persisted|refused/.test(step.event.name) &&
+      step.after.log.lastIndex < step.before.log.lastIndex,
+  );
+  const failed =
+    next && own.find((step) => step.number >= next.number && logged(step, /failed to commit logs/));
+  return blame(
+    failed,
+    ['role'],
+    'adopted a configuration although it had failed to store its entry',
+  );
+}
+
+function snapshotRevertsConfiguration(run: Evidence): Found {
+  if (!run.violates('Configuration Truth')) return undefined;
+  const own = run.lastLife(run.violation.peer);
+  const step = own.findLast((each) => effectsOf(each, 'applySnapshot').length > 0);
+  const snapshot = step && effectsOf(step, 'applySnapshot').at(-1)!.snapshot;
+  if (JSON.stringify(snapshot?.configuration) !== JSON.stringify(run.violation.facts['used']))
+    return undefined;
+  return blame(
+    step,
+    ['apply'],
+    `took the configuration of a snapshot up to ${snapshot!.index}, although its log holds a later one`,
+  );
+}
+
+/** A heartbeat changes the term or the role on the fast path, unknown to the main goroutine. */
+function heartbeatRace(run: Evidence): Found {
+  if (run.option('fastPath') !== true) return undefined;
+  const found = run.steps.ids.flatMap((node) => raceAt(run, node) ?? []);
+  return found.toSorted((a, b) => a.event - b.event)[0];
+}
+
+function raceAt(run: Evidence, node: PeerId): Found {
+  /** The terms that a heartbeat has written, and those of the entries that have arrived. */
+  const [written, arrived] = [new Set<number>(), new Set<string>()];
+  for (const step of run.steps.of(node)) {
+    const { before, after } = step;
+    const heartbeat = received(step, 'Heartbeat');
+    if (heartbeat !== undefined && heartbeat.term >= before.term) {
+      if (heartbeat.term > before.term || before.role !== 'follower' || run.option('pauses') !== 0)
+        written.add(heartbeat.term);
+    }
+    const append = received(step, 'AppendEntries');
+    append?.entries.forEach(({ term }, i) => arrived.add(`${append.first + i}/${term}`));
+    const [from, to] = [before.term, after.term];
+    if (to < from && (written.has(from) || written.has(to)))
+      return blame(
+        step,
+        ['term', 'write'],
+        `went back from term ${from} to term ${to}, because a heartbeat had set its term outside the main goroutine`,
+      );
+    const led = [
+      ...(after.role === 'leader' ? [after.term] : []),
+      ...effectsOf(step, 'send').flatMap(({ message }) =>
+        /^(?:AppendEntries|Heartbeat)$/.test(message.type) ? message.term : [],
+      ),
+      ...effectsOf(step, 'appendEntries').flatMap(({ after: index, entries: [entry] }) =>
+        entry === undefined || arrived.has(`${index + 1}/${entry.term}`) ? [] : entry.term,
+      ),
+    ];
+    const term = led.find((each) => written.has(each));
+    if (term !== undefined)
+      return blame(
+        step,
+        ['log', 'role', 'send'],
+        `acted as the leader of term ${term}, which it had entered on that leader's heartbeat outside the main goroutine`,
+      );
+  }
+  return undefined;
+}
+
+function restoreSkipsConfiguration(run: Evidence): Found {
+  if (run.option('restoreCommittedLogs') !== true) return undefined;
+  const { recording } = run.steps;
+  const restarts = recording.events.flatMap(({ number, asides }) =>
+    asides.flatMap((each) => (each.kind === 'restart' ? { number, node: each.node } : [])),
+  );
+  const restart = restarts.find(({ node, number }) => {
+    const { log, commitIndex } = recording.touchAt(node, number + 1).view;
+    return lastChange(log, commitIndex) > 0;
+  });
+  return blame(
+    restart,
+    ['apply'],
+    'restarted with RestoreCommittedLogs, and skipped a configuration among the committed entries',
+  );
+}
+
+function oldSnapshot(run: Evidence): Found {
+  const step = run.steps.all.find((each) => {
+    const [restore] = effectsOf(each, 'applySnapshot');
+    if (restore === undefined) return false;
+    const { index } = restore.snapshot;
+    return (
+      run
+        .past(each)
+        .some(
+          (earlier) =>
+            earlier.before.lastApplied > index ||
+            (earlier !== each &&
+              effectsOf(earlier, 'apply').some(
+                ({ first, entries }) => first + entries.length - 1 > index,
+              )),
+        ) || index < each.before.log.snapshotIndex
+    );
+  });
+  return blame(
+    step,
+    ['apply'],
+    (each) =>
+      `restored a snapshot up to ${effectsOf(each, 'applySnapshot')[0]!.snapshot.index}, although it had applied later entries`,
+  );
+}
+
+/** The library deletes all entries after a snapshot is installed, but still counts them. */
+function monotonicStore(run: Evidence): Found {
+  if (run.option('monotonicLogs') !== true) return undefined;
+  const step = run.steps.all.find((each) => {
+    if (!logged(each, /removing all old logs/)) return false;
+    const install =
+      run.past(each).findLast((earlier) => effectsOf(earlier, 'saveSnapshot').length > 0) ?? each;
+    const index =
+      effectsOf(each, 'applySnapshot')[0]?.snapshot.index ?? each.before.log.snapshotIndex;
+    return Math.max(install.before.log.lastIndex, each.before.log.lastIndex) > index;
+  });
+  const gap = run.laggardLogs(/non-monotonic/)[0];
+  return (
+    blame(
+      step,
+      ['log', 'write'],
+      'deleted the entries after an installed snapshot from its MonotonicLogStore, and went on counting them',
+    ) ??
+    blame(
+      gap,
+      ['send'],
+      'could not append to its MonotonicLogStore, which still held the entries from before an installed snapshot',
+    )
+  );
+}
+
+/** Whether the run stalls or fails at the server of `step`. */
+function concerns(run: Evidence, step: ServerStep): boolean {
+  return (
+    run.failsAt(step) ||
+    run.laggardLogs(/failed to get|mis-match/).some(({ node }) => node === step.node)
+  );
+}
+
+function failedAppendAfterTruncation(run: Evidence): Found {
+  const step = run.steps.all.find((each) => {
+    if (
+      !logged(each, /failed to append to logs/) ||
+      each.number < (run.steps.restartOf(each.node)?.number ?? 0)
+    )
+      return false;
+    const previous = run
+      .past(each)
+      .findLast(
+        (earlier) =>
+          earlier !== each &&
+          (logged(earlier, /clearing log suffix/) ?? sent(earlier, 'AppendEntriesReply')),
+      );
+    return previous !== undefined && logged(previous, /clearing log suffix/) !== undefined;
+  });
+  return blame(
+    step,
+    ['send'],
+    'failed to append after a truncation, and went on counting the deleted entries',
+  );
+}
+
+function cachedFailedWrite(run: Evidence): Found {
+  if (run.option('logCache') !== true) return undefined;
+  const step = run.steps.all.find((each) => {
+    const reply = sent(each, 'AppendEntriesReply')?.message;
+    if (reply === undefined || reply.match === 0) return false;
+    const { log } = each.after;
+    const request = run
+      .past(each)
+      .findLast((earlier) => received(earlier, 'AppendEntries')?.call === reply.call);
+    const { index, logTerm } = received(request!, 'AppendEntries')!;
+    if (index <= log.snapshotIndex || log.entryAt(index)?.term === logTerm) return false;
+    return run
+      .past(each)
+      .some(
+        (earlier) =>
+          earlier.event.name === 'refused' && earlier.before.log.entryAt(index)?.term === logTerm,
+      );
+  });
+  return blame(
+    step,
+    ['send'],
+    'acknowledged an append that follows an entry which it had failed to store, but which its LogCache held',
+  );
+}
+
+/** The steps that install a snapshot over entries that conflict with it. The log store keeps them. */
+function conflictingInstalls(run: Evidence): readonly ServerStep[] {
+  return run.steps.all.filter((step) => {
+    const [write] = effectsOf(step, 'saveSnapshot');
+    const { log } = step.before;
+    const index = Math.min(write?.snapshot.index ?? 0, log.lastIndex);
+    const own = log.entryAt(index)?.term;
+    return own !== undefined && own !== run.appliedTerms.get(index);
+  });
+}
+
+function staleEntriesReplicated(run: Evidence): Found {
+  for (const install of conflictingInstalls(run)) {
+    const isStale = (index: number, term: number): boolean =>
+      install.before.log.entryAt(index)?.term === term && term !== run.appliedTerms.get(index);
+    const step = run.steps
+      .of(install.node, install.number)
+      .find((each) =>
+        effectsOf(each, 'send').some(({ message: { first, entries } }) =>
+          entries.some(({ term }, i) => isStale(first + i, term)),
+        ),
+      );
+    if (step !== undefined && run.violation.kind !== 'liveness')
+      return blame(
+        step,
+        ['send'],
+        'sent entries that conflict with its snapshot, and that its log store had kept',
+      );
+  }
+  return undefined;
+}
+
+function conflictSurvivesSnapshot(run: Evidence): Found {
+  const step = conflictingInstalls(run).findLast((each) => concerns(run, each));
+  return blame(
+    step,
+    ['write'],
+    (each) =>
+      `stored a snapshot up to ${each.after.log.snapshotIndex}, and kept the entries that conflict with it`,
+  );
+}
+
+function commitBeyondRequest(run: Evidence): Found {
+  if (!run.violates('State Machine Safety')) return undefined;
+  const step = run
+    .lastLife(run.violation.peer)
+    .findLast(({ before, after }) => after.commitIndex > before.commitIndex);
+  if (step === undefined || step.after.role === 'leader') return undefined;
+  const { commitIndex } = step.after;
+  const request = run
+    .past(step)
+    .map((each) => received(each, 'AppendEntries'))
+    .findLast(
+      (each) =>
+        each !== undefined &&
+        each.commit >= commitIndex &&
+        each.index + each.entries.length < commitIndex,
+    );
+  return blame(
+    request && step,
+    ['commitIndex'],
+    `committed index ${commitIndex} on an append that ends before it`,
+  );
+}
+
+function appendAtSnapshot(run: Evidence): Found {
+  const pattern = /failed to get (?:previous log previous-|log entry )index=(\d+)/;
+  const step = run
+    .laggardLogs(pattern)
+    .find((each) => Number(logged(each, pattern)![1]) <= each.after.log.snapshotIndex);
+  return blame(
+    step,
+    ['send'],
+    ({ after }) =>
+      `rejected an append because its snapshot up to ${after.log.snapshotIndex} had replaced the entry that it looked up`,
+  );
+}
+
+/** The sender waits for room in the pipeline, whose reader has ended. */
+function stuckPipeline(run: Evidence): Found {
+  const { leader, stall } = run;
+  if (leader === undefined || stall.length === 0) return undefined;
+  const own = run.lastLife(leader.node).filter(({ after }) => after.term === leader.view.term);
+  for (const id of run.steps.ids) {
+    const last = own.findLast((step) =>
+      logged(step, new RegExp(`pipelin\\w+ replication peer=n${id}$`)),
+    );
+    if (
+      last === undefined ||
+      !effectsOf(last, 'log')
+        .findLast(({ text }) => text.endsWith(`replication peer=n${id}`))!
+        .text.includes('pipelining')
+    )
+      continue;
+    const send = own.findLast((step) =>
+      effectsOf(step, 'send').some(
+        ({ to, message }) => to === id && message.type === 'AppendEntries',
+      ),
+    );
+    if (send !== undefined && send.number < stall[0]!.number)
+      return blame(
+        send,
+        ['send'],
+        `sent n${id} its last append, and waits for ever in a pipeline whose reader has ended`,
+      );
+  }
+  return undefined;
+}
+
+function stuckTransfer(run: Evidence): Found {
+  const refusal = run.stall.findLast((step) => logged(step, /leadership transfer in progress/));
+  if (refusal === undefined) return undefined;
+  const start = run.past(refusal).findLast((step) => logged(step, /starting leadership transfer/));
+  if (start === undefined || start.after.term === refusal.after.term) return undefined;
+  return blame(
+    start,
+    ['handle'],
+    'began a transfer that outlived its leadership, and refuses requests as the leader of a later term',
+  );
+}
+
+/** The order of the transfer that the recovery check asked for, and the steps of its sender since. */
+function checkedTransfer(run: Evidence): { order: ServerStep; target: PeerId } | undefined {
+  const { code, facts } = run.violation;
+  if (code !== 'extra-election' && code !== 'not-taken-over') return undefined;
+  const target = facts['to'] as PeerId;
+  const orders = run.steps.all.filter((step) => sent(step, 'TimeoutNow')?.to === target);
+  const order =
+    orders.find(({ after }) => after.term + 1 === facts['plannedTerm']) ?? orders.at(-1);
+  return order && { order, target };
+}
+
+function writeDuringTransfer(run: Evidence): Found {
+  const { order } = checkedTransfer(run) ?? {};
+  const step =
+    order &&
+    run.steps
+      .of(order.node, order.number)
+      .find(
+        (each) =>
+          each.after.term === order.after.term && effectsOf(each, 'appendEntries').length > 0,
+      );
+  return blame(
+    step,
+    ['log'],
+    ({ after }) =>
+      `appended index ${after.log.lastIndex} after it had sent TimeoutNow, so the target lacks it`,
+  );
+}
+
+function heartbeatCancelsTransfer(run: Evidence): Found {
+  const { order, target } = checkedTransfer(run) ?? {};
+  if (order === undefined || run.option('fastPath') !== true) return undefined;
+  const own = run.steps.of(target!, order.number);
+  const obeyed = own.findIndex((step) => received(step, 'TimeoutNow'));
+  const step = own
+    .slice(Math.max(0, obeyed))
+    .find(
+      ({ after }, i, all) =>
+        after.role === 'follower' &&
+        after.leader === order.node &&
+        all.slice(0, i + 1).some((each) => received(each, 'Heartbeat')),
+    );
+  return blame(
+    step,
+    ['role'],
+    'became a follower again on a heartbeat, after TimeoutNow had made it a candidate',
+  );
+}
+
+/** A server that has lost its vote by an uncommitted entry must still campaign (dissertation §4.2.2). */
+function removedVoterBlocksElection(run: Evidence): Found {
+  if (run.violation.code !== 'no-leader') return undefined;
+  const step = run.steps.all.find(({ node, before, after }) => {
+    const view = run.steps.finalView(node);
+    if (view === null || votes(node, view) || !votes(node, before)) return false;
+    const index = lastChange(view.log);
+    const term = view.log.entryAt(index)?.term;
+    return !run.appliedTerms.has(index) && index > 0 && after.log.entryAt(index)?.term === term;
+  });
+  return blame(
+    step,
+    ['log'],
+    'lost its vote by an entry that is not committed, and never campaigns again, although the others need its log',
+  );
+}
+
+function unknownCandidateRefused(run: Evidence): Found {
+  const reason = /vote request since node is not (?:in configuration|a voter) from=n(\d+)/;
+  const step = run.stall.find((each) => {
+    if (run.violation.code !== 'no-leader' || !logged(each, reason)) return false;
+    const id = Number(logged(each, reason)![1]);
+    const [own, other] = [each.after.log, run.steps.finalView(id)?.log];
+    return (
+      other !== undefined && (other.lastTerm - own.lastTerm || other.lastIndex - own.lastIndex) > 0
+    );
+  });
+  return blame(
+    step,
+    ['send'],
+    'refuses a candidate with a newer log, because its own older configuration gives that candidate no vote',
+  );
+}

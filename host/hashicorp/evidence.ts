@@ -1,0 +1,112 @@
+/** The look-ups in a failing run with which defects.ts recognises the library's known defects. */
+import type { Effect, PeerId, PeerView, SourceAction } from '../../contract/index.ts';
+import type { Side } from '../../record/cause/references.ts';
+import type { ServerStep, Steps } from '../../record/cause/steps.ts';
+import type { CallMessage } from '../goroutines/messages.ts';
+
+export class Evidence {
+  readonly steps: Steps;
+  readonly violation: NonNullable<Steps['recording']['violation']>;
+  /** The last steps of a run that fails a liveness check; none of any other run. */
+  readonly stall: readonly ServerStep[];
+  /** The term of each entry that a server has applied, by index. */
+  readonly appliedTerms = new Map<number, number>();
+
+  constructor(steps: Steps) {
+    const { violation, events } = steps.recording;
+    this.steps = steps;
+    this.violation = violation!;
+    const healed = events.findIndex(({ name }) => name === 'heal');
+    // What happens in the last half of the time without faults goes on for ever.
+    const fromUs = ((events[healed]?.timeUs ?? 0) + (events.at(-1)?.timeUs ?? 0)) / 2;
+    const isStalled = violation!.kind === 'liveness';
+    this.stall = isStalled ? steps.all.filter(({ event }) => event.timeUs >= fromUs) : [];
+    for (const { first, entries } of steps.all.flatMap((step) => effectsOf(step, 'apply'))) {
+      for (const [i, { term }] of entries.entries()) {
+        if (!this.appliedTerms.has(first + i)) this.appliedTerms.set(first + i, term);
+      }
+    }
+  }
+
+  option(name: string): unknown {
+    const { schedule, peer } = this.steps.recording;
+    return schedule.config.options?.[name] ?? peer.options[name]?.default;
+  }
+
+  violates(...checks: readonly string[]): boolean {
+    return checks.includes(this.violation.property);
+  }
+
+  /** The steps of the server of `step` since it last started, up to and including `step`. */
+  past({ node, number }: Pick<ServerStep, 'node' | 'number'>): readonly ServerStep[] {
+    return this.steps.of(node, this.steps.restartOf(node, number)?.number ?? 0, number);
+  }
+
+  /** The steps of the last incarnation of `node`. */
+  lastLife(node: PeerId): readonly ServerStep[] {
+    return this.past({ node, number: Infinity });
+  }
+
+  /** The server that leads the highest term at the end, with its view. */
+  get leader(): { readonly node: PeerId; readonly view: PeerView } | undefined {
+    const leaders = this.steps.ids.flatMap((node) => {
+      const view = this.steps.finalView(node);
+      return view?.role === 'leader' ? { node, view } : [];
+    });
+    return leaders.toSorted((a, b) => b.view.term - a.view.term)[0];
+  }
+
+  /** The steps of the stall in which a server that lags behind the leader logs such a line. */
+  laggardLogs(pattern: RegExp): readonly ServerStep[] {
+    const { log } = this.leader?.view ?? {};
+    return this.stall.filter((step) => {
+      const own = this.steps.finalView(step.node)?.log;
+      const lags = own?.lastIndex !== log?.lastIndex || own?.lastTerm !== log?.lastTerm;
+      return lags && logged(step, pattern) !== undefined;
+    });
+  }
+
+  /** Whether the server of `step` is the one at which a safety check failed. */
+  failsAt({ node }: Pick<ServerStep, 'node'>): boolean {
+    return this.violation.kind !== 'liveness' && this.violation.peer === node;
+  }
+}
+
+export function effectsOf<T extends Effect['type']>(
+  { event }: Pick<ServerStep, 'event'>,
+  type: T,
+): readonly Extract<Effect<CallMessage>, { readonly type: T }>[] {
+  return event.effects.filter((each) => each.type === type) as never;
+}
+
+/** The message that a step received, if it has one of these types. */
+export function received(step: ServerStep, ...types: readonly string[]): CallMessage | undefined {
+  const message = step.arrived?.message as CallMessage | undefined;
+  return message !== undefined && types.includes(message.type) ? message : undefined;
+}
+
+/** The first message of this type that a step sent. */
+export function sent(
+  step: ServerStep,
+  type: string,
+): { to: PeerId; message: CallMessage } | undefined {
+  return effectsOf(step, 'send').find(({ message }) => message.type === type);
+}
+
+/** The first match of `pattern` in the lines that the library logged in a step. */
+export function logged(step: ServerStep, pattern: RegExp): RegExpExecArray | undefined {
+  return effectsOf(step, 'log')
+    .flatMap(({ text }) => [pattern.exec(text) ?? undefined])
+    .find(Boolean);
+}
+
+/** Describes a step, if there is one. `actions` are those whose line a report should name. */
+export function blame<T extends Pick<ServerStep, 'node' | 'number'>>(
+  step: T | undefined,
+  actions: readonly SourceAction[],
+  words: string | ((step: T) => string),
+): Side | undefined {
+  if (step === undefined) return undefined;
+  const text = `n${step.node} ${typeof words === 'string' ? words : words(step)}`;
+  return { event: step.number, node: step.node, text, focus: { actions } };
+}
