@@ -20,6 +20,7 @@ const DEFECTS: Readonly<Record<string, (run: Evidence) => Found>> = {
   'non-voter-campaigns': (run) => nonVoterLeads(run, false),
   'unstored-configuration': unstoredConfiguration,
   'snapshot-reverts-configuration': snapshotRevertsConfiguration,
+  'heartbeat-cancels-transfer': heartbeatCancelsTransfer,
   'heartbeat-race': heartbeatRace,
   'restore-skips-configuration': restoreSkipsConfiguration,
   'old-snapshot': oldSnapshot,
@@ -33,7 +34,6 @@ const DEFECTS: Readonly<Record<string, (run: Evidence) => Found>> = {
   'stuck-pipeline': stuckPipeline,
   'stuck-transfer': stuckTransfer,
   'write-during-transfer': writeDuringTransfer,
-  'heartbeat-cancels-transfer': heartbeatCancelsTransfer,
   'unknown-candidate-refused': unknownCandidateRefused,
   'removed-voter-blocks-election': removedVoterBlocksElection,
 };
@@ -250,29 +250,25 @@ function restoreSkipsConfiguration(run: Evidence): Found {
 }
 
 function oldSnapshot(run: Evidence): Found {
-  const step = run.steps.all.find((each) => {
-    const [restore] = effectsOf(each, 'applySnapshot');
-    if (restore === undefined) return false;
-    const { index } = restore.snapshot;
-    return (
-      run
-        .past(each)
-        .some(
-          (earlier) =>
-            earlier.before.lastApplied > index ||
-            (earlier !== each &&
-              effectsOf(earlier, 'apply').some(
-                ({ first, entries }) => first + entries.length - 1 > index,
-              )),
-        ) || index < each.before.log.snapshotIndex
-    );
-  });
-  return blame(
-    step,
-    ['apply'],
-    (each) =>
-      `restored a snapshot up to ${effectsOf(each, 'applySnapshot')[0]!.snapshot.index}, although it had applied later entries`,
-  );
+  /** The last index that each incarnation has passed to its service. */
+  const passed = new Map<string, number>();
+  for (const step of run.steps.all) {
+    const { node, number, event, before } = step;
+    const life = `${node} ${run.steps.recording.touchAt(node, number).incarnation}`;
+    for (const effect of event.effects) {
+      if (effect.type === 'apply') passed.set(life, effect.first + effect.entries.length - 1);
+      if (effect.type !== 'applySnapshot') continue;
+      const { index } = effect.snapshot;
+      const last = Math.max(passed.get(life) ?? 0, before.log.snapshotIndex);
+      if (index < last)
+        return blame(
+          step,
+          ['apply'],
+          `restored a snapshot up to ${index}, although it had applied index ${last}`,
+        );
+    }
+  }
+  return undefined;
 }
 
 /** The library deletes all entries after a snapshot is installed, but still counts them. */
@@ -507,19 +503,22 @@ function writeDuringTransfer(run: Evidence): Found {
   );
 }
 
+/** The heartbeat also stores its term again, which may overwrite the term of the campaign. */
 function heartbeatCancelsTransfer(run: Evidence): Found {
-  const { order, target } = checkedTransfer(run) ?? {};
-  if (order === undefined || run.option('fastPath') !== true) return undefined;
-  const own = run.steps.of(target!, order.number);
-  const obeyed = own.findIndex((step) => received(step, 'TimeoutNow'));
-  const step = own
-    .slice(Math.max(0, obeyed))
-    .find(
-      ({ after }, i, all) =>
-        after.role === 'follower' &&
-        after.leader === order.node &&
-        all.slice(0, i + 1).some((each) => received(each, 'Heartbeat')),
-    );
+  const { code, facts, peer } = run.violation;
+  const hasFallen = code === 'term-fell';
+  const { order, target = peer } = checkedTransfer(run) ?? {};
+  if ((order === undefined && !hasFallen) || run.option('fastPath') !== true) return undefined;
+  const term = hasFallen ? facts['to'] : order!.after.term;
+  const own = run.lastLife(target).filter(({ before }) => before.term === term);
+  const obeyed = own.findLast((step) => sent(step, 'TimeoutNowReply'));
+  const step = own.find(
+    (each) =>
+      each.number > (obeyed?.number ?? Infinity) &&
+      each.before.role === 'candidate' &&
+      each.after.role === 'follower' &&
+      received(each, 'Heartbeat')?.term === term,
+  );
   return blame(
     step,
     ['role'],

@@ -95,9 +95,11 @@ export function sent(
 
 /** The first match of `pattern` in the lines that the library logged in a step. */
 export function logged(step: ServerStep, pattern: RegExp): RegExpExecArray | undefined {
-  return effectsOf(step, 'log')
-    .flatMap(({ text }) => [pattern.exec(text) ?? undefined])
-    .find(Boolean);
+  for (const effect of step.event.effects) {
+    const match = effect.type === 'log' ? pattern.exec(effect.text) : null;
+    if (match !== null) return match;
+  }
+  return undefined;
 }
 
 /** Describes a step, if there is one. `actions` are those whose line a report should name. */

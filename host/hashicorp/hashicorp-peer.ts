@@ -26,6 +26,8 @@ export interface HashicorpFeatures {
   readonly snapshotThreshold: number;
   /** Whether each read uses `Barrier`. Otherwise all but a term's first use `VerifyLeader`. */
   readonly barrierReads: boolean;
+  /** Whether a transfer to the leader itself or to no member calls `LeadershipTransfer` instead. */
+  readonly pickTarget: boolean;
   /** The interface that the state machine implements. */
   readonly fsm: (typeof STATE_MACHINES)[number];
   /** Whether a `LogCache` wraps the log store. `restoreCommittedLogs` overrides it. */
@@ -87,6 +89,7 @@ const FEATURES = {
   trailingLogs: { default: 10_240, tries: [0, 2, 10_240, 10_240] },
   snapshotThreshold: { default: 8192, tries: [3, 8192] },
   barrierReads: { default: false, tries: [false, false, false, true] },
+  pickTarget: { default: false, tries: [false, true] },
   fsm: { default: 'FSM', tries: STATE_MACHINES },
   logCache: { default: false, tries: [false, false, true] },
   monotonicLogs: { default: false, tries: [false, false, false, true] },

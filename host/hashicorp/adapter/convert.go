@@ -28,9 +28,14 @@ func numberOf[T ~string | ~[]byte](name T) (id sim.ID) {
 	return id
 }
 
-func toConfiguration(from sim.Configuration) (c raft.Configuration) {
-	for _, id := range (from.Voters | from.Learners).IDs() {
-		suffrage := raft.Nonvoter
+func toConfiguration(from sim.Configuration) raft.Configuration {
+	return orderedConfiguration(from, (from.Voters | from.Learners).IDs())
+}
+
+// orderedConfiguration lists the servers in the order in which a candidate will ask for votes.
+func orderedConfiguration[T byte | sim.ID](from sim.Configuration, order []T) (c raft.Configuration) {
+	for _, each := range order {
+		id, suffrage := sim.ID(each), raft.Nonvoter
 		if from.Voters.Has(id) {
 			suffrage = raft.Voter
 		}

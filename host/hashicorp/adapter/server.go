@@ -39,7 +39,7 @@ func start() sim.Server {
 		Propose:     func(command []byte) error { return s.raft.Apply(command, sim.ElectionTimeout).Error() },
 		Read:        s.read,
 		Reconfigure: s.reconfigure,
-		Transfer:    func(to sim.ID) error { return s.raft.LeadershipTransferToServer(idOf(to), addressOf(to)).Error() },
+		Transfer:    s.transfer,
 		Snapshot:    func() { _ = s.raft.Snapshot().Error() },
 		View:        s.view,
 	}
@@ -81,6 +81,14 @@ func (s *server) read() (uint64, error) {
 	}
 	s.readyTerm = after.Term
 	return after.Commit, nil
+}
+
+func (s *server) transfer(to sim.ID) error {
+	now := fromConfiguration(s.raft.SimState().Configuration)
+	if isUseless := to == sim.Me || !(now.Voters | now.Learners).Has(to); isUseless && sim.Bool("pickTarget") {
+		return s.raft.LeadershipTransfer().Error()
+	}
+	return s.raft.LeadershipTransferToServer(idOf(to), addressOf(to)).Error()
 }
 
 // reconfigure changes one server at a time, and waits for each commit.

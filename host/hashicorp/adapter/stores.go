@@ -231,7 +231,7 @@ func newSnapshotStore() *snapshotStore {
 	s := &snapshotStore{byID: map[string]*snapshot{}, opened: map[string]*snapshot{}}
 	if stored := sim.LoadSnapshot(); stored != nil {
 		at, size := binary.Uvarint(stored.Meta)
-		loaded := s.newSnapshot(stored.Index, stored.Term, raft.DecodeConfiguration(stored.Meta[size:]), at)
+		loaded := s.newSnapshot(stored.Index, stored.Term, orderedConfiguration(stored.Configuration, stored.Meta[size:]), at)
 		loaded.stored, loaded.meta.Size = *stored, int64(len(stored.Data))
 		s.byID[loaded.meta.ID] = loaded
 	}
@@ -249,7 +249,10 @@ func (s *snapshotStore) newSnapshot(index, term uint64, c raft.Configuration, at
 
 func (s *snapshotStore) Create(_ raft.SnapshotVersion, index, term uint64, c raft.Configuration, at uint64, _ raft.Transport) (raft.SnapshotSink, error) {
 	sink := s.newSnapshot(index, term, c, at)
-	meta := append(binary.AppendUvarint(nil, at), raft.EncodeConfiguration(c)...)
+	meta := binary.AppendUvarint(nil, at)
+	for _, each := range c.Servers {
+		meta = append(meta, byte(numberOf(each.ID)))
+	}
 	sink.stored = sim.Snapshot{Index: index, Term: term, Configuration: fromConfiguration(c), Meta: meta}
 	return sink, nil
 }
