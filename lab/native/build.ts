@@ -1,5 +1,7 @@
 /** Builds a directory's own `go test` binary on the deterministic runtime. */
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { cacheKey, findCached, storeCached } from '../../host/toolchain/cache.ts';
 import {
@@ -8,7 +10,7 @@ import {
   compile,
   type Compilation,
 } from '../../host/toolchain/compile.ts';
-import { findGo, type GoContext, type Toolchain } from '../../host/toolchain/go.ts';
+import { findGo, runGo, type GoContext, type Toolchain } from '../../host/toolchain/go.ts';
 import { sourceFiles, sourceKey, type GoPackage } from '../../host/toolchain/packages.ts';
 import { tokenise } from '../../host/toolchain/tokens.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -60,7 +62,7 @@ export async function buildTests(
     names.set(added, slashes(relative(directory, path)));
   }
   const overlay = new Map(plain);
-  for (const [path, text] of files) overlay.set(path, instrument(text, shortName(path)));
+  for (const [path, text] of files) overlay.set(path, instrument(text, basename(path)));
   const command = ['test', '-c', '-vet=off', ...flagsOf(directory, files.keys(), options)];
   const compilation = { ...layout.context, toolchain, command, target: '.', overlay };
 
@@ -78,7 +80,7 @@ export async function buildTests(
     binary: binary.path,
     directory,
     toolchain: toolchain.version,
-    code: cacheKey(digested.toSorted()),
+    code: cacheKey([own?.Module?.GoVersion ?? '', ...digested.toSorted()]),
     race,
     tests: [...new Set(tests)],
     names: Object.fromEntries([...names].map(([path, name]) => [slashes(path), name])),
@@ -91,11 +93,22 @@ function selectGo(
   directory: string,
   race: boolean,
 ): { readonly toolchain: Toolchain; readonly context: GoContext } {
-  const env = { GOTOOLCHAIN: 'local', CGO_ENABLED: race ? '1' : '0', PWD: directory };
+  const env = { GOTOOLCHAIN: 'local', CGO_ENABLED: race ? '1' : '0' };
   const toolchain = findGo({ source, directory, env });
   const tags = [LIBRARY_TAG, 'netgo', toolchain.tagsFlag.replace(/^--?tags=/, '')].filter(Boolean);
   const GOFLAGS = `-buildvcs=false -tags=${tags.join()}`;
-  return { toolchain, context: { source, directory, env: { ...env, GOFLAGS } } };
+  const compiler = race ? selectCompiler({ source, directory: tmpdir(), env }) : {};
+  return {
+    toolchain,
+    context: { source, directory, env: { ...env, GOFLAGS, PWD: directory, ...compiler } },
+  };
+}
+
+/** The race detector needs a C compiler, and conda's Go names one that does not exist. */
+function selectCompiler(context: GoContext): Readonly<Record<string, string>> {
+  const [program = ''] = runGo(context, ['env', 'CC']).trim().split(' ');
+  const isAbsent = !process.env['CC'] && spawnSync(program, ['--version']).error !== undefined;
+  return isAbsent ? { CC: 'cc' } : {};
 }
 
 function flagsOf(
@@ -128,14 +141,6 @@ function manifestOf(own: GoPackage | undefined): string {
 
 function slashes(path: string): string {
   return path.replaceAll(sep, '/');
-}
-
-/** Such as `raft/raft.go`. A subdirectory of the tester counts as the tester. */
-function shortName(path: string): string {
-  return (
-    /tester1\/(?:\w+\/)?[^/]+$/.exec(slashes(path))?.[0] ??
-    `${basename(dirname(path))}/${basename(path)}`
-  );
 }
 
 /** The tests that a file declares, by the rule of `go test`. */
@@ -179,7 +184,7 @@ function compileTests(
   if ('program' in again)
     hint = 'It compiles without the scheduling points, so this is a bug in raft-sim.';
   else if (/cgo|C compiler/.test(found))
-    hint = 'The race detector needs a C compiler, such as gcc.';
+    hint = 'The race detector needs a C compiler, such as gcc. Install one, or set CC.';
   else if (/go\.sum|go mod|go get|GOPROXY|https:/.test(found))
     hint = 'A module that go.mod requires could not be loaded. Try go mod tidy.';
   throw new RaftSimError('E_SYNTAX', {

@@ -11,16 +11,18 @@ import {
 
 /** The tests, and the course's files that run them. A stall there could expose their own races. */
 const TESTER =
-  /test\.go$|(?:^|\/)(?:config\.go$|raft1\/(?:server|proxy)\.go$|(?:labrpc|tester1|kvtest1|porcupine|linearizability)\/(?!persister\.go))/;
+  /test\.go$|\/config\.go$|^(?:labrpc|tester|demux|sockrpc|kvtest|porcupine|linearizability)\/(?!persister\.go)/;
 
-/** The codec holds a global lock, which a killed process must not keep. */
-const UNTOUCHED = /(?:^|\/)labgob\//;
+/** Since 2025 these belong to the tester too. */
+const RAFT_TESTER = /^raft\/(?:server|proxy)\.go$/;
 
-/** Returns the edited text. `name` is the file's directory and name, such as `raft/raft.go`. */
-export function instrument(text: string, name: string): string {
-  if (UNTOUCHED.test(name)) return text;
+/** Returns the edited text of the file called `file`. It does not depend on the directory. */
+export function instrument(text: string, file: string): string {
   const tokens = tokenise(text);
-  const isTester = TESTER.test(name);
+  const name = `${tokens[1]?.text}/${file}`;
+  // The codec holds a global lock, which a killed process must not keep.
+  if (name.startsWith('labgob/')) return text;
+  const isTester = TESTER.test(name) || (RAFT_TESTER.test(name) && text.includes('/tester1"'));
   const shared = schedulingEdits(tokens, '');
   // A point is known by its file and its rank there, which a new Printf does not change.
   let id = [...name].reduce((hash, letter) => Math.imul(hash, 31) + letter.charCodeAt(0), 0);
@@ -65,7 +67,7 @@ function bodyOf(tokens: readonly Token[], start: number): Token | null {
 
 /** In the tester of 2026, the variable `rpcc` holds each daemon's own connection to the test. */
 function processEdits(tokens: readonly Token[], name: string): readonly Edit[] {
-  if (!/^tester1\/(?:annotator|daemonsrv)\.go$/.test(name)) return [];
+  if (!/^tester\/(?:annotator|daemonsrv)\.go$/.test(name)) return [];
   return tokens.flatMap(({ text, at }, i): Edit[] => {
     if (text !== 'rpcc' || tokens[i - 1]?.text === '.') return [];
     const end = at + text.length;

@@ -217,7 +217,7 @@ describeWithGo("a directory's own tests", () => {
     await expect(buildTests(root)).rejects.toThrow('has no tests: there is no file');
   });
 
-  // Each of these compiles Go's library again.
+  // Each of these compiles Go's library again, in about 20 s of processor time.
   nightlyTest('the race detector names both lines, and keeps the run', async () => {
     const service = await buildTests(SERVICE, { race: true });
     const site = lineOf(SERVICE, 'race');
@@ -235,8 +235,7 @@ describeWithGo("a directory's own tests", () => {
     });
   });
 
-  // .ci/check-go selects this test by its name.
-  (process.env['CROSS_COMPILE'] ? test : nightlyTest).each([
+  test.each([
     ['darwin', 'arm64', 'cffaedfe'],
     ['windows', 'amd64', '4d5a'],
   ])('cross-compiles for %s', async (GOOS, GOARCH, magic) => {

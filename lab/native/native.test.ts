@@ -86,20 +86,24 @@ describe('the output of a run', () => {
 });
 
 describe('scheduling points', () => {
-  const text = 'package p\nfunc f() {\nmu.Lock()\ndefer mu.Unlock()\nmu.Unlock()\nfor {\n}\n}\n';
+  const text = 'package raft\nfunc f() {\nmu.Lock()\ndefer mu.Unlock()\nmu.Unlock()\nfor {\n}\n}\n';
   const points = (edited: string): unknown => edited.match(/(?:Point|Tick|Turn|Think)\(\d*/g);
 
   test('keep their identities and lines when a print is added', () => {
-    const edited = instrument(text, 'raft/raft.go');
+    const edited = instrument(text, 'raft.go');
     expect(points(edited)).toHaveLength(3);
     expect(edited.split('\n')).toHaveLength(text.split('\n').length);
     const printing = text.replace('mu.Lock', 'println(1)\n$&');
-    expect(points(instrument(printing, 'raft/raft.go'))).toEqual(points(edited));
+    expect(points(instrument(printing, 'raft.go'))).toEqual(points(edited));
   });
 
   test('never stall the tester', () => {
-    expect(points(instrument(text, 'labrpc/labrpc.go'))).toEqual(['Tick(', 'Tick(', 'Turn(']);
-    expect(points(instrument(text, 'raft/raft_test.go'))).toEqual(['Tick(', 'Tick(', 'Think(']);
+    expect(points(instrument(text.replace('raft', 'labrpc'), 'labrpc.go'))).toEqual([
+      'Tick(',
+      'Tick(',
+      'Turn(',
+    ]);
+    expect(points(instrument(text, 'raft_test.go'))).toEqual(['Tick(', 'Tick(', 'Think(']);
   });
 });
 
