@@ -388,7 +388,7 @@ export class CalmPeriod<S, M extends PeerMessage> {
     if (meaning === 'snapshot') {
       // Only new entries can outdate a snapshot.
       const isRepeated = ++stream.snapshots > 1 + view.log.lastIndex - episode.lastIndex;
-      if (isRepeated || stream.known >= view.log.snapshotIndex) {
+      if (isRepeated || Math.max(stream.known, matchIndex) >= view.log.snapshotIndex) {
         episode.lapse ??= { code: 'needless-snapshot', ...scene };
       }
     }
