@@ -50,7 +50,7 @@ function saying(
 const reading = completePeer({
   ...raft,
   inputs: ['read', 'reconfigure'],
-  design: ['stops-when-removed', 'pre-candidates'],
+  design: ['stops-when-removed', 'pre-candidates', 'fault-free-progress'],
   service: keyValue,
 });
 
