@@ -27,6 +27,7 @@ import {
   storeGuest,
   WASM,
 } from './compilation.ts';
+import type { FileNames } from './stacks.ts';
 import { traceEdits } from './trace-points.ts';
 
 /** What an adapter needs for one version of its library. */
@@ -49,6 +50,8 @@ export interface Build {
   readonly program: Cached;
   /** The absolute paths of the files that reports name, by their paths in stack traces. */
   readonly files: Readonly<Record<string, string>>;
+  /** What crashes and stalls call those files and the adapter's, by the same paths. */
+  readonly names: FileNames;
   /** The absolute paths of all sources but Go's own. */
   readonly sources: readonly string[];
 }
@@ -143,6 +146,10 @@ export function buildAdapter(request: BuildRequest): Build {
   return {
     program: findCached(key) ?? compileNow(),
     files: Object.fromEntries(files) as Build['files'],
+    names: Object.fromEntries([
+      ...files.map(([path]) => [path, basename(path!)]),
+      ...adapter.map(([name]) => [`raftsim/adapter/${name}`, `adapter/${name}`]),
+    ]) as FileNames,
     sources: [...sourceFiles(packages), ...adapter.map(([name]) => join(request.adapter, name))],
   };
 }

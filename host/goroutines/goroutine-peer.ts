@@ -1,6 +1,6 @@
 /** Runs a Raft library in Go that is built on goroutines, timers and blocking calls, as a peer. */
 import { readFileSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { OptionalInput, Peer } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -89,6 +89,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
   const {
     program: built,
     files,
+    names,
     sources,
   } = buildAdapter({
     source: name,
@@ -99,7 +100,6 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     prepare: options.prepare,
   });
   hostedCode.set(built.path, { files: () => sources });
-  const names = Object.fromEntries(Object.keys(files).map((path) => [path, basename(path)]));
   const program = compileProgram(readFileSync(built.path), names);
   const library: Library = {
     pool: new Pool(name, () => new Machine(program)),

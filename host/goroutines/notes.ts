@@ -19,14 +19,14 @@ export function notesOf(machine: Machine, symbols: Symbols): SourceNote[] {
     switch (kind) {
       case 'sent':
         lastSent = stack;
-        for (const to of unplaced) notes.push({ action: 'send', to, text: 'replies', stack });
+        for (const to of unplaced) notes.push(replyNote(to, stack));
         unplaced = [];
         last.set(goroutine, stack);
         break;
       case 'reply': {
         const decided = last.get(goroutine) ?? lastSent;
         if (decided.length === 0) unplaced.push(Number(number));
-        else notes.push({ action: 'send', to: Number(number), text: 'replies', stack: decided });
+        else notes.push(replyNote(Number(number), decided));
         break;
       }
       case 'send':
@@ -53,6 +53,11 @@ export function notesOf(machine: Machine, symbols: Symbols): SourceNote[] {
     }
   }
   return notes.filter(({ stack }) => stack.length > 0);
+}
+
+/** `to` is 0 for a client. */
+function replyNote(to: number, stack: Stack): SourceNote {
+  return to === 0 ? { action: 'answer', stack } : { action: 'send', to, text: 'replies', stack };
 }
 
 /** A deferred function says less than the `return` that ran it. */

@@ -138,7 +138,7 @@ export class Server extends HostedTasks {
       lastApplied: loaded.snapshotIndex,
       log: loaded,
       progress: null,
-      configuration: undefined,
+      configuration: loaded.configuration ?? config.bootstrap,
     };
   }
 

@@ -6,6 +6,7 @@
 import type { Us } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { LabCommand, StartResult } from '../api/api.ts';
+import { ApplyChannel } from '../api/apply-channel.ts';
 import type { Guest, GuestInput, GuestOutput, Layout, Solution } from '../api/guest.ts';
 import { readAppend } from './leadership.ts';
 import { asksForVote, fieldsOf, grantsVote, kindOfMethod } from './messages.ts';
@@ -47,7 +48,7 @@ interface Server {
   snapshot: Uint8Array;
   /** The service's state. Position 0 is unused. */
   commands: (LabCommand | null)[];
-  offered: Uint8Array;
+  readonly applyCh: ApplyChannel;
   started: StartResult | null;
   isCut: boolean;
 }
@@ -79,15 +80,18 @@ class Script {
     this.solution = solution;
     this.servers = Array.from({ length: SERVERS }, (): Server => {
       const [owner, none] = [{}, new Uint8Array()];
-      const disk = { state: none, snapshot: none, offered: none };
-      return {
-        ...disk,
-        guest: solution.create(owner),
-        owner,
-        commands: [],
-        started: null,
-        isCut: false,
-      };
+      const applyCh = new ApplyChannel(
+        (input) => this.send(server, input),
+        ({ snapshotValid, snapshot = none, commandIndex, command }, agrees) => {
+          if (!snapshotValid && commandIndex! <= server.commands.length)
+            server.commands[commandIndex!] = command!;
+          else if (snapshotValid && agrees)
+            server.commands = [...(solution.snapshots.decode(snapshot)?.[1] ?? [])];
+        },
+      );
+      const fresh = { state: none, snapshot: none, commands: [], started: null, isCut: false };
+      const server: Server = { ...fresh, guest: solution.create(owner), owner, applyCh };
+      return server;
     });
   }
 
@@ -254,28 +258,9 @@ class Script {
         server.state = output.state?.slice() ?? server.state;
         server.snapshot = output.snapshot ?? server.snapshot;
         break;
-      case 'apply': {
-        const {
-          snapshotValid,
-          snapshotTerm: term = 0,
-          snapshotIndex: index = 0,
-          ...rest
-        } = output.message;
-        if (snapshotValid) server.offered = rest.snapshot ?? new Uint8Array();
-        else if (rest.commandIndex! <= server.commands.length)
-          server.commands[rest.commandIndex!] = rest.command!;
-        this.send(
-          server,
-          snapshotValid
-            ? { kind: 'condInstall', term, index, data: server.offered }
-            : { kind: 'taken' },
-        );
-        break;
-      }
+      case 'apply':
       case 'installed':
-        if (output.agrees)
-          server.commands = [...(solution.snapshots.decode(server.offered)?.[1] ?? [])];
-        this.send(server, { kind: 'taken' });
+        server.applyCh.handle(output);
         break;
       case 'started':
         server.started = output.result;

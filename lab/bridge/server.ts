@@ -16,7 +16,8 @@ import {
   type SourceNote,
   type Us,
 } from '../../contract/index.ts';
-import type { ApplyMsg, LabCommand } from '../api/api.ts';
+import type { LabCommand } from '../api/api.ts';
+import { ApplyChannel } from '../api/apply-channel.ts';
 import { DEADLOCK_US, DeadlockTimer } from '../api/deadlock.ts';
 import {
   LAB_ELECTION_US,
@@ -103,11 +104,14 @@ export class BridgedServer {
   #nextRequest = 0;
   /** The commands passed to `Start`, in order. */
   readonly #proposed: LabCommand[] = [];
-  /** The snapshot for which `CondInstallSnapshot` is running. */
-  #offered: ApplyMsg | null = null;
-  /** Whether the service is busy with a snapshot, and the message that waits for it. */
-  #isCapturing = false;
-  #deferred: ApplyMsg | null = null;
+  readonly #applyCh = new ApplyChannel(
+    (input) => this.#queue.push(input),
+    (message, agrees) => {
+      const { snapshotValid, snapshot = NO_BYTES, snapshotIndex = 0 } = message;
+      if (snapshotValid && agrees) this.#service.install(snapshot, snapshotIndex);
+      else if (!snapshotValid && message.commandValid) this.#service.apply(message);
+    },
+  );
   /** The last index that the simulator has been given. */
   #handedIndex = 0;
   #shownReading: Reading | null = null;
@@ -248,12 +252,9 @@ export class BridgedServer {
 
   #capture(): void {
     const { tests } = this.#solution.edition;
-    if (this.#isCapturing || this.#offered !== null || !tests.some((name) => name.endsWith('2D')))
-      return;
+    if (this.#applyCh.isBusy || !tests.some((name) => name.endsWith('2D'))) return;
     const input = this.#service.capture();
-    if (input === null) return;
-    this.#isCapturing = true;
-    this.#queue.push(input);
+    if (input !== null) this.#applyCh.capture(input);
   }
 
   /** Runs the queued inputs and those that follow from them. Returns whether there was any output. */
@@ -345,21 +346,10 @@ export class BridgedServer {
         this.#isDirty = true;
         break;
       case 'apply':
-        if (this.#isCapturing) this.#deferred = output.message;
-        else this.#take(output.message);
-        break;
       case 'captured':
-        this.#isCapturing = false;
-        if (this.#deferred !== null) this.#take(this.#deferred);
-        this.#deferred = null;
+      case 'installed':
+        this.#applyCh.handle(output);
         break;
-      case 'installed': {
-        const { snapshot = NO_BYTES, snapshotIndex = 0 } = this.#offered!;
-        if (output.agrees) this.#service.install(snapshot, snapshotIndex);
-        this.#offered = null;
-        this.#queue.push({ kind: 'taken' });
-        break;
-      }
       case 'started':
         if (!output.result.isLeader) this.#refuse(this.#proposed[output.number]!);
         break;
@@ -369,17 +359,6 @@ export class BridgedServer {
       case 'warning':
         this.#print(`warning: ${output.text}`);
     }
-  }
-
-  #take(message: ApplyMsg): void {
-    const { snapshotTerm: term = 0, snapshotIndex: index = 0, snapshot: data = NO_BYTES } = message;
-    if (message.snapshotValid) {
-      this.#offered = message;
-      this.#queue.push({ kind: 'condInstall', term, index, data });
-      return;
-    }
-    if (message.commandValid) this.#service.apply(message);
-    this.#queue.push({ kind: 'taken' });
   }
 
   #refuse(command: LabCommand): void {

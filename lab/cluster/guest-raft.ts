@@ -1,6 +1,7 @@
 /** Runs a guest, such as a Go server, as one server of the lab. */
 import type { SourceNote, Us } from '../../contract/peer.ts';
 import type { ApplyMsg, LabCommand, LabRaft, StartResult, StateResult } from '../api/api.ts';
+import { ApplyChannel } from '../api/apply-channel.ts';
 import type { LabRandom } from '../api/cluster.ts';
 import { Deadlock, DEADLOCK_US, DeadlockTimer } from '../api/deadlock.ts';
 import {
@@ -71,7 +72,14 @@ export class GuestRaft implements LabRaft {
   private rounds = { atUs: 0, count: 0 };
   /** The service's next steps. It calls the guest only when all outputs have been dealt with. */
   private readonly chores: (() => void)[] = [];
-  private offered: ApplyMsg | null = null;
+  private readonly applyCh = new ApplyChannel(
+    (input) => this.run(input),
+    (message, agrees) => {
+      [this.agrees, this.capture] = [agrees, null];
+      this.world.apply(message);
+      return this.capture;
+    },
+  );
   /** The first `buffered` bytes are a Raft state that the persister does not have yet. */
   private buffer = new Uint8Array();
   private buffered = 0;
@@ -143,7 +151,7 @@ export class GuestRaft implements LabRaft {
 
   /** Describes where the goroutines wait, if the server seems stuck. */
   waits(): readonly string[] {
-    const isStuck = this.guest.isBlocked || this.handlers.size > 0 || this.offered !== null;
+    const isStuck = this.guest.isBlocked || this.handlers.size > 0 || this.applyCh.isBusy;
     return this.isGone || !isStuck ? [] : this.guest.waits();
   }
 
@@ -189,15 +197,10 @@ export class GuestRaft implements LabRaft {
         this.store(output.state, output.snapshot);
         break;
       case 'apply':
-        this.offered = output.message;
-        this.later(() => this.receive(output.message));
-        break;
       case 'installed':
-        this.agrees = output.agrees;
-        this.later(() => this.handToService());
-        break;
       case 'captured':
-        this.later(() => this.readNext());
+        this.chores.push(() => this.applyCh.handle(output));
+        this.hasWork = true;
         break;
       case 'booted':
         this.hasBooted = true;
@@ -254,34 +257,6 @@ export class GuestRaft implements LabRaft {
 
   private resume(id: number, body: Body): void {
     if (this.openCalls.delete(id)) this.run({ kind: 'reply', id, body });
-  }
-
-  private later(chore: () => void): void {
-    this.chores.push(chore);
-    this.hasWork = true;
-  }
-
-  private receive({ snapshotValid, snapshotTerm, snapshotIndex, snapshot }: ApplyMsg): void {
-    if (!snapshotValid) this.handToService();
-    else
-      this.run({
-        kind: 'condInstall',
-        term: snapshotTerm!,
-        index: snapshotIndex!,
-        data: snapshot!,
-      });
-  }
-
-  private handToService(): void {
-    this.capture = null;
-    this.world.apply(this.offered!);
-    if (this.capture === null) this.readNext();
-    else this.run(this.capture);
-  }
-
-  private readNext(): void {
-    this.offered = null;
-    this.run({ kind: 'taken' });
   }
 
   /** A scheduled wake-up cannot be cancelled, so one is added only if it is the earliest. */

@@ -6,6 +6,10 @@ import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
+import { guestCompilation, LOCAL } from '../../host/goroutines/compilation.ts';
+import { restructure } from '../../host/goroutines/control-flow.ts';
+import { compile } from '../../host/toolchain/compile.ts';
+import { findGo } from '../../host/toolchain/go.ts';
 import type { LabEvent } from '../acts/act.ts';
 import type { MakeRaft } from '../api/api.ts';
 import { solutionOf, type Guest, type GuestInput } from '../api/guest.ts';
@@ -14,8 +18,12 @@ import type { Harness } from '../harness/harness.ts';
 import { recordLabClass } from '../record.ts';
 import { runLabClass, type LabRun } from '../run.ts';
 import { LAB_TESTS, labTestNamed } from '../suite/index.ts';
+import { buildGo } from './build.ts';
 import { goLab } from './go-lab.ts';
 import { decodeGob, GOB_SNAPSHOTS } from './gob.ts';
+import { loadGo } from './solution.ts';
+import { readSources } from './sources.ts';
+import { OURS, stage } from './stage.ts';
 import { describeWithGo, useEmptyCache } from './testing/go.ts';
 import { MISTAKES, writeSolution } from './testing/solution.ts';
 
@@ -80,6 +88,36 @@ describeWithGo('a solution in Go', () => {
       const { report } = await runLabClass(labTestNamed(name)!, { make, seed: 1 });
       expect(report).toMatchObject({ failure: null, warnings: [] });
     },
+  );
+
+  test(
+    'the module as Go links it gives the same runs as the rewritten one',
+    async () => {
+      const context = { source: directory, directory, env: LOCAL };
+      const toolchain = findGo(context);
+      const { files } = stage(readSources(directory, toolchain.root), 'lab/go/guest', 'all');
+      const compiled = compile(guestCompilation(context, toolchain, files, `./${OURS}`));
+      if ('messages' in compiled) throw new Error(compiled.messages);
+      const build = buildGo(directory);
+      const rewritten = readFileSync(build.module);
+      expect(rewritten.equals(restructure(compiled.program))).toBe(true);
+      expect(rewritten.equals(compiled.program)).toBe(false);
+      const module = join(temporaryFolder(), 'linked.wasm');
+      writeFileSync(module, compiled.program);
+      const linked = loadGo(directory, { ...build, module });
+      const triggers = async (h: Harness): Promise<void> => {
+        for (const command of ['recover', 'draw', 'codec']) await h.one(command, 3, false);
+      };
+      const tests = ['TestReElection2A', 'TestPersist12C', 'TestSnapshotInit2D'].map((name) =>
+        labTestNamed(name)!,
+      );
+      for (const each of [...tests, { ...tests[0]!, run: triggers }]) {
+        const { hash, report } = await runLabClass(each, { make, seed: 1 });
+        expect(report.failure).toBeNull();
+        expect(await runLabClass(each, { make: linked, seed: 1 })).toMatchObject({ hash, report });
+      }
+    },
+    BUILD_MS,
   );
 
   test('the checks read its RPCs', async () => {

@@ -157,7 +157,9 @@ func read(request int) {
 	if index, err := server.Read(); err != nil {
 		returned(request, err)
 	} else {
-		emit(outReadReady, request, int(index), nil)
+		if emit(outReadReady, request, int(index), nil); Tracing {
+			record("reply", 0, "", 0)
+		}
 	}
 }
 
