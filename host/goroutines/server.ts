@@ -92,6 +92,8 @@ export class Server extends HostedTasks {
   readonly #tenant: Tenant<Machine>;
   #config: PeerConfig;
   #effects: Effect<CallMessage>[] = [];
+  /** What it logged while it started. A recording has no event for a first start. */
+  #startLines: Effect<CallMessage>[] = [];
   readonly #tick: readonly Effect<never>[];
   /** Commands and the content of snapshots, by handle. Requests have handles too. */
   readonly #values: unknown[] = [null];
@@ -163,7 +165,9 @@ export class Server extends HostedTasks {
     const { state: now, entries } = this.#disk.store;
     const isSame = now.term === before.term && now.votedFor === before.votedFor;
     if (!isSame || entries !== loaded.entries) Object.assign(this.view, before);
-    return this.#effects;
+    if (diagnostics !== true) return this.#effects;
+    this.#startLines = this.#effects.filter(({ type }) => type === 'log');
+    return this.#effects.filter(({ type }) => type !== 'log');
   }
 
   /** Throws GoCrash. */
@@ -228,7 +232,7 @@ export class Server extends HostedTasks {
     this.#config = config;
     this.#steps++;
     if (config.sources === true) this.sources = [];
-    return (this.#effects = []);
+    return (this.#effects = this.#steps === 2 ? this.#startLines : []);
   }
 
   /** The effects of this step, for the parts that send no message. */
