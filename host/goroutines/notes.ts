@@ -24,7 +24,9 @@ export function notesOf(machine: Machine, symbols: Symbols): SourceNote[] {
         last.set(goroutine, stack);
         break;
       case 'reply': {
-        const decided = last.get(goroutine) ?? lastSent;
+        // A reader only collects the result that another goroutine has sent.
+        const isRead = number === '0' && lastSent.length > 0;
+        const decided = isRead ? lastSent : (last.get(goroutine) ?? lastSent);
         if (decided.length === 0) unplaced.push(Number(number));
         else notes.push(replyNote(Number(number), decided));
         break;

@@ -383,6 +383,7 @@ export class Server extends HostedTasks {
       store = store.withState(
         { term: reader.number(), votedFor: reader.number(), own: reader.bytes() },
         writes,
+        reader.bytes('utf8'),
       );
     else if (kind === OUT.delete) store = store.without(reader.number(), reader.number(), writes);
     else if (kind === OUT.snapshot) store = store.withSnapshot(reader.snapshot(), writes);

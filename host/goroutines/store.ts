@@ -104,10 +104,11 @@ export class Store implements LogView {
     return [...others, { first: this.snapshotIndex + 1, entries: this.entries }];
   }
 
-  withState(now: State, writes: Write[]): Store {
+  /** `name` is what reports call a write that changes neither the term nor the vote. */
+  withState(now: State, writes: Write[], name = ''): Store {
     const { term, votedFor, own: before } = this.state;
     const isShown = now.term !== term || now.votedFor !== votedFor;
-    const says = isShown ? null : 'its own state';
+    const says = isShown ? null : name || 'its own state';
     // A blob from a torn write must not apply to this one, even if neither has content.
     writes.push({ type: 'saveBlob', token: 0, key: 'state', data: { now, before }, says });
     if (isShown)

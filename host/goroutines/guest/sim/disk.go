@@ -21,6 +21,8 @@ type State struct {
 	Vote ID
 	// Own is for the adapter.
 	Own []byte
+	// Says is what reports call a write that changes only Own. It is not stored.
+	Says string
 }
 
 // Kind says what an entry means to the simulator.
@@ -85,6 +87,8 @@ func SaveState(s State) error {
 	put(s.Term)
 	put(uint64(s.Vote))
 	putBytes(s.Own)
+	putBytes(s.Says)
+	s.Says = ""
 	return write(at, "state", func() { state = s })
 }
 

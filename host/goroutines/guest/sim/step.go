@@ -129,7 +129,7 @@ func load(r *reader) {
 	ElectionTimeout = time.Duration(r.number()) * time.Microsecond
 	MaxEntries, Verbose, pausesPerMille = int(r.number()), r.number() != 0, uint32(r.number())
 	kinds, options = strings.Split(string(r.bytes()), "\n"), string(r.bytes())
-	state = State{r.number(), ID(r.number()), r.bytes()}
+	state = State{Term: r.number(), Vote: ID(r.number()), Own: r.bytes()}
 	if r.number() != 0 {
 		snapshot = r.snapshot()
 		applied = snapshot.Index
