@@ -136,7 +136,7 @@ export class CalmPeriod<S, M extends PeerMessage> {
   /** The leader's term at the last poll if the cluster had settled, otherwise 0. */
   private settledTerm = 0;
   private sequence = FIRST_SEQUENCE;
-  /** The most new entries that a leader has kept in flight to one follower. */
+  /** The most new entries that a leader has kept in flight to a follower that was down. */
   private window = 0;
   private readonly world: World<S, M>;
 
@@ -379,11 +379,11 @@ export class CalmPeriod<S, M extends PeerMessage> {
     const { nextIndex = 0, matchIndex = 0 } = view.progress?.[to] ?? {};
     const inFlight = nextIndex - 1 - matchIndex;
     const stream = { ...streams[to]! };
-    // In these episodes the leader knows where its followers are, and sends only new entries.
-    if (plan.occasion === 'burst' || (plan.occasion === 'restart' && !receiver.up)) {
-      this.window = Math.max(this.window, inFlight);
+    if (!receiver.up) {
+      // This follower was up to date, and no reply of it widens the leader's window now.
+      if (plan.occasion === 'restart') this.window = Math.max(this.window, inFlight);
+      return;
     }
-    if (!receiver.up) return;
     const scene = { server: from, follower: to };
     if (meaning === 'snapshot') {
       // Only new entries can outdate a snapshot.

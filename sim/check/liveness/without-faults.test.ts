@@ -114,6 +114,19 @@ const LAPSES: readonly (readonly [code: string, mistake: string, peer: Peer])[] 
     ),
   ],
   [
+    'not-pipelined',
+    'sends one batch for each reply',
+    {
+      ...PROMPT,
+      step: (config, state, input) =>
+        PROMPT.step(
+          input.type === 'message' ? { ...config, maxInflight: 1 } : config,
+          state,
+          input,
+        ),
+    },
+  ],
+  [
     'needless-snapshot',
     'sends each new snapshot to a follower',
     altered((all, _, { role, term, leader, progress }) =>
