@@ -17,7 +17,12 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { instrument } from './instrument.ts';
 import { findDaemons, findLayout, loadTests, type Layout } from './layout.ts';
 import { LIBRARY_TAG, nativeLibrary } from './library.ts';
+import { GO_TIMEOUT_MS } from './policy.ts';
 import type { TestBuild, TestBuildOptions } from './types.ts';
+
+/** The course's testers fail a test that ends after two minutes, so one that hangs can stop early. */
+const COURSE_LIMIT = /^\s*\S+\.Fatalf?\(".* longer than 120 seconds"/m;
+const COURSE_TIMEOUT_MS = 180_000;
 
 /** Reports whether `directory` is one that holds Go tests. It does not need Go. */
 export function hasGoTests(directory: string): boolean {
@@ -44,7 +49,8 @@ export async function buildTests(
   const { toolchain, context } = selectGo(source, directory, race);
   let layout = findLayout(context);
   const own = layout.packages.find((each) => each.Dir === directory && each.ForTest === undefined);
-  const daemons = findDaemons(layout, [...readOwnFiles(layout).values()]);
+  const texts = [...readOwnFiles(layout).values()];
+  const daemons = findDaemons(layout, texts);
   if (daemons.length > 0)
     layout = loadTests(
       layout.context,
@@ -83,6 +89,7 @@ export async function buildTests(
     code: cacheKey([own?.Module?.GoVersion ?? '', ...digested.toSorted()]),
     race,
     tests: [...new Set(tests)],
+    timeoutMs: texts.some((text) => COURSE_LIMIT.test(text)) ? COURSE_TIMEOUT_MS : GO_TIMEOUT_MS,
     names: Object.fromEntries([...names].map(([path, name]) => [slashes(path), name])),
   };
 }
@@ -185,7 +192,7 @@ function compileTests(
     hint = 'It compiles without the scheduling points, so this is a bug in raft-sim.';
   else if (/cgo|C compiler/.test(found))
     hint = 'The race detector needs a C compiler, such as gcc. Install one, or set CC.';
-  else if (/go\.sum|go mod|go get|GOPROXY|https:/.test(found))
+  else if (/go\.sum|go mod|go get|@v\d/.test(found))
     hint = 'A module that go.mod requires could not be loaded. Try go mod tidy.';
   throw new RaftSimError('E_SYNTAX', {
     source,

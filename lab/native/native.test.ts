@@ -11,6 +11,7 @@ const BUILD: TestBuild = {
   code: '',
   race: true,
   tests: ['TestA'],
+  timeoutMs: 1000,
   names: { '/src/raft/raft.go': 'raft.go', '/src/tester1/config.go': '../tester1/config.go' },
 };
 

@@ -4,6 +4,9 @@ import { createHash } from 'node:crypto';
 /** Raise it whenever a seed changes its run. */
 export const SCHEDULER_VERSION = 1;
 
+/** The default timeout of `go test`. */
+export const GO_TIMEOUT_MS = 600_000;
+
 /** Which runnable goroutine goes next. guest/runtime/scheduler.go has the same list. */
 const ORDERS = ["Go's order", 'random order', 'newest first', 'random priorities'] as const;
 

@@ -4,12 +4,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeSystemError, RaftSimError } from '../../lib/errors.ts';
-import { describePolicy, encodePolicy, policyOf } from './policy.ts';
+import { describePolicy, encodePolicy, GO_TIMEOUT_MS, policyOf } from './policy.ts';
 import { RunReader } from './records.ts';
 import type { TestBuild, TestCommand, TestRun, TestRunOptions } from './types.ts';
-
-/** The default of `go test`. */
-const TIMEOUT_MS = 600_000;
 
 /** The real time for which code without scheduling points may run, in seconds. */
 const PATIENCE_S = 60;
@@ -18,7 +15,7 @@ const PATIENCE_S = 60;
 export function testCommand(
   test: string,
   seed: bigint,
-  timeoutMs: number = TIMEOUT_MS,
+  timeoutMs: number = GO_TIMEOUT_MS,
 ): TestCommand {
   return {
     args: [`-test.run=^${test}$`, '-test.v', '-test.parallel=4'],
@@ -54,7 +51,7 @@ export async function runTest(
     const details = { found: `no test ${test}`, expected: `one of ${build.tests.join(', ')}` };
     throw new RaftSimError('E_USAGE', { source: build.directory, ...details });
   }
-  const child = start(build, testCommand(test, seed, options.timeoutMs));
+  const child = start(build, testCommand(test, seed, options.timeoutMs ?? build.timeoutMs));
   const reader = new RunReader(build, test, options.onLine);
   child.stderr?.setEncoding('utf8').on('data', (chunk: string) => reader.read(chunk));
 

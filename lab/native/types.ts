@@ -20,6 +20,8 @@ export interface TestBuild {
   readonly race: boolean;
   /** The names of the top-level tests, in the order of `go test`. There is at least one. */
   readonly tests: readonly string[];
+  /** The virtual time after which a test fails. */
+  readonly timeoutMs: number;
   /** What reports call the user's files, by the paths that stack traces have. */
   readonly names: Readonly<Record<string, string>>;
 }
@@ -29,7 +31,7 @@ export interface TestRunOptions {
   readonly onLine?: (line: PrintedLine) => void;
   /** Kills the process. The run is then `unfinished`. */
   readonly signal?: AbortSignal;
-  /** The virtual time after which the test fails. The default is 10 minutes, as in `go test`. */
+  /** Replaces the build's `timeoutMs`. */
   readonly timeoutMs?: number;
 }
 
