@@ -182,3 +182,138 @@ func TestSnapshotOvertakesChange(t *testing.T) {
 	}
 	expectPanic(t, "can't leave a non-joint config", func() { follower.ApplyConfChange(pb.ConfChangeV2{}) })
 }
+
+// A leader answers a read without a quorum if the configuration has one voter. It does not check
+// that it is that voter, and by default it keeps leading after its own removal.
+func TestRemovedLeaderStaleRead(t *testing.T) {
+	c := newCluster(2, []uint64{1, 2}, func(config *raft.Config) { config.PreVote, config.CheckQuorum = true, true })
+	removed := c.nodes[1]
+	c.elect(1, all)
+	must(removed.ProposeConfChange(change("r1", pb.ConfChangeTransitionAuto)))
+	c.settle(all)
+
+	c.elect(2, none)
+	must(c.nodes[2].Propose([]byte("x")))
+	c.settle(none)
+	written := c.nodes[2].BasicStatus().Commit
+
+	removed.ReadIndex([]byte("a"))
+	c.settle(none)
+	if index, ok := removed.reads["a"]; !ok || index >= written {
+		t.Errorf("expected a read below index %d, got %v", written, removed.reads)
+	}
+}
+
+// A sole voter answers a read before it has committed an entry of its term. After a restart its
+// commit index may be behind what it has applied, because MustSync does not cover that index.
+func TestSoleVoterStaleRead(t *testing.T) {
+	needs36(t)
+	c := newCluster(1, []uint64{1}, nil)
+	n := c.nodes[1]
+	c.elect(1, all)
+	must(n.Propose([]byte("x")))
+	c.settle(all)
+	written := n.BasicStatus().Applied
+
+	n.restart(func(hard *pb.HardState) { hard.Commit = written - 1 })
+	must(n.Campaign())
+	c.handleReady(n)
+	n.ReadIndex([]byte("a"))
+	c.settle(all)
+	if index, ok := n.reads["a"]; !ok || index >= written {
+		t.Errorf("expected a read below index %d, got %v", written, n.reads)
+	}
+}
+
+// A node that loses its commit index forgets the configuration changes that it had applied, and
+// may campaign however many of them its log holds.
+func TestLostCommitIndex(t *testing.T) {
+	c := newCluster(3, []uint64{1}, nil)
+	first := c.nodes[1]
+	c.elect(1, all)
+	for _, text := range []string{"v2", "v3"} {
+		must(first.ProposeConfChange(change(text, pb.ConfChangeTransitionAuto)))
+		c.settle(all)
+	}
+	c.elect(2, without(1))
+
+	first.restart(func(hard *pb.HardState) { hard.Commit = 1 })
+	c.elect(1, none)
+	a, b := first.BasicStatus(), c.nodes[2].BasicStatus()
+	if a.RaftState != raft.StateLeader || b.RaftState != raft.StateLeader || a.Term != b.Term {
+		t.Errorf("expected two leaders of one term, got %v and %v", a, b)
+	}
+}
+
+// The README asks for the entries to be written before the hard state. A new node that crashes in
+// between has entries in term 0, and cannot send the rejection of a pre-vote.
+func TestPreVoteInTermZero(t *testing.T) {
+	c := newCluster(3, three, func(config *raft.Config) { config.PreVote = true })
+	c.elect(1, func(m pb.Message) bool { return without(2)(m) && (m.To != 3 || m.Type != pb.MsgApp) })
+	must(c.nodes[2].Campaign())
+	request := c.settle(none)[1]
+	c.nodes[1].Tick()
+	c.settle(without(2))
+
+	c.nodes[3].restart(func(hard *pb.HardState) { *hard = pb.HardState{} })
+	expectPanic(t, "term should be set when sending MsgPreVoteResp", func() { c.deliver(request) })
+}
+
+// MaxSizePerMsg may be 0, but it is also the default of MaxCommittedSizePerReady, which may not.
+func TestZeroMessageSize(t *testing.T) {
+	needs36(t)
+	c := newCluster(1, []uint64{1}, func(config *raft.Config) { config.MaxSizePerMsg = 0 })
+	expectPanic(t, "applying entry size (0-0)=0 not positive", func() { c.elect(1, all) })
+}
+
+// A read that waits for a quorum is not examined again when a change makes the leader the sole voter.
+func TestReadLostInRemoval(t *testing.T) {
+	c := newCluster(2, []uint64{1, 2}, nil)
+	leader := c.nodes[1]
+	c.elect(1, all)
+	must(leader.ProposeConfChange(change("r2", pb.ConfChangeTransitionAuto)))
+	leader.ReadIndex([]byte("a"))
+	for i := 0; i < 10*electionTick; i++ {
+		c.settle(all)
+		leader.Tick()
+	}
+	if len(leader.reads) > 0 || leader.BasicStatus().RaftState != raft.StateLeader {
+		t.Errorf("expected a leader that has not answered, got %v", leader.reads)
+	}
+}
+
+// A change counts as pending even if it exceeds MaxUncommittedEntriesSize and is dropped. The leader
+// then refuses the next change, although it has applied its whole log.
+func TestDroppedChangeStaysPending(t *testing.T) {
+	c := newCluster(3, three, func(config *raft.Config) { config.MaxUncommittedEntriesSize = 1 })
+	leader, removal := c.nodes[1], change("r3", pb.ConfChangeTransitionAuto)
+	c.elect(1, all)
+	must(leader.Propose([]byte("x")))
+	if err := leader.ProposeConfChange(removal); err != raft.ErrProposalDropped {
+		t.Fatalf("expected the change to be dropped, got %v", err)
+	}
+	c.settle(all)
+
+	must(leader.ProposeConfChange(removal))
+	c.settle(all)
+	if len(leader.state.Voters) != 3 {
+		t.Errorf("expected the change to be refused, got %v", leader.state)
+	}
+}
+
+// The entry that leaves a joint configuration counts against MaxUncommittedEntriesSize, before the
+// entries that were just applied are subtracted. It can be dropped at every attempt.
+func TestAutoLeaveOverQuota(t *testing.T) {
+	c := newCluster(3, three, func(config *raft.Config) { config.MaxUncommittedEntriesSize = 1 })
+	leader := c.nodes[1]
+	c.elect(1, all)
+	must(leader.ProposeConfChange(change("l3", pb.ConfChangeTransitionJointImplicit)))
+	for i := 0; i < 10; i++ {
+		c.settle(all)
+		leader.Tick()
+		must(leader.Propose([]byte("x")))
+	}
+	if len(leader.state.VotersOutgoing) == 0 {
+		t.Errorf("expected a joint configuration, got %v", leader.state)
+	}
+}

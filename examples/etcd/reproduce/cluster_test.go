@@ -1,5 +1,6 @@
 // Package reproduce shows the bugs that raft-sim finds in etcd/raft 3.4.23, with nothing but the
-// library's public API. Each test passes if its bug occurs.
+// library's public API. Each test passes if its bug occurs. Two need 3.6, with the import paths
+// replaced, and are skipped with older versions.
 package reproduce
 
 import (
@@ -7,6 +8,7 @@ import (
 	"io"
 	"log"
 	"math"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -18,6 +20,7 @@ const electionTick = 3
 
 type node struct {
 	*raft.RawNode
+	config  *raft.Config
 	storage *bootstrapped
 	state   pb.ConfState
 	// reads holds the index that the library returned for each read.
@@ -59,9 +62,26 @@ func newCluster(size int, voters []uint64, configure func(*raft.Config)) *cluste
 		}
 		raw, err := raft.NewRawNode(config)
 		must(err)
-		c.nodes[id] = &node{RawNode: raw, storage: storage, state: state, reads: map[string]uint64{}}
+		c.nodes[id] = &node{RawNode: raw, config: config, storage: storage, state: state, reads: map[string]uint64{}}
 	}
 	return c
+}
+
+// restart starts a node again from its storage, in which edit may change the hard state.
+func (n *node) restart(edit func(*pb.HardState)) {
+	hard, initial, err := n.storage.InitialState()
+	must(err)
+	edit(&hard)
+	must(n.storage.SetHardState(hard))
+	n.state = initial
+	n.RawNode, err = raft.NewRawNode(n.config)
+	must(err)
+}
+
+func needs36(t *testing.T) {
+	if _, ok := reflect.TypeOf(raft.Config{}).FieldByName("AsyncStorageWrites"); !ok {
+		t.Skip("the bug is in 3.6 and later")
+	}
 }
 
 // handleReady is one iteration of the Ready loop in the library's README.
