@@ -93,7 +93,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
     tracksRequests: true,
     inputs: ['read', 'reconfigure', 'transfer', 'sendFailed'],
     design,
-    stableLeader: { preVote: true, checkQuorum: true, mixedPreVote: false, campaigns: false },
+    stableLeader: { preVote: true, checkQuorum: true, campaigns: false },
     options: optionsFor(features, api === '3.4'),
     kinds: KINDS,
     claims,

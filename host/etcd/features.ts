@@ -18,8 +18,6 @@ export interface EtcdFeatures {
   readonly autoLeave: boolean;
   /** The number of entries that stay in memory although a snapshot covers them; 0 or more. */
   readonly trailingEntries: number;
-  /** Whether each start of a server draws its own `preVote`, as in a migration. */
-  readonly mixedPreVote?: boolean;
   /** `Config.MaxCommittedSizePerReady`; 0 for the library's default. */
   readonly maxCommittedSizePerReady?: number;
   /** `Config.MaxUncommittedEntriesSize`; 0 for no limit. */
@@ -83,7 +81,6 @@ const FEATURES = {
   parallelAppend: { default: true, tries: BOTH },
   autoLeave: { default: false, tries: BOTH },
   trailingEntries: { default: 0, tries: [0, 2] },
-  mixedPreVote: { default: false, tries: oneIn(8, true, false) },
   maxCommittedSizePerReady: { default: UNLIMITED, tries: oneIn(16, 0, UNLIMITED, 1, 40) },
   maxUncommittedEntriesSize: { default: 0, tries: [0, 0, 0, 1, 16, 64] },
   maxInflightBytes: { default: 0, tries: [0, 0, 1, 64] },
@@ -139,10 +136,9 @@ export function optionsFor(fixed: Partial<EtcdFeatures>, isOld: boolean): Option
     const spec: OptionSpecs[string] = FEATURES[feature];
     const value: OptionValue = fixed[feature] ?? spec.default;
     const isMissing = isOld && SINCE_36.includes(feature);
-    const isImplied = feature === 'mixedPreVote' && fixed.preVote !== undefined;
     const expected = `${spec.default}, because other values need etcd/raft 3.6 or later`;
     check.that(`features.${feature}`, value, !isMissing || value === spec.default, expected);
-    return isMissing || isImplied || fixed[feature] !== undefined
+    return isMissing || fixed[feature] !== undefined
       ? { ...spec, default: value, tries: [value] }
       : spec;
   };

@@ -317,3 +317,57 @@ func TestAutoLeaveOverQuota(t *testing.T) {
 		t.Errorf("expected a joint configuration, got %v", leader.state)
 	}
 }
+
+// A leader that has demoted itself may remove itself in a joint change. It then has no Progress, and
+// the entry that leaves the joint configuration dereferences it.
+func TestAutoLeaveByRemovedLeader(t *testing.T) {
+	c := newCluster(3, three, nil)
+	c.elect(1, all)
+	must(c.nodes[1].ProposeConfChange(change("l1", pb.ConfChangeTransitionAuto)))
+	c.settle(all)
+	must(c.nodes[1].ProposeConfChange(change("r1 l3", pb.ConfChangeTransitionAuto)))
+	expectPanic(t, "nil pointer dereference", func() { c.settle(all) })
+}
+
+// The leader appends the entry that leaves a joint configuration, but does not send it before the
+// next heartbeat.
+func TestAutoLeaveNotSent(t *testing.T) {
+	c := newCluster(3, three, nil)
+	c.elect(1, all)
+	must(c.nodes[1].ProposeConfChange(change("l3", pb.ConfChangeTransitionJointImplicit)))
+	// Any later acknowledgement would make the leader send it.
+	c.settle(func(m pb.Message) bool { return m.Commit < 2 })
+	last, err := c.nodes[1].storage.LastIndex()
+	must(err)
+	if next := c.nodes[1].Status().Progress[2].Next; last != 3 || next != 3 {
+		t.Errorf("expected entry 3 not to be sent, got the last index %d and the next %d", last, next)
+	}
+}
+
+// A follower ignores the commit index of an append that starts below its own commit index. The
+// leader does not send that index again before the next heartbeat.
+func TestCommitIndexIgnored(t *testing.T) {
+	needs36(t)
+	c := newCluster(3, three, nil)
+	c.elect(1, without(3))
+	leader, late := c.nodes[1], c.nodes[3]
+	must(leader.Propose([]byte("x")))
+	isProbe := func(m pb.Message) bool { return m.Type == pb.MsgApp && m.To == 3 }
+	acks := c.settle(func(m pb.Message) bool { return m.From != 2 })
+
+	// Two heartbeats release the same probe, before and after entry 2 is committed.
+	leader.Tick()
+	probes := c.settle(func(m pb.Message) bool { return m.To != 2 && !isProbe(m) })
+	c.deliver(acks...)
+	leader.Tick()
+	probes = append(probes, c.settle(func(m pb.Message) bool { return !isProbe(m) })...)
+	for _, m := range probes {
+		if isProbe(m) {
+			c.deliver(m)
+		}
+	}
+	c.settle(all)
+	if leader.BasicStatus().Commit != 2 || late.BasicStatus().Commit != 1 {
+		t.Errorf("expected node 3 not to know the commit, got %v and %v", leader.Status(), late.Status())
+	}
+}

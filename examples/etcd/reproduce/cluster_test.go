@@ -1,5 +1,5 @@
 // Package reproduce shows the bugs that raft-sim finds in etcd/raft 3.4.23, with nothing but the
-// library's public API. Each test passes if its bug occurs. Two need 3.6, with the import paths
+// library's public API. Each test passes if its bug occurs. Some need 3.6, with the import paths
 // replaced, and are skipped with older versions.
 package reproduce
 

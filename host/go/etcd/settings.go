@@ -14,7 +14,7 @@ import (
 type options struct {
 	PreVote, CheckQuorum, LeaseReads, ForwardProposals bool
 	AsyncStorageWrites, StepDownOnRemoval              bool
-	MixedPreVote, ValidateChanges                      bool
+	ValidateChanges                                    bool
 	MaxCommittedSizePerReady                           uint64
 	MaxUncommittedEntriesSize, MaxInflightBytes        uint64
 
@@ -49,9 +49,6 @@ func settings(config *raftsim.Config, overrides []byte) (c raft.Config, o option
 	}
 	if config.MaxEntriesPerMessage == 1 {
 		c.MaxSizePerMsg = 0
-	}
-	if o.MixedPreVote {
-		c.PreVote = config.Random>>8%2 == 0
 	}
 	if o.LeaseReads {
 		c.ReadOnlyOption = raft.ReadOnlyLeaseBased
