@@ -184,7 +184,8 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   'api/conformance': ['contract', 'lib', 'sim/*', 'api/property', 'api/cluster'],
   // Runs unmodified Rafts in separate realms or processes.
   host: ['contract', 'lib', 'sim/node', 'sim/random'],
-  // Recognises the library's known defects in a recorded run.
+  // These recognise their library's known defects in a recorded run.
+  'host/etcd': ['contract', 'lib', 'host', 'record', 'sim'],
   'host/hashicorp': ['contract', 'lib', 'host', 'record'],
   'api/property': ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'project'],
   cli: [

@@ -42,20 +42,21 @@ export interface BuildRequest {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** The first version with the API that the library has. 3.5 has that of 3.4. */
-export type Api = '3.4' | '3.6' | '3.7';
-
-/** The files for each API. They are selected here, since `-tags` would replace the user's tags. */
-const API_FILES: Readonly<Record<Api, readonly string[]>> = {
-  '3.4': ['api_34.go', 'api_values.go'],
-  '3.6': ['api_36.go', 'api_values.go'],
-  '3.7': ['api_37.go'],
+/** The files for each minor version. They are selected here: `-tags` would replace the user's tags. */
+const API_FILES = {
+  4: ['api_34.go', 'api_values.go'],
+  5: ['api_34.go', 'api_values.go'],
+  6: ['api_36.go', 'api_values.go'],
+  7: ['api_37.go'],
 };
+
+type Minor = keyof typeof API_FILES;
 
 export interface Build {
   /** The path of the executable. */
   readonly program: string;
-  readonly api: Api;
+  /** The version 3.`minor` whose API the library has. */
+  readonly minor: Minor;
   /** The files of the library and of its dependencies outside Go's own. */
   readonly files: readonly string[];
 }
@@ -81,22 +82,23 @@ function buildNow({ directory, env, library: wanted }: BuildRequest): Build {
     "Require your version in a Go module (`go mod init`, `go get`), or install Debian's golang-etcd-server-dev and use a directory outside any module.",
   );
   const packages = listPackages(workspace, ['-deps', library]);
-  const api = apiOf(sourceFiles(packages.slice(-1)));
-  const compilation = adapterCompilation(workspace, library, api);
+  const minor = minorOf(library, sourceFiles(packages.slice(-1)));
+  const compilation = adapterCompilation(workspace, library, minor);
   const key = compilationKey(compilation, sourceKey(packages));
   const { path } = findCached(key) ?? storeCached(key, '', compileAdapter(compilation));
-  return { program: path, api, files: sourceFiles(packages) };
+  return { program: path, minor, files: sourceFiles(packages) };
 }
 
 /** Reads the library's `files`, because a fork may have any import path and version number. */
-function apiOf(files: readonly string[]): Api {
+function minorOf(library: string, files: readonly string[]): Minor {
   const text = files.map((file) => readFileSync(file, 'utf8')).join('\n');
-  if (/^\tCommittedEntries +\[\]\*/m.test(text)) return '3.7';
-  return /^\tAsyncStorageWrites +bool/m.test(text) ? '3.6' : '3.4';
+  if (/^\tCommittedEntries +\[\]\*/m.test(text)) return 7;
+  if (/^\tAsyncStorageWrites +bool/m.test(text)) return 6;
+  return library.endsWith('/v3') ? 5 : 4;
 }
 
 /** The adapter exists only in the overlay: in the user's module, or else in a GOPATH of its own. */
-function adapterCompilation(workspace: Workspace, library: string, api: Api): Compilation {
+function adapterCompilation(workspace: Workspace, library: string, minor: Minor): Compilation {
   const { module, env } = workspace;
   const gopath = join(cacheDirectory(), 'gopath');
   const [ownPath, root] =
@@ -110,7 +112,7 @@ function adapterCompilation(workspace: Workspace, library: string, api: Api): Co
     command: ['build', '-buildvcs=false'],
     target: `${ownPath}/etcd`,
     overlay: new Map(
-      readSources(library, ownPath, api).map(([file, text]) => [join(root, file), text]),
+      readSources(library, ownPath, minor).map(([file, text]) => [join(root, file), text]),
     ),
   };
 }
@@ -132,11 +134,11 @@ function compileAdapter(compilation: Compilation): Uint8Array {
 function readSources(
   library: string,
   ownPath: string,
-  api: Api,
+  minor: Minor,
 ): readonly (readonly [string, string])[] {
   const root = shippedPath('host/go');
   const isUsed = (file: string): boolean =>
-    !file.includes('api_') || API_FILES[api].includes(basename(file));
+    !file.includes('api_') || API_FILES[minor].includes(basename(file));
   return ['', 'etcd']
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => join(folder, name)))
     .filter((file) => file.endsWith('.go') && !file.endsWith('_test.go') && isUsed(file))

@@ -8,6 +8,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
 import { processPeer } from '../process-peer.ts';
 import { buildAdapter } from './build.ts';
+import { recogniserFor } from './defects.ts';
 import { checkFeatures, optionsFor, type EtcdFeatures } from './features.ts';
 import { claims, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
 
@@ -74,13 +75,13 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   const flags = options.deferInputs === false ? ['-every-input'] : [];
   const path = directory instanceof URL ? fileURLToPath(directory) : directory;
   const request = { directory: resolve(path), library: options.library, env };
-  const { program, api, files } = buildAdapter(request);
+  const { program, minor, files } = buildAdapter(request);
   const args = config === undefined ? [] : [JSON.stringify(config)];
   if (config !== undefined) checkConfig(program, args);
   const command = [program, ...flags, ...args];
   const design = [...DESIGN];
   // Before 3.6, a leader counts its own entries while they are still being written.
-  if (api === '3.4') design.push('unstable-log');
+  if (minor < 6) design.push('unstable-log');
   if (options.reuseIds !== true) design.push('unique-ids');
   const peer = processPeer<EtcdMessage>({
     name,
@@ -94,7 +95,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
     inputs: ['read', 'reconfigure', 'transfer', 'sendFailed'],
     design,
     stableLeader: { preVote: true, checkQuorum: true, campaigns: false },
-    options: optionsFor(features, api === '3.4'),
+    options: optionsFor(features, minor < 6),
     kinds: KINDS,
     claims,
     describe,
@@ -102,7 +103,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   });
   // Unlike other programs, this one reads no file.
   hostedCode.set(command.join(' '), { files: () => files });
-  return peer;
+  return { ...peer, recogniser: recogniserFor(minor) };
 }
 
 /** Only the program knows the fields of its `raft.Config`. Without input, it checks them and ends. */

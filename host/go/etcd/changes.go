@@ -113,7 +113,9 @@ func (s *server) applyChange(e entry) {
 		s.changes.removedAt = s.changes.ticks
 	}
 	if e.Index <= s.changes.restoredAt {
-		defer circumstance("applying a change that a snapshot has overtaken").Panic()
+		const overtaken = "applying a change that a snapshot has overtaken"
+		s.out.Logf(overtaken)
+		defer circumstance(overtaken).Panic()
 	}
 	state := s.node.applyConfChange(c)
 	s.storage.applied = s.storage.applied.with(e.Index, state)
