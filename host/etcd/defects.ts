@@ -150,7 +150,10 @@ function snapshotOvertakesChange(run: Evidence): Found {
 function failedElection(run: Evidence): readonly [won: ServerStep, began: ServerStep] | [] {
   const won = run.steps.at(run.steps.recording.violationAt);
   if (won === undefined || !takesOffice(won)) return [];
-  return [won, run.past(won).find(({ after }) => after.term === won.after.term) ?? won];
+  const began = run
+    .past(won)
+    .findLast(({ before }) => before.role === 'follower' && before.preCandidate !== true);
+  return [won, began ?? won];
 }
 
 /** Whether the server of `step` used the configuration at `index` of its log before that step. */
@@ -161,7 +164,7 @@ function usedConfigurationAt(run: Evidence, step: ServerStep, index: number): bo
 
 function campaignWithPendingChange(run: Evidence): Found {
   const [won, began] = failedElection(run);
-  if (won === undefined) return undefined;
+  if (won === undefined || began === undefined) return undefined;
   // A candidate learns of no commit, so what it applies was committed before it campaigned.
   const applies = run.steps
     .of(won.node, began.number, won.number - 1)

@@ -46,8 +46,13 @@ const SPECS = {
   },
   etcd: {
     summary: 'etcd/raft, in the version or fork that your Go module requires. Needs Go.',
-    scripts: { simulate: 'raft-sim fuzz --seeds 1..1000' },
-    firstCommands: [FUZZ],
+    scripts: {
+      simulate: 'raft-sim fuzz --seeds 1..1000 --known node_modules/raft-sim/examples/etcd/bugs',
+    },
+    firstCommands: [
+      '# Stops at a bug of the library; `npm run simulate` skips the known ones',
+      FUZZ,
+    ],
   },
   hashicorp: {
     summary:

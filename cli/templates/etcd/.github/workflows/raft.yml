@@ -11,13 +11,14 @@ jobs:
           node-version: 24
       - uses: actions/setup-go@v5
         with:
-          go-version: stable
+          go-version: '1.26'
       # Outside a Go module, etcd/raft comes from the distribution.
       - run: test "$(go env GOMOD)" != /dev/null || (sudo apt-get update && sudo apt-get install -y golang-etcd-server-dev)
       # package.json says where raft-sim comes from: a file in this repository, or a URL.
       - run: npm ci
       - run: npm run typecheck
       - run: npm test
+      # Names the library's known bugs that it meets, and fails for any other.
       - run: npm run simulate
       # The runs that failed, for `replay`, `shrink` and `step`.
       - uses: actions/upload-artifact@v4
