@@ -306,6 +306,7 @@ export class CalmPeriod<S, M extends PeerMessage> {
         const request = `change ${this.episodes}`;
         const wanted = describeConfiguration({ voters, learners, outgoing: [] });
         this.note(episode, `n${leader} is asked for the members ${wanted}`);
+        if (plan.isLate === true) this.note(episode, `n${plan.newcomer} has yet to start`);
         const mayBeRefused = isOptional || !isFirst;
         const operation = 'membership change';
         this.expect(episode, {
@@ -537,7 +538,9 @@ export class CalmPeriod<S, M extends PeerMessage> {
   }
 
   /** Ends the period, with a violation unless its check is disabled. */
-  private report({ plan, sinceUs, lines }: Episode, lapse: Lapse): null {
+  private report(episode: Episode, lapse: Lapse): null {
+    if (lapse.code === 'stepped-down') this.note(episode, `n${lapse.server} no longer leads`);
+    const { plan, sinceUs, lines } = episode;
     const { checker, peer } = this.world;
     const { code, ...rest } = lapse;
     // One bug in changes should be one failure, unless it concerns the new member itself.
