@@ -14,7 +14,7 @@ function machine({
   env = {},
   allowed = '0,2-3',
   status = 0,
-  given = BINDING.allowed as number,
+  given = Number(BINDING.allowed),
 } = {}) {
   const calls: string[] = [];
   const total = { ms: 0, idle: 0, used: 0 };
