@@ -8,6 +8,7 @@ interface Original {
   readonly path: string;
   readonly owner: Fields;
   readonly parent: unknown;
+  readonly isExtensible: boolean;
   readonly keys: readonly PropertyKey[];
   /** The value of each key, or its getter. */
   readonly values: readonly unknown[];
@@ -45,7 +46,8 @@ export function watchObjects(
     values.forEach((value, at) => {
       if (!isSkipped(value, owner)) add(path + String(keys[at]), value);
     });
-    originals.push({ path, owner, parent: Object.getPrototypeOf(owner), keys, values, isAccessor });
+    const [parent, isExtensible] = [Reflect.getPrototypeOf(owner), Object.isExtensible(owner)];
+    originals.push({ path, owner, parent, isExtensible, keys, values, isAccessor });
   }
   return () => {
     for (const original of originals) {
@@ -59,6 +61,7 @@ export function watchObjects(
 function changedKey({
   owner,
   parent,
+  isExtensible,
   keys,
   values,
   isAccessor,
@@ -68,6 +71,7 @@ function changedKey({
     if (!Object.is(isAccessor[at] ? getterOf(owner, key) : owner[key], values[at])) return key;
   }
   if (Object.getPrototypeOf(owner) !== parent) return '__proto__';
+  if (Object.isExtensible(owner) !== isExtensible) return '[[Extensible]]';
   const now = Reflect.ownKeys(owner);
   return now.length > keys.length ? now.find((key) => !keys.includes(key)) : undefined;
 }

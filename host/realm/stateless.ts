@@ -22,10 +22,30 @@ const INERT = new RegExp(
 );
 const EXPORT = /^ {2}raftSimExports\.boot = [\w$]+;$/m;
 
-/** The static block through which the bundler names a class. */
-const NAMING = /static \{\s+__name\(this, "[\w$]+"\);\s+\}/g;
+/** The statements through which the bundler names a class or a function. */
+const NAMING = /static \{\s+__name\(this, "[\w$]+"\);\s+\}|^ {2}__name\(.*/gm;
 /** The ways to keep state in a definition without naming it. */
-const INDIRECT = /^\s*static |\beval\(|\.(?:constructor|callee|__proto__)\b(?!\.name)|new\.target/m;
+const INDIRECT =
+  /^\s*static |\beval\(|new\.target|\b(?:constructor(?!\(|\.name\b)|callee|__proto__|getPrototypeOf)\b/m;
+/** The head of a method other than an accessor. It also matches calls, which is harmless. */
+const METHOD = /^ +\*?(#?[\w$]+)\(.*\{$/gm;
+/** What may precede the name of a definition: a keyword, or a built-in method that only calls it. */
+const HARMLESS = String.raw`\b(?:var|class|extends|instanceof) |\.(?:map|flatMap|filter|forEach|some|every|sort|then|catch)\(`;
+
+const anyOf = (names: readonly string[]): string => `(?:${names.join('|').replaceAll('$', '\\$')})`;
+
+/**
+ * Whether `code` uses one of the definitions `names`, or a method of `this`, as a value. Whoever
+ * receives that value can store a property on it.
+ */
+function isAnyUsedAsValue(code: string, names: readonly string[]): boolean {
+  // A name after a single dot or before a colon is a property's, and one after a quote is text.
+  const definition = String.raw`(?<![\w$#"]|[^.]\.)(?<!${HARMLESS})${anyOf(names)}(?![\w$(:])`;
+  if (new RegExp(definition).test(code)) return true;
+  const methods = Array.from(code.matchAll(METHOD), ([, name]) => name!);
+  const method = String.raw`\b(?:this|super)\.${anyOf(methods)}(?![\w$(#]|\.bind\()`;
+  return new RegExp(method).test(code);
+}
 
 /**
  * Returns `script` with an export `definitions` that holds its functions and classes, or null if it may
@@ -48,10 +68,8 @@ export async function withDefinitions(
     if (name !== undefined) names.push(name);
     if (alias !== undefined) aliases.push(alias);
   }
-  const anyName = [...names, ...aliases].join('|').replaceAll('$', '\\$');
-  const member = new RegExp(String.raw`(?<![\w$./])(?:${anyName})(?:\.[\w$]|\[)`);
   const code = body.replaceAll(NAMING, '').replaceAll(/^\s*\/\/.*/gm, '');
-  if (INDIRECT.test(code) || member.test(code)) return null;
+  if (INDIRECT.test(code) || isAnyUsedAsValue(code, [...names, ...aliases])) return null;
   // The compiler knows which assignments reach a top-level variable, and objects if it is constant.
   const constant = body
     .replaceAll(/^ {2}var /gm, 'const ')
