@@ -47,6 +47,8 @@ export type Kinds = Readonly<Record<string, MessageMeaning | null>>;
 export function claimsOf(kinds: Kinds, m: CallMessage, to: PeerId): Claims | null {
   const meaning = kinds[m.type] ?? null;
   if (meaning === null || m.term === 0) return null;
+  // A later request of a stream may never reach the library, which must not count as ignoring it.
+  if (m.position > 0) return null;
   if (meaning === 'pre-vote request' || meaning === 'pre-vote reply') return null;
   return { term: m.term, vote: meaning === 'vote reply' && m.ok ? to : NONE, match: m.match };
 }

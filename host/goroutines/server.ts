@@ -77,6 +77,8 @@ interface Stored {
   readonly handles: readonly number[];
 }
 
+/** The start counts as step 1. */
+const FIRST_STEP = 2;
 const NO_BYTES = new Uint8Array();
 const writer = new Writer();
 
@@ -176,7 +178,7 @@ export class Server extends HostedTasks {
     if (input.type === 'timer') {
       this.#nowUs += this.#library.tickUs;
       // Most ticks do nothing. The first step shows the writes of the start.
-      if (this.#nowUs < this.#nextUs && this.#steps > 2 && this.#requests.isEmpty)
+      if (this.#nowUs < this.#nextUs && this.#steps > FIRST_STEP && this.#requests.isEmpty)
         return this.#tick;
     }
     switch (input.type) {
@@ -232,7 +234,7 @@ export class Server extends HostedTasks {
     this.#config = config;
     this.#steps++;
     if (config.sources === true) this.sources = [];
-    return (this.#effects = this.#steps === 2 ? this.#startLines : []);
+    return (this.#effects = this.#steps === FIRST_STEP ? this.#startLines : []);
   }
 
   /** The effects of this step, for the parts that send no message. */
@@ -299,8 +301,11 @@ export class Server extends HostedTasks {
     if (this.#stored.length > 0) for (const each of this.#stored.splice(0)) this.#accept(each);
     if (this.#returned.length === 0) return;
     for (const [handle, hasFailed] of this.#returned.splice(0)) {
-      if (hasFailed) this.#requests.drop(handle, this.view.leader, this.#others);
-      if (handle === this.#requests.change) this.#requests.change = 0;
+      const isChange = handle === this.#requests.change;
+      // The first step shows the bootstrap entry, which would pass for the rejected change.
+      const mustWait = isChange && this.#steps === FIRST_STEP;
+      if (hasFailed && !mustWait) this.#requests.drop(handle, this.view.leader, this.#others);
+      if (isChange) this.#requests.change = 0;
     }
   }
 

@@ -2,7 +2,8 @@
  * Passes a library's entries and snapshots to the simulator's service. The service needs every
  * entry, whereas a library's state machine usually gets only the commands.
  */
-import type { Effect, LogEntry, LogView, Snapshot } from '../../contract/index.ts';
+import type { Effect, LogEntry, Snapshot } from '../../contract/index.ts';
+import type { Store } from './store.ts';
 
 export class Service {
   /** The last index that the service has reported. */
@@ -17,13 +18,14 @@ export class Service {
     this.applied = this.restored = this.handed = snapshotIndex;
   }
 
-  apply(index: number, entry: LogEntry, log: LogView, effects: Effect<never>[]): void {
+  apply(index: number, entry: LogEntry, store: Store, effects: Effect<never>[]): void {
     // It may have been passed on while it was queued for the library's state machine.
     if (index <= this.handed && !isCommand(entry)) return;
     let first = index;
-    while (first - 1 > this.handed && !isCommand(log.entryAt(first - 1))) first--;
+    // A snapshot may have been stored while the entry was queued.
+    while (first - 1 > this.handed && !isCommand(store.get(first - 1))) first--;
     const entries: LogEntry[] = [];
-    for (let at = first; at < index; at++) entries.push(log.entryAt(at)!);
+    for (let at = first; at < index; at++) entries.push(store.get(at)!);
     entries.push(entry);
     effects.push({ type: 'apply', first, entries });
     this.handed = index;
@@ -36,7 +38,7 @@ export class Service {
   }
 
   /** Ends a step, after which the library has dealt with the entries up to `passed`. */
-  advance(passed: number, log: LogView, effects: Effect<never>[]): void {
+  advance(passed: number, log: Store, effects: Effect<never>[]): void {
     if (this.capture === 'none') {
       let last = this.handed;
       while (last < passed && !isCommand(log.entryAt(last + 1))) last++;

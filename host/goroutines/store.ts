@@ -98,6 +98,11 @@ export class Store implements LogView {
     return index > this.snapshotIndex ? this.entries[index - this.snapshotIndex - 1] : undefined;
   }
 
+  /** Like `entryAt`, but also finds an entry outside the disk's log. */
+  get(index: number): Entry | undefined {
+    return this.entryAt(index) ?? this.others.find(([at]) => at === index)?.[1];
+  }
+
   /** All entries, as the library sees them. */
   batches(): readonly Batch[] {
     const others = this.hidden().map(([first, entry]) => ({ first, entries: [entry] }));
