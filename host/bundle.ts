@@ -67,6 +67,17 @@ const HELPERS = [
   ],
 ] as const;
 
+/** Matches a bundled CommonJS file that does not ask for strict mode. */
+const SLOPPY_MODULE = /__commonJS\(\{\n +".*\.c?[jt]s"\(.*\{\n(?! *"use strict")/;
+
+/**
+ * ES modules are strict, but a bundle is a script. Strict mode would extend to every module in it, so
+ * a bundle with a sloppy one stays as it is. No line moves.
+ */
+function inStrictMode(script: string): string {
+  return SLOPPY_MODULE.test(script) ? script : script.replace('\n', ' "use strict";\n');
+}
+
 /**
  * `stubs` replace modules that a realm lacks, such as `fs` and `net`. Throws RaftSimError E_SYNTAX
  * if a module is missing or does not parse.
@@ -106,7 +117,7 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
     const guest = usesBuffer ? await buildGuest("import 'raft-sim:buffer';\n") : plain;
     const text = HELPERS.reduce(
       (all, [old, replacement]) => all.replace(old, replacement),
-      guest.outputFiles[0]!.text,
+      inStrictMode(guest.outputFiles[0]!.text),
     );
     const stateless = await withDefinitions(text, transform);
     return {
