@@ -11,8 +11,9 @@ import {
   readForAnyPeer,
   scheduleFilesIn,
 } from '../../project/files/read-schedule.ts';
-import { conflictOf } from '../../record/cause/conflict.ts';
+import { conflictOf, recognise } from '../../record/cause/conflict.ts';
 import { identityOf, type FailedRun } from '../../record/cause/identity.ts';
+import { Steps } from '../../record/cause/steps.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { runToEnd, type RunResult } from '../../sim/run.ts';
@@ -99,7 +100,14 @@ function describeChange(
   const { property, kind } = violation;
   if (property !== expect.property) return `now violates ${property}, not ${expect.property}`;
   const { decisions } = schedule;
-  if (hash === expect.hash || (decisions !== undefined && kind === 'liveness')) return null;
+  if (hash === expect.hash) return null;
+  if (decisions !== undefined && kind === 'liveness') {
+    // The decisions do not cover the time after the faults, in which a new bug may come first.
+    const isSame =
+      peer.recogniser === undefined ||
+      recognise(new Steps(new Recording(peer, schedule, { strict: false }))) !== null;
+    return isSame ? null : `now violates ${property} for a reason that is no known defect`;
+  }
   // Decisions survive a change of the code, and lead to the failure with the last of them.
   const done = decisions && decisionsOf(runToEnd(peer, schedule))!;
   const isAtEnd =
