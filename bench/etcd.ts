@@ -1,5 +1,5 @@
 /**
- * Runs seeds of the default scenario with etcd/raft and lists the failing ones by signature. It also
+ * Runs seeds of the default scenario with etcd/raft and lists the failing ones by identity. It also
  * prints speed and memory, those of the Go process included, which needs Linux.
  *
  *     node --import tsx bench/etcd.ts FIRST LAST [DIRECTORY OF A GO MODULE]
@@ -7,10 +7,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { generateRun } from '../campaign/kinds/fuzz/runs.ts';
 import { etcdPeer } from '../host/index.ts';
+import { identityOf } from '../record/cause/identity.ts';
 import { DEFAULT_SCENARIO, scenarioNamed } from '../scenarios/index.ts';
 import { defaultSizes } from '../scenarios/recipes/sizes.ts';
 import { testPeer } from '../scenarios/subject.ts';
-import { signatureOf } from '../sim/check/signature.ts';
 import { outcomeOf, runToEnd } from '../sim/run.ts';
 
 const SEEDS_PER_ROW = 500;
@@ -46,7 +46,9 @@ for (let seed = Number(first); seed <= Number(last); seed++) {
   const outcome = outcomeOf(runToEnd(scenario.peer, schedule));
   events += outcome.events;
   if (outcome.verdict !== 'pass') {
-    const kind = outcome.violation === null ? 'limit' : signatureOf(outcome.violation);
+    const { violation } = outcome;
+    const kind =
+      violation === null ? 'limit' : identityOf(scenario.peer, schedule, { ...outcome, violation });
     failing.set(kind, [...(failing.get(kind) ?? []), seed]);
   }
   if (seed % SEEDS_PER_ROW !== 0 && seed < Number(last)) continue;

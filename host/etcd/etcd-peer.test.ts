@@ -13,6 +13,7 @@ test.each<[unknown, string]>([
   [{ features: { prevote: true } }, 'expected one of preVote, checkQuorum'],
   [{ features: { preVote: 1 } }, 'at features.preVote: found 1, expected true or false'],
   [{ features: { trailingEntries: -1 } }, 'at features.trailingEntries: found -1'],
+  [{ features: { writes: 'fast' } }, 'expected one of term-first, entries-first, must-sync'],
   [{ config: { prevote: false } }, 'a field that the adapter or `features` does not set'],
   [{ directory: 7 }, 'at directory: found 7'],
 ])('rejects %j', (options, message) => {
@@ -39,6 +40,8 @@ test.each<[Omit<EtcdMessage, 'wire'>, string, object | null]>([
     { match: 0 },
   ],
   [{ type: 'MsgReadIndex', term: 0, context: 'c1.2' }, 'MsgReadIndex c1.2', null],
+  [{ type: 'MsgReadIndex', term: 0, context: 'c1.2#3.0a.4' }, 'MsgReadIndex c1.2#4', null],
+  [{ type: 'MsgHeartbeatResp', term: 3, unsynced: true }, 'MsgHeartbeatResp t3', null],
 ])('%j reads as "%s"', (fields, text, claimed) => {
   const message = { ...fields, wire: '' };
   expect(describe(message)).toBe(text);

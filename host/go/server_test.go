@@ -171,3 +171,24 @@ func TestPanicIsReportedAndTheProcessContinues(t *testing.T) {
 	}
 	expect(t, got[1], `{"effects":[]}`)
 }
+
+func TestSourcesAreSentOnlyOnRequest(t *testing.T) {
+	step := func(in *Input, out *Output) {
+		out.Source("term", "sets it", Stack())
+		if in.Type == Applied {
+			panic("no entry")
+		}
+	}
+	withSources := strings.Replace(initLine, `"diagnostics"`, `"sources":true,"diagnostics"`, 1)
+	applied := `{"src":"sim","dest":"n2","body":{"type":"applied","index":1},"random":1}`
+	got := replies(t, step, tickLine, withSources, tickLine, applied)
+	expect(t, got[:2], []string{`{"effects":[]}`, `{"effects":[],"sources":[]}`})
+	for i, want := range []string{"term: sets it", "handle: panics"} {
+		var seen []string
+		JSON(got[2+i]).Field("sources").Items(func(note JSON) {
+			seen = append(seen, note.Field("action").Text()+": "+note.Field("text").Text())
+			note.Field("stack").Items(func(frame JSON) { seen = append(seen, frame.Field("function").Text()) })
+		})
+		expect(t, seen, []string{want, "TestSourcesAreSentOnlyOnRequest.func1", "stepFunc.Step"})
+	}
+}

@@ -31,12 +31,28 @@ beforeAll(() => {
   directory = temporaryFolder();
 });
 
-/** Each file of examples/etcd/bugs, the most decisions that it may have, and its violation. */
+/** The files of examples/etcd/bugs that 3.4.23 does not show. */
+const LATER_BUGS = [
+  'commit-index-ignored',
+  'dropped-change-stays-pending',
+  'sole-voter-stale-read',
+  'vote-request-before-write',
+  'zero-message-size',
+];
+
+/** Each other file, the most decisions that it may have, and its violation. */
 const FINDINGS: readonly (readonly [name: string, decisions: number, message: RegExp])[] = [
+  ['auto-leave-by-removed-leader', 15, /panicked: .*nil pointer .*progress\.go:146/],
+  ['auto-leave-not-sent', 0, /waited for a timer with its log up to index/],
+  ['auto-leave-over-quota', 0, /waited for a timer in a committed joint configuration/],
   ['auto-leave-twice', 11, /changed the configuration at \d+ while the one at \d+ was not/],
   ['campaign-during-snapshot', 30, /panicked: unexpected error getting unapplied .*raft\.go:922/],
   ['campaign-with-pending-change', 45, /was elected in term \d+, although it has no vote/],
+  ['lost-commit-index', 13, /whose majorities need not overlap/],
   ['outgoing-voter-ignores-snapshot', 30, /not committed .* n3 follower t1 no vote last 0\/0/],
+  ['pre-vote-in-term-zero', 12, /panicked: term should be set when sending MsgPreVoteResp/],
+  ['read-lost-in-removal', 0, /neither completed nor refused the read/],
+  ['removed-leader-stale-read', 10, /answered read .* but clients had seen/],
   ['removed-node-disrupts', 8, /6 leaders were elected .* n3 follower t15 vote n3 last 0/],
   ['repeated-read-index', 30, /answered read .* but clients had seen/],
   ['repeated-read-index-history', 30, /No order of these operations explains their answers/],
@@ -44,36 +60,43 @@ const FINDINGS: readonly (readonly [name: string, decisions: number, message: Re
   ['snapshot-overtakes-change', 31, /panicked: can't leave a non-joint config/],
 ];
 
-etcdTest('every file in examples/etcd/bugs shows its bug', () => {
-  expect(new Set(readdirSync(BUGS))).toEqual(new Set(FINDINGS.map(([name]) => `${name}.json`)));
+etcdTest('every file in examples/etcd/bugs keeps its run, and its bug is recognised', () => {
+  const names = [...FINDINGS.map(([name]) => name), ...LATER_BUGS];
+  expect(new Set(readdirSync(BUGS))).toEqual(new Set(names.map((name) => `${name}.json`)));
   const peer = withClients(etcd());
-  const identities = new Set<string>();
   for (const [name, most, message] of FINDINGS) {
-    const { schedule } = readForAnyPeer(join(BUGS, `${name}.json`)).file;
-    const { violation, events, inapplicable } = replay(peer, schedule, name).result;
-    expect([name, violation?.message, inapplicable]).toEqual([
+    const { schedule, expect: recorded } = readForAnyPeer(join(BUGS, `${name}.json`)).file;
+    const { violation, events, inapplicable, hash } = replay(peer, schedule, name).result;
+    expect([name, violation?.message, inapplicable, hash]).toEqual([
       name,
       expect.stringMatching(message),
       [],
+      recorded!.hash,
     ]);
     expect(schedule.decisions!.length).toBeLessThanOrEqual(most);
-    identities.add(identityOf(peer, schedule, { violation: violation!, events }));
+    expect(identityOf(peer, schedule, { violation: violation!, events })).toBe(
+      `Known defect: etcd/raft: ${name.replace('-history', '')}`,
+    );
   }
-  expect(identities.size).toBe(FINDINGS.length);
 });
 
-nightlyEtcdTest('a campaign raises no other alarm', async () => {
+/** Fuzzes the library in `library` as the generated workflow does. */
+function fuzzKnown(library: string, lastSeed: number): ReturnType<typeof runProgramAlone> {
   const { HOME, GOPATH } = process.env;
   const file = join(directory, 'peer.ts');
-  const options = JSON.stringify({ directory, env: { HOME, GOPATH } });
+  const options = JSON.stringify({ directory: library, env: { HOME, GOPATH } });
   writeFileSync(
     file,
     `import { etcdPeer } from 'raft-sim/host';\nexport default etcdPeer(${options});`,
   );
-  const seeds = `1..${sized({ check: 60, nightly: 5_000 })}`;
-  const args = ['fuzz', '--peer', file, '--seeds', seeds, '--known', BUGS];
-  const { code, out, err } = await runProgramAlone(args, { cwd: directory });
+  const args = ['fuzz', '--peer', file, '--seeds', `1..${lastSeed}`, '--known', BUGS];
+  return runProgramAlone([...args, '--no-shrink'], { cwd: directory });
+}
+
+etcdTest('a campaign raises no other alarm, and names the known bugs that it meets', async () => {
+  const { code, out, err } = await fuzzKnown(directory, sized({ check: 60, nightly: 5_000 }));
   expect(out + err).toContain('Verdict    PASS');
+  expect(out).toMatch(/Known +[1-9].* auto-leave-twice/);
   expect(code).toBe(0);
 });
 
@@ -82,7 +105,7 @@ etcdTest('deferring quiet inputs changes no run', () => {
     withClients(etcdPeer({ directory, deferInputs })),
   );
   const scenario = { ...scenarioNamed(DEFAULT_SCENARIO)!, peer: peers[0]! };
-  for (let seed = 1n; seed <= sized({ check: 4, nightly: 1_000 }); seed++) {
+  for (let seed = 1n; seed <= sized({ check: 20, nightly: 1_000 }); seed++) {
     const { schedule } = generateRun(scenario, defaultSizes(scenario), seed);
     const [deferred, direct] = peers.map((peer) => runSchedule(peer, schedule).hash);
     expect([seed, deferred]).toEqual([seed, direct]);
@@ -114,6 +137,24 @@ etcdTest('`config` reaches raft.Config, and an unknown field is named', () => {
   cluster.settle();
   expect(cluster.view(1).log.lastIndex).toBe(2);
   expect(() => etcdPeer({ directory, config: { Typo: 1 } })).toThrow('unknown field "Typo"');
+});
+
+etcdTest('a feature that the version lacks is an error', () => {
+  const features = { asyncStorageWrites: true };
+  expect(() => etcdPeer({ directory, features })).toThrow('need etcd/raft 3.6 or later');
+});
+
+etcdTest.each([
+  [true, 1],
+  [false, 2],
+])('with reuseReadContexts %s, a read and its retry have %i contexts', (reuse, count) => {
+  const cluster = new Cluster(etcdPeer({ directory, features: { reuseReadContexts: reuse } }));
+  cluster.elect(1);
+  cluster.settle();
+  cluster.ask(2, { type: 'read', id: 'c1.1' });
+  cluster.ask(2, { type: 'read', id: 'c1.1' });
+  const reads = cluster.messages().filter(({ kind }) => kind === 'MsgReadIndex');
+  expect([reads.length, new Set(reads.map(({ says }) => says)).size]).toEqual([2, count]);
 });
 
 etcdTest('a module without the library is an error, although GOPATH has it', () => {
@@ -156,6 +197,24 @@ nightlyEtcdTest('the fork that a module selects is the one that runs', () => {
   cluster.timeout(2);
   expect(() => cluster.settle()).toThrow(/voted for n\d in term 1 after|Vote Once/);
   expect(readFileSync(join(app, 'go.mod'), 'utf8')).toBe(manifest);
+});
+
+nightlyEtcdTest.each([
+  [
+    'a stale read',
+    'if !r.committedEntryInCurrentTerm() {\n\t\t\tr.pending',
+    'if false {\n\t\t\tr.pending',
+    /Fresh Reads|Linearizability/,
+  ],
+  [
+    'a lost read',
+    'r.pendingReadIndexMessages = append(r.pendingReadIndexMessages, m)',
+    '',
+    /Requests Without Faults/,
+  ],
+])('the known bugs do not hide %s of a fork', async (_, text, replacement, check) => {
+  const { code, out } = await fuzzKnown(moduleWithFork(text, replacement), 1_000);
+  expect([code, /VIOLATION of .*/.exec(out)?.[0]]).toEqual([1, expect.stringMatching(check)]);
 });
 
 nightlyEtcdTest('a fork that acts on a deferred tick fails, and runs without deferral', () => {

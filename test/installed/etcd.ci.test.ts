@@ -15,5 +15,6 @@ etcdTest(
     expect(user.succeed(`${raftSim} fuzz --seeds 1..8 --jobs 2 --known ${bugs}`)).toContain('PASS');
     const { status, stdout } = user.run(`${raftSim} replay ${bugs}/campaign-during-snapshot.json`);
     expect([status, stdout]).toEqual([1, expect.stringContaining('raft.go:922')]);
+    expect(stdout).toMatch(/raft\.go:\d+\s+in \(\*raft\)\.tickElection/);
   },
 );
