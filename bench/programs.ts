@@ -7,13 +7,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildWorkingTree, type Build } from './revision.ts';
-import { alternate, median, ratios } from './rounds.ts';
 
-const ROUNDS = 2;
 const SEEDS = 200;
 const JIFFY_US = 10_000;
 
-const PEER = "import { etcdPeer } from 'raft-sim/host';\nexport default etcdPeer();\n";
+/** Most failures of etcd/raft 3.4 need `autoLeave`, and each report repeats its run several times. */
+const PEERS = { plain: '{}', 'no-auto-leave': '{ features: { autoLeave: false } }' };
 
 /** The time for which any CPU has been busy: user, nice, system and both kinds of interrupt. */
 function busyUs(): number {
@@ -22,8 +21,8 @@ function busyUs(): number {
 }
 
 /** Returns the CPU microseconds per event of one campaign, start-up and reports included. */
-function costPerEvent({ directory }: Build, cwd: string, jobs: number, seeds: number): number {
-  const command = `fuzz --peer peer.ts --seeds 1..${seeds} --jobs ${jobs} --no-shrink --max-failures 1000`;
+function costPerEvent({ directory }: Build, cwd: string, flags: string): number {
+  const command = `fuzz ${flags} --no-shrink --max-failures 1000`;
   const args = [join(directory, 'dist/cli/main.js'), ...command.split(' '), '--patience', '5m'];
   const beforeUs = busyUs();
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
@@ -40,20 +39,23 @@ export function programsCost(other?: Build): void {
   try {
     const folders = builds.map((build) => {
       const cwd = mkdtempSync(join(root, 'project-'));
-      writeFileSync(join(cwd, 'peer.ts'), PEER);
+      for (const [name, options] of Object.entries(PEERS)) {
+        const text = `import { etcdPeer } from 'raft-sim/host';\nexport default etcdPeer(${options});\n`;
+        writeFileSync(join(cwd, `${name}.ts`), text);
+      }
       // Compiles the adapter.
-      costPerEvent(build, cwd, 1, 1);
+      costPerEvent(build, cwd, '--peer plain.ts --seeds 1..1');
       return cwd;
     });
-    console.log(`| jobs | CPU µs per event | in ${other?.name ?? '-'} | CPU time, relative |`);
-    console.log('| --- | --- | --- | --- |');
-    for (const jobs of new Set([1, availableParallelism()])) {
-      const measures = builds.map(
-        (build, at) => () => costPerEvent(build, folders[at]!, jobs, SEEDS),
-      );
-      const [ours, theirs] = alternate(measures, ROUNDS);
-      const compared = theirs ? `${median(theirs).toFixed(0)} | ${ratios(ours!, theirs)}` : ' | ';
-      console.log(`| ${jobs} | ${median(ours!).toFixed(0)} | ${compared} |`);
+    console.log(`| peer | jobs | CPU µs per event | in ${other?.name ?? '-'} | relative |`);
+    console.log('| --- | --- | --- | --- | --- |');
+    for (const peer of Object.keys(PEERS)) {
+      for (const jobs of new Set([1, availableParallelism()])) {
+        const flags = `--peer ${peer}.ts --seeds 1..${SEEDS} --jobs ${jobs}`;
+        const [ours, theirs] = builds.map((build, at) => costPerEvent(build, folders[at]!, flags));
+        const compared = theirs ? `${theirs.toFixed(0)} | ${(ours! / theirs).toFixed(2)}` : ' | ';
+        console.log(`| ${peer} | ${jobs} | ${ours!.toFixed(0)} | ${compared} |`);
+      }
     }
   } finally {
     rmSync(root, { recursive: true });
