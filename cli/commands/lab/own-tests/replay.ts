@@ -102,7 +102,8 @@ export async function replayTestRun(
     ['', run.outcome === 'passed' && labCommand(id.test, '1..1000', file.race), 'cyan'],
   ]);
   // A command must not be wrapped.
-  if (binary !== undefined) terminal.data(label('Debug') + printable(delveCommand(id, binary)));
+  if (binary !== undefined)
+    terminal.data(label('Debug') + printable(delveCommand(build, id, binary)));
   return signalCode ?? verdict.exitCode;
 }
 
@@ -200,8 +201,8 @@ function writeBinary({ binary }: TestBuild, path: string): void {
   }
 }
 
-function delveCommand({ test, seed }: LabRunId, binary: string): string {
-  const { env, args } = testCommand(test, seed);
+function delveCommand({ timeoutMs }: TestBuild, { test, seed }: LabRunId, binary: string): string {
+  const { env, args } = testCommand(test, seed, timeoutMs);
   const settings = Object.entries(env).map(([name, value]) => `${name}=${shellWord(value)}`);
   const words = ['dlv', 'exec', resolve(binary), '--', ...args].map((word) => shellWord(word));
   return [...settings, ...words].join(' ');
