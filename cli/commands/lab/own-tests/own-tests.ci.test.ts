@@ -37,7 +37,9 @@ func TestEndless(t *testing.T) {
 `;
 
 function start(line: string): Program {
-  return startProgram(line.split(' '), { cwd, env: { ...GO_ENVIRONMENT, XDG_CACHE_HOME: cache } });
+  // A campaign that is killed cannot remove the scratch directory of its run.
+  const env = { ...GO_ENVIRONMENT, XDG_CACHE_HOME: cache, TMPDIR: cache };
+  return startProgram(line.split(' '), { cwd, env });
 }
 
 function run(line: string): Promise<Ended> {
