@@ -27,7 +27,7 @@ import {
   storeGuest,
   WASM,
 } from './compilation.ts';
-import type { FileNames } from './stacks.ts';
+import { ADAPTER, type FileNames } from './stacks.ts';
 import { traceEdits } from './trace-points.ts';
 
 /** What an adapter needs for one version of its library. */
@@ -93,16 +93,19 @@ export function buildAdapter(request: BuildRequest): Build {
     ({ Standard, GoFiles }) => Standard !== true && GoFiles !== undefined,
   );
   const own = packages.find(({ ImportPath }) => stagedPath(ImportPath) === library);
+  // This throws if the library is missing.
   if (own === undefined) libraryDirectory(workspace, library);
   const isOwn = (each: GoPackage): boolean =>
     each === own ||
     (each.Module === undefined
       ? each.ImportPath.startsWith(`${library}/`)
       : each.Module.Path === own?.Module?.Path);
+  // With this path, the adapter may import the library's internal packages.
+  const main = library.startsWith('gopkg.in/') ? 'adapter' : `${library}/raftsim_adapter`;
 
   const compilationOf = (insertions: Insertions): Compilation => {
     const tree = new Map<string, string | Uint8Array>(
-      moduleFiles(workspace, toolchain.version, packages),
+      moduleFiles(workspace, main, toolchain.version, packages),
     );
     for (const each of packages) {
       const level = insertions === 'all' && !isOwn(each) ? 'scheduling' : insertions;
@@ -111,13 +114,13 @@ export function buildAdapter(request: BuildRequest): Build {
     }
     for (const [name, text] of Object.entries(added)) tree.set(`vendor/${library}/${name}`, text);
     for (const [name, text] of [...adapter, ['raftsim_main.go', MAIN] as const])
-      tree.set(`adapter/${name}`, text);
+      tree.set(name, text);
     for (const [name, text] of [
       ...goFilesIn(shippedPath('host/goroutines/guest/sim')),
       ...sharedFiles('sim'),
     ])
-      tree.set(`sim/${name}`, text);
-    return guestCompilation({ ...workspace, env: request.env }, toolchain, tree, './adapter');
+      tree.set(`vendor/${SIM}/${name}`, text);
+    return guestCompilation({ ...workspace, env: request.env }, toolchain, tree, '.');
   };
   const plain = compilationOf('none');
   const key = compilationKey(plain, REVISION);
@@ -140,7 +143,8 @@ export function buildAdapter(request: BuildRequest): Build {
   const files = packages.filter(isOwn).flatMap((each) =>
     each.GoFiles!.map((name) => {
       const path = stagedPath(each.ImportPath);
-      return [`${path}@${versionOf(path)}/${name}`, join(each.Dir!, name)];
+      const [module, version] = moduleOf(path);
+      return [`${module}@${version}${path.slice(module.length)}/${name}`, join(each.Dir!, name)];
     }),
   );
   return {
@@ -148,7 +152,7 @@ export function buildAdapter(request: BuildRequest): Build {
     files: Object.fromEntries(files) as Build['files'],
     names: Object.fromEntries([
       ...files.map(([path]) => [path, basename(path!)]),
-      ...adapter.map(([name]) => [`raftsim/adapter/${name}`, `adapter/${name}`]),
+      ...adapter.map(([name]) => [`${main}/${name}`, `${ADAPTER}${name}`]),
     ]) as FileNames,
     sources: [...sourceFiles(packages), ...adapter.map(([name]) => join(request.adapter, name))],
   };
@@ -188,37 +192,45 @@ function vendored({ ImportPath }: GoPackage): string {
   return `vendor/${stagedPath(ImportPath)}`;
 }
 
-/** Any version that fits the path will do. */
-function versionOf(path: string): string {
-  return `v${/(?:^gopkg\.in\/.*\.|\/)v(\d+)$/.exec(path)?.[1] ?? 0}.0.0`;
+/**
+ * Returns the module and the version that stand for a package. Each package is a module of its own,
+ * to keep its version of the language, unless Go forbids its path as that of a module.
+ */
+function moduleOf(path: string): readonly [module: string, version: string] {
+  const module =
+    /^gopkg\.in\/.*?\.v\d+/.exec(path)?.[0] ??
+    path.replace(/(?:\/v(?:1|0[\d.]*|\d+\.[\d.]*))+$/, '');
+  return [module, `v${/(?:^gopkg\.in\/.*\.|\/)v(\d+)$/.exec(module)?.[1] ?? 0}.0.0`];
 }
 
-/** Each package becomes a module, which keeps its version of the language. */
 function moduleFiles(
   { module }: Workspace,
+  main: string,
   goVersion: string,
   packages: readonly GoPackage[],
 ): readonly [string, string][] {
-  const modules = packages.map(({ ImportPath, Module }) => {
+  const listings = new Map<string, string>();
+  for (const { ImportPath, Module } of [{ ImportPath: SIM }, ...packages] as readonly GoPackage[]) {
     const path = stagedPath(ImportPath);
+    const name = moduleOf(path).join(' ');
     const language = Module === undefined ? GOPATH_LANGUAGE : (Module.GoVersion ?? '1.16');
-    return { path, name: `${path} ${versionOf(path)}`, language };
-  });
+    listings.set(
+      name,
+      `${listings.get(name) ?? `# ${name}\n## explicit; go ${language}\n`}${path}\n`,
+    );
+  }
   // Timers behave as in the user's own program.
   const manifest = module === null ? '' : readFileSync(join(module.root, 'go.mod'), 'utf8');
-  const defaults = /^\s*go\s+(1\.(?:2\d|[3-9]\d))/m.exec(manifest)?.[1] ?? GOPATH_DEFAULTS;
-  const requires = modules.map(({ name }) => `require ${name}\n`).join('');
+  const defaults = /^\s*go\s+(1\.[2-9]\d)/m.exec(manifest)?.[1] ?? GOPATH_DEFAULTS;
+  const lines = [
+    `module ${main}`,
+    `go ${/[\d.]+(?:rc\d+)?/.exec(goVersion)![0]}`,
+    `godebug default=go${defaults}`,
+    ...[...listings.keys()].map((name) => `require ${name}`),
+  ];
   return [
-    [
-      'go.mod',
-      `module raftsim\ngo ${/[\d.]+(?:rc\d+)?/.exec(goVersion)![0]}\ngodebug default=go${defaults}\n${requires}`,
-    ],
-    [
-      'vendor/modules.txt',
-      modules
-        .map(({ path, name, language }) => `# ${name}\n## explicit; go ${language}\n${path}\n`)
-        .join(''),
-    ],
+    ['go.mod', `${lines.join('\n')}\n`],
+    ['vendor/modules.txt', [...listings.values()].join('')],
   ];
 }
 
@@ -267,7 +279,7 @@ function compileError(
     });
   }
   const directories = new Map([
-    ['adapter', adapter],
+    ['.', adapter],
     ...listed.map((each) => [vendored(each), each.Dir] as const),
   ]);
   const found = messages

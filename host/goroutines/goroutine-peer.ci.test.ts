@@ -16,6 +16,7 @@ import { goroutinePeer, type GoroutineOptions } from './goroutine-peer.ts';
 /** The first build compiles Go's library. */
 const BUILD_MS = 900_000;
 const LIBRARY = resolve('host/goroutines/testing/library');
+const GATE = 'internal/gate/v1/gate.go';
 
 const OPTIONS: GoroutineOptions = {
   name: 'primary',
@@ -68,7 +69,7 @@ describeWithGo('a library that is built on goroutines', () => {
       expect(failures.map(({ violation }) => violation.message)).toEqual([]);
       expect(passed).toBe(options.runs);
     }
-    expect(readdirSync(LIBRARY)).toEqual(['gate', 'go.mod', 'primary.go']);
+    expect(readdirSync(LIBRARY)).toEqual(['go.mod', 'internal', 'primary.go']);
   });
 
   test('a recording has the hash of its run, and log lines at their events', () => {
@@ -104,7 +105,7 @@ describeWithGo('a library that is built on goroutines', () => {
   test('a stall lists where the goroutines wait', () => {
     const recording = failureOf('deadlock');
     expect(recording.violation!.kind).toBe('liveness');
-    const place = `gate.go:${lineOf('gate/gate.go', 'lock')}`;
+    const place = `gate.go:${lineOf(GATE, 'lock')}`;
     expect(findWaits(recording)[0]).toMatch(
       new RegExp(`^n1: 1 goroutine in sync.Mutex.Lock at ${place} .*Propose`),
     );
@@ -126,10 +127,8 @@ describeWithGo('a library that is built on goroutines', () => {
       mkdirSync(copy, { recursive: true });
       cpSync(LIBRARY, copy, { recursive: true });
       rmSync(join(copy, 'go.mod'));
-      appendFileSync(join(copy, 'gate/gate.go'), 'var _ = missing\n');
-      expect(() => goroutinePeer(options)).toThrow(
-        `${join(copy, 'gate/gate.go')}:14:9: undefined: missing`,
-      );
+      appendFileSync(join(copy, GATE), 'var _ = missing\n');
+      expect(() => goroutinePeer(options)).toThrow(`${join(copy, GATE)}:14:9: undefined: missing`);
     },
     BUILD_MS,
   );

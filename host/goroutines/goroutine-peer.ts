@@ -134,7 +134,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     describe: options.describe ?? ((message) => describeMessage(kinds, message)),
     digest: digestMessage,
   };
-  return peer as Peer<unknown, CallMessage>;
+  return peer;
 }
 
 function toPath(path: string | URL): string {

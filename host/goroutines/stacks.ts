@@ -6,6 +6,9 @@ import { PlacedError } from '../../lib/source-locations.ts';
 /** What reports call the user's files, by their paths in stack traces. */
 export type FileNames = Readonly<Record<string, string>>;
 
+/** How the names of an adapter's files begin. */
+export const ADAPTER = 'adapter/';
+
 /** A panic, a fatal error or a call of `os.Exit`. */
 export class GoCrash extends PlacedError {
   override readonly name: string;
@@ -107,8 +110,11 @@ function suspicion(state: string, depth: number): number {
 export function describeWaits(dump: string, names: FileNames): readonly string[] {
   const groups = new Map<string, { count: number; readonly rank: number }>();
   for (const trace of goroutinesIn(splitLines(dump))) {
-    const frames = ownFrames(trace, names);
-    if (frames.length === 0) continue;
+    const all = ownFrames(trace, names);
+    if (all.length === 0) continue;
+    // An adapter's frames matter only if the library has none.
+    const ofLibrary = all.filter(({ place }) => !place.startsWith(ADAPTER));
+    const frames = ofLibrary.length > 0 ? ofLibrary : all;
     const inside = (name: string): boolean =>
       trace.some((line) => /\/(?:host|sim)\./.test(line) && line.includes(`.${name}`));
     let state = /\[([^,\]]+)/.exec(trace[0]!)?.[1] ?? '';

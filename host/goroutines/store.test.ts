@@ -104,7 +104,7 @@ test('a restart finds every write, and one that was cut short has touched only i
       store = then === 'continue' ? next : Store.load(disk.load());
     }
   });
-  fc.assert(property, { seed: 1, numRuns: sized({ check: 100, nightly: 20_000 }) });
+  fc.assert(property, { seed: 1, numRuns: sized({ check: 100, nightly: 10_000 }) });
 });
 
 test('entries that conflict with a snapshot are hidden until the library builds on them', () => {

@@ -82,10 +82,10 @@ class Script {
       const [owner, none] = [{}, new Uint8Array()];
       const applyCh = new ApplyChannel(
         (input) => this.send(server, input),
-        ({ snapshotValid, snapshot = none, commandIndex, command }, agrees) => {
+        ({ snapshotValid, snapshot = none, commandIndex, command }, isAccepted) => {
           if (!snapshotValid && commandIndex! <= server.commands.length)
             server.commands[commandIndex!] = command!;
-          else if (snapshotValid && agrees)
+          else if (snapshotValid && isAccepted)
             server.commands = [...(solution.snapshots.decode(snapshot)?.[1] ?? [])];
         },
       );

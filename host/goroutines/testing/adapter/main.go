@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"example.com/primary"
+	_ "example.com/primary/internal/gate/v1"
 	"raftsim/sim"
 )
 

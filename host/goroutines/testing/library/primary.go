@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"example.com/primary/gate"
+	gate "example.com/primary/internal/gate/v1"
 )
 
 // An Environment is the network, the disk and the state machine.

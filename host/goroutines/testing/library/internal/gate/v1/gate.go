@@ -1,4 +1,4 @@
-// Package gate is a second package of the library.
+// Package gate has a path that is internal, and that no module may have.
 package gate
 
 import "sync"
