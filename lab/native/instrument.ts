@@ -46,6 +46,10 @@ function furtherEdits(tokens: readonly Token[]): readonly Edit[] {
       const body = bodyOf(tokens, i);
       return body === null ? [] : [insert(body.at + 1, `${HOST}.Callback();`)];
     }
+    if (text === 'Kill' && tokens[i - 1]?.text === ')') {
+      const body = bodyOf(tokens, i);
+      return body === null ? [] : [insert(body.at + 1, `defer ${HOST}.Settle();`)];
+    }
     // Code after an Unlock often uses what the lock has guarded.
     if (!/^R?Unlock$/.test(text)) return [];
     const words = tokens.filter((token) => token.line === line).map((token) => token.text);
@@ -54,7 +58,7 @@ function furtherEdits(tokens: readonly Token[]): readonly Edit[] {
   });
 }
 
-/** Returns the brace that opens the body of the function literal at `start`, or null. */
+/** Returns the brace that opens the body of the function whose parameters follow `start`, or null. */
 function bodyOf(tokens: readonly Token[], start: number): Token | null {
   for (let i = start + 1; i < tokens.length; i++) {
     const { text } = tokens[i]!;

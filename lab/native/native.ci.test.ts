@@ -129,6 +129,11 @@ describeWithGo("a directory's own tests", () => {
     expect((await runTest(build, name, 1n)).outcome).toBe('passed');
   });
 
+  test('no stall outlasts the Kill of a server', async () => {
+    for (let seed = 1n; seed <= 12n; seed++)
+      expect((await runTest(build, 'TestKillsPromptly', seed)).outcome).toBe('passed');
+  });
+
   test.each([
     ['TestHelper', 'assertion', 'helper', /^not true$/],
     ['TestFailsAndHangs', 'assertion', 'first', /^first$/],

@@ -17,6 +17,8 @@ const (
 	simSilentTurns  = 1 << 22
 	// simMinStall is the shortest stall, in nanoseconds.
 	simMinStall = 1 << 14
+	// simSettleTime is the longest that Settle waits.
+	simSettleTime = 5e6
 	// simMaxThink times the load factor is the longest pause of a test's client.
 	simMaxThink = 3e6
 )
@@ -26,6 +28,8 @@ var (
 	simCounted int
 	// simStalled keeps the sum of all stalls below a quarter of the time.
 	simStalled simBucket
+	// simCalmUntil is the time before which no goroutine is stalled or starts late.
+	simCalmUntil int64
 )
 
 // Tick precedes a lock, a send or a select in the tests and their tester. They are never stalled,
@@ -51,7 +55,7 @@ func Point(id uint32) {
 		stalls = 1 << 15
 	}
 	draw := int64(SimOrder.Below(1 << 16))
-	if draw < stalls && simStalled.level() < 4*simSettings.stallNs {
+	if draw < stalls && faketime >= simCalmUntil && simStalled.level() < 4*simSettings.stallNs {
 		// Each order of magnitude is as likely as the others.
 		halvings := SimOrder.Below(uint32(sys.Len64(uint64(simSettings.stallNs / simMinStall))))
 		half := simSettings.stallNs >> halvings / 2
@@ -61,6 +65,21 @@ func Point(id uint32) {
 	} else if draw >= 1<<16-simSettings.yields {
 		simHold(0)
 	}
+}
+
+// Settle is called when a method named Kill returns. It ends all stalls, and lets the other
+// goroutines finish what they are doing. The course's testers rely on that: they take an entry that
+// a killed server still delivers for one of the server that replaces it.
+func Settle() {
+	until := faketime + simSettleTime
+	simCalmUntil = until
+	for simHeld.length > 0 {
+		simRunnable.insert(simRunnable.tail.ptr(), simHeld.remove(nil))
+	}
+	for getg().sim.isOwn && simRunnable.length > 0 && faketime < until {
+		simHold(10 * simSwitchCost)
+	}
+	simCalmUntil = 0
 }
 
 // Count is called in each iteration of a loop with three clauses, and before a goto.

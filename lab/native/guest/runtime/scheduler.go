@@ -157,7 +157,7 @@ func simCreated(gp, parent *g) {
 	simJoin(gp, parent.sim.process)
 	gp.sim.priority = uint32(SimOrder.Next())
 	longest := max(simSettings.startNs, min(simOverload()/64, simMaxStart))
-	if longest > 0 && simHeld.length < simMaxHeld {
+	if longest > 0 && faketime >= simCalmUntil && simHeld.length < simMaxHeld {
 		gp.sim.delay = int64(SimOrder.Below(uint32(longest)))
 	}
 }

@@ -57,6 +57,31 @@ func (s *server) shuffle() {
 	time.Sleep(time.Duration(sum) * time.Microsecond)
 }
 
+// applier delivers entries until it is killed.
+type applier struct {
+	mu       sync.Mutex
+	isKilled bool
+}
+
+func (a *applier) run(entries chan<- int) {
+	for {
+		time.Sleep(time.Millisecond)
+		a.mu.Lock()
+		isKilled := a.isKilled
+		a.mu.Unlock()
+		if isKilled {
+			return
+		}
+		entries <- 1
+	}
+}
+
+func (a *applier) Kill() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.isKilled = true
+}
+
 func tick() {
 	for {
 		time.Sleep(time.Second)

@@ -62,6 +62,21 @@ func TestSpinsAndWorks(t *testing.T) {
 	s.spinUntil(1)
 }
 
+// It makes the same assumption as the course's testers.
+func TestKillsPromptly(t *testing.T) {
+	for range 100 {
+		a, entries := &applier{}, make(chan int, 100)
+		go a.run(entries)
+		time.Sleep(10 * time.Millisecond)
+		a.Kill()
+		delivered := len(entries)
+		time.Sleep(time.Second)
+		if len(entries) != delivered {
+			t.Fatal("a killed server delivers")
+		}
+	}
+}
+
 func TestListens(t *testing.T) {
 	listener, err := net.Listen("tcp", "localhost:0")
 	if err != nil {
