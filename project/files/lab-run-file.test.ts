@@ -6,7 +6,14 @@ const path = 'test/compatibility/stored/0.3.0/lab-run.json';
 const old = parseLabRunFile(readFileSync(path, 'utf8'), path);
 
 test('an older lab run is repeated without the checks that are newer than it', () => {
-  const newer = ['Election Restriction', 'Elected By Majority', 'Leader Heeded'];
+  const newer = [
+    'Election Restriction',
+    'Elected By Majority',
+    'Leader Heeded',
+    'Leadership Without Faults',
+    'Requests Without Faults',
+    'Replication Without Faults',
+  ];
   expect(disabledIn(old, true)).toEqual(['Vote Once', 'Commit Own Term', ...newer]);
   expect(disabledIn(old, false)).toEqual(['Vote Once', ...newer]);
   expect(parseLabRunFile(printLabRunFile(old), path)).toEqual(old);
