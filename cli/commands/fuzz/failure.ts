@@ -98,7 +98,7 @@ export async function printCounterexamples(
   if (verbose || reports.length <= MAX_SHRUNK) return;
   terminal.out('');
   terminal.out(
-    `Only the first ${MAX_SHRUNK} of ${reports.length} failures were shrunk. Run 'shrink' on the file of any other.`,
+    `Only the first ${MAX_SHRUNK} of ${reports.length} failures were ${shrink ? 'shrunk' : 'explained'}. Run 'shrink' on the file of any other.`,
   );
 }
 
