@@ -24,6 +24,9 @@ import type { TestBuild, TestBuildOptions } from './types.ts';
 const COURSE_LIMIT = /^\s*\S+\.Fatalf?\(".* longer than 120 seconds"/m;
 const COURSE_TIMEOUT_MS = 180_000;
 
+/** The other functions that `go test` runs by default. */
+const EXAMPLES = /(?<=^func )(?:Example\w*(?=\(\) \{)|Fuzz\w*(?=\(\w+ \*testing\.F\)))/gm;
+
 /** Reports whether `directory` is one that holds Go tests. It does not need Go. */
 export function hasGoTests(directory: string): boolean {
   try {
@@ -72,9 +75,13 @@ export async function buildTests(
   const command = ['test', '-c', '-vet=off', ...flagsOf(directory, files.keys(), options)];
   const compilation = { ...layout.context, toolchain, command, target: '.', overlay };
 
-  const tests = [...(own?.TestGoFiles ?? []), ...(own?.XTestGoFiles ?? [])].flatMap((name) =>
-    testsIn(readFileSync(join(directory, name), 'utf8')),
-  );
+  const testFiles = [...(own?.TestGoFiles ?? []), ...(own?.XTestGoFiles ?? [])];
+  const testTexts = testFiles.map((name) => readFileSync(join(directory, name), 'utf8'));
+  const tests = testTexts.flatMap(testsIn);
+  const others = testTexts.flatMap((text) => text.match(EXAMPLES) ?? []);
+  if (others.length > 0)
+    process.stderr.write(`warning: only go test runs ${others.join(', ')}
+`);
   const isLoaded = layout.packages.every((each) => each.Error === undefined);
   if (tests.length === 0 && isLoaded) throw noTests(source, 'no function TestXxx(t *testing.T)');
   const key = compilationKey(compilation, sourceKey(layout.packages), manifestOf(own));

@@ -54,6 +54,7 @@ const SCHEDULER: Patches = {
   ],
   'runtime/mgcscavenge.go': [instead('func (s *scavengerState) wake() {', 'return')],
   'runtime/time.go': [
+    first('func timeSleep(ns int64) {', 'getg().sim.polls++'),
     first('func time_runtimeNow() (sec int64, nsec int32, mono int64) {', 'getg().sim.polls++'),
     first('func time_runtimeNano() int64 {', 'getg().sim.polls++'),
   ],

@@ -125,8 +125,10 @@ describeWithGo("a directory's own tests", () => {
     expect(readdirSync(join(VERDICTS, 'testdata'))).toEqual(['input.txt']);
   });
 
-  test.each(['TestSpinsAndWorks', 'TestListens'])('%s passes', async (name) => {
-    expect((await runTest(build, name, 1n)).outcome).toBe('passed');
+  test.each(['TestSpinsAndWorks', 'TestNaps', 'TestListens'])('%s passes cheaply', async (name) => {
+    const run = await runTest(build, name, 1n);
+    expect(run.outcome).toBe('passed');
+    expect(run.workUs).toBeLessThan(run.virtualUs / 20);
   });
 
   test('no stall outlasts the Kill of a server', async () => {
@@ -201,9 +203,12 @@ describeWithGo("a directory's own tests", () => {
   test.each(['../library', 'library'])('without a module, "%s" is imported', async (path) => {
     const root = writeTree({
       'src/library/library.go': 'package library\n\nfunc One() int { return 1 }\n',
-      'src/user/user_test.go': `package user\nimport ("testing"; "${path}")\nfunc TestOne(t *testing.T) { t.Log(library.One()) }\n`,
+      'src/user/user_test.go': `package user\nimport ("testing"; "${path}")\nfunc TestOne(t *testing.T) { t.Log(library.One()) }\nfunc Example() {}\n`,
     });
+    const warn = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     await printsOf(await buildTests(join(root, 'src/user')), 'TestOne');
+    expect(warn).toHaveBeenCalledWith('warning: only go test runs Example\n');
+    warn.mockRestore();
     expect(readdirSync(root, { recursive: true })).toHaveLength(5);
   });
 

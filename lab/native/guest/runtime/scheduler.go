@@ -34,6 +34,9 @@ const (
 	// simMaxHeld limits the goroutines that are kept waiting when they start.
 	simMaxHeld = 256
 
+	// After simMaxNaps sleeps below simNap, each lasts simLongNap longer, as on a coarse timer.
+	simNap, simMaxNaps, simLongNap = 200e3, 256, 1e6
+
 	// A run that exceeds one of these limits ends without a verdict.
 	simMaxWork   = 120e9
 	simMaxMemory = 3 << 30
@@ -57,6 +60,8 @@ type simState struct {
 	progress uint32
 	// polls counts its scheduling points and its readings of the clock.
 	polls uint32
+	// naps counts its very short sleeps since the last long one.
+	naps uint32
 	// computed is the time that it has spent in loops without progress.
 	computed int64
 	// busySince is when it was found in a busy loop, or 0.
@@ -98,7 +103,7 @@ func (l *simList) remove(before *g) *g {
 }
 
 var (
-	simStarted bool
+	simStarted, simIsFiring bool
 	// simRunnable is in order of arrival, and simHeld in order of release.
 	simRunnable, simHeld simList
 	// simWoken is the goroutine that the running one has woken or started last.
@@ -174,6 +179,13 @@ func simPut(gp *g, isWoken bool) bool {
 		s.progress++
 		s.computed, s.busySince = 0, 0
 	}
+	if slept := faketime - s.since; simIsFiring && slept > 2*simLongNap {
+		s.naps = 0
+	} else if simIsFiring && slept < simNap {
+		if s.naps++; s.naps > simMaxNaps {
+			s.delay = simLongNap
+		}
+	}
 	s.since = faketime + s.delay
 	if s.delay == 0 {
 		simRunnable.insert(simRunnable.tail.ptr(), gp)
@@ -213,7 +225,9 @@ func simNext() *g {
 		for simHeld.length > 0 && simHeld.head.ptr().sim.since <= faketime {
 			simRunnable.insert(simRunnable.tail.ptr(), simHeld.remove(nil))
 		}
+		simIsFiring = true
 		simRunTimers(pp)
+		simIsFiring = false
 		if simRunnable.length == 0 {
 			continue
 		}

@@ -62,6 +62,12 @@ func TestSpinsAndWorks(t *testing.T) {
 	s.spinUntil(1)
 }
 
+func TestNaps(t *testing.T) {
+	for start := time.Now(); time.Since(start) < time.Second; {
+		time.Sleep(50)
+	}
+}
+
 // It makes the same assumption as the course's testers.
 func TestKillsPromptly(t *testing.T) {
 	for range 100 {
