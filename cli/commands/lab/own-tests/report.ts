@@ -38,8 +38,7 @@ import type { Terminal } from '../../../output/terminal.ts';
 type Conditions = Pick<OwnTestsRequest, 'toolchain' | 'race'>;
 type Failure = Pick<FailureGroup, 'kind' | 'site' | 'message' | 'details'>;
 
-const UNCHECKED =
-  'assertions about speed, because the cost of code is only estimated; confirm those with go test';
+const UNCHECKED = 'assertions about speed or memory may pass here and fail under go test';
 
 /** The command that runs `test` with `seeds`. */
 export function labCommand(test: string, seeds: string, race: boolean, more = ''): string {
@@ -111,6 +110,7 @@ export function concludeOwnTests(
     buildRow(request),
     ['Skipped', skipped > 0 && `${plural(skipped, 'run')}, which count neither way`, 'yellow'],
     ['Unchecked', UNCHECKED],
+    ['', !request.race && 'data races, such as concurrent map writes; only --race finds those'],
     ['Repeated', state.repeats > 0 && `${plural(state.repeats, 'passing run')} run twice, ${same}`],
     ['Hash', all > 0 && state.digest.slice(0, 16)],
   ];
