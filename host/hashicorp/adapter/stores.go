@@ -59,6 +59,10 @@ var writing sync.Mutex
 func updateValues(change func(*values)) error {
 	writing.Lock()
 	defer writing.Unlock()
+	return saveValues(change)
+}
+
+func saveValues(change func(*values)) error {
 	v := loadValues()
 	change(&v)
 	state := sim.State{Term: v.term}
@@ -74,9 +78,11 @@ func updateValues(change func(*values)) error {
 	return sim.SaveState(state)
 }
 
-// mustUpdateValues repeats a write until the disk accepts it.
+// mustUpdateValues repeats a write until the disk accepts it, so that it is merely slow.
 func mustUpdateValues(change func(*values)) {
-	for updateValues(change) != nil {
+	writing.Lock()
+	defer writing.Unlock()
+	for saveValues(change) != nil {
 		time.Sleep(sim.ElectionTimeout / 8)
 	}
 }
