@@ -330,21 +330,25 @@ function failedAppendAfterTruncation(run: Evidence): Found {
 
 function cachedFailedWrite(run: Evidence): Found {
   if (run.option('logCache') !== true) return undefined;
+  /** The entries that each server has failed to store, and the appends by sender and call. */
+  const [failed, appends] = [new Set<string>(), new Map<string, CallMessage>()];
   const step = run.steps.all.find((each) => {
-    const reply = sent(each, 'AppendEntriesReply')?.message;
-    if (reply === undefined || reply.match === 0) return false;
-    const { log } = each.after;
-    const request = run
-      .past(each)
-      .findLast((earlier) => received(earlier, 'AppendEntries')?.call === reply.call);
-    const { index, logTerm } = received(request!, 'AppendEntries')!;
-    if (index <= log.snapshotIndex || log.entryAt(index)?.term === logTerm) return false;
-    return run
-      .past(each)
-      .some(
-        (earlier) =>
-          earlier.event.name === 'refused' && earlier.before.log.entryAt(index)?.term === logTerm,
-      );
+    const { node, event, before, after, arrived } = each;
+    const append = received(each, 'AppendEntries');
+    if (append !== undefined) appends.set(`${arrived!.from} ${append.call}`, append);
+    for (
+      let at = after.log.snapshotIndex + 1;
+      event.name === 'refused' && at <= before.log.lastIndex;
+      at++
+    )
+      failed.add(`${node} ${at}/${before.log.entryAt(at)?.term}`);
+    return effectsOf(each, 'send').some(({ to, message: { type, ok, call } }) => {
+      if (type !== 'AppendEntriesReply' || !ok) return false;
+      const { index = 0, logTerm } = appends.get(`${to} ${call}`) ?? {};
+      const isMissing =
+        index > after.log.snapshotIndex && after.log.entryAt(index)?.term !== logTerm;
+      return isMissing && failed.has(`${node} ${index}/${logTerm}`);
+    });
   });
   return blame(
     step,

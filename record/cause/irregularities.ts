@@ -200,6 +200,18 @@ function ignoresNewerTerm(step: ServerStep, steps: Steps): string | false {
     return false;
   if (step.event.effects.some((each) => each.type === 'saveHardState' && each.term >= arrived.term))
     return false;
+  if (meaning === 'append reply' && after.role !== 'leader') return false;
+  // The message may wait in a queue while the server is busy, as with a write that blocks.
+  const entered = steps
+    .of(step.node, step.number + 1)
+    .find(
+      (each) =>
+        each.after.term >= arrived.term ||
+        each.event.effects.some(
+          (effect) => effect.type === 'saveHardState' && effect.term >= arrived.term,
+        ),
+    );
+  if (entered?.event.name === 'persisted' || entered?.event.name === 'refused') return false;
   // A handler may pause before it takes the lock, and go on in the next step.
   const next = steps.showsLog ? undefined : steps.of(step.node, step.number + 1)[0];
   if (next !== undefined && next.after.term >= arrived.term) return false;

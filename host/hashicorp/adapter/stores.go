@@ -56,16 +56,17 @@ func loadValues() values {
 // writing admits one writer of the values at a time.
 var writing sync.Mutex
 
-func updateValues(change func(*values)) error {
+// updateValues changes the values durably. Reports call the write what.
+func updateValues(what string, change func(*values)) error {
 	writing.Lock()
 	defer writing.Unlock()
-	return saveValues(change)
+	return saveValues(what, change)
 }
 
-func saveValues(change func(*values)) error {
+func saveValues(what string, change func(*values)) error {
 	v := loadValues()
 	change(&v)
-	state := sim.State{Term: v.term}
+	state := sim.State{Term: v.term, Says: what}
 	if v.voteTerm == v.term && v.candidateTerm == v.term {
 		state.Vote = sim.ID(v.candidate)
 	}
@@ -79,10 +80,10 @@ func saveValues(change func(*values)) error {
 }
 
 // mustUpdateValues repeats a write until the disk accepts it, so that it is merely slow.
-func mustUpdateValues(change func(*values)) {
+func mustUpdateValues(what string, change func(*values)) {
 	writing.Lock()
 	defer writing.Unlock()
-	for saveValues(change) != nil {
+	for saveValues(what, change) != nil {
 		time.Sleep(sim.ElectionTimeout / 8)
 	}
 }
@@ -96,16 +97,16 @@ func (s stableStore) SetUint64(key []byte, value uint64) error {
 	switch string(key) {
 	case "CurrentTerm":
 		// The library panics if this write fails. That is deliberate, and crashes test it already.
-		mustUpdateValues(func(v *values) { v.term = value })
+		mustUpdateValues("CurrentTerm", func(v *values) { v.term = value })
 		return nil
 	case "LastVoteTerm":
-		return updateValues(func(v *values) { v.voteTerm = value })
+		return updateValues("LastVoteTerm", func(v *values) { v.voteTerm = value })
 	}
 	return s.Set(key, strconv.AppendUint(nil, value, 10))
 }
 
 func (stableStore) Set(key, value []byte) error {
-	return updateValues(func(v *values) {
+	return updateValues(string(key), func(v *values) {
 		if string(key) == "LastVoteCand" {
 			v.candidate, v.candidateTerm = uint64(numberOf(value)), v.term
 			return
@@ -153,7 +154,7 @@ func (stableStore) showTornVote(term uint64, candidate sim.ID) {
 		return
 	}
 	sim.Log("adapter: LastVoteTerm was stored without LastVoteCand, which still names the candidate of an earlier term")
-	mustUpdateValues(func(v *values) {
+	mustUpdateValues("LastVoteCand", func(v *values) {
 		if isTorn(v) {
 			v.candidateTerm = term
 		}
@@ -204,7 +205,7 @@ func (s *logStore) StoreLogs(logs []*raft.Log) error {
 	}
 	// The index follows the entries in a write of its own. Losing it leaves an older one, which is safe.
 	if index := min(s.stagedIndex, sim.LastIndex()); index > 0 && index != loadValues().commitIndex {
-		_ = updateValues(func(v *values) { v.commitIndex = index })
+		_ = updateValues("its commit index", func(v *values) { v.commitIndex = index })
 	}
 	return nil
 }
