@@ -76,7 +76,13 @@ async function askForKind(): Promise<Template> {
 
 function init(terminal: Terminal, template: Template, directory: string): void {
   const { written, updatedKeys, dependsOnRaftSim } = writeScaffold(template, directory);
-  for (const path of written) terminal.out(`${label('Wrote')}${printable(path)}`);
+  const known = join(directory, 'known');
+  const others = written.filter((path) => dirname(path) !== known);
+  for (const path of others) terminal.out(`${label('Wrote')}${printable(path)}`);
+  if (others.length < written.length) {
+    const count = written.length - others.length;
+    terminal.out(`${label('Wrote')}${printable(known)}: ${count} schedules of known bugs`);
+  }
   if (updatedKeys.length > 0) {
     const text = `${printable(join(directory, 'package.json'))}: ${updatedKeys.join(', ')}`;
     const head = label('Updated');
