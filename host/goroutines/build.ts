@@ -130,7 +130,8 @@ export function buildAdapter(request: BuildRequest): Build {
     if ('messages' in compiled) {
       // Without our insertions, the compiler's messages are about the user's own text.
       const unedited = compile(plain);
-      if ('messages' in unedited) throw compileError(request, listed, unedited.messages, '');
+      const advice = 'The library and the adapter must compile with GOOS=wasip1 GOARCH=wasm.';
+      if ('messages' in unedited) throw compileError(request, listed, unedited.messages, advice);
       compiled = compile(compilationOf('scheduling'));
       const hint = 'It compiles without the scheduling points, so this is a bug in raft-sim.';
       if ('messages' in compiled) throw compileError(request, listed, compiled.messages, hint);
