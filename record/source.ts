@@ -8,6 +8,8 @@ export interface Focus {
   readonly actions: readonly SourceAction[];
   /** The receiver, if a message to one server is meant. */
   readonly to?: PeerId | undefined;
+  /** The function whose line is wanted. If no action passed through it, no line is named. */
+  readonly within?: string | undefined;
 }
 
 /** A line of the user's code. Its `file` is relative to the working directory, if it is inside. */

@@ -11,41 +11,75 @@ import { blame, effectsOf, Evidence, logged, received, sent } from './evidence.t
 
 type Found = Side | undefined;
 
+interface Defect {
+  readonly find: (run: Evidence) => Found;
+  /** The number of its upstream issue or pull request. */
+  readonly upstream?: number;
+  /** The library's function in which a report should name a line. */
+  readonly within?: string;
+  /** Whether 1.7 has the fix. */
+  readonly isFixed?: true;
+}
+
 /** The first that applies is the cause, so those that explain the fewest symptoms come first. */
-const DEFECTS: Readonly<Record<string, (run: Evidence) => Found>> = {
-  'torn-vote': tornVote,
-  'verify-counts-old-reply': (run) => wrongVerification(run, false),
-  'verify-counts-non-voter': (run) => wrongVerification(run, true),
-  'transfer-to-non-voter': (run) => nonVoterLeads(run, true),
-  'non-voter-campaigns': (run) => nonVoterLeads(run, false),
-  'unstored-configuration': unstoredConfiguration,
-  'snapshot-reverts-configuration': snapshotRevertsConfiguration,
-  'heartbeat-cancels-transfer': heartbeatCancelsTransfer,
-  'heartbeat-race': heartbeatRace,
-  'restore-skips-configuration': restoreSkipsConfiguration,
-  'old-snapshot': oldSnapshot,
-  'monotonic-store-loses-entries': monotonicStore,
-  'failed-append-after-truncation': failedAppendAfterTruncation,
-  'cached-failed-write': cachedFailedWrite,
-  'stale-entries-replicated': staleEntriesReplicated,
-  'conflict-survives-snapshot': conflictSurvivesSnapshot,
-  'commit-beyond-request': commitBeyondRequest,
-  'append-at-snapshot': appendAtSnapshot,
-  'stuck-pipeline': stuckPipeline,
-  'stuck-transfer': stuckTransfer,
-  'write-during-transfer': writeDuringTransfer,
-  'unknown-candidate-refused': unknownCandidateRefused,
-  'removed-voter-blocks-election': removedVoterBlocksElection,
+const DEFECTS: Readonly<Record<string, Defect>> = {
+  'torn-vote': { find: tornVote, upstream: 661, within: 'requestVote' },
+  'verify-counts-old-reply': { find: (run) => wrongVerification(run, false), within: 'leaderLoop' },
+  'verify-counts-non-voter': { find: (run) => wrongVerification(run, true), within: 'leaderLoop' },
+  'transfer-to-non-voter': {
+    find: (run) => nonVoterLeads(run, true),
+    upstream: 477,
+    isFixed: true,
+  },
+  'non-voter-campaigns': { find: (run) => nonVoterLeads(run, false), upstream: 483, isFixed: true },
+  'unstored-configuration': { find: unstoredConfiguration, within: 'appendConfigurationEntry' },
+  'snapshot-reverts-configuration': { find: revertedConfiguration, within: 'installSnapshot' },
+  'heartbeat-cancels-transfer': {
+    find: heartbeatCancelsTransfer,
+    upstream: 487,
+    within: 'appendEntries',
+    isFixed: true,
+  },
+  'heartbeat-race': { find: heartbeatRace, upstream: 695 },
+  'restore-skips-configuration': { find: restoreSkipsConfiguration, within: 'NewRaft' },
+  'old-snapshot': { find: oldSnapshot, within: 'installSnapshot' },
+  'monotonic-store-loses-entries': { find: monotonicStore, upstream: 697 },
+  'failed-append-after-truncation': { find: failedAppendAfterTruncation, within: 'appendEntries' },
+  'cached-failed-write': { find: cachedFailedWrite, upstream: 460, isFixed: true },
+  'stale-entries-replicated': { find: staleEntriesReplicated },
+  'conflict-survives-snapshot': {
+    find: conflictSurvivesSnapshot,
+    upstream: 697,
+    within: 'installSnapshot',
+  },
+  'commit-beyond-request': { find: commitBeyondRequest, within: 'appendEntries' },
+  'append-at-snapshot': { find: appendAtSnapshot, upstream: 86 },
+  'stuck-pipeline': { find: stuckPipeline, upstream: 612 },
+  'stuck-transfer': { find: stuckTransfer, upstream: 696, within: 'leaderLoop' },
+  'write-during-transfer': {
+    find: writeDuringTransfer,
+    upstream: 581,
+    within: 'leaderLoop',
+    isFixed: true,
+  },
+  'unknown-candidate-refused': { find: unknownCandidateRefused },
+  'removed-voter-blocks-election': { find: removedVoterBlocksElection },
 };
 
-export const recogniseDefect: Recogniser = (steps) => {
-  const run = new Evidence(steps);
-  for (const [name, find] of Object.entries(DEFECTS)) {
-    const side = find(run);
-    if (side !== undefined) return { ...side, rule: `hashicorp/raft: ${name}` };
-  }
-  return null;
-};
+/** With `hasFixes`, for 1.7 and later, a defect that upstream has fixed is a regression. */
+export function defectRecogniser(hasFixes: boolean): Recogniser {
+  return (steps) => {
+    const run = new Evidence(steps);
+    for (const [name, { find, upstream, within, isFixed }] of Object.entries(DEFECTS)) {
+      const side = find(run);
+      if (side === undefined) continue;
+      const rule = `hashicorp/raft${upstream === undefined ? '' : `#${upstream}`}: ${name}`;
+      const isRegression = hasFixes && isFixed === true;
+      return { ...side, focus: { ...side.focus!, within }, rule, isRegression };
+    }
+    return null;
+  };
+}
 
 function votes(id: PeerId, { configuration }: PeerView): boolean {
   return configuration?.voters.includes(id) ?? false;
@@ -172,7 +206,7 @@ function unstoredConfiguration(run: Evidence): Found {
   );
 }
 
-function snapshotRevertsConfiguration(run: Evidence): Found {
+function revertedConfiguration(run: Evidence): Found {
   if (!run.violates('Configuration Truth')) return undefined;
   const own = run.lastLife(run.violation.peer);
   const step = own.findLast((each) => effectsOf(each, 'applySnapshot').length > 0);

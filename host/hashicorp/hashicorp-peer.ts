@@ -8,7 +8,7 @@ import { goroutinePeer, type CallMessage } from '../goroutines/goroutine-peer.ts
 import type { Kinds } from '../goroutines/messages.ts';
 import { shippedPath } from '../toolchain/go.ts';
 import { findLibrary, findWorkspace, listPackages } from '../toolchain/packages.ts';
-import { recogniseDefect } from './defects.ts';
+import { defectRecogniser } from './defects.ts';
 import { addedFile, LATER_FEATURES, readDeclarations, SOURCE } from './library.ts';
 import type { Declarations } from './library.ts';
 
@@ -150,7 +150,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
   checkOptions(options);
   const { features = {}, config = {}, env = {}, name = 'hashicorp', directory: given } = options;
   const directory = resolve(given instanceof URL ? fileURLToPath(given) : (given ?? '.'));
-  const library = findSources(directory, env);
+  const { library, note } = findSources(directory, env);
   const declared = readDeclarations(library);
   const added = { 'raftsim.go': addedFile(library, declared, config) };
   const hasPreVote = declared.has(LATER_FEATURES.preVote);
@@ -168,14 +168,20 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     electionTimeoutMs: ELECTION_TIMEOUT_MS,
     ticks: TICKS,
   });
-  return { ...peer, recogniser: recogniseDefect };
+  return { ...peer, recogniser: defectRecogniser(hasPreVote), adapterNotes: [note] };
 }
 
-function findSources(directory: string, env: Readonly<Record<string, string>>): string {
+/** Returns the library's directory, and a sentence for reports on where it comes from. */
+function findSources(
+  directory: string,
+  env: Readonly<Record<string, string>>,
+): { library: string; note: string } {
   const workspace = findWorkspace({ source: SOURCE, directory, env });
   const hint = `Run \`go get ${LIBRARY}\` in a Go module, or install Debian's golang-github-hashicorp-raft-dev and use a directory outside any module.`;
   findLibrary(workspace, [LIBRARY], 'hashicorp/raft', hint);
-  return listPackages(workspace, ['-find', LIBRARY])[0]!.Dir!;
+  const library = listPackages(workspace, ['-find', LIBRARY])[0]!.Dir!;
+  const origin = workspace.module === null ? ' (GOPATH, as no Go module encloses the project)' : '';
+  return { library, note: `tests the library in ${library}${origin}` };
 }
 
 /** A feature that the version lacks is still declared, so that all versions read the same files. */

@@ -76,7 +76,9 @@ function thrownIn(
 }
 
 function chooseNote(notes: readonly TracedNote[], focus: Focus | undefined): TracedNote | null {
-  const located = notes.filter(({ stack }) => stack.length > 0);
+  const located = notes
+    .map((note) => cutAt(note, focus?.within))
+    .filter(({ stack }) => stack.length > 0);
   const actions = [...(focus?.actions ?? []), ...BY_IMPORTANCE];
   // The action that is wanted may come after the end of a partial trace.
   for (const action of notes.some(({ isPartial }) => isPartial) ? actions.slice(0, 1) : actions) {
@@ -87,6 +89,14 @@ function chooseNote(notes: readonly TracedNote[], focus: Focus | undefined): Tra
     if (note !== undefined) return note;
   }
   return null;
+}
+
+/** Drops the frames inside the function `name`, or all of them if it is not on the stack. */
+function cutAt(note: TracedNote, name: string | undefined): TracedNote {
+  if (name === undefined) return note;
+  const at = note.stack.findIndex((each) => each.function?.split('.').at(-1) === name);
+  if (at === 0) return note;
+  return { ...note, text: undefined, stack: at < 0 ? [] : note.stack.slice(at) };
 }
 
 function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {

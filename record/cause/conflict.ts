@@ -17,7 +17,7 @@ import { focusOf } from './focus.ts';
 import { findIrregularities } from './irregularities.ts';
 import { findOwnIrregularities } from './own-state.ts';
 import { resolveReference, type Side } from './references.ts';
-import { describeRepetition } from './repetition.ts';
+import { describeRepeatedLine, describeRepetition } from './repetition.ts';
 import { traceStall } from './stalls.ts';
 import { inputOf, lead, Steps, takesOffice } from './steps.ts';
 import type { Lead, Recogniser, ServerStep } from './steps.ts';
@@ -110,7 +110,11 @@ function explain(recording: Recording, violation: Violation): Conflict {
     const { misstep, suspects } = weigh(steps, steps.all, null, () => traceStall(steps, violation));
     const cause = suspects[0]?.event ?? earlier?.event ?? detection;
     const later = { ...offence, node: NONE };
-    const repeats = describeRepetition(steps, suspects[0]?.event);
+    const parts = [
+      describeRepetition(steps, suspects[0]?.event),
+      describeRepeatedLine(steps, suspects[0]?.node),
+    ];
+    const repeats = parts.filter((each) => each !== null).join('; ') || null;
     const waits = findWaits(recording);
     const conflict = { earlier, later, misstep, suspects, cause, detection, index };
     return {
@@ -184,7 +188,7 @@ function weigh(
     suspects: [sideOf(misstep)],
   });
   const defect = recognise(steps);
-  if (defect !== null) return proven(defect);
+  if (defect !== null) return proven({ ...sideOf(defect), rule: defect.rule });
   const { kind, code } = steps.recording.violation!;
   // An irregular election that has given its term only one leader does not explain a crash.
   const isHarmless = ({ rule, event }: Misstep): boolean =>
@@ -218,7 +222,7 @@ function weigh(
 }
 
 /** The known defect that the peer's adapter finds behind the violation, if any. */
-export function recognise(steps: Steps): Misstep | null {
+export function recognise(steps: Steps): ReturnType<Recogniser> {
   return (steps.recording.peer.recogniser as Recogniser | undefined)?.(steps) ?? null;
 }
 

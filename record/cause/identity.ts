@@ -25,6 +25,9 @@ const LOG_SAFETY = new Set([
   'State Machine Safety',
 ]);
 
+/** Begins the identity of a defect that the hosted version of a library should no longer have. */
+export const REGRESSION = 'Regression';
+
 /** How a run failed. */
 export interface FailedRun {
   readonly violation: Violation;
@@ -51,7 +54,8 @@ export function identityOf(peer: Peer, schedule: Schedule, run: FailedRun): stri
     if (recording.violation === null || symptomOf(recording.violation) !== symptom) return plain;
     const steps = new Steps(recording);
     const defect = recognise(steps);
-    if (defect !== null) return `Known defect: ${defect.rule}`;
+    if (defect !== null)
+      return `${defect.isRegression ? REGRESSION : 'Known defect'}: ${defect.rule}`;
     if (hasThrown) return plain;
     const { words, isWrong } = diagnosisOf(steps);
     return `${isWrong && LOG_SAFETY.has(run.violation.property) ? 'Log safety' : symptom}; ${words}`;

@@ -1,5 +1,5 @@
 /** Finds what repeats without progress at the end of a run that fails a liveness check. */
-import type { PeerId } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import { formatList } from '../format/format.ts';
 import type { RunMessage } from '../recorder/run-event.ts';
 import { describeOwnSnapshot, endAlike, traceProgress } from './own-state.ts';
@@ -123,6 +123,19 @@ export function describeRepetition(steps: Steps, suspect?: number): string | nul
     next === undefined ? null : `its next index at n${arrived!.from} is ${next}`,
   ].filter((each) => each !== null);
   return `n${node} handles ${input} and ${outcome}; ${formatList(state)}`;
+}
+
+/** The line that `node` logs most often after the faults, which may name the obstacle; or null. */
+export function describeRepeatedLine(steps: Steps, node: PeerId = NONE): string | null {
+  const healed = steps.recording.events.findIndex(({ name }) => name === 'heal');
+  const groups = new Map<string, { readonly text: string; readonly count: number }>();
+  for (const { text } of steps.of(node, Math.max(0, healed)).flatMap(({ event }) => event.logs)) {
+    const key = text.replaceAll(/[0-9]+/g, '');
+    groups.set(key, { text, count: (groups.get(key)?.count ?? 0) + 1 });
+  }
+  const [most] = [...groups.values()].sort((a, b) => b.count - a.count);
+  if (most === undefined || most.count <= REPEATS) return null;
+  return `n${node} logs ${most.count} lines such as "${most.text.slice(0, 160)}"`;
 }
 
 /** The last resort, which needs no meanings: both ends of the exchange that repeats. */

@@ -46,9 +46,12 @@ export interface Lead extends Side {
 
 /**
  * The type of `Peer.recogniser`. It returns the step at which a known defect led to the violation of
- * the run, or null. The `rule` names the defect, and is the identity of the failure.
+ * the run, or null. The `rule` names the defect, and is the identity of the failure. A regression
+ * is a defect that the hosted version should no longer have, so it never counts as a known failure.
  */
-export type Recogniser = (steps: Steps) => (Side & { readonly rule: string }) | null;
+export type Recogniser = (
+  steps: Steps,
+) => (Side & { readonly rule: string; readonly isRegression?: boolean }) | null;
 
 /** Builds a lead. `words` describes the step without naming its server. */
 export function lead(
