@@ -39,7 +39,7 @@ export interface KnownFailure {
  * one failure per identity, in the order of the names. Throws as reading and replaying a schedule do.
  *
  * A file that no longer fails as it did is skipped, because it would hide the return of its bug or
- * another one. `onSkipped` receives a sentence about each.
+ * another one. `onSkipped` receives a phrase that names them.
  */
 export function readKnownFailures(
   path: string,
@@ -48,6 +48,7 @@ export function readKnownFailures(
 ): readonly KnownFailure[] {
   const paths = isDirectory(path) ? scheduleFilesIn(path, 'a directory of known failures') : [path];
   const known = new Map<string, KnownFailure>();
+  const passing: string[] = [];
   for (const each of paths) {
     const { file } = readForAnyPeer(each);
     if (file.peer.name !== peer.name)
@@ -55,12 +56,13 @@ export function readKnownFailures(
     const { result } = replay(peer, file.schedule, each);
     const { violation, events } = result;
     const change = describeChange(peer, file, result);
-    if (violation === null || change !== null) {
-      const advice =
-        violation === null
-          ? 'If its bug is fixed, move it to the regressions'
-          : 'Replace it with a shrunk run of its bug';
-      onSkipped?.(printable(`the known failure ${each}, which ${change}. ${advice}.`));
+    if (violation === null) {
+      passing.push(each);
+      continue;
+    }
+    if (change !== null) {
+      const advice = isInstalled(each) ? '' : ' Replace it with a shrunk run of its bug.';
+      onSkipped?.(printable(`the known failure ${each}, which ${change}.${advice}`));
       continue;
     }
     const { schedule } = file;
@@ -70,7 +72,21 @@ export function readKnownFailures(
       known.set(signature, { name: basename(each), property: run.violation.property, signature });
     }
   }
+  if (passing.length > 0) onSkipped?.(printable(describePassing(passing)));
   return [...known.values()];
+}
+
+/** Whether a file belongs to a package, whose files cover several versions of a library. */
+function isInstalled(path: string): boolean {
+  return path.split(/[/\\]/).includes('node_modules');
+}
+
+function describePassing(paths: readonly string[]): string {
+  const names = paths.map((each) => basename(each)).join(', ');
+  if (isInstalled(paths[0]!)) return `the known failures that this code does not have: ${names}`;
+  return paths.length === 1
+    ? `the known failure ${paths[0]}, which no longer fails. If its bug is fixed, move it to the regressions.`
+    : `the known failures ${names}, which no longer fail. If their bugs are fixed, move them to the regressions.`;
 }
 
 /**

@@ -154,11 +154,12 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureRep
     return chunkAt(index, left, (number) => ({ seed: seedAt(spec, first + number) }));
   }
 
-  progressOf({ totals }: FuzzResult): Progress {
+  progressOf({ totals, failures }: FuzzResult): Progress {
     const { runs, events, simulatedUs, violations, tally } = totals;
     const faults = Object.values(tally.faults);
     const faultsApplied = faults.reduce((sum, { applied }) => sum + applied, 0);
-    return { done: runs, events, simulatedUs, faultsApplied, found: violations };
+    const known = failures.filter((each) => this.isKnown(this.signatureOf(each))).length;
+    return { done: runs, events, simulatedUs, faultsApplied, found: violations - known };
   }
 
   add(chunk: FuzzResult): JobFindings<FailingSeed> {
@@ -172,7 +173,7 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureRep
     for (const failure of chunk.failures) {
       const identity = this.signatureOf(failure);
       failing = addSeedGroups(failing, [{ identity, seeds: [failure.seed] }]);
-      if (spec.known?.some(({ signature }) => signature === identity) === true) {
+      if (this.isKnown(identity)) {
         knownRuns = addKnownCounts(knownRuns, { [identity]: 1 });
       } else failures.push(failure);
     }
@@ -188,11 +189,15 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureRep
     return { ...chunk, failures };
   }
 
+  private isKnown(signature: string): boolean {
+    return this.request.spec.known?.some((each) => each.signature === signature) === true;
+  }
+
   /** The digest of a failure's identity, unless a journal from before version 5 has a match. */
   signatureOf({ result, identity }: FailingSeed): string {
     const violation = result.violation!;
     const [known, found] = [releasedKnownSignature(violation), signatureDigest(violation)];
-    if (this.request.spec.known?.some((each) => each.signature === known) === true) return known;
+    if (this.isKnown(known)) return known;
     if (this.found.some((each) => (each.identity ?? each.signature) === found)) return found;
     return identityDigest(identity ?? symptomOf(violation));
   }

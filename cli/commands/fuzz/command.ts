@@ -223,7 +223,7 @@ function toFuzzOptions(
   const skipped: string[] = [];
   const onSkipped = (message: string): void => {
     skipped.push(message);
-    terminal.err(`raft-sim: ${message}`);
+    terminal.err(`raft-sim: skipping ${message}`);
   };
   const asked = {
     skipped,
