@@ -114,6 +114,7 @@ etcdTest('deferring quiet inputs changes no run', () => {
 
 /** docs/etcd.md explains these. */
 const DEVIATIONS = {
+  'a leader that is removed goes when the others can do without it': 'it keeps leading',
   'a follower that answers gets each entry once': 'an empty MsgApp announces each commit index',
   'no more messages are sent ahead than the configuration allows': 'an empty MsgApp is not limited',
 };
