@@ -148,6 +148,8 @@ const REPORTS: Patches = {
     first('func (c *common) log(s string) {', 'runtime.SimLog(s)'),
     // A test of a helper may make a T without a name fail.
     first('func (c *common) Fail() {', 'if c.name != "" { runtime.SimFail() }'),
+    // This ends the signature of runTests.
+    first('(ran, ok bool) {', 'defer runtime.SimLinger()'),
     first('func (t *T) report() {', 'runtime.SimResult(t.name, t.Failed(), t.Skipped())'),
   ],
   'os/proc.go': [first('func Exit(code int) {', 'runtime.SimExit(code)')],

@@ -108,9 +108,9 @@ describe('scheduling points', () => {
   });
 });
 
-test('a test of speed runs on an idle machine', () => {
+test.each(['TestSpeed4B', 'TestMemPutManyClients'])('%s runs on an idle machine', (name) => {
   for (let seed = 0n; seed < 20n; seed++) {
     const idle = { costPercent: 100, loadFactor: 0, startNs: 0, stalls: 0, slowPoints: 0 };
-    expect(policyOf('TestSpeed4B', seed)).toMatchObject(idle);
+    expect(policyOf(name, seed)).toMatchObject(idle);
   }
 });

@@ -37,8 +37,8 @@ export interface Policy {
   readonly stallNs: number;
 }
 
-/** Tests that measure the time per operation run on an idle machine. */
-const MEASURES_SPEED = /Speed/;
+/** Tests of speed and of memory make thousands of calls in turn, so they run on an idle machine. */
+const MEASURES = /Speed|Mem(?:ory)?(?![a-z])/;
 
 export function policyOf(test: string, seed: bigint): Policy {
   // Tests with the same seed get different policies, so one pass over a suite tries many.
@@ -57,7 +57,7 @@ export function policyOf(test: string, seed: bigint): Policy {
     slowPoints: 0,
     stallNs: 0,
   };
-  if (MEASURES_SPEED.test(test)) return idle;
+  if (MEASURES.test(test)) return idle;
   const [stalls, slowPoints] = pick(
     [0, 0],
     [ALWAYS / 256, 0],

@@ -112,5 +112,7 @@ export function explainHang(
       message: 'the test waits for a lock that is never released',
       details,
     };
-  return { kind: 'timeout', site, message: late, details };
+  // A test that keeps trying is in a different callee each time.
+  const step = test?.frames.find(({ place }) => /test\.go:/.test(place))?.place ?? site;
+  return { kind: 'timeout', site: step, message: late, details };
 }

@@ -23,8 +23,8 @@ const (
 	simTooMuchMemory = "memory"
 )
 
-// simGrace is how long a test may go on after it has failed, in nanoseconds.
-const simGrace = 10e9
+// How long a run goes on after its test has failed, and after it has passed, in nanoseconds.
+const simGrace, simLingerTime = 10e9, 2e9
 
 var (
 	simRecords  bool
@@ -184,6 +184,15 @@ func SimResult(name string, hasFailed, isSkipped bool) {
 	}
 	simField(name)
 	simEnd()
+}
+
+// SimLinger is called after the test. Under go test, what it has left running would meet the next
+// test, and a panic there would fail the suite.
+func SimLinger() {
+	if !simHasFailed {
+		simDeadline = faketime + 2*simLingerTime
+		timeSleep(simLingerTime)
+	}
 }
 
 // SimExit is called by os.Exit.

@@ -132,6 +132,10 @@ func TestPanics(t *testing.T) {
 	time.Sleep(time.Second)
 }
 
+func TestPanicsLater(t *testing.T) {
+	time.AfterFunc(time.Second, func() { new(server).put(1) })
+}
+
 func TestUnlocks(t *testing.T) {
 	new(server).mu.Unlock() // unlock
 }

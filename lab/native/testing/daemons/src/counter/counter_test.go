@@ -21,7 +21,10 @@ func TestRestart(t *testing.T) {
 		t.Fatalf("the other server answers %d", answer)
 	}
 	time.Sleep(1500 * time.Millisecond)
-	if answer, _ := tester.Start("counterd", "first").Call(); answer != 1 {
+	first = tester.Start("counterd", "first")
+	defer first.Kill()
+	defer other.Kill()
+	if answer, _ := first.Call(); answer != 1 {
 		t.Fatalf("the restarted server answers %d", answer)
 	}
 }
