@@ -183,10 +183,8 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   // The Raft conformance suite. It relies only on the meanings that a peer declares.
   'api/conformance': ['contract', 'lib', 'sim/*', 'api/property', 'api/cluster'],
   // Runs unmodified Rafts in separate realms or processes.
-  host: ['contract', 'lib', 'sim/node', 'sim/random'],
-  // These recognise their library's known defects in a recorded run.
-  'host/etcd': ['contract', 'lib', 'host', 'record', 'sim'],
-  'host/hashicorp': ['contract', 'lib', 'host', 'record'],
+  // The adapters of libraries also recognise their known defects in a recorded run.
+  host: ['contract', 'lib', 'sim/node', 'sim/random', 'sim/check', 'record'],
   'api/property': ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'project'],
   cli: [
     'campaign',

@@ -115,7 +115,7 @@ function explain(recording: Recording, violation: Violation): Conflict {
       describeRepeatedLine(steps, suspects[0]?.node),
     ];
     const repeats = parts.filter((each) => each !== null).join('; ') || null;
-    const waits = findWaits(recording);
+    const waits = findWaits(recording).toSorted((a, b) => Number(isLock(b)) - Number(isLock(a)));
     const conflict = { earlier, later, misstep, suspects, cause, detection, index };
     return {
       ...conflict,
@@ -165,6 +165,11 @@ function explain(recording: Recording, violation: Violation): Conflict {
   ]);
   const cause = suspects[0]?.event ?? later.event;
   return { earlier, later, misstep, suspects, cause, detection, index };
+}
+
+/** Whether a line of `Conflict.waits` is about a lock. At the end of a stall, that is a deadlock. */
+export function isLock(wait: string): boolean {
+  return /\bin sync\.\w*Mutex\./.test(wait);
 }
 
 const MAX_SUSPECTS = 3;

@@ -2,7 +2,7 @@
 import type { SourceLocation } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { diagnosisRows, printSides } from '../cause/conflict.ts';
+import { isLock, diagnosisRows, printSides } from '../cause/conflict.ts';
 import { abridge } from './abridge.ts';
 import type {
   CounterexampleTrace,
@@ -121,6 +121,10 @@ function placeLines({ diagnosis }: CounterexampleTrace, width: number): string[]
       ? `${placeOf(source)}, called from ${placeOf(caller)}`
       : placeOf(source);
   });
+  // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
+  const locked = diagnosis?.waits?.find(isLock);
+  if (locked !== undefined && diagnosis?.cause === null)
+    places.unshift(locked.replace(/^.*? at /, ''));
   if (places.length === 0) return [];
   return wrapBelow(printable(`Look at ${[...new Set(places)].join(', then ')}`), 2, width);
 }

@@ -80,8 +80,9 @@ function init(terminal: Terminal, template: Template, directory: string): void {
   const others = written.filter((path) => dirname(path) !== known);
   for (const path of others) terminal.out(`${label('Wrote')}${printable(path)}`);
   if (others.length < written.length) {
-    const count = written.length - others.length;
-    terminal.out(`${label('Wrote')}${printable(known)}: ${count} schedules of known bugs`);
+    terminal.out(
+      `${label('Wrote')}${printable(known)}: the library's known bugs; see its README.md`,
+    );
   }
   if (updatedKeys.length > 0) {
     const text = `${printable(join(directory, 'package.json'))}: ${updatedKeys.join(', ')}`;

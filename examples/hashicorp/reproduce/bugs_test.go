@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"io"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -268,4 +269,81 @@ func TestRestoreCommittedLogs(t *testing.T) {
 	s.append("n2", 2, at{1, 1}, 2, command(2, "a"))
 	s.restart()
 	s.expect(s.uses(""), "n1 has no configuration")
+}
+
+// A LogCache keeps entries that its store has rejected.
+func TestCachedFailedWrite(t *testing.T) {
+	backing := &store{InmemStore: raft.NewInmemStore()}
+	cache, err := raft.NewLogCache(4, backing)
+	must(err)
+	backing.failOnce("entries")
+	if cache.StoreLog(&raft.Log{Index: 1}) == nil || cache.GetLog(1, &raft.Log{}) != nil {
+		t.Fatal("expected that the write fails, and that the entry is found")
+	}
+}
+
+// A server that has lost its vote by an uncommitted entry neither campaigns nor votes for a server
+// without that entry. With two voters, nobody can be elected.
+func TestRemovedVoterBlocksElection(t *testing.T) {
+	s := newServer(t, "n1 n2", nil)
+	s.lead()
+	time.Sleep(50 * time.Millisecond)
+	s.network.onCall.set(func(raft.ServerID, any, any) error { return errInjected })
+	last, term := s.LastIndex(), s.term()
+	s.RemoveServer("n1", 0, 0)
+	s.await(func() bool { return s.LastIndex() > last }, "n1 stores its removal")
+	s.setTimeouts(20 * time.Millisecond)
+	s.restart()
+	time.Sleep(500 * time.Millisecond)
+	s.expect(s.term() == term, "n1 does not campaign")
+	s.expect(!s.vote("n2", term+1, at{last, term}), "n2 does not get its vote")
+}
+
+// A server that has missed a membership change refuses the new member, however new its log is.
+func TestUnknownCandidateRefused(t *testing.T) {
+	s := newServer(t, three, nil)
+	s.expect(!s.vote("n4", 3, at{4, 2}), "the new voter n4 does not get the vote")
+}
+
+// withPipeline sends pipelines through a NetworkTransport to one address.
+type withPipeline struct {
+	*network
+	real *raft.NetworkTransport
+	to   raft.ServerAddress
+}
+
+func (w withPipeline) AppendEntriesPipeline(id raft.ServerID, _ raft.ServerAddress) (raft.AppendPipeline, error) {
+	if id != "n2" {
+		return nil, raft.ErrPipelineReplicationNotSupported
+	}
+	return w.real.AppendEntriesPipeline(id, w.to)
+}
+
+// After a rejection nobody reads the responses of a pipeline, so its next request waits for ever.
+func TestStuckPipeline(t *testing.T) {
+	var ends [2]*raft.NetworkTransport
+	for i := range ends {
+		end, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, time.Minute, io.Discard)
+		must(err)
+		t.Cleanup(func() { end.Close() })
+		ends[i] = end
+	}
+	var requests atomic.Int64
+	go func() {
+		for each := range ends[1].Consumer() {
+			requests.Add(1)
+			time.Sleep(5 * time.Millisecond)
+			each.Respond(&appendReply{}, nil)
+		}
+	}()
+	s := newServer(t, three, func(s *server) { s.transport = withPipeline{s.network, ends[0], ends[1].LocalAddr()} })
+	s.lead()
+	seen, since := int64(0), time.Now()
+	s.await(func() bool {
+		must(s.Barrier(0).Error())
+		if now := requests.Load(); now != seen {
+			seen, since = now, time.Now()
+		}
+		return time.Since(since) > time.Second
+	}, "n1 stops sending entries to n2")
 }
