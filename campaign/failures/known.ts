@@ -12,7 +12,7 @@ import {
   scheduleFilesIn,
 } from '../../project/files/read-schedule.ts';
 import { conflictOf, recognise } from '../../record/cause/conflict.ts';
-import { identityOf, type FailedRun } from '../../record/cause/identity.ts';
+import { identityOf, REGRESSION, type FailedRun } from '../../record/cause/identity.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Violation } from '../../sim/check/violation.ts';
@@ -67,7 +67,14 @@ export function readKnownFailures(
     }
     const { schedule } = file;
     for (const run of [{ schedule, violation, events }, ...withDefaultChecks(peer, schedule)]) {
-      const signature = identityDigest(identityOf(peer, run.schedule, run));
+      const identity = identityOf(peer, run.schedule, run);
+      if (identity.startsWith(REGRESSION)) {
+        onSkipped?.(
+          printable(`the known failure ${each}, whose bug this version should not have.`),
+        );
+        break;
+      }
+      const signature = identityDigest(identity);
       if (known.has(signature)) continue;
       known.set(signature, { name: basename(each), property: run.violation.property, signature });
     }
