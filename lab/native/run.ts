@@ -1,6 +1,6 @@
 /** Runs one test of a build with one seed, in a process of its own. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeSystemError, RaftSimError } from '../../lib/errors.ts';
@@ -26,11 +26,21 @@ export function testCommand(
 /** The processes that are running, and their temporary directories. */
 const running = new Map<ChildProcess, string>();
 
-function release(child: ChildProcess): void {
+function release(child: ChildProcess, onFiles?: TestRunOptions['onFiles']): void {
   child.kill('SIGKILL');
-  rmSync(running.get(child)!, { recursive: true, force: true, maxRetries: 3 });
+  const scratch = running.get(child)!;
+  const files = onFiles === undefined ? [] : filesIn(scratch);
+  if (files.length > 0) onFiles!(files);
+  else rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
   running.delete(child);
   if (running.size === 0) process.off('exit', releaseAll);
+}
+
+function filesIn(directory: string): readonly string[] {
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .map((name) => join(directory, name))
+    .filter((path) => lstatSync(path).isFile())
+    .toSorted();
 }
 
 function releaseAll(): void {
@@ -80,7 +90,7 @@ export async function runTest(
   } finally {
     clearInterval(watchdog);
     options.signal?.removeEventListener('abort', abort);
-    release(child);
+    release(child, options.onFiles);
   }
 }
 

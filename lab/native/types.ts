@@ -29,6 +29,8 @@ export interface TestBuild {
 export interface TestRunOptions {
   /** Receives each line that the test prints. */
   readonly onLine?: (line: PrintedLine) => void;
+  /** Receives the absolute paths of the files that the run wrote, which are then not deleted. */
+  readonly onFiles?: (paths: readonly string[]) => void;
   /** Kills the process. The run is then `unfinished`. */
   readonly signal?: AbortSignal;
   /** Replaces the build's `timeoutMs`. */
