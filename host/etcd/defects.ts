@@ -36,19 +36,14 @@ const DEFECTS: Readonly<Record<string, readonly [number, number, (run: Evidence)
   'removed-node-disrupts': [4, Infinity, removedNodeDisrupts],
 };
 
-/**
- * Returns the recogniser for version 3.`minor`. In a version that should not have a defect, each
- * seed is a failure of its own, so that another version's known failure cannot hide a regression.
- */
+/** Returns the recogniser for version 3.`minor`, in which another version's defect is a regression. */
 export function recogniserFor(minor: number): Recogniser {
   return (steps) => {
     const run = new Evidence(steps);
     for (const [name, [first, last, find]] of Object.entries(DEFECTS)) {
       const side = find(run);
       if (side === undefined) continue;
-      const regression = `, which 3.${minor} does not have, in seed ${steps.recording.schedule.seed}`;
-      const isKnown = first <= minor && minor <= last;
-      return { ...side, rule: `etcd/raft: ${name}${isKnown ? '' : regression}` };
+      return { ...side, rule: `etcd/raft: ${name}`, isRegression: minor < first || minor > last };
     }
     return null;
   };

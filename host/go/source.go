@@ -2,6 +2,7 @@ package raftsim
 
 import (
 	"fmt"
+	"os"
 	"reflect"
 	"regexp"
 	"runtime"
@@ -62,6 +63,16 @@ func (o *Output) reportPanic(reason interface{}) {
 	o.panic = report.Text("reason", fmt.Sprint(reason)).Text("at", fmt.Sprintf("%s:%d", stack[0].File, stack[0].Line)).JSON()
 	if o.sources != nil {
 		o.sources = o.sources[:0]
-		o.Source("handle", "panics", stack)
+		o.Source("handle", "panics", withoutOverlays(stack))
 	}
+}
+
+// withoutOverlays ends a stack before the first caller whose file exists only in the build.
+func withoutOverlays(stack []runtime.Frame) []runtime.Frame {
+	for i := 1; i < len(stack); i++ {
+		if _, err := os.Stat(stack[i].File); err != nil {
+			return stack[:i]
+		}
+	}
+	return stack
 }
