@@ -70,6 +70,11 @@ describe('the output of a run', () => {
     });
   });
 
+  test('a missed limit on speed is no verdict', () => {
+    const slow = record('log', '3', 'Operations completed too slowly') + record('fail', '', '3');
+    expect(verdictOf(slow)).toMatchObject({ outcome: 'unfinished' });
+  });
+
   test('a race counts unless it is between processes', () => {
     const side = (access: string, goroutine: number): string =>
       `${access} at 0x1 by goroutine ${goroutine}:\n  m/raft.f()\n      /src/raft/raft.go:${goroutine} +0x1\n\n`;

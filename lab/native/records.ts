@@ -26,6 +26,9 @@ const LIMITS: Readonly<Record<string, string>> = {
   memory: 'the test used more than 3 GB of memory',
 };
 
+/** The course's limit on the time per operation. It depends on the order that a real machine prefers. */
+const SPEED = /completed too slowly/;
+
 export class RunReader {
   /** Counts the signs that the scheduler is still running. */
   signsOfLife = 0;
@@ -96,6 +99,10 @@ export class RunReader {
     const isKilled =
       wasStopped || /^SIG|out of memory|cannot allocate|newosproc/.test(crash?.message ?? '');
     const failure = this.failure ?? (isKilled ? null : crash);
+    if (failure?.kind === 'assertion' && SPEED.test(failure.message)) {
+      const reason = `${failure.site} measures speed, which only go test can check: ${failure.message}`;
+      return { outcome: 'unfinished', reason };
+    }
     if (failure !== null) return { outcome: 'failed', failure };
     if (this.result !== null && this.hasExited && mishap === null) return this.result;
     const where = crash?.details[0] === undefined ? '' : ` ${crash.details[0]}`;
