@@ -6,9 +6,9 @@ import { formatSeeds } from '../../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../../campaign/engine/seeds.ts';
 import type { JournalFile } from '../../../../campaign/journal/campaign-kind.ts';
 import {
+  changedInput,
   checkEngine,
   divergedError,
-  requireSameInputs,
 } from '../../../../campaign/journal/compatibility.ts';
 import {
   discardJournal,
@@ -31,7 +31,7 @@ import {
 import { runOwnTests } from '../../../../campaign/kinds/own-tests/own-tests.ts';
 import { runTest, SCHEDULER_VERSION, type TestBuild } from '../../../../lab/native/index.ts';
 import { abridge } from '../../../../lib/arrays.ts';
-import { didYouMean, printable } from '../../../../lib/errors.ts';
+import { didYouMean, printable, RaftSimError } from '../../../../lib/errors.ts';
 import { checkTrace, type LabFlags } from '../../../options/lab.ts';
 import { givenOptions, toSeedSet, usage } from '../../../options/parse.ts';
 import { Reporters } from '../../../options/reporters.ts';
@@ -158,7 +158,15 @@ async function resume(terminal: Terminal, command: Command, path: string): Promi
   const stored = file.request;
   checkEngine(file, path);
   const build = await buildOwnTests({ race: stored.race });
-  requireSameInputs(file, path, 'E_DIVERGED');
+  const changed = changedInput(file);
+  if (changed !== null) {
+    throw new RaftSimError('E_DIVERGED', {
+      source: path,
+      found: `runs from before a change in ${changed}`,
+      expected: 'runs of the code under test',
+      hint: 'Undo the edit, or start a new campaign without --resume.',
+    });
+  }
   const asked = requestOf(command, build);
   if (asked.toolchain !== stored.toolchain || asked.scheduler !== stored.scheduler) {
     throw divergedError(path, describeTools(asked), describeTools(stored));

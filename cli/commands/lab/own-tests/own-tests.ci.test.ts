@@ -24,9 +24,11 @@ const cache = temporaryFolder();
 
 const MORE_TESTS = `package service
 
-import ("fmt"; "testing"; "time")
+import ("fmt"; "os"; "testing"; "time")
 
 func TestSkipped(t *testing.T) { t.Skip("not today") }
+
+func TestLogs(t *testing.T) { os.WriteFile("raft.log", []byte("logged"), 0o600) }
 
 func TestEndless(t *testing.T) {
 	for i := 0; ; i++ {
@@ -155,6 +157,12 @@ describeWithGo("a directory's own tests", () => {
     expect(out).toContain(`dlv exec ${join(cwd, 'debug.test')} -- `);
     expect(existsSync(join(cwd, 'debug.test'))).toBe(true);
     expect(code).toBe(1);
+  });
+
+  test('the files that a traced run writes are kept, outside the sources', async () => {
+    const { out } = await run('lab TestLogs --peer service --trace');
+    expect(readFileSync(/Wrote +(\S+)/.exec(out)![1]!, 'utf8')).toBe('logged');
+    expect(existsSync(join(cwd, 'service/raft.log'))).toBe(false);
   });
 
   test('a different run that passes proves no fix', async () => {

@@ -36,9 +36,9 @@ export async function traceTest(
   build: TestBuild,
   id: LabRunId,
 ): Promise<ExitCode> {
-  const { run, signalCode } = await runPrinting(terminal, build, id);
+  const { run, files, signalCode } = await runPrinting(terminal, build, id);
   const verdict = decideRun(run, { isInterrupted: signalCode !== undefined });
-  printRows(terminal, runRows(build, id, run, verdict));
+  printRows(terminal, runRows(build, id, run, verdict, files));
   return signalCode ?? verdict.exitCode;
 }
 
@@ -82,7 +82,7 @@ export async function replayTestRun(
     });
   }
   if (binary !== undefined) writeBinary(build, binary);
-  const { run, signalCode } = await runPrinting(terminal, build, id);
+  const { run, files, signalCode } = await runPrinting(terminal, build, id);
   const changes = changesSince(file, build);
   const isFinished = run.outcome !== 'unfinished';
   const isSameRun = run.hash === file.expect.hash;
@@ -94,7 +94,7 @@ export async function replayTestRun(
       run.outcome === 'passed' && !isSameRun ? ['a different run passed, which proves no fix'] : [],
   });
   printRows(terminal, [
-    ...runRows(build, id, run, verdict),
+    ...runRows(build, id, run, verdict, files),
     ['File', isFinished && compare(file, run, changes)],
     ['Changed', changes.length > 0 && changes.join('; ')],
     ['', isDiverged && `Neither the code nor Go has changed. ${NONDETERMINISM_HINT}`],
@@ -111,15 +111,21 @@ async function runPrinting(
   terminal: Terminal,
   build: TestBuild,
   { test, seed }: LabRunId,
-): Promise<{ readonly run: TestRun; readonly signalCode: ExitCode | undefined }> {
+): Promise<{
+  readonly run: TestRun;
+  readonly files: readonly string[];
+  readonly signalCode: ExitCode | undefined;
+}> {
   const signals = catchSignals(terminal, () => undefined);
   const onLine = ({ timeUs, text }: PrintedLine): void => {
     const time = `${(timeUs / 1_000_000).toFixed(6)}s`.padStart(12);
     terminal.out(`${terminal.style('dim', time)}  ${printable(expandTabs(text))}`);
   };
+  const files: string[] = [];
+  const onFiles = (paths: readonly string[]): void => paths.forEach((path) => files.push(path));
   try {
-    const run = await runTest(build, test, seed, { onLine, signal: signals.interrupt });
-    return { run, signalCode: signals.exitCode() };
+    const run = await runTest(build, test, seed, { onLine, onFiles, signal: signals.interrupt });
+    return { run, files, signalCode: signals.exitCode() };
   } finally {
     signals.release();
   }
@@ -137,11 +143,14 @@ function decideRun({ outcome }: TestRun, more: Partial<Evidence>): Verdict {
   );
 }
 
+const MAX_FILES_LISTED = 10;
+
 function runRows(
   build: TestBuild,
   { test, seed }: LabRunId,
   run: TestRun,
   verdict: Verdict,
+  files: readonly string[],
 ): readonly Row[] {
   const length = `${formatDuration(run.virtualUs / 1_000)} of virtual time, ${grouped(run.switches)} switches`;
   return [
@@ -150,6 +159,8 @@ function runRows(
     ...(run.outcome === 'failed' ? failureRows(run.failure) : []),
     ['Skipped', run.outcome === 'skipped' && run.reason],
     ['Unfinished', run.outcome === 'unfinished' && run.reason],
+    ...files.slice(0, MAX_FILES_LISTED).map((path, i): Row => [i === 0 ? 'Wrote' : '', path]),
+    ['', files.length > MAX_FILES_LISTED && `and ${files.length - MAX_FILES_LISTED} more`],
     buildRow(build),
     ['Schedule', `${run.policy}; ${length}`],
     ['Hash', run.hash],

@@ -108,10 +108,10 @@ export function concludeOwnTests(
   const same = divergences.length > 0 ? 'some with a different hash' : 'with the same hash';
   const facts: readonly Row[] = [
     buildRow(request),
-    ['Skipped', skipped > 0 && `${plural(skipped, 'run')}, which count neither way`, 'yellow'],
+    ['Skipped', skipped > 0 && `${plural(skipped, 'run')}, counted neither way`, 'yellow'],
     ['Unchecked', UNCHECKED],
     ['', !request.race && 'data races, such as concurrent map writes; only --race finds those'],
-    ['Repeated', state.repeats > 0 && `${plural(state.repeats, 'passing run')} run twice, ${same}`],
+    ['Repeated', state.repeats > 0 && `${plural(state.repeats, 'passing run')}, ${same}`],
     ['Hash', all > 0 && state.digest.slice(0, 16)],
   ];
   printRows(reporters.console, titleRows(title));
