@@ -66,19 +66,58 @@ const DEFECTS: Readonly<Record<string, Defect>> = {
   'removed-voter-blocks-election': { find: removedVoterBlocksElection },
 };
 
-/** With `hasFixes`, for 1.7 and later, a defect that upstream has fixed is a regression. */
+/** With `hasFixes`, for 1.7 and later, a defect that upstream has fixed is a regression, and comes last. */
 export function defectRecogniser(hasFixes: boolean): Recogniser {
+  const isRegression = ({ isFixed }: Defect): boolean => hasFixes && isFixed === true;
+  const defects = Object.entries(DEFECTS).toSorted(
+    ([, a], [, b]) => Number(isRegression(a)) - Number(isRegression(b)),
+  );
   return (steps) => {
     const run = new Evidence(steps);
-    for (const [name, { find, upstream, within, isFixed }] of Object.entries(DEFECTS)) {
+    if (obeysOlderTerm(run)) return null;
+    for (const [name, defect] of defects) {
+      const { find, upstream, within } = defect;
       const side = find(run);
       if (side === undefined) continue;
       const rule = `hashicorp/raft${upstream === undefined ? '' : `#${upstream}`}: ${name}`;
-      const isRegression = hasFixes && isFixed === true;
-      return { ...side, focus: { ...side.focus!, within }, rule, isRegression };
+      return {
+        ...side,
+        focus: { ...side.focus!, within },
+        rule,
+        isRegression: isRegression(defect),
+      };
     }
     return null;
   };
+}
+
+/**
+ * Whether a server has accepted entries or a snapshot of an earlier term. No known defect does that,
+ * but the consequences look like those of several.
+ */
+function obeysOlderTerm({ steps }: Evidence): boolean {
+  return steps.ids.some((node) => {
+    const outdated = new Set<string>();
+    /** By index, the current requests to install a snapshot that have not led to a restore. */
+    const offers = new Map<number, number>();
+    return steps.of(node).some((step) => {
+      const request = received(step, 'AppendEntries', 'InstallSnapshot');
+      // A duplicate does not reach the library.
+      const isFirst = step.arrived?.arrivals[0] === step.number;
+      if (request !== undefined && isFirst && request.term < step.before.term)
+        outdated.add(`${step.arrived.from} ${request.life} ${request.call}`);
+      else if (request?.type === 'InstallSnapshot')
+        offers.set(request.index, (offers.get(request.index) ?? 0) + 1);
+      const isUnasked = effectsOf(step, 'applySnapshot').some(({ snapshot: { index } }) => {
+        const count = offers.get(index) ?? 0;
+        offers.set(index, count - 1);
+        return count <= 0;
+      });
+      const accepts = ({ to, message }: { to: PeerId; message: CallMessage }): boolean =>
+        message.ok && outdated.has(`${to} ${message.life} ${message.call}`);
+      return isUnasked || effectsOf(step, 'send').some(accepts);
+    });
+  });
 }
 
 function votes(id: PeerId, { configuration }: PeerView): boolean {
@@ -364,30 +403,30 @@ function failedAppendAfterTruncation(run: Evidence): Found {
 
 function cachedFailedWrite(run: Evidence): Found {
   if (run.option('logCache') !== true) return undefined;
-  /** The entries that each server has failed to store, and the appends by sender and call. */
-  const [failed, appends] = [new Set<string>(), new Map<string, CallMessage>()];
+  /** The servers that have failed to append, and the appends by sender and call. */
+  const [failed, appends] = [new Set<PeerId>(), new Map<string, CallMessage>()];
   const step = run.steps.all.find((each) => {
-    const { node, event, before, after, arrived } = each;
+    const { log } = each.after;
     const append = received(each, 'AppendEntries');
-    if (append !== undefined) appends.set(`${arrived!.from} ${append.call}`, append);
-    for (
-      let at = after.log.snapshotIndex + 1;
-      event.name === 'refused' && at <= before.log.lastIndex;
-      at++
-    )
-      failed.add(`${node} ${at}/${before.log.entryAt(at)?.term}`);
-    return effectsOf(each, 'send').some(({ to, message: { type, ok, call } }) => {
+    if (append !== undefined) appends.set(`${each.arrived!.from} ${append.call}`, append);
+    if (logged(each, /failed to append to logs/)) failed.add(each.node);
+    if (!failed.has(each.node)) return false;
+    // The host writes entries that leave a gap to a blob.
+    const leavesGap = effectsOf(each, 'saveBlob').some(
+      ({ key, data }) =>
+        key === 'others' && (data as [number][]).some(([index]) => index > log.lastIndex + 1),
+    );
+    const acknowledges = effectsOf(each, 'send').some(({ to, message: { type, ok, call } }) => {
       if (type !== 'AppendEntriesReply' || !ok) return false;
       const { index = 0, logTerm } = appends.get(`${to} ${call}`) ?? {};
-      const isMissing =
-        index > after.log.snapshotIndex && after.log.entryAt(index)?.term !== logTerm;
-      return isMissing && failed.has(`${node} ${index}/${logTerm}`);
+      return index > log.snapshotIndex && log.entryAt(index)?.term !== logTerm;
     });
+    return acknowledges || (leavesGap && log.snapshotIndex === 0);
   });
   return blame(
     step,
-    ['send'],
-    'acknowledged an append that follows an entry which it had failed to store, but which its LogCache held',
+    ['send', 'log'],
+    'accepted an append that follows an entry which it had failed to store, but which its LogCache held',
   );
 }
 

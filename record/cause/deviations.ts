@@ -169,7 +169,11 @@ function leadsWithoutMajority(step: ServerStep, steps: Steps): string | false {
 
 function appendsWithoutLeading({ event, before, after }: ServerStep): string | false {
   if (event.name !== 'propose' || before.role === 'leader' || after.role === 'leader') return false;
-  return after.log.lastIndex > before.log.lastIndex && `appended a command as a ${before.role}`;
+  // The entry with which a server starts may first show in this step.
+  const { lastIndex } = after.log;
+  const isCommand =
+    lastIndex > before.log.lastIndex && after.log.entryAt(lastIndex)?.kind !== 'config';
+  return isCommand && `appended a command as a ${before.role}`;
 }
 
 function dropsMatchingEntries(

@@ -200,7 +200,9 @@ function ignoresNewerTerm(step: ServerStep, steps: Steps): string | false {
     return false;
   if (step.event.effects.some((each) => each.type === 'saveHardState' && each.term >= arrived.term))
     return false;
-  if (meaning === 'append reply' && after.role !== 'leader') return false;
+  // Only a leader awaits these, and it may leave the terms of heartbeat replies to its appends.
+  if (meaning === 'append reply' && (after.role !== 'leader' || /heartbeat/i.test(arrived.kind)))
+    return false;
   // The message may wait in a queue while the server is busy, as with a write that blocks.
   const entered = steps
     .of(step.node, step.number + 1)
