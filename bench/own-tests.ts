@@ -59,9 +59,11 @@ async function inParallel<T>(count: number, jobs: number, run: (i: number) => Pr
   return results;
 }
 
+function round(value: unknown): unknown {
+  return typeof value === 'number' ? Number(value.toFixed(2)) : value;
+}
+
 function print(label: string, figures: Readonly<Record<string, unknown>>): void {
-  const round = (value: unknown): unknown =>
-    typeof value === 'number' ? +value.toFixed(2) : value;
   const pairs = Object.entries(figures).map(([name, value]) => `${name}=${String(round(value))}`);
   console.log(label, pairs.join(' '));
 }
@@ -138,7 +140,7 @@ async function repeat(source: string, test: string): Promise<void> {
   print(build.toolchain, { hashes, switches: runs[0]!.switches, load: loadavg()[0] });
 }
 
-async function cost(source: string): Promise<void> {
+async function calibration(source: string): Promise<void> {
   const build = await buildTests(source);
   const startS = usedS(true);
   let virtualS = 0;
@@ -150,14 +152,17 @@ async function cost(source: string): Promise<void> {
   print('cost', { virtualS, cpuS, ratio: virtualS / cpuS });
 }
 
-const [mode, source = '', test = '', seeds = '500', runs = '100'] = process.argv.slice(2);
-const folder = mkdtempSync(join(tmpdir(), 'raft-sim-bench-'));
-try {
-  if (mode === 'suite') await suite(source, folder);
-  else if (mode === 'rare') await rare(source, folder, test, Number(seeds), Number(runs));
-  else if (mode === 'repeat') await repeat(source, test);
-  else if (mode === 'cost') await cost(source);
-  else throw new Error('expected suite, rare, repeat or cost, and a directory');
-} finally {
-  rmSync(folder, { recursive: true });
+async function dispatch([mode, source = '', test = '', seeds = '500', runs = '100']: string[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'raft-sim-bench-'));
+  try {
+    if (mode === 'suite') await suite(source, folder);
+    else if (mode === 'rare') await rare(source, folder, test, Number(seeds), Number(runs));
+    else if (mode === 'repeat') await repeat(source, test);
+    else if (mode === 'cost') await calibration(source);
+    else throw new Error('expected suite, rare, repeat or cost, and a directory');
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
+
+await dispatch(process.argv.slice(2));

@@ -25,7 +25,7 @@ export function instrument(text: string, file: string): string {
   const isTester = TESTER.test(name) || (RAFT_TESTER.test(name) && text.includes('/tester1"'));
   const shared = schedulingEdits(tokens, '');
   // A point is known by its file and its rank there, which a new Printf does not change.
-  let id = [...name].reduce((hash, letter) => Math.imul(hash, 31) + letter.charCodeAt(0), 0);
+  let id = Buffer.from(name).reduce((hash, byte) => Math.imul(hash, 31) + byte, 0);
   const point = (): string => (isTester ? 'Tick()' : `Point(${id++ >>> 0})`);
   const turn = name.endsWith('test.go') ? '.Think(' : '.Turn(';
   const edits = [...shared, ...furtherEdits(tokens), ...processEdits(tokens, name)].map((edit) => ({

@@ -52,7 +52,7 @@ export interface Daemon {
   readonly path: string;
   readonly imports: readonly string[];
   /** Its text as a file of the external test package `name`, which registers it. */
-  asTestFile(name: string): string;
+  readonly asTestFile: (name: string) => string;
 }
 
 /** Returns the daemons in main/ whose names occur in `sources`. */

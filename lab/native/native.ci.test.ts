@@ -219,8 +219,8 @@ describeWithGo("a directory's own tests", () => {
       'a_test.go': 'package m\nfunc Testing() {}\n',
     });
     await expect(buildTests(root)).rejects.toThrow('has no tests: there is no function');
-    const test = 'func TestA(t *testing.T) {\n\tfor { absent() }\n}\n';
-    writeFileSync(join(root, 'a_test.go'), `package m\nimport "testing"\n${test}`);
+    const body = 'func TestA(t *testing.T) {\n\tfor { absent() }\n}\n';
+    writeFileSync(join(root, 'a_test.go'), `package m\nimport "testing"\n${body}`);
     await expect(buildTests(root)).rejects.toThrow(
       `${basename(root)}/a_test.go:4:8: undefined: absent`,
     );

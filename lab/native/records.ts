@@ -138,7 +138,7 @@ export class RunReader {
     }
   }
 
-  private readRecord([kind, first = '', ...rest]: readonly string[]): void {
+  private readRecord([kind = '', first = '', ...rest]: readonly string[]): void {
     const text = rest.join(SEPARATOR);
     switch (kind) {
       case 'time':
