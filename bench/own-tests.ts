@@ -120,7 +120,7 @@ async function rare(source: string, folder: string, test: string, seeds: number,
   const costs = await inParallel(runs, OVERLAP, () => native(`-test.run=^${test}$`));
   // A loop runs one test on each core.
   const loopS = (some: readonly Cost[]): number =>
-    some.reduce((s, { wallS }) => s + wallS, 0) / CORES;
+    some.reduce((sum, cost) => sum + cost.wallS, 0) / CORES;
   const failed = costs.filter(({ passed }) => !passed);
   const first = costs.findIndex(({ passed }) => !passed);
   print('go test', {

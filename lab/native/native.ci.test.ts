@@ -186,6 +186,8 @@ describeWithGo("a directory's own tests", () => {
   test('stalls find a rare bug, and do not fail correct code', async () => {
     const service = await buildTests(SERVICE);
     expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
+    // Raise SCHEDULER_VERSION if this changes, since stored failures then replay differently.
+    expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe('79df960719c3cd19');
     const sites = new Set<string>();
     for (let seed = 1n; seed <= sized({ check: 40, nightly: 2000 }); seed++) {
       expect((await runTest(service, 'TestAlwaysPasses', seed)).outcome).toBe('passed');
