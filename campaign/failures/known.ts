@@ -39,12 +39,14 @@ export interface KnownFailure {
  * one failure per identity, in the order of the names. Throws as reading and replaying a schedule do.
  *
  * A file that no longer fails as it did is skipped, because it would hide the return of its bug or
- * another one. `onSkipped` receives a phrase that names them.
+ * another one. `onSkipped` receives a phrase that names them. A package's file that now fails
+ * for a reason that is no known defect of this version goes to `onNewFailure` instead.
  */
 export function readKnownFailures(
   path: string,
   peer: Peer,
   onSkipped?: (message: string) => void,
+  onNewFailure?: (path: string) => void,
 ): readonly KnownFailure[] {
   const paths = isDirectory(path) ? scheduleFilesIn(path, 'a directory of known failures') : [path];
   const known = new Map<string, KnownFailure>();
@@ -58,6 +60,10 @@ export function readKnownFailures(
     const change = describeChange(peer, file, result);
     if (violation === null) {
       passing.push(each);
+      continue;
+    }
+    if (onNewFailure !== undefined && isInstalled(each) && isNewFailure(peer, file, result)) {
+      onNewFailure(each);
       continue;
     }
     if (change !== null) {
@@ -81,6 +87,13 @@ export function readKnownFailures(
   }
   if (passing.length > 0) onSkipped?.(printable(describePassing(passing)));
   return [...known.values()];
+}
+
+/** Whether the peer's adapter knows its library's defects, and this failure is none of them. */
+function isNewFailure(peer: Peer, { expect, schedule }: ScheduleFile, run: RunResult): boolean {
+  if (peer.recogniser === undefined) return false;
+  const defect = recognise(new Steps(new Recording(peer, schedule, { strict: false })));
+  return defect === null ? run.hash !== expect?.hash : defect.isRegression === true;
 }
 
 /** Whether a file belongs to a package, whose files cover several versions of a library. */

@@ -4,7 +4,8 @@ import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
-import { readKnownFailures } from '../../../campaign/failures/known.ts';
+import { readKnownFailures, type KnownFailure } from '../../../campaign/failures/known.ts';
+import type { Peer } from '../../../contract/peer.ts';
 import {
   MAX_FAILURES,
   fuzzKind,
@@ -225,8 +226,12 @@ function toFuzzOptions(
     skipped.push(message);
     terminal.err(`raft-sim: skipping ${message}`);
   };
+  const failing: string[] = [];
+  const readKnown = (path: string, peer: Peer): readonly KnownFailure[] =>
+    readKnownFailures(path, peer, onSkipped, (each) => failing.push(each));
   const asked = {
     skipped,
+    failing,
     jobs,
     report,
     regressions,
@@ -240,7 +245,7 @@ function toFuzzOptions(
     const isHistory = history !== undefined && shard === undefined && flags.results === undefined;
     const kept = isHistory ? { results: history } : flags;
     const results = resultsDirectory(kept, isGiven('failures') ? flags.failures : undefined);
-    const { request, since } = requestSince(onSkipped, flags, isGiven, scenario, results);
+    const { request, since } = requestSince(readKnown, flags, isGiven, scenario, results);
     if (results === null) {
       return {
         ...asked,
@@ -282,13 +287,13 @@ function toFuzzOptions(
 
 /** Builds the request. With `--since`, it starts after the last seed of the history. */
 function requestSince(
-  onSkipped: (message: string) => void,
+  readKnown: (path: string, peer: Peer) => readonly KnownFailure[],
   flags: FuzzFlags,
   isGiven: (name: keyof FuzzFlags) => boolean,
   scenario: Scenario,
   results: string | null,
 ): { readonly request: CampaignRequest; readonly since: Since | null } {
-  const request = buildRequest(onSkipped, flags, isGiven);
+  const request = buildRequest(readKnown, flags, isGiven);
   if (flags.since === undefined) return { request, since: null };
   const since = continueSince(flags.since, { scenario, spec: request.spec, results });
   const { firstSeed } = since;
@@ -296,7 +301,7 @@ function requestSince(
 }
 
 function buildRequest(
-  onSkipped: (message: string) => void,
+  readKnown: (path: string, peer: Peer) => readonly KnownFailure[],
   flags: FuzzFlags,
   isGiven: (name: keyof FuzzFlags) => boolean,
 ): CampaignRequest {
@@ -309,10 +314,7 @@ function buildRequest(
       peersMax: peers.max,
       ...toSeedSet(seeds ?? ALL_SEEDS),
       rules: toRuleChoice(flags),
-      known:
-        flags.known === undefined
-          ? undefined
-          : readKnownFailures(flags.known, scenario.peer, onSkipped),
+      known: flags.known === undefined ? undefined : readKnown(flags.known, scenario.peer),
       shard,
     },
     timeMs: time ?? (seeds?.last === undefined ? DEFAULT_TIME_MS : null),

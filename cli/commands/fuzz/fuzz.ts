@@ -1,11 +1,13 @@
 /** `raft-sim fuzz`: replays the regressions, runs the seeds and reports the result. */
 import {
   CORPUS_DIRECTORY,
+  readRegression,
   readRegressions,
   regressionsFor,
   watchedRegression,
   type Regression,
 } from '../../../campaign/corpus/regressions.ts';
+import { readForAnyPeer } from '../../../project/files/read-schedule.ts';
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
@@ -59,6 +61,8 @@ export interface FuzzOptions extends SeedsOptions {
   readonly since: Since | null;
   /** A sentence for each file of `--known` that is not used. */
   readonly skipped?: readonly string[];
+  /** The files of `--known` that show a new failure. They fail the campaign like regressions. */
+  readonly failing?: readonly string[];
 }
 
 /**
@@ -66,7 +70,7 @@ export interface FuzzOptions extends SeedsOptions {
  * if the corpus has changed since a resumed campaign started.
  */
 export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<ExitCode> {
-  const { scenario, request, resumed, since, skipped = [] } = options;
+  const { scenario, request, resumed, since, skipped = [], failing = [] } = options;
   const { spec, maxFailures, strict } = request;
   const corpus = loadCorpus(scenario, options.regressions, spec.rules);
   if (resumed !== null) requireCorpus(corpus, resumed.corpus, options.regressions);
@@ -79,7 +83,12 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
       ...runner,
       scenario,
       spec,
-      regressions: isWhole ? corpus.regressions : [],
+      regressions: [
+        ...(isWhole ? corpus.regressions : []),
+        ...failing.map((path) =>
+          watchedRegression(readRegression(path, readForAnyPeer), spec.rules),
+        ),
+      ],
       skipped: [...skipped, ...corpus.skipped],
       maxFailures,
       earlier: resumed?.state.found ?? [],
