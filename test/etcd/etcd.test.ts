@@ -3,6 +3,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest } from '@jest/globals';
+import { readKnownFailures } from '../../campaign/failures/known.ts';
 import { replay } from '../../campaign/failures/replay.ts';
 import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Peer } from '../../contract/index.ts';
@@ -78,6 +79,21 @@ etcdTest('every file in examples/etcd/bugs keeps its run, and its bug is recogni
       `Known defect: etcd/raft: ${name.replace('-history', '')}`,
     );
   }
+});
+
+etcdTest('a shipped known file that fails for no known defect is a new failure', () => {
+  const installed = join(temporaryFolder(), 'node_modules');
+  mkdirSync(installed);
+  const path = join(installed, 'changed.json');
+  const text = readFileSync(join(BUGS, 'read-lost-in-removal.json'), 'utf8');
+  writeFileSync(path, text.replace(/"hash": "\w+"/, '"hash": "0000000000000000"'));
+  const read = (peer: Peer): unknown => {
+    const failing: string[] = [];
+    const onNewFailure = (each: string): number => failing.push(each);
+    return [readKnownFailures(path, withClients(peer), undefined, onNewFailure).length, failing];
+  };
+  expect(read(etcd())).toEqual([1, []]);
+  expect(read({ ...etcd(), recogniser: () => null })).toEqual([0, [path]]);
 });
 
 /** Fuzzes the library in `library` as the generated workflow does. */
