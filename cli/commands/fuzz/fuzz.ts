@@ -86,7 +86,7 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
       regressions: [
         ...(isWhole ? corpus.regressions : []),
         ...failing.map((path) =>
-          watchedRegression(readRegression(path, readForAnyPeer), spec.rules),
+          watchedRegression(readRegression(path, readForAnyPeer), spec.rules ?? {}),
         ),
       ],
       skipped: [...skipped, ...corpus.skipped],
