@@ -23,7 +23,7 @@ interface Defect {
 
 /** The first that applies is the cause, so those that explain the fewest symptoms come first. */
 const DEFECTS: Readonly<Record<string, Defect>> = {
-  'torn-vote': { find: tornVote, upstream: 661, within: 'requestVote' },
+  'torn-vote': { find: tornVote, upstream: 661, within: 'persistVote' },
   'verify-counts-old-reply': { find: (run) => wrongVerification(run, false), within: 'leaderLoop' },
   'verify-counts-non-voter': { find: (run) => wrongVerification(run, true), within: 'leaderLoop' },
   'transfer-to-non-voter': {
@@ -41,7 +41,10 @@ const DEFECTS: Readonly<Record<string, Defect>> = {
     isFixed: true,
   },
   'heartbeat-race': { find: heartbeatRace, upstream: 695 },
-  'restore-skips-configuration': { find: restoreSkipsConfiguration, within: 'NewRaft' },
+  'restore-skips-configuration': {
+    find: restoreSkipsConfiguration,
+    within: 'restoreFromCommittedLogs',
+  },
   'old-snapshot': { find: oldSnapshot, within: 'installSnapshot' },
   'monotonic-store-loses-entries': { find: monotonicStore, upstream: 697 },
   'failed-append-after-truncation': { find: failedAppendAfterTruncation, within: 'appendEntries' },
@@ -63,7 +66,10 @@ const DEFECTS: Readonly<Record<string, Defect>> = {
     isFixed: true,
   },
   'unknown-candidate-refused': { find: unknownCandidateRefused },
-  'removed-voter-blocks-election': { find: removedVoterBlocksElection },
+  'removed-voter-blocks-election': {
+    find: removedVoterBlocksElection,
+    within: 'appendConfigurationEntry',
+  },
 };
 
 /** With `hasFixes`, for 1.7 and later, a defect that upstream has fixed is a regression, and comes last. */
@@ -134,16 +140,16 @@ function lastChange(log: LogView, last = log.lastIndex): number {
 
 function tornVote(run: Evidence): Found {
   if (!run.violates('Election Restriction')) return undefined;
-  const { peer, facts } = run.violation;
-  const step = run.steps
-    .of(peer)
-    .findLast(
-      (each) => each.after.term === facts['term'] && logged(each, /^adapter: LastVoteTerm/),
-    );
+  const { term, vote } = run.violation.facts as { term: number; vote: PeerId };
+  const own = run.steps.of(run.violation.peer).filter(({ after }) => after.term === term);
+  if (!own.some((each) => logged(each, /^adapter: LastVoteTerm/))) return undefined;
+  const step = own.findLast((each) =>
+    effectsOf(each, 'saveBlob').some((write) => 'says' in write && write.says === 'LastVoteTerm'),
+  );
   return blame(
     step,
-    ['send'],
-    `took its earlier vote for n${String(facts['vote'])} for a vote in term ${String(facts['term'])}, because only the first of the two writes of a vote had happened`,
+    ['write'],
+    `stored LastVoteTerm ${term} but never its LastVoteCand, and so took its earlier vote for n${vote} for a vote in this term`,
   );
 }
 
