@@ -76,14 +76,7 @@ async function askForKind(): Promise<Template> {
 
 function init(terminal: Terminal, template: Template, directory: string): void {
   const { written, updatedKeys, dependsOnRaftSim } = writeScaffold(template, directory);
-  const known = join(directory, 'known');
-  const others = written.filter((path) => dirname(path) !== known);
-  for (const path of others) terminal.out(`${label('Wrote')}${printable(path)}`);
-  if (others.length < written.length) {
-    terminal.out(
-      `${label('Wrote')}${printable(known)}: the library's known bugs; see its README.md`,
-    );
-  }
+  for (const path of written) terminal.out(`${label('Wrote')}${printable(path)}`);
   if (updatedKeys.length > 0) {
     const text = `${printable(join(directory, 'package.json'))}: ${updatedKeys.join(', ')}`;
     const head = label('Updated');

@@ -82,10 +82,8 @@ function readTemplate(template: Template, isModule: boolean): Map<string, string
       .toSorted()
       .map((path) => [path.slice(folder.length + 1), path]);
   };
-  const { borrows = [], known } = specOf(template);
+  const { borrows = [] } = specOf(template);
   const borrowed = borrows.map((path) => [basename(path), join(root, path)] as const);
-  for (const name of known === undefined ? [] : readdirSync(join(root, known)).toSorted())
-    borrowed.push([join('known', name), join(root, known!, name)]);
   const files = new Map<string, string | Uint8Array>();
   for (const [given, path] of [...list(template), ...borrowed, ...list('common')]) {
     const name = isModule ? given : given.replace(/\.ts$/, '.mts');

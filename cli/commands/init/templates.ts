@@ -5,8 +5,6 @@ export interface TemplateSpec {
   readonly summary: string;
   /** Further files of the package to copy into the project, by their path in the package. */
   readonly borrows?: readonly string[];
-  /** A folder of the package whose schedules become the project's `known` failures. */
-  readonly known?: string;
   /** The scripts to add to package.json, besides those of every project. */
   readonly scripts: { readonly simulate: string; readonly [name: string]: string };
   /** The packages to add to package.json, besides those of every project. */
@@ -59,8 +57,10 @@ const SPECS = {
   hashicorp: {
     summary:
       'hashicorp/raft, in the version or fork that your Go module requires. Needs Go 1.24 or later.',
-    known: 'examples/hashicorp/bugs',
-    scripts: { simulate: 'raft-sim fuzz --seeds 1..1000 --known known' },
+    scripts: {
+      simulate:
+        'raft-sim fuzz --seeds 1..1000 --known node_modules/raft-sim/examples/hashicorp/bugs',
+    },
     firstCommands: [
       '# Find a bug of the library',
       FUZZ,
