@@ -14,7 +14,7 @@ function machine({
   env = {},
   allowed = '0,2-3',
   status = 0,
-  given = Number(BINDING.allowed),
+  given = BINDING.allowed as number,
 } = {}) {
   const calls: string[] = [];
   const total = { ms: 0, idle: 0, used: 0 };
