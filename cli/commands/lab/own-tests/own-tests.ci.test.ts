@@ -15,6 +15,7 @@ import { describeWithGo, GO_ENVIRONMENT } from '../../../../lab/go/testing/go.ts
 import type { CampaignReport } from '../../../../project/config/reporter.ts';
 import { ended, startProgram, type Ended, type Program } from '../../../../test/program.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { nightlyTest } from '../../../../test/tiered-test.ts';
 
 // The first build compiles Go's library.
 jest.setTimeout(900_000);
@@ -178,7 +179,7 @@ describeWithGo("a directory's own tests", () => {
     expect((await run(`replay ${edited(file, passing)} --peer service`)).code).toBe(4);
   });
 
-  test('a race fails only with --race, which replay takes from the file', async () => {
+  nightlyTest('a race fails only with --race, which replay takes from the file', async () => {
     expect((await run('lab TestRace --peer service')).code).toBe(0);
     const { failures } = await report('lab TestRace --peer service --race');
     const { code, out } = await run(`replay ${failures[0]!.file} --peer service`);
