@@ -332,8 +332,23 @@ export class Checker {
       this.elected(node, after.term);
       this.compareMatch(node, null, after);
     }
-    if (node.design['unstable-log']) this.setProvisional(node.id, null);
+    if (node.design['unstable-log']) this.dropUnstable(node, after.term);
     this.advanceCommit(node, 0, after.commitIndex, after.term);
+  }
+
+  /**
+   * Forgets what a server that restarts in `term` had only in memory. A sole voter leads before its
+   * term is stored, so it may lead that term again, with other entries than those that nobody saw.
+   */
+  private dropUnstable({ id, durable: { log } }: NodeFacts, term: number): void {
+    const { ledger } = this.world;
+    this.setProvisional(id, null);
+    for (let lost = term + 1; ledger.leaders.get(lost) === id; lost++) {
+      if (ledger.revealed[id]!.term >= lost) continue;
+      let stored = log.lastIndex;
+      while (stored > log.snapshotIndex && log.termAt(stored) !== lost) stored--;
+      ledger.retract(lost, stored);
+    }
   }
 
   /** Checks a server that shuts down at its own request. */

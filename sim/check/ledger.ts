@@ -220,6 +220,19 @@ export class Ledger {
     cell.others = { entry, prevTerm, next: cell.others };
   }
 
+  /** Discards the uncommitted entries of `term` after index `after`, as if nobody had written them. */
+  retract(term: number, after: number): void {
+    const without = (v: Variant | null): Variant | null =>
+      v === null ? null : v.entry.term === term ? v.next : { ...v, next: without(v.next) };
+    for (const cell of this.cells.slice(Math.max(0, after - this.base))) {
+      if (cell.entry === null || cell.committed?.term === term) continue;
+      const kept = without({ entry: cell.entry, prevTerm: cell.prevTerm, next: cell.others });
+      cell.entry = kept?.entry ?? null;
+      cell.prevTerm = kept?.prevTerm ?? 0;
+      cell.others = kept?.next ?? null;
+    }
+  }
+
   recordElected(term: number, leader: PeerId): void {
     if (!this.leaders.has(term)) this.leaders.set(term, leader);
     if (term > this.newestLeaderTerm) this.newestLeaderTerm = term;

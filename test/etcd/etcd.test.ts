@@ -81,6 +81,12 @@ etcdTest('every file in examples/etcd/bugs keeps its run, and its bug is recogni
   }
 });
 
+etcdTest('a sole voter may lead a term again whose entries nobody saw', () => {
+  const { schedule } = readForAnyPeer('test/etcd/term-led-twice.json').file;
+  const { violation, inapplicable } = replay(withClients(etcd()), schedule, 'twice').result;
+  expect([violation, inapplicable]).toEqual([null, []]);
+});
+
 etcdTest('a shipped known file that fails for no known defect is a new failure', () => {
   const installed = join(temporaryFolder(), 'node_modules');
   mkdirSync(installed);
