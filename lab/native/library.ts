@@ -71,7 +71,7 @@ const RANDOMNESS: Patches = {
   'runtime/alg.go': [
     instead(
       'func alginit() {',
-      'for i := range hashkey { hashkey[i] = uintptr(bootstrapRand()) }; return',
+      'var keys SimStream; for i := range hashkey { hashkey[i] = uintptr(keys.Next()) }; return',
     ),
   ],
   'runtime/rand.go': [
