@@ -205,7 +205,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   // The library's `run`, `fuzz`, simulator and regression tests.
   api: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'project', 'campaign'],
   // The entry points of the package.
-  '.': ['lib', 'api', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'project'],
+  '.': ['lib', 'api', 'raft', 'sim/*', 'scenarios', 'project'],
 };
 
 /** Development folders. They may import any module, and no module may import them. */

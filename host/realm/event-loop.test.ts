@@ -108,6 +108,7 @@ describe.each([
 
 ciTest.each([
   ['a module', 'term = ++starts;'],
+  ['a function', 'term = Object.assign(boot, { n: (boot.n ?? 0) + 1 }).n;'],
   ['a global', 'globalThis.n ??= 0; n++; setTimeout(() => (term = n), 10);'],
   ['a built-in', 'Array.prototype.n ??= 0; term = ++Array.prototype.n;'],
   ['the environment', 'process.env.N ??= 0; term = ++process.env.N;'],
@@ -129,7 +130,6 @@ describe('a change of a shared object that only some runs make', () => {
     ['process.argv.length', "process.argv.push('a');"],
     ['Iterator.prototype.n', 'Object.getPrototypeOf(Object.getPrototypeOf([].keys())).n = 1;'],
     ['Set.prototype.__proto__', 'Object.setPrototypeOf(Set.prototype, {});'],
-    ['boot.n', 'Object.assign(boot, { n: 1 });'],
   ])('ends that run with an error: %s', async (name, code) => {
     const peer = await hostScript(folder, `if (io.peers.length === 2) { ${code} }`);
     expect(outcome(peer, 1)).toEqual([0]);

@@ -104,6 +104,7 @@ test('the operator never removes the last voter', () => {
     up: id > 0,
     configuration,
     durable: {},
+    design: {},
     view: { role: id === 1 ? 'leader' : 'follower', term: 1 },
   }));
   const world = {
