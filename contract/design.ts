@@ -57,7 +57,7 @@ export const DESIGN_CHOICES = [
    */
   'fault-free-progress',
   /**
-   * An id names one member for good, as etcd/raft demands. In generated runs the operator never adds
+   * An id names one member permanently, as etcd/raft demands. In generated runs the operator never adds
    * a removed server again, although that server keeps running.
    */
   'unique-ids',

@@ -32,7 +32,7 @@ const OPTIONS: GoroutineOptions = {
 const without = ['Log Matching'];
 const RUNS = { scenario: 'chaos', servers: 3, runs: 3, shrink: false, without } as const;
 
-/** Nobody takes over if the leader is lost for good. */
+/** Nobody takes over if the leader fails permanently. */
 const LIVENESS = 'Liveness After Heal';
 
 /** The number of the line of the library's `file` that ends with this comment. */

@@ -17,7 +17,7 @@ export class Evidence {
     this.steps = steps;
     this.violation = violation!;
     const healed = events.findIndex(({ name }) => name === 'heal');
-    // What happens in the last half of the time without faults goes on for ever.
+    // What happens in the last half of the time without faults repeats indefinitely.
     const fromUs = ((events[healed]?.timeUs ?? 0) + (events.at(-1)?.timeUs ?? 0)) / 2;
     const isStalled = violation!.kind === 'liveness';
     this.stall = isStalled ? steps.all.filter(({ event }) => event.timeUs >= fromUs) : [];

@@ -1,7 +1,7 @@
 //go:build faketime
 
 // This file is added to package runtime. The tester of 2026 starts each server as a process. Here a
-// process is a set of goroutines that can be stopped for good. Process 0 is the test.
+// process is a set of goroutines that can be stopped permanently. Process 0 is the test.
 
 package runtime
 

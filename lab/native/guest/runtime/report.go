@@ -23,7 +23,7 @@ const (
 	simTooMuchMemory = "memory"
 )
 
-// How long a run goes on after its test has failed, and after it has passed, in nanoseconds.
+// How long a run continues after its test has failed, and after it has passed, in nanoseconds.
 const simGrace, simLingerTime = 10e9, 2e9
 
 var (
