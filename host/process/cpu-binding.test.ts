@@ -10,12 +10,7 @@ const RELEASE = [`-pc 0,2-3 ${THREAD}`, `-apc 0,2-3 ${PROGRAM}`];
 /** What a quarter of a second holds. `idle` and `used` are shares of one CPU. */
 const ALONE = { lines: 2_000, idle: 1, used: 1 };
 
-function machine({
-  env = {},
-  allowed = '0,2-3',
-  status = 0,
-  given = BINDING.allowed as number,
-} = {}) {
+function machine({ env = {}, allowed = '0,2-3', status = 0, given = BINDING.allowed } = {}) {
   const calls: string[] = [];
   const total = { ms: 0, idle: 0, used: 0 };
   const readFileSync = (path: string): string => {
