@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
 import { crashError, ProgramError, truncate } from '../lines/program-error.ts';
 import type { Program } from '../lines/program-pool.ts';
+import { limitInlining } from './inlining.ts';
 import type { Patience } from './patience.ts';
 import { getSupervisor } from './supervisor.ts';
 
@@ -80,8 +81,10 @@ export class ChildProgram implements Program {
 
   ask(line: string): string {
     // Reading stderr costs a system call, so output that nobody takes is removed only now and then.
-    if (this.#answers % TRIM_EVERY === TRIM_EVERY - 1)
+    if (this.#answers % TRIM_EVERY === TRIM_EVERY - 1) {
       this.#earlier = this.#takeErrors() || this.#earlier;
+      limitInlining();
+    }
     const supervisor = getSupervisor();
     supervisor.startTimeout(this.#pid, this.#patience.timeoutMs(this.#answers === 0));
     let answer: string | BadAnswer;
