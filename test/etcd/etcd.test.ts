@@ -151,7 +151,7 @@ nightlyEtcdTest('the conformance facts hold, apart from the deviations', () => {
   expect(facts.filter(({ expected }) => expected === 'missing')).toHaveLength(4);
 });
 
-etcdTest('`config` reaches raft.Config, and an unknown field is named', () => {
+etcdTest('`config` reaches raft.Config, and an unknown field or invalid value is named', () => {
   const cluster = new Cluster(etcdPeer({ directory, config: { MaxUncommittedEntriesSize: 1 } }));
   cluster.timeout(1);
   cluster.settle();
@@ -160,6 +160,8 @@ etcdTest('`config` reaches raft.Config, and an unknown field is named', () => {
   cluster.settle();
   expect(cluster.view(1).log.lastIndex).toBe(2);
   expect(() => etcdPeer({ directory, config: { Typo: 1 } })).toThrow('unknown field "Typo"');
+  const config = { MaxInflightMsgs: 0 };
+  expect(() => etcdPeer({ directory, config })).toThrow(/at config: .*max inflight messages/);
 });
 
 etcdTest('a feature that the version lacks is an error', () => {

@@ -6,15 +6,13 @@
 // must compile with the language version of Go 1.16.
 //
 // The only argument is optional: a JSON object with values for fields of raft.Config. The program
-// exits with status 2 at once if they do not fit. The flag -every-input disables deferred inputs.
+// exits with status 2 at once if they are invalid. The flag -every-input disables deferred inputs.
 package main
 
 import (
 	"flag"
 	"fmt"
 	"os"
-
-	"go.etcd.io/etcd/raft"
 
 	"raftsim"
 )
@@ -26,7 +24,7 @@ func main() {
 	if flag.NArg() > 0 {
 		overrides = []byte(flag.Arg(0))
 	}
-	if err := override(new(raft.Config), overrides); err != nil {
+	if err := checkOverrides(overrides); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"reflect"
 
 	"go.etcd.io/etcd/raft"
@@ -84,4 +85,28 @@ func override(c *raft.Config, text []byte) error {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
 	return decoder.Decode(c)
+}
+
+// checkOverrides returns an error if text names an unknown field, or has values that the library
+// rejects whatever the other fields are.
+func checkOverrides(text []byte) (err error) {
+	if text == nil {
+		return nil
+	}
+	c := raft.Config{
+		ID: 1, Storage: raft.NewMemoryStorage(), Logger: logger{new(tracer)},
+		ElectionTick: 1 << 20, HeartbeatTick: 1, MaxInflightMsgs: 1, MaxCommittedSizePerReady: 1,
+	}
+	if err := override(&c, text); err != nil {
+		return err
+	}
+	// settings raises this limit to fit.
+	newerField(&c, "MaxInflightBytes", uint64(0))
+	defer func() {
+		if reason := recover(); reason != nil {
+			err = fmt.Errorf("that NewRawNode panics with %q", fmt.Sprint(reason))
+		}
+	}()
+	_, err = raft.NewRawNode(&c)
+	return err
 }
