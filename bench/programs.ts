@@ -7,12 +7,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildWorkingTree, type Build } from './revision.ts';
+import { alternate, median, ratios } from './rounds.ts';
 
-const SEEDS = 200;
+const SEEDS = 300;
+const ROUNDS = 5;
 const JIFFY_US = 10_000;
-
-/** Most failures of etcd/raft 3.4 need `autoLeave`, and each report repeats its run several times. */
-const PEERS = { plain: '{}', 'no-auto-leave': '{ features: { autoLeave: false } }' };
+const PEER = "import { etcdPeer } from 'raft-sim/host';\nexport default etcdPeer();\n";
 
 /** The time for which any CPU has been busy: user, nice, system and both kinds of interrupt. */
 function busyUs(): number {
@@ -22,7 +22,7 @@ function busyUs(): number {
 
 /** Returns the CPU microseconds per event of one campaign, start-up and reports included. */
 function costPerEvent({ directory }: Build, cwd: string, flags: string): number {
-  const command = `fuzz ${flags} --no-shrink --max-failures 1000`;
+  const command = `fuzz --peer peer.ts ${flags} --no-shrink --max-failures 1000`;
   const args = [join(directory, 'dist/cli/main.js'), ...command.split(' '), '--patience', '5m'];
   const beforeUs = busyUs();
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
@@ -39,23 +39,21 @@ export function programsCost(other?: Build): void {
   try {
     const folders = builds.map((build) => {
       const cwd = mkdtempSync(join(root, 'project-'));
-      for (const [name, options] of Object.entries(PEERS)) {
-        const text = `import { etcdPeer } from 'raft-sim/host';\nexport default etcdPeer(${options});\n`;
-        writeFileSync(join(cwd, `${name}.ts`), text);
-      }
+      writeFileSync(join(cwd, 'peer.ts'), PEER);
       // Compiles the adapter.
-      costPerEvent(build, cwd, '--peer plain.ts --seeds 1..1');
+      costPerEvent(build, cwd, '--seeds 1..1');
       return cwd;
     });
-    console.log(`| peer | jobs | CPU µs per event | in ${other?.name ?? '-'} | relative |`);
-    console.log('| --- | --- | --- | --- | --- |');
-    for (const peer of Object.keys(PEERS)) {
-      for (const jobs of new Set([1, availableParallelism()])) {
-        const flags = `--peer ${peer}.ts --seeds 1..${SEEDS} --jobs ${jobs}`;
-        const [ours, theirs] = builds.map((build, at) => costPerEvent(build, folders[at]!, flags));
-        const compared = theirs ? `${theirs.toFixed(0)} | ${(ours! / theirs).toFixed(2)}` : ' | ';
-        console.log(`| ${peer} | ${jobs} | ${ours!.toFixed(0)} | ${compared} |`);
-      }
+    console.log(`| jobs | CPU µs per event | in ${other?.name ?? '-'} | relative |`);
+    console.log('| --- | --- | --- | --- |');
+    for (const jobs of new Set([1, availableParallelism()])) {
+      const flags = `--seeds 1..${SEEDS} --jobs ${jobs}`;
+      const [ours, theirs] = alternate(
+        builds.map((build, at) => () => costPerEvent(build, folders[at]!, flags)),
+        ROUNDS,
+      );
+      const compared = theirs ? `${median(theirs).toFixed(0)} | ${ratios(ours!, theirs)}` : ' | ';
+      console.log(`| ${jobs} | ${median(ours!).toFixed(0)} | ${compared} |`);
     }
   } finally {
     rmSync(root, { recursive: true });
