@@ -25,7 +25,7 @@ const config: Config = {
   ],
   globalSetup: '<rootDir>/test/build-program.ts',
   globalTeardown: '<rootDir>/test/remove-program.ts',
-  setupFiles: ['<rootDir>/test/setup.ts'],
+  setupFiles: ['<rootDir>/test/setup.ts', '<rootDir>/test/without-threads.ts'],
   // quickjs-wasi is published only as an ES module, so it must be transpiled for the tests.
   transformIgnorePatterns: ['/node_modules/(?!quickjs-wasi/)'],
   transform: {

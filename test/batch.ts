@@ -5,7 +5,6 @@
  * `@isolated` in a comment.
  */
 // oxlint-disable import/no-unassigned-import -- their mock and hook apply to the whole batch
-import './without-threads.ts';
 import './without-stepping.ts';
 import './temporary-folder.ts';
 import { relative } from 'node:path';

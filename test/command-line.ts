@@ -1,7 +1,5 @@
-/** Runs the command line in this process. Import it before anything that uses campaigns, because it replaces their threads. */
+/** Runs the command line in this process. Import it before anything that makes reports, because it replaces their stepping. */
 // oxlint-disable-next-line import/no-unassigned-import -- all that it does is to replace a module
-import './without-threads.ts';
-// oxlint-disable-next-line import/no-unassigned-import -- likewise
 import './without-stepping.ts';
 import { runProgram } from '../cli/program.ts';
 import type { Terminal } from '../cli/output/terminal.ts';

@@ -1,6 +1,6 @@
 /**
  * Makes campaigns in a test's process run their jobs in this thread, because worker threads cannot
- * load sources that only Jest translates. Import it before anything that uses campaigns.
+ * load sources that only Jest translates. Jest loads this file before each test file.
  */
 import { setImmediate as breathe } from 'node:timers/promises';
 import { jest } from '@jest/globals';

@@ -1,5 +1,3 @@
-// oxlint-disable-next-line import/no-unassigned-import -- it replaces the worker threads
-import '../../../test/without-threads.ts';
 import {
   existsSync,
   mkdirSync,

@@ -2,8 +2,6 @@
  * `raft-sim fuzz --resume`: the journals and options it accepts.
  * campaign/kinds/fuzz/kill.ci.test.ts tests the results.
  */
-// oxlint-disable-next-line import/no-unassigned-import -- it replaces the worker threads
-import '../../../test/without-threads.ts';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
