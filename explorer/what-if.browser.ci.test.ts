@@ -225,7 +225,7 @@ describeInBrowser('what if', () => {
     ],
     [
       'recording only',
-      'runs in a process',
+      'needs another program',
       `import { raft } from 'raft-sim';
        import { processPeer } from 'raft-sim/host';
        export default typeof processPeer === 'function' ? raft : null;`,

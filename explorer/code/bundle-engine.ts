@@ -78,7 +78,7 @@ async function bundle(contents: string): Promise<Bundled> {
       usesHost && first.text.startsWith('No matching export') && /host\.[jt]s"/.test(first.text);
     return {
       why: isHosted
-        ? 'The peer runs in a process, which a browser cannot provide.'
+        ? 'The peer needs another program, such as its own or the Go compiler, which a browser cannot start.'
         : `The code cannot be bundled for a browser: ${first.text}.`,
     };
   }
