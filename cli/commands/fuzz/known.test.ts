@@ -51,7 +51,7 @@ ciTest('another failure is still reported', async () => {
     '--seeds',
     '1..200',
   );
-  expect(out).toContain('0 runs violated Effect Ordering like other.json');
+  expect(out).toContain('no run failed like other.json');
   expect(code).toBe(1);
 });
 
@@ -79,7 +79,7 @@ test('a file of an older release covers the runs that a newer check stops earlie
   const old = 'scenarios/regressions/figure-8.json';
   const args = ['--scenario', 'bug-commit-by-counting', '--seeds', '1..4', '--known', old];
   const { out } = await run('fuzz', ...args, '--no-shrink', '--failures', join(folder, 'old'));
-  expect(out).toMatch(/[1-4] runs? violated Commit Own Term like/);
+  expect(out).toMatch(/[1-4] runs? failed like/);
   expect(out).not.toContain('VIOLATION');
 });
 

@@ -82,10 +82,7 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
         `${plural(count, 'violation')} under a lease while clocks were outside their bounds, first in seed ${seed}`,
     ],
     ['', excused?.replay],
-    ...known.map(({ file, property, runs }): Row => [
-      'Known',
-      `${plural(runs, 'run')} violated ${property} like ${file}`,
-    ]),
+    ...knownRows(known),
     ['Saved', describeRegressions(regressions, scenario)],
     ...(options.skipped ?? []).map((text): Row => ['Skipped', text, 'yellow']),
     ...(totals.runs > 0 ? numberRows(outcome, scenario, checks) : []),
@@ -109,6 +106,20 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
     rows,
     ending,
   };
+}
+
+/** The most frequent come first. No row names a check, because one bug may violate several. */
+function knownRows(known: readonly KnownFailureRuns[]): readonly Row[] {
+  const byFile = new Map<string, number>();
+  for (const { file, runs } of known) byFile.set(file, (byFile.get(file) ?? 0) + runs);
+  const counts = [...byFile].toSorted(([, a], [, b]) => b - a);
+  const unseen = counts.flatMap(([file, runs]) => (runs === 0 ? file : []));
+  return [
+    ...counts.flatMap(([file, runs]) =>
+      runs > 0 ? `${plural(runs, 'run')} failed like ${file}` : [],
+    ),
+    ...(unseen.length > 0 ? [`no run failed like ${unseen.join(', ')}`] : []),
+  ].map((text): Row => ['Known', text]);
 }
 
 /** The seeds of the runs that failed with this identity and were not reported. */
@@ -204,7 +215,7 @@ function numberRows(
     ['Simulated', time + plural(events, 'event')],
     [
       'Committed',
-      `${grouped(committed)} log entries; ${grouped(answered)} commands answered to clients`,
+      `${grouped(committed)} log entries; ${plural(answered, 'command')} answered to clients`,
     ],
     ['Recovery', totals.judged > 0 && checksRecovery(checks) && describeRecovery(totals)],
     [
