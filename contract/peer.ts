@@ -205,6 +205,13 @@ export interface Peer<
    */
   readonly initialMembers?: 'voters' | 'everyone' | undefined;
   /**
+   * Set if the code waits for each reply and for each write. A later message then does not replace
+   * an earlier one, and a new term shows only once it is durable. Generated walks allow for both.
+   *
+   * @internal
+   */
+  readonly makesCalls?: boolean | undefined;
+  /**
    * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
    */
   readonly design?: readonly DesignChoice[] | undefined;

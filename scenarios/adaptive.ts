@@ -82,7 +82,8 @@ export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSc
   const calm = peer.design?.includes('fault-free-progress') ? drawCalm(peer, seed, peers) : null;
   if (calm !== null) return calm;
   const generator = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : walks);
-  const drawn = adaptToPeer(peer, seed, generator.draw(seed, peers));
+  const adapted = adaptToPeer(peer, seed, generator.draw(seed, peers));
+  const drawn = peer.makesCalls === true && generator !== traffic ? lengthened(adapted) : adapted;
   const { config } = drawn;
   const heals = config.healAtUs < config.durationUs;
   const { stableLeader = false, inputs = [] } = peer;
@@ -93,6 +94,22 @@ export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSc
   const recovering = { ...config, recovery: 'thorough' as const, ...(drawn.walk && { service }) };
   const run = heals ? { ...drawn, config: recovering } : drawn;
   return inputs.includes('sendFailed') && draw.chance(100_000) ? onConnections(run) : run;
+}
+
+/** Triples a walk, for a peer that needs an event for each of its many calls and writes. */
+function lengthened(run: GeneratedSchedule): GeneratedSchedule {
+  const { config, walk } = run;
+  if (walk === undefined) return run;
+  const moreUs = 2 * walk.events * STEP_US;
+  return {
+    ...run,
+    config: {
+      ...config,
+      healAtUs: config.healAtUs + moreUs,
+      durationUs: config.durationUs + moreUs,
+    },
+    walk: { ...walk, events: 3 * walk.events },
+  };
 }
 
 /** The share of runs that end with a calm period, for a peer that promises progress without faults. */

@@ -115,6 +115,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     states: 'mutable',
     storage: 'log',
     needs: ['chance'],
+    makesCalls: true,
     inputs,
     design: [...new Set([...design, 'requested-snapshots' as const])],
     stableLeader: options.stableLeader,

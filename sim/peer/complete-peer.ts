@@ -97,6 +97,8 @@ export class Traits {
   readonly longestElectionUs?: number | undefined;
   /** See `Peer.initialMembers`. */
   readonly initialMembers?: Peer['initialMembers'];
+  /** See `Peer.makesCalls`. */
+  readonly makesCalls?: boolean | undefined;
   /** See `Peer.firstServerNumber`. */
   readonly firstServerNumber?: number | undefined;
 
@@ -124,6 +126,7 @@ export class Traits {
     this.recogniser = traits.recogniser;
     this.longestElectionUs = traits.longestElectionUs;
     this.initialMembers = traits.initialMembers;
+    this.makesCalls = traits.makesCalls;
     this.firstServerNumber = traits.firstServerNumber;
   }
 }
@@ -156,6 +159,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     recogniser: peer.recogniser,
     longestElectionUs: peer.longestElectionUs,
     initialMembers: peer.initialMembers,
+    makesCalls: peer.makesCalls,
     firstServerNumber: peer.firstServerNumber,
   };
 }

@@ -84,7 +84,9 @@ function readAfterCommit<S, M extends PeerMessage>(
 ): Step[] {
   const others = director.voters(leader).filter((id) => id !== server);
   const informed = director.some(others, director.needed(leader));
-  const rest = others.filter((id) => !informed.includes(id));
+  // The reply to a call counts for its request, even if it comes from a later term.
+  const asksAll = director.moves.world.peer.makesCalls === true && director.oneIn(2);
+  const rest = asksAll ? others : others.filter((id) => !informed.includes(id));
   return [
     ...commitEntry(director, leader, informed),
     { do: 'ask', at: server, for: 'read' },

@@ -80,8 +80,18 @@ function campaign<S, M extends PeerMessage>(
   return [
     ...director.restartDown([candidate, ...voters]),
     ...director.deposeLeaders([candidate]),
+    ...(director.moves.world.peer.makesCalls === true
+      ? voters.flatMap((at) => rival(director, at))
+      : []),
     ...ballot(candidate, voters),
   ];
+}
+
+/** A voter may time out first, and so forget its leader. It may crash while it votes for itself. */
+function rival<S, M extends PeerMessage>({ dice }: Director<S, M>, at: PeerId): Step[] {
+  const timeout: Step = { do: 'timeout', at };
+  const crashes = [timeout, ...crashAndRestart(at)];
+  return dice.pick([[], [timeout, { do: 'settle', at }], crashes, crashes]);
 }
 
 /** One round of vote requests and their answers. */

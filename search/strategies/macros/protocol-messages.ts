@@ -59,6 +59,21 @@ export function newestOn<S, M extends PeerMessage>(
   return moves.onLink(from, to).findLast((event) => !isAuxiliary(moves, event));
 }
 
+/**
+ * For a peer that makes calls, the place from which all messages on a link must arrive, because each
+ * holds up its caller. Those of earlier terms do not, nor does a vote request that others follow.
+ */
+export function firstAwaited<S, M extends PeerMessage>(
+  moves: Moves<S, M>,
+  link: readonly SimEvent[],
+): number {
+  const newest = Math.max(...link.map((event) => moves.termOf(event)));
+  const isOver = (event: SimEvent): boolean =>
+    (moves.termOf(event) > 0 && moves.termOf(event) < newest) ||
+    moves.world.peer.meanings[event.envelope!.kind]?.endsWith('vote request') === true;
+  return Math.min(link.length - 1, link.findLastIndex(isOver) + 1);
+}
+
 /** Whether the newest message from `candidate` to `voter` asks for support in a pre-vote. */
 export function isPreVotePending<S, M extends PeerMessage>(
   moves: Moves<S, M>,

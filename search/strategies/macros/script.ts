@@ -2,7 +2,13 @@
  * The queue of steps that macros have planned. Each step expands to single moves, and a step that
  * is impossible when its turn comes is skipped.
  */
-import type { Command, OptionalInput, PeerId, PeerMessage } from '../../../contract/peer.ts';
+import {
+  NONE,
+  type Command,
+  type OptionalInput,
+  type PeerId,
+  type PeerMessage,
+} from '../../../contract/peer.ts';
 import { threshold } from '../../../sim/random/choose.ts';
 import { hasVote } from '../../../sim/check/quorum.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
@@ -13,6 +19,7 @@ import {
   isPreVotePending,
   preVote,
   countOn,
+  firstAwaited,
   deliverOwn,
   isAuxiliary,
 } from './protocol-messages.ts';
@@ -109,7 +116,7 @@ export class Script {
   private eventOf<S, M extends PeerMessage>(moves: Moves<S, M>, step: Step): SimEvent | null {
     switch (step.do) {
       case 'timeout':
-        return moves.runOut(step.at, false);
+        return this.unblock(moves, step) ?? moves.runOut(step.at, false);
       case 'flush':
         return moves.runOut(step.at, true);
       case 'propose':
@@ -127,7 +134,7 @@ export class Script {
       case 'capture':
         return moves.capture(step.at);
       case 'crash':
-        return moves.crash(step.at);
+        return this.unblock(moves, step, 3) ?? moves.crash(step.at);
       case 'restart':
         return moves.restart(step.at);
       case 'settle':
@@ -151,11 +158,27 @@ export class Script {
       case 'again':
         return this.again(moves, step.at);
       case 'raiseTerm':
-        return this.raiseTerm(moves, step);
+        return this.unblock(moves, step) ?? this.raiseTerm(moves, step);
       case 'retryElection':
         if (moves.node(step.at).view.role !== 'leader') this.add(ballot(step.at, step.voters));
         return null;
     }
+  }
+
+  /**
+   * Completes a write for which a peer that makes calls is waiting, and puts `step` back. With
+   * `stopsOneIn`, a sequence of writes may stop at any of them.
+   */
+  private unblock<S, M extends PeerMessage>(
+    moves: Moves<S, M>,
+    step: Extract<Step, { at: PeerId }>,
+    stopsOneIn = 0,
+  ): SimEvent | null {
+    if (moves.world.peer.makesCalls !== true) return null;
+    const event =
+      stopsOneIn > 0 && this.dice.below(stopsOneIn) === 0 ? null : moves.persist(step.at);
+    if (event !== null) this.steps.push(step);
+    return event;
   }
 
   private raiseTerm<S, M extends PeerMessage>(
@@ -163,7 +186,12 @@ export class Script {
     step: Extract<Step, { do: 'raiseTerm' }>,
   ): SimEvent | null {
     const { role, term } = moves.node(step.at).view;
-    const isNewest = step.voters.every((voter) => moves.node(voter).view.term < term);
+    const isNewest = step.voters.every((voter) => {
+      const { view } = moves.node(voter);
+      // A term and a vote that take separate writes may be parted by a crash.
+      const mayVote = moves.world.peer.makesCalls === true && view.votedFor === NONE;
+      return view.term < term || (mayVote && view.term === term);
+    });
     if (role === 'leader' || (role === 'candidate' && isNewest)) return null;
     const { asked = 0, at, voters } = step;
     const supporters = voters.filter((voter) => isPreVotePending(moves, at, voter));
@@ -205,8 +233,12 @@ export class Script {
   ): SimEvent | null {
     const length = countOn(moves, from, to);
     if (length === 0) return deliverOwn(moves, from, to, 0);
-    const place = this.dice.happens(this.stale) ? this.dice.below(length) : length - 1;
-    return deliverOwn(moves, from, to, place);
+    if (this.dice.happens(this.stale)) return deliverOwn(moves, from, to, this.dice.below(length));
+    if (moves.world.peer.makesCalls !== true) return deliverOwn(moves, from, to, length - 1);
+    const link = moves.onLink(from, to);
+    const place = firstAwaited(moves, link);
+    if (place < link.length - 1) this.steps.push({ do: 'deliverNewest', from, to });
+    return moves.deliver(from, to, place);
   }
 
   private late<S, M extends PeerMessage>(moves: Moves<S, M>, at: PeerId): SimEvent | null {
