@@ -163,7 +163,11 @@ func read(request int) {
 	}
 }
 
-func returned(request int, err error) { emit(outReturned, request, bit(err != nil), nil) }
+func returned(request int, err error) {
+	if emit(outReturned, request, bit(err != nil), nil); Tracing && err != nil {
+		record("reply", 0, "", 0)
+	}
+}
 
 // observe reads the server's view. It draws none of the random numbers of other goroutines.
 func observe() {
