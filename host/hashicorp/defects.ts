@@ -3,7 +3,7 @@
  * may violate many checks, and two may violate the same, so the symptom cannot tell a known failure
  * from a new one. This changes no verdict. examples/hashicorp has a schedule and a test for each.
  */
-import type { LogView, PeerId, PeerView } from '../../contract/index.ts';
+import { NONE, type LogView, type PeerId, type PeerView } from '../../contract/index.ts';
 import type { Side } from '../../record/cause/references.ts';
 import type { Recogniser, ServerStep } from '../../record/cause/steps.ts';
 import type { CallMessage } from '../goroutines/messages.ts';
@@ -27,9 +27,12 @@ const DEFECTS: Readonly<Record<string, Defect>> = {
   'verify-counts-old-reply': { find: (run) => wrongVerification(run, false), within: 'leaderLoop' },
   'verify-counts-non-voter': { find: (run) => wrongVerification(run, true), within: 'leaderLoop' },
   'transfer-to-non-voter': {
-    find: (run) => nonVoterLeads(run, true),
+    find: (run) => (votedKnowingly(run) ? nonVoterLeads(run, true) : undefined),
     upstream: 477,
     isFixed: true,
+  },
+  'non-voter-obeys-transfer': {
+    find: (run) => (votedKnowingly(run) ? undefined : nonVoterLeads(run, true)),
   },
   'non-voter-campaigns': { find: (run) => nonVoterLeads(run, false), upstream: 483, isFixed: true },
   'unstored-configuration': { find: unstoredConfiguration, within: 'appendConfigurationEntry' },
@@ -232,6 +235,19 @@ function nonVoterLeads(run: Evidence, isOrdered: boolean): Found {
   );
 }
 
+/** Whether a server has elected the offender, although its own configuration gives that one no vote. */
+function votedKnowingly({ steps, violation: { peer } }: Evidence): boolean {
+  const term = steps.finalView(peer)?.term;
+  return steps.all.some((step) => {
+    const grants = effectsOf(step, 'send').some(
+      ({ to, message: m }) =>
+        to === peer && m.type === 'RequestVoteReply' && m.ok && m.term === term,
+    );
+    // A server without entries has no configuration.
+    return grants && step.before.log.lastIndex > 0 && !votes(peer, step.before);
+  });
+}
+
 function unstoredConfiguration(run: Evidence): Found {
   if (!run.violates('Configuration Truth')) return undefined;
   const own = run.lastLife(run.violation.peer);
@@ -269,7 +285,36 @@ function revertedConfiguration(run: Evidence): Found {
 function heartbeatRace(run: Evidence): Found {
   if (run.option('fastPath') !== true) return undefined;
   const found = run.steps.ids.flatMap((node) => raceAt(run, node) ?? []);
-  return found.toSorted((a, b) => a.event - b.event)[0];
+  return found.toSorted((a, b) => a.event - b.event)[0] ?? keptLeader(run) ?? undoneTimeoutNow(run);
+}
+
+/** Only a change of role clears the leader, and a server that has one refuses all pre-votes. */
+function keptLeader(run: Evidence): Found {
+  const refusal = run.stall.findLast(
+    (each) => each.after.role === 'candidate' && logged(each, /since we have a leader/),
+  );
+  if (refusal === undefined || run.violation.code !== 'no-leader') return undefined;
+  const step = run.past(refusal).findLast(({ before }) => before.leader === NONE);
+  return blame(
+    step?.after.role === 'candidate' && sent(step, 'HeartbeatReply') ? step : undefined,
+    ['send'],
+    'took the sender of a heartbeat for its leader after the main goroutine had made it a candidate, and refuses all others',
+  );
+}
+
+/** The handler of TimeoutNow changes the role before it tells heartbeats to leave that alone. */
+function undoneTimeoutNow(run: Evidence): Found {
+  const { order, target } = checkedTransfer(run) ?? {};
+  const own = order === undefined ? [] : run.steps.of(target!, order.number);
+  const answer = own.findIndex((each) => sent(each, 'TimeoutNowReply'));
+  const step = own
+    .slice(0, answer + 1)
+    .find(({ before, after }) => before.role === 'candidate' && after.role === 'follower');
+  return blame(
+    step,
+    ['role'],
+    'became a follower again on a heartbeat, while the main goroutine was handling TimeoutNow',
+  );
 }
 
 function raceAt(run: Evidence, node: PeerId): Found {
@@ -284,7 +329,9 @@ function raceAt(run: Evidence, node: PeerId): Found {
     }
     const append = received(step, 'AppendEntries');
     append?.entries.forEach(({ term }, i) => arrived.add(`${append.first + i}/${term}`));
-    const [from, to] = [before.term, after.term];
+    // The term may fall on the disk first.
+    const stored = effectsOf(step, 'saveHardState').at(-1)?.term ?? Infinity;
+    const [from, to] = stored < after.term ? [after.term, stored] : [before.term, after.term];
     if (to < from && (written.has(from) || written.has(to)))
       return blame(
         step,
@@ -517,7 +564,8 @@ function appendAtSnapshot(run: Evidence): Found {
 /** The sender waits for room in the pipeline, whose reader has ended. */
 function stuckPipeline(run: Evidence): Found {
   const { leader, stall } = run;
-  if (leader === undefined || stall.length === 0) return undefined;
+  if (leader === undefined || stall.length === 0 || run.option('maxRPCsInFlight') !== 2)
+    return undefined;
   const own = run.lastLife(leader.node).filter(({ after }) => after.term === leader.view.term);
   for (const id of run.steps.ids) {
     const last = own.findLast((step) =>

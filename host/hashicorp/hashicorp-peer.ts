@@ -20,11 +20,13 @@ export interface HashicorpFeatures {
   readonly fastPath: boolean;
   /** As in `NetworkTransportConfig`: 1 turns pipelines off. Without that field, more means 130. */
   readonly maxRPCsInFlight: number;
+  /** Whether a call times out before the leader's lease does, so that it is repeated in its term. */
+  readonly shortTimeouts: boolean;
   /** `Config.TrailingLogs`; 0 or more. */
   readonly trailingLogs: number;
   /** `Config.SnapshotThreshold`; 1 or more. The scenario may ask for further snapshots. */
   readonly snapshotThreshold: number;
-  /** Whether each read uses `Barrier`. Otherwise all but a term's first use `VerifyLeader`. */
+  /** Whether each read uses `Barrier`. Otherwise most use `VerifyLeader`. */
   readonly barrierReads: boolean;
   /** Whether a transfer to the leader itself or to no member calls `LeadershipTransfer` instead. */
   readonly pickTarget: boolean;
@@ -86,6 +88,7 @@ const FEATURES = {
   preVote: { default: true, tries: [false, true] },
   fastPath: { default: true, tries: [false, true] },
   maxRPCsInFlight: { default: 2, tries: [1, 2, 130] },
+  shortTimeouts: { default: false, tries: [false, true] },
   trailingLogs: { default: 10_240, tries: [0, 2, 10_240, 10_240] },
   snapshotThreshold: { default: 8192, tries: [3, 8192] },
   barrierReads: { default: false, tries: [false, false, false, true] },

@@ -143,8 +143,14 @@ func TestNonVoterCampaigns(t *testing.T) {
 	s.await(func() bool { return s.LastIndex() > 2 }, "the non-voter appends an entry as leader")
 }
 
-// TimeoutNow is obeyed by a non-voter, and a leader sends it to one.
+// A voter elects a server that has no vote in its configuration.
 func TestTransferToNonVoter(t *testing.T) {
+	s := newServer(t, "n1 n2? n3", nil)
+	s.expect(s.vote("n2", 2, at{1, 1}), "n1 votes for a non-voter")
+}
+
+// A leader sends TimeoutNow to a non-voter, which obeys. Voters that do not know its role elect it.
+func TestNonVoterObeysTransfer(t *testing.T) {
 	leader := newServer(t, "n1 n2? n3", nil)
 	leader.lead()
 	var isSent atomic.Bool

@@ -73,7 +73,7 @@ func (p *pipeline) await(f *appendFuture) error {
 	if p.isBroken {
 		return errBroken
 	}
-	reply, err := f.pending.Wait(callTimeout())
+	reply, err := f.pending.Wait(callTimeout)
 	if err != nil {
 		p.isBroken = true
 		return err

@@ -9,12 +9,16 @@ import (
 )
 
 type server struct {
-	raft *raft.Raft
-	fsm  *stateMachine
-	// readyTerm is the last term in which a barrier has completed.
-	readyTerm    uint64
+	raft         *raft.Raft
+	fsm          *stateMachine
 	barrierReads bool
+	// verifying is the number of calls of VerifyLeader that have not returned.
+	verifying int
 }
+
+// The library keeps those calls in maps with pointers as keys. In a larger map their order would
+// depend on their addresses, which logging changes.
+const maxVerifying = 7
 
 func init() {
 	sim.Register(start)
@@ -59,17 +63,19 @@ func newConfig() *raft.Config {
 	return c
 }
 
-// read waits for one barrier in each term, so that the state machine has caught up with earlier
-// leaders. Further reads of the term need only VerifyLeader.
+// read needs only VerifyLeader once the leader has committed an entry of its term (dissertation
+// §6.4). Until then it waits for a barrier.
 func (s *server) read() (uint64, error) {
 	before := s.raft.SimState()
 	if before.State != raft.Leader {
 		return 0, raft.ErrNotLeader
 	}
 	var future raft.Future
-	if s.barrierReads || s.readyTerm != before.Term {
+	if s.barrierReads || termAt(before.Commit) != before.Term || s.verifying == maxVerifying {
 		future = s.raft.Barrier(sim.ElectionTimeout)
 	} else {
+		s.verifying++
+		defer func() { s.verifying-- }()
 		future = s.raft.VerifyLeader()
 	}
 	if err := future.Error(); err != nil {
@@ -79,8 +85,16 @@ func (s *server) read() (uint64, error) {
 	if after.Term != before.Term {
 		return 0, raft.ErrLeadershipLost
 	}
-	s.readyTerm = after.Term
 	return after.Commit, nil
+}
+
+// termAt returns 0 for an index that is neither in the log nor the snapshot's.
+func termAt(index uint64) uint64 {
+	if last := sim.LoadSnapshot(); last != nil && last.Index == index {
+		return last.Term
+	}
+	e, _ := sim.Get(index)
+	return e.Term
 }
 
 func (s *server) transfer(to sim.ID) error {

@@ -44,10 +44,14 @@ var (
 	timeoutNowRPC = newRPC[raft.TimeoutNowRequest, raft.TimeoutNowResponse]("TimeoutNow")
 )
 
-func callTimeout() time.Duration { return 2 * sim.ElectionTimeout }
+// callTimeout is set at each start.
+var callTimeout time.Duration
 
 func newTransport() *transport {
 	t := &transport{consumer: make(chan raft.RPC), hasFastPath: sim.Bool("fastPath"), maxInFlight: sim.Int("maxRPCsInFlight")}
+	if callTimeout = 2 * sim.ElectionTimeout; sim.Bool("shortTimeouts") {
+		callTimeout = sim.ElectionTimeout / 2
+	}
 	// Older versions have no such setting, and buffer 128 requests.
 	if !raft.SimHasMaxRPCsInFlight && t.maxInFlight > 1 {
 		t.maxInFlight = 130
@@ -97,7 +101,7 @@ func kindOfAppend(a *raft.AppendEntriesRequest) *rpc {
 func call[Request, Response any](kind *rpc, to raft.ServerAddress, request *Request, response *Response, snapshot *sim.Snapshot) error {
 	m := &sim.Message{Type: kind.name, Snapshot: snapshot}
 	kind.request.encode(unsafe.Pointer(request), m)
-	reply, err := sim.Call(numberOf(to), m, callTimeout())
+	reply, err := sim.Call(numberOf(to), m, callTimeout)
 	if err != nil {
 		return err
 	}
