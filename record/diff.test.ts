@@ -35,6 +35,16 @@ describe('diff', () => {
     expect(paths(logOf(0, [1, 2]), logOf(0, [1, 2]))).toEqual([]);
   });
 
+  test('finds no difference between equal entries that have a context', () => {
+    const configuration = { voters: [1], outgoing: [], learners: [] };
+    const withContext = (context: string): LogView => ({
+      ...logOf(0, [1]),
+      entryAt: () => ({ term: 1, kind: 'config', configuration, context }),
+    });
+    expect(paths(withContext('a'), withContext('a'))).toEqual([]);
+    expect(paths(withContext('a'), withContext('b'))).toEqual(['1']);
+  });
+
   test('does not report compacted entries as removed unless requested', () => {
     const [before, after] = [logOf(0, [1, 1, 2]), logOf(2, [2])];
     expect(paths(before, after)).toEqual(['snapshotIndex']);

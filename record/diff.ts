@@ -119,7 +119,10 @@ class Search implements Diff {
     const last = Math.max(before.lastIndex, after.lastIndex);
     for (let index = gone + 1; index <= last; index++) {
       const [old, fresh] = [before.entryAt(index), after.entryAt(index)];
-      if (old !== fresh) this.leaf(old, fresh, join(path, String(index)));
+      // An adapter's entries may have further fields.
+      const isSame =
+        old === fresh || (old !== undefined && fresh !== undefined && sameEntry(old, fresh));
+      if (!isSame) this.leaf(old, fresh, join(path, String(index)));
     }
   }
 
