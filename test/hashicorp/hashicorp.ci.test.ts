@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { Cluster } from '../../api/cluster/index.ts';
 import { readKnownFailures } from '../../campaign/failures/known.ts';
 import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Peer } from '../../contract/index.ts';
@@ -92,6 +93,31 @@ function campaign(peer: Peer, runs: number): Schedule[] {
     );
     expect(new Set(failures).size).toBeGreaterThan(2);
     expect(failures.filter((each) => !each.startsWith('Known defect'))).toEqual([]);
+  });
+
+  test('macro walks replicate entries, although each call and write blocks', () => {
+    const walks = campaign(peer, 40).filter(({ walk }) => walk?.walker.kind === 'macros');
+    const committing = walks.filter((schedule) => {
+      const { events } = new Recording(peer, schedule, { strict: false });
+      const healed = events.findIndex(({ name }) => name === 'heal');
+      const effects = (healed < 0 ? events : events.slice(0, healed)).flatMap((e) => e.effects);
+      return effects.filter(({ type }) => type === 'apply').length >= 3;
+    });
+    expect(committing.length).toBeGreaterThan(0.6 * walks.length);
+  });
+
+  test('logging does not change the order in which many reads are answered', () => {
+    const cluster = new Cluster(peer);
+    cluster.settle();
+    cluster.timeout(1);
+    cluster.settle();
+    for (let i = 0; i < 20; i++) cluster.ask(1, { type: 'read', id: `r${i}` });
+    cluster.settle();
+    const schedule = cluster.schedule();
+    const { events, result } = new Recording(peer, schedule);
+    const effects = events.flatMap((each) => each.effects);
+    expect(effects.filter(({ type }) => type === 'readReady')).toHaveLength(20);
+    expect(result.hash).toBe(runSchedule(peer, schedule).hash);
   });
 
   test("a report names the library's line, and logging changes no run", () => {

@@ -1,5 +1,5 @@
 /** The generated project for hashicorp/raft passes its own tests and its campaign. */
-import { expect, jest, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { goPackage } from '../etcd/tools.ts';
 import { newUser } from './installed.ts';
 
@@ -8,11 +8,13 @@ jest.setTimeout(600_000);
 const isAvailable =
   process.env['HASHICORP_TESTS'] !== undefined || goPackage('github.com/hashicorp/raft') !== '';
 
-(isAvailable ? test : test.skip)('the workflow of a new project passes', async () => {
-  const user = await newUser('tsx');
-  const npm = `GOPATH='${process.env['GOPATH'] ?? ''}' npm`;
-  user.succeed('npx --no -- raft-sim init hashicorp');
-  user.succeed(`${npm} test`);
-  const out = user.succeed(`${npm} run simulate -- --seeds 1..20 --jobs 1`);
-  expect(out).toMatch(/Known +\d+ runs? failed like/);
+(isAvailable ? describe : describe.skip)('init hashicorp', () => {
+  test('the workflow of a new project passes', async () => {
+    const user = await newUser('tsx');
+    const npm = `GOPATH='${process.env['GOPATH'] ?? ''}' npm`;
+    user.succeed('npx --no -- raft-sim init hashicorp');
+    user.succeed(`${npm} test`);
+    const out = user.succeed(`${npm} run simulate -- --seeds 1..20 --jobs 1`);
+    expect(out).toMatch(/Known +\d+ runs? failed like/);
+  });
 });
