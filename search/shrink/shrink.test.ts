@@ -3,6 +3,7 @@ import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { parseSeed } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
+import { withRules } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
@@ -74,7 +75,11 @@ describe('shrinking', () => {
   });
 
   nightlyTest('reduces thousands of events to Figure 8', () => {
-    const { best, eventsGiven } = shrunk('bug-commit-by-counting', '21', 2_500);
+    const { config, ...rest } = scheduleOf('bug-commit-by-counting', '21');
+    // That check would end the run at the wrong commit, long before the entry is lost.
+    const schedule = { ...rest, config: withRules(config, { without: ['Commit Own Term'] }) };
+    const { peer } = scenarioNamed('bug-commit-by-counting')!;
+    const { best, eventsGiven } = shrink(peer, schedule, 2_500)!;
     expect(eventsGiven).toBeGreaterThan(5_000);
     expect(best.violation.property).toBe('Leader Completeness');
     expect(best.schedule.config.peers).toBe(3);

@@ -7,7 +7,7 @@ import { drawAdaptive } from '../../../scenarios/adaptive.ts';
 import { withClients } from '../../../scenarios/subject.ts';
 import { shrinkWithin } from '../../../search/shrink/driver.ts';
 import { promptRaft } from '../../../test/peers/prompt.ts';
-import { sized } from '../../../test/tier.ts';
+import { leading, sized } from '../../../test/tier.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { runSchedule, runToEnd } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -142,17 +142,14 @@ const LAPSES: readonly (readonly [code: string, mistake: string, peer: Peer])[] 
   ],
 ];
 
-test.each(LAPSES.slice(0, sized({ check: 3, ci: LAPSES.length })))(
-  '%s: a Raft that %s',
-  (code, _, peer) => {
-    const { violation, schedule } = firstFailure(peer);
-    expect(violation).toMatchObject({ code, property: expect.stringMatching(/Without Faults$/) });
-    const config = { ...schedule.config, without: [violation.property] };
-    expect(runSchedule(peer, { ...schedule, config }).violation?.property).not.toBe(
-      violation.property,
-    );
-  },
-);
+test.each(leading(LAPSES, 3))('%s: a Raft that %s', (code, _, peer) => {
+  const { violation, schedule } = firstFailure(peer);
+  expect(violation).toMatchObject({ code, property: expect.stringMatching(/Without Faults$/) });
+  const config = { ...schedule.config, without: [violation.property] };
+  expect(runSchedule(peer, { ...schedule, config }).violation?.property).not.toBe(
+    violation.property,
+  );
+});
 
 test('a Raft that keeps the promise passes all episodes', () => {
   const count = sized({ check: 2, ci: 40, nightly: 2_000 });
