@@ -87,8 +87,8 @@ const CLASS: Readonly<Record<string, Row>> = {
   save: ['FILE --as two-votes', 2, /a run of the lab/],
   ask: PURE['ask']!,
   search: ['--depth 5', 2, /`save` and `restore`/],
-  // Crash points lie around writes, and this class makes none.
-  'crash-points': ['1 --scenario calm --servers 3 --decisions 200', 0, /0 ways to crash/],
+  // Crash points lie around writes, and this class makes none. Without a run nothing passes.
+  'crash-points': ['1 --scenario calm --servers 3 --decisions 200', 5, /0 ways to crash/],
   coverage: ['--seeds 1..20', 1, /VIOLATED/],
 };
 
