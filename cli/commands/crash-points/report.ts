@@ -129,6 +129,7 @@ function describePoints({
   endedBy,
   shard,
 }: CrashSearch): string {
+  if (ways === 0) return '0 ways to crash: points lie around writes, and this run has none';
   const all = `${plural(ways, 'way')} to crash, ${grouped(different)} of them different`;
   const cut = chosen < different ? `; --limit leaves ${grouped(chosen)}, spread evenly` : '';
   const reasons: Partial<Record<Ending, string>> = {
