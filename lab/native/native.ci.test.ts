@@ -136,6 +136,14 @@ describeWithGo("a directory's own tests", () => {
       expect((await runTest(build, 'TestKillsPromptly', seed)).outcome).toBe('passed');
   });
 
+  test.each(['TestOvertakes', 'TestStallsSeldomCode'])('%s fails in many seeds', async (name) => {
+    let failures = 0;
+    for (let seed = 1n; seed <= 30n; seed++)
+      if ((await runTest(build, name, seed)).outcome === 'failed') failures++;
+    expect(failures).toBeGreaterThanOrEqual(10);
+    expect(failures).toBeLessThan(30);
+  });
+
   test.each([
     ['TestHelper', 'assertion', 'helper', /^not true$/],
     ['TestFailsAndHangs', 'assertion', 'first', /^first$/],
@@ -187,7 +195,7 @@ describeWithGo("a directory's own tests", () => {
     const service = await buildTests(SERVICE);
     expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
     // Raise SCHEDULER_VERSION if this changes, since stored failures then replay differently.
-    expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe('79df960719c3cd19');
+    expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe('1aba660356107e32');
     const sites = new Set<string>();
     for (let seed = 1n; seed <= sized({ check: 40, nightly: 2000 }); seed++) {
       expect((await runTest(service, 'TestAlwaysPasses', seed)).outcome).toBe('passed');

@@ -113,9 +113,23 @@ describe('scheduling points', () => {
   });
 });
 
-test.each(['TestSpeed4B', 'TestMemPutManyClients'])('%s runs on an idle machine', (name) => {
-  for (let seed = 0n; seed < 20n; seed++) {
-    const idle = { costPercent: 100, loadFactor: 0, startNs: 0, stalls: 0, slowPoints: 0 };
-    expect(policyOf(name, seed)).toMatchObject(idle);
-  }
+test.each(['TestSpeed4B', 'TestMemPutManyClients', 'TestRPCBytes3B', 'TestCount3B'])(
+  '%s runs on an idle machine',
+  (name) => {
+    for (let seed = 0n; seed < 20n; seed++) {
+      const idle = { costPercent: 100, loadFactor: 0, startNs: 0, stalls: 0, slowPoints: 0 };
+      expect(policyOf(name, seed)).toMatchObject(idle);
+    }
+  },
+);
+
+test.each([
+  ['TestBasicAgree3B', 20e6],
+  ['TestCounter', 20e6],
+  ['TestSnapshotRPC4C', 20e6],
+  ['TestSnapshotInstall3D', 100e6],
+  ['TestFigure8Unreliable3C', 100e6],
+])('the longest stall of %s is %d ns', (name, longest) => {
+  const stalls = Array.from({ length: 30 }, (_, seed) => policyOf(name, BigInt(seed)).stallNs);
+  expect(Math.max(...stalls)).toBe(longest);
 });

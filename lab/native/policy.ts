@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 
 /** Raise it whenever a seed changes its run. */
-export const SCHEDULER_VERSION = 1;
+export const SCHEDULER_VERSION = 2;
 
 /** The default timeout of `go test`. */
 export const GO_TIMEOUT_MS = 600_000;
@@ -28,67 +28,82 @@ export interface Policy {
   readonly lateNs: number;
   /** How long a new goroutine may take to start. */
   readonly startNs: number;
-  /** The chances that a scheduling point yields, and that it stalls. */
+  /** The chances that a scheduling point yields, and that a slow one stalls. */
   readonly yields: number;
   readonly stalls: number;
-  /** The chance that a point is slow: throughout the run, it stalls every other time. */
+  /** The chance that a point is slow throughout the run. */
   readonly slowPoints: number;
   /** The longest stall. */
   readonly stallNs: number;
+  /** The stalls of one point take at most one part in `restFactor` of the time. */
+  readonly restFactor: number;
 }
 
-/** Tests of speed and of memory make thousands of calls in turn, so they run on an idle machine. */
-const MEASURES = /Speed|Mem(?:ory)?(?![a-z])/;
+/**
+ * These tests run on an idle machine. Those of speed and memory make thousands of calls in turn, and
+ * in those that count RPCs or bytes a stall makes a correct leader send its entries again.
+ */
+const MEASURES = /Speed|Mem(?:ory)?(?![a-z])|RPCBytes|^TestCount\d/;
+
+/** These tests allow the leader to change at any time, so a stall may cost a heartbeat. */
+const TOLERATES_ELECTIONS = /Unreliable|Churn|Figure8|Snapshot(?:Basic|Install)/;
 
 export function policyOf(test: string, seed: bigint): Policy {
   // Tests with the same seed get different policies, so one pass over a suite tries many.
   const bytes = createHash('sha256').update(`${test} ${seed}`).digest();
   let used = 8;
   const pick = <T>(...choices: T[]): T => choices[bytes[used++]! % choices.length]!;
+  const order = pick(0, 0, 0, 0, 1, 1, 2, 3);
+  // Go runs a chain of goroutines that wake each other before any that is waiting, which other
+  // orders almost never do. Frequent yields or late starts would break every chain, while on a real
+  // machine preemption and other cores break only a few.
+  const isLikeGo = order === 0;
   const idle: Policy = {
     seed: bytes.readBigUInt64BE(),
-    order: pick(0, 1, 1, 1, 2, 3, 3, 3),
+    order,
     costPercent: 100,
     loadFactor: 0,
     lateNs: pick(100_000, 1_000_000),
     startNs: 0,
-    yields: pick(0, ALWAYS / 16, ALWAYS / 4, ALWAYS / 2),
+    yields: isLikeGo ? pick(0, ALWAYS / 64) : pick(0, ALWAYS / 16, ALWAYS / 4, ALWAYS / 2),
     stalls: 0,
     slowPoints: 0,
     stallNs: 0,
+    restFactor: 0,
   };
   if (MEASURES.test(test)) return idle;
-  const [stalls, slowPoints] = pick(
+  const [slowPoints, restFactor] = pick(
     [0, 0],
-    [ALWAYS / 256, 0],
-    [ALWAYS / 16, 0],
-    [0, ALWAYS / 32],
-    [0, ALWAYS / 16],
-    [0, ALWAYS / 8],
-    [0, ALWAYS / 8],
-    [ALWAYS / 256, ALWAYS / 4],
+    [ALWAYS / 4, 100],
+    [ALWAYS / 2, 200],
+    [ALWAYS, 400],
+    [ALWAYS, 400],
+    [ALWAYS, 400],
+    [ALWAYS, 1600],
+    [ALWAYS, 1600],
   );
   return {
     ...idle,
     costPercent: pick(50, 100, 100, 200),
     loadFactor: pick(100, 100, 100, 50, 50, 50, 25, 10),
-    startNs: pick(0, 0, 100_000, 1_000_000),
-    stalls,
+    startNs: isLikeGo ? 0 : pick(0, 0, 100_000, 1_000_000),
+    stalls: pick(ALWAYS / 4, ALWAYS / 2),
     slowPoints,
-    stallNs: pick(1e6, 5e6, 20e6, 20e6),
+    stallNs: pick(5e6, 20e6, 20e6, TOLERATES_ELECTIONS.test(test) ? 100e6 : 20e6),
+    restFactor,
   };
 }
 
 /** The value of RAFT_SIM_SCHEDULE. */
 export function encodePolicy(policy: Policy, timeoutMs: number): string {
   const { seed, order, costPercent, loadFactor, lateNs, startNs } = policy;
-  const { yields, stalls, slowPoints, stallNs } = policy;
+  const { yields, stalls, slowPoints, stallNs, restFactor } = policy;
   const machine = [seed, order, costPercent, loadFactor, lateNs, startNs];
-  return [...machine, yields, stalls, slowPoints, stallNs, Math.ceil(timeoutMs)].join();
+  return [...machine, yields, stalls, slowPoints, stallNs, restFactor, Math.ceil(timeoutMs)].join();
 }
 
-export function describePolicy({ order, stalls, slowPoints, stallNs }: Policy): string {
-  if (stalls + slowPoints === 0) return `${ORDERS[order]}, no stalls`;
-  const where = slowPoints === 0 ? 'anywhere' : 'at a few places';
+export function describePolicy({ order, slowPoints, stallNs }: Policy): string {
+  if (slowPoints === 0) return `${ORDERS[order]}, no stalls`;
+  const where = slowPoints === ALWAYS ? 'anywhere' : 'at some places';
   return `${ORDERS[order]}, stalls of up to ${stallNs / 1e6} ms ${where}`;
 }

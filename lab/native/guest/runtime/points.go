@@ -5,8 +5,6 @@
 
 package runtime
 
-import "internal/runtime/sys"
-
 const (
 	// simSlice is the number of loop iterations after which a goroutine is preempted.
 	simSlice = 1 << 16
@@ -15,8 +13,6 @@ const (
 	// A loop without progress is busy after this many iterations: fewer if it polls.
 	simPollingTurns = 1 << 12
 	simSilentTurns  = 1 << 22
-	// simMinStall is the shortest stall, in nanoseconds.
-	simMinStall = 1 << 14
 	// simSettleTime is the longest that Settle waits.
 	simSettleTime = 5e6
 	// simMaxThink times the load factor is the longest pause of a test's client.
@@ -28,6 +24,9 @@ var (
 	simCounted int
 	// simStalled keeps the sum of all stalls below a quarter of the time.
 	simStalled simBucket
+	// simRests limits the stalls of each point. Points that are passed all the time would otherwise
+	// fill simStalled, and leave nothing for code that seldom runs.
+	simRests [1 << 10]simBucket
 	// simCalmUntil is the time before which no goroutine is stalled or starts late.
 	simCalmUntil int64
 )
@@ -48,21 +47,19 @@ func Point(id uint32) {
 		return
 	}
 	Tick()
-	// The seed makes a few points slow throughout a run, since a race needs the same window twice.
-	place := SimStream(uint64(simSettings.seed) + uint64(id)<<32)
-	stalls := simSettings.stalls
-	if int64(place.Below(1<<16)) < simSettings.slowPoints {
-		stalls = 1 << 15
-	}
+	s := &simSettings
+	place := SimStream(uint64(s.seed) + uint64(id)<<32)
+	rest := &simRests[id%uint32(len(simRests))]
 	draw := int64(SimOrder.Below(1 << 16))
-	if draw < stalls && faketime >= simCalmUntil && simStalled.level() < 4*simSettings.stallNs {
-		// Each order of magnitude is as likely as the others.
-		halvings := SimOrder.Below(uint32(sys.Len64(uint64(simSettings.stallNs / simMinStall))))
-		half := simSettings.stallNs >> halvings / 2
+	if draw < s.stalls && int64(place.Below(1<<16)) < s.slowPoints && faketime >= simCalmUntil &&
+		rest.level() < s.restFactor*s.stallNs && simStalled.level() < 4*s.stallNs {
+		// Each of four octaves is as likely as the others. Yields cover the shorter windows.
+		half := s.stallNs >> SimOrder.Below(4) / 2
 		stall := half + int64(SimOrder.Below(uint32(half)))
+		rest.add(s.restFactor * stall)
 		simStalled.add(4 * stall)
 		simHold(stall)
-	} else if draw >= 1<<16-simSettings.yields {
+	} else if draw >= 1<<16-s.yields {
 		simHold(0)
 	}
 }

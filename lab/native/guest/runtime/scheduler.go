@@ -12,8 +12,8 @@ import _ "unsafe" // for go:linkname
 
 // simSettings is read from RAFT_SIM_SCHEDULE. ../../policy.ts describes the fields.
 var simSettings struct {
-	seed, order, costPercent, loadFactor, lateNs, startNs int64
-	yields, stalls, slowPoints, stallNs, timeoutMs        int64
+	seed, order, costPercent, loadFactor, lateNs, startNs      int64
+	yields, stalls, slowPoints, stallNs, restFactor, timeoutMs int64
 }
 
 // The values of simSettings.order.
@@ -108,6 +108,8 @@ var (
 	simRunnable, simHeld simList
 	// simWoken is the goroutine that the running one has woken or started last.
 	simWoken, simPrevious guintptr
+	// simBeforeWoken precedes in simRunnable the goroutine that was woken last since the last choice.
+	simBeforeWoken guintptr
 	// simAlone is a goroutine that collects garbage or reports. No other of the program's may run.
 	simAlone guintptr
 
@@ -125,7 +127,7 @@ func simInit() {
 	text := gogetenv("RAFT_SIM_SCHEDULE")
 	for _, field := range [...]*int64{
 		&s.seed, &s.order, &s.costPercent, &s.loadFactor, &s.lateNs, &s.startNs,
-		&s.yields, &s.stalls, &s.slowPoints, &s.stallNs, &s.timeoutMs,
+		&s.yields, &s.stalls, &s.slowPoints, &s.stallNs, &s.restFactor, &s.timeoutMs,
 	} {
 		if text == "" {
 			print("RAFT_SIM_SCHEDULE is not set to a schedule. raft-sim replay prints the command.\n")
@@ -188,6 +190,9 @@ func simPut(gp *g, isWoken bool) bool {
 	}
 	s.since = faketime + s.delay
 	if s.delay == 0 {
+		if isWoken {
+			simBeforeWoken = simRunnable.tail
+		}
 		simRunnable.insert(simRunnable.tail.ptr(), gp)
 		return true
 	}
@@ -232,6 +237,7 @@ func simNext() *g {
 			continue
 		}
 		gp := simRunnable.remove(simChoose())
+		simBeforeWoken = 0
 		if simIsKilled(gp) {
 			casgstatus(gp, _Grunnable, _Gwaiting)
 			continue
@@ -273,20 +279,16 @@ func simChoose() (choice *g) {
 	if simRunnable.length == 1 || faketime-best.sim.since > simPatience {
 		return nil
 	}
+	if simSettings.order == simLikeGo {
+		return simBeforeWoken.ptr()
+	}
 	count := min(simRunnable.length, simWindow)
 	if simSettings.order == simAtRandom {
 		count = 1 + SimOrder.Below(count)
 	}
 	for before := best; count > 1; count-- {
 		gp := before.schedlink.ptr()
-		isBetter := true
-		switch simSettings.order {
-		case simLikeGo:
-			isBetter = gp == simWoken.ptr()
-		case simByPriority:
-			isBetter = gp.sim.priority > best.sim.priority
-		}
-		if isBetter {
+		if simSettings.order != simByPriority || gp.sim.priority > best.sim.priority {
 			choice, best = before, gp
 		}
 		before = gp

@@ -82,6 +82,11 @@ func (a *applier) Kill() {
 	a.isKilled = true
 }
 
+func (a *applier) lock() {
+	a.mu.Lock()
+	a.mu.Unlock()
+}
+
 func tick() {
 	for {
 		time.Sleep(time.Second)

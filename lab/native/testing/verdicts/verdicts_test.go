@@ -83,6 +83,45 @@ func TestKillsPromptly(t *testing.T) {
 	}
 }
 
+// It fails in Go's own order: a chain of new goroutines goes first, and then the others in turn.
+func TestOvertakes(t *testing.T) {
+	order := make(chan rune, 3)
+	var chain func(links int)
+	chain = func(links int) {
+		if links == 0 {
+			order <- 'c'
+		} else {
+			go chain(links - 1)
+		}
+	}
+	go func() { order <- 'a' }()
+	go func() { order <- 'b' }()
+	go chain(20)
+	if string([]rune{<-order, <-order, <-order}) == "cab" {
+		t.Fatal("overtaken")
+	}
+}
+
+// It fails if code that seldom runs is stalled, while other code takes locks all the time.
+func TestStallsSeldomCode(t *testing.T) {
+	s := &server{state: map[int]int{}}
+	for range 4 {
+		go func() {
+			for {
+				s.size()
+				time.Sleep(3 * time.Millisecond)
+			}
+		}()
+	}
+	for range 5 {
+		time.Sleep(time.Second)
+		start := time.Now()
+		if (&applier{}).lock(); time.Since(start) > time.Millisecond {
+			t.Fatal("stalled")
+		}
+	}
+}
+
 func TestListens(t *testing.T) {
 	listener, err := net.Listen("tcp", "localhost:0")
 	if err != nil {
