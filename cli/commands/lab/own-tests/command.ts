@@ -20,7 +20,7 @@ import {
 } from '../../../../campaign/journal/resume.ts';
 import { JournalWriter } from '../../../../campaign/journal/writer.ts';
 import { MAX_FAILURES } from '../../../../campaign/kinds/fuzz/definition.ts';
-import { labRunCount } from '../../../../campaign/kinds/lab/runs.ts';
+import { labRunCount, type LabRunId } from '../../../../campaign/kinds/lab/runs.ts';
 import {
   OWN_TESTS,
   ownTestsKind,
@@ -38,7 +38,7 @@ import { Reporters } from '../../../options/reporters.ts';
 import { printRestart } from '../../../options/shard.ts';
 import { printUnwritten } from '../../../output/campaign.ts';
 import type { ExitCode } from '../../../output/exit-codes.ts';
-import { formatDuration, grouped, plural } from '../../../output/format.ts';
+import { grouped, plural } from '../../../output/format.ts';
 import type { Terminal } from '../../../output/terminal.ts';
 import { withProgress, type Display } from '../../../output/watch.ts';
 import { allowOnly, buildOwnTests } from './prepare.ts';
@@ -243,14 +243,19 @@ function conduct(
   const before = sumOfTests(from);
   const count = Number(labRunCount(request));
   const jobs = Math.max(1, Math.min(maxJobs, count));
+  const running = new Set<LabRunId>();
   const display: Display<Progress> = {
     share: ({ done }, elapsedMs) =>
       Math.max(
         (before.all + done) / count,
         (from.elapsedMs + elapsedMs) / (request.timeMs ?? Infinity),
       ),
-    describe: ({ done, simulatedUs, found }) =>
-      `${grouped(before.all + done)}${request.lastSeed === MAX_SEED ? '' : ` of ${grouped(count)}`} runs, ${formatDuration((from.virtualUs + simulatedUs) / 1_000)} simulated, ${grouped(before.failed + found)} failed`,
+    describe({ done, found }) {
+      const total = request.lastSeed === MAX_SEED ? '' : ` of ${grouped(count)}`;
+      const [oldest] = running;
+      const now = oldest === undefined ? '' : `, running ${oldest.test} with seed ${oldest.seed}`;
+      return `${grouped(before.all + done)}${total} runs, ${grouped(before.failed + found)} failed${now}`;
+    },
   };
   return withProgress(terminal, display, async (watch) => {
     const journal = new JournalWriter({
@@ -277,7 +282,10 @@ function conduct(
     const outcome = await runOwnTests(
       {
         request,
-        run: ({ test, seed }, signal) => runTest(build, test, seed, { signal }),
+        run(id, signal) {
+          running.add(id);
+          return runTest(build, id.test, id.seed, { signal }).finally(() => running.delete(id));
+        },
         jobs,
         directory,
         from,

@@ -224,6 +224,13 @@ describeWithGo("a directory's own tests", () => {
     expect(code).toBe(3);
   });
 
+  test('progress names the test that is running', async () => {
+    const child = start('lab TestEndless --peer service --seeds 7');
+    const end = ended(child);
+    child.stderr.on('data', (text: string) => text.includes(' runs, ') && child.kill('SIGINT'));
+    expect((await end).err).toContain('0 of 1 runs, 0 failed, running TestEndless with seed 7');
+  });
+
   test.each([
     ['SIGINT', '--seeds 1..9 --jobs 1', 130],
     ['SIGTERM', '--trace', 143],
