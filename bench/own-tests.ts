@@ -2,25 +2,28 @@
  * Compares a directory's own Go tests under raft-sim with `go test`. It needs a POSIX shell, and for
  * the edition of 2026 the daemons that `make` builds. Run it with `node --import tsx`:
  *
- *     bench/own-tests.ts suite DIR                 one pass over the tests, with a warm build
- *     bench/own-tests.ts rare DIR TEST SEEDS RUNS  the time to a failure, with SEEDS and with RUNS of go test
- *     bench/own-tests.ts repeat DIR TEST           the hashes of one seed in 100 runs, eight at a time
- *     bench/own-tests.ts cost DIR                  the virtual cost of code against its processor time
+ *     bench/own-tests.ts suite DIR           one pass over the tests, with a warm build
+ *     bench/own-tests.ts find DIR TEST       the mean time of five campaigns that stop at a failure
+ *     bench/own-tests.ts loop DIR TEST RUNS  the failures in a loop of go test, and its time
+ *     bench/own-tests.ts repeat DIR TEST     the hashes of one seed in 100 runs, eight at a time
+ *     bench/own-tests.ts cost DIR            the virtual cost of code against its processor time
+ *
+ * `suite` and `find` run dist/, so `npm run build` comes first.
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { runGo, type GoContext } from '../host/toolchain/go.ts';
 import { buildTests, runTest } from '../lab/native/index.ts';
 import { findLayout } from '../lab/native/layout.ts';
 import { policyOf } from '../lab/native/policy.ts';
-import { buildWorkingTree } from './revision.ts';
 
 const CORES = availableParallelism();
 
 /** `go test` mostly sleeps, so its runs overlap. Their times are summed as if they did not. */
-const OVERLAP = 12;
+const OVERLAP = 6;
 
 interface Cost {
   readonly passed: boolean;
@@ -43,10 +46,14 @@ function measure(command: readonly string[], cwd: string, env = {}): Promise<Cos
   });
 }
 
-/** The processor time of this process and of the children that have ended. It needs Linux. */
-function usedS(childrenOnly = false): number {
-  const ticks = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ').slice(11, 15);
-  return ticks.slice(childrenOnly ? 2 : 0).reduce((sum, each) => sum + Number(each), 0) / 100;
+/** The processor time of the children that have ended. It needs Linux. */
+function childrenS(): number {
+  const ticks = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ').slice(13, 15);
+  return ticks.reduce((sum, each) => sum + Number(each), 0) / 100;
+}
+
+function total(costs: readonly Cost[], figure: 'wallS' | 'cpuS'): number {
+  return costs.reduce((sum, cost) => sum + cost[figure], 0);
 }
 
 async function inParallel<T>(count: number, jobs: number, run: (i: number) => Promise<T>) {
@@ -77,12 +84,21 @@ function nativeTests(source: string, folder: string): (...args: string[]) => Pro
   return (...args) => measure([binary, '-test.v', '-test.timeout=10m', ...args], directory);
 }
 
-async function suite(source: string, folder: string): Promise<void> {
-  const native = nativeTests(source, folder);
-  const main = join(buildWorkingTree().directory, 'dist/cli/main.js');
+/** Does the same for the command `lab`. */
+async function ownTests(
+  source: string,
+  folder: string,
+): Promise<(...args: string[]) => Promise<Cost>> {
+  const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
   const lab = [process.execPath, main, 'lab', '--own-tests', '--peer', realpathSync(source)];
   await buildTests(source);
-  const ours = await measure(lab, folder);
+  return (...args) => measure([...lab, ...args], folder);
+}
+
+async function suite(source: string, folder: string): Promise<void> {
+  const native = nativeTests(source, folder);
+  const lab = await ownTests(source, folder);
+  const ours = await lab();
   print('raft-sim', {
     passed: ours.passed,
     wallS: ours.wallS,
@@ -94,42 +110,36 @@ async function suite(source: string, folder: string): Promise<void> {
   print('ratios', { wall: wallS / ours.wallS, cpu: cpuS / ours.cpuS });
 }
 
-async function rare(source: string, folder: string, test: string, seeds: number, runs: number) {
-  const build = await buildTests(source);
-  const [start, startS] = [performance.now(), usedS()];
-  const failures: { readonly atS: number; readonly site: string }[] = [];
-  await inParallel(seeds, CORES, async (i) => {
-    const run = await runTest(build, test, BigInt(i + 1));
-    const atS = (performance.now() - start) / 1000;
-    if (run.outcome === 'failed') failures.push({ atS, site: run.failure.site });
-  });
-  const [wallS, cpuS] = [(performance.now() - start) / 1000, usedS() - startS];
-  const sites = [...new Set(failures.map(({ site }) => site))];
-  const firstS = failures[0]?.atS ?? 'never';
+/** The campaigns use other seeds than the first thousand, in which the failure was discovered. */
+async function find(source: string, folder: string, test: string): Promise<void> {
+  const lab = await ownTests(source, folder);
+  const costs = await inParallel(5, 1, (i) =>
+    lab(test, '--seeds', `${(i + 1) * 10_000 + 1}..`, '--max-failures', '1', '--time', '1m'),
+  );
+  const counts = costs.map(({ output }) => /(?:failed|passed) \d+ of ([\d,]+)/.exec(output)?.[1]);
+  const sites = costs.flatMap(({ output }) => /(?<= 1 x )\S+(?=:)/.exec(output) ?? []);
   print('raft-sim', {
-    seeds,
-    failures: failures.length,
-    firstS,
-    wallS,
-    cpuS,
-    sites,
+    failures: sites.length,
+    runs: counts.join('+'),
+    wallS: total(costs, 'wallS') / sites.length,
+    cpuS: total(costs, 'cpuS') / sites.length,
+    sites: [...new Set(sites)],
     load: loadavg()[0],
   });
+}
 
+async function loop(source: string, folder: string, test: string, runs: number): Promise<void> {
   const native = nativeTests(source, folder);
   const costs = await inParallel(runs, OVERLAP, () => native(`-test.run=^${test}$`));
-  // A loop runs one test on each core.
-  const loopS = (some: readonly Cost[]): number =>
-    some.reduce((sum, cost) => sum + cost.wallS, 0) / CORES;
   const failed = costs.filter(({ passed }) => !passed);
-  const first = costs.findIndex(({ passed }) => !passed);
   print('go test', {
     runs,
     failures: failed.length,
-    firstS: first < 0 ? 'never' : loopS(costs.slice(0, first + 1)),
-    wallS: loopS(costs),
-    cpuS: costs.reduce((sum, cost) => sum + cost.cpuS, 0),
-    sites: [...new Set(failed.map(({ output }) => /\w+\.go:\d+/.exec(output)?.[0]))],
+    // A loop runs one test on each core.
+    wallS: total(costs, 'wallS') / CORES,
+    cpuS: total(costs, 'cpuS'),
+    sites: [...new Set(failed.map(({ output }) => /\w+\.go:\d+|apply error/.exec(output)?.[0]))],
+    load: loadavg()[0],
   });
 }
 
@@ -142,24 +152,25 @@ async function repeat(source: string, test: string): Promise<void> {
 
 async function calibration(source: string): Promise<void> {
   const build = await buildTests(source);
-  const startS = usedS(true);
+  const startS = childrenS();
   let virtualS = 0;
   for (const test of build.tests) {
     const { workUs } = await runTest(build, test, 1n);
     virtualS += workUs / 1e4 / policyOf(test, 1n).costPercent;
   }
-  const cpuS = usedS(true) - startS;
+  const cpuS = childrenS() - startS;
   print('cost', { virtualS, cpuS, ratio: virtualS / cpuS });
 }
 
-async function dispatch([mode, source = '', test = '', seeds = '500', runs = '100']: string[]) {
+async function dispatch([mode, source = '', test = '', runs = '100']: string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-bench-'));
   try {
     if (mode === 'suite') await suite(source, folder);
-    else if (mode === 'rare') await rare(source, folder, test, Number(seeds), Number(runs));
+    else if (mode === 'find') await find(source, folder, test);
+    else if (mode === 'loop') await loop(source, folder, test, Number(runs));
     else if (mode === 'repeat') await repeat(source, test);
     else if (mode === 'cost') await calibration(source);
-    else throw new Error('expected suite, rare, repeat or cost, and a directory');
+    else throw new Error('expected suite, find, loop, repeat or cost, and a directory');
   } finally {
     rmSync(folder, { recursive: true });
   }
