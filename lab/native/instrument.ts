@@ -50,11 +50,17 @@ function furtherEdits(tokens: readonly Token[]): readonly Edit[] {
       const body = bodyOf(tokens, i);
       return body === null ? [] : [insert(body.at + 1, `defer ${HOST}.Settle();`)];
     }
+    if (!/^(?:R?Unlock|Store)$/.test(text)) return [];
+    const words = tokens.filter((token) => token.line === line);
+    const statement = words.map((token) => token.text).join(' ');
     // Code after an Unlock often uses what the lock has guarded.
-    if (!/^R?Unlock$/.test(text)) return [];
-    const words = tokens.filter((token) => token.line === line).map((token) => token.text);
-    const isStatement = /^(?:\w+ \. )+R?Unlock \( \) \n$/.test(words.join(' '));
-    return isStatement ? [insert(tokens[i + 2]!.at + 1, `; ${HOST}.Point()`)] : [];
+    if (/^(?:\w+ \. )+R?Unlock \( \) \n$/.test(statement))
+      return [insert(tokens[i + 2]!.at + 1, `; ${HOST}.Point()`)];
+    // A sync.Map or an atomic value is shared without a lock.
+    const before = tokens[tokens.indexOf(words[0]!) - 1]?.text;
+    const isStore =
+      /^[\n{]$/.test(before ?? '') && /^(?:\w+ \. )+Store \( .* \) \n$/.test(statement);
+    return isStore && text === 'Store' ? [insert(words[0]!.at, `${HOST}.Point(); `)] : [];
   });
 }
 

@@ -103,6 +103,12 @@ describe('scheduling points', () => {
     expect(points(instrument(printing, 'raft.go'))).toEqual(points(edited));
   });
 
+  test('precede a Store that is a statement', () => {
+    const body = '\tm.Store(1, 2)\n\tok := a &&\n\t\tb.Store(1)\n';
+    const edited = instrument(`package raft\nfunc f() {\n${body}}\n`, 'raft.go');
+    expect(edited.match(/Point\(\d+\); \w/g)).toEqual([expect.stringMatching(/ m$/)]);
+  });
+
   test('never stall the tester', () => {
     expect(points(instrument(text.replace('raft', 'labrpc'), 'labrpc.go'))).toEqual([
       'Tick(',

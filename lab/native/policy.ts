@@ -89,7 +89,7 @@ export function policyOf(test: string, seed: bigint): Policy {
     startNs: isLikeGo ? 0 : pick(0, 0, 100_000, 1_000_000),
     stalls: pick(ALWAYS / 4, ALWAYS / 2),
     slowPoints,
-    stallNs: pick(5e6, 20e6, 20e6, TOLERATES_ELECTIONS.test(test) ? 100e6 : 20e6),
+    stallNs: pick(1e6, 5e6, 20e6, TOLERATES_ELECTIONS.test(test) ? 100e6 : 20e6),
     restFactor,
   };
 }

@@ -13,6 +13,9 @@ const (
 	// A loop without progress is busy after this many iterations: fewer if it polls.
 	simPollingTurns = 1 << 12
 	simSilentTurns  = 1 << 22
+	// simStallBurst is the sum of the short stalls that may follow each other. Many tests do all their
+	// work in a few milliseconds.
+	simStallBurst = 20e6
 	// simSettleTime is the longest that Settle waits.
 	simSettleTime = 5e6
 	// simMaxThink times the load factor is the longest pause of a test's client.
@@ -52,7 +55,7 @@ func Point(id uint32) {
 	rest := &simRests[id%uint32(len(simRests))]
 	draw := int64(SimOrder.Below(1 << 16))
 	if draw < s.stalls && int64(place.Below(1<<16)) < s.slowPoints && faketime >= simCalmUntil &&
-		rest.level() < s.restFactor*s.stallNs && simStalled.level() < 4*s.stallNs {
+		rest.level() < s.restFactor*s.stallNs && simStalled.level() < 4*max(s.stallNs, simStallBurst) {
 		// Each of four octaves is as likely as the others. Yields cover the shorter windows.
 		half := s.stallNs >> SimOrder.Below(4) / 2
 		stall := half + int64(SimOrder.Below(uint32(half)))
