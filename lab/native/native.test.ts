@@ -123,7 +123,7 @@ test.each(['TestSpeed4B', 'TestMemPutManyClients', 'TestRPCBytes3B', 'TestCount3
   '%s runs on an idle machine',
   (name) => {
     for (let seed = 0n; seed < 20n; seed++) {
-      const idle = { costPercent: 100, loadFactor: 0, startNs: 0, stalls: 0, slowPoints: 0 };
+      const idle = { order: 0, costPercent: 100, loadFactor: 0, startNs: 0, stalls: 0 };
       expect(policyOf(name, seed)).toMatchObject(idle);
     }
   },

@@ -40,8 +40,8 @@ export interface Policy {
 }
 
 /**
- * These tests run on an idle machine. Those of speed and memory make thousands of calls in turn, and
- * in those that count RPCs or bytes a stall makes a correct leader send its entries again.
+ * These tests run in Go's order on an idle machine. Those of speed and memory make thousands of calls
+ * in turn, and in those that count RPCs or bytes a delay makes a correct leader send entries again.
  */
 const MEASURES = /Speed|Mem(?:ory)?(?![a-z])|RPCBytes|^TestCount\d/;
 
@@ -53,7 +53,8 @@ export function policyOf(test: string, seed: bigint): Policy {
   const bytes = createHash('sha256').update(`${test} ${seed}`).digest();
   let used = 8;
   const pick = <T>(...choices: T[]): T => choices[bytes[used++]! % choices.length]!;
-  const order = pick(0, 0, 0, 0, 1, 1, 2, 3);
+  const isMeasure = MEASURES.test(test);
+  const order = isMeasure ? pick(0) : pick(0, 0, 0, 0, 1, 1, 2, 3);
   // Go runs a chain of goroutines that wake each other before any that is waiting, which other
   // orders almost never do. Frequent yields or late starts would break every chain, while on a real
   // machine preemption and other cores break only a few.
@@ -71,7 +72,7 @@ export function policyOf(test: string, seed: bigint): Policy {
     stallNs: 0,
     restFactor: 0,
   };
-  if (MEASURES.test(test)) return idle;
+  if (isMeasure) return idle;
   const [slowPoints, restFactor] = pick(
     [0, 0],
     [ALWAYS / 4, 100],
