@@ -272,7 +272,6 @@ const CAUGHT_BESIDES: Readonly<Record<string, readonly string[]>> = {
 
 /** Planted bugs that a Raft may have. */
 const ALLOWED: Readonly<Record<string, string>> = {
-  'leader-noop': "it is right everywhere but in the lab's tests",
   'snapshot-erased': "it erases the bytes of the lab's snapshots, which are data here",
 };
 

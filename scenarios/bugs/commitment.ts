@@ -4,7 +4,6 @@ import { FIGURE_8 } from '../recipes/recipes.ts';
 import {
   sendingWithHeartbeats,
   rewriting,
-  configured,
   type CatalogueEntry,
   type RaftPeer,
 } from './planting.ts';
@@ -109,14 +108,6 @@ export const indexFromZero = rewriting(raft, (effect) =>
   effect.type === 'proposalAccepted' ? [{ ...effect, index: effect.index - 1 }] : [effect],
 );
 
-// --- leader-noop ---
-
-/**
- * This is correct in Raft, and etcd/raft does it. In the lab, the log may hold only the commands
- * passed to `Start`, and the first command must have index 1.
- */
-export const leaderNoop = configured(raft, () => ({ noopOnElection: true }));
-
 // --- Catalogue ---
 
 export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
@@ -191,13 +182,6 @@ export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
     description: 'a proposal returns a zero-based index',
     source: 'ktoso/akka-raft#37',
     peer: indexFromZero,
-    lab: { tests: ['TestBasicAgree2B'], seeds: 1, properties: [] },
-  },
-  {
-    name: 'leader-noop',
-    description: 'a new leader appends a no-op, which the lab forbids',
-    source: 'Raft §8, where it is correct',
-    peer: leaderNoop,
     lab: { tests: ['TestBasicAgree2B'], seeds: 1, properties: [] },
   },
 ];
