@@ -7,12 +7,13 @@ import { temporaryFolder } from '../../../test/temporary-folder.ts';
 
 test('stops cleanly when interrupted (exit code 130), with partial results', async () => {
   const json = join(temporaryFolder(), 'some.json');
-  // Takes long to find, so the signal arrives in time.
+  // End-to-end checks take long to find this bug, so the signal arrives in time.
   const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1000', '--jobs', '1'];
-  const child = startProgram(['bugs', ...args, '--json', json]);
+  const child = startProgram(['bugs', ...args, '--oracles', 'end-to-end', '--json', json]);
   const outcome = ended(child);
-  // The first sign of progress.
+  // Waits for the first sign of progress. If the command ends instead, the assertions fail.
   await new Promise<void>((seen) => {
+    child.on('close', () => seen());
     child.stderr.on('data', (data: Buffer) => {
       if (/ of [0-9]+,000 trials/.test(data.toString())) seen();
     });
