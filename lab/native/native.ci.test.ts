@@ -150,6 +150,7 @@ describeWithGo("a directory's own tests", () => {
     ['TestExits', 'exit', 'exit', /^os.Exit\(0\) was called/],
     ['TestFatal', 'exit', 'fatal', /after printing "gave up"$/],
     ['TestPanics', 'panic', 'panic', /^panic: assignment to entry in nil map$/],
+    ['TestPanicsItself', 'panic', 'panic', /^panic: assignment to entry in nil map$/],
     ['TestPanicsLater', 'panic', 'panic', /nil map$/],
     ['TestUnlocks', 'panic', 'unlock', /^fatal error: sync: unlock of unlocked mutex$/],
     ['TestAsleep', 'deadlock', 'asleep', /every goroutine is blocked/],

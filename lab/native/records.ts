@@ -61,6 +61,8 @@ export class RunReader {
   private readonly goroutines: Goroutines[] = [];
   /** The first failure. Later ones are usually its consequences. */
   private failure: TestFailure | null = null;
+  /** Whether that failure is only the mark that Go puts on a test whose own goroutine panics. */
+  private isPanicking = false;
   private result: TestVerdict | null = null;
   private hasExited = false;
   private limit: string | null = null;
@@ -98,7 +100,8 @@ export class RunReader {
     const crash = this.crashLines === null ? null : this.readCrash(this.crashLines);
     const isKilled =
       wasStopped || /^SIG|out of memory|cannot allocate|newosproc/.test(crash?.message ?? '');
-    const failure = this.failure ?? (isKilled ? null : crash);
+    const panic = isKilled ? null : crash;
+    const failure = this.isPanicking ? (panic ?? this.failure) : (this.failure ?? panic);
     if (failure?.kind === 'assertion' && SPEED.test(failure.message)) {
       const reason = `${failure.site} measures speed, which only go test can check: ${failure.message}`;
       return { outcome: 'unfinished', reason };
@@ -158,6 +161,7 @@ export class RunReader {
         this.logged = { text, at: first };
         break;
       case 'fail':
+        if (this.failure === null) this.isPanicking = /^runtime\.gopanic\t/m.test(first);
         this.failure ??= this.readAssertion(this.framesOf(first), text);
         break;
       case 'result':

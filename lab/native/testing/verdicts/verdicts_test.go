@@ -171,6 +171,10 @@ func TestPanics(t *testing.T) {
 	time.Sleep(time.Second)
 }
 
+func TestPanicsItself(t *testing.T) {
+	new(server).put(1)
+}
+
 func TestPanicsLater(t *testing.T) {
 	time.AfterFunc(time.Second, func() { new(server).put(1) })
 }
