@@ -11,7 +11,7 @@ import type { Violation } from '../../sim/check/violation.ts';
 import { Recording } from '../recording.ts';
 import { printSource } from '../format/source.ts';
 import type { Locator, SourceRequest } from '../source.ts';
-import { isOutOfTurn, traceOffence } from './data-flow.ts';
+import { isOutOfTurn, isWronglyAllowedRead, traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
 import { focusOf } from './focus.ts';
 import { findIrregularities } from './irregularities.ts';
@@ -151,7 +151,11 @@ function explain(recording: Recording, violation: Violation): Conflict {
   const isSelfContained = offending !== undefined && findDeviation(steps, offending) !== null;
   const related = isSelfContained ? past.filter(({ node }) => node === offending.node) : past;
   // Where the log is hidden, the rules are about terms and elections, and not about applying.
-  const relevant = isOutOfTurn(violation) && !steps.showsLog ? [] : related;
+  const isAboutApplying = isOutOfTurn(violation) && !steps.showsLog;
+  // A library with known defects deviates in many runs, mostly without harm.
+  const isAboutReading =
+    recording.peer.recogniser !== undefined && isWronglyAllowedRead(steps, violation);
+  const relevant = isAboutApplying || isAboutReading ? [] : related;
   const last = steps.at(detection);
   const detected = (weight: number): Lead =>
     last === undefined

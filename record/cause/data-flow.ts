@@ -21,13 +21,24 @@ import { findTurningPoints } from './turning-point.ts';
 /** The checks that compare the states and answers of services, and not logs. */
 const SERVICE_CHECKS = ['Linearizability', 'Replica Agreement', 'Snapshot Truth'];
 
+const READ_CHECKS = ['Fresh Reads', 'Linearizability'];
+
+/** From this weight on, a lead says why its step should not have allowed a read. */
+const WRONG_GRANT_WEIGHT = 90;
+
+/** Whether the violation is about a read that a server allowed without the right to. */
+export function isWronglyAllowedRead(steps: Steps, { property }: Violation): boolean {
+  if (!READ_CHECKS.includes(property)) return false;
+  const leads = traceRead(steps, steps.recording.violationAt);
+  return leads.some(({ weight }) => weight >= WRONG_GRANT_WEIGHT);
+}
+
 /** Returns the leads for a safety violation whose offending action is `offence`. */
 export function traceOffence(steps: Steps, violation: Violation, offence: Side): Lead[] {
   const detection = steps.recording.violationAt;
   const step = steps.at(offence.event);
-  const isRead = ['Fresh Reads', 'Linearizability'].includes(violation.property);
   const isService = SERVICE_CHECKS.includes(violation.property);
-  const read = isRead ? traceRead(steps, detection) : [];
+  const read = READ_CHECKS.includes(violation.property) ? traceRead(steps, detection) : [];
   // A non-linearizable answer to a read need not be a stale one.
   const isStale = violation.property === 'Fresh Reads';
   return [

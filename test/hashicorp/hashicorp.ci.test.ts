@@ -16,6 +16,8 @@ import { defectRecogniser } from '../../host/hashicorp/defects.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { identityOf } from '../../record/cause/identity.ts';
+import { Steps } from '../../record/cause/steps.ts';
+import { isWronglyAllowedRead } from '../../record/cause/data-flow.ts';
 import { Recording } from '../../record/recording.ts';
 import { drawAdaptive } from '../../scenarios/adaptive.ts';
 import { DEFAULT_SCENARIO, scenarioNamed } from '../../scenarios/index.ts';
@@ -148,6 +150,14 @@ function campaign(peer: Peer, runs: number): Schedule[] {
     const GOPATH = [root, process.env['GOPATH'] ?? []].flat().join(delimiter);
     const failure = failureOf(load({ env: { GOPATH } }), scheduleOf('verify-counts-old-reply'));
     expect(failure).toMatch(/^Fresh Reads/);
+  });
+
+  test.each([
+    ['verify-counts-old-reply', true],
+    ['heartbeat-race', false],
+  ])('the diagnosis of %s starts at a read: %s', (name, expected) => {
+    const recording = new Recording(peer, scheduleOf(name), { strict: false });
+    expect(isWronglyAllowedRead(new Steps(recording), recording.violation!)).toBe(expected);
   });
 
   test('a feature that the version lacks is an error', () => {
