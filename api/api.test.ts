@@ -114,7 +114,7 @@ describe('fuzz', () => {
   });
 });
 
-test('the root entry point bundles for a browser', async () => {
+ciTest('the root entry point bundles for a browser', async () => {
   const options = { bundle: true, write: false, platform: 'browser', logLevel: 'silent' } as const;
   expect((await build({ ...options, entryPoints: ['index.ts'] })).errors).toEqual([]);
 });

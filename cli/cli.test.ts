@@ -27,7 +27,7 @@ function fuzz(...args: readonly string[]): Promise<Outcome> {
 }
 
 describe('raft-sim fuzz', () => {
-  test('passes on a correct peer (exit code 0), with a summary', async () => {
+  ciTest('passes on a correct peer (exit code 0), with a summary', async () => {
     const args = ['--seeds', '1..2', '--scenario', 'calm', '--strict'];
     const { code, out } = await fuzz(...args, '--verbose');
     expect(out).toContain('Scenario calm, 5 servers, seeds 1..2: 2 runs');

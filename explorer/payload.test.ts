@@ -151,7 +151,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     expect(run.stretches).toHaveLength(faultsOf(recording).length + downtimesOf(recording).length);
   });
 
-  test('has every event', () => {
+  ciTest('has every event', () => {
     let endSent = recording.messages.filter(({ sentIn }) => sentIn < 0).length;
     const heal = recording.events.findIndex((event) => event.name === 'heal');
     const expected = recording.events.map((event) => {

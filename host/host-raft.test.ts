@@ -45,7 +45,7 @@ describe('a class that uses timers and promises', () => {
     },
   );
 
-  test('is deterministic and replays as decisions', async () => {
+  ciTest('is deterministic and replays as decisions', async () => {
     const peer = await hosted('glue');
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);

@@ -82,7 +82,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(outcomes([])).toEqual(['Match Truth']);
   });
 
-  test('leads a single-server cluster', () => {
+  ciTest('leads a single-server cluster', () => {
     const alone = { ...drawn('timed', 1), config: { ...CALM_CONFIG, peers: 1 }, faults: [] };
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
   });

@@ -7,7 +7,7 @@ import { simulate } from '../sim/simulate.ts';
 import { toDecisions } from '../sim/to-decisions.ts';
 import { carefulClockLeases, ELUSIVE } from '../test/peers/elusive.ts';
 import { sized } from '../test/tier.ts';
-import { nightlyTest } from '../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 import { adaptive, drawAdaptive } from './adaptive.ts';
 import { defaultSize, peersOf } from './recipes/sizes.ts';
 import { withClients } from './subject.ts';
@@ -80,7 +80,7 @@ test('a failure of availability survives being recorded as decisions', () => {
   expect(runSchedule(withClients(peer), schedule).violation?.code).toBe('term-raised');
 });
 
-test('a run continues identically from a checkpoint in the walk or in the recovery', () => {
+ciTest('a run continues identically from a checkpoint in the walk or in the recovery', () => {
   const { schedule, hash, events } = run(modernRaft, { seed: 45 });
   const traffic = seeds(20)
     .map((seed) => run(modernRaft, { seed }))

@@ -5,6 +5,7 @@ import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { emptySchedule } from './schedules/empty.ts';
 import { safetyMatchers } from './jest.ts';
 import { simulate } from './simulate.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 expect.extend(safetyMatchers);
 
@@ -22,7 +23,7 @@ test('a run that passes is safe', () => {
   );
 });
 
-test('a run with a violation fails with its counterexample', () => {
+ciTest('a run with a violation fails with its counterexample', () => {
   const result = simulate(doubleVote, VOTES_TWICE);
   expect(result).not.toBeSafe();
   expect(() => expect(result).toBeSafe()).toThrow(

@@ -181,7 +181,7 @@ describe('the file of a failure', () => {
     expect(message).toMatch(/ step \S+\.json\nAdd --peer FILE#EXPORT/);
   });
 
-  test('is written once, however often fast-check fails while it shrinks', () => {
+  ciTest('is written once, however often fast-check fails while it shrinks', () => {
     const failures = temporaryFolder();
     const property = fc.property(SHORT, (each) => expectSafe(broken, each, { failures }));
     const schedule = fc.sample(SHORT, { seed: 1, numRuns: 1 });

@@ -17,6 +17,7 @@ import { readRegressions, regressionsFor, type Regression } from './regressions.
 import { compare, replay } from '../failures/replay.ts';
 import { NO_RUNS } from '../kinds/fuzz/totals.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const corpus = readRegressions(
   fileURLToPath(new URL('../../scenarios/regressions', import.meta.url)),
@@ -83,7 +84,7 @@ describe('in a test', () => {
     expect(replayRegression(new URL(`file://${path}`), raft).outcome).toBe('pass');
   });
 
-  test('a timer that the peer does not have is no pass', () => {
+  ciTest('a timer that the peer does not have is no pass', () => {
     const path = join(directory, 'x.json');
     writeFileSync(path, text.replace('"timer":"election"', '"timer":"gone"'));
     const { outcome, inapplicable } = replayRegression(path, raft);

@@ -15,6 +15,7 @@ import { wrapped } from '../../test/metamorphic/wrappers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { formatJobSummary } from './github.ts';
 import { staleLeases } from '../../test/stale-leases.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 afterEach(() => useProject(EMPTY_PROJECT));
 
@@ -117,7 +118,7 @@ test('--without accepts every check but the peer contract', async () => {
   });
 });
 
-test('a disabled audit check does not end the run', () => {
+ciTest('a disabled audit check does not end the run', () => {
   const peer = audited(createModernRaftPeer({ mustSaveHardState: () => true }));
   expect(runSchedule(peer, calm()).violation?.property).toBe('Write Economy');
   const { verdict, committed } = runSchedule(

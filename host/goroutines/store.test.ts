@@ -5,6 +5,7 @@ import { Disk as SimulatedDisk } from '../../sim/node/disk.ts';
 import { sized } from '../../test/tier.ts';
 import { Disk } from './disk.ts';
 import { Store, type Write } from './store.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** What a library reads from its storage. */
 interface Content {
@@ -80,32 +81,38 @@ function perform(store: Store, op: Operation, writes: Write[]): readonly [Store,
   ];
 }
 
-test('a restart finds every write, and one that was cut short has touched only its own part', () => {
-  const steps = fc.array(fc.tuple(operation, fc.constantFrom('continue', 'restart', 'tear')), {
-    maxLength: 14,
-    size: 'max',
-  });
-  const property = fc.property(steps, (list) => {
-    let [disk, store] = [new SimulatedDisk(), Store.EMPTY];
-    for (const [op, then] of list) {
-      const [old, writes] = [contentOf(store), [] as Write[]];
-      const [next, expected] = perform(store, op, writes);
-      expect(writes).not.toEqual([]);
-      const [torn, whole] = [after(disk, writes, writes.length - 1), after(disk, writes)];
-      expect([contentOf(next), contentOf(Store.load(whole.load()))]).toEqual([expected, expected]);
-      expect([whole.log.lastIndex, whole.log.lastTerm]).toEqual([next.lastIndex, next.lastTerm]);
-      const found = contentOf(Store.load(torn.load()));
-      expect({ ...found, terms: 0 }).toEqual({ ...old, terms: 0 });
-      const wrong = Object.keys({ ...old.terms, ...found.terms })
-        .map(Number)
-        .filter((at) => ![old.terms[at], expected.terms[at]].includes(found.terms[at]));
-      expect(wrong).toEqual([]);
-      disk = then === 'tear' ? torn : whole;
-      store = then === 'continue' ? next : Store.load(disk.load());
-    }
-  });
-  fc.assert(property, { seed: 1, numRuns: sized({ check: 100, nightly: 10_000 }) });
-});
+ciTest(
+  'a restart finds every write, and one that was cut short has touched only its own part',
+  () => {
+    const steps = fc.array(fc.tuple(operation, fc.constantFrom('continue', 'restart', 'tear')), {
+      maxLength: 14,
+      size: 'max',
+    });
+    const property = fc.property(steps, (list) => {
+      let [disk, store] = [new SimulatedDisk(), Store.EMPTY];
+      for (const [op, then] of list) {
+        const [old, writes] = [contentOf(store), [] as Write[]];
+        const [next, expected] = perform(store, op, writes);
+        expect(writes).not.toEqual([]);
+        const [torn, whole] = [after(disk, writes, writes.length - 1), after(disk, writes)];
+        expect([contentOf(next), contentOf(Store.load(whole.load()))]).toEqual([
+          expected,
+          expected,
+        ]);
+        expect([whole.log.lastIndex, whole.log.lastTerm]).toEqual([next.lastIndex, next.lastTerm]);
+        const found = contentOf(Store.load(torn.load()));
+        expect({ ...found, terms: 0 }).toEqual({ ...old, terms: 0 });
+        const wrong = Object.keys({ ...old.terms, ...found.terms })
+          .map(Number)
+          .filter((at) => ![old.terms[at], expected.terms[at]].includes(found.terms[at]));
+        expect(wrong).toEqual([]);
+        disk = then === 'tear' ? torn : whole;
+        store = then === 'continue' ? next : Store.load(disk.load());
+      }
+    });
+    fc.assert(property, { seed: 1, numRuns: sized({ check: 100, nightly: 10_000 }) });
+  },
+);
 
 test('entries that conflict with a snapshot are hidden until the library builds on them', () => {
   const stale = Store.EMPTY.withEntries(

@@ -6,6 +6,7 @@ import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { identityOf } from './identity.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function identify(peer: Peer, schedule: Schedule): string {
   const { violation, events } = runSchedule(peer, schedule);
@@ -21,7 +22,7 @@ function identitiesOf(bug: string, seeds: readonly number[]): string[] {
   return [...new Set(all)];
 }
 
-test.each<[string, Record<string, number[]>]>([
+ciTest.each<[string, Record<string, number[]>]>([
   [
     'Fresh Reads',
     {

@@ -165,7 +165,7 @@ describe('a counterexample', () => {
     ]);
   });
 
-  test('of a cluster that does not recover ends after the last step', () => {
+  ciTest('of a cluster that does not recover ends after the last step', () => {
     const { decisions = [], ...rest } = decided([timeout(1)]);
     const schedule = withDecisions(
       { ...rest, config: { ...CALM_CONFIG, peers: 3 } },

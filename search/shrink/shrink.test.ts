@@ -144,7 +144,7 @@ describe('shrinking', () => {
     expect(again.best.decisions.length).toBe(best.decisions.length);
   });
 
-  test('a cluster that never recovers shrinks to the cause', () => {
+  ciTest('a cluster that never recovers shrinks to the cause', () => {
     const mute = {
       ...raft,
       step: (...args: Parameters<typeof raft.step>): ReturnType<typeof raft.step> => {
@@ -158,7 +158,7 @@ describe('shrinking', () => {
   });
 });
 
-test('a retried read stays a retry: clients that lose answers are not simplified away', () => {
+ciTest('a retried read stays a retry: clients that lose answers are not simplified away', () => {
   const schedule = scheduleOf('canary', '11');
   const clients = { ...schedule.config.clients, losesAnswers: true as const };
   const lossy = { ...schedule, config: { ...schedule.config, clients } };

@@ -6,6 +6,7 @@ import { wrapped } from '../../test/metamorphic/wrappers.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { requestAfter } from '../faults/recovery-requests.ts';
 import { describeFields } from '../peer/complete-peer.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const off = { default: false };
 const plain = { ...modernRaft, options: { ...modernRaft.options, preVote: off, checkQuorum: off } };
@@ -66,7 +67,7 @@ describe('a read that is confirmed after another leader has committed', () => {
     expect(confirmLate('c1.1')).toMatchObject({ reads: [{ id: 'c1.1', round: 2 }] });
   });
 
-  test('does not validate another read', () => {
+  ciTest('does not validate another read', () => {
     const careless: Peer = {
       ...plain,
       step(config, state, input) {

@@ -42,7 +42,7 @@ describe('a fault-free cluster', () => {
 });
 
 describe('determinism', () => {
-  test('a schedule takes the same steps each time, even after other runs', () => {
+  ciTest('a schedule takes the same steps each time, even after other runs', () => {
     const first = [1, 2, 3].map((n) => runSchedule(raft, chaos(n)).hash);
     const again = [3, 2, 1].map((n) => runSchedule(raft, chaos(n)).hash).toReversed();
     expect(again).toEqual(first);

@@ -18,6 +18,7 @@ import { CALM_CONFIG } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
 import { simulate } from '../simulate.ts';
 import { toDecisions, withDecisions } from '../to-decisions.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function ticking(peer: object, options?: TickOptions): Peer {
   return withTicks(peer as AnyPeer, options);
@@ -154,39 +155,42 @@ describe.each([
     expect(() => readAtDeposedLeader(ticking(modernRaft, options))).not.toThrow();
   });
 
-  test('is caught if it is too long', () => {
+  ciTest('is caught if it is too long', () => {
     const greedy = createModernRaftPeer({ leaseUs: (promiseUs) => 20 * promiseUs });
     expect(() => readAtDeposedLeader(ticking(greedy, options))).toThrow('Fresh Reads');
   });
 
-  test('is caught if a restarted server forgets its promise to a candidate that heard nothing', () => {
-    function readAfterRestart(mayHavePromised: boolean): void {
-      const peer = ticking(
-        createModernRaftPeer({ mayHavePromised: () => mayHavePromised }),
-        options,
-      );
-      const cluster = new Cluster(peer, { options: LEASED });
-      cluster.elect(1);
-      cluster.heartbeat(1);
-      cluster.partition([1, 3]);
-      for (let i = 0; i < 12; i++) {
-        cluster.ask(1, { type: 'read', id: `renews ${i}` });
+  ciTest(
+    'is caught if a restarted server forgets its promise to a candidate that heard nothing',
+    () => {
+      function readAfterRestart(mayHavePromised: boolean): void {
+        const peer = ticking(
+          createModernRaftPeer({ mayHavePromised: () => mayHavePromised }),
+          options,
+        );
+        const cluster = new Cluster(peer, { options: LEASED });
+        cluster.elect(1);
         cluster.heartbeat(1);
+        cluster.partition([1, 3]);
+        for (let i = 0; i < 12; i++) {
+          cluster.ask(1, { type: 'read', id: `renews ${i}` });
+          cluster.heartbeat(1);
+        }
+        // The ticks of n2 come after the lease began, but prove nothing: it could have had them before.
+        cluster.crash(3);
+        cluster.restart(3);
+        cluster.partition([2, 3]);
+        cluster.campaign(2, 2);
+        cluster.propose(2, 'a');
+        cluster.settle();
+        cluster.ask(1, { type: 'read', id: 'stale' });
       }
-      // The ticks of n2 come after the lease began, but prove nothing: it could have had them before.
-      cluster.crash(3);
-      cluster.restart(3);
-      cluster.partition([2, 3]);
-      cluster.campaign(2, 2);
-      cluster.propose(2, 'a');
-      cluster.settle();
-      cluster.ask(1, { type: 'read', id: 'stale' });
-    }
-    expect(() => readAfterRestart(true)).not.toThrow();
-    expect(() => readAfterRestart(false)).toThrow('Fresh Reads');
-  });
+      expect(() => readAfterRestart(true)).not.toThrow();
+      expect(() => readAfterRestart(false)).toThrow('Fresh Reads');
+    },
+  );
 
-  test('would look too long if the ticks were not declared', () => {
+  ciTest('would look too long if the ticks were not declared', () => {
     const peer = ticking(modernRaft, options);
     const hidden: Peer = {
       ...peer,

@@ -4,6 +4,7 @@ import { EventQueue } from './event-queue.ts';
 import { MAX_TIME_US } from '../schedule/config.ts';
 import { EventKind, worldEvent, type SimEvent } from '../node/events.ts';
 import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function event(timeUs: number, ordinal: number): SimEvent {
   return worldEvent(EventKind.Fault, timeUs, ordinal);
@@ -24,7 +25,7 @@ class ModelQueue {
   }
 }
 
-test('pops by time, then tie-break, then insertion, like a sorted list', () => {
+ciTest('pops by time, then tie-break, then insertion, like a sorted list', () => {
   const operation = fc.oneof(
     { weight: 3, arbitrary: fc.tuple(fc.nat(5), fc.nat(2)) },
     { weight: 1, arbitrary: fc.tuple(fc.nat(MAX_TIME_US), fc.nat(65_535)) },

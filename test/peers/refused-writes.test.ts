@@ -53,7 +53,7 @@ describe.each(['timed', 'uniform'])('in runs of %s', (strategy) => {
     expect(refusedIn(results)).toBeGreaterThan(SEEDS / 2);
   });
 
-  test('a peer that ignores the failure is caught', () => {
+  ciTest('a peer that ignores the failure is caught', () => {
     const properties = runs(careless, strategy).map(({ violation }) => violation?.property);
     expect(properties).toContain('Effect Ordering');
   });

@@ -49,7 +49,7 @@ describe('a search of crash points', () => {
     expect(result.events).toBeGreaterThan(result.runs);
   });
 
-  test('writes each distinct failure to a file that replays', async () => {
+  ciTest('writes each distinct failure to a file that replays', async () => {
     const seen: CrashFailure[] = [];
     const interrupt = new AbortController();
     const result = await search('bug-early-ack', 1, {}, interrupt, (each) => seen.push(each));

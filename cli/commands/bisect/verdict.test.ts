@@ -8,6 +8,7 @@ import { runSchedule } from '../../../sim/run.ts';
 import { fileOfBug } from '../../../test/marked-bugs.ts';
 import { classifyCommit } from './bisect.ts';
 import { leading } from '../../../test/tier.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 function verdict(bug: string, given: Peer): string {
   const peer = withClients(given);
@@ -29,11 +30,11 @@ test.each(
   expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
 });
 
-test('a fix that invalidates the whole schedule looks like another protocol', () => {
+ciTest('a fix that invalidates the whole schedule looks like another protocol', () => {
   expect(verdict(AT_ONCE, modernRaft)).toBe('skip: only 1 of 3 decisions apply');
 });
 
-test('a schedule of another protocol is inconclusive', () => {
+ciTest('a schedule of another protocol is inconclusive', () => {
   expect(verdict('pre-vote-counted', raft)).toMatch(/^skip: .* no message "PreVote"$/);
   expect(verdict('double-vote', modernRaft)).toBe('skip: only 2 of 6 decisions apply');
 });

@@ -71,7 +71,7 @@ describe('raft-sim fuzz --report', () => {
     expect(told[0]!.shrunk).toMatchObject({ decisions: 3, file: join(failures, name) });
   });
 
-  test('reports that nothing failed', async () => {
+  ciTest('reports that nothing failed', async () => {
     const report = join(directory, 'passed');
     const { out } = await fuzz(report, '--scenario', 'calm', '--seeds', '1..1', '--servers', '3');
     expect(out).toContain('PASS');

@@ -10,6 +10,7 @@ import { Reporters } from '../../options/reporters.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { conductFuzz, type FuzzCampaign } from './conclude.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const chaos = scenarioNamed('chaos')!;
 const canary = scenarioNamed('canary')!;
@@ -74,11 +75,14 @@ test('a corpus that passes has a line, and is no substitute for seeds (exit code
   );
 });
 
-test('a regression that misses its bug does not pass, and its skipped decisions are counted', async () => {
-  const { text } = await replay({ ...chaos, peer: withRenamedTimer(canary.peer, 'election') });
-  expect(text).toMatch(/of which 0 pass; \d+ of \d+ decisions no longer apply/);
-  expect(text).toContain('two-votes-in-a-term: the schedule no longer applies');
-});
+ciTest(
+  'a regression that misses its bug does not pass, and its skipped decisions are counted',
+  async () => {
+    const { text } = await replay({ ...chaos, peer: withRenamedTimer(canary.peer, 'election') });
+    expect(text).toMatch(/of which 0 pass; \d+ of \d+ decisions no longer apply/);
+    expect(text).toContain('two-votes-in-a-term: the schedule no longer applies');
+  },
+);
 
 test('an error that ends the round is reported with its exit code', async () => {
   let steps = 0;

@@ -38,7 +38,7 @@ const journals = (): string[] =>
     .filter((name) => name.endsWith('.journal'))
     .map((name) => join(results, name));
 
-test('each night runs new seeds, even with known failures', async () => {
+ciTest('each night runs new seeds, even with known failures', async () => {
   const first = await night();
   expect(first.err).toContain(`${results}: starting from seed 1 (there is no result yet)`);
   const [begin, end] = seedsOf(first);
@@ -99,12 +99,12 @@ describe('a history', () => {
     expect(journals()).toHaveLength(3);
   });
 
-  test('of another scenario is named', async () => {
+  ciTest('of another scenario is named', async () => {
     const { err } = await night('--scenario', 'canary@macros');
     expect(err).toContain('to continue its results, give --scenario canary@uniform');
   });
 
-  test('skips an invalid file and names it', async () => {
+  ciTest('skips an invalid file and names it', async () => {
     const bad = join(results, 'campaign-bad.journal');
     writeFileSync(bad, readFileSync(journals()[0]!, 'utf8').slice(0, 1_000));
     const outcome = await night();

@@ -7,6 +7,7 @@ import { parseSeed } from '../../../sim/random/choose.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 describe('raft-sim replay of a file from an engine with other semantics', () => {
   const fixture = (name: string): string =>
@@ -42,7 +43,7 @@ describe('raft-sim replay reports the recovery', () => {
     expect(out).toMatch(/Recovery {3}recovered \(live: n\d, n\d; permanently failed: n\d\)/);
   });
 
-  test('of a cluster that is stuck because of its servers', async () => {
+  ciTest('of a cluster that is stuck because of its servers', async () => {
     const { code, printed: out } = await run('replay', '14', '--scenario', 'bug-vector-comparison');
     expect(code).toBe(1);
     expect(out).toMatch(/Recovery {3}stuck \(live: n\d, n\d, n\d; permanently failed: n\d, n\d\)/);

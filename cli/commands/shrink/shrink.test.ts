@@ -16,7 +16,7 @@ function runLine(line: string): Promise<Outcome> {
 const directory = temporaryFolder();
 
 describe('raft-sim shrink', () => {
-  test('shrinks a failing seed and writes a file that replays', async () => {
+  ciTest('shrinks a failing seed and writes a file that replays', async () => {
     const file = join(directory, 'seed', 'small.json');
     const { code, out } = await run('shrink', '11', '--scenario', 'canary', '--output', file);
     expect(code).toBe(0);
@@ -66,7 +66,7 @@ describe('raft-sim shrink', () => {
     300_000,
   );
 
-  test('reports that the budget ran out', async () => {
+  ciTest('reports that the budget ran out', async () => {
     const file = join(directory, 'budget.json');
     const { code, out } = await runLine(`shrink 2 --scenario canary --runs 5 --output ${file}`);
     expect(code).toBe(0);

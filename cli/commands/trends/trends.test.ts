@@ -5,6 +5,7 @@ import { writeFakeResult } from '../../../campaign/history/testing.ts';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { describeBound, compact } from './report.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 let folder: string;
 let history: string;
@@ -64,7 +65,7 @@ test('reports failures, also as a page and as data', async () => {
   });
 });
 
-test('reads the results of fuzz --since', async () => {
+ciTest('reads the results of fuzz --since', async () => {
   await run('fuzz', '--scenario', 'canary@uniform', '--since', history, '--time', '50ms');
   const { code, out } = await run('trends', history);
   expect([code, out]).toEqual([0, expect.stringMatching(/violations? in \d+ runs? of /)]);
