@@ -8,6 +8,12 @@ import type { SourceNote } from './source.ts';
 export type BlobPiece = string | Uint8Array | readonly unknown[];
 
 /**
+ * How a call ended. `acknowledged` means that it succeeded, and `refused` that it definitely had no
+ * effect. After any other failure the outcome is `unknown`: it may still take effect.
+ */
+export type CallOutcome = 'acknowledged' | 'refused' | 'unknown';
+
+/**
  * An action requested by a peer. The simulator carries out the effects of a step in list order.
  *
  * Writes are asynchronous, except with the design `blocking-writes`. Each carries a
@@ -137,7 +143,39 @@ export type Effect<M extends PeerMessage = PeerMessage> =
   /** Allows the service to answer read `id` once it has applied up to and including `index`. */
   | { readonly type: 'readReady'; readonly id: RequestId; readonly index: number }
   /** Rejects request `id`. `leader` is the server that the client should try next, or NONE. */
-  | { readonly type: 'requestDropped'; readonly id: RequestId; readonly leader: PeerId }
+  | {
+      readonly type: 'requestDropped';
+      readonly id: RequestId;
+      readonly leader: PeerId;
+      /** @internal Set if a host has given up on the request, but its call has not returned. */
+      readonly isPending?: boolean;
+    }
+  /**
+   * Reports that the call which request `id` made has returned to the application. A peer that
+   * declares `acknowledges` must end each accepted proposal and membership change in this way.
+   * `requestDropped` and `readReady` also end a call. One return suffices for a retried request.
+   */
+  | {
+      readonly type: 'callReturned';
+      readonly id: RequestId;
+      readonly outcome: CallOutcome;
+      /** The message of the error with which the call failed. Summaries count these messages. */
+      readonly reason?: string | undefined;
+      /** @internal The `number` of the call, for a peer with its own store. */
+      readonly call?: number | undefined;
+      /** @internal The answer of the peer's own store. */
+      readonly output?: unknown;
+    }
+  /**
+   * Reports that the store of a hosted class has applied the entry at `index`, after the one at
+   * `previous`. `state` is a digest of its content. Other peers use `apply`.
+   */
+  | {
+      readonly type: 'storeApplied';
+      readonly index: number;
+      readonly previous: number;
+      readonly state?: number | undefined;
+    }
   /**
    * Reports the outcome of a `transfer` to the operator, which is optional. Success means that `to`
    * has been elected since the request.

@@ -16,6 +16,18 @@ export type WriteToken = number;
  */
 export type RequestId = string;
 
+/** One call of the client API of a peer that runs its own store. @internal */
+export interface StoreCall {
+  /** Identifies the call within its run. */
+  readonly number: number;
+  /** The input of the service. */
+  readonly operation: unknown;
+  /** Names the operation. Two calls share a name only if a store with sessions gets a retry. */
+  readonly name: string;
+  /** A session begins its next operation, with the next `sequence`, only after an answer. */
+  readonly session: { readonly client: number; readonly sequence: number };
+}
+
 /** The inputs that every peer must handle. Each input is one event of the simulation. */
 type CommonInput<M extends PeerMessage> =
   /** A message arrived. It may be late or duplicated, and its sender may have crashed since. */
@@ -26,7 +38,13 @@ type CommonInput<M extends PeerMessage> =
    * A client proposes a command. Answer with `proposalAccepted` or `requestDropped`, in this step
    * or a later one. If the client retries an open request, one answer suffices.
    */
-  | { readonly type: 'propose'; readonly id: RequestId; readonly command: Command }
+  | {
+      readonly type: 'propose';
+      readonly id: RequestId;
+      readonly command: Command;
+      /** @internal Replaces `command` for a peer with its own store. */
+      readonly call?: StoreCall;
+    }
   /** All writes up to and including `token` are durable. */
   | { readonly type: 'persisted'; readonly token: WriteToken }
   /** The service has applied everything up to and including `index`. */
@@ -41,7 +59,12 @@ interface OptionalInputs<M extends PeerMessage> {
    * this step or a later one. The client reads this server's service as soon as it has applied the
    * index in the answer.
    */
-  readonly read: { readonly type: 'read'; readonly id: RequestId };
+  readonly read: {
+    readonly type: 'read';
+    readonly id: RequestId;
+    /** @internal Present for a peer with its own store. */
+    readonly call?: StoreCall;
+  };
   /**
    * An operator requests a configuration with these voters and learners. Answer as for `propose`,
    * once the configuration is in the log. The peer chooses the intermediate steps.

@@ -11,8 +11,8 @@
  */
 import type { DesignChoice } from './design.ts';
 import type { StepResult, Us } from './effects.ts';
-import type { Input, OptionalInput } from './inputs.ts';
-import type { Configuration, LogEntry, PeerId, Snapshot } from './log.ts';
+import type { Input, OptionalInput, StoreCall } from './inputs.ts';
+import type { Command, Configuration, LogEntry, PeerId, Snapshot } from './log.ts';
 import type { MessageMeaning, TimerMeaning } from './meanings.ts';
 import type { Claims, PeerMessage } from './messages.ts';
 import type { Service } from './service.ts';
@@ -78,6 +78,27 @@ export interface Clock {
   readonly latestUs: Us;
 }
 
+/**
+ * The one clock that all servers of a hosted class read. It follows virtual time, and it jumps ahead
+ * when a timer fires before it is due, as timers do in untimed runs. So a timer may seem late but is
+ * never early, and code that compares times is as correct as it is in a real cluster.
+ *
+ * @internal
+ */
+export interface SharedClock {
+  readonly nowUs: Us;
+  /** Moves the clock forward to `timeUs`, unless it is already past that. */
+  advanceTo(timeUs: Us): void;
+  /** Records that the hosted code has looked at the clock, so that the run depends on times. */
+  markRead(): void;
+}
+
+/** Describes a peer that runs its own state machine and answers clients itself. @internal */
+export interface OwnStore {
+  /** Whether a logged command is the write that `call` asked for. True if that cannot be told. */
+  isLoggedAs(call: StoreCall, command: Command): boolean;
+}
+
 /** The settings passed to `init` and `step`. All durations are virtual microseconds. */
 export interface PeerConfig {
   /** This server's id. */
@@ -115,6 +136,8 @@ export interface PeerConfig {
   readonly chance?: Chance;
   /** The time of this step. Present if `Peer.needs` includes `clock`. */
   readonly clock?: Clock;
+  /** Present if the peer has `sharesClock`, except in runs stored by 0.5.0 or earlier. @internal */
+  readonly sharedClock?: SharedClock;
   /**
    * True if the run is recorded for a person to read. Otherwise a peer can save the time that `log`
    * effects and `PeerView.state` cost. Nothing else may depend on it.
@@ -211,6 +234,25 @@ export interface Peer<
    * @internal
    */
   readonly makesCalls?: boolean | undefined;
+  /**
+   * Asks for `PeerConfig.sharedClock`.
+   *
+   * @internal
+   */
+  readonly sharesClock?: boolean | undefined;
+  /**
+   * Set if the peer executes the operations of `service` itself. Its inputs then have a `call`, which
+   * it ends with `callReturned`.
+   *
+   * @internal
+   */
+  readonly ownStore?: OwnStore | undefined;
+  /**
+   * Promises that a proposal is acknowledged, with `callReturned`, only once it is committed, and that
+   * every call returns when faults have stopped. Enables Acknowledged Means Committed and Calls
+   * Return. Default: what the peer tells its callers is not checked.
+   */
+  readonly acknowledges?: 'committed' | undefined;
   /**
    * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
    */

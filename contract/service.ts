@@ -11,6 +11,11 @@ export interface ClientTurn {
   readonly word: number;
   /** Whether the operation must be read-only. */
   readonly reads: boolean;
+  /**
+   * Counts the earlier attempts at this operation, if there were any. A store without sessions
+   * treats each attempt as a new operation, so a different value tells them apart.
+   */
+  readonly retries?: number | undefined;
 }
 
 /** A client operation in the log. Clients retry, so the same request may appear more than once. */
@@ -58,6 +63,16 @@ export interface Service<S = unknown, I = unknown, O = unknown> extends Model<S,
   readonly replica?: Replica<unknown, I, O>;
   /** Whether servers compute states only on demand; see {@link StateMachine}. Default: false. */
   readonly lazy?: boolean;
+  /**
+   * For an adapter with `execute`: whether its store applies a retried operation only once. Clients
+   * then retry an unanswered operation under the same name. Default: false.
+   */
+  readonly sessions?: boolean | undefined;
+  /**
+   * For an adapter with `execute`: converts its result to the model's output, and throws if the
+   * result makes no sense for `input`. Default: undefined becomes null, and the rest is unchanged.
+   */
+  outputOf?(input: I, result: unknown): O;
 }
 
 /**

@@ -6,10 +6,19 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
-import type { Claims, MessageMeaning, Peer, PeerId, TimerMeaning } from '../contract/index.ts';
+import type {
+  Claims,
+  MessageMeaning,
+  OptionSpecs,
+  Peer,
+  PeerId,
+  Service,
+  TimerMeaning,
+} from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { bundleGuest, bundleGuestSync, registerBundle, type Bundle, type Stubs } from './bundle.ts';
-import { calibrate, type Calibration } from './class/calibration.ts';
+import { calibrate } from './class/calibration.ts';
+import { defaultsOf, learn, type Learned } from './class/learn.ts';
 import type { HostedMessage } from './class/opaque-server.ts';
 import { hostedPeer } from './class/peers.ts';
 import type { EntryContent } from './class/storage.ts';
@@ -33,6 +42,22 @@ export interface HostOptions {
   readonly entry: string | URL;
   /** The peer's name in reports and files. Default: the name of the entry. */
   readonly name?: string;
+  /**
+   * Promises that `propose` or `execute` succeeds only once the write is committed, and that every call
+   * returns when faults have stopped. Default: the result of `propose` is not checked, and neither is
+   * whether a call returns.
+   */
+  readonly acknowledges?: 'committed';
+  /**
+   * The operations that clients send, and the model that their answers are checked against. Default:
+   * `ownStore()` if the adapter has `execute`, and otherwise the simulator's key/value store.
+   */
+  readonly service?: Service;
+  /**
+   * Settings that the adapter reads from `runtime.options`. A campaign draws each from its `tries`, and
+   * a test passes them to `simulate`. Schedules store their values.
+   */
+  readonly options?: OptionSpecs;
   /**
    * Substitutes for modules that a realm lacks, such as `fs`, by module name. Each is a file or
    * package resolved from the entry, or false for an empty module.
@@ -84,7 +109,7 @@ export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
   registerBundle(entry, scripts);
   if (options.engine !== 'quickjs') return hostInNode(scripts, options);
   const realms = await quickJsRealms(scripts);
-  return createPeer(realms, calibrate(realms, options, withTimeout), options);
+  return createPeer(realms, learn(realms, options, withTimeout), options);
 }
 
 /**
@@ -108,21 +133,35 @@ function entryOf(options: HostOptions): string {
   for (const name of ['kind', 'claims', 'timer', 'content'] as const) {
     if (options[name] !== undefined) check.function(name, options[name]);
   }
+  const { acknowledges, service, options: settings } = options;
+  check.that(
+    'acknowledges',
+    acknowledges,
+    acknowledges === undefined || acknowledges === 'committed',
+    "'committed'",
+  );
+  if (service !== undefined) check.object('service', service, 'apply', 'request');
+  if (settings !== undefined) check.object('options', settings);
   check.that('entry', entry, typeof entry === 'string' || entry instanceof URL, 'a URL or a path');
   return typeof entry === 'string' ? resolve(entry) : fileURLToPath(entry);
 }
 
 function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const realms = nodeRealms(scripts, options.isolate !== true);
-  const calibration = calibrate(realms, options, withTimeout);
+  const learned = learn(realms, options, withTimeout);
+  const { calibration } = learned;
   if (realms.findChange() !== null) return hostInNode(scripts, { ...options, isolate: true });
   const missing = findMissingGlobals(scripts, options);
-  if (missing.length === 0) return createPeer(realms, calibration, options);
+  if (missing.length === 0) return createPeer(realms, learned, options);
   const names = missing.map((name) => `\`${name}\``).join(', ');
   const note = `the class reads ${names}, which a realm lacks and the adapter must define on \`globalThis\``;
   const notes = [note, ...calibration.notes];
   const obstacle = calibration.obstacle && `${calibration.obstacle}: ${note}`;
-  return createPeer(realms, { ...calibration, notes, obstacle }, options);
+  return createPeer(
+    realms,
+    { ...learned, calibration: { ...calibration, notes, obstacle } },
+    options,
+  );
 }
 
 /** Repeats the run without faults, if the class mentions a global that it may lack. */
@@ -134,13 +173,14 @@ function findMissingGlobals(scripts: Bundle, options: HostOptions): string[] {
   calibrate(
     nodeRealms(scripts, false, (global) => watchGlobals(global, names, read)),
     options,
+    { options: defaultsOf(options), sharesClock: false },
     withTimeout,
   );
   return [...read];
 }
 
-function createPeer(realms: Realms, calibration: Calibration, options: HostOptions): HostedPeer {
-  return hostedPeer(entryOf(options), options.name, realms, calibration);
+function createPeer(realms: Realms, learned: Learned, options: HostOptions): HostedPeer {
+  return hostedPeer(entryOf(options), options, realms, learned);
 }
 
 /** Only an endless loop takes this long. Under the watchdog, a real run then reports where it is. */

@@ -4,6 +4,7 @@
  */
 import {
   NONE,
+  type CallOutcome,
   type Configuration,
   type Effect,
   type LogEntry,
@@ -101,6 +102,16 @@ export type Change =
       readonly node: PeerId;
       readonly id: RequestId;
       readonly index: number;
+    }
+  /** The call that request `id` made has returned to the application. */
+  | {
+      readonly code: 'returns';
+      readonly node: PeerId;
+      readonly id: RequestId;
+      readonly outcome: CallOutcome;
+      readonly reason: string | undefined;
+      /** The answer of the peer's own store, if it gave one. */
+      readonly output: unknown;
     }
   | { readonly code: 'refuses' | 'forwards'; readonly node: PeerId; readonly leader: PeerId }
   | {
@@ -260,12 +271,17 @@ export function effectChanges<M extends PeerMessage>(
         return [{ code: 'refuses', node, leader: effect.leader }];
       case 'proposalForwarded':
         return [{ code: 'forwards', node, leader: effect.leader }];
+      case 'callReturned': {
+        const { id, outcome, reason, output } = effect;
+        return [{ code: 'returns', node, id, outcome, reason, output }];
+      }
       case 'transferResult':
         return [{ code: 'reports-transfer', node, to: effect.to, succeeded: effect.succeeded }];
       case 'requestSnapshot':
         return [{ code: 'wants-snapshot', node }];
       case 'stop':
         return [{ code: 'stops', node }];
+      case 'storeApplied':
       case 'log':
       case 'send':
       case 'setTimer':

@@ -4,6 +4,7 @@ import { effectConsistency, peerContract } from './check/contract.ts';
 import { AUDIT_CHECKS } from './check/external-checks.ts';
 import { LACK_NAMES, type CheckCounts, type Lack } from './check/invariants/catalogue.ts';
 import { availabilityDuringFaults } from './check/liveness/availability.ts';
+import { callsReturn } from './check/liveness/calls-return.ts';
 import { economyAfterHeal } from './check/liveness/economy.ts';
 import { livenessAfterHeal } from './check/liveness/liveness.ts';
 import { CHECKS_WITHOUT_FAULTS } from './check/liveness/without-faults.ts';
@@ -29,6 +30,7 @@ export class CheckCounter {
     const steps = nodes.reduce((sum, node) => sum + node.incarnation + node.steps, 0);
     const isLivenessChecked = liveness !== null && liveness.verdict !== 'legitimately stuck';
     countIfEnabled(livenessAfterHeal.name, isLivenessChecked ? 1 : 0);
+    if (recovery.hasAwaitedCalls) countIfEnabled(callsReturn.name, 1);
     countIfEnabled(availabilityDuringFaults.name, recovery.wasPartial ? 1 : 0);
     countIfEnabled(economyAfterHeal.name, recovery.isMetered ? 1 : 0);
     if (recovery.calm !== null) {

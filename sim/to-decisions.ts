@@ -2,12 +2,13 @@
 import { decisionsOf } from './scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage } from '../contract/peer.ts';
 import type { SimulationConfig } from './schedule/config.ts';
+import { signatureOf } from './check/signature.ts';
 import type { Violation } from './check/violation.ts';
 import { clocksExceedDrift } from './schedule/clocks.ts';
 import { withLost } from './schedule/lost-for-good.ts';
 import type { Schedule, ScheduleLike } from './schedule/schedule.ts';
 import { simulate } from './simulate.ts';
-import type { Decision } from './schedule/decision.ts';
+import { withoutTime, type Decision } from './schedule/decision.ts';
 import { completePeer } from './peer/complete-peer.ts';
 import { DecisionRecorder } from './scheduler/decisions/decision-recorder.ts';
 import type { Happening } from './world/observer.ts';
@@ -25,7 +26,7 @@ export interface WrittenDown {
 /**
  * Runs `schedule` and records it as decisions. If the run passes or fails to recover, the heal
  * phase stays timed. Otherwise the decisions end at the violation. If the peer needs a clock, each
- * decision keeps its time.
+ * decision keeps its time. So it does for a class that reads the clock, unless it fails without.
  *
  * There are two limits. A liveness failure may depend on timing, and decisions keep only the order,
  * so the result may pass. Decisions also have no pauses: a server that crashed while paused is
@@ -37,9 +38,11 @@ export function toDecisions<S, M extends PeerMessage>(
 ): WrittenDown {
   const schedule = scheduleOf(givenSchedule, 'toDecisions');
   const complete = completePeer(peer);
-  const recorder = complete.needs.includes('clock')
-    ? new TimedRecorder<M>(complete)
-    : new DecisionRecorder<M>(complete);
+  const needsTimes = complete.needs.includes('clock');
+  const recorder =
+    needsTimes || complete.sharesClock === true
+      ? new TimedRecorder<M>(complete)
+      : new DecisionRecorder<M>(complete);
   const simulation = simulate<S, M>({ peer, ...schedule, observer: recorder });
   recorder.attach(simulation);
   simulation.run();
@@ -53,13 +56,21 @@ export function toDecisions<S, M extends PeerMessage>(
     return { schedule: applied, violation, events };
   }
   const world = { ...schedule, config: withNonZeroLatency(schedule.config) };
-  if (!heals) {
-    return { schedule: withDecisions(world, recorder.decisions, false), violation, events };
-  }
-  const before = recorder.decisions.slice(0, recorder.beforeHeal);
-  const plain = withDecisions(world, before, true);
-  if (violation === null) return { schedule: plain, violation, events };
-  const failing = livenessCandidates(world, before, recorder).find((each) => isStuck(peer, each));
+  const candidatesOf = (decisions: readonly Decision[]): Schedule[] => {
+    if (!heals) return [withDecisions(world, decisions, false)];
+    const before = decisions.slice(0, recorder.beforeHeal);
+    if (violation === null) return [withDecisions(world, before, true)];
+    return livenessCandidates(world, before, { inFlight: recorder.inFlight, decisions });
+  };
+  const untimed = needsTimes ? [] : candidatesOf(recorder.decisions.map(withoutTime));
+  // The decisions of a walk have the times of their places, and need no others.
+  const hadTimes = schedule.walk === undefined || brokeHealing;
+  const keepsTimes = needsTimes || (simulation.host.isClockRead && hadTimes);
+  const timed = keepsTimes ? candidatesOf(recorder.decisions) : [];
+  const plain = timed[0] ?? untimed[0]!;
+  const candidates = [...untimed, ...timed];
+  if (violation === null || candidates.length === 1) return { schedule: plain, violation, events };
+  const failing = candidates.find((each) => failsAlike(peer, each, violation));
   return { schedule: failing ?? plain, violation, events };
 }
 
@@ -94,10 +105,16 @@ function livenessCandidates(
   return candidates.map((each) => withDecisions(world, each, true));
 }
 
-function isStuck<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Schedule): boolean {
+function failsAlike<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: Schedule,
+  original: Violation,
+): boolean {
   const simulation = simulate<S, M>({ peer, ...schedule });
   simulation.run();
-  return simulation.violation?.kind === 'liveness';
+  const { violation } = simulation;
+  if (original.kind === 'liveness') return violation?.kind === 'liveness';
+  return violation !== null && signatureOf(violation) === signatureOf(original);
 }
 
 /**

@@ -72,6 +72,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   'sim/engine': [
     'contract',
     'lib',
+    'linearizability',
     'sim/random',
     'sim/clients',
     'sim/coverage',
@@ -184,7 +185,16 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   'api/conformance': ['contract', 'lib', 'sim/*', 'api/property', 'api/cluster'],
   // Runs unmodified Rafts in separate realms or processes.
   // The adapters of libraries also recognise their known defects in a recorded run.
-  host: ['contract', 'lib', 'sim/node', 'sim/random', 'sim/check', 'record'],
+  host: [
+    'contract',
+    'lib',
+    'linearizability',
+    'sim/clients',
+    'sim/node',
+    'sim/random',
+    'sim/check',
+    'record',
+  ],
   'api/property': ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'project'],
   cli: [
     'campaign',

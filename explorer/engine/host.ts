@@ -1,10 +1,12 @@
 /** The browser version of `raft-sim/host`. It supports embedded modules and classes. */
-import { calibrate } from '../../host/class/calibration.ts';
+import { learn } from '../../host/class/learn.ts';
 import { hostedPeer } from '../../host/class/peers.ts';
 import type { HostOptions } from '../../host/host-raft.ts';
 import { createModulePeer, type WasmOptions } from '../../host/wasm/module-peer.ts';
 import { decodeBase64 } from '../columns/unpack.ts';
 import { scopedRealms, type Evaluator } from './scoped-realm.ts';
+
+export { ownStore } from '../../host/class/own-store.ts';
 
 /** The modules in base64, by file name. Defined in ../code/engine-script.ts. */
 declare const RAFT_SIM_MODULES: Readonly<Record<string, string>>;
@@ -31,9 +33,9 @@ hostRaft.sync = (options: HostOptions): ReturnType<typeof hostedPeer> => {
   const realms = scopedRealms(evaluate);
   return hostedPeer(
     entry,
-    options.name,
+    options,
     realms,
-    calibrate(realms, options, (run) => run()),
+    learn(realms, options, (run) => run()),
   );
 };
 

@@ -2,18 +2,19 @@
  * Learns how to read a class from a calm run. Field names suggest a reading, and it is used only if
  * it agrees with what the servers did throughout that run, because a wrong one causes false alarms.
  */
-import type { Peer, PeerId, TimerMeaning } from '../../contract/index.ts';
+import type { OwnStore, Peer, PeerId, Service, TimerMeaning } from '../../contract/index.ts';
 import type { Realms, RequestMethod } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
 import {
   CalmRun,
-  COMMANDS,
   DEFAULT_CALL_MS,
   TERM_NAME,
+  type CalmSettings,
   type Sample,
   type TimerSample,
 } from './calm-run.ts';
 import type { Conventions } from './class-server.ts';
+import { learnCommands, learnWrites } from './entries.ts';
 import { leavesOf, valueAt, type Leaf, type Path } from './fields.ts';
 import {
   Form,
@@ -25,10 +26,12 @@ import {
   type Reading,
   type Sum,
 } from './messages.ts';
+import { ownStore } from './own-store.ts';
 import type { EntryFormat } from './storage.ts';
 import type { Timer } from './timers.ts';
 
 export interface Overrides extends MessageOverrides {
+  readonly service?: Service | undefined;
   readonly content?: EntryFormat['override'];
   readonly timer?: ((delayMs: number) => TimerMeaning | null | undefined) | undefined;
 }
@@ -43,6 +46,14 @@ export interface Calibration {
   readonly kinds: ReadonlySet<Kind>;
   readonly readsVotes: boolean;
   readonly readsAcknowledgements: boolean;
+  /** Whether the entry of a client's write can be recognised. */
+  readonly findsWrites: boolean;
+  /** Present if the guest has `execute`. */
+  readonly ownStore: OwnStore | undefined;
+  /** What the adapter of such a guest passes to `applied`. */
+  readonly reports: { readonly indices: boolean; readonly states: boolean };
+  /** Whether the run ended with an error, or without a leader, and not by a timeout. */
+  readonly hasFailed: boolean;
   readonly showsCommit: boolean;
   readonly showsMatch: boolean;
   readonly showsLeader: boolean;
@@ -63,32 +74,38 @@ export const CALL_TIMEOUT_MS = 1_000;
 export function calibrate(
   realms: Realms,
   overrides: Overrides,
+  settings: CalmSettings,
   bounded: (run: () => void) => void,
 ): Calibration {
   const vocabulary = new Vocabulary(overrides);
   const entries: EntryFormat = { path: ['command'], isText: false, override: overrides.content };
-  const run = new CalmRun(realms, {
+  const { service = ownStore() } = overrides;
+  const initial = {
     vocabulary,
     entries,
     timerMeaning: () => null,
     usPerMs: 1_000,
+    service,
+    executes: false,
+  };
+  const run = new CalmRun(realms, initial, settings);
+  let hasEnded = false;
+  bounded(() => {
+    run.play();
+    hasEnded = true;
+    if (run.problem === null && run.usesStorage) run.provokeRefusals();
   });
-  bounded(() => run.play());
   const { usesStorage, messages, problem } = run;
   const servers = run.servers.slice(1);
-  const entryNote = learnEntries(run, entries);
-  const readings = learnMessages(messages, vocabulary);
+  const store = initial.executes ? learnWrites(run, entries) : undefined;
+  const entryNote = store === undefined ? learnCommands(run, entries) : store.note;
+  const readings = learnMessages(run, vocabulary);
   const timing = learnTimers(run, overrides.timer);
-  const conventions = {
-    vocabulary,
-    entries,
-    timerMeaning: timing.meaningOf,
-    usPerMs: timing.usPerMs,
-  };
+  const conventions = { ...initial, timerMeaning: timing.meaningOf, usPerMs: timing.usPerMs };
   const methods = servers[0]?.methods ?? [];
   const initialMembers =
     usesStorage && problem === null && methods.includes('reconfigure')
-      ? learnMembers(new CalmRun(realms, run.conventions), bounded)
+      ? learnMembers(new CalmRun(realms, run.conventions, settings), bounded)
       : undefined;
   const find = (kind: Kind, has: (reading: Reading) => unknown): Reading | undefined =>
     readings.find((each) => each.kind === kind && Boolean(has(each)));
@@ -98,13 +115,23 @@ export function calibrate(
   const match =
     ack?.index ?? (isCalled ? find('AppendEntries', ({ index }) => index)?.index : null);
   const kinds = new Set(readings.map(({ kind }) => kind));
-  const isGiven = overrides.claims !== undefined;
+  // An option that leaves all replies of a kind to inference has said nothing about them.
+  const isGiven = (kind: Kind): boolean => {
+    const replies = messages.filter((each) => each.kind === kind);
+    const isAnswered = ({ message, from, to, request }: Sample): boolean => {
+      const asked = message.call < 0 ? request!.message.body : undefined;
+      return overrides.claims!(message.body as never, from, to, asked as never) !== undefined;
+    };
+    return overrides.claims !== undefined && (replies.length === 0 || replies.some(isAnswered));
+  };
+  const readsVotes = vote !== undefined || isGiven('RequestVoteReply');
+  const readsAcknowledgements = Boolean(match) || isGiven('AppendEntriesReply');
   const unlearned = [
     ...['RequestVote', 'AppendEntries'].flatMap((kind) =>
       kinds.has(kind as Kind) ? [] : `which message is ${kind} (option \`kind\`)`,
     ),
-    !isGiven && vote === undefined && 'which replies grant a vote (option `claims`)',
-    !isGiven && !match && 'what a reply acknowledges (option `claims`)',
+    !readsVotes && 'which replies grant a vote (option `claims`)',
+    !readsAcknowledgements && 'what a reply acknowledges (option `claims`)',
     ...timing.unlearned,
     entryNote === null && 'where an entry holds its command (option `content`)',
   ].filter((each) => each !== false);
@@ -132,8 +159,15 @@ export function calibrate(
     methods,
     initialMembers,
     kinds,
-    readsVotes: isGiven || vote !== undefined,
-    readsAcknowledgements: isGiven || Boolean(match),
+    readsVotes,
+    readsAcknowledgements,
+    findsWrites: entryNote !== null,
+    ownStore: store,
+    reports: {
+      indices: servers.some(({ follower }) => follower.reportsIndices),
+      states: servers.some(({ follower }) => follower.reportsStates),
+    },
+    hasFailed: hasEnded && problem !== null,
     showsCommit: shows('commitIndex'),
     showsMatch: shows('matchIndex'),
     showsLeader: shows('leader'),
@@ -171,25 +205,10 @@ function describeSum({ paths, offset }: Sum): string {
   return `\`${paths.map((path) => path.join('.')).join(' + ')}${constant}\``;
 }
 
-/** Finds the proposed commands in the stored entries. Returns a note, or null if it failed. */
-function learnEntries({ servers }: CalmRun, format: EntryFormat): string | null {
-  if (format.override !== undefined) return '';
-  const stored = servers.flatMap(({ storage }) => storage.entries());
-  const candidates = stored
-    .flatMap((entry) => leavesOf(entry))
-    .filter(({ value }) => value === COMMANDS[0] || value === String(COMMANDS[0]));
-  // An adapter may use the command as the id of its request too.
-  const found = candidates.find(({ name }) => !/id$|serial|seq/i.test(name)) ?? candidates[0];
-  if (found === undefined) return null;
-  format.path = found.path;
-  format.isText = typeof found.value === 'string';
-  return `a command is \`${found.path.join('.')}\` of an entry`;
-}
-
 /** Fills `vocabulary`, and returns its readings. */
-function learnMessages(samples: readonly Sample[], vocabulary: Vocabulary): Reading[] {
+function learnMessages(run: CalmRun, vocabulary: Vocabulary): Reading[] {
   const groups = new Map<string, Sample[]>();
-  for (const sample of samples) {
+  for (const sample of run.messages) {
     const { tag, number } = new Form(sample.message.body);
     const isReply = sample.message.call < 0;
     const key = JSON.stringify(isReply ? [sample.request!.kind] : [tag, number]);
@@ -202,7 +221,7 @@ function learnMessages(samples: readonly Sample[], vocabulary: Vocabulary): Read
     .map((group) => {
       const { kind, message, request } = group[0]!;
       const reading = group.every((each) => each.kind === kind)
-        ? learnReading(kind, group, samples, lastIndices)
+        ? learnReading(kind, group, run, lastIndices)
         : { kind: 'Other' as const, term: null, consent: null, index: null };
       if (message.call < 0) vocabulary.replies.set(request!.kind, reading);
       else {
@@ -221,7 +240,7 @@ const DISSENT = /reject|denied|refuse/i;
 function learnReading(
   kind: Kind,
   group: readonly Sample[],
-  all: readonly Sample[],
+  run: CalmRun,
   lastIndices: Map<Sample, number>,
 ): Reading {
   const leaves = group.flatMap(({ message }) => leavesOf(message.body));
@@ -233,31 +252,55 @@ function learnReading(
   )?.path;
   const reading = { kind, term: isUnread ? null : (term ?? null), consent: null, index: null };
   if (kind === 'AppendEntries') {
-    const index = learnLastIndex(group, all);
+    const index = learnLastIndex(group, run.messages);
     if (index === null) return reading;
     for (const each of group) lastIndices.set(each, sumIn(each.message.body, index));
     return { ...reading, index };
   }
   if (kind !== 'RequestVoteReply' && kind !== 'AppendEntriesReply') return reading;
-  // A refusal needs a conflict, which a calm run has only between rival candidates.
-  const mayConsent = ({ sender, to }: Sample): boolean =>
-    kind === 'AppendEntriesReply' || sender.votedFor === to || sender.votedFor === 0;
-  const flags = leaves
-    .filter(
-      ({ name, value }) => typeof value === 'boolean' && (CONSENT.test(name) || DISSENT.test(name)),
-    )
-    .map(({ path, name }) => ({ path, value: !DISSENT.test(name) }));
-  const consents = (sample: Sample, { path, value }: (typeof flags)[number]): boolean =>
-    valueAt(sample.message.body, path) === value;
-  const consent = flags.find(
-    (flag) =>
-      group.some((each) => consents(each, flag)) &&
-      group.every((each) => mayConsent(each) || !consents(each, flag)),
-  );
-  if (consent === undefined) return reading;
+  const consent = learnConsent(kind, group, run);
+  if (consent === null) return reading;
   if (kind === 'RequestVoteReply') return { ...reading, consent };
   const accepted = group.filter((each) => consents(each, consent));
   return { ...reading, consent, index: learnMatch(accepted, lastIndices) };
+}
+
+type Flag = NonNullable<Reading['consent']>;
+
+function consents({ message }: Sample, { path, value }: Flag): boolean {
+  return valueAt(message.body, path) === value;
+}
+
+/**
+ * Finds the flag with which a reply grants a vote or accepts entries. A transport may add a flag of its
+ * own, such as `ok`, so the one that changes in the most refusals is taken, and a constant one is not.
+ */
+function learnConsent(
+  kind: 'RequestVoteReply' | 'AppendEntriesReply',
+  group: readonly Sample[],
+  { provoked, ignored }: CalmRun,
+): Flag | null {
+  const mayConsent = ({ sender, to }: Sample): boolean =>
+    kind === 'AppendEntriesReply' || sender.votedFor === to || sender.votedFor === 0;
+  const leaves = group.flatMap(({ message }) => leavesOf(message.body));
+  const flags = distinctPaths(
+    leaves.filter(
+      ({ name, value }) => typeof value === 'boolean' && (CONSENT.test(name) || DISSENT.test(name)),
+    ),
+  )
+    .map((path) => ({ path, value: !DISSENT.test(path.at(-1)!) }))
+    .filter(
+      (flag) =>
+        group.some((each) => consents(each, flag)) &&
+        group.every((each) => mayConsent(each) || !consents(each, flag)),
+    );
+  const replies = [...group, ...provoked.filter((each) => each.kind === kind)];
+  const refusals = flags.map((flag) => replies.filter((each) => !consents(each, flag)).length);
+  const most = Math.max(0, ...refusals);
+  if (most > 0) return flags[refusals.indexOf(most)]!;
+  // A class that refuses by staying silent consents with every reply.
+  const isSilent = ignored.has(kind === 'RequestVoteReply' ? 'RequestVote' : 'AppendEntries');
+  return isSilent && flags.length === 1 ? flags[0]! : null;
 }
 
 function distinctPaths(leaves: readonly Leaf[]): Path[] {

@@ -1,21 +1,26 @@
 /**
  * Runs a few servers without faults or delays, and records what their messages and timers do. Each
- * input is followed by the completion of its writes, so every message has a known cause.
+ * input is followed by the completion of its writes, so every message has a known cause. At the end
+ * it provokes refusals, which a cluster without faults never sends.
  */
 import {
   NONE,
   type AnyInput,
   type Configuration,
   type Durable,
+  type Effect,
+  type OptionValues,
   type PeerConfig,
   type PeerId,
   type PeerView,
+  type StoreCall,
 } from '../../contract/index.ts';
+import { serviceInput } from '../../sim/clients/replicated.ts';
 import { commandOf, requestOf } from '../../sim/node/clients.ts';
-import { StepRandom } from '../../sim/random/step-sources.ts';
+import { StepRandom, StepTime } from '../../sim/random/step-sources.ts';
 import type { Realms } from '../realm/realm.ts';
 import { ClassServer, type Conventions } from './class-server.ts';
-import { leavesOf } from './fields.ts';
+import { leavesOf, type Fields } from './fields.ts';
 import { Form, REPLIES, type ClassMessage, type Kind } from './messages.ts';
 import { FLUSH, type Timer } from './timers.ts';
 
@@ -40,6 +45,19 @@ export interface TimerSample extends Pick<Timer, 'ms' | 'kind' | 'site'> {
   outcome: 'election' | 'heartbeat' | 'other' | null;
 }
 
+/** A write that the class's own store has received. */
+export interface WriteSample {
+  readonly call: StoreCall;
+  /** How many entries had been written when it began. */
+  readonly entriesBefore: number;
+}
+
+export interface CalmSettings {
+  readonly options: OptionValues;
+  /** Whether the clock runs between a server's timers too. */
+  readonly sharesClock: boolean;
+}
+
 /** The servers of a run, and their initial configuration. */
 export interface Members {
   readonly peers: readonly PeerId[];
@@ -59,8 +77,19 @@ const MAX_STEPS = 30_000;
 /** A run without a leader ends once it has exceeded both of these. */
 const LEADERLESS = { steps: 3_000, ms: 60_000 };
 
+/** Each stage of the provocation ends after this many timers, and each timer after this many messages. */
+const PROVOCATION = { timers: 400, messages: 50 };
+
 export class CalmRun {
   readonly messages: Sample[] = [];
+  /** The messages that followed the calm part, in which servers had reasons to refuse requests. */
+  readonly provoked: Sample[] = [];
+  /** The kinds of request that were delivered again in a later term, and got no reply. */
+  readonly ignored = new Set<Kind>();
+  /** Every entry that a server wrote in the calm part, in the class's own form. */
+  readonly written: Fields[] = [];
+  /** The acknowledged writes that have changed the class's own store. */
+  readonly writes: WriteSample[] = [];
   readonly timers = new Map<Timer, TimerSample>();
   /** By id, from 1. */
   readonly servers: ClassServer[] = [];
@@ -80,8 +109,13 @@ export class CalmRun {
   private nowMs = 0;
   private steps = 0;
   private isStale = false;
+  private isProvoking = false;
+  private readonly calls: WriteSample[] = [];
+  private readonly settings: CalmSettings;
+  private readonly clock = new StepTime();
 
-  constructor(realms: Realms, conventions: Conventions) {
+  constructor(realms: Realms, conventions: Conventions, settings: CalmSettings) {
+    this.settings = settings;
     this.realms = realms;
     this.conventions = conventions;
   }
@@ -100,29 +134,120 @@ export class CalmRun {
     }
   }
 
+  /**
+   * Continues a complete run of three servers. A follower misses an entry and then asks for votes, the
+   * other one becomes leader and sends it entries that do not fit, and both get requests of an old term.
+   * Never throws: what a faulty class has sent until it failed is still evidence.
+   */
+  provokeRefusals(): void {
+    const viewOf = (id: PeerId): PeerView => this.servers[id]!.view();
+    const leader = PEERS.find((id) => viewOf(id).role === 'leader');
+    if (leader === undefined) return;
+    const [ahead, behind] = PEERS.filter((id) => id !== leader) as [PeerId, PeerId];
+    const hasSent = (id: PeerId, ...kinds: Kind[]): boolean =>
+      this.provoked.some(({ from, kind }) => from === id && kinds.includes(kind));
+    this.isProvoking = true;
+    this.isStale = false;
+    this.network.length = 0;
+    try {
+      this.propose(leader, commandOf(1, COMMANDS.length + 1));
+      const isAhead = (): boolean => viewOf(ahead).log.lastIndex > viewOf(behind).log.lastIndex;
+      this.runUntil(isAhead, [leader], [leader, ahead]);
+      this.runUntil(() => hasSent(behind, 'RequestVote', 'PreVote'), [behind], [ahead, behind]);
+      this.runUntil(() => hasSent(ahead, 'AppendEntries'), [ahead, behind], [ahead, behind]);
+      for (const kind of ['RequestVote', 'AppendEntries'] as const) {
+        const old = this.messages.find((each) => each.kind === kind && each.to !== leader);
+        if (old === undefined || viewOf(old.to).term <= old.sender.term) continue;
+        const { length } = this.provoked;
+        this.deliver(old);
+        if (this.provoked.length === length) this.ignored.add(kind);
+      }
+    } catch {
+      // A real run reports the same error, with a schedule.
+    }
+  }
+
+  /** Fires the timers of the servers in `timed`, and delivers the messages among those in `connected`. */
+  private runUntil(
+    isDone: () => boolean,
+    timed: readonly PeerId[],
+    connected: readonly PeerId[],
+  ): void {
+    for (let count = 0; count < PROVOCATION.timers; count++) {
+      for (let left = PROVOCATION.messages; left > 0 && this.network.length > 0; left--) {
+        const next = this.network.shift()!;
+        if (connected.includes(next.from) && connected.includes(next.to)) this.deliver(next);
+      }
+      this.network.length = 0;
+      const next = isDone() ? null : this.nextTimer(timed);
+      if (next === null) return;
+      const [timer, { id, atMs }] = next;
+      this.nowMs = Math.max(this.nowMs, atMs);
+      this.act(id, { type: 'timer', timer: timer.queue!.name }, null);
+    }
+  }
+
+  private propose(leader: PeerId, command: number): void {
+    const { executes, service } = this.conventions;
+    const input = { type: 'propose', id: requestOf(command), command } as const;
+    if (!executes) return void this.act(leader, input, null);
+    const number = this.calls.length;
+    const session = { client: number + 1, sequence: 1 };
+    const call = { number, operation: serviceInput(service, command), name: input.id, session };
+    this.calls.push({ call, entriesBefore: this.written.length });
+    this.act(leader, { ...input, call }, null);
+  }
+
+  /** Records the entries and the acknowledgements among the effects of the calm part. */
+  private note(effect: Effect): void {
+    if (effect.type === 'appendEntries') {
+      this.written.push(...effect.entries.map((each) => Reflect.get(each, 'original') as Fields));
+    } else if (effect.type === 'callReturned' && effect.outcome === 'acknowledged') {
+      const sample = this.calls[effect.call ?? -1];
+      if (sample === undefined) return;
+      const { service } = this.conventions;
+      if (service.changes?.(sample.call.operation, effect.output) !== false)
+        this.writes.push(sample);
+    }
+  }
+
   private playScript({ peers, bootstrap }: Members): void {
     const chance = new StepRandom();
     chance.begin(1);
+    const { options, sharesClock } = this.settings;
+    const sharedClock = sharesClock ? this.clock : undefined;
     for (const id of peers) {
-      this.configs[id] = { id, peers, bootstrap, chance } as unknown as PeerConfig;
+      this.configs[id] = {
+        id,
+        peers,
+        bootstrap,
+        chance,
+        options,
+        sharedClock,
+      } as unknown as PeerConfig;
       const server = new ClassServer(this.configs[id], EMPTY_DISK, this.conventions);
       server.realm = this.realms.create(server);
       this.servers[id] = server;
       this.act(id, null, null);
     }
     const commands = [...COMMANDS];
+    let messagesBefore = 0;
     for (const count of BURSTS) {
       const leader = this.awaitLeader();
       // For an adapter without typed storage, only the election timeouts are of use.
       for (const command of this.usesStorage ? commands.splice(0, count) : []) {
-        this.act(leader, { type: 'propose', id: requestOf(command), command }, null);
+        if (command === COMMANDS[0]) messagesBefore = this.messages.length;
+        this.propose(leader, command);
       }
     }
     // The reply to an old append tells a match index from the length of the log.
-    const old = this.messages.find(
-      ({ kind, message }) =>
-        kind === 'AppendEntries' && JSON.stringify(message.body).includes(String(COMMANDS[0])),
-    );
+    const hasCommand = ({ body }: ClassMessage): boolean =>
+      this.conventions.executes
+        ? leavesOf(body).some(({ value }) => Array.isArray(value) && value.length > 0)
+        : JSON.stringify(body).includes(String(COMMANDS[0]));
+    const old = this.messages
+      .slice(messagesBefore)
+      .find(({ kind, message }) => kind === 'AppendEntries' && hasCommand(message));
     this.isStale = true;
     if (old !== undefined) this.deliver(old);
   }
@@ -131,7 +256,9 @@ export class CalmRun {
   private awaitLeader(): PeerId {
     for (;;) {
       while (this.network.length > 0) this.deliver(this.network.shift()!);
-      const [timer, { id, atMs }] = this.nextTimer();
+      const next = this.nextTimer();
+      if (next === null) throw this.giveUp('no timer was left, and no leader sent heartbeats');
+      const [timer, { id, atMs }] = next;
       const leads = this.servers[id]!.view().role === 'leader';
       this.nowMs = atMs;
       const kinds = this.act(id, { type: 'timer', timer: timer.queue!.name }, null);
@@ -150,14 +277,17 @@ export class CalmRun {
     }
   }
 
-  private nextTimer(): readonly [Timer, { readonly id: PeerId; readonly atMs: number }] {
-    let next: ReturnType<CalmRun['nextTimer']> | null = null;
+  /** Returns the earliest timer of any server, or of those in `among`. */
+  private nextTimer(
+    among?: readonly PeerId[],
+  ): readonly [Timer, { readonly id: PeerId; readonly atMs: number }] | null {
+    let next: ReturnType<CalmRun['nextTimer']> = null;
     for (const each of this.deadlines) {
       const [timer, { id, atMs }] = each;
       if (this.servers[id]!.timers.byId.get(timer.id) !== timer) this.deadlines.delete(timer);
+      else if (among?.includes(id) === false) continue;
       else if (timer.queue!.running === timer && atMs < (next?.[1].atMs ?? Infinity)) next = each;
     }
-    if (next === null) throw this.giveUp('no timer was left, and no leader sent heartbeats');
     return next;
   }
 
@@ -181,11 +311,19 @@ export class CalmRun {
       const isHopeless =
         !this.hasLed && this.steps > LEADERLESS.steps && this.nowMs > LEADERLESS.ms;
       if (++this.steps > MAX_STEPS || isHopeless) throw this.giveUp('no leader sent heartbeats');
+      this.clock.advanceTo(this.nowMs * 1_000);
       const effects =
         next === null
-          ? server.start(EMPTY_DISK, { isTyped: true, callTimeoutMs: DEFAULT_CALL_MS })
+          ? server.start(EMPTY_DISK, {
+              isTyped: true,
+              callTimeoutMs: DEFAULT_CALL_MS,
+              awaitsCalls: false,
+            })
           : server.step(this.configs[id]!, next);
-      for (const effect of effects) if (effect.type === 'send') sent.push(effect);
+      for (const effect of effects) {
+        if (effect.type === 'send') sent.push(effect);
+        else if (!this.isProvoking) this.note(effect);
+      }
       const token = effects.findLast((effect) => 'token' in effect)?.token;
       const flushes = (server.timers.queues.get(FLUSH)?.running ?? null) !== null;
       if (token !== undefined) next = { type: 'persisted', token };
@@ -210,13 +348,14 @@ export class CalmRun {
       const { isStale } = this;
       return { from: id, to, message, kind: kind ?? 'OtherReply', request, sender, isStale };
     });
-    this.messages.push(...samples);
+    (this.isProvoking ? this.provoked : this.messages).push(...samples);
     this.network.push(...samples);
     const followsRequest = samples.some(({ kind }) => kind in REPLIES);
     for (const timer of server.timers.byId.values()) {
       if (timer.order < lastSetting) continue;
       const { ms, kind, site } = timer;
-      this.timers.set(timer, { ms, kind, site, followsRequest, outcome: null });
+      if (!this.isProvoking)
+        this.timers.set(timer, { ms, kind, site, followsRequest, outcome: null });
       this.deadlines.set(timer, { id, atMs: this.nowMs + ms });
     }
     return samples.map(({ kind }) => kind);

@@ -13,6 +13,8 @@ import {
   type ProgressView,
   type RequestId,
   type Role,
+  type Service,
+  type StoreCall,
   type TimerMeaning,
   type WriteToken,
 } from '../../contract/index.ts';
@@ -21,22 +23,15 @@ import { sameCommand } from '../../sim/node/commands.ts';
 import { copyJson } from '../realm/copy.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
 import { withoutProbes } from '../realm/instrument.ts';
-import type { GuestInput, Port, RequestMethod, TypedPort } from '../realm/realm.ts';
+import type { GuestInput, Port, RequestMethod, Returned, TypedPort } from '../realm/realm.ts';
 import type { ClassShown, Json } from '../realm/runtime.ts';
 import { isObject, serverNamed, valueAt } from './fields.ts';
 import type { ClassMessage, Outgoing, Vocabulary } from './messages.ts';
 import { Server } from './server.ts';
 import { StateMachine, type Applier } from './state-machine.ts';
+import { StoreFollower } from './store-follower.ts';
 import { decode, Storage, type EntryFormat, type Writer } from './storage.ts';
-import {
-  addTimer,
-  armTimers,
-  expire,
-  FLUSH,
-  nameTimer,
-  removeTimer,
-  type Timer,
-} from './timers.ts';
+import { expire, FLUSH, nameTimer, removeTimer, type Timer } from './timers.ts';
 
 /** How to interpret a class. */
 export interface Conventions {
@@ -45,6 +40,10 @@ export interface Conventions {
   readonly timerMeaning: (timer: Timer) => TimerMeaning | null;
   /** The virtual microseconds for which a millisecond of the class lasts. */
   readonly usPerMs: number;
+  /** The model of the operations that `execute` receives. */
+  readonly service: Service;
+  /** Whether the guest has `execute`. If that is not known yet, it is set when the guest has started. */
+  executes: boolean;
 }
 
 const numbered = (name: string, count: number): string[] =>
@@ -77,6 +76,8 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
   shown: ClassShown | null = null;
   private readonly conventions: Conventions;
   private readonly machine: StateMachine;
+  /** Takes the place of `machine` if the class runs its own store. */
+  readonly follower: StoreFollower;
   private readonly typedPort: TypedPort;
   private role: Role = 'follower';
   private term: number;
@@ -87,26 +88,31 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
   private progress: (ProgressView | null)[] | null = null;
   /** Proposals that are not in the log yet, by {@link keyOf} their command. */
   private readonly proposals = new Map<unknown, RequestId>();
+  /** The operations that `execute` has received, by the number of their call. */
+  private readonly operations = new Map<number, unknown>();
   private changes: { readonly id: RequestId; readonly wanted: Configuration }[] = [];
   // What follows is resolved at the end of the step.
   private unnamed: Timer[] = [];
   private unread: { readonly place: number; readonly sent: Outgoing }[] = [];
   private answers: { readonly id: RequestId; readonly isRefused: boolean }[] = [];
+  private returns: Returned[] = [];
   private readonly loopbacks: GuestInput[] = [];
   private hasRun = false;
   private flushes = 0;
 
   constructor(config: PeerConfig, durable: Durable, conventions: Conventions) {
-    super(config);
+    super(config, conventions.usPerMs);
     this.peers = config.peers;
     this.conventions = conventions;
     this.storage = new Storage(durable, conventions.entries, this);
     const machine = new StateMachine(this.storage.log, this);
     this.machine = machine;
+    this.follower = new StoreFollower(this.storage.log, this);
     this.typedPort = {
       disk: this.storage,
       snapshot: () => machine.snapshot() as unknown as Json,
       restore: (state) => machine.restore(copyJson(state ?? null)),
+      applied: (index, state) => this.follower.applied(index, state),
     };
     this.term = durable.term;
     this.votedFor = durable.votedFor;
@@ -117,6 +123,9 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
   protected handle(input: AnyInput<ClassMessage>): void {
     if (input.type === 'timer') return this.timeOut(input.timer);
     this.flushes = 0;
+    if (this.conventions.executes && (input.type === 'propose' || input.type === 'read')) {
+      return this.execute(input.id, input.call);
+    }
     switch (input.type) {
       case 'message':
         return this.run(toInput(input.from, input.message));
@@ -141,6 +150,17 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
         return;
       default:
     }
+  }
+
+  private execute(id: RequestId, call: StoreCall | undefined): void {
+    if (call === undefined) {
+      throw new TypeError(
+        'an adapter with `execute` takes only the operations of its service, and no other command',
+      );
+    }
+    const args = [call.operation, call.name, call.session];
+    this.operations.set(call.number, call.operation);
+    this.run({ kind: 'request', id, method: 'execute', args, call: call.number });
   }
 
   private request(id: RequestId, method: RequestMethod, ...args: readonly unknown[]): void {
@@ -175,18 +195,14 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
       this.run(this.loopbacks.shift()!);
     }
     this.hasRun = false;
-    const { effects, storage, machine } = this;
+    const { effects, storage } = this;
     this.shown = this.realm.show();
     if (this.shown !== null) this.read(this.shown);
     // A class that queues its writes may act on entries before it passes them to the storage.
     const mayLag = storage.durableToken < storage.token;
-    const isInLog = machine.flush(mayLag);
-    machine.followSnapshot();
-    const { commitIndex = machine.handed } = this.shown ?? {};
-    if (isInLog && !(mayLag && commitIndex > storage.lastIndex)) {
-      this.commitIndex = Math.max(commitIndex, storage.log.snapshotIndex);
-      machine.skipUpTo(this.commitIndex);
-    }
+    const isShown = this.conventions.executes
+      ? this.followStore(mayLag)
+      : this.followMachine(mayLag);
     if (this.unread.length > 0) {
       for (const { place, sent } of this.unread) {
         const message = this.conventions.vocabulary.read(sent, this.config.id, storage);
@@ -195,7 +211,42 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
       this.unread = [];
     }
     if (this.answers.length > 0) this.giveAnswers();
+    // An acknowledgement is checked against the commit index, so it waits until that is shown.
+    if (isShown && this.returns.length > 0) {
+      for (const each of this.returns.splice(0)) this.report(each);
+    }
     this.arm();
+  }
+
+  /** Shows the commit index and passes on what was applied. Returns false if the log lags behind. */
+  private followMachine(mayLag: boolean): boolean {
+    const { machine, storage } = this;
+    const isInLog = machine.flush(mayLag);
+    machine.followSnapshot();
+    const { commitIndex = machine.handed } = this.shown ?? {};
+    if (!isInLog || (mayLag && commitIndex > storage.lastIndex)) return false;
+    this.commitIndex = Math.max(commitIndex, storage.log.snapshotIndex);
+    machine.skipUpTo(this.commitIndex);
+    return true;
+  }
+
+  /** Like {@link followMachine}, for a class with its own store. */
+  private followStore(mayLag: boolean): boolean {
+    const { follower, storage } = this;
+    const { commitIndex = follower.appliedIndex } = this.shown ?? {};
+    if (mayLag && commitIndex > storage.lastIndex) return false;
+    this.commitIndex = Math.max(commitIndex, storage.log.snapshotIndex);
+    follower.follow(this.commitIndex);
+    return true;
+  }
+
+  private report(returned: Returned): void {
+    const { id, outcome, reason, call, result } = returned;
+    if (call === undefined) return this.reportReturn(returned);
+    const { service } = this.conventions;
+    const converts = outcome === 'acknowledged' && service.outputOf !== undefined;
+    const output = converts ? service.outputOf!(this.operations.get(call), result) : result;
+    this.emit({ type: 'callReturned', id, outcome, reason, call, output });
   }
 
   private read(shown: ClassShown): void {
@@ -260,7 +311,7 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
       }
       this.unnamed = [];
     }
-    armTimers(timers, conventions.usPerMs, this.effects as Effect<never>[]);
+    this.armTimers();
   }
 
   view(): PeerView {
@@ -272,6 +323,7 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
 
   started(methods: readonly RequestMethod[]): void {
     this.methods = [...methods];
+    if (methods.includes('execute')) this.conventions.executes = true;
   }
 
   typed(): TypedPort {
@@ -310,7 +362,7 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
     this.noteOrigin(id);
     const isKnown = kind !== 'call' && typeof callback === 'function';
     const site = isKnown ? withoutProbes(Function.prototype.toString.call(callback)) : '';
-    this.unnamed.push(addTimer(this.timers, id, ms, kind, site));
+    this.unnamed.push(this.addTimer(id, ms, kind, site));
   }
 
   clearTimer(id: number): void {
@@ -327,6 +379,7 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
   unawaited(): void {}
 
   apply(index: number | null, command: unknown): void {
+    if (this.conventions.executes) return this.follower.applied(index, undefined);
     if (index !== null && !(Number.isSafeInteger(index) && index > 0)) {
       throw new RangeError(
         `the index to apply is ${describeValue(index)}; expected an integer of at least 1, or null`,
@@ -335,7 +388,10 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
     this.machine.apply(index, copyJson(command ?? null));
   }
 
-  answer(id: RequestId, method: RequestMethod, isRefused: boolean): void {
+  answer(returned: Returned): void {
+    const { id, method, outcome, result } = returned;
+    this.returns.push(result === undefined ? returned : { ...returned, result: copyJson(result) });
+    const isRefused = outcome !== 'acknowledged';
     let isOpen = method === 'read';
     if (isRefused && method === 'propose') {
       for (const [key, each] of this.proposals)
@@ -356,7 +412,8 @@ export class ClassServer extends Server<ClassMessage> implements Port, Writer, A
     entries.forEach((entry, i) => this.applying(after + 1 + i, entry));
   }
 
-  compacting(data: unknown, index: number): unknown {
+  compacting(data: unknown, index: number, term: number): unknown {
+    if (this.conventions.executes) return this.follower.compact(index, term);
     return this.machine.compact(data, index);
   }
 

@@ -5,7 +5,6 @@
 import {
   NONE,
   type AnyInput,
-  type Effect,
   type LogEntry,
   type PeerId,
   type PeerMessage,
@@ -16,10 +15,10 @@ import {
 import { partText } from '../../sim/node/values.ts';
 import { copyJson } from '../realm/copy.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
-import type { GuestInput, Port, RequestMethod } from '../realm/realm.ts';
+import type { GuestInput, Port, Returned } from '../realm/realm.ts';
 import type { Json, Shown } from '../realm/runtime.ts';
 import { Server } from './server.ts';
-import { addTimer, armTimers, expire, nameTimer, removeTimer, type Timers } from './timers.ts';
+import { expire, nameTimer, removeTimer, type Timers } from './timers.ts';
 
 /** The guest's message if it has a `type`. Otherwise the type is `message` and `body` holds it. */
 export interface HostedMessage extends PeerMessage {
@@ -99,14 +98,15 @@ export class OpaqueServer extends Server<HostedMessage> implements Port {
   }
 
   protected afterStep(): void {
-    this.arm();
+    this.armTimers();
   }
 
-  private arm(): void {
-    armTimers(this.timers, 1_000, this.effects as Effect<never>[]);
+  started(methods: readonly string[]): void {
+    if (!methods.includes('execute')) return;
+    throw new TypeError(
+      'an adapter with `execute` must keep its log in `storage` or `syncStorage`',
+    );
   }
-
-  started(): void {}
 
   typed(): never {
     throw new Error(
@@ -136,16 +136,16 @@ export class OpaqueServer extends Server<HostedMessage> implements Port {
     this.noteOrigin(id);
     this.actions.push(() => {
       const name = this.timers.byId.get(id)?.queue?.name;
-      const timer = addTimer(this.timers, id, ms, kind, '');
+      const timer = this.addTimer(id, ms, kind, '');
       nameTimer(this.timers, timer, name === undefined ? TIMER_NAMES : [name]);
-      this.arm();
+      this.armTimers();
     });
   }
 
   clearTimer(id: number): void {
     this.actions.push(() => {
       removeTimer(this.timers, id);
-      this.arm();
+      this.armTimers();
     });
   }
 
@@ -186,10 +186,14 @@ export class OpaqueServer extends Server<HostedMessage> implements Port {
     this.effects.push({ type: 'apply', first: index, entries: [entry] });
   }
 
-  answer(id: RequestId, _method: RequestMethod, isRefused: boolean): void {
-    if (!isRefused) return;
+  answer(returned: Returned): void {
+    const { id, outcome } = returned;
     this.actions.push(() => {
+      this.reportReturn(returned);
       const { open, shown } = this.outside;
+      // A call that fails late may have been applied already, which has answered its client.
+      const isOpen = !this.reportsCalls || [...open.values()].includes(id);
+      if (outcome === 'acknowledged' || !isOpen) return;
       for (const [command, request] of open) if (request === id) open.delete(command);
       this.effects.push({ type: 'requestDropped', id, leader: shown.leader ?? NONE });
     });

@@ -1,9 +1,11 @@
 /** Builds the peer for a hosted class, and lists the checks that cannot fail for it. */
 import type { MessageMeaning, Peer, TimerMeaning } from '../../contract/index.ts';
 import { plainMeaning } from '../../contract/index.ts';
+import { RaftSimError } from '../../lib/errors.ts';
 import type { Realms } from '../realm/realm.ts';
 import { CALL_TIMEOUT_MS, type Calibration } from './calibration.ts';
 import { ClassServer } from './class-server.ts';
+import type { Learned } from './learn.ts';
 import { describeMessage, digestMessage, KINDS, type ClassMessage, type Kind } from './messages.ts';
 import {
   describeOpaque,
@@ -19,59 +21,125 @@ function because(reason: string, ...checks: readonly string[]): Record<string, s
 const COMMIT_CHECKS = ['Commit Before Apply', 'Commit Within Log', 'Monotone Commit'];
 const SIMULATED_SERVICE = because('the simulator keeps the applied index', 'Monotone Applied');
 
-/** Builds the peer for the adapter at the path `entry`, which names it by default. */
+/** The members of the peer that the user passes to `hostRaft`. */
+type Declared = Pick<Peer, 'name' | 'acknowledges' | 'service' | 'options'>;
+
+/**
+ * Builds the peer for the adapter at the path `entry`, which names it by default. Throws RaftSimError
+ * E_USAGE if the adapter has its own store but shows no commits.
+ */
 export function hostedPeer(
   entry: string,
-  name: string | undefined,
+  given: Partial<Declared>,
   realms: Realms,
-  calibration: Calibration,
+  learned: Learned,
 ): Peer<object, HostedMessage> {
-  const create = calibration.usesStorage ? classPeer : opaquePeer;
-  const peer = create(name ?? entry.replaceAll(/^.*[/\\]|\.[^./\\]*$/g, ''), realms, calibration);
-  return peer as unknown as Peer<object, HostedMessage>;
+  const { ownStore, showsCommit, reports, hasFailed, usesStorage } = learned.calibration;
+  if (ownStore !== undefined && !showsCommit && !reports.indices && !hasFailed) {
+    throw new RaftSimError('E_USAGE', {
+      source: entry,
+      path: 'show',
+      found: 'no `commitIndex`, in an adapter with `execute`',
+      expected: 'the commit index, without which nothing tells that an entry is committed',
+    });
+  }
+  const {
+    name = entry.replaceAll(/^.*[/\\]|\.[^./\\]*$/g, ''),
+    acknowledges,
+    service,
+    options,
+  } = given;
+  const declared = {
+    name,
+    ...(acknowledges && { acknowledges }),
+    ...(service && { service }),
+    ...(options && { options }),
+  };
+  const create = usesStorage ? classPeer : opaquePeer;
+  return create(declared, realms, learned) as unknown as Peer<object, HostedMessage>;
+}
+
+/** The checks that the adapter could feed but does not, each with what it must do. */
+function lostChecks(calibration: Calibration, { acknowledges }: Declared): Record<string, string> {
+  const { ownStore, reports, showsCommit } = calibration;
+  const unread = 'pass `claims` to hostRaft, because the replies could not be read';
+  const isStore = ownStore !== undefined;
+  return {
+    ...(!calibration.readsVotes && because(unread, 'Vote Once', 'Election Restriction')),
+    ...(!calibration.readsAcknowledgements && because(unread, 'Acknowledged Kept')),
+    ...(!calibration.findsWrites &&
+      (isStore || acknowledges !== undefined) &&
+      because(
+        'pass `content` to hostRaft to decode the entries, because no write was found in them',
+        'Acknowledged Means Committed',
+      )),
+    ...(isStore &&
+      because('the store serves its own reads, which Linearizability checks', 'Fresh Reads')),
+    ...(isStore &&
+      !reports.indices &&
+      because('the store must call `applied(index, state)`', 'Apply Order', 'Commit Before Apply')),
+    ...(isStore &&
+      !reports.states &&
+      because('the store must call `applied(index, state)`', 'Replica Agreement')),
+    ...(!showsCommit &&
+      because('`show` must return `commitIndex`', ...COMMIT_CHECKS, 'Commit Own Term')),
+    ...(!calibration.showsMatch &&
+      because('`show` must return `matchIndex`', 'Match Truth', 'Monotone Match')),
+    ...(!calibration.showsLeader && because('`show` must return `leader`', 'Leader Heeded')),
+  };
+}
+
+/** One note for each reason, which names the checks that are lost for it. */
+function describeLost(lost: Readonly<Record<string, string>>): string[] {
+  return [...new Set(Object.values(lost))].map((reason) => {
+    const names = Object.keys(lost).filter((name) => lost[name] === reason);
+    return `not checked: ${names.join(', ')} (${reason})`;
+  });
 }
 
 /** The peer for an adapter that uses typed storage. */
 function classPeer(
-  name: string,
+  declared: Declared,
   { create }: Realms,
-  calibration: Calibration,
+  { calibration, calibrationFor }: Learned,
 ): Peer<ClassServer, ClassMessage> {
-  const { conventions, methods, kinds, notes, obstacle, longestElectionMs, callTimeoutMs } =
-    calibration;
+  const { conventions, methods, kinds, notes, obstacle, longestElectionMs, ownStore } = calibration;
   const { usPerMs } = conventions;
   // A declared meaning tells searches and the conformance suite that the class has the feature.
   const meaningOf = (kind: Kind): MessageMeaning | null => (kinds.has(kind) ? KINDS[kind] : null);
-  const unread = 'pass `claims` to hostRaft, because the replies could not be read';
+  const lost = lostChecks(calibration, declared);
+  const awaitsCalls = declared.acknowledges !== undefined;
+  const handles = (input: 'read' | 'reconfigure' | 'transfer'): boolean =>
+    methods.includes(input) || (input === 'read' && ownStore !== undefined);
   return {
-    name,
+    ...declared,
+    ...(ownStore && { ownStore, service: conventions.service }),
+    sharesClock: true,
     states: 'mutable',
     storage: 'log',
     needs: ['chance'],
     design: ['blocking-writes'],
-    inputs: methods.filter((method) => method !== 'propose'),
+    inputs: (['read', 'reconfigure', 'transfer'] as const).filter(handles),
     kinds: Object.fromEntries(
       (Object.keys(KINDS) as Kind[]).map((kind) => [kind, meaningOf(kind)]),
     ),
-    adapterNotes: notes,
+    adapterNotes: [...notes, ...(obstacle === undefined ? describeLost(lost) : [])],
     obstacle,
     initialMembers: calibration.initialMembers,
     longestElectionUs: longestElectionMs * usPerMs,
     unchecked: {
       ...SIMULATED_SERVICE,
-      ...(!calibration.readsVotes && because(unread, 'Vote Once', 'Election Restriction')),
-      ...(!calibration.readsAcknowledgements && because(unread, 'Acknowledged Kept')),
-      ...(!calibration.showsCommit &&
-        because('`show` must return `commitIndex`', ...COMMIT_CHECKS, 'Commit Own Term')),
-      ...(!calibration.showsMatch &&
-        because('`show` must return `matchIndex`', 'Match Truth', 'Monotone Match')),
-      ...(!calibration.showsLeader && because('`show` must return `leader`', 'Leader Heeded')),
+      ...lost,
       ...because('the simulator reads the configuration from the log', 'Configuration Truth'),
     },
     init(config, durable) {
-      const state = new ClassServer(config, durable, conventions);
+      const { conventions: current, callTimeoutMs } = calibrationFor(config);
+      const state = new ClassServer(config, durable, current);
       state.realm = create(state, config.sources);
-      return { state, effects: state.start(durable, { isTyped: true, callTimeoutMs }) };
+      return {
+        state,
+        effects: state.start(durable, { isTyped: true, callTimeoutMs, awaitsCalls }),
+      };
     },
     step: (config, state, input) => ({ state, effects: state.step(config, input) }),
     view: (state) => state.view(),
@@ -105,12 +173,15 @@ const NEEDS_STORAGE = because(
 
 /** The peer for an adapter that uses `store`. */
 function opaquePeer(
-  name: string,
+  declared: Declared,
   { create, images }: Realms,
-  { longestElectionMs, obstacle }: Calibration,
+  { calibration: { longestElectionMs, obstacle } }: Learned,
 ): Peer<OpaqueServer, HostedMessage> {
+  const awaitsCalls = declared.acknowledges !== undefined;
   const peer: Peer<OpaqueServer, HostedMessage> = {
-    name,
+    ...declared,
+    // A search that copies states could never merge two of them if they held the time.
+    sharesClock: images === undefined,
     states: 'mutable',
     storage: 'hidden',
     needs: ['chance'],
@@ -123,7 +194,7 @@ function opaquePeer(
     init(config, durable) {
       const state = new OpaqueServer(config);
       state.realm = create(state, config.sources);
-      const settings = { isTyped: false, callTimeoutMs: CALL_TIMEOUT_MS };
+      const settings = { isTyped: false, callTimeoutMs: CALL_TIMEOUT_MS, awaitsCalls };
       return { state, effects: state.start(durable, settings) };
     },
     step: (config, state, input) => ({ state, effects: state.step(config, input) }),
@@ -138,6 +209,7 @@ function opaquePeer(
       const { image, outside } = saved as { image: unknown; outside: OpaqueImage };
       const state = new OpaqueServer(config);
       state.load(outside);
+      state.reportsCalls = awaitsCalls;
       state.realm = images.restore(state, image);
       return state;
     },

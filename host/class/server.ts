@@ -8,8 +8,17 @@ import type {
   PeerView,
 } from '../../contract/index.ts';
 import { originalLocation } from '../../lib/source-locations.ts';
-import type { Actions, GuestInput, Realm, Start } from '../realm/realm.ts';
-import { createTimers, removeTimer, type Timer, type Timers } from './timers.ts';
+import type { TimerKind } from '../realm/event-loop.ts';
+import type { Actions, GuestInput, Realm, Returned, Start } from '../realm/realm.ts';
+import {
+  addTimer,
+  armTimers,
+  createTimers,
+  FLUSH,
+  removeTimer,
+  type Timer,
+  type Timers,
+} from './timers.ts';
 
 /** More event loop turns than this in one step count as an endless loop. */
 const MAX_TURNS = 10_000;
@@ -31,8 +40,14 @@ export abstract class Server<M extends PeerMessage> {
   private readonly origins = new Map<number, Error>();
   private error: Error | null = null;
 
-  constructor(config: PeerConfig) {
+  /** The virtual microseconds for which a millisecond of the class lasts. */
+  private readonly usPerMs: number;
+  /** Whether every call is reported when it returns. Otherwise only those that fail are. */
+  reportsCalls = false;
+
+  constructor(config: PeerConfig, usPerMs = 1_000) {
     this.config = config;
+    this.usPerMs = usPerMs;
   }
 
   abstract view(): PeerView;
@@ -40,10 +55,26 @@ export abstract class Server<M extends PeerMessage> {
   protected abstract afterTurn(): void;
   protected abstract afterStep(): void;
 
-  start({ blobs = {} }: Durable, settings: Pick<Start, 'isTyped' | 'callTimeoutMs'>): Effect<M>[] {
-    const { id, peers, bootstrap } = this.config;
-    const { isTyped, callTimeoutMs } = settings;
-    this.run({ kind: 'start', id, peers, bootstrap, disk: blobs, isTyped, callTimeoutMs });
+  start(
+    { blobs = {} }: Durable,
+    settings: Pick<Start, 'isTyped' | 'callTimeoutMs' | 'awaitsCalls'>,
+  ): Effect<M>[] {
+    const { id, peers, bootstrap, options = {}, sharedClock } = this.config;
+    const { isTyped, callTimeoutMs, awaitsCalls } = settings;
+    const startedMs = sharedClock === undefined ? null : this.sharedMs;
+    this.reportsCalls = awaitsCalls;
+    this.run({
+      kind: 'start',
+      id,
+      peers,
+      bootstrap,
+      disk: blobs,
+      isTyped,
+      callTimeoutMs,
+      options,
+      awaitsCalls,
+      startedMs,
+    });
     return this.finish();
   }
 
@@ -84,13 +115,45 @@ export abstract class Server<M extends PeerMessage> {
     Error.stackTraceLimit = stackTraceLimit;
   }
 
-  protected fire({ id, kind, atMs, queue }: Timer): void {
+  private get sharedUs(): number {
+    return this.config.sharedClock?.nowUs ?? 0;
+  }
+
+  private get sharedMs(): number {
+    return Math.floor(this.sharedUs / this.usPerMs);
+  }
+
+  nowMs(): number {
+    this.config.sharedClock!.markRead();
+    this.timers.isClockRead = true;
+    return this.sharedMs;
+  }
+
+  protected addTimer(id: number, ms: number, kind: TimerKind, site: string): Timer {
+    const dueUs = this.config.sharedClock === undefined ? 0 : this.sharedUs + ms * this.usPerMs;
+    return addTimer(this.timers, id, ms, kind, site, dueUs);
+  }
+
+  protected armTimers(): void {
+    armTimers(this.timers, this.usPerMs, this.sharedUs, this.effects as Effect<never>[]);
+  }
+
+  /** Reports the end of a call. A read that succeeds has `readReady` instead. */
+  protected reportReturn({ id, method, outcome, reason }: Returned): void {
+    const isReported = this.reportsCalls && (method === 'propose' || method === 'reconfigure');
+    if (!isReported && reason === undefined) return;
+    this.effects.push({ type: 'callReturned', id, outcome, reason });
+  }
+
+  protected fire({ id, kind, atMs, dueUs, queue }: Timer): void {
     const { timers } = this;
     if (this.origins.size > 0 && UNEXPLAINED.test(queue?.name ?? '')) {
       const line = guestLineIn(this.origins.get(id)?.stack ?? '');
       if (line !== undefined) this.effects.push({ type: 'log', text: `timer set at ${line}` });
     }
     timers.nowMs = Math.max(timers.nowMs, atMs);
+    // A timer without a delay fires within the instant in which it was set.
+    if (queue?.name !== FLUSH) this.config.sharedClock?.advanceTo(dueUs);
     if (kind !== 'interval') removeTimer(timers, id);
     this.run({ kind: 'timer', id, nowMs: timers.nowMs });
   }

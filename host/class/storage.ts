@@ -64,7 +64,7 @@ export interface Writer {
   /** Follows the effect that writes `entries` after index `after`. */
   appended(after: number, entries: readonly LogEntry[]): void;
   /** Precedes the write of a snapshot, and returns the service's form of its data. */
-  compacting(data: unknown, index: number): unknown;
+  compacting(data: unknown, index: number, term: number): unknown;
 }
 
 export class Storage implements Disk {
@@ -222,7 +222,7 @@ export class Storage implements Disk {
       original.configuration === undefined
         ? (log.configurationAt(index) ?? undefined)
         : this.toConfiguration(original.configuration);
-    const data = this.writer.compacting(original.data, index);
+    const data = this.writer.compacting(original.data, index, term);
     const snapshot = { index, term, configuration, data, original };
     this.stored = snapshot;
     log.saveSnapshot(index, term, configuration);

@@ -11,8 +11,10 @@ export interface Timer {
   readonly kind: TimerKind;
   /** Counts the settings of the server's timers. */
   readonly order: number;
-  /** The deadline on the server's clock. */
+  /** The deadline, by {@link Timers.nowMs}. */
   readonly atMs: number;
+  /** The deadline on the shared clock. */
+  readonly dueUs: number;
   /** The source text of its callback, where that is of use. */
   readonly site: string;
   /** Null until it is named. */
@@ -32,8 +34,13 @@ export const FLUSH = 'flush';
 
 /** The timers of one server. It is plain data, so that it can be copied. */
 export interface Timers {
-  /** The server's clock, which advances only when a timer fires. */
+  /** The deadline of the last timer that fired. */
   nowMs: number;
+  /**
+   * Whether the server has read the shared clock. From then on its timers follow that clock. Until then
+   * they follow `nowMs`, so the runs of a class that never reads it do not depend on it.
+   */
+  isClockRead: boolean;
   settings: number;
   readonly byId: Map<number, Timer>;
   readonly queues: Map<string, Queue>;
@@ -42,7 +49,14 @@ export interface Timers {
 }
 
 export function createTimers(): Timers {
-  return { nowMs: 0, settings: 0, byId: new Map(), queues: new Map(), changed: [] };
+  return {
+    nowMs: 0,
+    isClockRead: false,
+    settings: 0,
+    byId: new Map(),
+    queues: new Map(),
+    changed: [],
+  };
 }
 
 /** Starts or restarts a timer. It does not run before it is named. */
@@ -52,10 +66,11 @@ export function addTimer(
   ms: number,
   kind: TimerKind,
   site: string,
+  dueUs: number,
 ): Timer {
   removeTimer(timers, id);
   const order = timers.settings++;
-  const timer = { id, ms, kind, order, atMs: timers.nowMs + ms, site, queue: null };
+  const timer = { id, ms, kind, order, atMs: timers.nowMs + ms, dueUs, site, queue: null };
   timers.byId.set(id, timer);
   return timer;
 }
@@ -80,7 +95,8 @@ export function nameTimer(timers: Timers, timer: Timer, names: readonly string[]
   }
   const waiting = queue!.timers;
   let place = waiting.length;
-  while (place > 0 && waiting[place - 1]!.atMs > timer.atMs) place--;
+  const deadline = timers.isClockRead ? 'dueUs' : 'atMs';
+  while (place > 0 && waiting[place - 1]![deadline] > timer[deadline]) place--;
   if (place === waiting.length) waiting.push(timer);
   else waiting.splice(place, 0, timer);
   timer.queue = queue!;
@@ -97,8 +113,13 @@ export function expire(timers: Timers, name: string): Timer | null {
   return timer;
 }
 
-/** Adds the effects that bring the simulator's timers up to date. */
-export function armTimers(timers: Timers, usPerMs: number, effects: Effect<never>[]): void {
+/** Adds the effects that bring the simulator's timers up to date. The shared clock reads `nowUs`. */
+export function armTimers(
+  timers: Timers,
+  usPerMs: number,
+  nowUs: number,
+  effects: Effect<never>[],
+): void {
   const { changed, nowMs } = timers;
   if (changed.length === 0) return;
   for (const queue of changed) {
@@ -108,7 +129,8 @@ export function armTimers(timers: Timers, usPerMs: number, effects: Effect<never
     queue.running = first;
     if (first === null) effects.push({ type: 'cancelTimer', timer });
     else {
-      const us = timer === FLUSH ? 0 : Math.max(1, Math.round((first.atMs - nowMs) * usPerMs));
+      const leftUs = timers.isClockRead ? first.dueUs - nowUs : (first.atMs - nowMs) * usPerMs;
+      const us = timer === FLUSH ? 0 : Math.max(1, Math.round(leftUs));
       effects.push({ type: 'setTimer', timer, minUs: us, maxUs: us });
     }
   }

@@ -78,7 +78,7 @@ export class OpenRequests {
 
   /** Closes the request that `effect` answers. Returns false if it is an answer to no open one. */
   #close(effect: Effect, input: AnyInput | null): boolean {
-    if (!('id' in effect)) return true;
+    if (!('id' in effect) || effect.type === 'callReturned') return true;
     const state = this.#state;
     // A read and a proposal may be open under one id. The simulator reports an answer of the wrong type.
     const named = state.open.filter(({ id }) => id === effect.id);

@@ -118,7 +118,7 @@ const saveBlob: Shape<EffectOf<'saveBlob'>> = converted(
   },
 );
 
-const EFFECTS: { readonly [T in Effect['type']]: Shape<EffectOf<T>> } = {
+const EFFECTS: { readonly [T in Exclude<Effect['type'], 'storeApplied'>]: Shape<EffectOf<T>> } = {
   saveHardState: write(
     record({
       type: tag('saveHardState'),
@@ -142,6 +142,12 @@ const EFFECTS: { readonly [T in Effect['type']]: Shape<EffectOf<T>> } = {
   proposalForwarded: record({ type: tag('proposalForwarded'), id: text, leader: server }),
   readReady: record({ type: tag('readReady'), id: text, index: count }),
   requestDropped: record({ type: tag('requestDropped'), id: text, leader: serverOrNone }),
+  callReturned: record({
+    type: tag('callReturned'),
+    id: text,
+    outcome: oneOf(['acknowledged', 'refused', 'unknown'] as const),
+    reason: optional(text),
+  }),
   transferResult: record({ type: tag('transferResult'), to: server, succeeded: flag }),
   requestSnapshot: record({ type: tag('requestSnapshot') }),
   stop: record({ type: tag('stop') }),
@@ -215,6 +221,8 @@ export const reply = named(
   }),
 );
 
-export type Reply = ValueOf<typeof reply>;
+export type Reply = Omit<ValueOf<typeof reply>, 'effects'> & {
+  readonly effects?: readonly Effect[] | undefined;
+};
 export type ViewChange = ValueOf<typeof viewChange>;
 export type LogChange = ValueOf<typeof logChange>;

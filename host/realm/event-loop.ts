@@ -56,7 +56,7 @@ interface Timer {
 }
 
 export class EventLoop {
-  /** The server's clock, which advances only when a timer fires. */
+  /** The deadline of the last timer that fired. It is the server's clock if there is no shared one. */
   nowMs = 0;
   private readonly port: Port;
   private readonly followsNode: boolean;

@@ -49,7 +49,9 @@ export class GuestState {
   private search(): object | null {
     const guest = this.guest();
     if (guest === undefined) return null;
-    const methods = fieldsOf(guest).filter(([name]) => name === 'show' || name === 'propose');
+    const methods = fieldsOf(guest).filter(([name]) =>
+      ['show', 'propose', 'execute'].includes(name),
+    );
     const queue = new Set([guest, ...methods.flatMap(([, method]) => closuresOf(method))]);
     let visited = 0;
     for (const object of queue) {

@@ -1,12 +1,22 @@
 /** One server inside a realm, from its start to its crash: its runtime, and its guest's inputs. */
 import { Calls } from './calls.ts';
 import { copyJson } from './copy.ts';
+import { isBug, messageOf } from './errors.ts';
 import { EventLoop } from './event-loop.ts';
 import { JobPromise } from './promises.ts';
 import { OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
-import type { ClassBoot, ClassGuest, ClassRuntime, RaftStorage, Unchecked } from './runtime.ts';
+import type {
+  ClassBoot,
+  ClassGuest,
+  ClassRuntime,
+  RaftStorage,
+  StoreGuest,
+  Unchecked,
+} from './runtime.ts';
 
 type Input<K> = Extract<GuestInput, { readonly kind: K }>;
+
+type AnyGuest = ClassGuest & Partial<StoreGuest>;
 
 interface PendingWrite {
   readonly token: number;
@@ -17,12 +27,14 @@ interface PendingWrite {
 /** A clock that starts at 0 would make every time that a class initialises with 0 look recent. */
 const EPOCH_MS = 1_700_000_000_000;
 
+const REFUSED = Symbol('refused');
+
 export class Incarnation {
   readonly port: Port;
   readonly loop: EventLoop;
   /** The date at the start. */
   readonly epochMs: number;
-  guest: ClassGuest | undefined;
+  guest: AnyGuest | undefined;
   /** The global `Buffer`, or a function that loads it. */
   buffer: { value?: unknown; load?: () => unknown } = {};
   private readonly start: Start;
@@ -36,9 +48,16 @@ export class Incarnation {
     this.port = port;
     this.start = start;
     this.load = load;
-    this.epochMs = start.isTyped ? EPOCH_MS : 0;
+    const { isTyped, startedMs } = start;
+    this.epochMs = startedMs === null ? (isTyped ? EPOCH_MS : 0) : EPOCH_MS + startedMs;
     this.loop = new EventLoop(port, start.isTyped);
     this.calls = new Calls(port, this.loop);
+  }
+
+  /** The time since the start. */
+  get uptimeMs(): number {
+    const { startedMs } = this.start;
+    return startedMs === null ? this.loop.nowMs : this.port.nowMs!() - startedMs;
   }
 
   /** Handles an input and its microtasks. Returns whether immediate callbacks are pending. */
@@ -89,9 +108,11 @@ export class Incarnation {
     else this.adopt(result as ClassGuest);
   }
 
-  private adopt(guest: ClassGuest): void {
+  private adopt(guest: AnyGuest): void {
     if (typeof guest?.show !== 'function') {
-      throw new TypeError('the adapter must return an object with `propose` and `show`');
+      throw new TypeError(
+        'the adapter must return an object with `show`, and `propose` or `execute`',
+      );
     }
     this.guest = guest;
     this.port.started(OPTIONAL_METHODS.filter((name) => typeof guest[name] === 'function'));
@@ -116,21 +137,28 @@ export class Incarnation {
     );
   }
 
-  private request({ id, method, args }: Input<'request'>): void {
-    const { guest, port } = this;
-    if (guest === undefined) return port.answer(id, method, true);
+  private request({ id, method, args, call }: Input<'request'>): void {
+    const { guest, port, start } = this;
+    if (guest === undefined) return port.answer({ id, method, call, outcome: 'refused' });
     const invoke = (): unknown =>
       (guest[method] as (...args: unknown[]) => unknown)(...(copyJson(args) as unknown[]));
-    const finished = (result: unknown): void => port.answer(id, method, result === false);
-    if (!this.start.isTyped) return finished(invoke());
+    const finished = (value: unknown): void => {
+      const isStore = method === 'execute';
+      // False is a valid answer of a store, such as that of a failed compare-and-set.
+      const isRefused = value === REFUSED || (value === false && !isStore);
+      const result = isStore && !isRefused ? copyJson(value ?? null) : undefined;
+      port.answer({ id, method, call, outcome: isRefused ? 'refused' : 'acknowledged', result });
+    };
+    if (!start.isTyped && !start.awaitsCalls) return finished(invoke());
     const threw = (error: unknown): void => {
-      const isBug = [TypeError, ReferenceError, RangeError].some((each) => error instanceof each);
-      if (isBug) this.loop.fail(error);
-      else finished(false);
+      if (error === REFUSED) finished(error);
+      else if (isBug(error)) this.loop.fail(error);
+      else port.answer({ id, method, call, outcome: 'unknown', reason: messageOf(error) });
     };
     try {
       const result = invoke();
       if (result instanceof JobPromise) void result.then(finished, threw);
+      else if (isThenable(result)) void JobPromise.resolve(result).then(finished, threw);
       else finished(result);
     } catch (error) {
       threw(error);
@@ -139,14 +167,16 @@ export class Incarnation {
 
   private createRuntime(): ClassRuntime {
     const { port, calls } = this;
-    const { id, peers, bootstrap, disk, callTimeoutMs } = this.start;
-    const copies = copyJson({ peers, bootstrap, disk }) as unknown as ClassRuntime;
+    const { id, peers, bootstrap, disk, callTimeoutMs, options } = this.start;
+    const copies = copyJson({ peers, bootstrap, disk, options }) as unknown as ClassRuntime;
     return {
       id,
       peers: copies.peers,
       others: copies.peers.filter((peer) => peer !== id),
       bootstrap: copies.bootstrap,
       disk: copies.disk,
+      options: copies.options,
+      refused: REFUSED,
       storage: createStorage(port, false, (token) =>
         // A write that changes nothing has the token of the previous one.
         token <= port.typed().disk.durableToken
@@ -158,6 +188,7 @@ export class Incarnation {
       call: (to, request, timeoutMs = callTimeoutMs) => calls.call(to, request, timeoutMs),
       store: (key, value) => this.whenDurable(port.store(key, value) ?? ++this.stores),
       apply: (index, command) => port.apply(index, command),
+      applied: (index, state) => port.typed().applied(index, state),
       snapshot: () => copyJson(port.typed().snapshot()),
       restore: (state) => port.typed().restore(state),
     };
@@ -169,6 +200,10 @@ export class Incarnation {
     this.pending.push({ token, promise, done });
     return promise as Promise<void>;
   }
+}
+
+function isThenable(value: unknown): boolean {
+  return typeof (value as { readonly then?: unknown } | null)?.then === 'function';
 }
 
 function copy<T>(value: T): T {

@@ -25,7 +25,7 @@ let isInTurn = false;
 let evaluate: (exports: Partial<Exports>) => void;
 let loaded: Exports | null = null;
 
-const nowMs = (): number => current.loop.nowMs;
+const nowMs = (): number => current.uptimeMs;
 const word = (): number => current.port.word();
 const clearTimer = (handle: unknown): void => current.loop.clearTimer(handle);
 const silent = (): void => undefined;

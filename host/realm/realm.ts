@@ -3,7 +3,13 @@
  * which promises, timers and randomness are simulated. Inputs go in; the guest's actions come out as
  * calls of a {@link Port}. Each side copies the values that it receives.
  */
-import type { Configuration, PeerId, RequestId } from '../../contract/index.ts';
+import type {
+  CallOutcome,
+  Configuration,
+  OptionValues,
+  PeerId,
+  RequestId,
+} from '../../contract/index.ts';
 import type { TimerKind } from './event-loop.ts';
 import type { Json, RaftStorage, Shown } from './runtime.ts';
 
@@ -60,6 +66,11 @@ export interface Start {
   /** Whether the adapter uses `storage`, and not only `store`. */
   readonly isTyped: boolean;
   readonly callTimeoutMs: number;
+  readonly options: OptionValues;
+  /** Whether the promises of requests are awaited even if the adapter is not typed. */
+  readonly awaitsCalls: boolean;
+  /** What {@link Port.nowMs} reads now, or null if the clock advances only with the server's timers. */
+  readonly startedMs: number | null;
 }
 
 /** An input to the guest. */
@@ -79,6 +90,8 @@ export type GuestInput =
       readonly id: RequestId;
       readonly method: RequestMethod;
       readonly args: readonly unknown[];
+      /** Is passed back in {@link Returned}. */
+      readonly call?: number;
     }
   | { readonly kind: 'timer'; readonly id: number; readonly nowMs: number }
   /** All writes up to this one are durable. */
@@ -86,8 +99,20 @@ export type GuestInput =
   /** Runs the pending `setImmediate` callbacks. */
   | { readonly kind: 'immediates' };
 
-export const OPTIONAL_METHODS = ['read', 'reconfigure', 'transfer'] as const;
+export const OPTIONAL_METHODS = ['read', 'reconfigure', 'transfer', 'execute'] as const;
 export type RequestMethod = 'propose' | (typeof OPTIONAL_METHODS)[number];
+
+/** How the guest's method for a request has ended. */
+export interface Returned {
+  readonly id: RequestId;
+  readonly method: RequestMethod;
+  readonly call: number | undefined;
+  readonly outcome: CallOutcome;
+  /** The message of what it threw. */
+  readonly reason?: string;
+  /** The result of `execute`. */
+  readonly result?: unknown;
+}
 
 /** A write returns its token. `isBlocking` is the last argument of each. */
 export interface Disk extends Omit<RaftStorage, `save${string}` | 'append' | 'truncate'> {
@@ -114,8 +139,7 @@ export interface Actions {
   /** Names the last pending `store` whose promise nothing waits for. */
   unawaited(token: number): void;
   apply(index: number | null, command: unknown): void;
-  /** Reports that a request was refused, or that its method has finished without a refusal. */
-  answer(id: RequestId, method: RequestMethod, isRefused: boolean): void;
+  answer(returned: Returned): void;
   /** The guest threw, or left a rejection unhandled. */
   fail(error: { readonly name: string; readonly message: string; readonly stack: string }): void;
 }
@@ -123,6 +147,8 @@ export interface Actions {
 export interface Port extends Actions {
   /** Returns a random integer from 0 to 2^32 - 1. */
   word(): number;
+  /** Reads the clock that all servers share. It is absent in an engine that has none. */
+  nowMs?(): number;
   /** Throws if the server or its engine has no typed storage. */
   typed(): TypedPort;
 }
@@ -131,4 +157,5 @@ export interface TypedPort {
   readonly disk: Disk;
   snapshot(): Json;
   restore(state: unknown): void;
+  applied(index: unknown, state: unknown): void;
 }

@@ -30,7 +30,7 @@ export interface StoredSnapshot {
   /** The index and term of the last entry that it covers. */
   readonly index: number;
   readonly term: number;
-  /** A result of {@link Runtime.snapshot}, or its JSON text. */
+  /** A result of {@link ClassRuntime.snapshot}, or its JSON text. With `execute`, any JSON value. */
   readonly data: Unchecked;
   /** The membership as of `index`, if the class changes it. */
   readonly configuration?: Configuration | undefined;
@@ -105,6 +105,10 @@ export interface ClassRuntime<Entry extends StoredEntry = Unchecked> extends Run
   readonly others: PeerId[];
   /** The initial membership. It has all servers as voters, unless the guest has `reconfigure`. */
   readonly bootstrap: Configuration;
+  /** This run's value of each option that was declared to `hostRaft`. */
+  readonly options: Readonly<Record<string, Unchecked>>;
+  /** What `execute` returns if the operation definitely had no effect, as at a follower. */
+  readonly refused: symbol;
   /** Writes resolve when they are durable. Nothing waits for them unless the class does. */
   readonly storage: RaftStorage<Entry>;
   /** The same disk, with writes that block the server until they are durable. */
@@ -117,6 +121,12 @@ export interface ClassRuntime<Entry extends StoredEntry = Unchecked> extends Run
    * the log. No-ops, configurations and repetitions of an applied command may be skipped.
    */
   readonly apply: (index: number | null, command: unknown) => void;
+  /**
+   * For an adapter with `execute`: reports that its own store has applied the entry at `index`, from 1.
+   * `state` is the store's content then, as plain data, which must be the same on every server.
+   * Calling it enables Apply Order and Commit Before Apply, and `state` enables Replica Agreement.
+   */
+  readonly applied: (index: number, state?: unknown) => void;
   /** Returns the state of the state machine, for a snapshot. */
   readonly snapshot: () => Json;
   /** Replaces the state of the state machine, which is empty after every restart. */
@@ -165,15 +175,18 @@ export interface Guest {
 /**
  * A server as the adapter for a {@link ClassRuntime} presents it. An exception or an unhandled
  * rejection fails the run. The exception is a request: `propose`, `read`, `reconfigure` and `transfer`
- * refuse it by returning false or throwing, at once or through a promise. A TypeError, ReferenceError
- * or RangeError still fails the run.
+ * refuse it by returning false or throwing, at once or through a promise. A failed assertion, TypeError,
+ * ReferenceError or RangeError still fails the run.
  */
 export interface ClassGuest {
   /** Handles a message or a call. The reply to a call is the result, which may be a promise. */
   receive?(from: PeerId, message: Unchecked): unknown;
   /** Handles calls in place of `receive`. */
   answer?(from: PeerId, request: Unchecked): unknown;
-  /** Handles a client's command. It counts as accepted once the server writes it to its log. */
+  /**
+   * Handles a client's command. It counts as accepted once the server writes it to its log. With the
+   * option `acknowledges`, any result but false tells the caller that it is committed.
+   */
   propose(command: Unchecked): unknown;
   /** Returns, or resolves, when a client may read this server's state machine. */
   read?(): unknown;
@@ -182,6 +195,23 @@ export interface ClassGuest {
   /** Starts a transfer of leadership. */
   transfer?(to: PeerId): unknown;
   show(): ClassShown;
+}
+
+/** A server that runs the application's own store, in place of the simulator's state machine. */
+export interface StoreGuest extends Omit<ClassGuest, 'propose' | 'read'> {
+  /**
+   * Calls the store's client API with an operation of the service, by default a `StoreOperation`. It
+   * returns or resolves to the answer, or to {@link ClassRuntime.refused} if the operation definitely
+   * had no effect. After an error the operation may still take effect, at any time.
+   *
+   * A store with sessions gets each retry under the same `id` and `session`. A session has one
+   * operation at a time, and numbers them from 1.
+   */
+  execute(
+    operation: Unchecked,
+    id: string,
+    session: { readonly client: number; readonly sequence: number },
+  ): unknown;
 }
 
 /** The default export of an adapter module that uses `store`. */
@@ -194,3 +224,8 @@ export type Boot = (runtime: Runtime) => Guest;
 export type ClassBoot<Entry extends StoredEntry = Unchecked> = (
   runtime: ClassRuntime<Entry>,
 ) => ClassGuest | Promise<ClassGuest>;
+
+/** Like {@link ClassBoot}, for an adapter with `execute`. */
+export type StoreBoot<Entry extends StoredEntry = Unchecked> = (
+  runtime: ClassRuntime<Entry>,
+) => StoreGuest | Promise<StoreGuest>;

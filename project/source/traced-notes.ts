@@ -40,6 +40,8 @@ const ACTIONS: Partial<Record<Effect['type'], SourceAction>> = {
   proposalForwarded: 'answer',
   readReady: 'answer',
   requestDropped: 'answer',
+  callReturned: 'answer',
+  storeApplied: 'apply',
   transferResult: 'answer',
 };
 

@@ -172,6 +172,16 @@ export function resolveReference(
         ({ request }) => request === reference.request,
         `answered ${reference.request}: ${reference.operation}`,
       );
+    case 'refused': {
+      const { request, operation } = reference;
+      const refuses = (each: Effect): boolean =>
+        each.type === 'callReturned' && each.id === request && each.outcome === 'refused';
+      // A refusal in the step of the request itself is the least likely to be wrong.
+      const late = past.filter((event) => recording.events[event]!.name !== 'propose');
+      const matcher: StepMatcher = ({ effects }) =>
+        effects.some(refuses) && `refused ${request}: ${operation}`;
+      return [...findServerStep(recording, null, late, matcher), ...first(matcher)].slice(0, 1);
+    }
     case 'held-by':
       return [];
   }
@@ -261,6 +271,11 @@ export function* clientResponses(recording: Recording): Generator<ClientResponse
       }
     }
     for (const effect of effects) {
+      if (effect.type === 'callReturned' && effect.outcome === 'acknowledged') {
+        // Without its own store, the peer's clients are answered by the simulator's service.
+        const index = recording.viewAt(node, event + 1)?.commitIndex ?? 0;
+        if (effect.call !== undefined) yield { event, node, request: effect.id, index };
+      }
       if (effect.type !== 'proposalAccepted') continue;
       const { index, term } = effect;
       const command = recording.viewAt(node, event + 1)?.log.entryAt(index)?.command;

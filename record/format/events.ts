@@ -7,6 +7,7 @@
  * objects. The text can include a peer's own description of its messages, so callers must escape
  * it for their output.
  */
+import { partText } from '../../sim/node/values.ts';
 import { NONE, type DiskError, type PeerId, type PeerMessage } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeConfiguration, describeCommand, describeRequest } from '../../sim/node/clients.ts';
@@ -249,6 +250,14 @@ export function describeSent(
   ];
 }
 
+function describeReturn({ id, outcome, reason, output }: Change & { code: 'returns' }): string {
+  if (outcome === 'refused') return `refuses ${id}`;
+  if (outcome === 'unknown')
+    return `fails ${id}${reason === undefined ? '' : ` (${partText(reason, 60)})`}`;
+  const hasAnswer = output !== undefined && output !== null;
+  return hasAnswer ? `answers ${id} with ${partText(output, 60)}` : `answers ${id}`;
+}
+
 /** Describes a change without its subject, the server: `BECOMES LEADER of t3`. */
 export function describeServerChange(change: Change): string {
   switch (change.code) {
@@ -262,6 +271,8 @@ export function describeServerChange(change: Change): string {
       return 'asks its service for a snapshot';
     case 'forwards':
       return change.leader === NONE ? 'forwards it' : `forwards it to n${change.leader}`;
+    case 'returns':
+      return describeReturn(change);
     case 'reports-transfer':
       return `reports that the transfer to n${change.to} ${change.succeeded ? 'succeeded' : 'failed'}`;
     case 'started':

@@ -277,6 +277,8 @@ function describeEffect(effect: Effect): string {
     case 'readReady':
     case 'requestDropped':
     case 'proposalForwarded':
+    case 'callReturned':
+    case 'storeApplied':
     case 'transferResult':
     case 'requestSnapshot':
     case 'stop':

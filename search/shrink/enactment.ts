@@ -10,7 +10,7 @@ import { isQuorum } from '../../sim/check/quorum.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
-import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
+import { decisionNode, withoutTime, type Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { DecisionScheduler } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Sent } from '../../sim/scheduler/decisions/message-pool.ts';
@@ -46,11 +46,6 @@ export function enact<S, M extends PeerMessage>(
   simulation.run();
   const decisions = actor.readsClock ? actor.applied : actor.applied.map(withoutTime);
   return { decisions, violation: simulation.violation, events: simulation.position };
-}
-
-function withoutTime(decision: Decision): Decision {
-  const { atUs: _, ...rest } = decision;
-  return rest;
 }
 
 /** A scheduler that makes up each decision when the previous one has been executed. */

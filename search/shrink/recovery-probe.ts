@@ -8,6 +8,8 @@ import {
   livenessAfterHeal,
   recoveryProgress,
 } from '../../sim/check/liveness/liveness.ts';
+import { callsReturn } from '../../sim/check/liveness/calls-return.ts';
+import { pollLastCalls } from '../../sim/faults/last-calls.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
@@ -18,7 +20,27 @@ const ELECTION_TIMEOUTS = 4;
 const CHECK_EVERY_EVENTS = 16;
 
 export function isStuckEarly({ property, code }: Violation): boolean {
-  return property === livenessAfterHeal.name && STUCK.includes(code);
+  return (
+    property === callsReturn.name || (property === livenessAfterHeal.name && STUCK.includes(code))
+  );
+}
+
+/**
+ * Returns the violation at the end of the run or, if `guesses`, the one for a call that is still open
+ * a few election timeouts after the cluster has recovered.
+ */
+export function probeCalls<S, M extends PeerMessage>(
+  simulation: Simulation<S, M>,
+  guesses: boolean,
+): Violation | null {
+  for (;;) {
+    simulation.runTo(simulation.position + CHECK_EVERY_EVENTS);
+    if (simulation.ended) return simulation.violation;
+    const { lastCalls } = simulation.recovery;
+    if (!guesses || lastCalls === null) continue;
+    const result = pollLastCalls(simulation, lastCalls, ELECTION_TIMEOUTS);
+    if (result !== 'waiting') return result;
+  }
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Runs candidate schedules and checks whether they still fail in the same way. */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import { identityOf } from '../../record/cause/identity.ts';
+import { callsReturn } from '../../sim/check/liveness/calls-return.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
@@ -13,7 +14,7 @@ import { withDecisions } from '../../sim/to-decisions.ts';
 import { enact } from './enactment.ts';
 import type { Goal } from './outline.ts';
 import { Punctuality } from './punctuality.ts';
-import { isStuckEarly, probeRecovery } from './recovery-probe.ts';
+import { isStuckEarly, probeCalls, probeRecovery } from './recovery-probe.ts';
 
 /** A schedule of decisions that fails. */
 export interface Failing {
@@ -59,6 +60,8 @@ export class Trials<S, M extends PeerMessage> {
   private readonly heals: boolean;
   private readonly symptom: string;
   private readonly isStuckEarly: boolean;
+  /** Runs a candidate whose heal phase may be cut short. */
+  private readonly probe: typeof probeRecovery;
   private identity: string | undefined;
   /** The schedule that is being shrunk. */
   private original: Schedule | null = null;
@@ -71,6 +74,7 @@ export class Trials<S, M extends PeerMessage> {
     this.heals = violation.kind === 'liveness';
     this.symptom = symptomOf(violation);
     this.isStuckEarly = isStuckEarly(violation);
+    this.probe = violation.property === callsReturn.name ? probeCalls : probeRecovery;
   }
 
   /** Runs the original schedule. Returns null if it passes or fails in another way. */
@@ -158,7 +162,7 @@ export class Trials<S, M extends PeerMessage> {
     const observer = readsClock ? new Punctuality<M>(peer, tried.config) : undefined;
     const simulation = simulate<S, M>({ peer, ...tried, lineage, replacesLost, observer });
     if (!this.isStuckEarly) simulation.run();
-    const violation = this.isStuckEarly ? probeRecovery(simulation, guesses) : simulation.violation;
+    const violation = this.isStuckEarly ? this.probe(simulation, guesses) : simulation.violation;
     this.events += simulation.position;
     // The original is real, even where its conversion to decisions has moved it by microseconds.
     if (observer?.isBroken === true && tried !== this.original) return null;

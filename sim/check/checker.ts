@@ -25,6 +25,7 @@ import {
   effectiveCommitIndex,
   provisionalCommitOf,
 } from './commit-quorum.ts';
+import type { Acknowledgement } from './calls.ts';
 import type { DisabledCheck } from './disabled.ts';
 import { heldEntry } from './explain.ts';
 import type { Finding } from './finding.ts';
@@ -242,14 +243,17 @@ export class Checker {
     }
   }
 
-  /** Checks that a service applied `entry` at `index`, reaching the state with `stateDigest`. */
+  /**
+   * Checks that a service applied `entry` at `index`, reaching the state with `stateDigest`. That is
+   * NaN if the state is unknown.
+   */
   applied(node: NodeFacts, index: number, entry: LogEntry, stateDigest: number): void {
     this.calls[HOOK_NUMBERS.onApply]!++;
     for (const hook of this.hooks.onApply) {
       this.note(hook.at, node.id, hook.run(this.world, node, index, entry, stateDigest));
     }
     const { ledger } = this.world;
-    ledger.recordApply(index, stateDigest);
+    if (!Number.isNaN(stateDigest)) ledger.recordApply(index, stateDigest);
     ledger.history?.apply(index, entry.command);
   }
 
@@ -300,6 +304,14 @@ export class Checker {
     this.calls[HOOK_NUMBERS.onAnswer]!++;
     for (const hook of this.hooks.onAnswer) {
       this.noteStrictly(hook.at, node.id, hook.run(this.world, node, history));
+    }
+  }
+
+  /** Checks a write that `node` has acknowledged. Call it after {@link stepped}. */
+  acknowledged(node: NodeFacts, write: Acknowledgement): void {
+    this.calls[HOOK_NUMBERS.onAcknowledge]!++;
+    for (const hook of this.hooks.onAcknowledge) {
+      this.note(hook.at, node.id, hook.run(this.world, node, write));
     }
   }
 

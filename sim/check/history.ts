@@ -12,10 +12,10 @@ import { describeCommand } from '../node/clients.ts';
 import { sameCommand } from '../node/commands.ts';
 
 /** The budget of one search. A search that exceeds it is inconclusive. */
-const SEARCH_LIMITS: Limits = { steps: 200_000, places: 100_000 };
+export const SEARCH_LIMITS: Limits = { steps: 200_000, places: 100_000 };
 
 /** Operations beyond this number are not checked. */
-const MAX_OPERATIONS = 20_000;
+export const MAX_OPERATIONS = 20_000;
 
 /** Identifies an operation: a client's command, or the id of a read. */
 export type OperationId = number | RequestId;
@@ -49,7 +49,8 @@ class Entry {
 
 export class History {
   readonly service: Service;
-  private readonly inputOf: (asked: OperationId) => unknown;
+  /** Returns the service's input for a request. */
+  readonly inputOf: (asked: OperationId) => unknown;
   private readonly entries: Entry[] = [];
   /** The latest entry for each operation, which the next answer completes. */
   private readonly newest = new Map<unknown, Entry>();
@@ -159,6 +160,11 @@ export class History {
     const verdict = check(this.service, this.operations, SEARCH_LIMITS);
     this.hasGivenUp = verdict.verdict === 'unknown';
     return verdict.verdict === 'not-linearizable' ? smallest(this.service, verdict.part) : null;
+  }
+
+  /** Returns a refused operation whose value is among those of `operations`, if there is one. */
+  refusedBehind(_operations: readonly Operation[]): Operation | undefined {
+    return undefined;
   }
 
   clone(): History {

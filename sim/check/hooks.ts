@@ -44,6 +44,7 @@ export const HOOK_NUMBERS = {
   onChangeAnswer: 14,
   onRestart: 15,
   onStop: 16,
+  onAcknowledge: 17,
 } as const satisfies Record<HookName, number>;
 
 export type HooksByName = { readonly [K in HookName]: readonly Hook<K>[] } & {
@@ -95,6 +96,7 @@ export function indexHooks(invariants: readonly Invariant[]): HooksByName {
       onSnapshot: hooksNamed(invariants, 'onSnapshot'),
       onRead: hooksNamed(invariants, 'onRead'),
       onAnswer: hooksNamed(invariants, 'onAnswer'),
+      onAcknowledge: hooksNamed(invariants, 'onAcknowledge'),
       onChangeAnswer: hooksNamed(invariants, 'onChangeAnswer'),
       onRestart: hooksNamed(invariants, 'onRestart'),
       onStop: hooksNamed(invariants, 'onStop'),

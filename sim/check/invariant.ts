@@ -8,6 +8,7 @@
 import type { LogEntry, PeerId, PeerView, Snapshot } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { Breaches, Finding, FindingOf } from './finding.ts';
+import type { Acknowledgement } from './calls.ts';
 import type { History } from './history.ts';
 import type { Ledger } from './ledger.ts';
 import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
@@ -35,6 +36,16 @@ export interface InvariantContext {
  */
 export function hasFirstChecks({ config }: InvariantContext): boolean {
   return config?.checksVersion === 1;
+}
+
+/**
+ * Whether the run was stored with checks of version 2 or earlier. It must keep its steps, so the clock
+ * of a class stands still between its timers, and a livelock does not end it.
+ *
+ * @internal
+ */
+export function predatesThirdChecks({ config }: Pick<InvariantContext, 'config'>): boolean {
+  return (config?.checksVersion ?? Infinity) < 3;
 }
 
 /** An invariant's hooks, all optional. A hook returns null if the invariant holds. */
@@ -159,6 +170,12 @@ export interface Hooks<F extends Finding> {
   ) => F | null;
   /** Called when `node` has answered a command or a read. `history` includes the answer. */
   readonly onAnswer?: (world: InvariantContext, node: NodeFacts, history: History) => F | null;
+  /** Called after a step in which `node` has told a caller that its write succeeded. */
+  readonly onAcknowledge?: (
+    world: InvariantContext,
+    node: NodeFacts,
+    write: Acknowledgement,
+  ) => F | null;
   /** Called when `node` accepts or rejects a membership change. `node.view` is after the step. */
   readonly onChangeAnswer?: (
     world: InvariantContext,
@@ -223,6 +240,7 @@ const HOOK_NAMES: Readonly<Record<keyof Hooks<Finding>, true>> = {
   onSnapshot: true,
   onRead: true,
   onAnswer: true,
+  onAcknowledge: true,
   onChangeAnswer: true,
   onRestart: true,
   onStop: true,

@@ -5,13 +5,16 @@
  */
 import {
   NONE,
+  type Command,
   type Configuration,
   type LogEntry,
   type LogView,
   type PeerId,
 } from '../../contract/peer.ts';
 import { sameEntry } from '../node/commands.ts';
+import type { Calls } from './calls.ts';
 import type { History } from './history.ts';
+import { NO_REFUSALS, type Refusals } from './refusals.ts';
 import type { RequestId } from '../../contract/index.ts';
 
 /** The term of an entry that has been compacted away. */
@@ -155,6 +158,10 @@ export class Ledger {
   revealed: Revealed[];
   /** The history of client operations; null if the peer has no service. */
   history: History | null;
+  /** The calls of the application; null unless the peer's replies are checked. */
+  calls: Calls | null = null;
+  /** How many calls have failed with each message. See refusals.ts. */
+  refusals: Refusals = NO_REFUSALS;
 
   constructor(peers: number, history?: History) {
     this.history = history ?? null;
@@ -205,6 +212,17 @@ export class Ledger {
       return follows(v.prevTerm, prevTerm) && sameEntry(v.entry, entry) ? null : v;
     }
     return null;
+  }
+
+  /** Lists the entries ever appended whose command satisfies `isMeant`, by index. It is slow. */
+  findAppended(isMeant: (command: Command) => boolean): (readonly [number, LogEntry])[] {
+    return this.cells.flatMap(({ entry, others }, at) => {
+      const entries = entry === null ? [] : [entry];
+      for (let v = others; v !== null; v = v.next) entries.push(v.entry);
+      return entries
+        .filter(({ command }) => command !== undefined && isMeant(command))
+        .map((each) => [this.base + 1 + at, each] as const);
+    });
   }
 
   recordAppend(index: number, entry: LogEntry, prevTerm: number): void {
@@ -279,6 +297,7 @@ export class Ledger {
     cell.committed = entry;
     cell.commitTerm = term;
     cell.committedBy = by;
+    this.calls?.recordCommit(entry);
     if (entry.kind === 'config') {
       this.configurations = [...this.configurations, { index, configuration: entry.configuration }];
     }
@@ -310,6 +329,8 @@ export class Ledger {
 
   clone(): Ledger {
     const copy = new Ledger(this.revealed.length - 1, this.history?.clone());
+    copy.calls = this.calls?.clone() ?? null;
+    copy.refusals = this.refusals;
     copy.base = this.base;
     copy.cells = this.cells.map((cell) => cell.clone());
     copy.leaders = new Map(this.leaders);

@@ -45,6 +45,11 @@ export interface Property {
   readonly needsDesign?: DesignChoice;
   /** The check applies only to peers that have a `Peer.service`. */
   readonly judgesService?: true;
+  /**
+   * The check applies only to peers that declare `Peer.acknowledges`. One that reads only
+   * `acknowledgements` also applies to a class with its own store.
+   */
+  readonly readsReplies?: 'acknowledgements' | 'returns';
   /** The check applies only to peers that declare `Peer.stableLeader`. */
   readonly needsStableLeader?: true;
   /** The check reads log writes, so it is disabled for peers that store their log in blobs. */

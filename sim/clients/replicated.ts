@@ -22,13 +22,14 @@ import { withSessions } from './sessions.ts';
 const SALT = 0x73657276;
 
 /** Returns the service input for a client's command, or for the read with this request id. */
-export function serviceInput(service: Service, asked: number | RequestId): unknown {
+export function serviceInput(service: Service, asked: number | RequestId, retries = 0): unknown {
   if (typeof asked === 'string') {
     return service.request({ client: 0, sequence: 0, word: hashName(asked), reads: true });
   }
   const client = ownerOf(asked) + 1;
   const sequence = sequenceOf(asked);
   const word = mix32(mix32(SALT, client), sequence);
+  if (retries > 0) return service.request({ client, sequence, word, reads: false, retries });
   return service.request({ client, sequence, word, reads: false });
 }
 

@@ -88,11 +88,13 @@ export class ServiceRunner<S, M extends PeerMessage> {
 
   private applyEntries(node: Node<S, M>, entries: readonly LogEntry[]): void {
     const { service } = node;
-    const { checker, host, workload, service: listener } = this.world;
+    const { checker, host, peer, workload, service: listener } = this.world;
     for (let i = 0; i < entries.length; i++) {
       const entry = entries[i]!;
       service.apply(entry);
-      checker.applied(node, service.appliedIndex, entry, service.digest);
+      // The state of the peer's own store is not that of this service, which only follows the log.
+      const state = peer.ownStore === undefined ? service.digest : Number.NaN;
+      checker.applied(node, service.appliedIndex, entry, state);
       if (node.accepted.length > 0) host.requests.applied(node, service.appliedIndex, entry);
       workload.applied(node, entry.command);
       if (listener !== null) listener.onServiceApply(node.id, service.appliedIndex, entry);

@@ -22,7 +22,7 @@ export function block<S, M extends PeerMessage>(
   const all = node.deferred.length === 0 ? given : [...node.deferred, ...given];
   if (all !== given) node.deferred = [];
   if (!all.some(blocks)) return all;
-  const effects = hidesCommit(node, before) ? deferAfterCommit(node, all) : all;
+  const effects = deferReplies(node, hidesCommit(node, before) ? deferAfterCommit(node, all) : all);
   return effects.map((effect) => {
     if (blocks(effect)) node.blockedOn = effect.token;
     const waits = effect?.type === 'send' && effect.requires < node.blockedOn;
@@ -64,6 +64,20 @@ function deferAfterCommit<S, M extends PeerMessage>(
     (snapshot >= 0 && at >= snapshot);
   node.deferred = effects.filter(isDeferred);
   return effects.filter((effect, at) => !isDeferred(effect, at));
+}
+
+/** Defers what the server tells the application, which is blocked too. Returns the other effects. */
+function deferReplies<S, M extends PeerMessage>(
+  node: Node<S, M>,
+  effects: readonly Effect<M>[],
+): readonly Effect<M>[] {
+  if (!effects.some(isReply)) return effects;
+  node.deferred = [...node.deferred, ...effects.filter(isReply)];
+  return effects.filter((effect) => !isReply(effect));
+}
+
+function isReply(effect: Effect): boolean {
+  return effect?.type === 'callReturned' || effect?.type === 'storeApplied';
 }
 
 /**

@@ -35,5 +35,10 @@ export interface Checkpoint {
   readonly checker: CheckerImage;
   readonly workload: WorkloadImage;
   readonly injector: InjectorImage;
-  readonly host: ServiceRunnerImage;
+  readonly host: HostImage;
+}
+
+export interface HostImage extends ServiceRunnerImage {
+  /** See `Supplies.skippedUs`. */
+  readonly skippedUs?: Us;
 }

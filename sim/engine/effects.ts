@@ -123,6 +123,7 @@ export class Effects<S, M extends PeerMessage> {
             if (this.answerWithoutId(step, i)) break;
             checkEffect(effect, i);
           }
+          step.hasReplies ||= this.world.ledger.calls !== null;
           requests.answered(step, effect);
           break;
         case 'proposalForwarded':
@@ -137,6 +138,11 @@ export class Effects<S, M extends PeerMessage> {
         case 'log':
           if (typeof effect.text !== 'string') checkEffect(effect, i);
           hasLog = true;
+          break;
+        case 'callReturned':
+        case 'storeApplied':
+          checkEffect(effect, i);
+          step.hasReplies = true;
           break;
         case 'transferResult':
           checkEffect(effect, i);

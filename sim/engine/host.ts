@@ -20,7 +20,7 @@ import { describeValue } from '../../lib/errors.ts';
 import { contractViolation, type Blame, type ContractFinding } from '../check/contract.ts';
 import { hasFirstChecks } from '../check/invariant.ts';
 import { trackUnheeded } from '../check/unheeded.ts';
-import { ServiceRunner, type ServiceRunnerImage } from '../clients/service-runner.ts';
+import { ServiceRunner } from '../clients/service-runner.ts';
 import { countInput, countMessage, countOther, RESTART } from '../coverage/count.ts';
 import { restarted, roleChanged, committed, messageHandled } from '../coverage/situations.ts';
 import { faultNamed } from '../coverage/tally.ts';
@@ -39,9 +39,11 @@ import { streamKey, type StreamKey, type Seed } from '../random/choose.ts';
 import { hashName, mix32 } from '../random/mix.ts';
 import type { Host as HostOfWorld } from '../world/world.ts';
 import { block } from './blocking-writes.ts';
+import type { HostImage } from './checkpoint.ts';
 import { Effects } from './effects.ts';
 import type { EngineWorld } from './engine-world.ts';
 import { Outbox } from './outbox.ts';
+import { Replies } from './replies.ts';
 import { Requests } from './requests.ts';
 import type { Supplies } from './supplies.ts';
 import { Timekeeper } from './timekeeper.ts';
@@ -57,6 +59,8 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   readonly outbox: Outbox<S, M>;
   readonly services: ServiceRunner<S, M>;
   readonly requests: Requests<S, M>;
+  /** @internal */
+  readonly replies: Replies<S, M>;
   readonly timekeeper: Timekeeper<S, M>;
   private readonly supplies: Supplies | null;
   private readonly effects: Effects<S, M>;
@@ -70,17 +74,24 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.outbox = new Outbox(world, peer, blame);
     this.timekeeper = new Timekeeper(world, blame);
     this.services = new ServiceRunner(world, this);
+    this.replies = new Replies(world);
     this.requests = new Requests(world, this, blame);
     this.effects = new Effects(world, this, blame);
   }
 
   /** Between events, only services have work in progress. */
-  save(): ServiceRunnerImage {
-    return this.services.save();
+  save(): HostImage {
+    return { ...this.services.save(), skippedUs: this.supplies?.skippedUs ?? 0 };
   }
 
-  load(image: ServiceRunnerImage): void {
+  /** Whether a server has read the shared clock, so that the run depends on its times. */
+  get isClockRead(): boolean {
+    return this.supplies?.isClockRead === true;
+  }
+
+  load(image: HostImage): void {
     this.services.load(image);
+    if (this.supplies !== null) this.supplies.skippedUs = image.skippedUs ?? 0;
     this.timekeeper.restored();
   }
 
@@ -95,6 +106,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const durable = node.disk.load();
     node.service.restart(durable.snapshot);
     node.issuedToken = 0;
+    this.replies.restarted(node);
     node.open = [];
     node.reads = [];
     node.accepted = [];
@@ -121,6 +133,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.timekeeper.tickLeaseChanged(node);
     this.timekeeper.stepped(node);
     this.world.checker.started(step);
+    if (step.hasReplies) this.replies.stepped(step);
     this.world.observer?.onStep?.(step);
     if (step.stops) this.stop(node);
   }
@@ -132,6 +145,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     countMessage(world, node, from, kind);
     const step = this.step(node, { type: 'message', from, message }, envelope);
     messageHandled(world, step);
+    world.recovery.delivered(node, envelope);
     if (step.installed) node.snapshotMessage = envelope.number;
     // A message that cannot be digested is the sender's fault.
     enterStep(from, 'digest');
@@ -202,6 +216,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.supplies?.begin(this.stepKey(node, input, about), this.world.nowUs);
     enterStep(node.id, input.type);
     const { state, effects } = peer.step(node.config, node.state, input);
+    this.supplies?.end(this.world.nowUs);
     const view = peer.view(state);
     node.state = state;
     node.view = view;
@@ -213,6 +228,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.supplies?.begin(this.stepKey(node, input, null), this.world.nowUs);
     enterStep(node.id, input.type);
     const { state, effects } = this.peer.step(node.config, given, input);
+    this.supplies?.end(this.world.nowUs);
     return { state, effects, view: this.peer.view(state) };
   }
 
@@ -257,6 +273,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const { world } = this;
     const { node, before, after } = step;
     world.checker.stepped(step);
+    if (step.hasReplies) this.replies.stepped(step);
     trackUnheeded(world, step, this.peer.meanings);
     if (before.role !== after.role || before.term !== after.term) {
       if (!ROLES.includes(after.role)) {

@@ -26,6 +26,7 @@ import { afterAnswer, type Accepted, type Node, openRequest } from '../node/node
 import type { ProposalOutcome, Step } from '../node/step.ts';
 import type { Intervention } from '../world/interventions.ts';
 import type { EngineWorld } from './engine-world.ts';
+import type { Replies } from './replies.ts';
 
 /** The effects with which a peer answers a request. */
 export type AnswerEffect = Extract<
@@ -35,6 +36,7 @@ export type AnswerEffect = Extract<
 
 /** The part of the host that this class uses. */
 interface Peers<S, M extends PeerMessage> {
+  readonly replies: Replies<S, M>;
   step(node: Node<S, M>, input: AnyInput<M>): Step<M>;
 }
 
@@ -58,9 +60,12 @@ export class Requests<S, M extends PeerMessage> {
     this.world.observer?.onProposal?.(node.id, command);
     countOther(this.world.tally, node, PROPOSE);
     const id = requestOf(command);
-    if (ownerOf(command) >= 0) this.world.ledger.history?.begin(command as number);
-    node.open.push(openRequest(id, node.steps, 'entry', command));
-    return this.peers.step(node, { type: 'propose', id, command }).answer;
+    const input = this.peers.replies.begin(node, { type: 'propose', id, command });
+    if (!('call' in input)) {
+      if (ownerOf(command) >= 0) this.world.ledger.history?.begin(command as number);
+      node.open.push(openRequest(id, node.steps, 'entry', command));
+    }
+    return this.peers.step(node, input).answer;
   }
 
   /** Sends any other request to a node that is up. Returns its answer in that step, or null. */
@@ -71,6 +76,9 @@ export class Requests<S, M extends PeerMessage> {
     const { observer, tally } = this.world;
     observer?.onRequest?.(node.id, request);
     countInput(tally, node, request.type);
+    const input = request.type === 'transfer' ? request : this.peers.replies.begin(node, request);
+    // The peer's own store answers its clients itself.
+    if ('call' in input) return this.peers.step(node, input).answer;
     if (request.type === 'read') {
       node.open.push(openRequest(request.id, node.steps, 'state'));
       this.world.ledger.history?.begin(request.id);

@@ -7,7 +7,7 @@
  *
  * Position k of a run is the state after events 0 to k-1 have been executed.
  */
-import type { Peer, StateMachine, TimerMeaning } from '../../contract/index.ts';
+import type { Peer, Service as Model, StateMachine, TimerMeaning } from '../../contract/index.ts';
 import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/peer.ts';
 import { upgradeInvariants } from '../check/deprecated.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -17,9 +17,11 @@ import { asHookError } from '../check/hooks.ts';
 import { violationIn, type Violation } from '../check/violation.ts';
 import { Checker } from '../check/checker.ts';
 import { contractViolation } from '../check/contract.ts';
+import { Calls } from '../check/calls.ts';
 import { History } from '../check/history.ts';
-import type { Invariant } from '../check/invariant.ts';
-import { rulesFor } from '../check/invariants/rules.ts';
+import { StoreHistory } from '../check/store-history.ts';
+import { predatesThirdChecks, type Invariant } from '../check/invariant.ts';
+import { reportsReplies, rulesFor } from '../check/invariants/rules.ts';
 import { Ledger } from '../check/ledger.ts';
 import type { LivenessReport } from '../check/liveness/liveness.ts';
 import { serviceInput, Replicated, guardService } from '../clients/replicated.ts';
@@ -193,10 +195,13 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     this.observer = options.observer ?? null;
     this.service = options.service ?? null;
     this.limits = new RunLimits(config.limits);
-    const supplies = peer.needs.length > 0 ? new Supplies(peer.needs, config.clocks) : null;
-    const given = options.machine === undefined ? peer.service : undefined;
+    const sharesClock = peer.sharesClock === true && !predatesThirdChecks(this);
+    const supplies =
+      peer.needs.length > 0 ? new Supplies(peer.needs, config.clocks, sharesClock) : null;
+    const hasOwnStore = peer.ownStore !== undefined;
+    const given = options.machine === undefined || hasOwnStore ? peer.service : undefined;
     const service = given && guardService(given);
-    this.replicated = service === undefined ? null : new Replicated(service);
+    this.replicated = service === undefined || hasOwnStore ? null : new Replicated(service);
     this.nodes = this.createNodes(options.machine ?? this.replicated, supplies);
     this.queue = options.order?.(this) ?? new EventQueue();
     const { timed } = this.queue;
@@ -207,10 +212,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       (isConnected
         ? new ConnectionNetwork(this)
         : new Network(config.network, config.peers, peer, seed));
-    this.ledger = new Ledger(
-      config.peers,
-      service && new History(service, (asked) => serviceInput(service, asked)),
-    );
+    this.ledger = new Ledger(config.peers, service && createHistory(service, hasOwnStore));
+    if (reportsReplies(peer, 'acknowledgements')) this.ledger.calls = new Calls();
     this.arrivals = new Arrivals(config.peers);
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
     const { invariants, unwatched } = rulesFor(config, complete);
@@ -375,6 +378,12 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     if (next !== null) this.queue.push(next, 0);
     if (recovery.endUs < Infinity) this.nowUs = unboxed(recovery.endUs);
     recovery.timeIsUp();
+    if (recovery.finished) this.host.replies.finish();
+  }
+
+  /** Ends the run without a verdict, for the reason in `message`. @internal */
+  cutShort(message: string): void {
+    this.limits.reached ??= { code: 'events', message };
   }
 
   /** Executes an event that belongs to no node. Returns false if it was stale. */
@@ -552,6 +561,11 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     this.injector.load(checkpoint.injector);
     this.host.load(checkpoint.host);
   }
+}
+
+function createHistory(service: Model, hasOwnStore: boolean): History {
+  if (!hasOwnStore) return new History(service, (asked) => serviceInput(service, asked));
+  return new StoreHistory(service, (asked, retries) => serviceInput(service, asked, retries));
 }
 
 /** Executes any event at a running node except a message. Returns false if it was stale. */

@@ -1,25 +1,34 @@
 /** Supplies randomness and a clock in each step to peers that declare them in `needs`. */
-import type { Chance, Clock, Need, Us } from '../../contract/index.ts';
+import type { Need, PeerConfig, Us } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { StreamKey } from '../random/choose.ts';
-import { StepRandom, StepClock } from '../random/step-sources.ts';
+import { StepRandom, StepClock, StepTime } from '../random/step-sources.ts';
 import { DEFAULT_UNCERTAINTY_US } from '../schedule/clocks.ts';
 import type { ClockConfig } from '../schedule/config.ts';
 
 export class Supplies {
   /** The members to add to every peer's configuration. */
-  readonly members: { readonly chance?: Chance; readonly clock?: Clock };
+  readonly members: Pick<PeerConfig, 'chance' | 'clock'>;
   private readonly chance: StepRandom | undefined;
   private readonly clock: StepClock | undefined;
+  private readonly shared: StepTime | undefined;
+  /** How far the shared clock is ahead of virtual time, because timers have fired early. */
+  skippedUs: Us = 0;
 
-  constructor(needs: readonly Need[], { uncertaintyUs = DEFAULT_UNCERTAINTY_US }: ClockConfig) {
+  constructor(
+    needs: readonly Need[],
+    { uncertaintyUs = DEFAULT_UNCERTAINTY_US }: ClockConfig,
+    sharesClock = false,
+  ) {
     const chance = needs.includes('chance') ? new StepRandom() : undefined;
     const clock = needs.includes('clock') ? new StepClock(uncertaintyUs) : undefined;
     this.chance = chance;
     this.clock = clock;
+    this.shared = sharesClock ? new StepTime() : undefined;
     this.members = {
       ...(chance === undefined ? {} : { chance }),
       ...(clock === undefined ? {} : { clock }),
+      ...(sharesClock && { sharedClock: this.shared }),
     };
   }
 
@@ -27,6 +36,17 @@ export class Supplies {
   begin(key: StreamKey, nowUs: Us): void {
     this.chance?.begin(key);
     this.clock?.begin(key, nowUs);
+    this.shared?.begin(nowUs + this.skippedUs);
+  }
+
+  /** Ends the step at `nowUs`, and keeps the time by which it has advanced the shared clock. */
+  end(nowUs: Us): void {
+    if (this.shared !== undefined) this.skippedUs = this.shared.nowUs - nowUs;
+  }
+
+  /** Whether a server has read the shared clock. */
+  get isClockRead(): boolean {
+    return this.shared?.isRead === true;
   }
 }
 

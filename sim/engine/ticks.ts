@@ -61,7 +61,7 @@ export function fireTicks<S, M extends PeerMessage>(
     const { view, effects } = result;
     state = result.state;
     const next = effects.findLast((each) => isSetting(each, input.timer));
-    const acts = effects.filter((each) => each !== next && each?.type !== 'log');
+    const acts = effects.filter((each) => each !== next && !onlyReports(each));
     const isSame = looksSame(before, view);
     const isQuiet = isSame && acts.length === 0;
     let isSet = false;
@@ -83,6 +83,11 @@ export function fireTicks<S, M extends PeerMessage>(
     peers.timekeeper.isInQuietTick = false;
     return;
   }
+}
+
+/** Whether an effect has no consequence for the cluster. */
+function onlyReports(effect: Effect | undefined): boolean {
+  return effect?.type === 'log' || (effect?.type === 'callReturned' && effect.call === undefined);
 }
 
 function isSetting(effect: Effect | undefined, timer: string): boolean {

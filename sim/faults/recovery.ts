@@ -13,6 +13,7 @@ import { contractViolation } from '../check/contract.ts';
 import {
   livenessAfterHeal,
   checkLiveness,
+  describeExchange,
   findLeader,
   recoveryProgress,
   whyRecoveryIsImpossible,
@@ -20,6 +21,11 @@ import {
   type LivenessReport,
   type Progress,
 } from '../check/liveness/liveness.ts';
+import { predatesThirdChecks } from '../check/invariant.ts';
+import { LivelockDetector } from '../check/liveness/livelock.ts';
+import { membersOf } from '../check/quorum.ts';
+import type { Node } from '../node/node.ts';
+import { awaitsReturns, beginLastCalls, pollLastCalls, type LastCalls } from './last-calls.ts';
 import { economyAfterHeal, Meter } from '../check/liveness/economy.ts';
 import { violationOf, type Violation } from '../check/violation.ts';
 import { commandOf, requestOf, OPERATOR_CLIENT } from '../node/clients.ts';
@@ -58,6 +64,12 @@ const MAX_UNANSWERED_STEPS = 200;
 /** Economy After Heal measures at most this long, at the end of the heal phase. */
 const METERED_US: Us = 2_000_000;
 
+/**
+ * A server that is behind is in a livelock after this many repeated messages and election timeouts.
+ * `anyway` messages end any run, because a correct Raft would have backed off long before.
+ */
+const LIVELOCK = { messages: 1_000, elections: 4, anyway: 50_000 };
+
 /** The recovery's state in a checkpoint. */
 export interface RecoveryImage {
   readonly healed: boolean;
@@ -77,6 +89,12 @@ export interface RecoveryImage {
   readonly wasPartial?: boolean;
   /** @internal */
   readonly calm?: { clone(): unknown } | null;
+  /** @internal */
+  readonly livelocks?: LivelockDetector | null;
+  /** @internal */
+  readonly lastCalls?: LastCalls | null;
+  /** @internal */
+  readonly hasAwaitedCalls?: boolean;
 }
 
 export class Recovery<S, M extends PeerMessage> {
@@ -92,6 +110,11 @@ export class Recovery<S, M extends PeerMessage> {
   wasPartial = false;
   /** The calm period, once it has begun. @internal */
   calm: CalmPeriod<S, M> | null = null;
+  /** Whether Calls Return has been evaluated. @internal */
+  hasAwaitedCalls = false;
+  /** The wait for open calls with which the run ends, once it has begun. @internal */
+  lastCalls: LastCalls | null = null;
+  private livelocks: LivelockDetector | null;
   /** The partial heal in progress, or null. */
   private partial: PartialHeal | null = null;
   /** When the last fault ended. */
@@ -124,6 +147,7 @@ export class Recovery<S, M extends PeerMessage> {
     this.world = world;
     this.lost = lostServers(world.config);
     this.endUs = endUs;
+    this.livelocks = predatesThirdChecks(world) ? null : new LivelockDetector();
   }
 
   /** Ends the chaos phase, and starts a partial heal or the heal phase. */
@@ -211,9 +235,44 @@ export class Recovery<S, M extends PeerMessage> {
     }
   }
 
+  /** Ends the run if the message that `node` has just handled belongs to a livelock. @internal */
+  delivered(node: Node<S, M>, envelope: Envelope<M>): void {
+    const { world } = this;
+    if (this.livelocks === null || !world.queue.timed) return;
+    const found = this.livelocks.delivered(world, node, envelope);
+    if (found === null || found.count < LIVELOCK.messages || world.checker.violation !== null)
+      return;
+    const { server, count, sinceUs, reply } = found;
+    const { config, nodes, nowUs, peer } = world;
+    const facts = {
+      server,
+      from: envelope.from,
+      request: peer.describe(envelope.message),
+      reply: reply && peer.describe(reply.message as M),
+      count,
+      forMs: Math.round((nowUs - sinceUs) / 1000),
+    };
+    const leader = nodes[findLeader(world)]!;
+    const isBehind =
+      leader.id === 0 ||
+      (membersOf(leader.configuration).includes(server) &&
+        (node.view.commitIndex < leader.view.commitIndex ||
+          node.view.log.lastIndex < leader.view.log.lastIndex));
+    const electionUs = Math.max(config.raft.electionTimeoutMaxUs, peer.longestElectionUs ?? 0);
+    const calmUs = nowUs - Math.max(sinceUs, this.healedUs, this.aftermathUs);
+    const isLong = calmUs > LIVELOCK.elections * electionUs || count > LIVELOCK.anyway;
+    const isChecked = !world.checker.unwatched.some(({ name }) => name === livenessAfterHeal.name);
+    if (this.healed && this.partial === null && isBehind && isLong && isChecked) {
+      if (whyRecoveryIsImpossible(world, -Infinity) === null)
+        this.fail({ code: 'livelock', facts });
+    }
+    if (count > LIVELOCK.anyway && !this.finished) world.cutShort(describeExchange(facts));
+  }
+
   /** Counts a sent message for Economy After Heal or the calm period. */
   sent(envelope: Envelope): void {
     const { world } = this;
+    this.livelocks?.sent(envelope);
     if (!this.healed) return;
     if (this.calm !== null) return this.calm.sent(envelope);
     if (world.config.recovery !== undefined) this.noteKind(envelope);
@@ -240,6 +299,7 @@ export class Recovery<S, M extends PeerMessage> {
   timeIsUp(): void {
     const { world } = this;
     const { healAtUs, durationUs } = world.config;
+    if (this.lastCalls !== null) return this.pollCalls(this.lastCalls);
     if (this.calm !== null) return this.pollCalm(this.calm);
     if (this.partial !== null) {
       this.wasPartial ||= this.partial.stage === 'serving';
@@ -302,16 +362,34 @@ export class Recovery<S, M extends PeerMessage> {
 
   private pollCalm(calm: CalmPeriod<S, M>): void {
     const afterUs = calm.poll();
-    if (afterUs === null) this.finished = true;
+    if (afterUs === null) this.finishRecovered();
     else this.endUs = this.world.nowUs + afterUs;
+  }
+
+  /** Ends the run of a recovered cluster, unless calls are still to return. */
+  private finishRecovered(): void {
+    const { world } = this;
+    const isSound = world.checker.violation === null;
+    this.hasAwaitedCalls = isSound && awaitsReturns(world);
+    this.lastCalls = isSound ? beginLastCalls(world) : null;
+    this.finished = this.lastCalls === null;
+    if (!this.finished) this.endUs = world.nowUs + pollIntervalUs(world.config);
+  }
+
+  private pollCalls(lastCalls: LastCalls): void {
+    const { world } = this;
+    const result = pollLastCalls(world, lastCalls);
+    this.finished = result !== 'waiting';
+    if (result === 'waiting') this.endUs = world.nowUs + pollIntervalUs(world.config);
+    else if (result !== null && this.findExcuse() === null) world.checker.report(result);
   }
 
   /** Starts the next request, or finishes the run if it is null. */
   private beginRequest(request: RecoveryRequest | null): void {
     this.request = request;
     this.progress = recoveryProgress(this.world);
-    this.finished = request === null;
-    if (request !== null) this.submitRequest(request, true);
+    if (request === null) this.finishRecovered();
+    else this.submitRequest(request, true);
   }
 
   /** Sends the request, and polls it after a while. */
@@ -342,7 +420,12 @@ export class Recovery<S, M extends PeerMessage> {
 
   private fail(missing: Missing): void {
     const { world } = this;
-    const offender = missing.code === 'not-answered' ? missing.facts.server : findLeader(world);
+    const offender =
+      missing.code === 'not-answered'
+        ? missing.facts.server
+        : missing.code === 'livelock'
+          ? missing.facts.from
+          : findLeader(world);
     const violation = violationOf(livenessAfterHeal, offender || 1, missing);
     if (this.endsExcused(violation.message)) return;
     this.liveness = { verdict: 'stuck', reason: violation.message, violation, closing: false };
@@ -420,6 +503,9 @@ export class Recovery<S, M extends PeerMessage> {
       routineKinds: this.routineKinds,
       wasPartial: this.wasPartial,
       calm: this.calm?.clone() ?? null,
+      livelocks: this.livelocks?.clone() ?? null,
+      lastCalls: this.lastCalls,
+      hasAwaitedCalls: this.hasAwaitedCalls,
     };
   }
 
@@ -427,6 +513,7 @@ export class Recovery<S, M extends PeerMessage> {
     Object.assign(this, image, {
       meter: image.meter?.clone() ?? null,
       calm: image.calm?.clone() ?? null,
+      livelocks: image.livelocks?.clone() ?? null,
     });
   }
 }

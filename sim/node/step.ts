@@ -48,6 +48,8 @@ export class Step<M extends PeerMessage = PeerMessage, N extends NodeFacts = Nod
   installed = false;
   /** Whether the server shuts down after the step. */
   stops = false;
+  /** Whether an effect may end a call of the application. @internal */
+  hasReplies = false;
 
   constructor(
     node: N,

@@ -94,6 +94,10 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   if (rules !== undefined && !isList) fail('rules', describeValue(rules), 'a list of names');
   if (options !== undefined) checkOptions(options, fail);
   checkStableLeader(members, fail);
+  const { acknowledges = 'committed' } = members;
+  if (acknowledges !== 'committed') {
+    fail('acknowledges', describeValue(acknowledges), "'committed', or nothing");
+  }
   const { firstServerNumber: first = 1 } = members;
   if (!Number.isSafeInteger(first) || (first as number) < 0) {
     fail('firstServerNumber', describeValue(first), 'an integer of at least 0, or nothing');

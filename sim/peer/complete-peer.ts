@@ -99,6 +99,12 @@ export class Traits {
   readonly initialMembers?: Peer['initialMembers'];
   /** See `Peer.makesCalls`. */
   readonly makesCalls?: boolean | undefined;
+  /** See `Peer.sharesClock`. @internal */
+  readonly sharesClock?: boolean | undefined;
+  /** See `Peer.ownStore`. @internal */
+  readonly ownStore?: Peer['ownStore'];
+  /** See `Peer.acknowledges`. */
+  readonly acknowledges?: Peer['acknowledges'];
   /** See `Peer.firstServerNumber`. */
   readonly firstServerNumber?: number | undefined;
 
@@ -127,6 +133,9 @@ export class Traits {
     this.longestElectionUs = traits.longestElectionUs;
     this.initialMembers = traits.initialMembers;
     this.makesCalls = traits.makesCalls;
+    this.sharesClock = traits.sharesClock;
+    this.ownStore = traits.ownStore;
+    this.acknowledges = traits.acknowledges;
     this.firstServerNumber = traits.firstServerNumber;
   }
 }
@@ -160,6 +169,9 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     longestElectionUs: peer.longestElectionUs,
     initialMembers: peer.initialMembers,
     makesCalls: peer.makesCalls,
+    sharesClock: peer.sharesClock,
+    ownStore: peer.ownStore,
+    acknowledges: peer.acknowledges,
     firstServerNumber: peer.firstServerNumber,
   };
 }

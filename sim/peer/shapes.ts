@@ -182,6 +182,11 @@ const count: Check = (value) => (isCount(value) ? null : COUNT);
 const optionalCount: Check = (value) => (value === undefined ? null : count(value));
 const flag: Check = (value) => (typeof value === 'boolean' ? null : 'true or false');
 const text: Check = (value) => (typeof value === 'string' ? null : 'a text');
+const optionalText: Check = (value) => (value === undefined ? null : text(value));
+const outcome: Check = (value) =>
+  ['acknowledged', 'refused', 'unknown'].includes(value)
+    ? null
+    : 'acknowledged, refused or unknown';
 const record: Check = (value) => (typeof value === 'object' && value !== null ? null : 'an object');
 const list: Check = (value) => (Array.isArray(value) ? null : 'a list of entries');
 
@@ -199,6 +204,8 @@ const EFFECTS: Readonly<Record<Effect['type'], Readonly<Record<string, Check>>>>
   proposalAccepted: { id: text, index: count, term: count },
   readReady: { id: text, index: count },
   requestDropped: { id: text, leader: count },
+  callReturned: { id: text, outcome, reason: optionalText },
+  storeApplied: { index: count, previous: count },
   proposalForwarded: { id: text, leader: count },
   transferResult: { to: count, succeeded: flag },
   requestSnapshot: {},

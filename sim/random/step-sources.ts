@@ -3,7 +3,7 @@
  * every step from the identity of its input, so removing one event from a run shifts no draw in
  * another.
  */
-import type { Chance, Clock, Us, PeerConfig } from '../../contract/index.ts';
+import type { Chance, Clock, Us, PeerConfig, SharedClock } from '../../contract/index.ts';
 import { below, draw, between, type StreamKey } from './choose.ts';
 
 export class StepRandom implements Chance {
@@ -66,25 +66,59 @@ export class StepClock implements Clock {
   }
 }
 
+/** The reading of the shared clock in one step. @internal */
+export class StepTime implements SharedClock {
+  // Private fields stay writable when strict mode freezes the configuration.
+  #nowUs: Us = 0;
+  #isRead = false;
+
+  begin(nowUs: Us): void {
+    this.#nowUs = nowUs;
+  }
+
+  get nowUs(): Us {
+    return this.#nowUs;
+  }
+
+  /** Whether any server has read the clock in this run. */
+  get isRead(): boolean {
+    return this.#isRead;
+  }
+
+  advanceTo(timeUs: Us): void {
+    if (timeUs > this.#nowUs) this.#nowUs = timeUs;
+  }
+
+  markRead(): void {
+    this.#isRead = true;
+  }
+}
+
 /** The randomness and clock reading of a step, recorded so that it can be replayed. */
 export interface Supplied {
   /** The step's random stream. */
   readonly key: StreamKey;
   /** The step's clock reading. */
   readonly earliestUs: Us;
+  /** The shared clock when the step began. @internal */
+  readonly sharedUs?: Us;
 }
 
-const NOTHING: Supplied = { key: 0, earliestUs: 0 };
+const NOTHING: Supplied = { key: 0, earliestUs: 0, sharedUs: 0 };
 
 /** Returns the randomness and clock reading of the current step. */
-export function suppliedBy({ chance, clock }: PeerConfig): Supplied {
+export function suppliedBy({ chance, clock, sharedClock }: PeerConfig): Supplied {
   if (chance === undefined && clock === undefined) return NOTHING;
   const key = chance instanceof StepRandom ? chance.key : 0;
-  return { key, earliestUs: clock?.earliestUs ?? 0 };
+  return { key, earliestUs: clock?.earliestUs ?? 0, sharedUs: sharedClock?.nowUs ?? 0 };
 }
 
 /** Restores the randomness and clock reading of a step, to replay it. */
-export function supplyAgain({ chance, clock }: PeerConfig, { key, earliestUs }: Supplied): void {
+export function supplyAgain(
+  { chance, clock, sharedClock }: PeerConfig,
+  { key, earliestUs, sharedUs = 0 }: Supplied,
+): void {
   if (chance instanceof StepRandom) chance.begin(key);
   if (clock instanceof StepClock) clock.repeat(earliestUs);
+  if (sharedClock instanceof StepTime) sharedClock.begin(sharedUs);
 }

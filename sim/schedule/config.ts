@@ -8,7 +8,7 @@ import type { Configuration, OptionValues, PeerConfig, PeerId, Us } from '../../
 /** The protocol settings that all peers share. */
 export type RaftConfig = Omit<
   PeerConfig,
-  'id' | 'peers' | 'bootstrap' | 'clockDriftPpm' | 'options' | 'chance' | 'clock'
+  'id' | 'peers' | 'bootstrap' | 'clockDriftPpm' | 'options' | 'chance' | 'clock' | 'sharedClock'
 >;
 
 /**

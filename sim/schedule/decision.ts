@@ -65,6 +65,12 @@ type UntimedDecision =
    */
   | { readonly do: 'disconnect'; readonly node: PeerId; readonly other: PeerId };
 
+/** Returns the decision without its time. */
+export function withoutTime(decision: Decision): Decision {
+  const { atUs: _, ...rest } = decision;
+  return rest;
+}
+
 /** Returns the server at which a decision takes effect; for `disconnect`, the first one. */
 export function decisionNode(decision: Decision): PeerId {
   return decision.do === 'deliver' ? decision.to : decision.node;

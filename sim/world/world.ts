@@ -57,7 +57,7 @@ export interface Host<S, M extends PeerMessage> {
   readonly services: {
     /** The recovery probe's command, and the index at which it was first applied (0 until then). */
     probeCommand: Command;
-    readonly probeIndex: number;
+    probeIndex: number;
   };
   readonly outbox: {
     /** Delivers all messages that an adversary held back. */
@@ -122,4 +122,6 @@ export interface World<S, M extends PeerMessage> extends InvariantContext {
   readonly injector: Injector<S, M>;
   readonly observer: Observer<M> | null;
   readonly service: ServiceListener | null;
+  /** Ends the run without a verdict, for the reason in `message`. @internal */
+  cutShort(message: string): void;
 }

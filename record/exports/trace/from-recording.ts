@@ -171,6 +171,10 @@ function effectOf<S, M extends PeerMessage>(
     case 'requestSnapshot':
     case 'stop':
       return [[effect.type]];
+    case 'callReturned':
+    case 'storeApplied':
+      // These only report to the checks. A trace has the answers that clients received.
+      return [];
     case 'log':
       // Log lines may differ between replays, and a trace has a digest.
       return [];

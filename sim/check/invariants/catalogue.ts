@@ -4,13 +4,14 @@
  */
 import { effectConsistency, peerContract } from '../contract.ts';
 import { AUDIT_CHECKS } from '../external-checks.ts';
+import { callsReturn } from '../liveness/calls-return.ts';
 import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
 import { CHECKS_WITHOUT_FAULTS } from '../liveness/without-faults.ts';
 import type { DisabledCheck } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
-import type { CheckedPeer } from './rules.ts';
+import { reportsReplies, type CheckedPeer } from './rules.ts';
 import { availabilityDuringFaults } from '../liveness/availability.ts';
 
 /** No check is in the group `lab` any more, but stored reports have it. */
@@ -26,6 +27,7 @@ export function allChecks(): readonly Check[] {
   return [
     ...allInvariants.map((each) => inGroup('invariant', each)),
     inGroup('liveness', livenessAfterHeal),
+    inGroup('liveness', callsReturn),
     inGroup('liveness', availabilityDuringFaults),
     inGroup('liveness', economyAfterHeal),
     ...CHECKS_WITHOUT_FAULTS.map((each) => inGroup('liveness', each)),
@@ -163,6 +165,9 @@ export function checkResults(
     if (without.includes(name)) return DISABLED_BY_NAME;
     if (group === 'audit' && peer.isAudited !== true) {
       return ['not applicable', 'the peer must be the built-in Raft of scenario audit'];
+    }
+    if (!reportsReplies(peer, check.readsReplies)) {
+      return ['not applicable', "the peer must declare `acknowledges: 'committed'`"];
     }
     const reason = peer.unchecked?.[name];
     if (reason !== undefined) return ['not applicable', reason];

@@ -70,7 +70,7 @@ export const linearizability = invariant({
   breaches: {
     'no-order': breach<{ operations: readonly DescribedOperation[]; lanes: readonly string[] }>({
       words: ({ operations }) =>
-        `No order of these operations explains their answers: ${operations.map(({ link, request, operation }) => `${link}${request} ${operation}`).join('')}.`,
+        `No order of these operations explains their answers: ${listOperations(operations)}.`,
       refersTo: ({ operations }) =>
         operations
           .filter(({ isLast }) => !isLast)
@@ -84,6 +84,14 @@ export const linearizability = invariant({
       },
       drawing: ({ lanes }) => lanes,
     }),
+    'refused-took-effect': breach<{
+      refused: Pick<DescribedOperation, 'request' | 'operation'>;
+      operations: readonly DescribedOperation[];
+    }>({
+      words: ({ refused, operations }) =>
+        `${refused.request} was refused, but its value was seen: ${listOperations(operations)}. A call that may still take effect must fail with an error, and not with a definite refusal.`,
+      refersTo: ({ refused }) => [{ kind: 'refused', ...refused }],
+    }),
   },
   judgesService: true,
   trustsClocks: true,
@@ -91,6 +99,13 @@ export const linearizability = invariant({
     const operations = history.unexplained();
     if (operations === null) return null;
     const { service } = history;
+    const cause = history.refusedBehind(operations);
+    if (cause !== undefined) {
+      const operation = describeOperation(service, { ...cause, output: null });
+      const refused = { request: cause.process, operation };
+      const facts = { refused, operations: describeOperations(service, operations) };
+      return { code: 'refused-took-effect', facts };
+    }
     const lanes = drawLanes(service, operations);
     return {
       code: 'no-order',
@@ -98,6 +113,12 @@ export const linearizability = invariant({
     };
   },
 });
+
+function listOperations(operations: readonly DescribedOperation[]): string {
+  return operations
+    .map(({ link, request, operation }) => `${link}${request} ${operation}`)
+    .join('');
+}
 
 /** Describes operations and their overlap: `c1 write "x" 1`, `, then c2 read "x" -> nothing`. */
 function describeOperations(
@@ -108,7 +129,8 @@ function describeOperations(
   let ended = -1;
   return operations.map((operation, i) => {
     const link = i === 0 ? '' : ended < operation.began ? ', then ' : ', meanwhile ';
-    ended = Math.max(ended, operation.ended);
+    // An operation without an answer overlaps all later ones, which its description already says.
+    if (operation.ended < Infinity) ended = Math.max(ended, operation.ended);
     return {
       request: operation.process,
       operation: describeOperation(service, operation),

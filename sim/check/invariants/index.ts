@@ -1,5 +1,6 @@
 /** All invariants, in order of severity. If one event violates several, the first is reported. */
 import { trust } from '../hooks.ts';
+import { acknowledgedMeansCommitted } from './acknowledgements.ts';
 import { acknowledgedKept, committedNeverTruncated, leaderAppendOnly, logMatching } from './log.ts';
 import {
   applyOrder,
@@ -48,6 +49,7 @@ export let endToEndInvariants: readonly Invariant[] = [
   replicaAgreement,
   applyOrder,
   freshReads,
+  acknowledgedMeansCommitted,
   linearizability,
 ];
 

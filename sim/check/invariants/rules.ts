@@ -7,6 +7,7 @@ import type {
   DesignChoice,
   MessageMeaning,
   OptionalInput,
+  Peer,
   Service,
   Storage,
   OptionValues,
@@ -17,6 +18,7 @@ import type { Checker } from '../checker.ts';
 import type { DisabledCheck } from '../disabled.ts';
 import { effectConsistency } from '../contract.ts';
 import type { Invariant } from '../invariant.ts';
+import { callsReturn } from '../liveness/calls-return.ts';
 import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
 import { CHECKS_WITHOUT_FAULTS } from '../liveness/without-faults.ts';
@@ -47,6 +49,18 @@ export interface CheckedPeer {
   readonly isAudited?: boolean | undefined;
   readonly meanings?: readonly (MessageMeaning | null)[] | undefined;
   readonly unchecked?: Readonly<Record<string, string>> | undefined;
+  readonly acknowledges?: Peer['acknowledges'];
+  /** @internal */
+  readonly ownStore?: Peer['ownStore'];
+}
+
+/** Whether the peer reports the replies that a check reads. */
+export function reportsReplies(
+  { acknowledges, ownStore }: Partial<CheckedPeer>,
+  replies: Property['readsReplies'],
+): boolean {
+  if (replies === undefined || acknowledges !== undefined) return true;
+  return replies === 'acknowledgements' && ownStore !== undefined;
 }
 
 /** The version of the default checks. See `RuleChoice.checksVersion`. */
@@ -58,6 +72,7 @@ export function allRules(): readonly Property[] {
     ...allInvariants,
     effectConsistency,
     livenessAfterHeal,
+    callsReturn,
     availabilityDuringFaults,
     economyAfterHeal,
     ...CHECKS_WITHOUT_FAULTS,
@@ -112,6 +127,8 @@ function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
     design,
     storage,
     serves,
+    peer.acknowledges,
+    peer.ownStore !== undefined,
     peer.meanings?.some(isFromLeader),
     Object.keys(peer.unchecked ?? {}),
   ]);
@@ -138,9 +155,11 @@ function choose(choice: RuleChoice, peer: CheckedPeer): RuleSet {
 
 /** Whether the peer has the input, the service or the design that a check is about. */
 function appliesTo(
-  { judges, judgesService, needsDesign }: Property,
-  { inputs, service, design = [] }: Pick<CheckedPeer, 'inputs' | 'service' | 'design'>,
+  { judges, judgesService, needsDesign, readsReplies }: Property,
+  peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design' | 'acknowledges'>,
 ): boolean {
+  const { inputs, service, design = [] } = peer;
+  if (!reportsReplies(peer, readsReplies)) return false;
   if (needsDesign !== undefined && !design.includes(needsDesign)) return false;
   if (judgesService === true && service === undefined) return false;
   return judges === undefined || inputs.includes(judges);
@@ -171,7 +190,7 @@ function whyDisabled(
 /** Lists the checks that apply to `peer` but are disabled in `checker`, for any reason. */
 export function disabledChecks(
   { invariants, unwatched }: Checker,
-  peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design'>,
+  peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design' | 'acknowledges'>,
 ): readonly DisabledCheck[] {
   const names = new Set([...invariants, ...unwatched].map(({ name }) => name));
   const others = allInvariants.filter((rule) => appliesTo(rule, peer) && !names.has(rule.name));

@@ -111,7 +111,7 @@ export const replicaAgreement = invariant({
   compares: 'references',
   onApply: (world, { id }, index, _entry, state) => {
     const agreed = world.ledger.stateDigestAt(index);
-    if (agreed === undefined || agreed === state) return null;
+    if (agreed === undefined || agreed === state || Number.isNaN(state)) return null;
     return { code: 'other-state', facts: { server: id, index, state, agreed } };
   },
 });

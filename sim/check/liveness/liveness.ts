@@ -47,7 +47,9 @@ export interface RecoveringWorld {
   readonly size: number;
   readonly nowUs: Us;
   readonly ledger: Ledger;
-  readonly peer?: Pick<Peer, 'storage' | 'obstacle'>;
+  readonly peer?: Pick<Peer, 'storage' | 'obstacle' | 'describe'> & {
+    readonly meanings?: readonly (string | null)[];
+  };
   /** By peer id; slot 0 is a placeholder. */
   readonly nodes: readonly (NodeFacts & {
     readonly service: { readonly appliedIndex: number };
@@ -268,6 +270,22 @@ export interface ServerState {
   readonly isHidden?: true;
 }
 
+/** A message that `server` received `count` times in `forMs`, and its answer, or null. */
+export type Exchange = {
+  readonly server: PeerId;
+  readonly from: PeerId;
+  readonly request: string;
+  readonly reply: string | null;
+  readonly count: number;
+  readonly forMs: number;
+};
+
+export function describeExchange({ server, from, request, reply, count, forMs }: Exchange): string {
+  const [sender, receiver] = [peerName(from), peerName(server)];
+  const answer = reply === null ? '' : `, and ${receiver} answers "${reply}"`;
+  return `${sender} and ${receiver} repeated one exchange ${count} times in ${forMs} ms without progress: ${sender} sends "${request}"${answer}`;
+}
+
 /** The ways in which a cluster can fail to recover within `afterMs` of the last fault. */
 const MISSING = {
   'no-leader': breach<{ afterMs: number; servers: readonly ServerState[] }>({
@@ -330,6 +348,9 @@ const MISSING = {
   'leaders-change': breach<{ afterMs: number; leaderships: number }>({
     words: ({ afterMs, leaderships }) =>
       `leadership was unstable: ${leaderships} leaders were elected in the ${afterMs} ms after all faults had stopped`,
+  }),
+  livelock: breach<Exchange>({
+    words: (facts) => `after all faults had stopped, ${describeExchange(facts)}`,
   }),
   'still-joint': breach<{ afterMs: number; leader: PeerId; configuration: Configuration }>({
     words: ({ afterMs, leader, configuration }) =>

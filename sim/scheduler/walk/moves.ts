@@ -384,10 +384,11 @@ function drawRequest<S, M extends PeerMessage>(
  * runs a service.
  */
 function drawAge<S, M extends PeerMessage>(
-  { ledger }: World<S, M>,
+  { ledger, peer }: World<S, M>,
   offered: number,
   word: number,
 ): number {
+  if (peer.ownStore !== undefined && peer.service?.sessions !== true) return 0;
   if (ledger.history === null || below(word, 3) > 0) return 0;
   return Math.min(offered - 1, 1 + below(another(word), 3));
 }

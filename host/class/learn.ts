@@ -1,0 +1,46 @@
+/** Chooses the calm runs from which a class is learned, and keeps their results. */
+import type { OptionValues, Peer, PeerConfig } from '../../contract/index.ts';
+import type { Realms } from '../realm/realm.ts';
+import { calibrate, type Calibration, type Overrides } from './calibration.ts';
+
+/** What was learned about a class with its default options, and how to get that for one run. */
+export interface Learned {
+  readonly calibration: Calibration;
+  readonly calibrationFor: (config: PeerConfig) => Calibration;
+}
+
+/** The most sets of option values whose calibrations are kept. */
+const MAX_CALIBRATIONS = 256;
+
+/**
+ * Options may change timeouts and formats, so each set of values has its own calm run. That run first
+ * keeps the clock still between timers, as stored runs do. Only a class that fails so gets another.
+ */
+export function learn(
+  realms: Realms,
+  options: Overrides & Pick<Peer, 'options'>,
+  bounded: (run: () => void) => void,
+): Learned {
+  const known = new Map<string, Calibration>();
+  const calibrationOf = (values: OptionValues, sharesClock: boolean): Calibration => {
+    const key = JSON.stringify([values, sharesClock]);
+    if (!known.has(key)) {
+      if (known.size >= MAX_CALIBRATIONS) known.clear();
+      known.set(key, calibrate(realms, options, { options: values, sharesClock }, bounded));
+    }
+    return known.get(key)!;
+  };
+  const choose = (values: OptionValues, mayShareClock: boolean): Calibration => {
+    const still = calibrationOf(values, false);
+    const running = still.hasFailed && mayShareClock ? calibrationOf(values, true) : still;
+    return running.hasFailed ? still : running;
+  };
+  return {
+    calibration: choose(defaultsOf(options), realms.images === undefined),
+    calibrationFor: (config) => choose(config.options ?? {}, config.sharedClock !== undefined),
+  };
+}
+
+export function defaultsOf({ options = {} }: Pick<Peer, 'options'>): OptionValues {
+  return Object.fromEntries(Object.entries(options).map(([name, spec]) => [name, spec?.default]));
+}

@@ -1,0 +1,83 @@
+/**
+ * The calls that the application has made, for a peer whose replies are checked. A call begins with a
+ * request to one server, and is open until it returns or that server crashes.
+ */
+import type { Command, LogEntry, PeerId, RequestId, Us } from '../../contract/index.ts';
+
+export interface OpenCall {
+  readonly server: PeerId;
+  readonly id: RequestId;
+  readonly kind: 'write' | 'read' | 'membership change';
+  /** The proposed command, if there is one. */
+  readonly command: Command;
+  /** The number of the call to the peer's own store, or undefined if it has none. */
+  readonly number: number | undefined;
+  /** When it began, or 0 if that was before the faults stopped. */
+  readonly sinceUs: Us;
+  /** The unproven acknowledgements that were given before it. There are none for a retry. */
+  readonly follows: readonly Acknowledgement[];
+}
+
+/** A write that a server has reported as successful. */
+export interface Acknowledgement {
+  readonly server: PeerId;
+  readonly request: RequestId;
+  /** The operation in words, such as `write "x" 1`. It is empty if the request has only a command. */
+  readonly operation: string;
+  /** Whether a command in a log is this write. */
+  readonly isLoggedAs: (command: Command) => boolean;
+  /** The unproven acknowledgements that were given before this write began. */
+  readonly earlier: readonly Acknowledgement[];
+}
+
+export class Calls {
+  /** Oldest first. */
+  open: readonly OpenCall[] = [];
+  /** The acknowledged writes that no server has shown as committed yet, oldest first. */
+  unproven: readonly Acknowledgement[] = [];
+  /** The committed commands. The ledger forgets old entries, but a retry may be answered late. */
+  private committed: Command[] = [];
+  /** The ids of all writes so far. */
+  private writes = new Set<RequestId>();
+
+  begin(call: Omit<OpenCall, 'follows'>): void {
+    const { server, id, kind, command, number, sinceUs } = call;
+    const follows = this.writes.has(id) ? [] : this.unproven;
+    if (kind === 'write') this.writes.add(id);
+    this.open = [...this.open, { server, id, kind, command, number, sinceUs, follows }];
+  }
+
+  /** Closes the calls that `isMeant` selects, and returns them. */
+  close(isMeant: (call: OpenCall) => boolean): readonly OpenCall[] {
+    const closed = this.open.filter(isMeant);
+    if (closed.length > 0) this.open = this.open.filter((call) => !closed.includes(call));
+    return closed;
+  }
+
+  wasWrite(id: RequestId): boolean {
+    return this.writes.has(id);
+  }
+
+  recordAcknowledgement(write: Acknowledgement): void {
+    const unproven = [...this.unproven, { ...write, earlier: [] }];
+    this.unproven = unproven.filter((each) => !this.isCommitted(each));
+  }
+
+  recordCommit(entry: LogEntry): void {
+    if ((entry.kind ?? 'command') === 'command') this.committed.push(entry.command);
+  }
+
+  /** Whether any server has committed the write. */
+  isCommitted({ isLoggedAs }: Acknowledgement): boolean {
+    return this.committed.findLastIndex(isLoggedAs) >= 0;
+  }
+
+  clone(): Calls {
+    const copy = new Calls();
+    copy.open = this.open;
+    copy.unproven = this.unproven;
+    copy.committed = this.committed.slice();
+    copy.writes = new Set(this.writes);
+    return copy;
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * Recognises a server that keeps receiving the same few messages, at a high rate, while its state does
+ * not change. Such a run takes minutes to reach its end, because each heartbeat may start another
+ * endless exchange.
+ *
+ * A message that was not seen before counts as progress, since a leader may be backing up through its
+ * log or sending a snapshot in pieces. That does not hold just after its sender's log has grown.
+ */
+import type { PeerId, PeerView, Us } from '../../../contract/peer.ts';
+import type { Envelope } from '../../node/envelope.ts';
+import type { NodeFacts } from '../../node/node.ts';
+import { longestRoundUs, type RecoveringWorld } from './liveness.ts';
+
+/** A server is busy if it receives this many messages within an election timeout. */
+const WINDOW = 64;
+
+/** Messages that a server has received without any progress. */
+export interface Repetition {
+  readonly server: PeerId;
+  readonly count: number;
+  readonly sinceUs: Us;
+  /** The last message that it received, and its last answer to that sender, if any. */
+  readonly request: Envelope;
+  readonly reply: Envelope | null;
+}
+
+interface Watch {
+  /** The messages of the current window, when that began, and the server's state then. */
+  received: number;
+  windowUs: Us;
+  state: string;
+  /** The texts of the messages so far. It is null unless the server is busy and unchanged. */
+  seen: Set<string> | null;
+  count: number;
+  sinceUs: Us;
+  /** By sender, its state at its last message, and when that was first seen. */
+  senders: Readonly<Record<PeerId, readonly [state: string, sinceUs: Us]>>;
+  reply: Envelope | null;
+}
+
+function stateOf({ term, commitIndex, log }: PeerView): string {
+  return `${term} ${commitIndex} ${log.lastIndex} ${log.lastTerm}`;
+}
+
+export class LivelockDetector {
+  /** By server. */
+  private readonly watches: (Watch | undefined)[] = [];
+
+  /** Counts a message that `node` has handled. Returns what is repeating, or null if nothing is. */
+  delivered(world: RecoveringWorld, node: NodeFacts, request: Envelope): Repetition | null {
+    const { nowUs, config } = world;
+    const watch = (this.watches[node.id] ??= createWatch());
+    if (++watch.received === WINDOW) {
+      const state = stateOf(node.view);
+      const isBusy = nowUs - watch.windowUs < config.raft.electionTimeoutMaxUs;
+      if (!isBusy || state !== watch.state || node.view.role === 'leader') watch.seen = null;
+      else watch.seen ??= new Set();
+      watch.received = 0;
+      watch.windowUs = nowUs;
+      watch.state = state;
+    }
+    if (watch.seen === null) return null;
+    const { from } = request;
+    const state = stateOf(world.nodes[from]!.view);
+    if (watch.senders[from]?.[0] !== state) {
+      watch.senders = { ...watch.senders, [from]: [state, nowUs] };
+    }
+    const text = withoutCounters(world, request);
+    const isSenderSettled = nowUs - watch.senders[from]![1] > 2 * longestRoundUs(config);
+    if (watch.seen.size === 0 || (isSenderSettled && !watch.seen.has(text))) {
+      watch.count = 0;
+      watch.sinceUs = nowUs;
+    }
+    watch.seen.add(text);
+    const count = ++watch.count;
+    // The server's state is compared at the end of a window, so only then is the count certain.
+    if (watch.received !== 0) return null;
+    const reply = watch.reply?.to === from ? watch.reply : null;
+    return { server: node.id, count, sinceUs: watch.sinceUs, request, reply };
+  }
+
+  sent(envelope: Envelope): void {
+    const watch = this.watches[envelope.from];
+    if (watch !== undefined && watch.seen !== null) watch.reply = envelope;
+  }
+
+  clone(): LivelockDetector {
+    const copy = new LivelockDetector();
+    this.watches.forEach((watch, id) => {
+      copy.watches[id] = watch && { ...watch, seen: watch.seen && new Set(watch.seen) };
+    });
+    return copy;
+  }
+}
+
+function createWatch(): Watch {
+  const state = '';
+  return {
+    received: 0,
+    windowUs: 0,
+    state,
+    seen: null,
+    count: 0,
+    sinceUs: 0,
+    senders: {},
+    reply: null,
+  };
+}
+
+/**
+ * The text of a message without its ids and times, which differ in every retry. They are the numbers
+ * beyond its sender's log and term. The offsets in a snapshot are large too, but they show progress.
+ */
+function withoutCounters({ nodes, peer }: RecoveringWorld, request: Envelope): string {
+  const text = peer!.describe!(request.message);
+  if (peer!.meanings?.[request.kind] === 'snapshot') return text;
+  const { term, log } = nodes[request.from]!.view;
+  const most = Math.max(term, log.lastIndex) + 1;
+  return text.replaceAll(/\b[\da-f]{8}[\da-f-]*|\d+/g, (word) =>
+    Number(word) <= most ? word : '#',
+  );
+}

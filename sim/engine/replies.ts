@@ -1,0 +1,152 @@
+/**
+ * Follows the calls that the application makes, and has their replies checked. A reply is handled
+ * after its step has been checked, so that a commit in the same step counts.
+ *
+ * For most peers this only observes: the simulated clients get their answers from the simulator's own
+ * service (see requests.ts). A peer with its own store answers them here.
+ */
+import type { AnyInput, Command, Effect, PeerMessage } from '../../contract/index.ts';
+import { describeOperation } from '../../linearizability/model/operation.ts';
+import type { Acknowledgement, OpenCall } from '../check/calls.ts';
+import { withRefusal } from '../check/refusals.ts';
+import { StoreHistory } from '../check/store-history.ts';
+import { ownerOf, requestOf } from '../node/clients.ts';
+import { sameCommand } from '../node/commands.ts';
+import type { Node } from '../node/node.ts';
+import type { Step } from '../node/step.ts';
+import type { EngineWorld } from './engine-world.ts';
+
+type Request = Extract<AnyInput<never>, { readonly id: string }>;
+type EffectOf<T> = Extract<Effect, { readonly type: T }>;
+
+const KINDS = { propose: 'write', read: 'read', reconfigure: 'membership change' } as const;
+
+export class Replies<S, M extends PeerMessage> {
+  private readonly world: EngineWorld<S, M>;
+
+  constructor(world: EngineWorld<S, M>) {
+    this.world = world;
+  }
+
+  /** The history of the peer's own store, or null if it has none. */
+  private get store(): StoreHistory | null {
+    const { history } = this.world.ledger;
+    return history instanceof StoreHistory ? history : null;
+  }
+
+  /** Begins the call that a request makes, and returns the input for the peer. */
+  begin({ id: server }: Node<S, M>, request: Request): Request {
+    const { ledger, healed, nowUs } = this.world;
+    if (ledger.calls === null) return request;
+    const { id, type } = request;
+    const command = type === 'propose' ? request.command : undefined;
+    const asked = type === 'read' ? id : ownerOf(command) >= 0 ? (command as number) : null;
+    const call = asked === null ? undefined : this.store?.invoke(asked);
+    const sinceUs = healed ? nowUs : 0;
+    ledger.calls.begin({ server, id, kind: KINDS[type], command, number: call?.number, sinceUs });
+    return call === undefined ? request : ({ ...request, call } as Request);
+  }
+
+  /** Forgets the calls that a crash has ended. Their operations stay open. */
+  restarted(node: Node<S, M>): void {
+    this.world.ledger.calls?.close(({ server }) => server === node.id);
+  }
+
+  /** Handles the effects of a step that end calls, or that report what its store has applied. */
+  stepped(step: Step<M, Node<S, M>>): void {
+    const { node } = step;
+    const { ledger } = this.world;
+    for (const effect of step.effects) {
+      if (effect?.type === 'storeApplied') this.storeApplied(node, effect);
+      else if (effect?.type === 'callReturned') this.returned(step, effect);
+      else if (effect?.type === 'readReady' || effect?.type === 'requestDropped') {
+        if (effect.type === 'requestDropped' && effect.isPending === true) continue;
+        ledger.calls?.close(({ server, id }) => server === node.id && id === effect.id);
+      }
+    }
+  }
+
+  /** A store may skip entries that are not its commands, so only a step back is out of order. */
+  private storeApplied(node: Node<S, M>, effect: EffectOf<'storeApplied'>): void {
+    const { index, previous, state = Number.NaN } = effect;
+    const { checker, ledger } = this.world;
+    const entry = ledger.committedAt(index) ?? { term: 0, kind: 'noop' };
+    const work = { type: 'apply', first: index, entries: [entry] } as const;
+    checker.handed(node, work, Math.max(previous, index - 1));
+    checker.applied(node, index, entry, state);
+  }
+
+  private returned(step: Step<M, Node<S, M>>, effect: EffectOf<'callReturned'>): void {
+    const { node } = step;
+    const { id, outcome, reason, call: number } = effect;
+    const { ledger } = this.world;
+    if (reason !== undefined) ledger.refusals = withRefusal(ledger.refusals, reason);
+    if (ledger.calls === null) return;
+    // Retries at a store with sessions share a number, and each of them returns by itself.
+    const isMeant = (call: OpenCall): boolean =>
+      call.server === node.id && call.id === id && call.number === number;
+    const oldest = ledger.calls.open.find(isMeant);
+    ledger.calls.close(number === undefined ? isMeant : (call) => call === oldest);
+    if (number !== undefined) return this.storeReturned(step, effect, oldest!);
+    if (outcome !== 'acknowledged' || (oldest !== undefined && oldest.kind !== 'write')) return;
+    // An earlier return may have closed the call, but the id of a write still names its command.
+    const isLoggedAs = (command: Command): boolean =>
+      oldest === undefined ? requestOf(command) === id : sameCommand(command, oldest.command);
+    if (oldest === undefined && !ledger.calls.wasWrite(id)) return;
+    this.acknowledged(node, id, '', isLoggedAs, oldest?.follows ?? []);
+  }
+
+  private acknowledged(
+    node: Node<S, M>,
+    request: string,
+    operation: string,
+    isLoggedAs: Acknowledgement['isLoggedAs'],
+    earlier: readonly Acknowledgement[],
+  ): void {
+    const { checker, ledger } = this.world;
+    const write = { server: node.id, request, operation, isLoggedAs, earlier };
+    checker.acknowledged(node, write);
+    ledger.calls!.recordAcknowledgement(write);
+  }
+
+  private storeReturned(
+    step: Step<M, Node<S, M>>,
+    { id, outcome, output }: EffectOf<'callReturned'>,
+    { number, kind, command, follows }: OpenCall,
+  ): void {
+    const { node } = step;
+    const { checker, host, ledger, observer, peer, workload } = this.world;
+    const store = this.store!;
+    store.lastServer = node.id;
+    if (outcome === 'refused' && store.withdraw(number!)) checker.answered(node, store);
+    if (outcome !== 'acknowledged') {
+      // A client that is told of a failure tries again without waiting for its timeout.
+      const refusal = { index: 0, term: 0, leader: node.view.leader };
+      if ((step.input as Partial<Request> | null)?.id === id) step.answer = refusal;
+      else workload.answered(node, id, refusal);
+      return;
+    }
+    if (store.complete(number!, output)) {
+      const operation = store.operation(number!);
+      const { call, input } = operation;
+      if (kind === 'write' && store.service.changes?.(input, output) !== false) {
+        const isLoggedAs = (logged: Command): boolean => peer.ownStore!.isLoggedAs(call, logged);
+        const words = describeOperation(store.service, operation);
+        this.acknowledged(node, id, words, isLoggedAs, follows);
+      }
+      checker.answered(node, store);
+    }
+    const { services } = host;
+    if (kind === 'write' && command === services.probeCommand && services.probeIndex === 0) {
+      services.probeIndex = Math.max(1, ledger.committedIndex);
+    }
+    if (kind === 'read') observer?.onRead?.(node.id, id, node.view.commitIndex, output);
+    workload.read(node.id, id, output);
+  }
+
+  /** Checks the answers that a long history has left for later, when the run ends. */
+  finish(): void {
+    const { store, world } = this;
+    if (store?.flush() === true) world.checker.answered(world.nodes[store.lastServer]!, store);
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * The end of a run in which the cluster has recovered, for a peer whose replies are checked. What its
+ * own store holds is read back, and the calls that are still open get time to return.
+ */
+import { NONE, type PeerMessage, type Us } from '../../contract/peer.ts';
+import {
+  callsReturn,
+  findOpenCall,
+  hangingCall,
+  PATIENCE_ELECTIONS,
+} from '../check/liveness/calls-return.ts';
+import { findLeader } from '../check/liveness/liveness.ts';
+import type { Violation } from '../check/violation.ts';
+import type { World } from '../world/world.ts';
+import { intervene } from './recovery-requests.ts';
+
+/** The service derives a read from its id, so this many ids are tried to find one for each key. */
+const READ_BACK_IDS = 64;
+
+export interface LastCalls {
+  /** When the wait began. It covers the calls that had begun by then. */
+  readonly sinceUs: Us;
+}
+
+/** Whether the run checks Calls Return. */
+export function awaitsReturns<S, M extends PeerMessage>({ peer, checker }: World<S, M>): boolean {
+  const isDisabled = checker.unwatched.some(({ name }) => name === callsReturn.name);
+  return peer.acknowledges !== undefined && !isDisabled;
+}
+
+/**
+ * Begins the wait, or returns null if the run can end now. A call that has only just begun is no
+ * reason to wait, so most runs of a correct peer take no longer.
+ */
+export function beginLastCalls<S, M extends PeerMessage>(world: World<S, M>): LastCalls | null {
+  const { config, nowUs, peer } = world;
+  if (peer.ownStore !== undefined) readBack(world);
+  else if (!awaitsReturns(world)) return null;
+  else if (findOpenCall(world, nowUs - config.raft.electionTimeoutMaxUs) === undefined) return null;
+  return { sinceUs: nowUs };
+}
+
+/** Asks the leader for one read of each part of the store that the history has used. */
+function readBack<S, M extends PeerMessage>(world: World<S, M>): void {
+  const history = world.ledger.history!;
+  const { service } = history;
+  const node = findLeader(world);
+  if (node === NONE) return;
+  const parts = new Set(history.operations.map(({ input }) => service.part?.(input)));
+  for (let number = 1; number <= READ_BACK_IDS && parts.size > 0; number++) {
+    const id = `final.${number}`;
+    if (!parts.delete(service.part?.(history.inputOf(id)))) continue;
+    intervene(world, { kind: 'ask', node, request: { type: 'read', id } });
+  }
+}
+
+/**
+ * Returns null if all calls have returned, and the violation if one has had `elections` election
+ * timeouts to do so.
+ */
+export function pollLastCalls<S, M extends PeerMessage>(
+  world: World<S, M>,
+  { sinceUs }: LastCalls,
+  elections = PATIENCE_ELECTIONS,
+): Violation | 'waiting' | null {
+  const { config, nowUs, peer } = world;
+  const call = awaitsReturns(world) ? findOpenCall(world, sinceUs) : undefined;
+  if (call === undefined) return null;
+  const electionUs = Math.max(config.raft.electionTimeoutMaxUs, peer.longestElectionUs ?? 0);
+  return nowUs - sinceUs < elections * electionUs ? 'waiting' : hangingCall(call, nowUs - sinceUs);
+}
