@@ -2,7 +2,7 @@
  * Runs a schedule for a test, and turns a failed run into an error with a counterexample. This
  * module does not depend on Node, because `raft-sim/testing` uses it; simulate.ts adds the files.
  */
-import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { Operation, Peer, PeerId, PeerMessage, PeerView } from '../../contract/index.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { printCounterexample } from '../../record/counterexample/print.ts';
@@ -22,9 +22,25 @@ import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 
+/** A server at the end of a run. One that is down has the view that it had when it crashed. */
+export interface FinalView extends Pick<
+  PeerView,
+  'role' | 'term' | 'votedFor' | 'leader' | 'commitIndex' | 'lastApplied' | 'log'
+> {
+  readonly id: PeerId;
+  readonly up: boolean;
+}
+
 /** The result of a run. The members added to `RunResult` are not enumerable. */
 export interface SimulatedRun extends RunResult {
   readonly schedule: Schedule;
+  /**
+   * The operations of the clients, in the order in which they began. One without an answer has the
+   * `output` undefined. Those that the peer's own store has refused are left out.
+   */
+  readonly history: readonly Operation[];
+  /** The servers at the end of the run; n1 comes first. */
+  readonly views: readonly FinalView[];
   /** What the peer threw, if it did. */
   readonly thrown: unknown;
   /** The shrunk counterexample or the last events, line by line. Each call repeats the run. */
@@ -63,7 +79,15 @@ export function runForTest<S, M extends PeerMessage>(
   const result = summarise(simulation);
   const origin = { peer: peer as Peer, schedule, options, save };
   origins.set(result, origin);
+  const views = simulation.nodes.slice(1).map(({ id, up, view }): FinalView => {
+    const { role, term, votedFor, leader, commitIndex, lastApplied, log } = view;
+    return { id, up, role, term, votedFor, leader, commitIndex, lastApplied, log };
+  });
+  const { history } = simulation.ledger;
+  let operations: readonly Operation[] | undefined;
   return Object.defineProperties(result, {
+    history: { get: () => (operations ??= history?.operations ?? []) },
+    views: { value: views },
     schedule: { value: schedule },
     thrown: { value: simulation.thrown },
     story: { value: () => explain(origin, result, LONG_TAIL).lines },

@@ -2,7 +2,7 @@
 export { emptySchedule } from './schedules/empty.ts';
 export { expectSafe } from './expect-safe.ts';
 export { NothingProven, SafetyViolation } from './failure.ts';
-export type { SimulatedRun } from './failure.ts';
+export type { FinalView, SimulatedRun } from './failure.ts';
 export type { Range, ScheduleOptions } from './schedules/options.ts';
 export { recordSchedule, schedulesFrom } from './recorded.ts';
 export { schedules } from './schedules/schedules.ts';

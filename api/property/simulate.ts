@@ -1,7 +1,7 @@
 /** `simulate` for property tests. A failure that gets reported is also saved for the debugger. */
 import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
-import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { OptionValues, Peer, PeerMessage } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { printable } from '../../lib/errors.ts';
 import { shellQuote } from '../../lib/shell.ts';
@@ -35,6 +35,11 @@ export interface SimulateOptions extends CheckOptions, RuleChoice {
    * The module that exports the peer, as `FILE` or `FILE#EXPORT`. It completes the printed command.
    */
   readonly peerModule?: string | undefined;
+  /**
+   * Values for the options that the peer declares, such as those that fast-check has generated. They
+   * replace those of the schedule, and a saved failure keeps them.
+   */
+  readonly options?: OptionValues | undefined;
 }
 
 /**
@@ -55,7 +60,11 @@ export function simulate<S, M extends PeerMessage>(
   if (peerModule !== undefined) check.text('peerModule', peerModule);
   const tested = resolveTested(peer, 'simulate', peerModule);
   const given = scheduleOf(givenSchedule, 'simulate');
-  const config = withRules(given.config, options);
+  const values = options.options;
+  if (values !== undefined) check.object('options', values);
+  const checked = withRules(given.config, options);
+  const config =
+    values === undefined ? checked : { ...checked, options: { ...checked.options, ...values } };
   const schedule = config === given.config ? given : { ...given, config };
   const save: SaveFailure = (failing, violation, hash) => {
     if (failures === null) return [];
