@@ -10,7 +10,7 @@ import { bool, hash, int, text } from '../../sim/schedule/file/fields.ts';
 import { scheduleFileSchema } from '../../sim/schedule/file/schema.ts';
 import { TEST_RUN_FORMAT } from './test-run-format.ts';
 
-const TEST_RUN_VERSION = 1;
+export const TEST_RUN_VERSION = 1;
 
 /** A Go identifier. It becomes part of file names and of commands. */
 export const testName = z.custom<string>(

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { LAB_RUN_VERSION, parseLabRunFile } from '../../project/files/lab-run-file.ts';
+import { TEST_RUN_VERSION } from '../../project/files/test-run-file.ts';
 import { packageVersion } from '../../project/files/package-version.ts';
 import { JOURNAL_VERSION } from '../../campaign/journal/file.ts';
 import { findJournal } from '../../campaign/kinds/fuzz/journal.ts';
@@ -32,9 +33,11 @@ const CANARY = '--scenario canary --strategy macros --peers 3 --jobs 1';
 const NO_CORPUS = ['--regressions', temporaryFolder()];
 
 const stored = (name: string) => join(STORED, name);
-const named = (pattern: RegExp) => FILES.filter((name) => pattern.test(name));
+/** The files in projects/ need their peers; stored-projects.ci.test.ts opens them. */
+const named = (pattern: RegExp) =>
+  FILES.filter((name) => pattern.test(name) && !name.includes('projects'));
 /** The check tier skips these files, which take thousands of events to replay. */
-const SLOW = /^(f7a05a6|57d5cfd6).(start|window|schedule)|^(0489697|cb26ade).schedule/;
+const SLOW = /^(f7a05a6|57d5cfd6).(start|window|schedule)|^(0489697|cb26ade|cd654d90).schedule/;
 const sampled = (pattern: RegExp) =>
   named(pattern).filter((name) => tierOf() !== 'check' || !SLOW.test(name));
 const read = (path: string) => readFileSync(path, 'utf8');
@@ -90,12 +93,13 @@ describe('versions', () => {
   });
 
   test('every version of every format has a fixture', () => {
-    const present = named(/\.(jsonl?|journal)$/).map((name) => {
+    const present = FILES.filter((name) => /\.(jsonl?|journal)$/.test(name)).map((name) => {
       const text = read(stored(name));
       const head = JSON.parse(name.endsWith('.jsonl') ? text.split('\n')[0]! : text);
       return `${head.format} ${head.formatVersion}`;
     });
-    for (const [format, current] of Object.entries(formats)) {
+    const all = { ...formats, 'go-test-run': TEST_RUN_VERSION };
+    for (const [format, current] of Object.entries(all)) {
       for (let i = 1; i <= current; i++) expect(present).toContain(`raft-sim/${format} ${i}`);
     }
   });
@@ -322,6 +326,39 @@ test.each([
   const corpus = kind === 'fuzz' ? ['--no-shrink', ...NO_CORPUS] : [];
   const outcome = await cli('merge', copyOf(`0.5.0/shards/${kind}`), ...corpus);
   expect(outcome).toMatchObject({ code, out: expect.stringMatching(text) });
+});
+
+describe('campaigns of cd654d90', () => {
+  test.each([
+    ['coverage', /4 runs/],
+    ['lab', /2 runs/],
+    ['bugs', /double-vote/],
+    ['crash-points', /2 of/],
+  ])('a %s result merges', async (kind, text) => {
+    const outcome = await cli('merge', copyOf(`cd654d90/shards/${kind}`));
+    expect(outcome).toMatchObject({ code: 0, out: expect.stringMatching(text) });
+  });
+
+  test('a fuzz result merges to its report', async () => {
+    const folder = copyOf('cd654d90/history');
+    const { out } = await cli('merge --no-shrink --reporter json', folder, ...NO_CORPUS);
+    const old = json(stored('cd654d90/report.json'));
+    expect(JSON.parse(out)).toMatchObject({ hash: old.hash, counts: old.counts, exitCode: 1 });
+  });
+
+  test('the report keeps its fields', async () => {
+    const flags = `${CANARY} --seeds 1..4 --no-shrink --reporter json --failures`;
+    const { out } = await cli(`fuzz ${flags}`, temporaryFolder(), ...NO_CORPUS);
+    expectFieldsOf(json(stored('cd654d90/report.json')), JSON.parse(out));
+  });
+
+  test('trends reads the history as before', async () => {
+    const folder = copyOf('cd654d90/history');
+    const path = join(folder, 'trends.json');
+    await cli('trends --json', path, folder);
+    const old = json(stored('cd654d90/trends.json'));
+    expect(JSON.parse(read(path).replaceAll(folder, 'history'))).toMatchObject(old);
+  });
 });
 
 test('coverage JSON keeps its fields', async () => {

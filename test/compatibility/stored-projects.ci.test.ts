@@ -1,0 +1,143 @@
+/**
+ * Opens the files that cd654d90 wrote for hosted code, with the peers that are stored beside them;
+ * see stored/README.md. Never edit a project to make a test pass.
+ */
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { describeWithGo, GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
+import { describeWithHashicorp, etcdTest } from '../go-libraries/tools.ts';
+import { PACKAGE, runProgramAlone, type Ended } from '../program.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+// The first build compiles Go's library.
+jest.setTimeout(900_000);
+
+interface Report {
+  readonly hash: string;
+  readonly counts: Readonly<Record<string, unknown>>;
+  readonly exitCode: number;
+}
+
+let root: string;
+
+beforeAll(() => {
+  root = temporaryFolder();
+  cpSync('test/compatibility/stored/cd654d90/projects', root, { recursive: true });
+  mkdirSync(join(root, 'node_modules'));
+  symlinkSync(PACKAGE, join(root, 'node_modules/raft-sim'));
+  writeFileSync(join(root, 'package.json'), '{ "type": "module" }');
+});
+
+const read = (project: string, name: string): string =>
+  readFileSync(join(root, project, name), 'utf8');
+
+function cli(project: string, command: string): Promise<Ended> {
+  const words = command.trim().split(' ');
+  return runProgramAlone(words, { cwd: join(root, project), env: GO_ENVIRONMENT });
+}
+
+/** A schedule must give the violation and the hash that it records. */
+async function expectReproduced(project: string, name: string, flags = ''): Promise<void> {
+  const { code, out, err } = await cli(project, `replay ${name} ${flags}`);
+  const { hash } = JSON.parse(read(project, name)).expect;
+  expect(out + err).toMatch(/File +reproduced(?!,)/);
+  expect([code, out]).toEqual([1, expect.stringContaining(hash)]);
+}
+
+/** A trace must be run again, and give the same events. A stored event has the hash up to it. */
+async function expectRepeated(project: string, name: string, flags = ''): Promise<void> {
+  const body = (file: string): string[] =>
+    read(project, file)
+      .replaceAll(/,"digest":"\w+"/g, '')
+      .trim()
+      .split('\n')
+      .slice(1);
+  const last = JSON.parse(body(name).findLast((line) => line.startsWith('{"event"'))!).event;
+  const command = `export trace ${name} --to ${last} -o again.jsonl ${flags}`;
+  const { code, err } = await cli(project, command);
+  expect([code, err]).toEqual([0, expect.not.stringContaining('without a replay')]);
+  expect(body('again.jsonl')).toEqual(body(name));
+}
+
+/** The JSON report of `command` must agree with the stored one of the campaign `results`. */
+async function expectReport(project: string, results: string, command: string): Promise<void> {
+  const { hash, counts, exitCode } = JSON.parse(read(project, `${results}.report.json`)) as Report;
+  const { code, out, err } = await cli(project, `${command} --no-shrink --reporter json`);
+  expect({ code, err }).toMatchObject({ code: exitCode });
+  expect(JSON.parse(out)).toMatchObject({ hash, counts, exitCode });
+}
+
+describe('the class template', () => {
+  test('its seeds keep their runs', () =>
+    expectReport('class', 'results', 'fuzz --seeds 1..20 --jobs 1'));
+
+  test('its shards merge', () => expectReport('class', 'results', 'merge results'));
+
+  test.each(['timed', 'walk'])('%s.trace.jsonl repeats', (name) =>
+    expectRepeated('class', `${name}.trace.jsonl`),
+  );
+
+  test.each(['forgetful', 'forgetful.short'])('%s.json is reproduced', (name) =>
+    expectReproduced('class', `${name}.json`, '--peer forgetful.ts'),
+  );
+});
+
+// The seeds of such a class may change with its clock, but its stored runs may not.
+describe('a class that reads the clock', () => {
+  test('its failing shards merge', () => expectReport('clock', 'results', 'merge results'));
+
+  test.each(['timed', 'walk', 'failing'])('%s.trace.jsonl repeats', (name) =>
+    expectRepeated('clock', `${name}.trace.jsonl`),
+  );
+
+  test.each(['timed', 'timed.short', 'walk', 'walk.short'])('%s.json is reproduced', (name) =>
+    expectReproduced('clock', `${name}.json`),
+  );
+});
+
+describe('etcd/raft 3.7.0', () => {
+  const peer = '--peer etcd.ts#raft';
+
+  etcdTest('its seeds keep their runs', () =>
+    expectReport('go', 'etcd-results', `fuzz --seeds 1..4 --jobs 1 ${peer}`),
+  );
+
+  etcdTest('its shards merge', () =>
+    expectReport('go', 'etcd-results', `merge etcd-results ${peer}`),
+  );
+
+  etcdTest.each(['etcd-seed', 'etcd-failing'])('%s.trace.jsonl repeats', (name) =>
+    expectRepeated('go', `${name}.trace.jsonl`, peer),
+  );
+
+  etcdTest.each(['etcd', 'etcd.short'])('%s.json is reproduced', (name) =>
+    expectReproduced('go', `${name}.json`, peer),
+  );
+});
+
+describeWithHashicorp('hashicorp/raft 1.7.3', () => {
+  const peer = '--peer hashicorp.ts#raft';
+
+  test('its schedule is reproduced', () => expectReproduced('go', 'hashicorp.json', peer));
+
+  test('its trace repeats', () => expectRepeated('go', 'hashicorp.trace.jsonl', peer));
+});
+
+describeWithGo("a directory's own Go tests", () => {
+  test('a failing run repeats', async () => {
+    const { toolchain } = JSON.parse(read('go-tests', 'test-run.json'));
+    const installed = execFileSync('go', ['env', 'GOVERSION'], { encoding: 'utf8' }).trim();
+    const { code, out } = await cli('go-tests', 'replay test-run.json --peer counter');
+    // Another release of Go may change the order of events.
+    const row =
+      installed === toolchain ? /File +reproduced/ : /File +(reproduced|the same failure)/;
+    expect([code, out]).toEqual([1, expect.stringMatching(row)]);
+  });
+
+  test('its result merges', async () => {
+    const { code, out } = await cli('go-tests', 'merge results --peer counter');
+    expect([code, out]).toEqual([1, expect.stringContaining('the total is 1, not 2')]);
+  });
+});

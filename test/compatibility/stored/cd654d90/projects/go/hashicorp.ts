@@ -1,0 +1,7 @@
+import { hashicorpPeer } from 'raft-sim/host';
+
+/**
+ * hashicorp/raft in the version that the enclosing Go module requires; a `replace` directive selects
+ * a fork. Outside a module, it comes from GOPATH or from Debian's golang-github-hashicorp-raft-dev.
+ */
+export const raft = hashicorpPeer({ directory: new URL('.', import.meta.url) });
