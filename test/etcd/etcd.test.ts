@@ -1,5 +1,8 @@
 // @isolated: it starts processes.
-/** etcd/raft 3.4.23 under the simulator: its bugs, the absence of other alarms, and conformance. */
+/**
+ * etcd/raft under the simulator: its bugs, the absence of other alarms, and conformance.
+ * ../go-libraries/tools.ts selects the version, 3.7.0 or Debian's 3.4.23.
+ */
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest } from '@jest/globals';
@@ -16,10 +19,19 @@ import { withClients } from '../../scenarios/subject.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { conformanceCases } from '../../api/conformance/index.ts';
+import {
+  ETCD,
+  etcdTest,
+  goPackage,
+  goProject,
+  IS_DEBIAN,
+  nightlyEtcdTest,
+  projectWithFork,
+  writeFork,
+} from '../go-libraries/tools.ts';
 import { runProgramAlone } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { sized } from '../tier.ts';
-import { etcdTest, goPackage, nightlyEtcdTest } from './tools.ts';
 
 jest.setTimeout(3_600_000);
 
@@ -29,20 +41,23 @@ const etcd = (): Peer => etcdPeer({ directory });
 
 // Hooks do not run if all tests are skipped, and then nothing would remove the folder.
 beforeAll(() => {
-  directory = temporaryFolder();
+  directory = goProject();
 });
 
-/** The files of examples/etcd/bugs that 3.4.23 does not show. */
-const LATER_BUGS = [
-  'commit-index-ignored',
-  'dropped-change-stays-pending',
-  'sole-voter-stale-read',
-  'vote-request-before-write',
-  'zero-message-size',
+/** A file of examples/etcd/bugs, the most decisions that it may have, and its violation. */
+type Finding = readonly [name: string, decisions: number, message: RegExp];
+
+/** The files that were recorded with 3.7.0, and that 3.4.23 does not show. */
+const NEW_FINDINGS: readonly Finding[] = [
+  ['commit-index-ignored', 0, /waited for a timer with commit index 7/],
+  ['dropped-change-stays-pending', 0, /refused the membership change, although it was the leader/],
+  ['sole-voter-stale-read', 11, /answered read .* but clients had seen/],
+  ['vote-request-before-write', 1, /sent MsgVote of term 1 to n2, but its disk is in term 0/],
+  ['zero-message-size', 1, /panicked: applying entry size \(0-0\)=0 not positive/],
 ];
 
-/** Each other file, the most decisions that it may have, and its violation. */
-const FINDINGS: readonly (readonly [name: string, decisions: number, message: RegExp])[] = [
+/** The files that were recorded with 3.4.23. */
+const OLD_FINDINGS: readonly Finding[] = [
   ['auto-leave-by-removed-leader', 15, /panicked: .*nil pointer .*progress\.go:146/],
   ['auto-leave-not-sent', 0, /waited for a timer with its log up to index/],
   ['auto-leave-over-quota', 0, /waited for a timer in a committed joint configuration/],
@@ -61,18 +76,35 @@ const FINDINGS: readonly (readonly [name: string, decisions: number, message: Re
   ['snapshot-overtakes-change', 31, /panicked: can't leave a non-joint config/],
 ];
 
-etcdTest('every file in examples/etcd/bugs keeps its run, and its bug is recognised', () => {
-  const names = [...FINDINGS.map(([name]) => name), ...LATER_BUGS];
-  expect(new Set(readdirSync(BUGS))).toEqual(new Set(names.map((name) => `${name}.json`)));
+/** The hashes of the old files that still fail with 3.7.0. It has fixed the bugs of the others. */
+const UNFIXED: Readonly<Record<string, string>> = {
+  'lost-commit-index': '8baaa3a5ce54ce18',
+  'pre-vote-in-term-zero': '1d18a0e244752a1b',
+  'read-lost-in-removal': 'd868f1649a4a2be2',
+  'removed-leader-stale-read': 'b2e3ef84cb792e9b',
+  'removed-node-disrupts': '139f4620ff837e9e',
+  'silent-node-with-newer-term': '95a2210004cd1a6c',
+  'snapshot-overtakes-change': '1e80b5c140177b53',
+};
+
+etcdTest('every file in examples/etcd/bugs is listed here', () => {
+  const files = [...OLD_FINDINGS, ...NEW_FINDINGS].map(([name]) => `${name}.json`);
+  expect(new Set(readdirSync(BUGS))).toEqual(new Set(files));
+});
+
+etcdTest('each file whose bug this version has keeps its run, and is recognised', () => {
   const peer = withClients(etcd());
-  for (const [name, most, message] of FINDINGS) {
+  const findings = IS_DEBIAN
+    ? OLD_FINDINGS
+    : [...NEW_FINDINGS, ...OLD_FINDINGS.filter(([name]) => name in UNFIXED)];
+  for (const [name, most, message] of findings) {
     const { schedule, expect: recorded } = readForAnyPeer(join(BUGS, `${name}.json`)).file;
     const { violation, events, inapplicable, hash } = replay(peer, schedule, name).result;
     expect([name, violation?.message, inapplicable, hash]).toEqual([
       name,
       expect.stringMatching(message),
       [],
-      recorded!.hash,
+      (IS_DEBIAN ? undefined : UNFIXED[name]) ?? recorded!.hash,
     ]);
     expect(schedule.decisions!.length).toBeLessThanOrEqual(most);
     expect(identityOf(peer, schedule, { violation: violation!, events })).toBe(
@@ -81,11 +113,29 @@ etcdTest('every file in examples/etcd/bugs keeps its run, and its bug is recogni
   }
 });
 
-etcdTest('a sole voter may lead a term again whose entries nobody saw', () => {
-  const { schedule } = readForAnyPeer('test/etcd/term-led-twice.json').file;
-  const { violation, inapplicable } = replay(withClients(etcd()), schedule, 'twice').result;
-  expect([violation, inapplicable]).toEqual([null, []]);
+etcdTest('each other file passes, or meets a known bug first', () => {
+  const peer = withClients(etcd());
+  const others = IS_DEBIAN ? NEW_FINDINGS : OLD_FINDINGS.filter(([name]) => !(name in UNFIXED));
+  for (const [name] of others) {
+    const { schedule } = readForAnyPeer(join(BUGS, `${name}.json`)).file;
+    const { violation, events } = runSchedule(peer, schedule);
+    // The quota of this file also drops the entry with which 3.4 leaves a joint configuration.
+    const isOverQuota = name === 'dropped-change-stays-pending';
+    expect([name, violation && identityOf(peer, schedule, { violation, events })]).toEqual([
+      name,
+      isOverQuota ? 'Known defect: etcd/raft: auto-leave-over-quota' : null,
+    ]);
+  }
 });
+
+// From 3.6 on, a sole voter leads only once its term is stored, so this run does not exist there.
+if (IS_DEBIAN) {
+  etcdTest('a sole voter may lead a term again whose entries nobody saw', () => {
+    const { schedule } = readForAnyPeer('test/etcd/term-led-twice.json').file;
+    const { violation, inapplicable } = replay(withClients(etcd()), schedule, 'twice').result;
+    expect([violation, inapplicable]).toEqual([null, []]);
+  });
+}
 
 etcdTest('a shipped known file that fails for no known defect is a new failure', () => {
   const installed = join(temporaryFolder(), 'node_modules');
@@ -118,7 +168,9 @@ function fuzzKnown(library: string, lastSeed: number): ReturnType<typeof runProg
 etcdTest('a campaign raises no other alarm, and names the known bugs that it meets', async () => {
   const { code, out, err } = await fuzzKnown(directory, sized({ check: 60, nightly: 5_000 }));
   expect(out + err).toContain('Verdict    PASS');
-  expect(out).toMatch(/Known +[1-9].* auto-leave-twice/);
+  expect(out).toMatch(
+    IS_DEBIAN ? /Known +[1-9].* auto-leave-twice/ : /Known +[1-9].* zero-message-size/,
+  );
   expect(code).toBe(0);
 });
 
@@ -164,9 +216,15 @@ etcdTest('`config` reaches raft.Config, and an unknown field or invalid value is
   expect(() => etcdPeer({ directory, config })).toThrow(/at config: .*max inflight messages/);
 });
 
-etcdTest('a feature that the version lacks is an error', () => {
-  const features = { asyncStorageWrites: true };
-  expect(() => etcdPeer({ directory, features })).toThrow('need etcd/raft 3.6 or later');
+etcdTest(`a feature of 3.6 is ${IS_DEBIAN ? 'an error' : 'accepted'}`, () => {
+  const elect = (): string => {
+    const cluster = new Cluster(etcdPeer({ directory, features: { asyncStorageWrites: true } }));
+    cluster.timeout(1);
+    cluster.settle();
+    return cluster.view(1).role;
+  };
+  if (IS_DEBIAN) expect(elect).toThrow('need etcd/raft 3.6 or later');
+  else expect(elect()).toBe('leader');
 });
 
 etcdTest.each([
@@ -185,17 +243,25 @@ etcdTest.each([
 etcdTest('a module without the library is an error, although GOPATH has it', () => {
   const module = temporaryFolder();
   writeFileSync(join(module, 'go.mod'), 'module example.com/empty\n\ngo 1.18\n');
-  expect(() => etcdPeer({ directory: module })).toThrow(/etcd\/raft is not in the Go module in/);
+  const env = { GOPATH: temporaryFolder() };
+  const library = join(env.GOPATH, 'src/go.etcd.io/etcd/raft');
+  mkdirSync(library, { recursive: true });
+  writeFileSync(join(library, 'raft.go'), 'package raft\n');
+  expect(() => etcdPeer({ directory: module, env })).toThrow(
+    /etcd\/raft is not in the Go module in/,
+  );
 });
 
 /** Returns a Go module that selects a fork, in whose raft.go `text` is replaced. */
 function moduleWithFork(text: string, replacement: string): string {
+  if (!IS_DEBIAN) return projectWithFork(ETCD, text, replacement);
   const root = temporaryFolder();
   const sources = {
-    'go.etcd.io/etcd': ['v0.0.0', 'raft'],
+    'go.etcd.io/etcd': ['v0.0.0'],
     'github.com/gogo/protobuf': ['v1.3.2', 'proto', 'gogoproto', 'protoc-gen-gogo/descriptor'],
     'github.com/golang/protobuf': ['v1.3.5', 'proto'],
   };
+  writeFork(ETCD, join(root, ETCD), text, replacement);
   let manifest = 'module example.com/app\n\ngo 1.18\n';
   for (const [path, [version, ...packages]] of Object.entries(sources)) {
     for (const name of packages) {
@@ -205,8 +271,6 @@ function moduleWithFork(text: string, replacement: string): string {
     writeFileSync(join(root, path, 'go.mod'), `module ${path}\n`);
     manifest += `require ${path} ${version}\nreplace ${path} => ../${path}\n`;
   }
-  const file = join(root, 'go.etcd.io/etcd/raft/raft.go');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(text, replacement));
   const app = join(root, 'app');
   mkdirSync(app);
   writeFileSync(join(app, 'go.mod'), manifest);

@@ -1,12 +1,9 @@
 // @isolated: it waits for Go.
-/**
- * hashicorp/raft 1.1.2 under the simulator. The tests are skipped without Go and the library, unless
- * `HASHICORP_TESTS` is set. `source .ci/install-etcd` provides both.
- */
+/** hashicorp/raft under the simulator. ../go-libraries/tools.ts selects the version. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, expect, jest, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { readKnownFailures } from '../../campaign/failures/known.ts';
 import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
@@ -25,18 +22,25 @@ import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { goPackage } from '../etcd/tools.ts';
+import {
+  describeWithHashicorp,
+  GO_ENV,
+  goProject,
+  HASHICORP,
+  IS_DEBIAN,
+  projectWithFork,
+  writeFork,
+} from '../go-libraries/tools.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { sized } from '../tier.ts';
 import { nightlyTest } from '../tiered-test.ts';
 
 jest.setTimeout(3_600_000);
 
-const LIBRARY = 'github.com/hashicorp/raft';
 const BUGS = resolve('examples/hashicorp/bugs');
 const NAMES = readdirSync(BUGS).flatMap((file) => /^(.*)\.json$/.exec(file)?.[1] ?? []);
 
-/** The bugs that later versions have introduced. */
+/** The bugs that versions after 1.1.2 have introduced. */
 const LATER = [
   'monotonic-store-loses-entries',
   'removed-voter-blocks-election',
@@ -45,7 +49,17 @@ const LATER = [
   'unknown-candidate-refused',
 ];
 
-const isAvailable = process.env['HASHICORP_TESTS'] !== undefined || goPackage(LIBRARY) !== '';
+/** The bugs of 1.1.2 that 1.7 has fixed. */
+const FIXED = [
+  'cached-failed-write',
+  'heartbeat-cancels-transfer',
+  'non-voter-campaigns',
+  'transfer-to-non-voter',
+  'write-during-transfer',
+];
+
+/** The bugs that this version lacks. `RestoreCommittedLogs` is newer than 1.7.3. */
+const ABSENT = IS_DEBIAN ? LATER : [...FIXED, 'restore-skips-configuration'];
 
 const fileOf = (name: string): string => join(BUGS, `${name}.json`);
 const scheduleOf = (name: string): Schedule => readForAnyPeer(fileOf(name)).file.schedule;
@@ -68,19 +82,27 @@ function campaign(peer: Peer, runs: number): Schedule[] {
   );
 }
 
-(isAvailable ? describe : describe.skip)('hashicorp/raft 1.1.2', () => {
+/** The options that select a fork, in whose raft.go `text` is replaced. */
+function forkWith(text: string, replacement: string): HashicorpOptions {
+  if (!IS_DEBIAN) return { directory: projectWithFork(HASHICORP, text, replacement) };
+  const root = temporaryFolder();
+  writeFork(HASHICORP, join(root, 'src', HASHICORP), text, replacement);
+  return { env: { GOPATH: root + delimiter + GO_ENV['GOPATH'] } };
+}
+
+describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
   let directory: string;
   let peer: Peer;
   const load = (options: HashicorpOptions = {}): Peer =>
     withClients(hashicorpPeer({ directory, ...options }));
 
   beforeAll(() => {
-    directory = temporaryFolder();
+    directory = goProject();
     peer = load();
   });
 
-  test.each(NAMES)('%s shows its bug, unless a later version introduced it', (name) => {
-    const expected = LATER.includes(name) ? null : expect.stringMatching(`^Known.*: ${name}$`);
+  test.each(NAMES)('%s shows its bug, if this version has it', (name) => {
+    const expected = ABSENT.includes(name) ? null : expect.stringMatching(`^Known.*: ${name}$`);
     expect(failureOf(peer, scheduleOf(name))).toEqual(expected);
     expect(readFileSync(join(BUGS, 'README.md'), 'utf8')).toContain(`| \`${name}\``);
   });
@@ -137,18 +159,18 @@ function campaign(peer: Peer, runs: number): Schedule[] {
 
   test('a bug that a version should have fixed is not a known failure', () => {
     const path = fileOf('write-during-transfer');
-    expect(readKnownFailures(path, peer)).toHaveLength(1);
-    expect(readKnownFailures(path, { ...peer, recogniser: defectRecogniser(true) })).toEqual([]);
+    // The fork undoes the fix: a transfer ends as soon as TimeoutNow has been answered.
+    const wait = '{\n\t\t\t\t\t\t// Wait for up to ElectionTimeout';
+    const buggy = IS_DEBIAN ? peer : load(forkWith(wait, `if future.respond(nil); false ${wait}`));
+    const known = (hasFixes: boolean): number =>
+      readKnownFailures(path, { ...buggy, recogniser: defectRecogniser(hasFixes) }).length;
+    expect([known(false), known(true)]).toEqual([1, 0]);
+    expect(readKnownFailures(path, buggy)).toHaveLength(IS_DEBIAN ? 1 : 0);
   });
 
   test("a fork's own bug is new, although a known one violates the same check", () => {
-    const root = temporaryFolder();
-    const fork = join(root, 'src', LIBRARY);
-    cpSync(goPackage(LIBRARY), fork, { recursive: true, dereference: true });
-    const source = readFileSync(join(fork, 'raft.go'), 'utf8');
-    writeFileSync(join(fork, 'raft.go'), source.replace('if v.quorumSize == 1 {', 'if true {'));
-    const GOPATH = [root, process.env['GOPATH'] ?? []].flat().join(delimiter);
-    const failure = failureOf(load({ env: { GOPATH } }), scheduleOf('verify-counts-old-reply'));
+    const fork = load(forkWith('if v.quorumSize == 1 {', 'if true {'));
+    const failure = failureOf(fork, scheduleOf('verify-counts-old-reply'));
     expect(failure).toMatch(/^Fresh Reads/);
   });
 
@@ -161,16 +183,17 @@ function campaign(peer: Peer, runs: number): Schedule[] {
   });
 
   test('a feature that the version lacks is an error', () => {
-    expect(() => load({ features: { preVote: true } })).toThrow('has no Config.PreVoteDisabled');
+    const [features, field] = IS_DEBIAN
+      ? [{ preVote: true }, 'PreVoteDisabled']
+      : [{ restoreCommittedLogs: true }, 'RestoreCommittedLogs'];
+    expect(() => load({ features })).toThrow(`has no Config.${field}`);
   });
 
   nightlyTest('the plain Go tests confirm the same bugs', () => {
-    const GOPATH = [process.env['GOPATH'] ?? [], '/usr/share/gocode'].flat().join(delimiter);
-    const { stdout } = spawnSync('go', ['test', '-v', '-vet=off'], {
-      cwd: 'examples/hashicorp/reproduce',
-      env: { ...process.env, GO111MODULE: 'off', GOPATH },
-      encoding: 'utf8',
-    });
-    expect(stdout.match(/^--- PASS/gm)).toHaveLength(NAMES.length - LATER.length);
+    const cwd = goProject();
+    cpSync('examples/hashicorp/reproduce', cwd, { recursive: true });
+    const options = { cwd, env: GO_ENV, encoding: 'utf8' } as const;
+    const { stdout } = spawnSync('go', ['test', '-v', '-vet=off'], options);
+    expect(stdout.match(/^--- PASS/gm)).toHaveLength(NAMES.length - ABSENT.length);
   });
 });

@@ -1,6 +1,6 @@
-/** Three commands in an empty folder fuzz etcd/raft: install the package, `init etcd`, `fuzz`. */
+/** Three commands fuzz etcd/raft: install the package, `init etcd`, `fuzz`. */
 import { expect, jest } from '@jest/globals';
-import { etcdTest } from '../etcd/tools.ts';
+import { etcdTest, goProject, IS_DEBIAN } from '../go-libraries/tools.ts';
 import { newUser } from './installed.ts';
 
 jest.setTimeout(600_000);
@@ -9,12 +9,16 @@ etcdTest(
   'a new project fuzzes the library, and replays a bug that ships with the package',
   async () => {
     const user = await newUser();
+    goProject(user.folder);
     const raftSim = `GOPATH='${process.env['GOPATH'] ?? ''}' npx --no -- raft-sim`;
     user.succeed(`${raftSim} init etcd`);
     const bugs = 'node_modules/raft-sim/examples/etcd/bugs';
     expect(user.succeed(`${raftSim} fuzz --seeds 1..8 --jobs 2 --known ${bugs}`)).toContain('PASS');
-    const { status, stdout } = user.run(`${raftSim} replay ${bugs}/campaign-during-snapshot.json`);
-    expect([status, stdout]).toEqual([1, expect.stringContaining('raft.go:922')]);
-    expect(stdout).toMatch(/raft\.go:\d+\s+in \(\*raft\)\.tickElection/);
+    const [bug, panic, suspect] = IS_DEBIAN
+      ? ['campaign-during-snapshot', 'raft.go:922', /raft\.go:\d+\s+in \(\*raft\)\.tickElection/]
+      : ['pre-vote-in-term-zero', 'raft.go:532', /raft\.go:1261\s+in\s+\(\*raft\)\.Step/];
+    const { status, stdout } = user.run(`${raftSim} replay ${bugs}/${bug}.json`);
+    expect([status, stdout]).toEqual([1, expect.stringContaining(panic)]);
+    expect(stdout).toMatch(suspect);
   },
 );

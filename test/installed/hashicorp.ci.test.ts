@@ -1,16 +1,14 @@
 /** The generated project for hashicorp/raft passes its own tests and its campaign. */
-import { describe, expect, jest, test } from '@jest/globals';
-import { goPackage } from '../etcd/tools.ts';
+import { expect, jest, test } from '@jest/globals';
+import { describeWithHashicorp, goProject } from '../go-libraries/tools.ts';
 import { newUser } from './installed.ts';
 
 jest.setTimeout(600_000);
 
-const isAvailable =
-  process.env['HASHICORP_TESTS'] !== undefined || goPackage('github.com/hashicorp/raft') !== '';
-
-(isAvailable ? describe : describe.skip)('init hashicorp', () => {
+describeWithHashicorp('init hashicorp', () => {
   test('the workflow of a new project passes', async () => {
     const user = await newUser('tsx');
+    goProject(user.folder);
     const npm = `GOPATH='${process.env['GOPATH'] ?? ''}' npm`;
     user.succeed('npx --no -- raft-sim init hashicorp');
     user.succeed(`${npm} test`);
