@@ -165,6 +165,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly call?: number | undefined;
       /** @internal The answer of the peer's own store. */
       readonly output?: unknown;
+      /** @internal Set by the simulator if it has held the effect back for a blocking write. */
+      readonly isDeferred?: boolean;
     }
   /**
    * Reports that the store of a hosted class has applied the entry at `index`, after the one at

@@ -22,6 +22,11 @@ export interface ProbeListener {
   ): void;
   /** The guest has called a method of its port or disk. */
   call(method: string, values: readonly unknown[]): void;
+  /**
+   * Returns a token for the guest's line that is running. If none is, returns undefined, or with
+   * `mayHaveEnded` the token of the last line that ran.
+   */
+  locate(mayHaveEnded: boolean): unknown;
 }
 
 export const probes = {

@@ -8,6 +8,8 @@ export interface Focus {
   readonly actions: readonly SourceAction[];
   /** The receiver, if a message to one server is meant. */
   readonly to?: PeerId | undefined;
+  /** The id of the request, if the answer to one is meant. */
+  readonly request?: string | undefined;
   /** The function whose line is wanted. If no action passed through it, no line is named. */
   readonly within?: string | undefined;
 }

@@ -3,7 +3,7 @@ import { Calls } from './calls.ts';
 import { copyJson } from './copy.ts';
 import { isBug, messageOf } from './errors.ts';
 import { EventLoop } from './event-loop.ts';
-import { JobPromise } from './promises.ts';
+import { JobPromise, origins } from './promises.ts';
 import { OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
 import type {
   ClassBoot,
@@ -63,6 +63,7 @@ export class Incarnation {
   /** Handles an input and its microtasks. Returns whether immediate callbacks are pending. */
   act(input: GuestInput): boolean {
     const { loop, start } = this;
+    origins.locate = this.port.locate ?? null;
     try {
       this.handle(input);
     } catch (error) {
@@ -147,13 +148,28 @@ export class Incarnation {
       // False is a valid answer of a store, such as that of a failed compare-and-set.
       const isRefused = value === REFUSED || (value === false && !isStore);
       const result = isStore && !isRefused ? copyJson(value ?? null) : undefined;
-      port.answer({ id, method, call, outcome: isRefused ? 'refused' : 'acknowledged', result });
+      port.answer({
+        id,
+        method,
+        call,
+        outcome: isRefused ? 'refused' : 'acknowledged',
+        result,
+        origin: origin(),
+      });
     };
     if (!start.isTyped && !start.awaitsCalls) return finished(invoke());
     const threw = (error: unknown): void => {
       if (error === REFUSED) finished(error);
       else if (isBug(error)) this.loop.fail(error);
-      else port.answer({ id, method, call, outcome: 'unknown', reason: messageOf(error) });
+      else
+        port.answer({
+          id,
+          method,
+          call,
+          outcome: 'unknown',
+          reason: messageOf(error),
+          origin: origin(),
+        });
     };
     try {
       const result = invoke();
@@ -200,6 +216,10 @@ export class Incarnation {
     this.pending.push({ token, promise, done });
     return promise as Promise<void>;
   }
+}
+
+function origin(): unknown {
+  return origins.current ?? origins.locate?.(true);
 }
 
 function isThenable(value: unknown): boolean {

@@ -126,11 +126,16 @@ export function probe(
   return values[0];
 }
 
+function locate(mayHaveEnded: boolean): unknown {
+  return probes.listener?.locate(mayHaveEnded);
+}
+
 /** Returns a port that reports the calls of its methods, and of those of its disk. */
 export function probePort(port: Port): Port {
   const watched = <T extends object>(target: T): T =>
     new Proxy(target, {
       get(_, name: string) {
+        if (name === 'locate') return locate;
         const member = Reflect.get(target, name) as unknown;
         if (name === 'disk') return watched(member as object);
         if (typeof member !== 'function') return member;

@@ -22,9 +22,22 @@ const INTERNAL: Executor = () => undefined;
 let jobs: unknown[] = [];
 const unhandled = new Set<JobPromise>();
 
+/**
+ * Finds the line of the guest that has decided the result of a request, in a run that is repeated for a
+ * report. That is the last line that called a `resolve` or `reject`, or else the first that returned.
+ */
+export const origins = {
+  /** Returns the line that is running, or if `mayHaveEnded` the last that ran. Null unless it is traced. */
+  locate: null as ((mayHaveEnded: boolean) => unknown) | null,
+  /** The line behind the promise whose handler is running. */
+  current: undefined as unknown,
+};
+
 export class JobPromise {
   phase = PENDING;
   result: unknown = undefined;
+  /** See {@link origins}. */
+  origin: unknown = undefined;
   /** Null until a handler is attached, and again once the promise is settled. */
   reactions: Reaction[] | null = null;
 
@@ -113,11 +126,13 @@ function execute(promise: JobPromise, executor: Executor, thenable: unknown): vo
     if (isDecided) return;
     isDecided = true;
     resolve(promise, value);
+    promise.origin = origins.locate?.(false) ?? promise.origin;
   };
   const fail = (reason: unknown): void => {
     if (isDecided) return;
     isDecided = true;
     settle(promise, REJECTED, reason);
+    promise.origin = origins.locate?.(false) ?? promise.origin;
   };
   try {
     executor.call(thenable, done, fail);
@@ -145,6 +160,7 @@ function settle(promise: JobPromise, phase: number, result: unknown): void {
   const { reactions } = promise;
   promise.phase = phase;
   promise.result = result;
+  if (origins.locate !== null) promise.origin = origins.current ?? origins.locate(true);
   promise.reactions = null;
   if (reactions !== null) for (const reaction of reactions) jobs.push(reaction, promise);
   else if (phase === REJECTED) unhandled.add(promise);
@@ -215,10 +231,12 @@ export function runJobs(): void {
     jobs = [];
     for (let i = 0; i < batch.length; i += 2) {
       const settled = batch[i + 1] as JobPromise | null;
+      origins.current = settled?.origin;
       if (settled === null) (batch[i] as () => void)();
       else react(batch[i] as Reaction, settled);
     }
   }
+  origins.current = undefined;
 }
 
 /** Reports and forgets the rejections that have no handler. */

@@ -112,6 +112,8 @@ export interface Returned {
   readonly reason?: string;
   /** The result of `execute`. */
   readonly result?: unknown;
+  /** The result of {@link Port.locate} for the line that has decided the outcome. */
+  readonly origin?: unknown;
 }
 
 /** A write returns its token. `isBlocking` is the last argument of each. */
@@ -149,6 +151,8 @@ export interface Port extends Actions {
   word(): number;
   /** Reads the clock that all servers share. It is absent in an engine that has none. */
   nowMs?(): number;
+  /** Present if the guest has probes; see `ProbeListener.locate`. */
+  readonly locate?: (mayHaveEnded: boolean) => unknown;
   /** Throws if the server or its engine has no typed storage. */
   typed(): TypedPort;
 }

@@ -85,7 +85,10 @@ function chooseNote(notes: readonly TracedNote[], focus: Focus | undefined): Tra
     const alike = located.filter((note) => note.action === action);
     // A field has the value of its last change, but a log is cut before it is extended.
     const other = action === 'send' || action === 'log' ? alike[0] : alike.at(-1);
-    const note = alike.find(({ to }) => to !== undefined && to === focus?.to) ?? other;
+    const isMeant = ({ to, request }: TracedNote): boolean =>
+      (to !== undefined && to === focus?.to) ||
+      (request !== undefined && request === focus?.request);
+    const note = alike.find(isMeant) ?? other;
     if (note !== undefined) return note;
   }
   return null;
@@ -105,7 +108,8 @@ function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {
     (each, at, all) =>
       at === 0 || each.file !== all[at - 1]!.file || each.function !== all[at - 1]!.function,
   );
-  const deciding = note.action === 'handle' ? 0 : stack.findIndex((each) => !isHelper(each, text));
+  const isOwnLine = note.action === 'handle' || note.request !== undefined;
+  const deciding = isOwnLine ? 0 : stack.findIndex((each) => !isHelper(each, text));
   const at = Math.max(0, deciding);
   const own = stack[at]!;
   const isOwnCondition = stack

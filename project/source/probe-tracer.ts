@@ -19,7 +19,7 @@ const MAX_FRAMES = 100;
 
 const PORT_ACTIONS: readonly (readonly [method: RegExp, action: SourceAction | null])[] = [
   [/^(?:store|save\w+|append|truncate)$/, 'write'],
-  [/^(?:apply|restore)$/, 'apply'],
+  [/^(?:apply|applied|restore)$/, 'apply'],
   [/^(?:send|call)$/, null],
 ];
 
@@ -106,7 +106,21 @@ export class ProbeTracer implements ProbeListener {
     });
   }
 
+  locate(mayHaveEnded: boolean): TracedLine | undefined {
+    let line: TracedLine | undefined;
+    this.guarded(() => {
+      line = mayHaveEnded ? this.lines.at(-1) : this.unwind().open.at(-1)?.line;
+    });
+    return line;
+  }
+
   call(method: string, values: readonly unknown[]): void {
+    if (method === 'answer') {
+      const { id, origin: line } = values[0] as { id: string; origin: TracedLine | undefined };
+      // A promise may have been settled in an earlier step, whose lines are not in this trace.
+      if (line === undefined || !this.lines.includes(line)) return;
+      this.watcher.observations.push({ action: 'answer', line, request: id });
+    }
     const action = PORT_ACTIONS.find(([pattern]) => pattern.test(method))?.[1];
     if (action === undefined) return;
     this.guarded(() => {

@@ -19,6 +19,8 @@ import { ANONYMOUS, callStack, Tracer, type TracedLine } from './trace.ts';
 import { Watcher, type Observation } from './watcher.ts';
 
 export interface TracedNote extends SourceNote {
+  /** The request that an `answer` ends, if that is known. */
+  readonly request?: string;
   readonly condition?: Condition | undefined;
   /** The line that called the condition. */
   readonly tested?: SourceLocation | undefined;

@@ -13,6 +13,8 @@ export interface Observation {
   readonly action: SourceAction;
   readonly line: TracedLine;
   readonly text?: string | undefined;
+  /** The request that an `answer` ends, if that is known. */
+  readonly request?: string;
 }
 
 /** The values that a line can see. */

@@ -18,6 +18,7 @@ import { findIrregularities } from './irregularities.ts';
 import { findOwnIrregularities } from './own-state.ts';
 import { resolveReference, type Side } from './references.ts';
 import { describeRepeatedLine, describeRepetition } from './repetition.ts';
+import { isAboutReplies } from './replies.ts';
 import { traceStall } from './stalls.ts';
 import { inputOf, lead, Steps, takesOffice } from './steps.ts';
 import type { Lead, Recogniser, ServerStep } from './steps.ts';
@@ -107,14 +108,23 @@ function explain(recording: Recording, violation: Violation): Conflict {
   if (violation.kind === 'liveness') {
     const event = recording.events.findIndex(({ name }) => name === 'heal');
     const earlier = event < 0 ? null : { event, node: NONE, text: 'all faults stopped' };
-    const { misstep, suspects } = weigh(steps, steps.all, null, () => traceStall(steps, violation));
+    const { misstep, suspects } = weigh(
+      steps,
+      isAboutReplies(violation) ? [] : steps.all,
+      null,
+      () => traceStall(steps, violation),
+    );
     const cause = suspects[0]?.event ?? earlier?.event ?? detection;
     const later = { ...offence, node: NONE };
     const parts = [
       describeRepetition(steps, suspects[0]?.event),
       describeRepeatedLine(steps, suspects[0]?.node),
     ];
-    const repeats = parts.filter((each) => each !== null).join('; ') || null;
+    // A cluster that has recovered repeats only its heartbeats, and a livelock names its own exchange.
+    const repeats =
+      isAboutReplies(violation) || violation.code === 'livelock'
+        ? null
+        : parts.filter((each) => each !== null).join('; ') || null;
     const waits = findWaits(recording).toSorted((a, b) => Number(isLock(b)) - Number(isLock(a)));
     const conflict = { earlier, later, misstep, suspects, cause, detection, index };
     return {
@@ -155,7 +165,7 @@ function explain(recording: Recording, violation: Violation): Conflict {
   // A library with known defects deviates in many runs, mostly without harm.
   const isAboutReading =
     recording.peer.recogniser !== undefined && isWronglyAllowedRead(steps, violation);
-  const relevant = isAboutApplying || isAboutReading ? [] : related;
+  const relevant = isAboutApplying || isAboutReading || isAboutReplies(violation) ? [] : related;
   const last = steps.at(detection);
   const detected = (weight: number): Lead =>
     last === undefined

@@ -5,6 +5,7 @@
 import { NONE } from '../../contract/peer.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { describeCommand } from '../../sim/node/clients.ts';
+import { traceReplies } from './replies.ts';
 import { traceRead } from './reads.ts';
 import type { Side } from './references.ts';
 import {
@@ -37,11 +38,13 @@ export function isWronglyAllowedRead(steps: Steps, { property }: Violation): boo
 export function traceOffence(steps: Steps, violation: Violation, offence: Side): Lead[] {
   const detection = steps.recording.violationAt;
   const step = steps.at(offence.event);
-  const isService = SERVICE_CHECKS.includes(violation.property);
+  const isService =
+    SERVICE_CHECKS.includes(violation.property) && steps.recording.peer.ownStore === undefined;
   const read = READ_CHECKS.includes(violation.property) ? traceRead(steps, detection) : [];
   // A non-linearizable answer to a read need not be a stale one.
   const isStale = violation.property === 'Fresh Reads';
   return [
+    ...traceReplies(steps, violation),
     ...read.map(({ rule, ...each }) => (isStale && rule !== undefined ? { ...each, rule } : each)),
     ...(steps.showsLog ? [] : traceAppliedOrder(steps, violation, offence)),
     ...(isService ? traceService(steps, offence) : []),

@@ -26,7 +26,6 @@ const BY_VERB: Table = [
 
 /** By the name of the check that failed in the step. */
 const BY_CHECK: Table = [
-  [/^Acknowledged Means/, ['answer']],
   [/^(?:Vote|Election Restriction)/, ['votedFor', 'send']],
   [/^(?:Elect|Leader Completeness|Only Voters)/, ['role']],
   [/Match(?: Truth)?$/, ['progress']],

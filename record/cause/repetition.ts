@@ -1,5 +1,7 @@
 /** Finds what repeats without progress at the end of a run that fails a liveness check. */
 import { NONE, type PeerId } from '../../contract/peer.ts';
+import type { Exchange } from '../../sim/check/liveness/liveness.ts';
+import type { Violation } from '../../sim/check/violation.ts';
 import { formatList } from '../format/format.ts';
 import type { RunMessage } from '../recorder/run-event.ts';
 import { describeOwnSnapshot, endAlike, traceProgress } from './own-state.ts';
@@ -164,6 +166,26 @@ export function traceRepetition(steps: Steps): Lead[] {
     ),
     ...(isStuck ? traceProgress(steps, sender, step.node, weight - 1.5) : []),
     ...leadAt(sender, weight - 2, () => `sent n${step.node} ${step.arrived!.says}`),
+  ];
+}
+
+/** The two ends of a livelock. The server that retries is the one that had to change something. */
+export function traceLivelock(steps: Steps, { facts }: Violation): Lead[] {
+  const { server, from } = facts as Exchange;
+  const lastBetween = (node: PeerId, other: PeerId): ServerStep | undefined =>
+    steps
+      .of(node)
+      .findLast((step) => step.arrived?.from === other && replyTo(step, steps) !== undefined);
+  const answered = (step: ServerStep): string =>
+    `answered ${inputOf(step)} with ${replyTo(step, steps)!.says}`;
+  return [
+    ...leadAt(
+      lastBetween(from, server),
+      85,
+      (step) => `received ${inputOf(step)}, and asked again for the same`,
+    ).map((each): Lead => ({ ...each, focus: { actions: ['progress', 'send'], to: server } })),
+    ...leadAt(lastBetween(server, from), 80, answered),
+    ...traceRepetition(steps),
   ];
 }
 

@@ -1,5 +1,5 @@
 /** Follows a request that never completes to the step that rejects or drops it. */
-import type { PeerId } from '../../contract/peer.ts';
+import type { Effect, PeerId } from '../../contract/peer.ts';
 import { isQuorum } from '../../sim/check/quorum.ts';
 import { confirmersOf } from './reads.ts';
 import { isGranted } from './stalled-elections.ts';
@@ -70,6 +70,13 @@ export function finalLeader(steps: Steps): PeerId | undefined {
     .toSorted((a, b) => steps.finalView(b)!.term - steps.finalView(a)!.term)[0];
 }
 
+function isRejection(answer: Effect): boolean {
+  return (
+    answer.type === 'requestDropped' ||
+    (answer.type === 'callReturned' && answer.outcome !== 'acknowledged')
+  );
+}
+
 function answerTo(
   steps: Steps,
   asked: ServerStep,
@@ -78,7 +85,7 @@ function answerTo(
   const id = request.type === 'transfer' ? undefined : request.id;
   for (const step of steps.of(asked.node, asked.number)) {
     const answer = step.event.effects.find((each) => 'id' in each && each.id === id);
-    if (answer !== undefined) return { step, isRejection: answer.type === 'requestDropped' };
+    if (answer !== undefined) return { step, isRejection: isRejection(answer) };
   }
   return undefined;
 }

@@ -7,7 +7,8 @@ import type { Violation } from '../../sim/check/violation.ts';
 import { traceCalm } from './calm.ts';
 import { carriesVote } from './deviations.ts';
 import { traceDeposition, traceIsolatedLeader } from './leadership.ts';
-import { traceRepetition } from './repetition.ts';
+import { traceLivelock, traceRepetition } from './repetition.ts';
+import { traceHangingCall } from './replies.ts';
 import { traceElections } from './stalled-elections.ts';
 import { REPEATS, traceReplication } from './stalled-replication.ts';
 import { finalLeader, traceRequests } from './stalled-requests.ts';
@@ -49,6 +50,8 @@ export function traceStall(steps: Steps, violation: Violation): Lead[] {
     0,
     steps.recording.events.findIndex(({ name }) => name === 'heal'),
   );
+  if (code === 'call-hangs') return traceHangingCall(steps, violation);
+  if (code === 'livelock') return traceLivelock(steps, violation);
   if (code === 'not-stepped-down') return traceIsolatedLeader(steps, leader);
   if (code === 'deposed' || code === 'term-raised') {
     const end = steps

@@ -5,6 +5,7 @@ import {
   DISABLED_BY_NAME,
 } from '../../sim/check/invariants/catalogue.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
+import { callsReturn } from '../../sim/check/liveness/calls-return.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { plural } from './format.ts';
 
@@ -59,6 +60,14 @@ export function describeDisabled(unwatched: readonly DisabledCheck[]): string {
     return length === 0 ? [] : [`${plural(length, 'check')} (${text})`];
   });
   return [...(names.length === 0 ? [] : [names.join(', ')]), ...groups].join('; ');
+}
+
+/**
+ * Whether a Raft may violate the check and still be safe. Such a finding can hide worse ones, so its
+ * report says how to continue past it.
+ */
+export function isStricterThanSafety({ kind, property }: Violation): boolean {
+  return kind === 'local' || property === callsReturn.name;
 }
 
 /** `No Stale Read, as clocks left their stated bounds: n1 answers ...`. */

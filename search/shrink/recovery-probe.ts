@@ -10,7 +10,7 @@ import {
 } from '../../sim/check/liveness/liveness.ts';
 import { callsReturn } from '../../sim/check/liveness/calls-return.ts';
 import { pollLastCalls } from '../../sim/faults/last-calls.ts';
-import type { Violation } from '../../sim/check/violation.ts';
+import { violationOf, type Violation } from '../../sim/check/violation.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
 /** The failures of a cluster that is stuck from early on, and so can be recognised early. */
@@ -19,20 +19,21 @@ const STUCK: readonly string[] = ['no-leader', 'not-committed', 'not-applied'];
 const ELECTION_TIMEOUTS = 4;
 const CHECK_EVERY_EVENTS = 16;
 
-export function isStuckEarly({ property, code }: Violation): boolean {
-  return (
-    property === callsReturn.name || (property === livenessAfterHeal.name && STUCK.includes(code))
-  );
-}
-
-/**
- * Returns the violation at the end of the run or, if `guesses`, the one for a call that is still open
- * a few election timeouts after the cluster has recovered.
- */
-export function probeCalls<S, M extends PeerMessage>(
+/** Runs a candidate. If `guesses`, it may return the violation that is to be expected before it occurs. */
+export type Probe = <S, M extends PeerMessage>(
   simulation: Simulation<S, M>,
   guesses: boolean,
-): Violation | null {
+) => Violation | null;
+
+/** Returns the probe for a failure that can be recognised early, or null for any other. */
+export function probeFor({ property, code }: Violation): Probe | null {
+  if (property === callsReturn.name) return probeCalls;
+  if (property !== livenessAfterHeal.name) return null;
+  return code === 'livelock' ? probeLivelock : STUCK.includes(code) ? probeRecovery : null;
+}
+
+/** Guesses that a call which is open a few election timeouts after the recovery never returns. */
+const probeCalls: Probe = (simulation, guesses) => {
   for (;;) {
     simulation.runTo(simulation.position + CHECK_EVERY_EVENTS);
     if (simulation.ended) return simulation.violation;
@@ -41,13 +42,24 @@ export function probeCalls<S, M extends PeerMessage>(
     const result = pollLastCalls(simulation, lastCalls, ELECTION_TIMEOUTS);
     if (result !== 'waiting') return result;
   }
-}
+};
+
+/** Guesses that the first sign of a livelock is one. */
+const probeLivelock: Probe = (simulation, guesses) => {
+  for (;;) {
+    simulation.runTo(simulation.position + CHECK_EVERY_EVENTS);
+    if (simulation.ended) return simulation.violation;
+    const { suspectedLivelock } = simulation.recovery;
+    if (guesses && suspectedLivelock !== null)
+      return violationOf(livenessAfterHeal, 1, suspectedLivelock);
+  }
+};
 
 /**
  * Runs until the cluster has recovered, and then returns null. Otherwise returns the violation at
  * the end of the run or, if `guesses`, the one that is to be expected after a few election timeouts.
  */
-export function probeRecovery<S, M extends PeerMessage>(
+function probeRecovery<S, M extends PeerMessage>(
   simulation: Simulation<S, M>,
   guesses: boolean,
 ): Violation | null {

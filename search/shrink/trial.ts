@@ -1,7 +1,6 @@
 /** Runs candidate schedules and checks whether they still fail in the same way. */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import { identityOf } from '../../record/cause/identity.ts';
-import { callsReturn } from '../../sim/check/liveness/calls-return.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
@@ -14,7 +13,7 @@ import { withDecisions } from '../../sim/to-decisions.ts';
 import { enact } from './enactment.ts';
 import type { Goal } from './outline.ts';
 import { Punctuality } from './punctuality.ts';
-import { isStuckEarly, probeCalls, probeRecovery } from './recovery-probe.ts';
+import { probeFor, type Probe } from './recovery-probe.ts';
 
 /** A schedule of decisions that fails. */
 export interface Failing {
@@ -59,9 +58,8 @@ export class Trials<S, M extends PeerMessage> {
   private readonly peer: Peer<S, M>;
   private readonly heals: boolean;
   private readonly symptom: string;
-  private readonly isStuckEarly: boolean;
-  /** Runs a candidate whose heal phase may be cut short. */
-  private readonly probe: typeof probeRecovery;
+  /** Null unless the heal phase of a candidate may be cut short. */
+  private readonly probe: Probe | null;
   private identity: string | undefined;
   /** The schedule that is being shrunk. */
   private original: Schedule | null = null;
@@ -73,8 +71,7 @@ export class Trials<S, M extends PeerMessage> {
     this.peer = peer;
     this.heals = violation.kind === 'liveness';
     this.symptom = symptomOf(violation);
-    this.isStuckEarly = isStuckEarly(violation);
-    this.probe = violation.property === callsReturn.name ? probeCalls : probeRecovery;
+    this.probe = probeFor(violation);
   }
 
   /** Runs the original schedule. Returns null if it passes or fails in another way. */
@@ -88,9 +85,8 @@ export class Trials<S, M extends PeerMessage> {
    * as well as the same symptom. That costs several runs, so candidates are not held to it.
    */
   verify(found: Failing, first: Failing): Failing | null {
-    const whole = this.isStuckEarly
-      ? this.attempt(found.schedule, found.lineage, false, false)
-      : found;
+    const whole =
+      this.probe !== null ? this.attempt(found.schedule, found.lineage, false, false) : found;
     if (whole === null) return null;
     this.identity ??= this.identityOf(first);
     // The original may be too long to diagnose.
@@ -161,8 +157,8 @@ export class Trials<S, M extends PeerMessage> {
     }
     const observer = readsClock ? new Punctuality<M>(peer, tried.config) : undefined;
     const simulation = simulate<S, M>({ peer, ...tried, lineage, replacesLost, observer });
-    if (!this.isStuckEarly) simulation.run();
-    const violation = this.isStuckEarly ? this.probe(simulation, guesses) : simulation.violation;
+    if (this.probe === null) simulation.run();
+    const violation = this.probe !== null ? this.probe(simulation, guesses) : simulation.violation;
     this.events += simulation.position;
     // The original is real, even where its conversion to decisions has moved it by microseconds.
     if (observer?.isBroken === true && tried !== this.original) return null;

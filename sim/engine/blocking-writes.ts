@@ -72,7 +72,8 @@ function deferReplies<S, M extends PeerMessage>(
   effects: readonly Effect<M>[],
 ): readonly Effect<M>[] {
   if (!effects.some(isReply)) return effects;
-  node.deferred = [...node.deferred, ...effects.filter(isReply)];
+  const replies = effects.filter(isReply).map((effect) => ({ ...effect, isDeferred: true }));
+  node.deferred = [...node.deferred, ...replies];
   return effects.filter((effect) => !isReply(effect));
 }
 

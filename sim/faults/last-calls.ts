@@ -9,7 +9,7 @@ import {
   hangingCall,
   PATIENCE_ELECTIONS,
 } from '../check/liveness/calls-return.ts';
-import { findLeader } from '../check/liveness/liveness.ts';
+import { findLeader, longestElectionUs } from '../check/liveness/liveness.ts';
 import type { Violation } from '../check/violation.ts';
 import type { World } from '../world/world.ts';
 import { intervene } from './recovery-requests.ts';
@@ -63,9 +63,10 @@ export function pollLastCalls<S, M extends PeerMessage>(
   { sinceUs }: LastCalls,
   elections = PATIENCE_ELECTIONS,
 ): Violation | 'waiting' | null {
-  const { config, nowUs, peer } = world;
+  const { nowUs } = world;
   const call = awaitsReturns(world) ? findOpenCall(world, sinceUs) : undefined;
   if (call === undefined) return null;
-  const electionUs = Math.max(config.raft.electionTimeoutMaxUs, peer.longestElectionUs ?? 0);
-  return nowUs - sinceUs < elections * electionUs ? 'waiting' : hangingCall(call, nowUs - sinceUs);
+  return nowUs - sinceUs < elections * longestElectionUs(world)
+    ? 'waiting'
+    : hangingCall(call, nowUs - sinceUs);
 }

@@ -15,6 +15,7 @@ import {
   checkLiveness,
   describeExchange,
   findLeader,
+  longestElectionUs,
   recoveryProgress,
   whyRecoveryIsImpossible,
   type Missing,
@@ -22,8 +23,7 @@ import {
   type Progress,
 } from '../check/liveness/liveness.ts';
 import { predatesThirdChecks } from '../check/invariant.ts';
-import { LivelockDetector } from '../check/liveness/livelock.ts';
-import { membersOf } from '../check/quorum.ts';
+import { exchangeOf, holdsUpRecovery, LivelockDetector } from '../check/liveness/livelock.ts';
 import type { Node } from '../node/node.ts';
 import { awaitsReturns, beginLastCalls, pollLastCalls, type LastCalls } from './last-calls.ts';
 import { economyAfterHeal, Meter } from '../check/liveness/economy.ts';
@@ -68,7 +68,7 @@ const METERED_US: Us = 2_000_000;
  * A server that is behind is in a livelock after this many repeated messages and election timeouts.
  * `anyway` messages end any run, because a correct Raft would have backed off long before.
  */
-const LIVELOCK = { messages: 1_000, elections: 4, anyway: 50_000 };
+const LIVELOCK = { messages: 1_000, elections: 2, anyway: 50_000 };
 
 /** The recovery's state in a checkpoint. */
 export interface RecoveryImage {
@@ -114,6 +114,8 @@ export class Recovery<S, M extends PeerMessage> {
   hasAwaitedCalls = false;
   /** The wait for open calls with which the run ends, once it has begun. @internal */
   lastCalls: LastCalls | null = null;
+  /** The last sign of a livelock, which has not lasted long enough to count. Checkpoints omit it. @internal */
+  suspectedLivelock: Missing | null = null;
   private livelocks: LivelockDetector | null;
   /** The partial heal in progress, or null. */
   private partial: PartialHeal | null = null;
@@ -240,33 +242,21 @@ export class Recovery<S, M extends PeerMessage> {
     const { world } = this;
     if (this.livelocks === null || !world.queue.timed) return;
     const found = this.livelocks.delivered(world, node, envelope);
-    if (found === null || found.count < LIVELOCK.messages || world.checker.violation !== null)
-      return;
-    const { server, count, sinceUs, reply } = found;
-    const { config, nodes, nowUs, peer } = world;
-    const facts = {
-      server,
-      from: envelope.from,
-      request: peer.describe(envelope.message),
-      reply: reply && peer.describe(reply.message as M),
-      count,
-      forMs: Math.round((nowUs - sinceUs) / 1000),
-    };
-    const leader = nodes[findLeader(world)]!;
-    const isBehind =
-      leader.id === 0 ||
-      (membersOf(leader.configuration).includes(server) &&
-        (node.view.commitIndex < leader.view.commitIndex ||
-          node.view.log.lastIndex < leader.view.log.lastIndex));
-    const electionUs = Math.max(config.raft.electionTimeoutMaxUs, peer.longestElectionUs ?? 0);
-    const calmUs = nowUs - Math.max(sinceUs, this.healedUs, this.aftermathUs);
-    const isLong = calmUs > LIVELOCK.elections * electionUs || count > LIVELOCK.anyway;
-    const isChecked = !world.checker.unwatched.some(({ name }) => name === livenessAfterHeal.name);
-    if (this.healed && this.partial === null && isBehind && isLong && isChecked) {
-      if (whyRecoveryIsImpossible(world, -Infinity) === null)
-        this.fail({ code: 'livelock', facts });
-    }
-    if (count > LIVELOCK.anyway && !this.finished) world.cutShort(describeExchange(facts));
+    if (found === null || found.count === 1 || world.checker.violation !== null) return;
+    const { count, sinceUs } = found;
+    const facts = exchangeOf(world, found);
+    const isDue =
+      this.healed &&
+      this.partial === null &&
+      holdsUpRecovery(world, node) &&
+      !world.checker.unwatched.some(({ name }) => name === livenessAfterHeal.name);
+    if (isDue) {
+      const calmUs = world.nowUs - Math.max(sinceUs, this.healedUs, this.aftermathUs);
+      const isLong = calmUs > LIVELOCK.elections * longestElectionUs(world);
+      this.suspectedLivelock = { code: 'livelock', facts };
+      if ((isLong && count >= LIVELOCK.messages) || count > LIVELOCK.anyway)
+        this.fail(this.suspectedLivelock);
+    } else if (count > LIVELOCK.anyway) world.cutShort(describeExchange(facts));
   }
 
   /** Counts a sent message for Economy After Heal or the calm period. */

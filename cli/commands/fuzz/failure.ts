@@ -14,7 +14,7 @@ import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { describeFault } from '../../../record/format/notes.ts';
-import { describeDisabled } from '../../../record/format/checks.ts';
+import { describeDisabled, isStricterThanSafety } from '../../../record/format/checks.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { grouped, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
@@ -89,6 +89,10 @@ export async function printCounterexamples(
     if (report.unconfirmed !== null) row('Rerun', `not confirmed: ${report.unconfirmed}`);
     else if (report.violation.kind === 'local') {
       row('End to end', await describeEndToEnd(report, subject));
+    }
+    if (isStricterThanSafety(report.violation)) {
+      const flag = `--without ${shellQuote(report.violation.property)}`;
+      row('Continue', `${flag} looks past this rule, which is stricter than safety`);
     }
     const disabled = describeDisabled(report.result.unwatched);
     if (!listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);

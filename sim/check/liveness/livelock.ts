@@ -6,10 +6,17 @@
  * A message that was not seen before counts as progress, since a leader may be backing up through its
  * log or sending a snapshot in pieces. That does not hold just after its sender's log has grown.
  */
-import type { PeerId, PeerView, Us } from '../../../contract/peer.ts';
+import { NONE, type PeerId, type PeerView, type Us } from '../../../contract/peer.ts';
 import type { Envelope } from '../../node/envelope.ts';
 import type { NodeFacts } from '../../node/node.ts';
-import { longestRoundUs, type RecoveringWorld } from './liveness.ts';
+import { membersOf } from '../quorum.ts';
+import {
+  findLeader,
+  longestRoundUs,
+  whyRecoveryIsImpossible,
+  type Exchange,
+  type RecoveringWorld,
+} from './liveness.ts';
 
 /** A server is busy if it receives this many messages within an election timeout. */
 const WINDOW = 64;
@@ -91,6 +98,28 @@ export class LivelockDetector {
     });
     return copy;
   }
+}
+
+/** Puts a repetition into words. */
+export function exchangeOf({ nowUs, peer }: RecoveringWorld, found: Repetition): Exchange {
+  const { server, count, sinceUs, request, reply } = found;
+  return {
+    server,
+    from: request.from,
+    request: peer!.describe!(request.message),
+    reply: reply && peer!.describe!(reply.message),
+    count,
+    forMs: Math.round((nowUs - sinceUs) / 1000),
+  };
+}
+
+/** Whether a cluster that should recover has no leader, or has `node` as a member that is behind. */
+export function holdsUpRecovery(world: RecoveringWorld, { id, view }: NodeFacts): boolean {
+  const leader = world.nodes[findLeader(world)]!;
+  const isBehind =
+    view.commitIndex < leader.view.commitIndex || view.log.lastIndex < leader.view.log.lastIndex;
+  const isNeeded = leader.id === NONE || (isBehind && membersOf(leader.configuration).includes(id));
+  return isNeeded && whyRecoveryIsImpossible(world, -Infinity) === null;
 }
 
 function createWatch(): Watch {

@@ -47,7 +47,7 @@ export interface RecoveringWorld {
   readonly size: number;
   readonly nowUs: Us;
   readonly ledger: Ledger;
-  readonly peer?: Pick<Peer, 'storage' | 'obstacle' | 'describe'> & {
+  readonly peer?: Pick<Peer, 'storage' | 'obstacle' | 'describe' | 'longestElectionUs'> & {
     readonly meanings?: readonly (string | null)[];
   };
   /** By peer id; slot 0 is a placeholder. */
@@ -226,6 +226,11 @@ export function whyRecoveryIsImpossible(world: RecoveringWorld, aftermathUs: Us)
 /** How long a request and its answer may take without faults, with a write at each end. */
 export function longestRoundUs({ network, disk }: SimulationConfig): Us {
   return 2 * (network.latencyMaxUs + disk.writeMaxUs);
+}
+
+/** The longest election timeout: that of the configuration, or the peer's own. */
+export function longestElectionUs({ config, peer }: RecoveringWorld): Us {
+  return Math.max(config.raft.electionTimeoutMaxUs, peer?.longestElectionUs ?? 0);
 }
 
 /** The servers that are expected to recover. */

@@ -1,0 +1,146 @@
+/** Traces a wrong or missing reply to the application back to the step that decided it. */
+import type { Effect, PeerId, RequestId } from '../../contract/peer.ts';
+import { acknowledgedMeansCommitted } from '../../sim/check/invariants/acknowledgements.ts';
+import { linearizability } from '../../sim/check/invariants/clients.ts';
+import { replicaAgreement } from '../../sim/check/invariants/state-machine.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { resolveReference } from './references.ts';
+import {
+  inputOf,
+  lead,
+  leadAt,
+  requestIn,
+  snapshotIndexOf,
+  stepsDown,
+  type Lead,
+  type ServerStep,
+  type Steps,
+} from './steps.ts';
+
+type Return = Extract<Effect, { readonly type: 'callReturned' }>;
+
+function returnsIn({ event }: ServerStep): Return[] {
+  return event.effects.filter((each) => each.type === 'callReturned');
+}
+
+function asks(step: ServerStep, id: RequestId): boolean {
+  const request = requestIn(step);
+  return request !== undefined && 'id' in request && request.id === id;
+}
+
+/**
+ * A lead at the line that returned from a call. A server that is blocked by a write tells its caller
+ * only when the write is durable, but the line ran in the step before.
+ */
+function answerLead(
+  steps: Steps,
+  step: ServerStep,
+  request: RequestId,
+  weight: number,
+  words: string,
+): Lead {
+  const isDeferred = returnsIn(step).some(
+    (each) => each.id === request && each.isDeferred === true,
+  );
+  const decided = isDeferred ? (steps.of(step.node, 0, step.number - 1).at(-1) ?? step) : step;
+  return { ...lead(decided, weight, words), focus: { actions: ['answer'], request } };
+}
+
+/** Whether the violation is in what the application was told, whatever else went wrong in the run. */
+export function isAboutReplies({ property, code }: Violation): boolean {
+  return (
+    property === acknowledgedMeansCommitted.name ||
+    ['refused-took-effect', 'call-hangs'].includes(code)
+  );
+}
+
+/** Returns the leads for a safety violation that concerns replies, or the peer's own store. */
+export function traceReplies(steps: Steps, violation: Violation): Lead[] {
+  const { recording } = steps;
+  const { property, code, facts, refersTo } = violation;
+  const last = steps.at(recording.violationAt);
+  if (property === acknowledgedMeansCommitted.name) {
+    const { request } = facts['write'] as { readonly request: RequestId };
+    const acknowledges = (step: ServerStep): boolean =>
+      returnsIn(step).some(({ id, outcome }) => id === request && outcome === 'acknowledged');
+    const step = steps.of(facts['server'] as PeerId).findLast(acknowledges);
+    if (step === undefined) return [];
+    const words = `told its caller that ${request} had succeeded, although it was not committed`;
+    return [{ ...answerLead(steps, step, request, 100, words), rule: 'Raft §5.3' }];
+  }
+  if (recording.peer.ownStore === undefined) return [];
+  if (code === 'refused-took-effect') {
+    const { request } = facts['refused'] as { readonly request: RequestId };
+    const [side] = resolveReference(recording, refersTo[0]!, recording.violationAt);
+    const step = steps.at(side?.event ?? -1);
+    const words = `told its caller that ${request} had no effect, although it still could have`;
+    return step === undefined ? [] : [answerLead(steps, step, request, 95, words)];
+  }
+  if (last === undefined) return [];
+  if (property === replicaAgreement.name) {
+    // The replica that applied the index first may be the wrong one.
+    const [first] = resolveReference(recording, refersTo[0]!, recording.violationAt);
+    return [...traceState(steps, last, 80), ...traceState(steps, steps.at(first?.event ?? -1), 79)];
+  }
+  return property === linearizability.name ? traceAnswer(steps, violation, last) : [];
+}
+
+/** A wrong answer comes from a server that was behind, or else from a store with a wrong state. */
+function traceAnswer(steps: Steps, { facts }: Violation, last: ServerStep): Lead[] {
+  const operations = facts['operations'] as readonly { request: RequestId; isLast: boolean }[];
+  const request = operations.find(({ isLast }) => isLast)?.request ?? '';
+  const step =
+    steps.all.findLast((each) => returnsIn(each).some(({ id }) => id === request)) ?? last;
+  const { node, number, after } = step;
+  const asked = steps.of(node, 0, number).findLast((each) => asks(each, request)) ?? step;
+  const ahead = steps.all.findLast(
+    (each) => each.number < asked.number && each.after.commitIndex > after.commitIndex,
+  );
+  const answered = `answered ${request} as ${after.role} of term ${after.term} with commit index ${after.commitIndex}`;
+  if (ahead === undefined)
+    return [answerLead(steps, step, request, 78, answered), ...traceState(steps, step, 80)];
+  const behind = `${answered}, although n${ahead.node} had committed index ${ahead.after.commitIndex} before the call`;
+  return [answerLead(steps, step, request, 92, behind)];
+}
+
+/** The last step in which the store of a server had to take its state from a snapshot. */
+function traceState(steps: Steps, step: ServerStep | undefined, weight: number): Lead[] {
+  if (step === undefined) return [];
+  const { node, number } = step;
+  const restart = steps.restartOf(node, number);
+  const installed = steps
+    .of(node, restart?.number ?? 0, number)
+    .findLast(({ event }) => event.effects.some(({ type }) => type === 'applySnapshot'));
+  const index = snapshotIndexOf(
+    (installed ?? steps.of(node, restart?.number ?? 0)[0] ?? step)[installed ? 'after' : 'before'],
+  );
+  if (index === 0) return [];
+  const words = `the snapshot up to ${index}, from which its store had to be restored`;
+  const focus = { actions: ['commitIndex', 'write', 'handle'] } as const;
+  const leads =
+    installed === undefined
+      ? leadAt(restart, weight, () => `restarted with ${words}`)
+      : [lead(installed, weight, `installed ${words}`)];
+  return leads.map((each) => ({ ...each, focus }));
+}
+
+/** Finds the steps after which a server could no longer expect to apply the entry of a call. */
+export function traceHangingCall(steps: Steps, { facts }: Violation): Lead[] {
+  const { server, request } = facts as { readonly server: PeerId; readonly request: RequestId };
+  const restart = steps.restartOf(server)?.number ?? 0;
+  const asked = steps.of(server, restart).find((step) => asks(step, request));
+  if (asked === undefined) return [];
+  const later = steps.of(server, asked.number + 1);
+  const waits = `, and left the caller of ${request} waiting`;
+  const installs = ({ event }: ServerStep): boolean =>
+    event.effects.some(({ type }) => type === 'applySnapshot');
+  return [
+    ...leadAt(
+      later.find(stepsDown),
+      82,
+      (step) => `stopped leading on ${inputOf(step)}${waits}`,
+    ).map((each): Lead => ({ ...each, focus: { actions: ['role'] } })),
+    ...leadAt(later.find(installs), 80, () => `installed a snapshot${waits}`),
+    lead(asked, 78, `received ${inputOf(asked)}, whose call never returned`),
+  ];
+}
