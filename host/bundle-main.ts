@@ -6,7 +6,8 @@ const [entry, stubs] = process.argv.slice(2);
 const outcome: BundleOutcome = await bundleGuest(entry!, JSON.parse(stubs!) as Stubs).catch(
   (error: unknown) => {
     if (!(error instanceof RaftSimError)) throw error;
-    return { found: error.found, expected: error.expected };
+    const { source, found, expected, message } = error;
+    return { source, found, expected, message };
   },
 );
 process.stdout.write(JSON.stringify(outcome));

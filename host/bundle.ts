@@ -5,21 +5,34 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
-import { basename, resolve, isAbsolute, sep } from 'node:path';
+import { basename, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isMainThread } from 'node:worker_threads';
 import type * as esbuild from 'esbuild';
-import type { BuildOptions, Plugin, PluginBuild, ResolveResult } from 'esbuild';
-import { RaftSimError } from '../lib/errors.ts';
+import type { BuildOptions, Message } from 'esbuild';
+import { RaftSimError, type ErrorDetails } from '../lib/errors.ts';
 import { hostedCode } from '../lib/hosted-code.ts';
 import { registerSourceMap } from '../lib/source-locations.ts';
+import { describeBundleErrors, ENTRY_SCRIPT } from './bundle-errors.ts';
+import {
+  ALL_MODULES,
+  applyStubs,
+  BASIC_MODULES,
+  BUFFER_GLOBAL,
+  substituteModules,
+  URL_GLOBALS,
+  type Stubs,
+} from './bundle-modules.ts';
 import { loadedGuests } from './realm/loaded-guests.ts';
+import { mentionedGlobals } from './realm/missing-globals.ts';
 import { BUILT_IN, READ_GLOBALS, type GuestScripts, type Script } from './realm/realm.ts';
 import { withDefinitions } from './realm/stateless.ts';
 
+export type { Stubs };
+
 const RUNS_SOURCES = import.meta.url.endsWith('.ts');
-const INSIDE = fileURLToPath(
-  new URL(`realm/inside${RUNS_SOURCES ? '.ts' : '.js'}`, import.meta.url),
-);
+const EXTENSION = RUNS_SOURCES ? 'ts' : 'js';
+const INSIDE = fileURLToPath(new URL(`realm/inside.${EXTENSION}`, import.meta.url));
 
 /** Appended to the entry's name in stack traces, whose line numbers refer to the bundle. */
 const IN_REALM = '.realm';
@@ -44,6 +57,8 @@ function registerInlineMap({ path, text }: Script): void {
 export interface Bundle extends GuestScripts {
   /** The absolute paths of the guest's modules. */
   readonly inputs: readonly string[];
+  /** The keys of `stubs` that no import matches. */
+  readonly unusedStubs: readonly string[];
 }
 
 const OPTIONS = {
@@ -65,7 +80,46 @@ const HELPERS = [
     'var __name = (target, value) => ',
     'var __name = (target, value) => !("prototype" in target) ? target : ',
   ],
+  // A module without a parent takes itself for the main program.
+  ['(mod = { exports: {} })', '(mod = { exports: {}, parent: {} })'],
 ] as const;
+
+/** Stands for `module` in an ES module, which has none, but may have been written for CommonJS. */
+const OWN_MODULE = 'raftSimModule';
+
+/**
+ * Every module of a guest is a library at one imaginary path, so that no test for the main program
+ * holds. `process.argv` in realm/globals.ts names the same main program.
+ */
+const DEFINITIONS = {
+  global: 'globalThis',
+  module: OWN_MODULE,
+  __dirname: '"/"',
+  __filename: '"/guest.js"',
+  'import.meta.dirname': '"/"',
+  'import.meta.filename': '"/guest.js"',
+  'import.meta.url': '"file:///guest.js"',
+  'import.meta.main': 'false',
+  'require.main.filename': '"/raft-sim"',
+};
+
+/** Defines {@link OWN_MODULE} if it is used, but keeps it hidden from `typeof`. Nothing moves. */
+function withOwnModule(script: string): string {
+  const hidden = script.replaceAll(new RegExp(`typeof ${OWN_MODULE}(?![.[])`, 'g'), (found) =>
+    'typeof undefined'.padEnd(found.length),
+  );
+  if (!hidden.includes(OWN_MODULE)) return hidden;
+  return hidden.replace('\n', ` const ${OWN_MODULE} = { exports: {}, parent: {} };\n`);
+}
+
+/** Returns the imports that provide the globals which `script` uses and a realm lacks. */
+function importsOfGlobals(script: string): string {
+  const usesUrl =
+    /\bnew URL(?:SearchParams)?\(|\bURL\.(?:canParse|parse)\(/.test(script) &&
+    mentionedGlobals(script).some((name) => name === 'URL' || name === 'URLSearchParams');
+  const names = [/\bBuffer\b/.test(script) && BUFFER_GLOBAL, usesUrl && URL_GLOBALS];
+  return names.map((name) => (name === false ? '' : `import '${name}';\n`)).join('');
+}
 
 /** Matches a bundled CommonJS file that does not ask for strict mode. */
 const SLOPPY_MODULE = /__commonJS\(\{\n +".*\.c?[jt]s"\(.*\{\n(?! *"use strict")/;
@@ -85,21 +139,23 @@ function inStrictMode(script: string): string {
 export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> {
   // An import would scan the whole module for its exports, in each thread.
   const { build, transform } = createRequire(import.meta.url)('esbuild') as typeof esbuild;
+  const directory = resolve(entry, '..');
+  const usedStubs = new Set<string>();
+  let modules = BASIC_MODULES;
   const buildGuest = (prelude: string) =>
     build({
       ...OPTIONS,
       stdin: {
         contents: `${prelude}import boot from ${JSON.stringify(entry)};\nraftSimExports.boot = boot;`,
-        resolveDir: resolve(entry, '..'),
-        // This must differ from the entry's name, or the script would import itself.
-        sourcefile: 'realm.js',
+        resolveDir: directory,
+        sourcefile: ENTRY_SCRIPT,
       },
-      plugins: [substituteModules(stubs, resolve(entry, '..'))],
+      plugins: [applyStubs(stubs, directory, usedStubs), substituteModules(modules, directory)],
       // Transpile async functions, so that they use the promises of realm/promises.ts.
       supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
       keepNames: true,
       metafile: true,
-      define: { global: 'globalThis', __dirname: '"/"', __filename: '"/guest.js"' },
+      define: DEFINITIONS,
       banner: { js: `{ ${READ_GLOBALS} raftSim.define((raftSimExports) => {` },
       footer: { js: '}); }' },
     });
@@ -111,17 +167,21 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
         banner: { js: `{ const { ${BUILT_IN} } = globalThis;` },
         footer: { js: '}' },
       }),
-      buildGuest(''),
+      buildGuest('').catch(() => {
+        modules = ALL_MODULES;
+        return buildGuest('');
+      }),
     ]);
-    const usesBuffer = /\bBuffer\b/.test(plain.outputFiles[0]!.text);
-    const guest = usesBuffer ? await buildGuest("import 'raft-sim:buffer';\n") : plain;
+    const prelude = importsOfGlobals(plain.outputFiles[0]!.text);
+    const guest = prelude === '' ? plain : await buildGuest(prelude);
     const text = HELPERS.reduce(
       (all, [old, replacement]) => all.replace(old, replacement),
-      inStrictMode(guest.outputFiles[0]!.text),
+      withOwnModule(inStrictMode(guest.outputFiles[0]!.text)),
     );
     const stateless = await withDefinitions(text, transform);
     return {
       inputs: Object.keys(guest.metafile.inputs).map((source) => resolve(source)),
+      unusedStubs: Object.keys(stubs).filter((key) => !usedStubs.has(key)),
       runtime: { path: `${entry}.runtime`, text: runtime.outputFiles[0]!.text },
       guest: { path: `${entry}${IN_REALM}`, text: stateless ?? text },
       isStateless: stateless !== null,
@@ -129,20 +189,15 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
   } catch (error) {
     const errors =
       typeof error === 'object' && error !== null && 'errors' in error
-        ? (error.errors as readonly { readonly text: string }[])
+        ? (error.errors as readonly Message[])
         : [];
     if (errors.length === 0) throw error;
-    const texts = new Set(errors.map(({ text }) => text.replaceAll(/\s*\n\s*/g, ' ')));
-    throw new RaftSimError('E_SYNTAX', {
-      source: entry,
-      found: [...texts].join('; '),
-      expected: 'a module that runs without Node; use `stubs` to replace missing modules',
-    });
+    throw new RaftSimError('E_SYNTAX', describeBundleErrors(entry, errors));
   }
 }
 
 /** What the child process of {@link bundleGuestSync} prints. */
-export type BundleOutcome = Bundle | { readonly found: string; readonly expected: string };
+export type BundleOutcome = Bundle | ErrorDetails;
 
 /** Like {@link bundleGuest}. It starts a process, because esbuild's plugins are asynchronous. */
 export function bundleGuestSync(entry: string, stubs: Stubs): Bundle {
@@ -151,13 +206,21 @@ export function bundleGuestSync(entry: string, stubs: Stubs): Bundle {
   const args = [...loader, program, entry, JSON.stringify(stubs)];
   const text = execFileSync(process.execPath, args, { encoding: 'utf8', maxBuffer: Infinity });
   const outcome = JSON.parse(text) as BundleOutcome;
-  if ('found' in outcome) throw new RaftSimError('E_SYNTAX', { source: entry, ...outcome });
+  if ('found' in outcome) throw new RaftSimError('E_SYNTAX', outcome);
   return outcome;
 }
 
-/** Makes a bundle's lines known to error reports, and its code to digests and explorer pages. */
+/**
+ * Makes a bundle's lines known to error reports, and its code to digests and explorer pages. Warns of
+ * stubs that replace nothing.
+ */
 export function registerBundle(entry: string, bundle: Bundle): void {
-  const { runtime, guest, inputs } = bundle;
+  const { runtime, guest, inputs, unusedStubs } = bundle;
+  // Each worker of a campaign bundles the adapter again.
+  for (const key of isMainThread ? unusedStubs : []) {
+    const text = `the stub for "${key}" replaces nothing, because no import in or below ${entry} leads to it`;
+    process.emitWarning(text, { type: 'RaftSimWarning', code: 'RAFT_SIM_UNUSED_STUB' });
+  }
   loadedGuests.set(basename(entry), bundle);
   for (const script of [runtime, guest]) registerInlineMap(script);
   hostedCode.set(entry, { files: () => inputs.filter((file) => isGuestFile(file)) });
@@ -168,62 +231,3 @@ function isGuestFile(path: string): boolean {
   const own = resolve(INSIDE, RUNS_SOURCES ? '../..' : '../../..');
   return !path.startsWith(own + sep) && existsSync(path);
 }
-
-/** Maps a module name to the file or package that replaces it, or to false for an empty module. */
-export type Stubs = Readonly<Record<string, string | false>>;
-
-/** The Node modules that have substitutes in realm/modules. */
-const SUBSTITUTED = ['assert', 'events', 'timers', 'util'];
-const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
-const DIRECTORY = fileURLToPath(new URL('realm/modules', import.meta.url));
-
-/** Prefers the project's own package `buffer` to ours. */
-async function resolveBuffer(build: PluginBuild, resolveDir: string): Promise<ResolveResult> {
-  const options = { kind: 'require-call', pluginData: substituteModules } as const;
-  const own = await build.resolve('buffer/', { ...options, resolveDir });
-  return own.errors.length === 0
-    ? own
-    : build.resolve('buffer/', { ...options, resolveDir: DIRECTORY });
-}
-
-/** Resolves modules to the user's stubs or our substitutes. Stubs are relative to `directory`. */
-const substituteModules = (stubs: Stubs, directory: string): Plugin => ({
-  name: 'stand-ins',
-  setup(build) {
-    build.onResolve({ filter: /^[^./]/ }, async ({ path, pluginData, ...from }) => {
-      if (pluginData === substituteModules || path.startsWith('raft-sim:') || isAbsolute(path))
-        return undefined;
-      const name = path.replace(/^node:/, '');
-      const stub = stubs[name];
-      if (stub === false) return { path: name, namespace: 'empty' };
-      const options = { ...from, pluginData: substituteModules };
-      if (stub !== undefined) {
-        const file = stub.startsWith('.') ? resolve(directory, stub) : stub;
-        return build.resolve(file, { ...options, resolveDir: directory });
-      }
-      if (name === 'buffer') return resolveBuffer(build, from.resolveDir);
-      if (name === path && !SUBSTITUTED.includes(name)) return undefined;
-      // Prefer an installed browser package of the same name.
-      const found = await build.resolve(name, options);
-      if (found.errors.length > 0 && SUBSTITUTED.includes(name))
-        return { path: name, namespace: 'ours' };
-      return name === path ? undefined : found;
-    });
-    build.onResolve({ filter: /^raft-sim:buffer$/ }, async () => {
-      const { path, errors } = await resolveBuffer(build, directory);
-      return errors.length > 0
-        ? { path: 'buffer', namespace: 'empty' }
-        : { path, namespace: 'buffer' };
-    });
-    build.onLoad({ filter: /./, namespace: 'buffer' }, ({ path }) => ({
-      contents: `raftSim.provideBuffer(() => require(${JSON.stringify(path)}).Buffer);`,
-      resolveDir: directory,
-    }));
-    build.onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
-    build.onLoad({ filter: /./, namespace: 'ours' }, ({ path }) => ({
-      // As in Node, the module is its main function, if it has one.
-      contents: `const all = require('./${path}.${EXTENSION}'); module.exports = Object.assign(all.default ?? {}, all);`,
-      resolveDir: DIRECTORY,
-    }));
-  },
-});

@@ -111,7 +111,7 @@ describe('a class that uses timers and promises', () => {
     const entry = fileURLToPath(new URL('../test/program.ts', import.meta.url));
     await expect(hostRaft({ entry })).rejects.toMatchObject({
       code: 'E_SYNTAX',
-      found: expect.stringMatching(/"(?:node:)?child_process"; .*"(?:node:)?path"/),
+      found: expect.stringMatching(/"child_process"; .*"module"/),
     });
   });
 

@@ -71,7 +71,7 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
     const entry = join(folder, 'imports.js');
     writeFileSync(entry, `import * as all from '${name}';\nexport default () => all;\n`);
     await expect(hostRaft({ entry, engine })).rejects.toThrow(
-      /Could not resolve "(?:fs|net)", expected a module that runs without Node; use `stubs`/,
+      /imports\.js:1: a realm lacks Node's module "(?:fs|net)"\. \w+ are not simulated: .*`stubs: /,
     );
   });
 });

@@ -74,7 +74,8 @@ export function createProcess(nowMs: () => number, soon: (run: () => unknown) =>
   const listen = (): object => process;
   const process: object = {
     env: {},
-    argv: [],
+    // The main program is none of the guest's modules.
+    argv: ['/node', '/raft-sim'],
     pid: 1,
     platform: '',
     version: '',

@@ -3,7 +3,7 @@
 const MISSING = `Blob BroadcastChannel CompressionStream CustomEvent DecompressionStream File
   FinalizationRegistry FormData Headers Intl MessageChannel MessageEvent MessagePort
   PerformanceObserver ReadableStream Request Response TransformStream URL URLSearchParams WeakRef
-  WebSocket WritableStream atob btoa fetch navigator`.split(/\s+/);
+  WebSocket WritableStream fetch navigator`.split(/\s+/);
 
 /** The missing globals that a script mentions and never tests for with `typeof`. */
 export function mentionedGlobals(script: string): string[] {

@@ -49,6 +49,33 @@ class TextDecoder {
   }
 }
 
+const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
+
+/** Reads `digits` as numbers of `from` bits, and returns the same bits as whole numbers of `to` bits. */
+function regroup(digits: readonly number[], from: number, to: number): number[] {
+  if (digits.some((digit) => digit >>> from !== 0)) {
+    throw new DOMException('Invalid character', 'InvalidCharacterError');
+  }
+  const bits = digits.map((digit) => digit.toString(2).padStart(from, '0')).join('');
+  return (bits.match(new RegExp(`.{${to}}`, 'g')) ?? []).map((group) => parseInt(group, 2));
+}
+
+function atob(text: string): string {
+  const digits = Array.from(text.replaceAll(/\s|=+\s*$/g, ''), (each) => BASE64.indexOf(each));
+  return regroup(digits, 6, 8)
+    .map((byte) => String.fromCharCode(byte))
+    .join('');
+}
+
+function btoa(text: string): string {
+  const bytes = Array.from(text, (each) => each.charCodeAt(0));
+  const digits = regroup([...bytes, 0], 8, 6).slice(0, Math.ceil((bytes.length * 8) / 6));
+  return digits
+    .map((digit) => BASE64[digit])
+    .join('')
+    .padEnd(Math.ceil(bytes.length / 3) * 4, '=');
+}
+
 function clone(value: unknown, copies: Map<unknown, unknown>): unknown {
   if (typeof value === 'function' || typeof value === 'symbol') {
     throw new DOMException(`a ${typeof value} could not be cloned`, 'DataCloneError');
@@ -165,6 +192,8 @@ export function createWebGlobals(loop: Loop): Record<string, unknown> {
     EventTarget,
     TextDecoder,
     TextEncoder,
+    atob,
+    btoa,
     structuredClone: (value: unknown) => clone(value, new Map()),
   };
 }

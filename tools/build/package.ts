@@ -22,7 +22,7 @@ export async function buildPackage(root: string, directory: string): Promise<voi
 /** Modules that other programs load, or that are bundled at run time for a page or a realm. */
 function embeddedEntries(root: string): readonly string[] {
   const standIns = readdirSync(join(root, 'host/realm/modules'))
-    .filter((name) => !name.endsWith('.test.ts'))
+    .filter((name) => !/\.(?:test|d)\.ts$/.test(name))
     .map((name) => `host/realm/modules/${name}`);
   return [
     'explorer/engine/worker.ts',

@@ -1,4 +1,4 @@
-/** Node's `events` for guests: emitters, without their static helpers. */
+/** Node's `events` for guests: emitters, and `once` of their static helpers. */
 type Listener = (...args: unknown[]) => unknown;
 type Name = string | symbol;
 
@@ -76,4 +76,25 @@ Object.assign(EventEmitter.prototype, {
   },
 });
 
-export default EventEmitter;
+interface Emitter {
+  once(name: Name, run: Listener): unknown;
+  off(name: Name, run: Listener): unknown;
+}
+
+/** Resolves with the arguments of the next event `name`, or rejects with an earlier `error`. */
+function nextEvent(emitter: Emitter, name: Name): Promise<unknown[]> {
+  return new Promise((done, fail) => {
+    const succeed: Listener = (...args) => {
+      emitter.off('error', abandon);
+      done(args);
+    };
+    const abandon: Listener = (error) => {
+      emitter.off(name, succeed);
+      fail(error);
+    };
+    emitter.once(name, succeed);
+    if (name !== 'error') emitter.once('error', abandon);
+  });
+}
+
+export { EventEmitter as default, nextEvent as once };

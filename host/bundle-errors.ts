@@ -1,0 +1,68 @@
+/** Explains why a guest cannot be bundled, and what to do about it. */
+import { isBuiltin } from 'node:module';
+import type { Message } from 'esbuild';
+import type { ErrorDetails } from '../lib/errors.ts';
+
+/** What to use in place of each group of Node's modules. */
+const ADVICE = [
+  [
+    /^(?:fs|sqlite)\b/,
+    'Files are not simulated: give the class a storage that calls `runtime.storage` or `runtime.syncStorage`.',
+  ],
+  [
+    /^https?$/,
+    'For JSON over HTTP, copy the stub in node_modules/raft-sim/examples/http, which uses `runtime.call`.',
+  ],
+  [
+    /^(?:net|tls|dgram|dns|http2)\b/,
+    'Sockets are not simulated: give the class a transport that calls `runtime.send` or `runtime.call`.',
+  ],
+] as const;
+
+/** Returns the name of Node's module at which an error points, or null. */
+function builtInOf({ location }: Message): string | null {
+  if (location === null) return null;
+  const { lineText, column, length } = location;
+  const marked = Buffer.from(lineText).toString('utf8', column, column + length);
+  const [, name = ''] = /^["'`](.*)["'`]$/.exec(marked) ?? [];
+  return isBuiltin(name) || name.startsWith('node:') ? name.replace(/^node:/, '') : null;
+}
+
+/** The `detail` of an error that a plugin has already put into words. */
+export const EXPLAINED = 'explained';
+
+/** The advice is part of the message, because test runners print nothing else. */
+export function describeBundleErrors(entry: string, errors: readonly Message[]): ErrorDetails {
+  const lacking = new Set<string>();
+  const problems = new Map<string, string>();
+  for (const error of errors) {
+    const { text, location } = error;
+    const name = error.detail === EXPLAINED ? null : builtInOf(error);
+    if (name !== null) lacking.add(name);
+    const problem =
+      name === null ? text.replaceAll(/\s*\n\s*/g, ' ') : `a realm lacks Node's module "${name}"`;
+    const isInFile = location !== null && !location.file.endsWith(ENTRY_SCRIPT);
+    const place = isInFile ? `${location.file}:${location.line}: ` : '';
+    if (!problems.has(problem)) problems.set(problem, place + problem);
+  }
+  const names = [...lacking];
+  const advice: string[] = ADVICE.flatMap(([group, text]) =>
+    names.some((name) => group.test(name)) ? text : [],
+  );
+  if (names.length > 0) {
+    const stubs = names.map((name) => `'${name}': false`).join(', ');
+    advice.push(
+      `If the simulated code does not call it, pass \`stubs: { ${stubs} }\` to hostRaft. A stub may also be a file of yours, and may replace the file that has the import.`,
+    );
+  }
+  const found = [...problems.values()].join('; ');
+  return {
+    source: entry,
+    found,
+    expected: 'a module that runs without Node; use `stubs` to replace missing modules',
+    message: [`cannot bundle ${entry}: ${found}.`, ...advice].join(' '),
+  };
+}
+
+/** The name of the script that imports the adapter. With the adapter's, it would import itself. */
+export const ENTRY_SCRIPT = 'realm.js';

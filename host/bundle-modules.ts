@@ -1,0 +1,142 @@
+/** Decides what an import means in a realm: one of the user's stubs, our substitute, or the module. */
+import { isBuiltin } from 'node:module';
+import { isAbsolute, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { OnResolveArgs, Plugin, PluginBuild, ResolveResult } from 'esbuild';
+import { EXPLAINED } from './bundle-errors.ts';
+
+/**
+ * Maps a module to the file or package that replaces it, or to false for an empty module. A key is the
+ * name of a module, or the path of a file. Paths are relative to the adapter; a key that leads to no
+ * file from there matches the imports that are written like it.
+ */
+export type Stubs = Readonly<Record<string, string | false>>;
+
+const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+const DIRECTORY = fileURLToPath(new URL('realm/modules', import.meta.url));
+
+/** The text of a module for a file of realm/modules. As in Node, it is its main function, if any. */
+const fromFile = (name: string): string =>
+  `const all = require('./${name}.${EXTENSION}'); module.exports = Object.assign(all.default ?? {}, all);`;
+const fromFiles = (...names: readonly string[]): Record<string, string> =>
+  Object.fromEntries(names.map((name) => [name, fromFile(name.replace('/', '-'))]));
+const fromValue = (expression: string): string => `module.exports = ${expression};`;
+
+/** The texts of substitutes for Node's modules, by name. */
+type Substitutes = Readonly<Record<string, string>>;
+
+export const BASIC_MODULES: Substitutes = fromFiles('assert', 'events', 'timers', 'util');
+
+/**
+ * Only a guest that cannot be bundled with the basic modules gets these. A package that merely tries
+ * to load one, and has a fallback, thus keeps its runs.
+ */
+export const ALL_MODULES: Substitutes = {
+  ...BASIC_MODULES,
+  ...fromFiles('crypto', 'os', 'path', 'querystring', 'stream', 'string_decoder', 'url'),
+  ...fromFiles('timers/promises'),
+  'assert/strict': fromValue("require('assert')"),
+  console: fromValue('console'),
+  'path/posix': fromValue("require('path')"),
+  perf_hooks: fromValue('{ performance }'),
+  process: fromValue('process'),
+  'stream/promises': fromValue("require('stream').promises"),
+};
+
+/** Importing this provides the global `Buffer`. */
+export const BUFFER_GLOBAL = 'raft-sim:buffer';
+/** Importing this provides the globals `URL` and `URLSearchParams`. */
+export const URL_GLOBALS = 'raft-sim:url';
+
+/** Marks the plugin's own requests, which it must not handle again. */
+const OWN = Symbol('own');
+
+/** Prefers the project's own package `buffer` to ours. */
+async function resolveBuffer(build: PluginBuild, resolveDir: string): Promise<ResolveResult> {
+  const options = { kind: 'require-call', pluginData: OWN } as const;
+  const own = await build.resolve('buffer/', { ...options, resolveDir });
+  return own.errors.length === 0
+    ? own
+    : build.resolve('buffer/', { ...options, resolveDir: DIRECTORY });
+}
+
+const withoutScheme = (name: string): string => name.replace(/^node:/, '');
+
+/** Applies `stubs`, whose paths are relative to `directory`. Adds the keys that match to `used`. */
+export const applyStubs = (stubs: Stubs, directory: string, used: Set<string>): Plugin => ({
+  name: 'stubs',
+  setup(build) {
+    const find = (path: string, resolveDir: string, kind: OnResolveArgs['kind']) =>
+      build.resolve(path, { resolveDir, kind, pluginData: OWN });
+    const byName = new Map<string, string>();
+    const byFile = new Map<string, string>();
+    const index = async (): Promise<void> => {
+      for (const key of Object.keys(stubs)) {
+        const isPath = key.startsWith('.') || isAbsolute(key);
+        const file = isPath ? (await find(key, directory, 'import-statement')).path : '';
+        if (file === '') byName.set(withoutScheme(key), key);
+        else byFile.set(file, key);
+      }
+    };
+    let indexed: Promise<void> | undefined;
+    if (Object.keys(stubs).length === 0) return;
+    build.onResolve({ filter: /./ }, async ({ path, importer, resolveDir, kind, pluginData }) => {
+      if (pluginData === OWN) return undefined;
+      await (indexed ??= index());
+      const name = withoutScheme(path);
+      const file = byFile.size === 0 ? '' : (await find(path, resolveDir, kind)).path;
+      const key = byName.get(name) ?? byFile.get(file);
+      const stub = key === undefined ? undefined : stubs[key];
+      if (key === undefined || stub === undefined) return undefined;
+      used.add(key);
+      if (stub === false) return { path: withoutScheme(key), namespace: 'empty' };
+      const target = stub.startsWith('.') ? resolve(directory, stub) : stub;
+      const found = await find(target, directory, kind);
+      if (found.errors.length > 0) {
+        const text = `the stub "${stub}" for "${key}" was not found from ${directory}`;
+        return { errors: [{ text, detail: EXPLAINED }] };
+      }
+      // A stub may import the file that it replaces.
+      return found.path === importer && byFile.has(file) ? undefined : found;
+    });
+  },
+});
+
+/** Resolves Node's modules to `substitutes`. `directory` holds the adapter. */
+export const substituteModules = (substitutes: Substitutes, directory: string): Plugin => ({
+  name: 'substitutes',
+  setup(build) {
+    build.onResolve({ filter: /^[^./]/ }, async ({ path, pluginData, ...from }) => {
+      if (pluginData === OWN || !(isBuiltin(path) || path.startsWith('node:'))) return undefined;
+      const name = withoutScheme(path);
+      if (name === 'buffer') return resolveBuffer(build, from.resolveDir);
+      // Prefer an installed browser package of the same name.
+      const found = await build.resolve(name, { ...from, pluginData: OWN });
+      if (found.errors.length === 0) return name === path ? undefined : found;
+      return Object.hasOwn(substitutes, name) ? { path: name, namespace: 'ours' } : undefined;
+    });
+    build.onResolve({ filter: new RegExp(`^${BUFFER_GLOBAL}$`) }, async () => {
+      const { path, errors } = await resolveBuffer(build, directory);
+      return errors.length > 0
+        ? { path: 'buffer', namespace: 'empty' }
+        : { path, namespace: 'buffer' };
+    });
+    build.onResolve({ filter: new RegExp(`^${URL_GLOBALS}$`) }, () => ({
+      path: 'url',
+      namespace: 'url',
+    }));
+    build.onLoad({ filter: /./, namespace: 'buffer' }, ({ path }) => ({
+      contents: `raftSim.provideBuffer(() => require(${JSON.stringify(path)}).Buffer);`,
+      resolveDir: directory,
+    }));
+    build.onLoad({ filter: /./, namespace: 'url' }, () => ({
+      contents: `import { URL, URLSearchParams } from 'whatwg-url-minimum'; Object.assign(globalThis, { URL, URLSearchParams });`,
+      resolveDir: DIRECTORY,
+    }));
+    build.onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
+    build.onLoad({ filter: /./, namespace: 'ours' }, ({ path }) => ({
+      contents: substitutes[path]!,
+      resolveDir: DIRECTORY,
+    }));
+  },
+});

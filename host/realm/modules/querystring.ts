@@ -1,0 +1,2 @@
+/** Node's `querystring` for guests. */
+export { default } from 'querystring-es3';
