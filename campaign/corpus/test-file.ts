@@ -165,7 +165,7 @@ export function testFileName(name: string, directory: string, tested: Export | n
     /"type"\s*:\s*"commonjs"/.test(manifest) ||
     (!/"type"\s*:\s*"module"/.test(manifest) && tested?.module.path.endsWith('.mts') === true);
   const isNode = detectEnvironment(directory).runner === 'node';
-  return `${name}.test.${isNode && isCommonJs ? 'mts' : 'ts'}`;
+  return `${name}.${testSuffixOf(manifest) ?? 'test'}.${isNode && isCommonJs ? 'mts' : 'ts'}`;
 }
 
 /** The command that runs a test of `directory` from the current directory, without its path. */
@@ -181,8 +181,14 @@ function manifestText(root: string | null): string {
   return root === null ? '' : readFileSync(join(root, 'package.json'), 'utf8');
 }
 
+/** `init` sets `raftSim.testSuffix` in a project whose own runner must not find the simulator's tests. */
+function testSuffixOf(manifest: string): string | undefined {
+  return /"raftSim"\s*:\s*\{[^}]*"testSuffix"\s*:\s*"(\w+)"/.exec(manifest)?.[1];
+}
+
 function detectRunner(root: string | null): Environment['runner'] {
   const text = manifestText(root);
+  if (testSuffixOf(text) !== undefined) return 'node';
   if (/"(?:jest|@jest\/globals)"\s*:/.test(text)) return 'jest';
   return /"vitest"\s*:/.test(text) ? 'vitest' : 'node';
 }

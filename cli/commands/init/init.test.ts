@@ -1,6 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { parse } from 'jsonc-parser';
+import { testFileName } from '../../../campaign/corpus/test-file.ts';
 import { run } from '../../../test/command-line.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { hasPython } from '../../../test/python.ts';
@@ -80,16 +82,68 @@ test('the files of a class refer to each other, also in a CommonJS project', asy
 test('replaces no file: names all conflicts, and writes nothing', async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'raft.ts'), 'mine');
-  mkdirSync(join(folder, 'tsconfig.json'));
-  writeFileSync(join(folder, 'package.json'), '{"type":"module","scripts":{"test":"jest"}}');
+  mkdirSync(join(folder, 'run-tests.mjs'));
+  writeFileSync(join(folder, 'tsconfig.json'), '{}');
+  const manifest = { type: 'module', scripts: { test: 'jest', 'test:raft-sim': 'mine' } };
+  writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
   const { code, err } = await run('init', 'pure', '--directory', folder);
   expect(code).toBe(2);
-  for (const name of ['raft.ts', 'tsconfig.json', 'package.json (scripts.test)']) {
+  for (const name of ['raft.ts', 'run-tests.mjs', 'package.json (scripts.test:raft-sim)']) {
     expect(err).toContain(join(folder, name));
   }
-  expect(readdirSync(folder).toSorted()).toEqual(['package.json', 'raft.ts', 'tsconfig.json']);
+  expect(readdirSync(folder).length).toBe(4);
+  expect(readFileSync(join(folder, 'tsconfig.json'), 'utf8')).toBe('{}');
   expect(readFileSync(join(folder, 'raft.ts'), 'utf8')).toBe('mine');
-  expect(packageOf(folder)).toEqual({ type: 'module', scripts: { test: 'jest' } });
+  expect(packageOf(folder)).toEqual(manifest);
+});
+
+describe('beside another compiler and test runner', () => {
+  const scripts = { test: 'jest', typecheck: 'tsc --noEmit' };
+
+  /** Runs `init class` in `directory` of a project, and returns a reader of its files. */
+  async function initIn(tsconfig: string, directory: string) {
+    const root = temporaryFolder();
+    writeFileSync(join(root, 'package.json'), JSON.stringify({ scripts }));
+    writeFileSync(join(root, 'tsconfig.json'), tsconfig);
+    writeFileSync(join(root, 'base.json'), '{ "exclude": ["old"] }');
+    writeFileSync(join(root, 'index.ts'), '');
+    const { code, out } = await run('init', 'class', '--directory', join(root, directory));
+    expect(code).toBe(0);
+    return { root, out, read: (name: string): string => readFileSync(join(root, name), 'utf8') };
+  }
+
+  test('scripts, the test and the tsconfig get other names', async () => {
+    const tsconfig = '{ "include": ["src"] }';
+    const { root, out, read } = await initIn(tsconfig, '.');
+    expect(read('tsconfig.json')).toBe(tsconfig);
+    expect(packageOf(root).scripts).toMatchObject({
+      ...scripts,
+      'test:raft-sim': 'node run-tests.mjs',
+      'typecheck:raft-sim': 'tsc -p tsconfig.raft-sim.json',
+    });
+    expect(readdirSync(root).filter((name) => name.includes('.test.'))).toEqual([]);
+    expect(read('tsconfig.raft-sim.json')).toContain('"raft.sim.mts"');
+    for (const text of [out, read('.github/workflows/raft.yml')]) {
+      expect(text).toContain('npm run test:raft-sim\n');
+    }
+  });
+
+  test('saved regressions get the suffix too', async () => {
+    const { root } = await initIn('{}', 'sim');
+    expect(testFileName('lost', join(root, 'sim/regressions'), null)).toBe('lost.sim.ts');
+  });
+
+  test.each([
+    ['{\n  // Mine.\n  "exclude": ["a"] // Too.\n}', 'sim', ['a', 'sim']],
+    ['{\n  // Mine.\n  "extends": "./base.json", // Too.\n}', 'sim', ['old', 'sim']],
+    ['{ "compilerOptions": { "outDir": "out" } }', 'sim', ['out', 'sim']],
+    ['\uFEFF{ "extends": "absent", "include": ["src"] }', 'src/sim', ['src/sim']],
+    ['{}', '.', expect.arrayContaining(['adapter.mts', 'raft.sim.mts', 'scenarios/regressions'])],
+  ])('%j excludes the files in %s', async (tsconfig, directory, exclude) => {
+    const text = (await initIn(tsconfig, directory)).read('tsconfig.json');
+    expect(parse(text)).toEqual({ ...parse(tsconfig), exclude });
+    expect(text.match(/\/\/.*/g)).toEqual(tsconfig.match(/\/\/.*/g));
+  });
 });
 
 describe('an existing package.json', () => {

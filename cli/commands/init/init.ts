@@ -31,8 +31,11 @@ ${KINDS}
 Writes the peer, a first test, raft-sim.config.ts, tsconfig.json and a GitHub
 workflow, and adds scripts and development dependencies to package.json. An
 existing project keeps its module type: a CommonJS project gets .mts files.
-If a file or a script would be overwritten, nothing is written and the exit
-code is 2. Without a kind, it asks for one at a terminal.
+Beside an existing compiler or test runner, it writes tsconfig.raft-sim.json,
+names tests *.sim.ts, adds :raft-sim to script names that are taken, and
+excludes its files from each tsconfig that would compile them. If a file would
+be overwritten, nothing is written and the exit code is 2. Without a kind, it
+asks for one at a terminal.
 
 Examples
   ${invocation()} init class
@@ -75,18 +78,20 @@ async function askForKind(): Promise<Template> {
 }
 
 function init(terminal: Terminal, template: Template, directory: string): void {
-  const { written, updatedKeys, dependsOnRaftSim } = writeScaffold(template, directory);
+  const scaffold = writeScaffold(template, directory);
+  const { written, updatedKeys, updatedConfigs, dependsOnRaftSim, firstCommands } = scaffold;
   for (const path of written) terminal.out(`${label('Wrote')}${printable(path)}`);
   if (updatedKeys.length > 0) {
     const text = `${printable(join(directory, 'package.json'))}: ${updatedKeys.join(', ')}`;
     const head = label('Updated');
     for (const line of wrapBelow(head + text, head.length, COLUMNS)) terminal.out(line);
   }
+  for (const path of updatedConfigs) terminal.out(`${label('Updated')}${printable(path)}: exclude`);
   // Comments have their own lines, because zsh passes a trailing one to the command.
   const next = [
     ...(resolve(directory) === process.cwd() ? [] : [`cd ${shellQuote(directory)}`]),
     ...(dependsOnRaftSim ? ['npm install'] : installCommands(realpathSync(directory))),
-    ...specOf(template).firstCommands,
+    ...firstCommands,
   ];
   terminal.out('');
   terminal.out(terminal.style('bold', 'Next'));

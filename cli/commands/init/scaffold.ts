@@ -3,10 +3,12 @@
  * cli/templates, where they are type-checked and formatted like any other source.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
+import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { describeValue, RaftSimError, describeSystemError } from '../../../lib/errors.ts';
+import { excludeFromCompilers, type Revision } from './neighbours.ts';
 import { specOf, type Template } from './templates.ts';
 
 export interface Scaffold {
@@ -16,14 +18,37 @@ export interface Scaffold {
   readonly updatedKeys: readonly string[];
   /** Whether package.json lists raft-sim as a dependency. */
   readonly dependsOnRaftSim: boolean;
+  /** The paths of the existing tsconfig files that now exclude the new files. */
+  readonly updatedConfigs: readonly string[];
+  /** The commands to suggest after the installation. */
+  readonly firstCommands: readonly string[];
 }
+
+/** How the template must fit in with an existing project. */
+interface Layout {
+  readonly isModule: boolean;
+  /** Whether the name tsconfig.json is left to that project. */
+  readonly sharesFolder: boolean;
+  /** Whether tests are named `*.sim.ts`, because another runner would run `*.test.ts`. */
+  readonly hidesTests: boolean;
+}
+
+/** The names that scripts get because the project has others of their usual names. */
+type Renamed = ReadonlyMap<string, string>;
 
 /** This is not a template file, because npm omits `.gitignore` from packages. */
 const GITIGNORE = 'node_modules/\nfailures/\nresults/\n';
 
+/** The name of our tsconfig in a folder that belongs to another project. */
+const OWN_TSCONFIG = 'tsconfig.raft-sim.json';
+
+/** The sources, as opposed to scripts and data. */
+const TYPESCRIPT = /\.m?ts$/;
+
 /**
- * Writes the template into `directory`. It replaces no file, and keeps the module type of an
- * existing project: a CommonJS project gets `.mts` files.
+ * Writes the template into `directory`. It replaces no file and no script, and keeps the module type
+ * of an existing project: a CommonJS project gets `.mts` files. That project's own compiler and test
+ * runner do not pick up the new files.
  *
  * Throws RaftSimError before it writes anything: E_USAGE for a conflicting file or script, E_SYNTAX
  * or E_SCHEMA for an invalid package.json. Throws E_WRITE if a file cannot be written.
@@ -32,11 +57,19 @@ export function writeScaffold(template: Template, directory: string): Scaffold {
   const manifestPath = join(directory, 'package.json');
   const oldText = existsSync(manifestPath) ? readFileSync(manifestPath, 'utf8') : null;
   const old = oldText === null ? null : parseManifest(oldText, manifestPath);
-  const isModule = usesModules(directory, old);
-  const files = [...readTemplate(template, isModule)].map(([name, content]) => {
-    return { path: join(directory, name), content };
-  });
-  const { manifest, changed, conflicts } = completeManifest(old, template, isModule);
+  const enclosing = findUpwards(dirname(resolve(directory)), 'package.json');
+  const hasTsconfig = existsSync(join(directory, 'tsconfig.json'));
+  const layout: Layout = {
+    isModule: usesModules(directory, old),
+    // A new tsconfig.json would change how the project's test runner compiles its files.
+    sharesFolder: hasTsconfig || hasOtherTests(old),
+    hidesTests: hasOtherTests(old) || hasOtherTests(readManifest(enclosing)),
+  };
+  const { manifest, changed, conflicts, renamed } = completeManifest(old, template, layout);
+  const contents = adaptTemplate(readTemplate(template, layout.isModule), layout, renamed);
+  const sources = [...contents.keys()].filter((name) => TYPESCRIPT.test(name));
+  if (layout.sharesFolder) contents.set(OWN_TSCONFIG, ownTsconfig(sources, hasTsconfig));
+  const files = [...contents].map(([name, content]) => ({ path: join(directory, name), content }));
   const taken = [
     ...files.map(({ path }) => path).filter((path) => existsSync(path)),
     ...conflicts.map((key) => `${manifestPath} (${key})`),
@@ -55,13 +88,85 @@ export function writeScaffold(template: Template, directory: string): Scaffold {
   if (old === null) files.push({ path: manifestPath, content: manifestText });
   const gitignore = join(directory, '.gitignore');
   if (!existsSync(gitignore)) files.push({ path: gitignore, content: GITIGNORE });
+  const root = old === null && enclosing !== null ? dirname(enclosing) : directory;
+  const revisions = hideSources(sources, resolve(directory), resolve(root));
   for (const { path, content } of files) write(path, content, 'wx');
+  for (const { path, text } of revisions) write(path, text, 'w');
   if (old !== null && changed.length > 0) write(manifestPath, manifestText, 'w');
   return {
     written: files.map(({ path }) => path),
     updatedKeys: old === null ? [] : changed,
     dependsOnRaftSim: raftSimDependency(manifest) !== undefined,
+    updatedConfigs: revisions.map(({ path }) => relative('.', path)),
+    firstCommands: specOf(template).firstCommands.map((line) => renameScripts(line, renamed)),
   };
+}
+
+/** Whether a project runs tests with anything but our script. */
+function hasOtherTests(manifest: Manifest | null): boolean {
+  const packages = { ...manifest?.dependencies, ...manifest?.devDependencies };
+  const script = manifest?.scripts?.['test'] ?? PLACEHOLDER_TEST;
+  const isOurs = script === PLACEHOLDER_TEST || script === SCRIPTS.test;
+  return !isOurs || 'jest' in packages || 'vitest' in packages;
+}
+
+/** Excludes `sources`, and the regression tests to come, from the compilers of the project at `root`. */
+function hideSources(sources: readonly string[], directory: string, root: string): Revision[] {
+  const isOurs = directory !== root && !hasSources(directory);
+  const excluded = (name: string): string => (isOurs ? directory : join(directory, name));
+  const paths = new Map(sources.map((name) => [join(directory, name), excluded(name)]));
+  paths.set(join(directory, CORPUS_DIRECTORY, 'any.ts'), excluded(CORPUS_DIRECTORY));
+  return excludeFromCompilers(paths, directory, root);
+}
+
+const NO_DECLARATIONS = {
+  composite: false,
+  declaration: false,
+  declarationDir: null,
+  declarationMap: false,
+  emitDeclarationOnly: false,
+};
+
+/** A tsconfig for `sources` alone. It inherits the options under which the project's code compiles. */
+function ownTsconfig(sources: readonly string[], hasTsconfig: boolean): string {
+  const compilerOptions = {
+    ...(hasTsconfig ? NO_DECLARATIONS : { strict: true }),
+    target: 'esnext',
+    lib: ['esnext'],
+    module: 'esnext',
+    moduleResolution: 'bundler',
+    types: ['node'],
+    rootDir: '.',
+    allowImportingTsExtensions: true,
+    skipLibCheck: true,
+    noEmit: true,
+  };
+  const base = hasTsconfig ? { extends: './tsconfig.json' } : {};
+  const config = { ...base, compilerOptions, files: sources, include: [CORPUS_DIRECTORY] };
+  return `${JSON.stringify({ ...config, exclude: [] }, null, 2)}\n`;
+}
+
+/** Renames the files of a template, and the scripts that they mention. */
+function adaptTemplate(
+  files: ReadonlyMap<string, string | Uint8Array>,
+  { sharesFolder, hidesTests }: Layout,
+  renamed: Renamed,
+): Map<string, string | Uint8Array> {
+  const adapted = new Map<string, string | Uint8Array>();
+  for (const [name, content] of files) {
+    if (sharesFolder && name === 'tsconfig.json') continue;
+    adapted.set(
+      hidesTests ? name.replace(/\.test(?=\.m?ts$)/, '.sim') : name,
+      /\.(?:m?[jt]s|yml)$/.test(name) ? renameScripts(content.toString(), renamed) : content,
+    );
+  }
+  return adapted;
+}
+
+function renameScripts(text: string, renamed: Renamed): string {
+  return text.replaceAll(/\bnpm (?:run )?([\w:-]+)/g, (command, name: string) =>
+    renamed.has(name) ? `npm run ${renamed.get(name)}` : command,
+  );
 }
 
 /** The root of the running copy of raft-sim: a checkout or an installed package. */
@@ -162,12 +267,15 @@ const DEV_DEPENDENCIES = { '@types/node': '^24.0.0', tsx: '^4.20.0', typescript:
 /** The test script that `npm init` writes. It may be replaced. */
 const PLACEHOLDER_TEST = 'echo "Error: no test specified" && exit 1';
 
-/** Adds what the template needs. `changed` and `conflicts` are keys such as `scripts.test`. */
+/**
+ * Adds what the template needs. A script whose name is taken gets the suffix `:raft-sim`. `changed`
+ * and `conflicts` are keys such as `scripts.test`.
+ */
 function completeManifest(
   old: Manifest | null,
   template: Template,
-  isModule: boolean,
-): { manifest: Manifest; changed: string[]; conflicts: string[] } {
+  { isModule, sharesFolder, hidesTests }: Layout,
+): { manifest: Manifest; changed: string[]; conflicts: string[]; renamed: Renamed } {
   const manifest: Manifest = old === null ? { private: true } : { ...old };
   const changed: string[] = [];
   const conflicts: string[] = [];
@@ -176,11 +284,15 @@ function completeManifest(
     changed.push('type');
   }
   const { scripts, devDependencies } = specOf(template);
-  for (const [name, script] of Object.entries({ ...SCRIPTS, ...scripts })) {
-    const existing = manifest.scripts?.[name];
-    if (existing === script) continue;
-    const isFree = existing === undefined || existing === PLACEHOLDER_TEST;
-    (isFree ? changed : conflicts).push(`scripts.${name}`);
+  const typecheck = sharesFolder ? `tsc -p ${OWN_TSCONFIG}` : SCRIPTS.typecheck;
+  const renamed = new Map<string, string>();
+  for (const [usual, script] of Object.entries({ ...SCRIPTS, typecheck, ...scripts })) {
+    const isFree = (name: string): boolean =>
+      [undefined, PLACEHOLDER_TEST, script].includes(manifest.scripts?.[name]);
+    const name = isFree(usual) ? usual : `${usual}:raft-sim`;
+    if (name !== usual) renamed.set(usual, name);
+    if (manifest.scripts?.[name] === script) continue;
+    (isFree(name) ? changed : conflicts).push(`scripts.${name}`);
     manifest.scripts = { ...manifest.scripts, [name]: script };
   }
   for (const [name, range] of Object.entries({ ...DEV_DEPENDENCIES, ...devDependencies })) {
@@ -188,7 +300,12 @@ function completeManifest(
     manifest.devDependencies = { ...manifest.devDependencies, [name]: range };
     changed.push(`devDependencies.${name}`);
   }
-  return { manifest, changed, conflicts };
+  if (hidesTests) {
+    // run-tests.mjs and the command `save` read this.
+    manifest['raftSim'] = { testSuffix: 'sim' };
+    changed.push('raftSim');
+  }
+  return { manifest, changed, conflicts, renamed };
 }
 
 /** Where a project gets raft-sim from: a version range, a URL or `file:PATH`. */

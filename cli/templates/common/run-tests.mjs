@@ -1,8 +1,12 @@
-// `npm test`: runs every *.test.ts and *.test.mts of the project, including saved regressions.
+// `npm test`: runs every test of the simulator in this project, including saved regressions.
 // On Node 20, `node --test` neither finds nor loads TypeScript files by itself.
 import { spawnSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+
+// Beside another test runner, the tests are named *.sim.ts, so that each runner finds only its own.
+const suffix = JSON.parse(readFileSync('package.json', 'utf8')).raftSim?.testSuffix ?? 'test';
+const endings = [`.${suffix}.ts`, `.${suffix}.mts`];
 
 /** @type {(directory: string) => string[]} */
 const findTests = (directory) =>
@@ -10,10 +14,10 @@ const findTests = (directory) =>
     const path = join(directory, entry.name);
     if (entry.name === 'node_modules' || entry.name.startsWith('.')) return [];
     if (entry.isDirectory()) return findTests(path);
-    return /\.test\.m?ts$/.test(entry.name) ? [path] : [];
+    return endings.some((ending) => entry.name.endsWith(ending)) ? [path] : [];
   });
 
 const tests = findTests('.');
-if (tests.length === 0) throw new Error('found no *.test.ts or *.test.mts');
+if (tests.length === 0) throw new Error(`found no *${endings.join(' or *')}`);
 const args = ['--import', 'tsx', '--test', ...process.argv.slice(2), ...tests];
 process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
