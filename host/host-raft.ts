@@ -92,7 +92,8 @@ export interface HostOptions {
 /** A hosted server. Its members are not part of the interface. */
 export type Hosted = object;
 
-type HostedPeer = Peer<Hosted, HostedMessage>;
+/** The result of {@link hostRaft}. */
+export type HostedPeer = Peer<Hosted, HostedMessage>;
 
 /**
  * Creates a peer from an adapter module. It runs three servers once without faults, to learn how to

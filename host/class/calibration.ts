@@ -54,6 +54,8 @@ export interface Calibration {
   readonly reports: { readonly indices: boolean; readonly states: boolean };
   /** Whether the run ended with an error, or without a leader, and not by a timeout. */
   readonly hasFailed: boolean;
+  /** Whether the adapter has returned a guest. */
+  readonly hasStarted: boolean;
   readonly showsCommit: boolean;
   readonly showsMatch: boolean;
   readonly showsLeader: boolean;
@@ -167,6 +169,7 @@ export function calibrate(
       indices: servers.some(({ follower }) => follower.reportsIndices),
       states: servers.some(({ follower }) => follower.reportsStates),
     },
+    hasStarted: servers.some(({ shown }) => shown !== null),
     hasFailed: hasEnded && problem !== null,
     showsCommit: shows('commitIndex'),
     showsMatch: shows('matchIndex'),

@@ -211,9 +211,9 @@ describe('calibration', () => {
   ];
 
   ciTest('names a missing global whose error the class catches', async () => {
-    const peer = await hostEdited(folder, ASYNC_CLASS, callingWith("new URL('http://a')"));
+    const peer = await hostEdited(folder, ASYNC_CLASS, callingWith('new Headers()'));
     expect(run(peer, 5).violation?.message).toMatch(
-      /^even without faults, three servers sent no message: the class reads `URL`, which/,
+      /^even without faults, three servers sent no message: the class reads `Headers`, which/,
     );
   });
 

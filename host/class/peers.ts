@@ -175,7 +175,7 @@ const NEEDS_STORAGE = because(
 function opaquePeer(
   declared: Declared,
   { create, images }: Realms,
-  { calibration: { longestElectionMs, obstacle } }: Learned,
+  { calibration: { longestElectionMs, obstacle, hasStarted, notes } }: Learned,
 ): Peer<OpaqueServer, HostedMessage> {
   const awaitsCalls = declared.acknowledges !== undefined;
   const peer: Peer<OpaqueServer, HostedMessage> = {
@@ -185,9 +185,12 @@ function opaquePeer(
     states: 'mutable',
     storage: 'hidden',
     needs: ['chance'],
-    adapterNotes: [
-      'without `storage` or `syncStorage`, the log, votes and durability are not checked, and a missing `await` cannot be found',
-    ],
+    // A class that fails as it starts may never have come to its storage.
+    adapterNotes: hasStarted
+      ? [
+          'without `storage` or `syncStorage`, the log, votes and durability are not checked, and a missing `await` cannot be found',
+        ]
+      : notes.slice(0, 1),
     obstacle,
     longestElectionUs: longestElectionMs * 1_000,
     unchecked: { ...SIMULATED_SERVICE, ...NEEDS_STORAGE },

@@ -19,7 +19,15 @@ const STUCK: readonly string[] = ['no-leader', 'not-committed', 'not-applied'];
 const ELECTION_TIMEOUTS = 4;
 const CHECK_EVERY_EVENTS = 16;
 
-/** Runs a candidate. If `guesses`, it may return the violation that is to be expected before it occurs. */
+type Run = Simulation<unknown, PeerMessage>;
+
+/**
+ * Looks at a run in progress. Returns null if it will not fail as it must, the violation that is to be
+ * expected if `guesses`, and otherwise undefined.
+ */
+type Inspection = (simulation: Run, guesses: boolean) => Violation | null | undefined;
+
+/** Runs a candidate until its outcome is known or, if `guesses`, can be guessed. */
 export type Probe = <S, M extends PeerMessage>(
   simulation: Simulation<S, M>,
   guesses: boolean,
@@ -27,54 +35,50 @@ export type Probe = <S, M extends PeerMessage>(
 
 /** Returns the probe for a failure that can be recognised early, or null for any other. */
 export function probeFor({ property, code }: Violation): Probe | null {
-  if (property === callsReturn.name) return probeCalls;
+  if (property === callsReturn.name) return probeWith(() => inspectCalls);
   if (property !== livenessAfterHeal.name) return null;
-  return code === 'livelock' ? probeLivelock : STUCK.includes(code) ? probeRecovery : null;
+  if (code === 'livelock') return probeWith(() => inspectLivelock);
+  return STUCK.includes(code) ? probeWith(recoveryInspection) : null;
+}
+
+function probeWith(create: () => Inspection): Probe {
+  return (simulation, guesses) => {
+    const inspect = create();
+    let outcome: Violation | null | undefined;
+    simulation.runUntil(CHECK_EVERY_EVENTS, () => {
+      outcome = inspect(simulation as unknown as Run, guesses);
+      return outcome !== undefined;
+    });
+    return outcome === undefined ? simulation.violation : outcome;
+  };
 }
 
 /** Guesses that a call which is open a few election timeouts after the recovery never returns. */
-const probeCalls: Probe = (simulation, guesses) => {
-  for (;;) {
-    simulation.runTo(simulation.position + CHECK_EVERY_EVENTS);
-    if (simulation.ended) return simulation.violation;
-    const { lastCalls } = simulation.recovery;
-    if (!guesses || lastCalls === null) continue;
-    const result = pollLastCalls(simulation, lastCalls, ELECTION_TIMEOUTS);
-    if (result !== 'waiting') return result;
-  }
+const inspectCalls: Inspection = (simulation, guesses) => {
+  const { lastCalls } = simulation.recovery;
+  if (!guesses || lastCalls === null) return undefined;
+  const result = pollLastCalls(simulation, lastCalls, ELECTION_TIMEOUTS);
+  return result === 'waiting' ? undefined : result;
 };
 
 /** Guesses that the first sign of a livelock is one. */
-const probeLivelock: Probe = (simulation, guesses) => {
-  for (;;) {
-    simulation.runTo(simulation.position + CHECK_EVERY_EVENTS);
-    if (simulation.ended) return simulation.violation;
-    const { suspectedLivelock } = simulation.recovery;
-    if (guesses && suspectedLivelock !== null)
-      return violationOf(livenessAfterHeal, 1, suspectedLivelock);
-  }
-};
+const inspectLivelock: Inspection = ({ recovery: { suspectedLivelock } }, guesses) =>
+  guesses && suspectedLivelock !== null
+    ? violationOf(livenessAfterHeal, 1, suspectedLivelock)
+    : undefined;
 
-/**
- * Runs until the cluster has recovered, and then returns null. Otherwise returns the violation at
- * the end of the run or, if `guesses`, the one that is to be expected after a few election timeouts.
- */
-function probeRecovery<S, M extends PeerMessage>(
-  simulation: Simulation<S, M>,
-  guesses: boolean,
-): Violation | null {
-  const { services } = simulation.host;
-  const patienceUs = ELECTION_TIMEOUTS * simulation.config.raft.electionTimeoutMaxUs;
+/** Ends a run once the cluster has recovered, and guesses that it is stuck after a few election timeouts. */
+function recoveryInspection(): Inspection {
   let sinceUs: number | undefined;
-  for (;;) {
-    simulation.runTo(simulation.position + CHECK_EVERY_EVENTS);
-    if (simulation.ended) return simulation.violation;
-    if (services.probeCommand === undefined) continue;
+  return (simulation, guesses) => {
+    const { services } = simulation.host;
+    if (services.probeCommand === undefined) return undefined;
     sinceUs ??= simulation.nowUs;
+    const patienceUs = ELECTION_TIMEOUTS * simulation.config.raft.electionTimeoutMaxUs;
     const isDue = guesses && simulation.nowUs - sinceUs >= patienceUs;
-    if (!isDue && services.probeIndex === 0) continue;
+    if (!isDue && services.probeIndex === 0) return undefined;
     const progress = recoveryProgress(simulation);
     const report = checkLiveness(simulation, services.probeIndex, progress, sinceUs, -Infinity);
-    if (isDue || report.verdict === 'recovered') return report.violation;
-  }
+    return isDue || report.verdict === 'recovered' ? report.violation : undefined;
+  };
 }

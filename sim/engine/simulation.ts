@@ -319,6 +319,21 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     });
   }
 
+  /**
+   * Runs to the end, or until `isDone`, which is asked after every `events` events. That is faster than
+   * many calls of {@link runTo}, each of which ends with the checks of a hosted class's built-in objects.
+   *
+   * @internal
+   */
+  runUntil(events: number, isDone: () => boolean): void {
+    this.runGuarded(() => {
+      do {
+        const position = this.position + events;
+        while (this.position < position && !this.ended) this.advance();
+      } while (!this.ended && !isDone());
+    });
+  }
+
   /** Runs `body` under the purity guard, and turns an error from peer code into a violation. */
   private runGuarded(body: () => void): void {
     withTripwires(() => {

@@ -196,7 +196,7 @@ function readTemplate(template: Template, isModule: boolean): Map<string, string
     const bytes = readFileSync(path);
     files.set(
       name,
-      name === given ? bytes : bytes.toString().replaceAll(/('\.\/\w+)\.ts'/g, "$1.mts'"),
+      name === given ? bytes : bytes.toString().replaceAll(/('\.\/[\w-]+)\.ts'/g, "$1.mts'"),
     );
   }
   return files;

@@ -18,8 +18,10 @@ const FUZZ = 'npx --no -- raft-sim fuzz';
 const SPECS = {
   class: {
     summary:
-      'a working Raft as a TypeScript class with timers, promises and a storage, its adapter and a property test. Replace the class with yours.',
-    borrows: ['examples/class/raft.ts', 'examples/class/adapter.ts'],
+      'a working Raft as a TypeScript class with timers, promises and a storage, a key/value store on it, and an adapter and a property test for each. Replace them with yours.',
+    borrows: ['raft', 'adapter', 'store', 'store-adapter', 'store-peer'].map(
+      (name) => `examples/class/${name}.ts`,
+    ),
     scripts: { simulate: 'raft-sim fuzz --seeds 1..1000' },
     devDependencies: { 'fast-check': '^4.0.0' },
     firstCommands: ['npm test', `${FUZZ} --seeds 1..100`],
