@@ -67,7 +67,7 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
       time: (events[at]?.timeUs ?? result.simulatedUs) * 1_000,
       event: at,
       ...(step !== 'invoke' && server !== NONE ? { node: `n${server}` } : {}),
-      ...(type === 'ok' ? { log: place } : {}),
+      ...(type === 'ok' && operation.call === undefined ? { log: place } : {}),
     });
   });
   return lines.map((line) => `${line}\n`).join('');
@@ -128,7 +128,8 @@ export class Calls {
   }
 
   describe(operation: Operation, step: Call['type']): Call {
-    const { does, text } = operation;
+    const { does, text, call } = operation;
+    if (call !== undefined) return callOf(call.input, step, step === 'ok' ? call.output : null);
     const answered = this.answered.get(text);
     if (answered === undefined) return { type: step, f: does, value: text };
     const output = does === 'read' ? this.readBy(operation) : answered.output;

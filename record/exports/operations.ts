@@ -4,6 +4,7 @@
  * retries.
  */
 import { NONE, type Command, type PeerId, type RequestId } from '../../contract/peer.ts';
+import { StoreHistory } from '../../sim/check/store-history.ts';
 import { describeCommand, ownerOf } from '../../sim/node/clients.ts';
 import { EventKind } from '../../sim/node/events.ts';
 import type { AnyRecording } from './format/options.ts';
@@ -38,6 +39,8 @@ export interface Operation {
    * For a read, the last index that its result reflects.
    */
   readonly index: number;
+  /** For a peer with its own store, the input and the answer. Its `index` is unknown, and 0. */
+  readonly call?: { readonly input: unknown; readonly output: unknown };
 }
 
 interface OpenOperation extends Pick<Operation, 'number' | 'process' | 'does' | 'text' | 'from'> {
@@ -63,6 +66,8 @@ interface ClientRequest extends Pick<Operation, 'does' | 'text'> {
 /** Returns the operations of a run, in order of invocation. */
 export function operationsOf(recording: AnyRecording): Operation[] {
   const { events, length, schedule } = recording;
+  const store = recording.canResume ? recording.worldAt(length).ledger.history : null;
+  if (store instanceof StoreHistory) return storeOperations(store, length);
   // Decisions and walks propose commands without a client. The first client is the heal phase's
   // probe.
   const hasClients = schedule.decisions === undefined && schedule.walk === undefined;
@@ -103,15 +108,36 @@ export function operationsOf(recording: AnyRecording): Operation[] {
   return log.done.sort((a, b) => a.number - b.number);
 }
 
+/** The operations of a peer with its own store, of which only the calls and answers are known. */
+function storeOperations(store: StoreHistory, length: number): Operation[] {
+  return store.all.map((each, number) => {
+    const { call, input, output, from, server } = each;
+    const end = output !== undefined ? 'ok' : each.attempts === 0 ? 'fail' : 'info';
+    return {
+      number,
+      process: call.session.client,
+      does: each.isRead ? 'read' : 'propose',
+      text: call.name,
+      from,
+      end,
+      to: end === 'info' ? length : each.to,
+      server,
+      index: 0,
+      call: { input, output },
+    };
+  });
+}
+
 /**
  * Returns the operations that took effect, in log order, with each read after the entries that it
  * reflects.
  */
-export function inLogOrder<T extends Pick<Operation, 'end' | 'index' | 'does'>>(
+export function inLogOrder<T extends Pick<Operation, 'end' | 'index' | 'does' | 'call'>>(
   operations: readonly T[],
 ): T[] {
   const rank = ({ does }: T): number => (does === 'read' ? 1 : 0);
   return operations
+    .filter(({ call }) => call === undefined)
     .filter(({ end, index, does }) => end === 'ok' && (index > 0 || does === 'read'))
     .sort((a, b) => a.index - b.index || rank(a) - rank(b));
 }

@@ -104,9 +104,12 @@ function between(from: number, to: number): string {
   return `events ${from} to ${to}`;
 }
 
-function descriptionOf({ end, does, text, server, index }: Operation): string {
+function descriptionOf({ end, does, text, server, index, call }: Operation): string {
   if (end === 'fail') return `${does} ${text} -> refused`;
   if (end === 'info') return `${does} ${text} -> (no response)`;
+  if (call !== undefined) {
+    return `${text} ${jsonText(call.input)} -> ${jsonText(call.output)} from n${server}`;
+  }
   const outcome = does === 'read' ? `state at ${index} of` : `applied at ${index} by`;
   return `${does} ${text} -> ${outcome} n${server}`;
 }

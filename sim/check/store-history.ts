@@ -22,12 +22,17 @@ const SHORT_HISTORY = 256;
 const MAX_STEPS = 2_000_000;
 
 /** An operation. The record is replaced when it changes, so that copies of a history can share it. */
-interface Attempted extends Operation {
+export interface Attempted extends Operation {
   readonly call: StoreCall;
   readonly isRead: boolean;
   readonly retries: number;
   /** The calls that were not refused. The operation has no effect if there are none. */
   readonly attempts: number;
+  /** The events in which it was first called, and in which its last call returned. */
+  readonly from: number;
+  readonly to: number;
+  /** The server that answered, or NONE. */
+  readonly server: PeerId;
 }
 
 type Session = StoreCall['session'];
@@ -60,11 +65,15 @@ export class StoreHistory extends History {
     return this.abandoned.size > 0;
   }
 
-  /** Records a call. Only a write to a store with sessions continues an earlier operation. */
-  invoke(asked: OperationId): StoreCall {
+  /**
+   * Records a call in the event with this number. Only a write to a store with sessions continues an
+   * earlier operation, and only until that has an answer, because its session may then move on.
+   */
+  invoke(asked: OperationId, event: number): StoreCall {
     const isRead = typeof asked !== 'number';
     const known = this.records[this.latest.get(asked) ?? -1];
-    if (known !== undefined && !isRead && this.service.sessions === true) {
+    const isOpen = known !== undefined && known.output === undefined;
+    if (isOpen && !isRead && this.service.sessions === true) {
       const began = known.attempts === 0 ? this.clock++ : known.began;
       this.records[known.call.number] = { ...known, began, attempts: known.attempts + 1 };
       return known.call;
@@ -82,29 +91,42 @@ export class StoreHistory extends History {
     const began = this.clock++;
     const open = { process, input, output: undefined, began, ended: Infinity };
     this.latest.set(asked, call.number);
-    this.records.push({ ...open, call, isRead, retries, attempts: 1 });
+    const place = { from: event, to: event, server: NONE };
+    this.records.push({ ...open, ...place, call, isRead, retries, attempts: 1 });
     return call;
   }
 
-  /** Returns the operation that the call with this number belongs to. */
-  operation(number: number): Operation & { readonly call: StoreCall } {
-    return this.records[number]!;
+  /** Every operation, also the refused ones, by the `number` of its calls. */
+  get all(): readonly Attempted[] {
+    return this.records;
   }
 
   /** Records an answer. Returns false if the operation had one, after which its client left. */
-  complete(number: number, output: unknown): boolean {
+  complete(number: number, output: unknown, event: number): boolean {
     const record = this.records[number]!;
     if (record.output !== undefined) return false;
-    this.records[number] = { ...record, output, ended: this.clock++ };
-    this.idle[record.isRead ? 'reads' : 'writes'].push(record.call.session);
+    this.records[number] = {
+      ...record,
+      output,
+      ended: this.clock++,
+      to: event,
+      server: this.lastServer,
+    };
     this.touch(record);
     return true;
   }
 
+  /** Lets the session of an answered operation begin its next one. */
+  releaseSession(number: number): void {
+    const { isRead, call } = this.records[number]!;
+    this.idle[isRead ? 'reads' : 'writes'].push(call.session);
+  }
+
   /** Records a definite refusal. Returns whether an earlier answer may have depended on the call. */
-  withdraw(number: number): boolean {
+  withdraw(number: number, event: number): boolean {
     const record = this.records[number]!;
-    this.records[number] = { ...record, attempts: record.attempts - 1 };
+    const to = record.output === undefined ? event : record.to;
+    this.records[number] = { ...record, attempts: record.attempts - 1, to };
     const matters = record.attempts === 1 && !record.isRead && this.clock > record.began + 1;
     if (matters) this.touch(record);
     return matters;

@@ -15,6 +15,8 @@ export interface EngineWorld<S, M extends PeerMessage> extends World<S, M> {
   readonly adversaries: Adversaries;
   readonly injector: FaultInjector<S, M>;
   readonly recovery: Recovery<S, M>;
+  /** The number of events executed so far. */
+  readonly position: number;
   /** The event that is being executed; null between events. */
   underWay: SimEvent<M> | null;
   /** The replicated service, or null if the peer has none. */

@@ -36,12 +36,12 @@ export class Replies<S, M extends PeerMessage> {
 
   /** Begins the call that a request makes, and returns the input for the peer. */
   begin({ id: server }: Node<S, M>, request: Request): Request {
-    const { ledger, healed, nowUs } = this.world;
+    const { ledger, healed, nowUs, position } = this.world;
     if (ledger.calls === null) return request;
     const { id, type } = request;
     const command = type === 'propose' ? request.command : undefined;
     const asked = type === 'read' ? id : ownerOf(command) >= 0 ? (command as number) : null;
-    const call = asked === null ? undefined : this.store?.invoke(asked);
+    const call = asked === null ? undefined : this.store?.invoke(asked, position);
     const sinceUs = healed ? nowUs : 0;
     ledger.calls.begin({ server, id, kind: KINDS[type], command, number: call?.number, sinceUs });
     return call === undefined ? request : ({ ...request, call } as Request);
@@ -115,10 +115,10 @@ export class Replies<S, M extends PeerMessage> {
     { number, kind, command, follows }: OpenCall,
   ): void {
     const { node } = step;
-    const { checker, host, ledger, observer, peer, workload } = this.world;
+    const { checker, host, ledger, observer, peer, position, workload } = this.world;
     const store = this.store!;
     store.lastServer = node.id;
-    if (outcome === 'refused' && store.withdraw(number!)) checker.answered(node, store);
+    if (outcome === 'refused' && store.withdraw(number!, position)) checker.answered(node, store);
     if (outcome !== 'acknowledged') {
       // A client that is told of a failure tries again without waiting for its timeout.
       const refusal = { index: 0, term: 0, leader: node.view.leader };
@@ -126,9 +126,11 @@ export class Replies<S, M extends PeerMessage> {
       else workload.answered(node, id, refusal);
       return;
     }
-    if (store.complete(number!, output)) {
-      const operation = store.operation(number!);
+    if (store.complete(number!, output, position)) {
+      const operation = store.all[number!]!;
       const { call, input } = operation;
+      // A store may answer a retry that is still open with the result of its session's next operation.
+      if (!ledger.calls!.open.some((each) => each.number === number)) store.releaseSession(number!);
       if (kind === 'write' && store.service.changes?.(input, output) !== false) {
         const isLoggedAs = (logged: Command): boolean => peer.ownStore!.isLoggedAs(call, logged);
         const words = describeOperation(store.service, operation);
