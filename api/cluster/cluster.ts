@@ -17,6 +17,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { runForTest, SafetyViolation, throwIfFailed } from '../property/failure.ts';
 import { describeReason } from '../../record/format/notes.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
+import { ownerOf } from '../../sim/node/clients.ts';
 import type { ProposalOutcome } from '../../sim/node/step.ts';
 import { isDecision } from '../../sim/scheduler/choice.ts';
 import { ownState } from '../../sim/peer/mutable/replaying-peer.ts';
@@ -152,8 +153,19 @@ export class Cluster<S, M extends PeerMessage> {
     );
   }
 
-  /** Proposes a command. Returns the server's immediate answer, or null if it answers later. */
+  /**
+   * Proposes a command. Returns the server's immediate answer, or null if it answers later. Throws
+   * RaftSimError E_USAGE for an adapter with `execute`, which takes only generated operations.
+   */
   propose(server: PeerId, command: Command): ProposalOutcome | null {
+    if (this.peer.ownStore !== undefined && ownerOf(command) < 0) {
+      throw new RaftSimError('E_USAGE', {
+        source: 'Cluster.propose',
+        found: `${this.peer.name}, whose adapter has \`execute\``,
+        expected: 'a peer that takes any command',
+        hint: 'Test a store with `simulate`, or script its Raft through an adapter with `propose`.',
+      });
+    }
     return this.request({ do: 'propose', node: server, command });
   }
 

@@ -57,8 +57,11 @@ interface Claim extends Omit<ConformanceCase, 'name' | 'expected' | 'why'> {
   readonly probe?: () => string | null;
 }
 
-/** Facts run on a scripted cluster, which has no clock and finds timers by their meaning. */
-const SCRIPTED: readonly Feature[] = ['time by order', 'timers by meaning'];
+/**
+ * Facts run on a scripted cluster, which has no clock, finds timers by their meaning, and proposes
+ * commands of its own.
+ */
+const SCRIPTED: readonly Feature[] = ['time by order', 'timers by meaning', 'any command'];
 
 /**
  * The Raft conformance suite for `peer`, as cases for any test runner. Throws RaftSimError: E_SCHEMA

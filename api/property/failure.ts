@@ -8,7 +8,11 @@ import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { printCounterexample } from '../../record/counterexample/print.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeFault } from '../../record/format/notes.ts';
-import { describeDisabled, isStricterThanSafety } from '../../record/format/checks.ts';
+import {
+  describeContinuation,
+  describeDisabled,
+  isStricterThanSafety,
+} from '../../record/format/checks.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { shrinkIfPossible } from '../../search/shrink/driver.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
@@ -194,10 +198,7 @@ export function describeViolation(result: RunResult, original: Violation): strin
     ...(shrunk === null ? row('Invariant', `${statement} [${source}] (${kind})`) : []),
     ...describeRun(result),
     ...(isStricterThanSafety(violation)
-      ? row(
-          'Continue',
-          `{ without: ['${property}'] } looks past this rule, which is stricter than safety`,
-        )
+      ? row('Continue', describeContinuation(`{ without: ['${property}'] }`))
       : []),
     ...(explained === undefined ? [] : ['', ...explained.lines]),
     ...(saved.length === 0 ? [] : ['', ...saved]),

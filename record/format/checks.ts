@@ -70,6 +70,11 @@ export function isStricterThanSafety({ kind, property }: Violation): boolean {
   return kind === 'local' || property === callsReturn.name;
 }
 
+/** `setting` is how the user disables the rule: a flag, or an option in a test. */
+export function describeContinuation(setting: string): string {
+  return `${setting} looks past this rule, which is stricter than safety`;
+}
+
 /** `No Stale Read, as clocks left their stated bounds: n1 answers ...`. */
 export function describeExpected({ property, message }: Violation): string {
   return `${property}, as clocks left their stated bounds: ${message}`;

@@ -9,6 +9,7 @@ import { FactCluster, handles } from './fact-cluster.ts';
 export const FEATURES = {
   'timers by meaning': 'an election timer or a tick timer, by its name or by `timer`',
   'time by order': "a peer without `needs: ['clock']`",
+  'any command': 'an adapter with `propose`, not `execute`',
   datagrams: "a peer without `inputs: ['sendFailed']`",
   'configurations when appended': "a peer without `design: ['applied-configurations']`",
   'kinds of message': '`kinds` for votes and appends',
@@ -43,6 +44,8 @@ function has(peer: Peer, feature: Feature): boolean {
       return waitsForLeader(peer);
     case 'time by order':
       return peer.needs?.includes('clock') !== true;
+    case 'any command':
+      return peer.ownStore === undefined;
     case 'datagrams':
       return !handles(peer, 'sendFailed');
     case 'configurations when appended':

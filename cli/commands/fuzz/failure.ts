@@ -14,7 +14,11 @@ import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { describeFault } from '../../../record/format/notes.ts';
-import { describeDisabled, isStricterThanSafety } from '../../../record/format/checks.ts';
+import {
+  describeContinuation,
+  describeDisabled,
+  isStricterThanSafety,
+} from '../../../record/format/checks.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { grouped, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
@@ -92,7 +96,7 @@ export async function printCounterexamples(
     }
     if (isStricterThanSafety(report.violation)) {
       const flag = `--without ${shellQuote(report.violation.property)}`;
-      row('Continue', `${flag} looks past this rule, which is stricter than safety`);
+      row('Continue', describeContinuation(flag));
     }
     const disabled = describeDisabled(report.result.unwatched);
     if (!listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);

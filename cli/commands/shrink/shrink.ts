@@ -13,6 +13,7 @@ import { requireWritable, writeArtefactTo } from '../../../project/files/artefac
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
+import { describeContinuation, isStricterThanSafety } from '../../../record/format/checks.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
 import { fillHelp } from '../../output/help.ts';
 import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
@@ -164,6 +165,10 @@ function print(
   printDisabled(terminal, recorded.result.unwatched);
   row('Search', `${plural(runs, 'run')} in ${formatDuration(elapsedMs)}; ${minimal}`);
   if (obstacle !== null) row('Stopped', `shrinking ended early: ${printable(obstacle)}`);
+  if (violation !== null && isStricterThanSafety(violation)) {
+    const flag = `fuzz --without ${shellQuote(violation.property)}`;
+    terminal.out(label('Continue') + describeContinuation(flag));
+  }
   out('');
   for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
   out('');
