@@ -36,7 +36,7 @@ async function evaluate(files: Files, stubs: Stubs = {}, seed = 1): Promise<unkn
   const context = createContext({ raftSimWord });
   runInContext(`${runtime.text}\n${guest.text}`, context);
   const { raftSim } = context as { raftSim: { tell(text: string): void; take(): string } };
-  let input: object = { kind: 'start', id: 1, peers: [1, 2], disk: {} };
+  let input: object = { kind: 'start', id: 1, peers: [1, 2], disk: {}, startedMs: null };
   for (let nowMs = 0; ;) {
     raftSim.tell(JSON.stringify(input));
     const { actions } = JSON.parse(raftSim.take()) as { actions: unknown[][] };

@@ -96,6 +96,8 @@ function needs(check: Check): string {
     check.judgesClaims && '`claims`',
     check.judges && `the input \`${check.judges}\``,
     check.judgesService && 'a service',
+    check.readsReplies === 'returns' && '`acknowledges`',
+    check.readsReplies === 'acknowledgements' && '`acknowledges` or `execute`',
     check.needsDesign && `the design \`${check.needsDesign}\``,
     check.needsStableLeader && '`stableLeader`',
     check.readsDisk && 'standard storage',

@@ -186,9 +186,10 @@ describe('calibration', () => {
 
   test('reports what it cannot read, and disables the checks that need it', async () => {
     const peer = await hostEdited(folder, SYNC_CLASS, [RENAMED]);
-    expect(peer.adapterNotes?.at(-1)).toBe(
+    expect(peer.adapterNotes?.slice(1, 3)).toEqual([
       'not learned: which replies grant a vote (option `claims`)',
-    );
+      expect.stringMatching(/^not checked: Vote Once, Election Restriction \(pass `claims`/),
+    ]);
     expect(peer.unchecked).toHaveProperty(['Vote Once']);
   });
 

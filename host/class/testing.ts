@@ -2,9 +2,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Peer } from '../../contract/index.ts';
+import { resolveSubject } from '../../scenarios/resolve-subject.ts';
+import { runSchedule, type RunResult } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { hostRaft, type HostOptions } from '../host-raft.ts';
 
 export const ASYNC_CLASS = ['examples/class/adapter.ts', 'examples/class/raft.ts'];
+export const STORE_CLASS = ['store-adapter.ts', 'store.ts', 'raft.ts'].map(
+  (file) => `examples/class/${file}`,
+);
 export const SYNC_CLASS = ['test/guests/sync-adapter.ts', 'test/guests/sync-raft.ts'];
 
 export type Edit = readonly [old: string, replacement: string];
@@ -40,4 +46,36 @@ export default function boot(io) {
 }`;
   writeFileSync(entry, text);
   return hostRaft({ entry });
+}
+
+/** The peer and the schedule with which a campaign runs seed `low` on three servers. */
+export function drawSeed(
+  given: Peer,
+  low: number,
+  scenario = 'adaptive-1',
+): { readonly peer: Peer; readonly schedule: Schedule } {
+  const subject = resolveSubject({ source: 'test', peer: given, scenario });
+  const seed = { high: 0, low };
+  return { peer: subject.peer, schedule: { scenario: 'test', seed, ...subject.draw(seed, 3) } };
+}
+
+/** Runs seeds from `first` to `last`, and stops after the first violation. */
+export function runSeeds(given: Peer, first: number, last = first, scenario?: string): RunResult[] {
+  const results: RunResult[] = [];
+  for (let low = first; low <= last && !results.at(-1)?.violation; low++) {
+    const { peer, schedule } = drawSeed(given, low, scenario);
+    results.push(runSchedule(peer, schedule));
+  }
+  return results;
+}
+
+/** The check and the code of the violation that ended {@link runSeeds}, or null. */
+export function outcomeOf(results: readonly RunResult[]): string | null {
+  const violation = results.at(-1)?.violation;
+  return violation ? `${violation.property}: ${violation.code}` : null;
+}
+
+/** How often the runs evaluated a check. */
+export function evaluationsOf(results: readonly RunResult[], check: string): number {
+  return results.reduce((sum, { evaluations }) => sum + (evaluations[check] ?? 0), 0);
 }

@@ -8,9 +8,9 @@ import {
   type LogView,
 } from '../../contract/peer.ts';
 import type { Reference } from '../../sim/check/finding.ts';
-import { describeCommand, describeEntry } from '../../sim/node/clients.ts';
+import { describeCommand, describeEntry, requestOf } from '../../sim/node/clients.ts';
 import { formatPosition } from '../format/format.ts';
-import type { RunMessage } from '../recorder/run-event.ts';
+import type { Aside, RunMessage } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import type { Focus, SourceExcerpt } from '../source.ts';
 
@@ -172,6 +172,13 @@ export function resolveReference(
         ({ request }) => request === reference.request,
         `answered ${reference.request}: ${reference.operation}`,
       );
+    case 'asked': {
+      const { request } = reference;
+      const asks = (aside: Aside): boolean =>
+        aside.kind === 'offer' && requestOf(aside.command) === request;
+      const event = past.find((each) => recording.events[each]!.asides.some(asks));
+      return event === undefined ? [] : [makeSide(event, reference.server, `received ${request}`)];
+    }
     case 'refused': {
       const { request, operation } = reference;
       const refuses = (each: Effect): boolean =>

@@ -86,6 +86,8 @@ export type Reference =
   | { readonly kind: 'first-shown'; readonly index: number }
   /** A client first got the answer to `request` (such as `c3.9`), as described by `operation`. */
   | { readonly kind: 'answered'; readonly request: string; readonly operation: string }
+  /** A server first received `request` from a client. */
+  | { readonly kind: 'asked'; readonly server: PeerId; readonly request: string }
   /** A client was told that `request` had no effect. */
   | { readonly kind: 'refused'; readonly request: string; readonly operation: string }
   /**

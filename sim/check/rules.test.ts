@@ -9,6 +9,7 @@ import { errorOf } from '../../test/error-of.ts';
 import { runSchedule } from '../run.ts';
 import { CALM_CONFIG, withRules, type RuleChoice } from '../schedule/config.ts';
 import type { Schedule } from '../schedule/schedule.ts';
+import { acknowledgedMeansCommitted } from './invariants/acknowledgements.ts';
 import { allInvariants, endToEndInvariants } from './invariants/index.ts';
 import {
   configurationTruth,
@@ -52,6 +53,7 @@ const reading = completePeer({
   inputs: ['read', 'reconfigure'],
   design: ['stops-when-removed', 'pre-candidates', 'fault-free-progress'],
   service: keyValue,
+  acknowledges: 'committed',
 });
 
 describe('which checks are enabled', () => {
@@ -65,6 +67,7 @@ describe('which checks are enabled', () => {
     expect(unwatched).toEqual([]);
     expect(allInvariants.filter((each) => !invariants.includes(each))).toEqual([
       freshReads,
+      acknowledgedMeansCommitted,
       linearizability,
       configurationTruth,
       oneChangeAtATime,

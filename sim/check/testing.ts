@@ -64,6 +64,7 @@ export interface FakeWrite {
 /** The invariants that fit fake servers, which commit in a separate step and have no service. */
 export const fakeClusterInvariants = allInvariants
   .filter(({ needsDesign, onChangeAnswer }) => (needsDesign ?? onChangeAnswer) === undefined)
+  .filter(({ readsReplies }) => readsReplies === undefined)
   .filter((each) => each !== commitProgress && each !== logAsWritten && each !== linearizability);
 
 export class FakeCluster implements InvariantContext {

@@ -74,7 +74,13 @@ test('the files of a class refer to each other, also in a CommonJS project', asy
   const named = files.flatMap(
     (name) => readFileSync(join(folder, name), 'utf8').match(/(?<='\.\/)[^']+/g) ?? [],
   );
-  expect(new Set(named)).toEqual(new Set(['adapter.mts', 'peer.mts', 'raft.mts']));
+  expect(new Set(named)).toEqual(
+    new Set(
+      ['adapter', 'peer', 'raft', 'store', 'store-adapter', 'store-peer'].map(
+        (name) => `${name}.mts`,
+      ),
+    ),
+  );
   expect(files).toEqual(expect.arrayContaining(named));
   expect(packageOf(folder).devDependencies).toHaveProperty('fast-check');
 });

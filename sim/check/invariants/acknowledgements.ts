@@ -42,6 +42,7 @@ export const acknowledgedMeansCommitted = invariant({
   breaches: {
     'not-logged': breach<Acknowledged>({
       words: (facts) => `${acknowledged(facts)}, which no server has committed.`,
+      refersTo: ({ server, write }) => [{ kind: 'asked', server, request: write.request }],
       offence: (facts) => ({ words: acknowledged(facts) }),
     }),
     early: breach<Acknowledged & { entry: EntryFact; holders: readonly PeerId[] }>({

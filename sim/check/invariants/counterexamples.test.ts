@@ -51,10 +51,19 @@ const OF_DESIGNS = ['Stop After Removal', 'Pre-Vote Keeps Term'];
 /** scenarios/adaptive.test.ts violates these with the peers in test/peers/elusive.ts. */
 const ELUSIVE = ['Snapshot Configuration', 'Change Answer Truth'];
 
+/** This needs a peer that answers its callers. sim/engine/replies.test.ts violates it. */
+const OF_REPLIES = ['Acknowledged Means Committed'];
+
 test('every invariant is covered', () => {
   const names = allInvariants.map(({ name }) => name);
   expect(
-    [...Object.keys(COUNTEREXAMPLES), ...SCRIPTED, ...OF_DESIGNS, ...ELUSIVE].toSorted(),
+    [
+      ...Object.keys(COUNTEREXAMPLES),
+      ...SCRIPTED,
+      ...OF_DESIGNS,
+      ...ELUSIVE,
+      ...OF_REPLIES,
+    ].toSorted(),
   ).toEqual(names.toSorted());
 });
 

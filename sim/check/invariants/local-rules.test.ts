@@ -272,7 +272,7 @@ describe('a file from before these checks', () => {
     expect(parseScheduleFile(printScheduleFile(file), path)).toEqual(file);
     const schedule = { ...file.schedule, config: CALM_CONFIG, decisions: undefined };
     const text = printScheduleFile({ ...file, schedule, expect: null });
-    expect(text).toContain('"checksVersion": 2');
+    expect(text).toContain('"checksVersion": 3');
     expect(parseScheduleFile(text, path).schedule.config).toEqual(CALM_CONFIG);
   });
 });
