@@ -54,6 +54,11 @@ export interface FailureReport {
   artefactError: RaftSimError | null;
 }
 
+/** Whether the seed gives this run. It does not for a regression, or with an earlier version's checks. */
+export function isRunOfSeed({ regression, schedule }: FailureReport): boolean {
+  return regression === undefined && schedule.config.checksVersion === undefined;
+}
+
 /** Reports a seed's failure, as {@link reportFailure} does. */
 export function triage(scenario: Scenario, finding: SeedResult, directory: string): FailureReport {
   const { peers, result } = finding;

@@ -7,7 +7,7 @@ import type { RaftSimError } from '../../lib/errors.ts';
 import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import { failureFileName } from '../failures/failure.ts';
 import { hasSeed } from '../engine/seed-set.ts';
-import { campaignVersion } from '../journal/compatibility.ts';
+import { campaignVersion, checksVersionOf } from '../journal/compatibility.ts';
 import { failureBound, ERROR } from './bound.ts';
 import type { History, PastResult, RunOptions } from './history.ts';
 
@@ -113,9 +113,10 @@ function versionsOf(results: readonly PastResult[]): readonly VersionResults[] {
 }
 
 /** Without a source digest, every commit counts as a new version. */
-function codeOf({ engine, peer, inputs, commit }: PastResult): string {
-  // Only results of 0.5.0 or later have `inputs`, so runs with fewer checks are counted apart.
-  const code = [peer.code ?? commit, inputs];
+function codeOf(result: PastResult): string {
+  const { engine, peer, inputs, commit } = result;
+  // Runs with fewer checks are counted apart.
+  const code = [peer.code ?? commit, inputs, checksVersionOf(result)];
   return JSON.stringify([campaignVersion(engine.version), engine.semantics, code]);
 }
 

@@ -37,15 +37,23 @@ export interface CampaignKind<Q, S, O = unknown, Report = unknown> {
   /** The state before any work is done. */
   readonly emptyState: S;
   /**
-   * Combines two states; must be commutative and associative. `directory` holds the failure files
-   * of `more`, unless a failure names its own.
+   * Combines two states; must be commutative and associative. `from` gives the origin of the
+   * failures of `more`, unless a failure names its own.
    */
-  add(sum: S, more: S, from: { readonly request: Q; readonly directory: string }): S;
+  add(sum: S, more: S, from: Origin & { readonly request: Q }): S;
   /**
    * Builds the outcome that one machine would have produced, rerunning each stored failure for its
    * report. Rejects with E_DIVERGED if one does not reproduce.
    */
   restore(merged: Merged<Q, S>, host: RestoreHost<Report>): Promise<O>;
+}
+
+/** Where a stored failure comes from. */
+export interface Origin {
+  /** The directory of its files. */
+  readonly directory: string;
+  /** The default checks of the version that found it; undefined if they are the current ones. */
+  readonly checksVersion?: number | undefined;
 }
 
 /** Throws RaftSimError E_SCHEMA unless `ok`. `path` names the field, and `found` is its value. */
@@ -127,6 +135,8 @@ export interface StoredFailure {
   readonly identity?: string | undefined;
   /** The directory of the failure's files. Set by merging. */
   readonly directory?: string | undefined;
+  /** See {@link Origin}. Set by merging. */
+  readonly checksVersion?: number | undefined;
 }
 
 type Order<T> = (a: T, b: T) => number;
@@ -135,7 +145,7 @@ type Order<T> = (a: T, b: T) => number;
 export function firstOfEach<F extends StoredFailure>(
   known: readonly F[],
   more: readonly F[],
-  directory: string,
+  { directory, checksVersion }: Origin,
   order: Order<F>,
 ): readonly F[] {
   const first = new Map(known.map((each) => [each.identity ?? each.signature, each]));
@@ -143,7 +153,7 @@ export function firstOfEach<F extends StoredFailure>(
     const key = each.identity ?? each.signature;
     const before = first.get(key);
     if (before === undefined || order(each, before) < 0) {
-      first.set(key, { ...each, directory: each.directory ?? directory });
+      first.set(key, { directory, checksVersion, ...each });
     }
   }
   return [...first.values()].toSorted(order);

@@ -13,10 +13,18 @@ import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import type { JournalFile } from './campaign-kind.ts';
 
 /**
- * Earlier versions whose seeds give the same runs as this one, oldest first. Their results merge,
- * but are never resumed: they lack the checks that were added since.
+ * Earlier versions whose runs this one can repeat, oldest first, each with the `checksVersion` that
+ * does so. Their results merge, but are never resumed: they lack the checks that were added since.
  */
-const COMPATIBLE_VERSIONS: readonly string[] = ['0.1.0', '0.2.0', '0.3.0', '0.4.0'];
+const CHECKS_OF_VERSIONS: ReadonlyMap<string, number> = new Map([
+  ['0.1.0', 1],
+  ['0.2.0', 1],
+  ['0.3.0', 1],
+  ['0.4.0', 1],
+  ['0.5.0', 2],
+]);
+
+const COMPATIBLE_VERSIONS: readonly string[] = [...CHECKS_OF_VERSIONS.keys()];
 
 /** Whether results of package `version` can be merged, given the same engine semantics. */
 export function isCompatibleVersion(version: string): boolean {
@@ -28,8 +36,18 @@ export function campaignVersion(version: string): string {
   return isCompatibleVersion(version) ? (COMPATIBLE_VERSIONS[0] ?? version) : version;
 }
 
-/** The `checksVersion` of all those versions. */
-export const EARLIER_CHECKS = 1;
+/** The `checksVersion` of all journals before version 5, which record no inputs and no identities. */
+export const FIRST_CHECKS = 1;
+
+/** The `checksVersion` that a compatible result ran with; undefined if it is the current one. */
+export function checksVersionOf({ engine, inputs }: Provenance): number | undefined {
+  return inputs === undefined ? FIRST_CHECKS : CHECKS_OF_VERSIONS.get(engine.version);
+}
+
+/** The earlier of two values of `checksVersion`, where undefined stands for the current one. */
+export function earlierChecks(a: number | undefined, b: number | undefined): number | undefined {
+  return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
+}
 
 /** Drops the counts of checks after `checksVersion`, so that a report claims only those of all runs. */
 export function withChecksOf<T extends CheckCounts>(

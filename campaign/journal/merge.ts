@@ -13,7 +13,8 @@ import {
   campaignVersion,
   changedInput,
   checkEngine,
-  EARLIER_CHECKS,
+  checksVersionOf,
+  earlierChecks,
   isCompatibleVersion,
   isFromEarlierVersion,
   requireSameInputs,
@@ -78,6 +79,7 @@ export function mergeResults<Q, S>(
   /** The number of results of each earlier version. */
   const earlier = new Map<string, number>();
   const ended = new Set<number>();
+  let checksVersion: number | undefined;
   const request = kind.withShard(first.request, undefined);
   const sum = new PairwiseSum<S>((a, b) => kind.add(a, b, { request, directory: '.' }));
   paths.forEach((path, i) => {
@@ -105,7 +107,9 @@ export function mergeResults<Q, S>(
     if (file.ended) ended.add(index);
     const writer = file.engine.version;
     if (isFromEarlierVersion(file)) earlier.set(writer, 1 + (earlier.get(writer) ?? 0));
-    sum.add(kind.add(kind.emptyState, file.state, { request, directory: dirname(path) }));
+    const origin = { directory: dirname(path), checksVersion: checksVersionOf(file) };
+    checksVersion = earlierChecks(checksVersion, origin.checksVersion);
+    sum.add(kind.add(kind.emptyState, file.state, { request, ...origin }));
     onRead(i + 1);
   });
   const { count: shards } = shardOrWhole(kind, first);
@@ -123,7 +127,6 @@ export function mergeResults<Q, S>(
   const { gap } = inputsUnderTest();
   if (gap !== null) caveats.push(`${gap}, so a change since the shards ran could go unnoticed`);
   const state = sum.total(kind.emptyState);
-  const checksVersion = earlier.size > 0 ? EARLIER_CHECKS : undefined;
   return { request, basis: first.basis, state, shards, missing, checksVersion, caveats };
 }
 

@@ -60,6 +60,8 @@ export interface ClusterOptions<M extends PeerMessage> {
   readonly invariants?: readonly Invariant[] | undefined;
   /** The names of checks to disable. */
   readonly without?: readonly string[] | undefined;
+  /** Repeats a run of an earlier version; see `RuleChoice.checksVersion`. @internal */
+  readonly checksVersion?: number | undefined;
   readonly observer?: Observer<M> | undefined;
   /** Freezes the values that the peer and the simulator exchange. */
   readonly strict?: boolean | undefined;
@@ -101,6 +103,7 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
       seed,
       config: withRules(labConfig(servers, options.raft ?? LAB_RAFT), {
         without: options.without ?? [],
+        checksVersion: options.checksVersion,
       }),
       faults: [],
       network: this.network,

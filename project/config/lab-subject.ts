@@ -40,8 +40,10 @@ export interface LabSubject {
   describe(message: PeerMessage): string;
   /** The names of the checks that are disabled in its runs. */
   readonly disabled: readonly string[];
-  /** The same servers, with exactly these checks disabled. */
-  without(names?: readonly string[]): LabSubject;
+  /** Set if a pure peer repeats the runs of an earlier version; see `RuleChoice.checksVersion`. */
+  readonly checksVersion?: number | undefined;
+  /** The same servers, with exactly these checks disabled. Lab-style servers ignore `checksVersion`. */
+  without(names?: readonly string[], checksVersion?: number): LabSubject;
   /** The result of every check, given its evaluation counts. */
   checkResults(counts: CheckCounts): readonly CheckResult[];
   /** Runs one test. Deterministic. */
@@ -51,7 +53,11 @@ export interface LabSubject {
 }
 
 /** Wraps a pure peer. */
-export function pureSubject(peer: Peer, without: readonly string[] = []): LabSubject {
+export function pureSubject(
+  peer: Peer,
+  without: readonly string[] = [],
+  checksVersion?: number,
+): LabSubject {
   const { messageKinds } = completePeer(peer);
   return {
     name: peer.name,
@@ -59,14 +65,20 @@ export function pureSubject(peer: Peer, without: readonly string[] = []): LabSub
     messageKinds,
     describe: (message) => completePeer(peer).describe(message),
     disabled: without,
-    without: (names) => pureSubject(peer, names),
+    checksVersion,
+    without: (names, version) => pureSubject(peer, names, version),
     checkResults(counts) {
       // The lab supplies the service, whether or not the peer has one.
       const served = completePeer(withClients(peer));
-      return checkResults(served, counts, rulesFor({ without }, served).unwatched, without);
+      return checkResults(
+        served,
+        counts,
+        rulesFor({ without, checksVersion }, served).unwatched,
+        without,
+      );
     },
-    run: (test, request) => runLab(test, { ...request, peer, without }),
-    record: (test, seed) => recordLab(test, { peer, seed, without }),
+    run: (test, request) => runLab(test, { ...request, peer, without, checksVersion }),
+    record: (test, seed) => recordLab(test, { peer, seed, without, checksVersion }),
   };
 }
 

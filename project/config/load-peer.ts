@@ -213,7 +213,8 @@ function withErrorSource(path: string, subject: LabSubject): LabSubject {
     solution: subject.solution,
     messageKinds: subject.messageKinds,
     disabled: subject.disabled,
-    without: (names) => withErrorSource(path, subject.without(names)),
+    checksVersion: subject.checksVersion,
+    without: (names, version) => withErrorSource(path, subject.without(names, version)),
     checkResults: (counts) => subject.checkResults(counts),
     describe(message): string {
       try {

@@ -82,14 +82,20 @@ export function parseLabRunFile(input: string, source: string): LabRunFile {
   };
 }
 
-/** The checks to disable so that the run ends as it was recorded. */
+/**
+ * The checks to disable so that the run ends as it was recorded. Those that read replies are not
+ * named: they never apply to lab-style servers, and a pure peer's run also gets the `checksVersion`.
+ */
 export function disabledIn(
-  { without = [], checksVersion = CHECKS_VERSION }: LabRunFile,
+  { without = [], checksVersion = CHECKS_VERSION }: Pick<LabRunFile, 'without' | 'checksVersion'>,
   isPurePeer: boolean,
 ): string[] {
   // Lab-style servers had Commit Own Term before pure peers did.
   const newer = allRules().filter(
-    (rule) => (rule.since ?? 1) > checksVersion && (isPurePeer || rule !== commitOwnTerm),
+    (rule) =>
+      (rule.since ?? 1) > checksVersion &&
+      rule.readsReplies === undefined &&
+      (isPurePeer || rule !== commitOwnTerm),
   );
   return [...new Set([...without, ...newer.map(({ name }) => name)])];
 }

@@ -7,6 +7,7 @@ import { int, MAX_PEERS, text } from '../../../sim/schedule/file/fields.ts';
 import { longList } from '../../../sim/schedule/file/list.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
+import { withRules } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { confirmFailure } from '../../failures/failure.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
@@ -20,7 +21,7 @@ import {
   type CrashPlaces,
   type CrashSearch,
 } from './crash-points.ts';
-import { divergedError } from '../../journal/compatibility.ts';
+import { divergedError, earlierChecks, withChecksOf } from '../../journal/compatibility.ts';
 import { knownScenario, MAX_FAILURES } from '../fuzz/definition.ts';
 import {
   amount,
@@ -93,29 +94,43 @@ export const crashPointsKind: CampaignKind<
   // The number of points is known only after executing the run.
   sizeOf: () => null,
   emptyState: { ...NO_CRASHES, failed: 0, found: [], elapsedMs: 0 },
-  add: (sum, more, { directory }) => ({
+  add: (sum, more, origin) => ({
     ...addCrashTotals(sum, more),
     failed: sum.failed + more.failed,
-    found: firstOfEach(sum.found, more.found, directory, (a, b) => a.point - b.point),
+    found: firstOfEach(sum.found, more.found, origin, (a, b) => a.point - b.point),
     elapsedMs: sum.elapsedMs + more.elapsedMs,
   }),
   async restore({ request, state: { found, failed, elapsedMs, ...totals }, checksVersion }, host) {
     const { source, maxDecisions, limit } = request;
     const { scenario, schedule } = resolveCrashRun(request);
-    const config = { ...schedule.config, ...(checksVersion && { checksVersion }) };
-    const run = { scenario, schedule: { ...schedule, config } };
-    const places = findCrashPlaces({ ...run, maxDecisions: maxDecisions ?? undefined, limit });
+    const known = new Map<number | undefined, CrashPlaces>();
+    // Other checks may end the run elsewhere, which changes the numbers of its crash points.
+    const placesWith = (version: number | undefined): CrashPlaces => {
+      if (!known.has(version)) {
+        const run = { scenario, schedule: withChecksUpTo(version, schedule) };
+        const bounds = { maxDecisions: maxDecisions ?? undefined, limit };
+        known.set(version, findCrashPlaces({ ...run, ...bounds }));
+      }
+      return known.get(version)!;
+    };
     const failures = await triageAll(found, host, (note) =>
-      reproduceCrashFailure(places, { ...run, source }, note),
+      reproduceCrashFailure(placesWith(note.checksVersion), { scenario, source }, note),
     );
     const furtherFailures = failed - failures.length;
     return {
-      ...places,
+      ...placesWith(checksVersion),
       ...totals,
+      checks: totals.checks && withChecksOf(checksVersion, totals.checks),
       ...mergedOutcome(failures, { furtherFailures, limits: [], elapsedMs }),
     };
   },
 };
+
+/** The schedule as the version with these checks ran it. A file may have had still earlier ones. */
+function withChecksUpTo(version: number | undefined, schedule: Schedule): Schedule {
+  const checksVersion = earlierChecks(version, schedule.config.checksVersion);
+  return { ...schedule, config: withRules(schedule.config, { checksVersion }) };
+}
 
 /** The requested run. Throws E_UNKNOWN_SCENARIO and the errors of `parseScheduleFile`. */
 export function resolveCrashRun({ source, scenario: name, drawn, file }: StoredCrashRequest): {

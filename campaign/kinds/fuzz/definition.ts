@@ -34,8 +34,9 @@ import {
 import {
   divergedError,
   checkEngine,
-  EARLIER_CHECKS,
-  isFromEarlierVersion,
+  checksVersionOf,
+  earlierChecks,
+  FIRST_CHECKS,
   withChecksOf,
   requireSame,
 } from '../../journal/compatibility.ts';
@@ -185,8 +186,8 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
   withShard: ({ spec, ...rest }, selected) => ({ ...rest, spec: { ...spec, shard: selected } }),
   sizeOf: ({ spec }) => (spec.lastSeed === MAX_SEED ? null : runCount(spec)),
   emptyState: EMPTY_STATE,
-  add(sum, more, { request: { spec }, directory }) {
-    const found = firstOfEach(sum.found, more.found, directory, bySeed);
+  add(sum, more, { request: { spec }, ...origin }) {
+    const found = firstOfEach(sum.found, more.found, origin, bySeed);
     const added = addTotals(sum.totals, more.totals);
     const knownRuns = addKnownCounts(sum.knownRuns, more.knownRuns);
     return {
@@ -233,7 +234,7 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
 /** Gives the failures of earlier versions an identity, and folds them into those of newer shards. */
 function identified(scenario: Scenario, spec: FuzzSpec, state: FuzzState): FuzzState {
   if (state.found.every(({ identity }) => identity === undefined)) return state;
-  const earlier = withEarlierChecks(scenario, spec);
+  const earlier = withEarlierChecks(scenario, spec, FIRST_CHECKS);
   const notes = state.found.map((note) => {
     if (note.identity !== undefined) return note;
     const { violation, events } = runSeed(earlier, spec, note.seed).result;
@@ -242,13 +243,21 @@ function identified(scenario: Scenario, spec: FuzzSpec, state: FuzzState): FuzzS
     const identity = identityDigest(identityOf(scenario.peer, schedule, { violation, events }));
     return { ...note, identity };
   });
-  const found = firstOfEach([], notes, '.', bySeed);
+  const found = firstOfEach([], notes, { directory: '.' }, bySeed);
   return { ...state, found, furtherFailures: state.furtherFailures + notes.length - found.length };
 }
 
-/** The scenario as earlier versions ran it. A check that was added since may end a run sooner. */
-function withEarlierChecks(scenario: Scenario, { rules }: FuzzSpec): Scenario {
-  return withCheckChoice(scenario, { ...rules, checksVersion: EARLIER_CHECKS });
+/**
+ * The scenario as the version with these checks ran it. A check that was added since may end a run
+ * sooner, and a class that reads the clock may now take other steps.
+ */
+function withEarlierChecks(
+  scenario: Scenario,
+  { rules }: FuzzSpec,
+  version: number | undefined,
+): Scenario {
+  if (version === undefined) return scenario;
+  return withCheckChoice(scenario, { checksVersion: earlierChecks(rules?.checksVersion, version) });
 }
 
 /** `coverage` does the same runs as `fuzz` and only reports them differently. */
@@ -258,21 +267,25 @@ export const coverageKind: typeof fuzzKind = { ...fuzzKind, name: 'coverage' };
 export function reproduceFailure(
   scenario: Scenario,
   spec: FuzzSpec,
-  { seed: value, kind, hash }: FailureNote,
+  { seed: value, property, kind, hash, checksVersion }: FailureNote,
   directory: string,
   source = directory,
 ): FailureReport {
   // A violation of the peer contract may show only with frozen values.
   const isFrozen = kind === 'contract';
-  let run = runSeed(scenario, spec, value, isFrozen);
-  if (run.result.hash !== hash) {
-    run = runSeed(withEarlierChecks(scenario, spec), spec, value, isFrozen);
+  // The current checks are tried first, because only their runs can be named by a seed.
+  let asRun = scenario;
+  let run = runSeed(asRun, spec, value, isFrozen);
+  const isSame = run.result.hash === hash && run.result.violation?.property === property;
+  if (!isSame && checksVersion !== undefined) {
+    asRun = withEarlierChecks(scenario, spec, checksVersion);
+    run = runSeed(asRun, spec, value, isFrozen);
   }
   const { result } = run;
   if (result.verdict !== 'violation' || result.hash !== hash) {
     throw divergedError(source, `hash ${result.hash} of seed ${value} (${result.verdict})`, hash);
   }
-  return triage(scenario, { seed: value, ...run }, directory);
+  return triage(asRun, { seed: value, ...run }, directory);
 }
 
 function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck): void {
@@ -331,7 +344,7 @@ export function verifyFuzzJournal(
     );
   }
   const { first } = seedsOf(spec);
-  const asRun = isFromEarlierVersion(file) ? withEarlierChecks(scenario, spec) : scenario;
+  const asRun = withEarlierChecks(scenario, spec, checksVersionOf(file));
   checkInvariants(state.totals, asRun, spec, source);
   checkRun(asRun, spec, first, state.firstHash, source);
   checkRun(asRun, spec, state.lastSeed ?? first, state.lastHash, source);

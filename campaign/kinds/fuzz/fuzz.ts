@@ -305,6 +305,8 @@ export interface FailureNote {
   readonly artefact: string | null;
   /** The directory of the failure's files. Set by merging. */
   readonly directory?: string | undefined;
+  /** The default checks of the earlier version that found it, if one did. Set by merging. */
+  readonly checksVersion?: number | undefined;
 }
 
 export const EMPTY_STATE: FuzzState = {

@@ -16,6 +16,7 @@ import {
 import { addLabSums, labTotalsOf, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
 import { labRunCount, createLabRunner, labVerdict, type LabSpec } from './runs.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
+import { disabledIn } from '../../../project/files/lab-run-file.ts';
 import { divergedError, withChecksOf } from '../../journal/compatibility.ts';
 import { MAX_FAILURES } from '../fuzz/definition.ts';
 import {
@@ -116,13 +117,13 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
   withShard: (request, selected) => ({ ...request, shard: selected }),
   sizeOf: labRunCount,
   emptyState: { sums: NO_LAB_RUNS, found: [], limits: [], elapsedMs: 0 },
-  add(sum, more, { request: { tests }, directory }) {
+  add(sum, more, { request: { tests }, ...origin }) {
     // All tests run with one seed before any runs with the next.
     const order = (a: RunId, b: RunId): number =>
       bySeed(a, b) || tests.indexOf(a.test ?? '') - tests.indexOf(b.test ?? '');
     return {
       sums: addLabSums(sum.sums, more.sums),
-      found: firstOfEach(sum.found, more.found, directory, order),
+      found: firstOfEach(sum.found, more.found, origin, order),
       limits: [...sum.limits, ...more.limits].toSorted(order),
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
@@ -147,11 +148,18 @@ export function toLabState({ sums, failures, limits: cut, elapsedMs }: LabOutcom
 
 /** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
 async function reproduceLabFailure(
-  { test: name, seed: value, hash, directory = '.' }: LabFailureNote,
+  { test: name, seed: value, hash, directory = '.', checksVersion }: LabFailureNote,
   without?: readonly string[],
 ): Promise<LabFailureReport> {
-  const subject = subjectUnderTest().without(without);
-  const finding = await createLabRunner(subject).repeat({ test: name, seed: value }, false);
+  const id = { test: name, seed: value };
+  // The current checks are tried first, because only their runs can be named by a seed.
+  let subject = subjectUnderTest().without(without);
+  let finding = await createLabRunner(subject).repeat(id, false);
+  if (finding.run.hash !== hash && checksVersion !== undefined) {
+    const disabled = disabledIn({ without, checksVersion }, subject.peer !== null);
+    subject = subject.without(disabled, checksVersion);
+    finding = await createLabRunner(subject).repeat(id, false);
+  }
   const source = `${name}, seed ${value}`;
   if (labVerdict(finding.run) !== 'failed') throw divergedError(source, 'no failure', hash);
   const report = await triageLabRun(subject, finding, directory);

@@ -41,7 +41,9 @@ export async function openLabRun(path: string): Promise<OpenedLabRun> {
   const subject = subjectUnderTest();
   requireRecordedPeer(file.peer, subject.name, path);
   const disabled = disabledIn(file, subject.peer !== null);
-  const { run, recording } = await subject.without(disabled).record(file.test, file.seed);
+  const { run, recording } = await subject
+    .without(disabled, file.checksVersion)
+    .record(file.test, file.seed);
   const { result, schedule } = recording;
   const comparison = compare({ ...file, schedule }, { result, checkpoints: [] }, path);
   return { path, file, disabled, run, recording, comparison };

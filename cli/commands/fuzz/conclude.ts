@@ -4,7 +4,11 @@ import { replayRegressions } from '../../../campaign/corpus/round.ts';
 import { rulesOf } from '../../../campaign/coverage/gaps.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { catchUserError } from '../../../campaign/engine/errors.ts';
-import { confirmFailure, type FailureReport } from '../../../campaign/failures/failure.ts';
+import {
+  confirmFailure,
+  isRunOfSeed,
+  type FailureReport,
+} from '../../../campaign/failures/failure.ts';
 import { reproduceFailure } from '../../../campaign/kinds/fuzz/definition.ts';
 import {
   EMPTY_STATE,
@@ -206,7 +210,7 @@ function toReportedFailure(failure: FailureReport, shrunk: ShrunkFailure | null)
   const { property, kind, message } = violation;
   const { statement, source } = violation;
   // Prefer the seed: the reader of a CI report has the code, but not the file.
-  const isGenerated = regression === undefined || artefact === null;
+  const isGenerated = isRunOfSeed(failure) || artefact === null;
   const target = isGenerated ? seedTarget(seed, scenario, schedule.config) : shellQuote(artefact);
   return {
     property,

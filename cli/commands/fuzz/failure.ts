@@ -5,7 +5,7 @@
  */
 import { basename } from 'node:path';
 import { catchUserError } from '../../../campaign/engine/errors.ts';
-import type { FailureReport } from '../../../campaign/failures/failure.ts';
+import { isRunOfSeed, type FailureReport } from '../../../campaign/failures/failure.ts';
 import { describeRerunError, rerun, type RerunSubject } from '../../../campaign/failures/rerun.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
@@ -183,10 +183,10 @@ export function printDebugCommands(terminal: Terminal, target: string): void {
 
 /** The arguments that name the original run: its file and its seed, if it has them. */
 function originalTargets(report: FailureReport): string[] {
-  const { artefact, regression, seed, scenario, schedule } = report;
+  const { artefact, seed, scenario, schedule } = report;
   return [
     ...(artefact === null ? [] : [shellQuote(artefact)]),
-    ...(regression === undefined ? [seedTarget(seed, scenario, schedule.config)] : []),
+    ...(isRunOfSeed(report) ? [seedTarget(seed, scenario, schedule.config)] : []),
   ];
 }
 

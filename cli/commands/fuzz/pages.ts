@@ -4,7 +4,11 @@
  */
 import { join } from 'node:path';
 import { catchUserError } from '../../../campaign/engine/errors.ts';
-import { failureFileName, type FailureReport } from '../../../campaign/failures/failure.ts';
+import {
+  failureFileName,
+  isRunOfSeed,
+  type FailureReport,
+} from '../../../campaign/failures/failure.ts';
 import { describeRerunError, rerun } from '../../../campaign/failures/rerun.ts';
 import type { PageRequest } from '../../../campaign/failures/reruns.ts';
 import { MAX_PAGE_EVENTS } from '../../../explorer/run-page.ts';
@@ -60,7 +64,7 @@ async function writeFailure(
   const file =
     content === null ? null : writeArtefact(directory, fileName('json'), content, OPTION);
   const byFile = file === null ? '' : fileTarget(file);
-  const target = regression === undefined ? seedTarget(seed, scenario, schedule.config) : byFile;
+  const target = isRunOfSeed(report) ? seedTarget(seed, scenario, schedule.config) : byFile;
   const entry = {
     property,
     kind,

@@ -161,7 +161,7 @@ async function replayLabRun(
   requireOwnPass(file.peer, recording.result, path);
   const { test } = file;
   const seed = BigInt(formatSeed(file.seed));
-  const subject = subjectUnderTest().without(labRun.disabled);
+  const subject = subjectUnderTest().without(labRun.disabled, file.checksVersion);
   const again = await traceLab(subject, test, seed, sink ?? (() => {}));
   await requireSameRun(subject, { test: test.name, seed }, run, again);
   const { schedule, result } = recording;
