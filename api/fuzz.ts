@@ -12,6 +12,7 @@ import { printable, RaftSimError } from '../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
 import { printCounterexample } from '../record/counterexample/print.ts';
 import { summariseChecks } from '../record/format/checks.ts';
+import { describeRefusals, listRefusals, type RefusalCount } from '../record/format/refusals.ts';
 import { identityOf } from '../record/cause/identity.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
 import { shrinkIfPossible } from '../search/shrink/driver.ts';
@@ -65,6 +66,8 @@ export interface FuzzResult {
   readonly excused: number;
   /** The runs whose client history was not checked completely for linearizability. */
   readonly undecided: number;
+  /** The errors with which the peer ended calls, the most frequent first. One may hide a bug. */
+  readonly refusals: readonly RefusalCount[];
   readonly events: number;
   /** All of the above as text of 80 columns, for the message of an assertion. */
   readonly summary: string;
@@ -205,6 +208,7 @@ function runSeeds(
     notChecked: checks.filter(({ status }) => status !== 'evaluated'),
     excused,
     undecided,
+    refusals: listRefusals(totals.refusals),
     events,
   };
   return { ...result, summary: formatSummary(result, checks, scenario, options) };
@@ -268,6 +272,9 @@ function formatSummary(
     ['Not tested', inapplicable && `not applicable to this peer: ${inapplicable}`],
     ['Excused', excused > 0 && `${excused} violations, due to clock drift`],
     ['Undecided', undecided > 0 && `${undecided} client histories`],
+    ...describeRefusals(result.refusals).map(
+      (text, at) => [at === 0 ? 'Refusals' : '', text] as const,
+    ),
     ...limits
       .slice(0, 3)
       .map(({ seed, message }) => ['Limit', `seed ${seed}: ${message}`] as const),

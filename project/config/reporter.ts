@@ -2,11 +2,12 @@
  * The result of a campaign as plain data. Reporters receive it, and `--reporter json` prints it.
  * See docs/reference/formats.md.
  */
+import type { RefusalCount } from '../../record/format/refusals.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 
 export const REPORT_FORMAT = 'raft-sim/report';
-export const REPORT_VERSION = 3;
+export const REPORT_VERSION = 4;
 
 export interface CampaignReport {
   readonly format: typeof REPORT_FORMAT;
@@ -62,6 +63,11 @@ export interface CampaignReport {
   readonly excused?: ExcusedViolations | null;
   /** The failures given with `fuzz --known`. Their runs count as violations, but not as failures. */
   readonly known?: readonly KnownFailureRuns[];
+  /**
+   * The errors with which the peer ended calls, the most frequent first. Present for `fuzz` from
+   * format version 4 on. Shards that ran with 0.5.0 or earlier add nothing to it.
+   */
+  readonly refusals?: readonly RefusalCount[];
   /** One failure of each kind, in the order found. */
   readonly failures: readonly ReportedFailure[];
   /** The number of failing runs that are not in `failures`. */

@@ -102,19 +102,17 @@ const requestSchema = z
     },
   );
 
-/**
- * Stored as pairs, because there can be more cells than an object in a file may have fields. The
- * valid names depend on the peer; {@link checkCells} checks them.
- */
-const cellsSchema = list(z.tuple([nameField, count]))
-  .superRefine((all, context) => {
-    const names = new Set<string>();
-    const repeated = all.findIndex(([name], i) => names.add(name).size <= i);
-    if (repeated >= 0)
-      context.addIssue({ code: 'custom', path: [repeated, 0], message: EACH_CELL });
-  })
-  .transform((all) => Object.fromEntries(all));
-const EACH_CELL = 'each cell once';
+/** Counts that are stored as pairs of a name and a number. `what` says what the names stand for. */
+function countsByName(what: string): z.ZodType<Record<string, number>> {
+  return list(z.tuple([nameField, count]))
+    .superRefine((all, context) => {
+      const names = new Set<string>();
+      const repeated = all.findIndex(([name], i) => names.add(name).size <= i);
+      if (repeated >= 0)
+        context.addIssue({ code: 'custom', path: [repeated, 0], message: `each ${what} once` });
+    })
+    .transform((all) => Object.fromEntries(all));
+}
 
 const totalsSchema = z.strictObject({
   runs: count,
@@ -131,11 +129,15 @@ const totalsSchema = z.strictObject({
   tally: z.strictObject({
     faults: each(FAULT_NAMES, z.strictObject({ attempted: count, applied: count })),
     situations: each(SITUATION_NAMES, count),
-    cells: cellsSchema,
+    // There can be more cells than an object in a file may have fields. The valid names depend on
+    // the peer; `checkCells` checks them.
+    cells: countsByName('cell'),
   }),
   excused: count,
   excusedSeed: seed.nullable(),
   undecided: count,
+  // A message may be any text, even one that is unsafe as the name of a field.
+  refusals: countsByName('message'),
   ...checkCounts,
 });
 
@@ -174,7 +176,11 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
   doneJson: ({ found, totals: sums, elapsedMs, ...rest }) => ({
     ...rest,
     elapsedMs: Math.round(elapsedMs),
-    totals: { ...sums, tally: { ...sums.tally, cells: Object.entries(sums.tally.cells) } },
+    totals: {
+      ...sums,
+      tally: { ...sums.tally, cells: Object.entries(sums.tally.cells) },
+      refusals: Object.entries(sums.refusals),
+    },
     // File paths are not stored. They follow from the journal's directory.
     failures: found.map(({ seed: value, property, kind, hash, signature, identity }) => {
       return { seed: value, property, kind, hash, signature, identity };

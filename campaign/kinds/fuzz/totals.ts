@@ -11,6 +11,7 @@ import {
   type CheckCounts,
   NO_CHECK_COUNTS,
 } from '../../../sim/check/invariants/catalogue.ts';
+import { addRefusals, NO_REFUSALS, type Refusals } from '../../../sim/check/refusals.ts';
 import { formatSeed } from '../../../sim/random/choose.ts';
 import { CheckCounter } from '../../../sim/check-counter.ts';
 
@@ -40,6 +41,8 @@ export interface Totals extends CheckCounts {
   readonly excusedSeed: bigint | null;
   /** Runs in which some answers to clients were not checked for linearizability. */
   readonly undecided: number;
+  /** The calls that the peer ended with an error, by message. */
+  readonly refusals: Refusals;
 }
 
 export const NO_RUNS: Totals = {
@@ -58,6 +61,7 @@ export const NO_RUNS: Totals = {
   excused: 0,
   excusedSeed: null,
   undecided: 0,
+  refusals: NO_REFUSALS,
   ...NO_CHECK_COUNTS,
 };
 
@@ -102,6 +106,7 @@ function sumsOf<S, M extends PeerMessage>(
     excused,
     excusedSeed: excused === 0 ? null : BigInt(formatSeed(seed)),
     undecided: ledger.history?.isUndecided === true ? 1 : 0,
+    refusals: ledger.refusals,
   };
 }
 
@@ -121,6 +126,7 @@ function addSums(a: Sums, b: Sums): Sums {
     excused: a.excused + b.excused,
     excusedSeed: lowest(a.excusedSeed, b.excusedSeed),
     undecided: a.undecided + b.undecided,
+    refusals: addRefusals(a.refusals, b.refusals),
   };
 }
 

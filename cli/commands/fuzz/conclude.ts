@@ -19,6 +19,7 @@ import { seedsOf, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { ShrunkFailure, ReportedFailure } from '../../../project/config/reporter.ts';
 import { commitUnderTest } from '../../../project/files/commit.ts';
+import { listRefusals } from '../../../record/format/refusals.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Reporters } from '../../options/reporters.ts';
 import { commonFields, missingRow, speedRow, type Circumstances } from '../../output/campaign.ts';
@@ -137,7 +138,7 @@ export async function conductFuzz(
     const furtherSeeds = note?.identity === undefined ? [] : countedSeeds(outcome, note.identity);
     failures.push({ ...toReportedFailure(failure, shrunk), furtherSeeds });
   }
-  const { tally: _, lacks: _lacks, excusedSeed: _seed, evaluations, ...counts } = totals;
+  const { tally: _, lacks: _lacks, excusedSeed: _seed, evaluations, refusals, ...counts } = totals;
   const listed = [
     ...outcome.found.map((each) => each.identity),
     ...(spec.known ?? []).map((each) => each.signature),
@@ -157,6 +158,7 @@ export async function conductFuzz(
     catalogue: checks,
     excused,
     known,
+    refusals: listRefusals(refusals),
     failures,
     otherFailingSeeds: others.map(({ seeds }) => seeds.map(String)),
     gaps: gaps.map(({ text }) => text),

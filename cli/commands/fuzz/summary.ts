@@ -10,6 +10,7 @@ import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
 import { decide, type Verdict } from '../../../campaign/verdict.ts';
 import type { ExcusedViolations, KnownFailureRuns } from '../../../project/config/reporter.ts';
 import { describeSkipped } from '../../../record/format/checks.ts';
+import { describeRefusals, listRefusals } from '../../../record/format/refusals.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Subject } from '../../../scenarios/resolve-subject.ts';
 import { CHECK_STATUSES, type CheckResult } from '../../../sim/check/invariants/catalogue.ts';
@@ -208,6 +209,7 @@ function numberRows(
   const time = isTimed(events, simulatedUs)
     ? `${formatDuration(simulatedUs / 1_000)} of cluster time, `
     : '';
+  const refusals = describeRefusals(listRefusals(totals.refusals));
   const named = situationsOf(peer);
   const situations = named.filter((name) => tally.situations[name] > 0).length;
   const { reached, possible } = countCells(catalogueOf(completePeer(peer)), tally.cells);
@@ -217,6 +219,7 @@ function numberRows(
       'Committed',
       `${grouped(committed)} log entries; ${plural(answered, 'command')} answered to clients`,
     ],
+    ...refusals.map((text, at): Row => [at === 0 ? 'Refusals' : '', text]),
     ['Recovery', totals.judged > 0 && checksRecovery(checks) && describeRecovery(totals)],
     [
       'Reached',
