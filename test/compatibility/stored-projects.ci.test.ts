@@ -1,5 +1,5 @@
 /**
- * Opens the files that cd654d90 wrote for hosted code, with the peers that are stored beside them;
+ * Opens the files that releases wrote for users' code, with the peers that are stored beside them;
  * see stored/README.md. Never edit a project to make a test pass.
  */
 import { execFileSync } from 'node:child_process';
@@ -25,6 +25,7 @@ let root: string;
 beforeAll(() => {
   root = temporaryFolder();
   cpSync('test/compatibility/stored/cd654d90/projects', root, { recursive: true });
+  cpSync('test/compatibility/stored/0.6.0/projects', root, { recursive: true });
   mkdirSync(join(root, 'node_modules'));
   symlinkSync(PACKAGE, join(root, 'node_modules/raft-sim'));
   writeFileSync(join(root, 'package.json'), '{ "type": "module" }');
@@ -84,9 +85,39 @@ describe('the class template', () => {
   );
 });
 
+test('a result of 0.6.0 keeps its refusals', async () => {
+  const { out } = await cli('refusing', 'merge results --peer peer.ts --reporter json');
+  const { hash, refusals } = JSON.parse(read('refusing', 'results.report.json'));
+  expect(refusals).toHaveLength(2);
+  expect(JSON.parse(out)).toMatchObject({ hash, refusals });
+});
+
 // The seeds of such a class may change with its clock, but its stored runs may not.
 describe('a class that reads the clock', () => {
   test('its failing shards merge', () => expectReport('clock', 'results', 'merge results'));
+
+  test('beside a new shard, each failure is repeated with the checks that found it', async () => {
+    cpSync(join(root, 'clock/results'), join(root, 'clock/mixed'), { recursive: true });
+    const flags = '--strategy macros --servers 3 --seeds 1..2 --jobs 1 --no-shrink';
+    await cli('clock', `fuzz ${flags} --shard 2/2 --results mixed`);
+    const { out, err } = await cli('clock', 'merge mixed --no-shrink --reporter json');
+    expect(err).toContain('1 of 2 shards ran with raft-sim 0.5.0');
+    // The seed now gives another run, so the commands must name the file.
+    const [{ seed, file, commands }] = JSON.parse(out).failures;
+    expect([seed, commands.replay]).toEqual(['1', expect.stringContaining(file)]);
+    await expectReproduced('clock', file);
+  });
+
+  test.each(['lab', 'crash'])('its failing %s-results merge', async (kind) => {
+    const { code, out } = await cli('clock', `merge ${kind}-results`);
+    expect([code, out]).toEqual([1, expect.stringContaining('Election Restriction')]);
+  });
+
+  test('its stored failure is known in new runs', async () => {
+    const flags = '--strategy macros --servers 3 --seeds 1..4 --jobs 1 --no-shrink';
+    const { out } = await cli('clock', `fuzz ${flags} --known walk.short.json`);
+    expect(out).toMatch(/[1-4] runs? failed like walk\.short\.json/);
+  });
 
   test.each(['timed', 'walk', 'failing'])('%s.trace.jsonl repeats', (name) =>
     expectRepeated('clock', `${name}.trace.jsonl`),

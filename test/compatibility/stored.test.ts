@@ -8,6 +8,8 @@ import { LAB_RUN_VERSION, parseLabRunFile } from '../../project/files/lab-run-fi
 import { TEST_RUN_VERSION } from '../../project/files/test-run-file.ts';
 import { packageVersion } from '../../project/files/package-version.ts';
 import { JOURNAL_VERSION } from '../../campaign/journal/file.ts';
+import { mergeResults } from '../../campaign/journal/merge.ts';
+import { coverageKind } from '../../campaign/kinds/fuzz/definition.ts';
 import { findJournal } from '../../campaign/kinds/fuzz/journal.ts';
 import { replayRegression } from '../../api/regression.ts';
 import { REPORT_VERSION } from '../../project/config/reporter.ts';
@@ -321,11 +323,12 @@ test('a shard of the newer default scenario is rejected, with the option to give
 });
 
 test.each([
-  ['fuzz', 1, /Vote Once.*4 runs/s],
-  ['lab', 0, /2 runs/],
-])('a %s result of 0.5.0 merges', async (kind, code, text) => {
+  ['fuzz', '0.5.0', 1, /Vote Once.*4 runs/s],
+  ['lab', '0.5.0', 0, /2 runs/],
+  ['fuzz', '0.6.0', 1, /Vote Once.*4 runs/s],
+])('a %s result of %s merges', async (kind, version, code, text) => {
   const corpus = kind === 'fuzz' ? ['--no-shrink', ...NO_CORPUS] : [];
-  const outcome = await cli('merge', copyOf(`0.5.0/shards/${kind}`), ...corpus);
+  const outcome = await cli('merge', copyOf(`${version}/shards/${kind}`), ...corpus);
   expect(outcome).toMatchObject({ code, out: expect.stringMatching(text) });
 });
 
@@ -345,6 +348,26 @@ describe('campaigns of cd654d90', () => {
     const { out } = await cli('merge --no-shrink --reporter json', folder, ...NO_CORPUS);
     const old = json(stored('cd654d90/report.json'));
     expect(JSON.parse(out)).toMatchObject({ hash: old.hash, counts: old.counts, exitCode: 1 });
+  });
+
+  test('its results count as checks of version 2, and earlier ones as version 1', () => {
+    const versionOf = (name: string) =>
+      mergeResults(coverageKind, journalsIn(stored(name))).checksVersion;
+    expect(versionOf('cd654d90/shards/coverage')).toBe(2);
+    expect(versionOf('57d5cfd6/shards/coverage')).toBe(1);
+  });
+
+  test('--since continues its history, and trends counts the new runs apart', async () => {
+    const folder = copyOf('cd654d90/history');
+    const flags = `${CANARY} --max-failures 1 --no-shrink --since`;
+    const { err } = await cli(`fuzz ${flags}`, folder, ...NO_CORPUS);
+    expect(err).toMatch(/from seed 5 .*only the new seeds: raft-sim 0\.5\.0 had fewer checks/s);
+    // A result without a digest of its code is told apart by its commit.
+    for (const path of journalsIn(folder)) edit(path, ['commit'], 'abcdef12');
+    await cli('trends --json', join(folder, 'trends.json'), folder);
+    expect(json(join(folder, 'trends.json')).trends).toMatchObject([
+      { versions: [{ raftSim: '0.5.0' }, { raftSim: packageVersion() }] },
+    ]);
   });
 
   test('the report keeps its fields', async () => {

@@ -113,7 +113,7 @@ export const crashPointsKind: CampaignKind<
       }
       return known.get(version)!;
     };
-    const failures = await triageAll(found, host, (note) =>
+    const failures = await triageAll(found, host, (note: CrashNote) =>
       reproduceCrashFailure(placesWith(note.checksVersion), { scenario, source }, note),
     );
     const furtherFailures = failed - failures.length;

@@ -68,6 +68,10 @@ campaign results --strategy macros --servers 3 --seeds 1..2
 sim export trace 1 --scenario calm --servers 3 --to 70 -o timed.trace.jsonl
 sim export trace 1 --strategy macros --servers 3 --to 50 -o walk.trace.jsonl
 sim export trace walk.short.json -o failing.trace.jsonl
+sim lab TestRejoin2B TestBackup2B --seeds 1..2 "${flags[@]}" lab-results
+sim crash-points 3 --scenario portfolio@macros --servers 3 --decisions 80 --limit 12 "${flags[@]}" crash-results
+# These files are large, and merge writes them again.
+rm lab-results/*.json crash-results/*.json
 
 cd ../go
 campaign etcd-results --peer etcd.ts#raft --seeds 1..4
