@@ -202,10 +202,19 @@ export function originOf({ name }: Pick<Peer, 'name'>): PeerOrigin {
 
 /** Names a peer in a report: `mine (peer.ts)`, or `raft (built in)`. */
 export function describePeer(peer: Pick<Peer, 'name'>): string {
+  return printable(`${peer.name} (${fileOfPeer(peer) ?? 'built in'})`);
+}
+
+/** The user's file that a peer comes from; undefined if it is built in. */
+export function fileOfPeer(peer: Pick<Peer, 'name'>): string | undefined {
   // A scenario of the configuration may bring a peer of its own.
   const isBuiltIn = BUILT_IN.some((each) => each.peer.name === peer.name);
-  const { name, file = isBuiltIn ? undefined : current.config?.path } = originOf(peer);
-  return printable(`${name} (${file ?? 'built in'})`);
+  return originOf(peer).file ?? (isBuiltIn ? undefined : current.config?.path);
+}
+
+/** Whether a peer runs the user's lab-style servers. */
+export function isLabSolution({ name }: Pick<Peer, 'name'>): boolean {
+  return subject?.peer === null && subject.name === name;
 }
 
 /** Whether a file was recorded with other code than runs now. False if that is unknown. */

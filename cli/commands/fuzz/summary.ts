@@ -9,11 +9,14 @@ import { seedsOf, generateRun, runCount } from '../../../campaign/kinds/fuzz/run
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
 import { decide, type Verdict } from '../../../campaign/verdict.ts';
 import type { ExcusedViolations, KnownFailureRuns } from '../../../project/config/reporter.ts';
+import { fileOfPeer, isLabSolution } from '../../../project/config/under-test.ts';
 import { describeSkipped } from '../../../record/format/checks.ts';
 import { describeRefusals, listRefusals } from '../../../record/format/refusals.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Subject } from '../../../scenarios/resolve-subject.ts';
+import { acknowledgedMeansCommitted } from '../../../sim/check/invariants/acknowledgements.ts';
 import { CHECK_STATUSES, type CheckResult } from '../../../sim/check/invariants/catalogue.ts';
+import { linearizability } from '../../../sim/check/invariants/clients.ts';
 import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
 import { countCells } from '../../../sim/coverage/matrix.ts';
 import {
@@ -77,6 +80,7 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
   const excused = seed === null ? null : { count, seed: String(seed), replay: replay({ seed }) };
   const rows: Row[] = [
     ...subjectRows(scenario.peer, totals.runs > 0 ? checks : null),
+    ['Replies', totals.runs > 0 && describeUncheckedReplies(scenario, checks)],
     [
       'Excused',
       excused &&
@@ -107,6 +111,30 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
     rows,
     ending,
   };
+}
+
+/**
+ * Says what was not checked because the peer lacks `acknowledges`. Null if it has the declaration,
+ * and for the built-in Rafts, planted bugs and lab solutions, which promise their callers nothing.
+ */
+function describeUncheckedReplies(
+  { peer, planted }: Scenario,
+  checks: readonly CheckResult[],
+): string | null {
+  if (peer.acknowledges !== undefined) return null;
+  if (planted || fileOfPeer(peer) === undefined || isLabSolution(peer)) return null;
+  const cause = "the peer does not declare `acknowledges: 'committed'`";
+  if (peer.ownStore === undefined) return `not checked: ${cause}`;
+  // A store's replies are checked without the declaration, unless those checks are lost or disabled.
+  const isEvaluated = ({ name }: { readonly name: string }): boolean =>
+    checks.some((check) => check.name === name && check.status === 'evaluated');
+  const checked = [
+    ...(isEvaluated(acknowledgedMeansCommitted) ? ['acknowledgements'] : []),
+    ...(isEvaluated(linearizability) ? ['answers'] : []),
+  ];
+  return checked.length === 0
+    ? `not checked: ${cause}`
+    : `${checked.join(' and ')} are checked, but not whether every call returns: ${cause}`;
 }
 
 /** The most frequent come first. No row names a check, because one bug may violate several. */
