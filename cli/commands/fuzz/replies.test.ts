@@ -5,7 +5,6 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { fuzz } from '../../../api/fuzz.ts';
-import type { Peer } from '../../../contract/peer.ts';
 import type { CampaignReport } from '../../../project/config/reporter.ts';
 import { raft } from '../../../raft/index.ts';
 import { testPeer } from '../../../scenarios/subject.ts';
@@ -43,9 +42,9 @@ describe('refusals', () => {
   }
 
   test('the summary, the report and fuzz() have the same counts', async () => {
-    testPeer(refusing as Peer);
+    testPeer(refusing);
     const { refusals = [], counts, facts } = await reportOf('fuzz', ...RUNS);
-    expect(refusals.map(({ message }) => message).toSorted()).toEqual([
+    expect(refusals.map(({ message }) => message!).toSorted()).toEqual([
       '# is \\u{1b}[#',
       '__proto__',
       'not the leader',
@@ -61,7 +60,7 @@ describe('refusals', () => {
   });
 
   ciTest('merged shards have the counts of one machine', async () => {
-    testPeer(refusing as Peer);
+    testPeer(refusing);
     const results = temporaryFolder();
     for (const shard of ['2/2', '1/2']) {
       await reportOf('fuzz', ...RUNS, '--shard', shard, '--results', results);
@@ -126,7 +125,7 @@ describe('the row Replies', () => {
     adapter: string,
     options = '',
   ): string => `import { hostRaft } from 'raft-sim/host';
-    const entry = new URL('${pathToFileURL(`examples/class/${adapter}.ts`)}');
+    const entry = new URL('${pathToFileURL(`examples/class/${adapter}.ts`).href}');
     export default await hostRaft({ name: 'mine', entry, ${options} });`;
 
   ciTest("names the declaration that a user's peer lacks", async () => {
