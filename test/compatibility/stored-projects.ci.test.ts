@@ -3,7 +3,7 @@
  * see stored/README.md. Never edit a project to make a test pass.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { describeWithGo, GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
@@ -111,6 +111,11 @@ describe('a class that reads the clock', () => {
   test.each(['lab', 'crash'])('its failing %s-results merge', async (kind) => {
     const { code, out } = await cli('clock', `merge ${kind}-results`);
     expect([code, out]).toEqual([1, expect.stringContaining('Election Restriction')]);
+    const names = readdirSync(join(root, 'clock', `${kind}-results`));
+    const versions = names
+      .filter((name) => name.endsWith('.json'))
+      .map((name) => JSON.parse(read('clock', `${kind}-results/${name}`)).config.checksVersion);
+    expect(new Set(versions)).toEqual(new Set([2]));
   });
 
   test('its stored failure is known in new runs', async () => {
