@@ -38,7 +38,9 @@ const calm = (change = {}) => ({
 
 test('list invariants names every check', async () => {
   const { out, code } = await run('list', 'invariants');
-  expect(allChecks().filter(({ name }) => !out.includes(`  ${name} `))).toEqual([]);
+  // A long name has a line of its own.
+  const text = out.replaceAll('\n', ' \n');
+  expect(allChecks().filter(({ name }) => !text.includes(`  ${name} `))).toEqual([]);
   expect([code, (await run('list', 'nonsense')).code]).toEqual([0, 2]);
 });
 
@@ -110,7 +112,7 @@ test('--without accepts every check but the peer contract', async () => {
     '--scenario audit --seeds 1..1 --servers 3',
     ...names.map((name) => `--without=${name}`),
   );
-  expect([code, out]).toEqual([6, expect.stringMatching(/Checks +1 evaluated, 57 disabled/)]);
+  expect([code, out]).toEqual([6, expect.stringMatching(/Checks +1 evaluated, 59 disabled/)]);
   expect(out).toContain('INCOMPLETE: no invariant was evaluated');
   expect(await fuzz('--without', 'Peer Contract')).toMatchObject({
     code: 2,
