@@ -10,7 +10,7 @@ import {
   type Snapshot,
   type WriteToken,
 } from '../../contract/index.ts';
-import { describeValue } from '../../lib/errors.ts';
+import { describeValue, printable } from '../../lib/errors.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
 import { copyJson } from '../realm/copy.ts';
@@ -61,6 +61,8 @@ function contentOf(format: EntryFormat, original: StoredEntry & Fields): EntryCo
 export interface Writer {
   readonly peers: readonly PeerId[];
   emit(effect: Effect<never>): void;
+  /** Fails the run at the end of the step, even if the class catches the exception. */
+  fail(error: { readonly name: string; readonly message: string; readonly stack: string }): void;
   /** Follows the effect that writes `entries` after index `after`. */
   appended(after: number, entries: readonly LogEntry[]): void;
   /** Precedes the write of a snapshot, and returns the service's form of its data. */
@@ -125,6 +127,26 @@ export class Storage implements Disk {
     return (entries as Entry[])
       .slice(Math.max(0, first - snapshotIndex - 1), Math.max(0, last - snapshotIndex))
       .map(({ original }) => original);
+  }
+
+  /** The option `content` runs inside a write of the class, which may take its error for the disk's. */
+  private readContent(original: StoredEntry & Fields): EntryContent {
+    try {
+      return contentOf(this.format, original);
+    } catch (error) {
+      const {
+        name,
+        message,
+        stack = '',
+      } = error instanceof Error ? error : new Error(String(error));
+      const entry = printable(JSON.stringify(original), 120);
+      this.writer.fail({
+        name,
+        message: `the option \`content\` threw for ${entry}: ${message}`,
+        stack,
+      });
+      throw error;
+    }
   }
 
   persisted(token: WriteToken): void {
@@ -197,7 +219,7 @@ export class Storage implements Disk {
     const original = (isKept ? copyJson(object ?? null) : object) as StoredEntry & Fields;
     requireInteger('the `term` of an entry to store', original?.term, 1, Infinity);
     const { term } = original;
-    const content = contentOf(this.format, original);
+    const content = this.readContent(original);
     if (content === null) return { term, kind: 'noop', original };
     if ('command' in content) return { term, command: content.command, original };
     const configuration = this.toConfiguration(content.configuration);

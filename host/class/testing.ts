@@ -15,6 +15,14 @@ export const SYNC_CLASS = ['test/guests/sync-adapter.ts', 'test/guests/sync-raft
 
 export type Edit = readonly [old: string, replacement: string];
 
+/** The example class acknowledges a write as soon as the leader has stored it. */
+export const EARLY: Edit = [
+  'await this.append(command);',
+  'await this.append(command);\nresolve(true);',
+];
+/** It acknowledges a write when its index is committed, whichever entry is there. */
+export const BY_INDEX: Edit = ['    this.dismissCallers();\n', ''];
+
 /** Hosts a copy of `files` in `folder`. The first is the adapter. Throws if an edit has no match. */
 export function hostEdited(
   folder: string,

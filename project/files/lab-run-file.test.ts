@@ -10,14 +10,12 @@ test('an older lab run is repeated without the checks that are newer than it', (
     'Election Restriction',
     'Elected By Majority',
     'Leader Heeded',
-    'Calls Return',
     'Leadership Without Faults',
     'Requests Without Faults',
     'Replication Without Faults',
   ];
-  const first = ['Vote Once', 'Acknowledged Means Committed'];
-  expect(disabledIn(old, true)).toEqual([...first, 'Commit Own Term', ...newer]);
-  expect(disabledIn(old, false)).toEqual([...first, ...newer]);
+  expect(disabledIn(old, true)).toEqual(['Vote Once', 'Commit Own Term', ...newer]);
+  expect(disabledIn(old, false)).toEqual(['Vote Once', ...newer]);
   expect(parseLabRunFile(printLabRunFile(old), path)).toEqual(old);
 });
 

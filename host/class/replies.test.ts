@@ -1,0 +1,106 @@
+/** What a class tells its callers: acknowledgements, calls that never return, and errors. */
+import { describe, expect, test } from '@jest/globals';
+import { fuzz } from '../../api/fuzz.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { leading, sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import {
+  ASYNC_CLASS,
+  BY_INDEX,
+  drawSeed,
+  EARLY,
+  evaluationsOf,
+  hostEdited,
+  outcomeOf,
+  runSeeds,
+  type Edit,
+} from './testing.ts';
+
+const ACKNOWLEDGED = 'Acknowledged Means Committed';
+const DECLARED = { acknowledges: 'committed' } as const;
+const SILENT: Edit = ["caller.reject(new Error('leadership was lost'))", 'void caller'];
+const folder = temporaryFolder();
+
+describe('a class that declares `acknowledges`', () => {
+  ciTest('passes if it is correct, with both checks evaluated', async () => {
+    const peer = await hostEdited(folder, ASYNC_CLASS, [], DECLARED);
+    const results = runSeeds(peer, 1, sized({ check: 10, nightly: 2_000 }));
+    expect(outcomeOf(results)).toBeNull();
+    expect(evaluationsOf(results, ACKNOWLEDGED)).toBeGreaterThan(20);
+    const returns = results.map(({ checks }) =>
+      checks!.find(({ name }) => name === 'Calls Return'),
+    );
+    expect(returns.map((each) => each!.status)).toContain('evaluated');
+  });
+
+  const FAULTS = [
+    ['by index alone', BY_INDEX, `${ACKNOWLEDGED}: replaced`],
+    ['before the commit', EARLY, `${ACKNOWLEDGED}: early`],
+    ['never, after it has lost the lead', SILENT, 'Calls Return: call-hangs'],
+  ] as const;
+
+  test.each(leading(FAULTS, 1))('fails if it answers %s', async (_, edit, outcome) => {
+    const peer = await hostEdited(folder, ASYNC_CLASS, [edit], DECLARED);
+    expect(outcomeOf(runSeeds(peer, 1, 5))).toBe(outcome);
+    expect(outcomeOf(runSeeds({ ...peer, acknowledges: undefined }, 1))).toBeNull();
+  });
+
+  ciTest('has the line of its wrong acknowledgement named', async () => {
+    const peer = await hostEdited(folder, ASYNC_CLASS, [EARLY], DECLARED);
+    expect(fuzz(peer, { seeds: [1, 2, 3], servers: 3 }).summary).toMatch(
+      /> +\d+ \| .*resolve\(true\)/,
+    );
+  });
+});
+
+describe('an error in a request', () => {
+  const throwing = (code: string): Edit[] => [
+    ['import { Raft,', "import assert from 'node:assert';\nimport { Raft,"],
+    [
+      'propose: (command) => raft.propose(command),',
+      `async propose(command) {
+        const isCommitted = await raft.propose(command);
+        if (raft.term > 1) { ${code} }
+        return isCommitted;
+      },`,
+    ],
+  ];
+
+  const ASSERTIONS = [
+    "assert.ok(false, 'corrupt');",
+    'assert.deepStrictEqual([1], [2]);',
+    "throw new Error('Assertion failed: corrupt');",
+    "class InvariantViolation extends Error {} throw new InvariantViolation('corrupt');",
+    "function invariant() { throw new Error('corrupt'); } invariant();",
+  ];
+
+  test.each(leading(ASSERTIONS, 1))('fails the run if it is an assertion: %s', async (code) => {
+    const peer = await hostEdited(folder, ASYNC_CLASS, throwing(code));
+    expect(runSeeds(peer, 1, 3).at(-1)!.violation?.property).toBe('Peer Contract');
+  });
+
+  ciTest('is otherwise counted by its message', async () => {
+    const peer = await hostEdited(
+      folder,
+      ASYNC_CLASS,
+      throwing('throw new Error(`busy in term ${raft.term}`);'),
+    );
+    const { verdict, refusals } = fuzz(peer, { seeds: [1, 2, 3], servers: 3 });
+    expect([verdict, refusals[0]?.message]).toEqual(['pass', 'busy in term #']);
+  });
+});
+
+ciTest('a livelock ends the run, and its exchange is named', async () => {
+  const retry = `if (success) return this.advanceCommit();
+      this.nextIndex.set(to, Math.max(2, this.nextIndex.get(to)!));
+      void this.replicate(to);`;
+  const stuck = await hostEdited(folder, ASYNC_CLASS, [
+    ['if (success) await this.advanceCommit();', retry],
+  ]);
+  const { peer, schedule } = drawSeed(stuck, 13);
+  const { violation, events } = runSchedule(peer, schedule);
+  expect(violation).toMatchObject({ property: 'Liveness After Heal', code: 'livelock' });
+  expect(violation!.message).toMatch(/sends "AppendEntries .*prevLogIndex 1.*success false/);
+  expect(events).toBeLessThan(10_000);
+});
