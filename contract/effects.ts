@@ -141,7 +141,13 @@ export type Effect<M extends PeerMessage = PeerMessage> =
    */
   | { readonly type: 'proposalForwarded'; readonly id: RequestId; readonly leader: PeerId }
   /** Allows the service to answer read `id` once it has applied up to and including `index`. */
-  | { readonly type: 'readReady'; readonly id: RequestId; readonly index: number }
+  | {
+      readonly type: 'readReady';
+      readonly id: RequestId;
+      readonly index: number;
+      /** @internal Set if another call with this id, such as an earlier attempt, has not returned. */
+      readonly isPending?: boolean;
+    }
   /** Rejects request `id`. `leader` is the server that the client should try next, or NONE. */
   | {
       readonly type: 'requestDropped';
@@ -161,6 +167,10 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly outcome: CallOutcome;
       /** The message of the error with which the call failed. Summaries count these messages. */
       readonly reason?: string | undefined;
+      /** @internal Set if another call with this id, such as an earlier attempt, has not returned. */
+      readonly isPending?: boolean | undefined;
+      /** @internal False if the call was no write, although a write may have the same id. */
+      readonly isWrite?: boolean | undefined;
       /** @internal The `number` of the call, for a peer with its own store. */
       readonly call?: number | undefined;
       /** @internal The answer of the peer's own store. */

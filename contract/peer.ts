@@ -254,6 +254,12 @@ export interface Peer<
    */
   readonly acknowledges?: 'committed' | undefined;
   /**
+   * Set if a transfer is a call too, which ends with `callReturned` under the id `transfer to n2`.
+   *
+   * @internal
+   */
+  readonly awaitsTransfers?: boolean | undefined;
+  /**
    * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
    */
   readonly design?: readonly DesignChoice[] | undefined;

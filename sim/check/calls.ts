@@ -7,7 +7,7 @@ import type { Command, LogEntry, PeerId, RequestId, Us } from '../../contract/in
 export interface OpenCall {
   readonly server: PeerId;
   readonly id: RequestId;
-  readonly kind: 'write' | 'read' | 'membership change';
+  readonly kind: 'write' | 'read' | 'membership change' | 'transfer';
   /** The proposed command, if there is one. */
   readonly command: Command;
   /** The number of the call to the peer's own store, or undefined if it has none. */
@@ -28,6 +28,11 @@ export interface Acknowledgement {
   readonly isLoggedAs: (command: Command) => boolean;
   /** The unproven acknowledgements that were given before this write began. */
   readonly earlier: readonly Acknowledgement[];
+}
+
+/** A transfer has no id of its own, so its call is named after its target. */
+export function transferId(to: PeerId): RequestId {
+  return `transfer to n${to}`;
 }
 
 export class Calls {

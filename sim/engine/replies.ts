@@ -5,9 +5,9 @@
  * For most peers this only observes: the simulated clients get their answers from the simulator's own
  * service (see requests.ts). A peer with its own store answers them here.
  */
-import type { AnyInput, Command, Effect, PeerMessage } from '../../contract/index.ts';
+import type { AnyInput, Command, Effect, PeerId, PeerMessage } from '../../contract/index.ts';
 import { describeOperation } from '../../linearizability/model/operation.ts';
-import type { Acknowledgement, OpenCall } from '../check/calls.ts';
+import { transferId, type Acknowledgement, type OpenCall } from '../check/calls.ts';
 import { withRefusal } from '../check/refusals.ts';
 import { StoreHistory } from '../check/store-history.ts';
 import { ownerOf, requestOf } from '../node/clients.ts';
@@ -47,6 +47,14 @@ export class Replies<S, M extends PeerMessage> {
     return call === undefined ? request : ({ ...request, call } as Request);
   }
 
+  /** Begins the call that asks for a leadership transfer, if the peer reports its return. */
+  beginTransfer({ id: server }: Node<S, M>, to: PeerId): void {
+    const { ledger, healed, nowUs, peer } = this.world;
+    if (peer.awaitsTransfers !== true) return;
+    const call = { server, id: transferId(to), command: undefined, number: undefined };
+    ledger.calls?.begin({ ...call, kind: 'transfer', sinceUs: healed ? nowUs : 0 });
+  }
+
   /** Forgets the calls that a crash has ended. Their operations stay open. */
   restarted(node: Node<S, M>): void {
     this.world.ledger.calls?.close(({ server }) => server === node.id);
@@ -60,7 +68,7 @@ export class Replies<S, M extends PeerMessage> {
       if (effect?.type === 'storeApplied') this.storeApplied(node, effect);
       else if (effect?.type === 'callReturned') this.returned(step, effect);
       else if (effect?.type === 'readReady' || effect?.type === 'requestDropped') {
-        if (effect.type === 'requestDropped' && effect.isPending === true) continue;
+        if (effect.isPending === true) continue;
         ledger.calls?.close(({ server, id }) => server === node.id && id === effect.id);
       }
     }
@@ -78,17 +86,21 @@ export class Replies<S, M extends PeerMessage> {
 
   private returned(step: Step<M, Node<S, M>>, effect: EffectOf<'callReturned'>): void {
     const { node } = step;
-    const { id, outcome, reason, call: number } = effect;
+    const { id, outcome, reason, call: number, isPending, isWrite } = effect;
     const { ledger } = this.world;
     if (reason !== undefined) ledger.refusals = withRefusal(ledger.refusals, reason);
     if (ledger.calls === null) return;
     // Retries at a store with sessions share a number, and each of them returns by itself.
     const isMeant = (call: OpenCall): boolean =>
       call.server === node.id && call.id === id && call.number === number;
-    const oldest = ledger.calls.open.find(isMeant);
-    ledger.calls.close(number === undefined ? isMeant : (call) => call === oldest);
+    const oldest = ledger.calls.open.find(
+      (call) => isMeant(call) && (isWrite !== true || call.kind === 'write'),
+    );
+    if (isPending !== true)
+      ledger.calls.close(number === undefined ? isMeant : (call) => call === oldest);
     if (number !== undefined) return this.storeReturned(step, effect, oldest!);
-    if (outcome !== 'acknowledged' || (oldest !== undefined && oldest.kind !== 'write')) return;
+    if (outcome !== 'acknowledged' || isWrite === false) return;
+    if (oldest !== undefined && oldest.kind !== 'write') return;
     // An earlier return may have closed the call, but the id of a write still names its command.
     const isLoggedAs = (command: Command): boolean =>
       oldest === undefined ? requestOf(command) === id : sameCommand(command, oldest.command);

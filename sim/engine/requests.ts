@@ -87,6 +87,7 @@ export class Requests<S, M extends PeerMessage> {
       const wanted = { voters: request.voters, outgoing: [], learners: request.learners };
       node.open.push(openRequest(request.id, node.steps, 'entry', undefined, wanted));
     } else {
+      this.peers.replies.beginTransfer(node, request.to);
       node.transfers = { ...node.transfers, [request.to]: node.view.term };
     }
     return this.peers.step(node, request).answer;

@@ -36,8 +36,25 @@ export function beginLastCalls<S, M extends PeerMessage>(world: World<S, M>): La
   const { config, nowUs, peer } = world;
   if (peer.ownStore !== undefined) readBack(world);
   else if (!awaitsReturns(world)) return null;
+  else if (askCandidates(world)) return { sinceUs: nowUs };
   else if (findOpenCall(world, nowUs - config.raft.electionTimeoutMaxUs) === undefined) return null;
   return { sinceUs: nowUs };
+}
+
+/**
+ * Asks each server that still campaigns for a transfer, and returns whether there is one. Other
+ * transfers go to leaders. A server that has missed its own removal campaigns for ever, so only there
+ * does it show if a candidate leaves such a call waiting (hashicorp/raft#413).
+ */
+function askCandidates<S, M extends PeerMessage>(world: World<S, M>): boolean {
+  const { nodes, peer } = world;
+  const to = findLeader(world);
+  if (peer.awaitsTransfers !== true || !peer.inputs.includes('transfer') || to === NONE)
+    return false;
+  const candidates = nodes.filter(({ up, view }) => up && view.role === 'candidate');
+  for (const { id } of candidates)
+    intervene(world, { kind: 'ask', node: id, request: { type: 'transfer', to } });
+  return candidates.length > 0;
 }
 
 /** Asks the leader for one read of each part of the store that the history has used. */

@@ -103,6 +103,8 @@ export class Traits {
   readonly sharesClock?: boolean | undefined;
   /** See `Peer.ownStore`. @internal */
   readonly ownStore?: Peer['ownStore'];
+  /** See `Peer.awaitsTransfers`. @internal */
+  readonly awaitsTransfers?: boolean | undefined;
   /** See `Peer.acknowledges`. */
   readonly acknowledges?: Peer['acknowledges'];
   /** See `Peer.firstServerNumber`. */
@@ -136,6 +138,7 @@ export class Traits {
     this.sharesClock = traits.sharesClock;
     this.ownStore = traits.ownStore;
     this.acknowledges = traits.acknowledges;
+    this.awaitsTransfers = traits.awaitsTransfers;
     this.firstServerNumber = traits.firstServerNumber;
   }
 }
@@ -172,6 +175,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     sharesClock: peer.sharesClock,
     ownStore: peer.ownStore,
     acknowledges: peer.acknowledges,
+    awaitsTransfers: peer.awaitsTransfers,
     firstServerNumber: peer.firstServerNumber,
   };
 }

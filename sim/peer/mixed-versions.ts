@@ -92,6 +92,7 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
       sharesClock: versions.some(({ sharesClock }) => sharesClock === true),
       // A version that makes no promise does not report that its calls return.
       acknowledges: versions.every(({ acknowledges }) => acknowledges) ? 'committed' : undefined,
+      awaitsTransfers: versions.every(({ awaitsTransfers }) => awaitsTransfers === true),
       // Use the weakest guarantee of any version, because any server may run it.
       states: STATES.findLast((kind) => kinds.has(kind))!,
       savesStates: versions.every(({ savesStates }) => savesStates),

@@ -29,20 +29,22 @@ export const callsReturn: Property = {
       afterMs: number;
     }>({
       words: ({ server, request, kind, afterMs }) =>
-        `the ${kind} ${request} at ${peerName(server)} had not returned to its caller ${afterMs} ms after the cluster had recovered`,
+        `the ${kind === 'transfer' ? request : `${kind} ${request}`} at ${peerName(server)} had not returned to its caller ${afterMs} ms after the cluster had recovered`,
     }),
   },
 };
 
 /**
  * Returns the oldest open call that began at `beforeUs` or earlier. A removed server may never learn
- * what became of its calls, so those are left out.
+ * what became of its calls, so those are left out. A transfer needs no answer from anybody, because it
+ * is abandoned after an election timeout (dissertation §3.10).
  */
 export function findOpenCall(world: RecoveringWorld, beforeUs: Us): OpenCall | undefined {
   const { ledger, nodes } = world;
   const members = membersOf(nodes[findLeader(world)]!.configuration);
   return ledger.calls?.open.find(
-    ({ server, sinceUs }) => sinceUs <= beforeUs && nodes[server]!.up && members.includes(server),
+    ({ server, kind, sinceUs }) =>
+      sinceUs <= beforeUs && nodes[server]!.up && (kind === 'transfer' || members.includes(server)),
   );
 }
 
