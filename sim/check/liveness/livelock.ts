@@ -42,7 +42,8 @@ interface Watch {
   sinceUs: Us;
   /** By sender, its state at its last message, and when that was first seen. */
   senders: Readonly<Record<PeerId, readonly [state: string, sinceUs: Us]>>;
-  reply: Envelope | null;
+  /** The last message of each kind that it has sent, oldest first. */
+  replies: readonly Envelope[];
 }
 
 function stateOf({ term, commitIndex, log }: PeerView): string {
@@ -82,13 +83,14 @@ export class LivelockDetector {
     const count = ++watch.count;
     // The server's state is compared at the end of a window, so only then is the count certain.
     if (watch.received !== 0) return null;
-    const reply = watch.reply?.to === from ? watch.reply : null;
+    const reply = replyTo(world, request, watch.replies);
     return { server: node.id, count, sinceUs: watch.sinceUs, request, reply };
   }
 
   sent(envelope: Envelope): void {
     const watch = this.watches[envelope.from];
-    if (watch !== undefined && watch.seen !== null) watch.reply = envelope;
+    if (watch === undefined || watch.seen === null) return;
+    watch.replies = [...watch.replies.filter(({ kind }) => kind !== envelope.kind), envelope];
   }
 
   clone(): LivelockDetector {
@@ -122,6 +124,18 @@ export function holdsUpRecovery(world: RecoveringWorld, { id, view }: NodeFacts)
   return isNeeded && whyRecoveryIsImpossible(world, -Infinity) === null;
 }
 
+/** A server may answer only after a write, so its last message can belong to another request. */
+function replyTo(
+  { peer }: RecoveringWorld,
+  { from, kind }: Envelope,
+  sent: readonly Envelope[],
+): Envelope | null {
+  const replies = sent.filter(({ to }) => to === from);
+  const expected = `${peer!.meanings?.[kind]?.replace(/ request$/, '')} reply`;
+  const matching = replies.findLast((each) => peer!.meanings?.[each.kind] === expected);
+  return matching ?? replies.at(-1) ?? null;
+}
+
 function createWatch(): Watch {
   const state = '';
   return {
@@ -132,7 +146,7 @@ function createWatch(): Watch {
     count: 0,
     sinceUs: 0,
     senders: {},
-    reply: null,
+    replies: [],
   };
 }
 
