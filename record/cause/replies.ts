@@ -1,5 +1,6 @@
 /** Traces a wrong or missing reply to the application back to the step that decided it. */
 import type { Effect, PeerId, RequestId } from '../../contract/peer.ts';
+import { transferId } from '../../sim/check/calls.ts';
 import { acknowledgedMeansCommitted } from '../../sim/check/invariants/acknowledgements.ts';
 import { linearizability } from '../../sim/check/invariants/clients.ts';
 import { replicaAgreement } from '../../sim/check/invariants/state-machine.ts';
@@ -25,7 +26,7 @@ function returnsIn({ event }: ServerStep): Return[] {
 
 function asks(step: ServerStep, id: RequestId): boolean {
   const request = requestIn(step);
-  return request !== undefined && 'id' in request && request.id === id;
+  return request !== undefined && ('id' in request ? request.id : transferId(request.to)) === id;
 }
 
 /**
@@ -124,11 +125,23 @@ function traceState(steps: Steps, step: ServerStep | undefined, weight: number):
   return leads.map((each) => ({ ...each, focus }));
 }
 
+function endsCall(effect: Effect, id: RequestId): boolean {
+  const { type } = effect;
+  if (type !== 'callReturned' && type !== 'readReady' && type !== 'requestDropped') return false;
+  return effect.id === id && effect.isPending !== true;
+}
+
+/** The step that began the call `id` at `server`, which is still open. Earlier attempts have ended. */
+export function findHangingCall(steps: Steps, server: PeerId, id: RequestId): ServerStep | undefined {
+  const own = steps.of(server, steps.restartOf(server)?.number ?? 0);
+  const ended = own.findLastIndex(({ event }) => event.effects.some((each) => endsCall(each, id)));
+  return own.slice(ended + 1).find((step) => asks(step, id));
+}
+
 /** Finds the steps after which a server could no longer expect to apply the entry of a call. */
 export function traceHangingCall(steps: Steps, { facts }: Violation): Lead[] {
   const { server, request } = facts as { readonly server: PeerId; readonly request: RequestId };
-  const restart = steps.restartOf(server)?.number ?? 0;
-  const asked = steps.of(server, restart).find((step) => asks(step, request));
+  const asked = findHangingCall(steps, server, request);
   if (asked === undefined) return [];
   const later = steps.of(server, asked.number + 1);
   const waits = `, and left the caller of ${request} waiting`;
@@ -141,6 +154,6 @@ export function traceHangingCall(steps: Steps, { facts }: Violation): Lead[] {
       (step) => `stopped leading on ${inputOf(step)}${waits}`,
     ).map((each): Lead => ({ ...each, focus: { actions: ['role'] } })),
     ...leadAt(later.find(installs), 80, () => `installed a snapshot${waits}`),
-    lead(asked, 78, `received ${inputOf(asked)}, whose call never returned`),
+    lead(asked, 78, `received ${inputOf(asked)} as ${asked.before.role}, and its call never returned`),
   ];
 }
