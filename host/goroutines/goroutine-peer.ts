@@ -22,7 +22,7 @@ export type { CallMessage };
 
 type Declared = Pick<
   Peer<unknown, CallMessage>,
-  'name' | 'options' | 'inputs' | 'design' | 'stableLeader' | 'claims' | 'describe'
+  'name' | 'options' | 'inputs' | 'design' | 'stableLeader' | 'claims' | 'describe' | 'acknowledges'
 >;
 
 export interface GoroutineOptions extends Declared {
@@ -63,6 +63,7 @@ const KEYS = [
   'stableLeader',
   'claims',
   'describe',
+  'acknowledges',
 ];
 
 /** How often, per thousand scheduling points, a goroutine stops until its server's next input. */
@@ -80,6 +81,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
   const {
     name,
     kinds,
+    acknowledges,
     inputs = [],
     design = [],
     env = {},
@@ -109,6 +111,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     ticks,
     tickUs: Math.round((1000 * electionTimeoutMs) / ticks),
     hasWriteErrors: inputs.includes('writeFailed'),
+    reportsReturns: acknowledges !== undefined,
   };
   const peer: Peer<Server, CallMessage, OptionalInput> = {
     name,
@@ -119,6 +122,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     inputs,
     design: [...new Set([...design, 'requested-snapshots' as const])],
     stableLeader: options.stableLeader,
+    ...(acknowledges && { acknowledges, awaitsTransfers: true }),
     options: { pauses: PAUSES, ...options.options },
     kinds,
     init(config, durable) {
@@ -161,6 +165,8 @@ function checkOptions(options: GoroutineOptions): void {
   if (!(directory instanceof URL)) check.text('directory', directory);
   check.integer('the number of kinds', Object.keys(kinds).length, 1, 256);
   check.integer('electionTimeoutMs', options.electionTimeoutMs ?? 1, 1, 1_000_000);
+  const { acknowledges = 'committed' } = options;
+  check.that('acknowledges', acknowledges, acknowledges === 'committed', "'committed'");
   check.integer('ticks', options.ticks ?? 1, 1, 1000);
   check.that(
     'inputs',

@@ -9,24 +9,29 @@ export function notesOf(machine: Machine, symbols: Symbols): SourceNote[] {
   /** The last line that each goroutine ran, or that sent on a channel since. */
   const last = new Map<string, Stack>();
   let lastSent: Stack = [];
+  /** The last line that passed an error, or nil, to a waiting goroutine. */
+  let lastResult: Stack = [];
   /** Replies that were taken from a channel before their sender went on. */
   let unplaced: number[] = [];
   for (const [, kind, goroutine = '', number, change = '', rest = ''] of machine
     .trace()
     .matchAll(/^(\w+) (\d+) (\d+) (\S*) (.*)$/gm)) {
-    const stack = outermostLines(symbols.stackOf(rest, machine.frame));
+    const whole = symbols.stackOf(rest, machine.frame);
+    const stack = outermostLines(whole);
     if (notes.length === 0 && stack.length > 0) notes.push({ action: 'handle', stack });
     switch (kind) {
+      case 'result':
       case 'sent':
+        if (kind === 'result') lastResult = withoutFuture(whole);
         lastSent = stack;
         for (const to of unplaced) notes.push(replyNote(to, stack));
         unplaced = [];
         last.set(goroutine, stack);
         break;
       case 'reply': {
-        // A reader only collects the result that another goroutine has sent.
-        const isRead = number === '0' && lastSent.length > 0;
-        const decided = isRead ? lastSent : (last.get(goroutine) ?? lastSent);
+        // A client's call only collects the result that another goroutine has sent.
+        const sent = number !== '0' ? [] : lastResult.length > 0 ? lastResult : lastSent;
+        const decided = sent.length > 0 ? sent : (last.get(goroutine) ?? lastSent);
         if (decided.length === 0) unplaced.push(Number(number));
         else notes.push(replyNote(Number(number), decided));
         break;
@@ -67,6 +72,12 @@ function outermostLines(stack: Stack): Stack {
   return stack.filter(
     (each, at) => at >= stack.length - 2 || each.function !== stack[at + 1]!.function,
   );
+}
+
+/** The method that completes a future only passes on what its caller has decided. */
+function withoutFuture(stack: Stack): Stack {
+  const isFuture = /\.(?:respond|resolve|complete)$/i.test(stack[0]?.function ?? '');
+  return isFuture && stack.length > 1 ? stack.slice(1) : stack;
 }
 
 const MEMBERS = { term: 'its term', commitIndex: 'its commit index', progress: 'a match index' };

@@ -69,6 +69,8 @@ export interface Library {
   readonly tickUs: number;
   /** Whether writes may fail. */
   readonly hasWriteErrors: boolean;
+  /** Whether the peer declares `acknowledges`, so that the simulator learns when calls return. */
+  readonly reportsReturns: boolean;
 }
 
 /** Entries that a write stores, and the handles of their commands. */
@@ -102,7 +104,7 @@ export class Server extends HostedTasks {
   readonly #reader = new Reader(this.#values);
   readonly #disk: Disk;
   readonly #service: Service;
-  readonly #requests = new Requests();
+  readonly #requests: Requests;
   readonly #inbox = new Inbox();
   readonly #life: number;
   #steps = 0;
@@ -119,12 +121,13 @@ export class Server extends HostedTasks {
   #unaccepted: (Stored | null)[] = [];
   /** What the guest reported in this step, for after its view. */
   readonly #stored: Stored[] = [];
-  readonly #returned: (readonly [handle: number, hasFailed: boolean])[] = [];
+  readonly #returned: (readonly [handle: number, error: string | null])[] = [];
 
   constructor(library: Library, config: PeerConfig, durable: Durable) {
     super();
     this.#library = library;
     this.#config = config;
+    this.#requests = new Requests(library.reportsReturns);
     this.#tenant = new Tenant(config);
     this.#tenant.servers = config.peers.length;
     this.#life = config.chance!.below(2 ** 26);
@@ -154,7 +157,8 @@ export class Server extends HostedTasks {
     this.#begin(this.#config).push(this.#tick[0]!);
     writer.configuration(bootstrap).number(this.#library.electionTimeoutUs);
     writer.number(maxEntriesPerMessage).number(diagnostics === true ? 1 : 0);
-    writer.number(Number(options['pauses'])).bytes(this.#library.kinds.join('\n'), 'utf8');
+    writer.number(Number(options['pauses'])).number(this.#library.reportsReturns ? 1 : 0);
+    writer.bytes(this.#library.kinds.join('\n'), 'utf8');
     const lines = Object.entries(options).map(([name, value]) => `\n${name}=${value}`);
     writer.bytes(lines.join(''), 'utf8').number(state.term).number(state.votedFor).bytes(state.own);
     writer.number(snapshot === null ? 0 : 1);
@@ -215,7 +219,7 @@ export class Server extends HostedTasks {
         }
         break;
       case 'transfer':
-        this.#run(IN.transfer, input.to);
+        this.#run(IN.transfer, input.to, this.#requests.transfer(input.to));
         break;
       case 'sendFailed':
         break;
@@ -260,12 +264,14 @@ export class Server extends HostedTasks {
   #request(input: Extract<AnyInput, { readonly id: string }>): void {
     const requests = this.#requests;
     const { id, type } = input;
-    if (requests.has(id, type === 'read')) return;
+    if (requests.join(id, type === 'read', this.#others)) return;
     const handle = this.#values.push(type === 'propose' ? input.command : null) - 1;
     requests.add(handle, { id, isRead: type === 'read', time: this.#time, step: this.#steps });
-    if (type !== 'reconfigure') this.#run(IN[type], handle);
     // Nothing tells to which request a configuration belongs, so one runs at a time.
-    else if (requests.change !== 0) requests.drop(handle, this.view.leader, this.#others);
+    if (type === 'reconfigure' && requests.change !== 0)
+      return requests.drop(handle, this.view.leader, this.#others);
+    requests.call(handle, id, type === 'propose');
+    if (type !== 'reconfigure') this.#run(IN[type], handle);
     else {
       requests.change = handle;
       const { voters, learners } = input;
@@ -300,11 +306,12 @@ export class Server extends HostedTasks {
     this.sources?.push(...notesOf(machine, symbols));
     if (this.#stored.length > 0) for (const each of this.#stored.splice(0)) this.#accept(each);
     if (this.#returned.length === 0) return;
-    for (const [handle, hasFailed] of this.#returned.splice(0)) {
+    for (const [handle, error] of this.#returned.splice(0)) {
       const isChange = handle === this.#requests.change;
       // The first step shows the bootstrap entry, which would pass for the rejected change.
       const mustWait = isChange && this.#steps === FIRST_STEP;
-      if (hasFailed && !mustWait) this.#requests.drop(handle, this.view.leader, this.#others);
+      if (error !== null && !mustWait) this.#requests.drop(handle, this.view.leader, this.#others);
+      this.#requests.returned(handle, error, this.#others);
       if (isChange) this.#requests.change = 0;
     }
   }
@@ -331,6 +338,8 @@ export class Server extends HostedTasks {
       else if (kind === OUT.request || kind === OUT.reply)
         this.#send(kind === OUT.reply, a, b, reader);
       else if (kind >= OUT.state && kind <= OUT.snapshot) this.#write(kind, reader);
+      else if (kind === OUT.returned)
+        this.#returned.push([a, b === 0 ? null : machine.view.toString('utf8', reader.at, at)]);
       else if (kind !== WARNING) this.#output(kind, a, b, reader);
       else this.#effects.push({ type: 'log', text: machine.view.toString('utf8', reader.at, at) });
     }
@@ -363,9 +372,6 @@ export class Server extends HostedTasks {
         break;
       case OUT.readReady:
         this.#requests.ready(a, b, effects);
-        break;
-      default:
-        this.#returned.push([a, b !== 0]);
     }
   }
 

@@ -167,6 +167,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     kinds: KINDS,
     options: optionsOf(features, declared),
     inputs: ['read', 'reconfigure', 'transfer', 'writeFailed'],
+    acknowledges: 'committed',
     stableLeader: hasPreVote && features.preVote !== false && { preVote: true },
     electionTimeoutMs: ELECTION_TIMEOUT_MS,
     ticks: TICKS,

@@ -94,6 +94,10 @@ type Server struct {
 	Serve func(from ID, m *Message) *Message
 	// Propose counts as accepted when this server, as leader, stores an entry with the command. If
 	// it returns an error before that, or two election timeouts pass, the client is turned away.
+	//
+	// If the peer declares acknowledges: 'committed', nil means that the command is committed, and
+	// Propose, Read, Reconfigure and Transfer must return once faults have stopped. They should then
+	// wait for the library's own result, because a timeout in the adapter hides a call that hangs.
 	Propose func(command []byte) error
 	// Read returns the index that the service must have applied to answer a read.
 	Read func() (index uint64, err error)

@@ -47,6 +47,8 @@ var (
 	server      Server
 	hasStarted  bool
 	view        View
+	// reportsErrors is set if the host wants the messages of failed calls.
+	reportsErrors bool
 )
 
 func isBlocked() bool { return len(paused) > 0 }
@@ -102,7 +104,7 @@ func dispatch(kind, a, b int, data []byte) {
 		go func() { returned(a, server.Reconfigure(wanted.Voters, wanted.Learners)) }()
 	case inTransfer:
 		need(server.Transfer != nil, "Transfer")
-		go server.Transfer(a)
+		go func() { returned(b, server.Transfer(a)) }()
 	case inSnapshot:
 		if server.Snapshot != nil {
 			go server.Snapshot()
@@ -128,6 +130,7 @@ func load(r *reader) {
 	Bootstrap = r.configuration()
 	ElectionTimeout = time.Duration(r.number()) * time.Microsecond
 	MaxEntries, Verbose, pausesPerMille = int(r.number()), r.number() != 0, uint32(r.number())
+	reportsErrors = r.number() != 0
 	kinds, options = strings.Split(string(r.bytes()), "\n"), string(r.bytes())
 	state = State{Term: r.number(), Vote: ID(r.number()), Own: r.bytes()}
 	if r.number() != 0 {
@@ -163,8 +166,16 @@ func read(request int) {
 	}
 }
 
+// returned reports the end of a call. The host passes 0 for a call that it does not follow.
 func returned(request int, err error) {
-	if emit(outReturned, request, bit(err != nil), nil); Tracing && err != nil {
+	if request == 0 {
+		return
+	}
+	var message []byte
+	if err != nil && reportsErrors {
+		message = []byte(err.Error())
+	}
+	if emit(outReturned, request, bit(err != nil), message); Tracing && (err != nil || reportsErrors) {
 		record("reply", 0, "", 0)
 	}
 }

@@ -12,8 +12,15 @@ var tracedView View
 // Made wraps each expression that allocates a Raft.
 func Made(server any) any { return server }
 
-// Sent follows each channel send.
-func Sent(_ any, line int) { record("sent", 0, "", line) }
+// Sent follows each channel send. A channel of errors usually carries the result of a call.
+func Sent(channel any, line int) {
+	switch channel.(type) {
+	case chan error, chan<- error:
+		record("result", 0, "", line)
+	default:
+		record("sent", 0, "", line)
+	}
+}
 
 // Wrote follows each statement that may change the view.
 func Wrote(line int) {

@@ -58,6 +58,19 @@ func start() sim.Server {
 				return sim.Store([]sim.Entry{{Index: sim.LastIndex() + 1, Term: 1, Data: command}})
 			})
 		},
+		// Server 1 is the only leader, so its log has every committed entry.
+		Read: func() (uint64, error) {
+			if sim.Me != 1 {
+				return 0, errors.New("not the leader")
+			}
+			return sim.LastIndex(), nil
+		},
+		Transfer: func(sim.ID) error {
+			if s.Bug == "transfer" {
+				select {}
+			}
+			return errors.New("server 1 always leads")
+		},
 		View: func(v *sim.View) {
 			if v.Term, v.Leader, v.Commit = 1, 1, s.Commit; sim.Me == 1 {
 				v.Role = sim.Leader

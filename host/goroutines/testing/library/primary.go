@@ -25,11 +25,13 @@ type Server struct {
 	Bug  string
 	Env  Environment
 	gate gate.Gate
+	// waiting has a channel for each caller of Propose, by the index of its entry.
+	waiting map[uint64]chan error
 }
 
 // Lead starts a goroutine for each follower.
 func (s *Server) Lead(heartbeat time.Duration) {
-	s.Match[1] = s.Env.Length()
+	s.Match[1], s.waiting = s.Env.Length(), map[uint64]chan error{}
 	for to := 2; to < len(s.Match); to++ {
 		go func() {
 			for range time.Tick(heartbeat) {
@@ -41,15 +43,26 @@ func (s *Server) Lead(heartbeat time.Duration) {
 	}
 }
 
-// Propose runs write, which appends one entry.
+// Propose runs write, which appends one entry, and waits until that is committed.
 func (s *Server) Propose(write func() error) (err error) {
+	if s.Bug == "lost" && s.Env.Length() == 2 {
+		return nil
+	}
+	result := make(chan error, 1)
 	s.gate.Do(func() {
 		if err = write(); s.Bug == "deadlock" {
 			s.gate.Do(func() {})
 		}
+		if err != nil {
+			result <- err
+		} else if s.Bug == "early" {
+			result <- nil // early
+		} else if s.Bug != "forgotten" || s.Env.Length() != 2 {
+			s.waiting[s.Env.Length()] = result
+		}
 		s.matched(1, s.Env.Length())
 	})
-	return err
+	return <-result // wait
 }
 
 // Append runs write, which stores the leader's entries, and returns the length of the log.
@@ -80,5 +93,8 @@ func (s *Server) commitTo(index uint64) {
 		}
 		log.Print("committed ", s.Commit)
 		s.Env.Apply(s.Commit)
+		if result, ok := s.waiting[s.Commit]; ok {
+			result <- nil
+		}
 	}
 }
