@@ -5,6 +5,7 @@
  */
 import { NONE, type LogView, type PeerId, type PeerView } from '../../contract/index.ts';
 import type { Side } from '../../record/cause/references.ts';
+import { findHangingCall } from '../../record/cause/stalled-requests.ts';
 import type { Recogniser, ServerStep } from '../../record/cause/steps.ts';
 import type { CallMessage } from '../goroutines/messages.ts';
 import { blame, effectsOf, Evidence, logged, received, sent } from './evidence.ts';
@@ -19,10 +20,17 @@ interface Defect {
   readonly within?: string;
   /** Whether 1.7 has the fix. */
   readonly isFixed?: true;
+  /** Whether it makes a call end wrongly or never. No other defect is an excuse for that. */
+  readonly affectsCalls?: true;
 }
 
 /** The first that applies is the cause, so those that explain the fewest symptoms come first. */
 const DEFECTS: Readonly<Record<string, Defect>> = {
+  'verify-awaits-removed': {
+    find: verifyAwaitsRemoved,
+    within: 'appendConfigurationEntry',
+    affectsCalls: true,
+  },
   'torn-vote': { find: tornVote, upstream: 661, within: 'persistVote' },
   'verify-counts-old-reply': { find: (run) => wrongVerification(run, false), within: 'leaderLoop' },
   'verify-counts-non-voter': { find: (run) => wrongVerification(run, true), within: 'leaderLoop' },
@@ -84,9 +92,10 @@ export function defectRecogniser(hasFixes: boolean): Recogniser {
   return (steps) => {
     const run = new Evidence(steps);
     if (obeysOlderTerm(run)) return null;
+    const isAboutCalls = run.violates('Acknowledged Means Committed', 'Calls Return');
     for (const [name, defect] of defects) {
-      const { find, upstream, within } = defect;
-      const side = find(run);
+      const { find, upstream, within, affectsCalls = false } = defect;
+      const side = affectsCalls === isAboutCalls ? find(run) : undefined;
       if (side === undefined) continue;
       const rule = `hashicorp/raft${upstream === undefined ? '' : `#${upstream}`}: ${name}`;
       return {
@@ -201,6 +210,39 @@ function wrongVerification(run: Evidence, needsNonVoter: boolean): Found {
         grant,
         ['answer'],
         `allowed read ${id} after VerifyLeader had counted ${counted}`,
+      );
+    }
+  }
+  return undefined;
+}
+
+/** VerifyLeader fixes its quorum and the servers that it asks, and a removed server never replies. */
+function verifyAwaitsRemoved(run: Evidence): Found {
+  const { code, facts, peer } = run.violation;
+  if (code !== 'call-hangs' || facts['kind'] !== 'read' || run.option('barrierReads') === true)
+    return undefined;
+  const request = facts['request'] as string;
+  const asked = findHangingCall(run.steps, peer, request);
+  const since = run.steps.of(peer, asked?.number ?? Infinity);
+  if (since.some(({ after }) => after.role !== 'leader')) return undefined;
+  const membersOf = ({ configuration }: PeerView): readonly PeerId[] => [
+    ...configuration!.voters,
+    ...configuration!.learners,
+  ];
+  const changes = since.filter(
+    ({ before, after }) => `${membersOf(before)}` !== `${membersOf(after)}`,
+  );
+  // The call may wait behind a change, so the main goroutine can have taken it before any of them.
+  for (const [at, { before }] of changes.entries()) {
+    const quorum = (before.configuration!.voters.length >> 1) + 1;
+    let left = membersOf(before).filter((id) => run.steps.finalView(id) !== null);
+    for (const step of changes.slice(at)) {
+      left = left.filter((id) => membersOf(step.after).includes(id));
+      if (left.length >= quorum) continue;
+      return blame(
+        step,
+        ['log'],
+        `stopped replicating to a removed server, whose reply VerifyLeader still needs for read ${request}`,
       );
     }
   }

@@ -205,6 +205,23 @@ func TestVerifyLeaderCountsNonVoter(t *testing.T) {
 	s.expect(succeeds(s.VerifyLeader()), "a leader that reaches no other voter is verified")
 }
 
+// VerifyLeader keeps waiting for a server that has been removed since, although n1 is now a quorum.
+func TestVerifyLeaderAwaitsRemoved(t *testing.T) {
+	s := newServer(t, "n1 n2", nil)
+	s.lead()
+	time.Sleep(50 * time.Millisecond)
+	s.network.onCall.set(func(raft.ServerID, any, any) error { return errInjected })
+	future, done := s.VerifyLeader(), make(chan error, 1)
+	go func() { done <- future.Error() }()
+	time.Sleep(50 * time.Millisecond)
+	must(s.RemoveServer("n2", 0, 0).Error())
+	time.Sleep(500 * time.Millisecond)
+	s.network.onCall.set(nil)
+	s.expect(succeeds(s.VerifyLeader()), "a later call succeeds")
+	time.Sleep(2 * time.Second)
+	s.expect(len(done) == 0, "the first call has not returned")
+}
+
 func succeeds(future raft.Future) bool {
 	done := make(chan error, 1)
 	go func() { done <- future.Error() }()
