@@ -42,6 +42,8 @@ interface Watch {
   sinceUs: Us;
   /** By sender, its state at its last message, and when that was first seen. */
   senders: Readonly<Record<PeerId, readonly [state: string, sinceUs: Us]>>;
+  /** The last message since it became busy that was no heartbeat. Those only accompany a livelock. */
+  request: Envelope | null;
   /** The last message of each kind that it has sent, oldest first. */
   replies: readonly Envelope[];
 }
@@ -79,12 +81,15 @@ export class LivelockDetector {
       watch.count = 0;
       watch.sinceUs = nowUs;
     }
+    if (watch.seen.size === 0) watch.request = null;
+    if (world.peer!.meanings?.[request.kind] !== 'heartbeat') watch.request = request;
     watch.seen.add(text);
     const count = ++watch.count;
     // The server's state is compared at the end of a window, so only then is the count certain.
     if (watch.received !== 0) return null;
-    const reply = replyTo(world, request, watch.replies);
-    return { server: node.id, count, sinceUs: watch.sinceUs, request, reply };
+    const repeated = watch.request ?? request;
+    const reply = replyTo(world, repeated, watch.replies);
+    return { server: node.id, count, sinceUs: watch.sinceUs, request: repeated, reply };
   }
 
   sent(envelope: Envelope): void {
@@ -146,6 +151,7 @@ function createWatch(): Watch {
     count: 0,
     sinceUs: 0,
     senders: {},
+    request: null,
     replies: [],
   };
 }
