@@ -90,8 +90,20 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
     const recording = failureOf('forgotten');
     expect(recording.violation).toMatchObject({ property: 'Calls Return', facts: { server: 1 } });
     const { suspects, waits } = conflictOf(recording)!;
-    expect(suspects![0]!.text).toMatch(/^n1 committed index 2, and left the caller of \S+ waiting/);
+    expect(suspects![0]!.text).toMatch(/^n1 received .* as leader, and its call never returned/);
     expect(waits).toContainEqual(expect.stringContaining(`primary.go:${lineOf('wait')}`));
+  });
+
+  test('a candidate outside the cluster must return from a transfer', () => {
+    const faulty = { ...withBug(peer, 'transfer'), inputs: ['transfer'] } as Peer;
+    const { schedule } = run(faulty, { seed: 1, servers: 2, scenario: 'chaos', without });
+    // Calls are awaited only after a heal phase of at least 20 election timeouts.
+    const times = { healAtUs: 1_000_000, durationUs: 20_000_000 };
+    const config = { ...schedule.config, ...times, bootstrap: { voters: [1], learners: [] } };
+    expect(runSchedule(faulty, { ...schedule, config, faults: [] }).violation).toMatchObject({
+      property: 'Calls Return',
+      facts: { server: 2, request: 'transfer to n1' },
+    });
   });
 
   test.each(['lost', 'early', 'forgotten'])('without the declaration, %s passes', (bug) => {

@@ -5,7 +5,7 @@
  */
 import { NONE, type LogView, type PeerId, type PeerView } from '../../contract/index.ts';
 import type { Side } from '../../record/cause/references.ts';
-import { findHangingCall } from '../../record/cause/stalled-requests.ts';
+import { findHangingCall } from '../../record/cause/replies.ts';
 import type { Recogniser, ServerStep } from '../../record/cause/steps.ts';
 import type { CallMessage } from '../goroutines/messages.ts';
 import { blame, effectsOf, Evidence, logged, received, sent } from './evidence.ts';

@@ -132,7 +132,11 @@ function endsCall(effect: Effect, id: RequestId): boolean {
 }
 
 /** The step that began the call `id` at `server`, which is still open. Earlier attempts have ended. */
-export function findHangingCall(steps: Steps, server: PeerId, id: RequestId): ServerStep | undefined {
+export function findHangingCall(
+  steps: Steps,
+  server: PeerId,
+  id: RequestId,
+): ServerStep | undefined {
   const own = steps.of(server, steps.restartOf(server)?.number ?? 0);
   const ended = own.findLastIndex(({ event }) => event.effects.some((each) => endsCall(each, id)));
   return own.slice(ended + 1).find((step) => asks(step, id));
@@ -154,6 +158,10 @@ export function traceHangingCall(steps: Steps, { facts }: Violation): Lead[] {
       (step) => `stopped leading on ${inputOf(step)}${waits}`,
     ).map((each): Lead => ({ ...each, focus: { actions: ['role'] } })),
     ...leadAt(later.find(installs), 80, () => `installed a snapshot${waits}`),
-    lead(asked, 78, `received ${inputOf(asked)} as ${asked.before.role}, and its call never returned`),
+    lead(
+      asked,
+      78,
+      `received ${inputOf(asked)} as ${asked.after.role}, and its call never returned`,
+    ),
   ];
 }

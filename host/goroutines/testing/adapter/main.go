@@ -74,6 +74,8 @@ func start() sim.Server {
 		View: func(v *sim.View) {
 			if v.Term, v.Leader, v.Commit = 1, 1, s.Commit; sim.Me == 1 {
 				v.Role = sim.Leader
+			} else if s.Bug == "transfer" {
+				v.Role, v.Leader = sim.Candidate, 0
 			}
 		},
 	}
