@@ -51,8 +51,8 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
   let peer: Peer;
 
   beforeAll(() => {
-    silent = goroutinePeer(OPTIONS) as Peer;
-    peer = goroutinePeer({ ...OPTIONS, acknowledges: 'committed' }) as Peer;
+    silent = goroutinePeer(OPTIONS);
+    peer = goroutinePeer({ ...OPTIONS, acknowledges: 'committed' });
   }, BUILD_MS);
 
   function failureOf(bug: string): Recording {

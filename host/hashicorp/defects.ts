@@ -216,6 +216,10 @@ function wrongVerification(run: Evidence, needsNonVoter: boolean): Found {
   return undefined;
 }
 
+function membersOf({ configuration }: PeerView): readonly PeerId[] {
+  return [...configuration!.voters, ...configuration!.learners];
+}
+
 /** VerifyLeader fixes its quorum and the servers that it asks, and a removed server never replies. */
 function verifyAwaitsRemoved(run: Evidence): Found {
   const { code, facts, peer } = run.violation;
@@ -225,12 +229,8 @@ function verifyAwaitsRemoved(run: Evidence): Found {
   const asked = findHangingCall(run.steps, peer, request);
   const since = run.steps.of(peer, asked?.number ?? Infinity);
   if (since.some(({ after }) => after.role !== 'leader')) return undefined;
-  const membersOf = ({ configuration }: PeerView): readonly PeerId[] => [
-    ...configuration!.voters,
-    ...configuration!.learners,
-  ];
   const changes = since.filter(
-    ({ before, after }) => `${membersOf(before)}` !== `${membersOf(after)}`,
+    ({ before, after }) => membersOf(before).join() !== membersOf(after).join(),
   );
   // The call may wait behind a change, so the main goroutine can have taken it before any of them.
   for (const [at, { before }] of changes.entries()) {
