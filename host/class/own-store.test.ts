@@ -30,6 +30,8 @@ const folder = temporaryFolder();
 
 const SESSION_STORE = ['test/guests/session-adapter.ts', 'examples/class/raft.ts'];
 const SESSIONS = { service: ownStore({ writes: ['write', 'append', 'cas'], sessions: true }) };
+/** The copy of the adapter imports the copy of the class. */
+const BESIDE: Edit = ['../../examples/class/', './'];
 const SNAPSHOTS: Edit = ['EVERY = 20', 'EVERY = 3'];
 const UNREPORTED: Edit = ['store.onApplied = applied;', ''];
 const LOCAL_READ: Edit = ['!(await this.raft.read())', "this.raft.role !== 'leader'"];
@@ -54,7 +56,7 @@ describe('a correct store passes', () => {
   });
 
   ciTest('with sessions, whose last answer is all that it remembers', async () => {
-    const peer = await hostEdited(folder, SESSION_STORE, [SNAPSHOTS], {
+    const peer = await hostEdited(folder, SESSION_STORE, [BESIDE, SNAPSHOTS], {
       ...SESSIONS,
       acknowledges: 'committed',
     });
@@ -105,7 +107,7 @@ describe('a faulty store fails', () => {
     const peer = await hostEdited(
       folder,
       SESSION_STORE,
-      [['if (sequence <=', 'if (sequence <']],
+      [BESIDE, ['if (sequence <=', 'if (sequence <']],
       SESSIONS,
     );
     expect(outcomeOf(runSeeds(peer, 1, 20))).toBe('Linearizability: no-order');
@@ -113,7 +115,7 @@ describe('a faulty store fails', () => {
 
   ciTest('if its snapshots lack the sessions', async () => {
     const forgets: Edit = ['structuredClone(state)', 'structuredClone({ ...state, sessions: {} })'];
-    const peer = await hostEdited(folder, SESSION_STORE, [SNAPSHOTS, forgets], SESSIONS);
+    const peer = await hostEdited(folder, SESSION_STORE, [BESIDE, SNAPSHOTS, forgets], SESSIONS);
     expect(outcomeOf(runSeeds(peer, 164))).toBe('Linearizability: no-order');
   });
 

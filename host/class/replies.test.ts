@@ -45,13 +45,6 @@ describe('a class that declares `acknowledges`', () => {
     expect(outcomeOf(runSeeds(peer, 1, 5))).toBe(outcome);
     expect(outcomeOf(runSeeds({ ...peer, acknowledges: undefined }, 1))).toBeNull();
   });
-
-  ciTest('has the line of its wrong acknowledgement named', async () => {
-    const peer = await hostEdited(folder, ASYNC_CLASS, [EARLY], DECLARED);
-    expect(fuzz(peer, { seeds: [1, 2, 3], servers: 3 }).summary).toMatch(
-      /> +\d+ \| .*resolve\(true\)/,
-    );
-  });
 });
 
 describe('an error in a request', () => {

@@ -24,6 +24,10 @@ function returnsIn({ event }: ServerStep): Return[] {
   return event.effects.filter((each) => each.type === 'callReturned');
 }
 
+function installsSnapshot({ event }: ServerStep): boolean {
+  return event.effects.some(({ type }) => type === 'applySnapshot');
+}
+
 function asks(step: ServerStep, id: RequestId): boolean {
   const request = requestIn(step);
   return request !== undefined && ('id' in request ? request.id : transferId(request.to)) === id;
@@ -109,9 +113,7 @@ function traceState(steps: Steps, step: ServerStep | undefined, weight: number):
   if (step === undefined) return [];
   const { node, number } = step;
   const restart = steps.restartOf(node, number);
-  const installed = steps
-    .of(node, restart?.number ?? 0, number)
-    .findLast(({ event }) => event.effects.some(({ type }) => type === 'applySnapshot'));
+  const installed = steps.of(node, restart?.number ?? 0, number).findLast(installsSnapshot);
   const index = snapshotIndexOf(
     (installed ?? steps.of(node, restart?.number ?? 0)[0] ?? step)[installed ? 'after' : 'before'],
   );
@@ -149,15 +151,13 @@ export function traceHangingCall(steps: Steps, { facts }: Violation): Lead[] {
   if (asked === undefined) return [];
   const later = steps.of(server, asked.number + 1);
   const waits = `, and left the caller of ${request} waiting`;
-  const installs = ({ event }: ServerStep): boolean =>
-    event.effects.some(({ type }) => type === 'applySnapshot');
   return [
     ...leadAt(
       later.find(stepsDown),
       82,
       (step) => `stopped leading on ${inputOf(step)}${waits}`,
     ).map((each): Lead => ({ ...each, focus: { actions: ['role'] } })),
-    ...leadAt(later.find(installs), 80, () => `installed a snapshot${waits}`),
+    ...leadAt(later.find(installsSnapshot), 80, () => `installed a snapshot${waits}`),
     lead(
       asked,
       78,

@@ -59,6 +59,13 @@ test('the tutorial shows the adapter that init writes', () => {
   expect(read('docs/tutorial.md')).toContain(code);
 });
 
+test('it shows the store test that init writes, and the `execute` of its adapter', () => {
+  const page = read('docs/tutorial.md');
+  expect(page).toContain(read('cli/templates/class/store.test.ts').replace(/^.*\n/, ''));
+  const [, execute] = /```text\n(async execute[^`]*)```/.exec(page)!;
+  expect(read('examples/class/store-adapter.ts').replaceAll(/^ {4}/gm, '')).toContain(execute);
+});
+
 /** These need other files or a test runner; the tests of host/ and of the examples cover them. */
 const ELSEWHERE = ['raft-sim/host', 'raft-sim/property/jest', 'raft-sim/jest-preset'];
 

@@ -1,6 +1,6 @@
 /** A store with appends, compare-and-swap and client sessions, on the example class. */
-import type { ClassRuntime, StoreGuest, StoreOperation } from 'raft-sim/host';
-import { Raft, type Entry } from './raft.ts';
+import type { ClassRuntime, StoreGuest, StoreOperation } from '../../host/index.ts';
+import { Raft, type Entry } from '../../examples/class/raft.ts';
 
 interface Command {
   readonly operation: StoreOperation;

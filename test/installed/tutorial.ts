@@ -7,7 +7,7 @@ import type { User } from './installed.ts';
 import { stripVTControlCharacters } from 'node:util';
 
 /** The exit code of each command after the installation. */
-const EXIT_CODES = [0, 0, 1, 0, 0, 1, 0, 0];
+const EXIT_CODES = [0, 0, 1, 0, 0, 1, 0, 0, 1, 0, 0];
 
 /** Follows the tutorial from `init` on, in a folder in which raft-sim is installed. */
 export function expectTutorialToWork(user: User): void {
@@ -20,7 +20,8 @@ export function expectTutorialToWork(user: User): void {
       expect({ command, status, output }).toMatchObject({ status: codes.shift() });
       if (shown !== null) expect(output).toContain(shown);
       // The property test may fail too, so the exit code says nothing about the saved one.
-      if (command === 'npm test' && status === 1) expect(output).toMatch(/✖ .*early-vote/);
+      if (command === 'npm test' && status === 1 && shown === null)
+        expect(output).toMatch(/✖ .*early-vote/);
       if (!command.includes('raft-sim')) continue;
       // A printed command must stay on one line to be pasted.
       const tooWide = output.split('\n').filter((line) => line.length > 80);
@@ -29,7 +30,7 @@ export function expectTutorialToWork(user: User): void {
   };
   for (const [i, part] of parts.entries()) {
     if (i % 2 === 0) paste(part);
-    else applyDiff(join(user.folder, 'raft.ts'), part);
+    else applyDiff(join(user.folder, part.includes('NotLeader') ? 'store.ts' : 'raft.ts'), part);
   }
   expect(codes).toEqual([]);
 }

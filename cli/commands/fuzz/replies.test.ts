@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { fuzz } from '../../../api/fuzz.ts';
+import { ASYNC_CLASS, EARLY, hostEdited } from '../../../host/class/testing.ts';
 import type { CampaignReport } from '../../../project/config/reporter.ts';
 import { raft } from '../../../raft/index.ts';
 import { testPeer } from '../../../scenarios/subject.ts';
@@ -146,6 +147,21 @@ describe('the row Replies', () => {
   ])('is absent for %s', async (_, source) => {
     expect(await summaryOf(source)).not.toContain('Replies');
   });
+});
+
+ciTest.each([
+  ['a wrong acknowledgement by its line', EARLY, /> \d+ \| resolve\(true\)/],
+  [
+    'the flag that continues past a strict rule',
+    ['Math.max(this.matchIndex.get(to)!, success ? last : 0)', 'success ? last : 0'],
+    /Continue --without 'Monotone Match' looks past/,
+  ],
+] as const)('a report names %s', async (_, mistake, expected) => {
+  const folder = temporaryFolder();
+  await hostEdited(folder, ASYNC_CLASS, [mistake]);
+  writeFileSync(join(folder, 'peer.ts'), readFileSync('examples/class/peer.ts'));
+  const args = 'fuzz --peer peer.ts --seeds 1..40 --servers 3 --jobs 1'.split(' ');
+  expect(unwrapped((await runProgramAlone(args, { cwd: folder })).out)).toMatch(expected);
 });
 
 test.each(['calm@uniform', 'canary@uniform'])(
