@@ -46,7 +46,7 @@ function probeWith(create: () => Inspection): Probe {
     const inspect = create();
     let outcome: Violation | null | undefined;
     simulation.runUntil(CHECK_EVERY_EVENTS, () => {
-      outcome = inspect(simulation as unknown as Run, guesses);
+      outcome = inspect(simulation, guesses);
       return outcome !== undefined;
     });
     return outcome === undefined ? simulation.violation : outcome;

@@ -44,7 +44,7 @@ function codeOf(action: () => unknown): string | undefined {
   return undefined;
 }
 
-describe(ACKNOWLEDGED, () => {
+describe('Acknowledged Means Committed', () => {
   test('accepts a committed write', () => {
     const { cluster, tell, check } = scripted();
     cluster.propose(1, FIRST);

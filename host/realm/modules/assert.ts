@@ -16,11 +16,15 @@ export const equal = (found: unknown, expected: unknown, message?: string): void
 export const notEqual = (found: unknown, other: unknown, message?: string): void =>
   assert(found !== other, message ?? `both values are ${String(found)}`);
 
+function partsOf(value: object): (readonly [unknown, unknown])[] {
+  return value instanceof Map || value instanceof Set
+    ? [...value.entries()]
+    : Object.entries(value);
+}
+
 function isAlike(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-  const partsOf = (value: object): (readonly [unknown, unknown])[] =>
-    value instanceof Map || value instanceof Set ? [...value.entries()] : Object.entries(value);
   const [parts, others] = [partsOf(a), partsOf(b)];
   return (
     parts.length === others.length &&
