@@ -44,6 +44,26 @@ describe('a correct class passes', () => {
     ['with blocking writes', SYNC_CLASS, []],
     ['that changes its members, and has no learners', OPERATED, []],
     ['that changes its members, and ignores `bootstrap`', OPERATED, [ALL_VOTE]],
+    [
+      'that bootstraps its term and its log',
+      SYNC_CLASS,
+      [
+        [
+          '  const votedFor = disk',
+          '  if (disk.term === 0) disk.saveAll(1, null, [{ term: 1, data: null }]);\n  const votedFor = disk',
+        ],
+      ],
+    ],
+    [
+      'that leads and appends as it starts, if it is alone',
+      SYNC_CLASS,
+      [
+        [
+          '    this.readMembers();\n    this.resetElectionTimer();',
+          '    this.readMembers();\n    this.resetElectionTimer();\n    if (this.voters.length === 1) this.startElection();',
+        ],
+      ],
+    ],
     ['with timeouts of seconds', SYNC_CLASS, [SLOW]],
     ['that names no index', SYNC_CLASS, [['execute: apply', 'execute: (_, c) => apply(null, c)']]],
     ['that stores commands as text', SYNC_CLASS, [['submit(command)', 'submit(String(command))']]],

@@ -205,6 +205,8 @@ function checkRevealed({ id: server, durable }: NodeFacts, view: PeerView, revea
 function checkAgainstDisk({ id: server, durable }: NodeFacts, view: PeerView) {
   const { term, votedFor, commitIndex, log } = view;
   if (durable.isOpaque) return null;
+  // A server with an empty disk has nothing to load, and may bootstrap its term and its log.
+  if (durable.term === 0 && durable.log.lastIndex === 0) return null;
   // A server may start an election on start-up. That write is among the effects of `init`.
   const hasCampaigned = term === durable.term + 1 && votedFor === server;
   if (!hasCampaigned && (term !== durable.term || votedFor !== durable.votedFor)) {
@@ -215,7 +217,13 @@ function checkAgainstDisk({ id: server, durable }: NodeFacts, view: PeerView) {
   const { snapshotIndex, lastIndex } = durable.log;
   const { commitIndex: storedIndex = 0, trailing = [] } = durable;
   const keptCount = snapshotIndex - log.snapshotIndex;
-  if (keptCount < 0 || keptCount > trailing.length || log.lastIndex !== lastIndex) {
+  // A sole voter wins that election at once, and may append the first entry of its term.
+  const hasAppended = hasCampaigned && view.role === 'leader' && log.lastIndex > lastIndex;
+  if (
+    keptCount < 0 ||
+    keptCount > trailing.length ||
+    (log.lastIndex !== lastIndex && !hasAppended)
+  ) {
     const loaded: Range = [log.snapshotIndex + 1, log.lastIndex];
     const stored: Range = [snapshotIndex + 1, lastIndex];
     return { code: 'disk-holds-other-range', facts: { server, loaded, stored } } as const;
