@@ -31,6 +31,11 @@ export function isCompatibleVersion(version: string): boolean {
   return version === packageVersion() || COMPATIBLE_VERSIONS.includes(version);
 }
 
+/** Whether `version` is that of an earlier release. */
+export function isEarlierVersion(version: string): boolean {
+  return CHECKS_OF_VERSIONS.has(version);
+}
+
 /** Maps all compatible versions to the oldest one, and any other version to itself. */
 export function campaignVersion(version: string): string {
   return isCompatibleVersion(version) ? (COMPATIBLE_VERSIONS[0] ?? version) : version;

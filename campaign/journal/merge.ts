@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { describeValue, RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
+import { originOf } from '../../project/config/under-test.ts';
 import { inputsUnderTest } from '../../project/config/inputs.ts';
 import {
   campaignVersion,
@@ -16,6 +17,7 @@ import {
   checksVersionOf,
   earlierChecks,
   isCompatibleVersion,
+  isEarlierVersion,
   isFromEarlierVersion,
   requireSameInputs,
 } from './compatibility.ts';
@@ -169,6 +171,18 @@ export function groupByCampaign(
   );
 }
 
+/**
+ * Whether an upgrade of raft-sim may explain `error`, with which the merge of `campaign` has ended: an
+ * earlier version wrote all its results with the same peer, and a run or a shipped adapter differs.
+ */
+export function isOutdated({ kind, first, paths }: FoundCampaign, error: RaftSimError): boolean {
+  const isEarlier = (path: string): boolean =>
+    isEarlierVersion(parseJournal(readTextFile(path, RESULT), path, kind).engine.version);
+  const isSamePeer = first.peer.code === originOf(first.peer).code;
+  const differs = error.code === 'E_DIVERGED' || changedInput(first) !== null;
+  return isSamePeer && differs && paths.every(isEarlier);
+}
+
 /** Whether the campaign ran with the code that is loaded now. */
 export function isCurrentCode({ kind, first, paths }: FoundCampaign): boolean {
   if (changedInput(first) !== null) return false;
@@ -224,7 +238,9 @@ function shardOrWhole<Q, S>(
 
 /** The fields that all shards of a campaign have in common. */
 function commonFields<Q, S>(kind: CampaignKind<Q, S>, file: JournalFile<Q, S>): unknown {
-  const { engine, peer, inputs = inputsUnderTest().digests, request, basis } = file;
+  const { engine, peer, request, basis } = file;
+  // Earlier versions recorded fewer inputs, so those that are unchanged count as the current ones.
+  const inputs = (changedInput(file) !== null && file.inputs) || inputsUnderTest().digests;
   const whole = kind.withShard(request, undefined);
   const asked = { ...(kind.requestJson?.(whole) ?? whole), shard: shardOrWhole(kind, file).count };
   return withoutBigints({ engine, peer, request: asked, basis, inputs });

@@ -1,4 +1,4 @@
-/** Reads the results of a `fuzz` campaign that ran under older engine semantics. */
+/** Reads the results of a `fuzz` campaign whose runs this version cannot repeat. */
 import { z } from 'zod';
 import { fieldOf, schemaError } from '../../../sim/schedule/file/errors.ts';
 import { bool, text } from '../../../sim/schedule/file/fields.ts';
@@ -74,11 +74,10 @@ export function isLegacyCampaign(path: string): boolean {
   }
 }
 
-/** Throws RaftSimError if reading fails, and E_OTHER_ENGINE unless {@link isStoredCampaign}. */
+/** Throws RaftSimError if reading fails, and E_OTHER_ENGINE unless {@link isLegacyCampaign}. */
 export function readLegacyCampaign(path: string): LegacyCampaign {
-  const input = readTextFile(path, JOURNAL);
-  const kind = parseKind(input, path);
   if (!isLegacyCampaign(path)) {
+    const kind = parseKind(readTextFile(path, JOURNAL), path);
     throw new RaftSimError('E_OTHER_ENGINE', {
       source: path,
       found: `a result of another ${kind} campaign`,
@@ -86,7 +85,12 @@ export function readLegacyCampaign(path: string): LegacyCampaign {
       hint: 'Merge old and new results separately.',
     });
   }
-  const parsed = migrateJournal(parseJournalJson(input, path));
+  return readStoredCampaign(path);
+}
+
+/** Reads a result of `fuzz` or `coverage` of any version. Throws RaftSimError if that fails. */
+export function readStoredCampaign(path: string): LegacyCampaign {
+  const parsed = migrateJournal(parseJournalJson(readTextFile(path, JOURNAL), path));
   const result = schema.safeParse(parsed, { jitless: true });
   if (!result.success) throw schemaError(parsed, result.error.issues, path);
   const { request, done } = result.data;

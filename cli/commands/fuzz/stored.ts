@@ -3,9 +3,16 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import { failureFileName } from '../../../campaign/failures/failure.ts';
-import { readLegacyCampaign, type LegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
-import { decide } from '../../../campaign/verdict.ts';
-import { printable } from '../../../lib/errors.ts';
+import { parseJournalJson } from '../../../campaign/journal/file.ts';
+import type { FoundCampaign } from '../../../campaign/journal/merge.ts';
+import {
+  readLegacyCampaign,
+  readStoredCampaign,
+  type LegacyCampaign,
+} from '../../../campaign/kinds/fuzz/legacy.ts';
+import { decide, type Evidence } from '../../../campaign/verdict.ts';
+import { jsonText, printable, type RaftSimError } from '../../../lib/errors.ts';
+import { readTextFile } from '../../../project/files/read-text.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { formatDuration, grouped, plural } from '../../output/format.ts';
@@ -20,14 +27,52 @@ interface StoredFlags {
 
 /**
  * Prints each journal and changes no file. The exit code is never 0, because nothing was tested
- * with the current code. Throws what `readStoredCampaign` throws.
+ * with the current code. Throws what `readLegacyCampaign` throws.
  */
 export function reportStored(
   terminal: Terminal,
   paths: readonly string[],
   flags: StoredFlags,
 ): ExitCode {
-  const campaigns = paths.map((path) => readLegacyCampaign(path));
+  const why = `this version has engine semantics ${ENGINE_SEMANTICS}, so the same seeds give different runs`;
+  return printCampaigns(terminal, paths.map(readLegacyCampaign), flags, why);
+}
+
+/** Like {@link reportStored}, for results of an earlier version whose merge has ended with `error`. */
+export function reportOutdated(
+  terminal: Terminal,
+  { kind, first, paths }: FoundCampaign,
+  error: RaftSimError,
+  flags: StoredFlags,
+): ExitCode {
+  const why = `it comes from raft-sim ${first.engine.version}, and now shows ${error.found}`;
+  if (kind.name === 'fuzz' || kind.name === 'coverage')
+    return printCampaigns(terminal, paths.map(readStoredCampaign), flags, why);
+  // The other kinds have no report without their runs, so their stored data is shown as it is.
+  let failed = 0;
+  for (const path of paths) {
+    const { request, done } = parseJournalJson(
+      readTextFile(path, 'a result'),
+      path,
+    ) as StoredResult;
+    failed += done.found?.length ?? 0;
+    printRows(terminal, [[LINE, `Stored results of ${path}`]]);
+    for (const line of jsonText({ request, done }, 2).split('\n')) terminal.out(printable(line));
+  }
+  return conclude(terminal, { runs: 1, failed }, why);
+}
+
+interface StoredResult {
+  readonly request: unknown;
+  readonly done: { readonly found?: readonly unknown[] };
+}
+
+function printCampaigns(
+  terminal: Terminal,
+  campaigns: readonly LegacyCampaign[],
+  flags: StoredFlags,
+  why: string,
+): ExitCode {
   for (const campaign of campaigns) {
     const counters = flags.verbose === true ? counterRows(campaign) : [];
     printRows(terminal, [...campaignRows(campaign), ...counters, [LINE, '']]);
@@ -37,16 +82,20 @@ export function reportStored(
   }
   const sum = (count: (done: LegacyCampaign['done']) => number): number =>
     campaigns.reduce((all, { done }) => all + count(done), 0);
-  const verdict = decide({
+  const evidence = {
     runs: sum(({ totals }) => totals.runs),
     failed: sum(({ totals, failures }) => Math.max(totals.violations, failures.length)),
     limited: sum(({ totals }) => totals.limits),
-    gaps: ['the current code was not tested'],
-  });
+  };
+  return conclude(terminal, evidence, why);
+}
+
+function conclude(terminal: Terminal, evidence: Evidence, why: string): ExitCode {
+  const verdict = decide({ ...evidence, gaps: ['the current code was not tested'] });
   printRows(terminal, [
     [
       LINE,
-      `The campaign cannot be continued: this version has engine semantics ${ENGINE_SEMANTICS}, so the same seeds give different runs. Nothing was run or changed. Start a new campaign, or finish this one with the version that started it.`,
+      `The campaign cannot be continued: ${printable(why, 500)}. Nothing was run or changed. Start a new campaign, or finish this one with the version that started it.`,
     ],
     ...verdictRows(verdict),
   ]);

@@ -10,6 +10,7 @@ import {
   findResults,
   groupByCampaign,
   isCurrentCode,
+  isOutdated,
   readResultKind,
   mergeResults,
   type FoundCampaign,
@@ -55,7 +56,7 @@ import {
 } from '../crash-points/report.ts';
 import { conductFuzz, type FuzzCampaign } from '../fuzz/conclude.ts';
 import { loadCorpus, requireCorpus } from '../fuzz/fuzz.ts';
-import { reportStored } from '../fuzz/stored.ts';
+import { reportOutdated, reportStored } from '../fuzz/stored.ts';
 import { concludeLab, printLabFailure } from '../lab/campaign.ts';
 import { printLabDetails } from '../lab/failure.ts';
 import { allowOnly, buildOwnTests } from '../lab/own-tests/prepare.ts';
@@ -176,6 +177,10 @@ export function addMergeCommand(
         if (!(error instanceof RaftSimError)) throw error;
         const campaigns = campaignsIn(all);
         const isChosen = flags.campaign !== undefined;
+        const [only, ...others] = campaigns.filter(({ id }) => !isChosen || id === flags.campaign);
+        const isWhole = others.length === 0 && (isChosen || only?.paths.length === all.length);
+        if (only !== undefined && isWhole && isOutdated(only, error))
+          return finish(reportOutdated(terminal, only, error, flags));
         if (isChosen ? error.source !== '--campaign' : campaigns.length < 2) throw error;
         finish(printError(terminal, error));
         listCampaigns(terminal, campaigns, command.parent!.args.slice(1));
