@@ -43,6 +43,8 @@ export interface FuzzOptions extends ScenarioOptions {
   readonly shrink?: boolean | number | undefined;
 }
 
+export type { RefusalCount };
+
 export interface FuzzResult {
   /**
    * `limit`: no violation was found, but that proves nothing. Some runs were cut short, no invariant

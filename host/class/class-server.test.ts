@@ -208,7 +208,9 @@ describe('calibration', () => {
     const peer = await hostEdited(folder, SYNC_CLASS, [RENAMED]);
     expect(peer.adapterNotes?.slice(1, 3)).toEqual([
       'not learned: which replies grant a vote (option `claims`)',
-      expect.stringMatching(/^not checked: Vote Once, Election Restriction \(pass `claims`/),
+      expect.stringMatching(
+        /^not checked: Vote Once, Election Restriction, Effect Ordering of votes \(pass `claims`/,
+      ),
     ]);
     expect(peer.unchecked).toHaveProperty(['Vote Once']);
   });

@@ -71,6 +71,29 @@ describe('a correct store passes', () => {
     );
   });
 
+  ciTest('if it encodes only some of its values', async () => {
+    const edits: Edit[] = [
+      [
+        'propose({ key, value })',
+        'propose({ key, value: this.raft.term > 1 ? `#${btoa(value)}` : value })',
+      ],
+      [
+        'values.set(key, value)',
+        "values.set(key, value[0] === '#' ? atob(value.slice(1)) : value)",
+      ],
+    ];
+    const results = runSeeds(await hostEdited(folder, STORE_CLASS, edits), 1, SEEDS);
+    expect(outcomeOf(results)).toBeNull();
+    expect(evaluationsOf(results, ACKNOWLEDGED)).toBeGreaterThan(0);
+  });
+
+  ciTest('if it hides its state, and is read again after a restart of its leader', async () => {
+    const peer = await hostEdited(folder, STORE_CLASS, [SNAPSHOTS, UNREPORTED], {
+      acknowledges: 'committed',
+    });
+    expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
+  });
+
   ciTest('the conformance cases that need no scripted command', async () => {
     const cases = conformanceCases(await hostEdited(folder, STORE_CLASS));
     const facts = cases.filter(({ tier }) => tier === 'facts');

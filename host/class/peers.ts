@@ -93,6 +93,7 @@ function lostChecks(calibration: Calibration, { acknowledges }: Declared): Recor
 function describeLost(lost: Readonly<Record<string, string>>): string[] {
   return [...new Set(Object.values(lost))].map((reason) => {
     const names = Object.keys(lost).filter((name) => lost[name] === reason);
+    if (names.includes('Vote Once')) names.push('Effect Ordering of votes');
     return `not checked: ${names.join(', ')} (${reason})`;
   });
 }

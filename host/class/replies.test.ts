@@ -63,6 +63,7 @@ describe('an error in a request', () => {
   const ASSERTIONS = [
     "assert.ok(false, 'corrupt');",
     'assert.deepStrictEqual([1], [2]);',
+    "try { assert.ok(false); } catch (cause) { throw new Error('failed', { cause }); }",
     "throw new Error('Assertion failed: corrupt');",
     "class InvariantViolation extends Error {} throw new InvariantViolation('corrupt');",
     "function invariant() { throw new Error('corrupt'); } invariant();",

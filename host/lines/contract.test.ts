@@ -80,6 +80,9 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       // Internal: only hosts set these.
       'requestDropped.isPending': null,
       'callReturned.isDeferred': null,
+      'callReturned.isPending': null,
+      'callReturned.isWrite': null,
+      'readReady.isPending': null,
       // Only a hosted class runs its own store.
       'callReturned.call': null,
       'callReturned.output': null,

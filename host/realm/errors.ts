@@ -11,8 +11,12 @@ const ASSERTION_FRAME =
  * libraries have no common class, so this looks at the error's names, its message and its thrower.
  */
 export function isBug(error: unknown): boolean {
-  if (!(error instanceof Error)) return false;
   if ([TypeError, ReferenceError, RangeError].some((each) => error instanceof each)) return true;
+  return isAssertion(error) || (error instanceof Error && isAssertion(error.cause));
+}
+
+function isAssertion(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
   const { name, message, stack = '', code } = error as Error & { readonly code?: unknown };
   return (
     [name, error.constructor.name, code].some((each) => ASSERTION_NAME.test(String(each))) ||

@@ -49,7 +49,7 @@ export class Incarnation {
     this.start = start;
     this.load = load;
     const { isTyped, startedMs } = start;
-    this.epochMs = startedMs === null ? (isTyped ? EPOCH_MS : 0) : EPOCH_MS + startedMs;
+    this.epochMs = (isTyped ? EPOCH_MS : 0) + (startedMs ?? 0);
     this.loop = new EventLoop(port, start.isTyped);
     this.calls = new Calls(port, this.loop);
   }

@@ -24,7 +24,8 @@ const unhandled = new Set<JobPromise>();
 
 /**
  * Finds the line of the guest that has decided the result of a request, in a run that is repeated for a
- * report. That is the last line that called a `resolve` or `reject`, or else the first that returned.
+ * report. That is the last line that called a `resolve` or `reject`, or at which an async function
+ * returned. A function that only passes on what it has awaited does not count.
  */
 export const origins = {
   /** Returns the line that is running, or if `mayHaveEnded` the last that ran. Null unless it is traced. */
@@ -197,9 +198,10 @@ export function runAsync(
   const promise = new JobPromise(INTERNAL);
   const task = args === null ? body.call(self) : body.apply(self, args);
   const reaction = { fulfilled, rejected, next: null };
+  let awaits = 0;
   function fulfilled(value: unknown): void {
     try {
-      proceed(task.next(value));
+      proceed(task.next(value), value);
     } catch (error) {
       settle(promise, REJECTED, error);
     }
@@ -211,9 +213,14 @@ export function runAsync(
       settle(promise, REJECTED, error);
     }
   }
-  function proceed({ done, value }: IteratorResult<unknown, unknown>): void {
-    if (done === true) resolve(promise, value);
-    else subscribe(JobPromise.resolve(value), reaction);
+  function proceed({ done, value }: IteratorResult<unknown, unknown>, awaited?: unknown): void {
+    if (done !== true) {
+      awaits++;
+      return subscribe(JobPromise.resolve(value), reaction);
+    }
+    resolve(promise, value);
+    const passesOn = awaits === 1 || (value === awaited && value !== undefined);
+    if (origins.locate !== null && !passesOn) promise.origin = origins.locate(true);
   }
   fulfilled(undefined);
   return promise;

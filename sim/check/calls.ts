@@ -16,6 +16,8 @@ export interface OpenCall {
   readonly sinceUs: Us;
   /** The unproven acknowledgements that were given before it. There are none for a retry. */
   readonly follows: readonly Acknowledgement[];
+  /** The number of commands that were committed before it. It is 0 for a retry. */
+  readonly committedBefore: number;
 }
 
 /** A write that a server has reported as successful. */
@@ -28,6 +30,11 @@ export interface Acknowledgement {
   readonly isLoggedAs: (command: Command) => boolean;
   /** The unproven acknowledgements that were given before this write began. */
   readonly earlier: readonly Acknowledgement[];
+  /**
+   * Set if a command was committed during the call to a store, which may have encoded this write or
+   * merged it with another. That the logs do not show it then proves nothing.
+   */
+  readonly mayBeHidden?: boolean;
 }
 
 /** A transfer has no id of its own, so its call is named after its target. */
@@ -45,11 +52,15 @@ export class Calls {
   /** The ids of all writes so far. */
   private writes = new Set<RequestId>();
 
-  begin(call: Omit<OpenCall, 'follows'>): void {
+  begin(call: Omit<OpenCall, 'follows' | 'committedBefore'>): void {
     const { server, id, kind, command, number, sinceUs } = call;
     const follows = this.writes.has(id) ? [] : this.unproven;
+    const committedBefore = this.writes.has(id) ? 0 : this.committed.length;
     if (kind === 'write') this.writes.add(id);
-    this.open = [...this.open, { server, id, kind, command, number, sinceUs, follows }];
+    this.open = [
+      ...this.open,
+      { server, id, kind, command, number, sinceUs, follows, committedBefore },
+    ];
   }
 
   /** Closes the calls that `isMeant` selects, and returns them. */
@@ -57,6 +68,10 @@ export class Calls {
     const closed = this.open.filter(isMeant);
     if (closed.length > 0) this.open = this.open.filter((call) => !closed.includes(call));
     return closed;
+  }
+
+  hasCommittedDuring({ committedBefore }: OpenCall): boolean {
+    return this.committed.length > committedBefore;
   }
 
   wasWrite(id: RequestId): boolean {

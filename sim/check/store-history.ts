@@ -85,7 +85,8 @@ export class StoreHistory extends History {
     const call = {
       number: this.records.length,
       operation: input,
-      name: retries === 0 ? process : `${process}r${retries}`,
+      // A walk may give a read and a write the same id, which a store must not take for a retry.
+      name: isRead ? `${process}read${retries}` : retries === 0 ? process : `${process}r${retries}`,
       session: { client: last?.client ?? ++this.sessions, sequence: (last?.sequence ?? 0) + 1 },
     };
     const began = this.clock++;
@@ -188,7 +189,10 @@ export class StoreHistory extends History {
     const isSeen = (value: unknown): boolean =>
       seen.some((each) => sameCommand(each, value) || service.contains?.(each, value) === true);
     return this.records.find(
-      (each) => each.attempts === 0 && valuesOf(each).slice(-1).some(isSeen),
+      (each) =>
+        each.attempts === 0 &&
+        this.partOf(each.input) === this.partOf(operations[0]!.input) &&
+        valuesOf(each).slice(-1).some(isSeen),
     );
   }
 

@@ -114,18 +114,21 @@ export class Replies<S, M extends PeerMessage> {
     operation: string,
     isLoggedAs: Acknowledgement['isLoggedAs'],
     earlier: readonly Acknowledgement[],
+    mayBeHidden = false,
   ): void {
     const { checker, ledger } = this.world;
-    const write = { server: node.id, request, operation, isLoggedAs, earlier };
+    const write = { server: node.id, request, operation, isLoggedAs, earlier, mayBeHidden };
     checker.acknowledged(node, write);
+    if (mayBeHidden && ledger.findAppended(isLoggedAs).length === 0) return;
     ledger.calls!.recordAcknowledgement(write);
   }
 
   private storeReturned(
     step: Step<M, Node<S, M>>,
     { id, outcome, output }: EffectOf<'callReturned'>,
-    { number, kind, command, follows }: OpenCall,
+    open: OpenCall,
   ): void {
+    const { number, kind, command, follows } = open;
     const { node } = step;
     const { checker, host, ledger, observer, peer, position, workload } = this.world;
     const store = this.store!;
@@ -146,7 +149,14 @@ export class Replies<S, M extends PeerMessage> {
       if (kind === 'write' && store.service.changes?.(input, output) !== false) {
         const isLoggedAs = (logged: Command): boolean => peer.ownStore!.isLoggedAs(call, logged);
         const words = describeOperation(store.service, operation);
-        this.acknowledged(node, id, words, isLoggedAs, follows);
+        this.acknowledged(
+          node,
+          id,
+          words,
+          isLoggedAs,
+          follows,
+          ledger.calls!.hasCommittedDuring(open),
+        );
       }
       checker.answered(node, store);
     }

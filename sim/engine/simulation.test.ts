@@ -334,7 +334,10 @@ describe('limits', () => {
         return { state, effects: [answer, answer] };
       },
     };
-    const result = runSchedule(breeding, calm({ checks: 'end-to-end' }));
+    const { limit } = runSchedule(breeding, calm({ checks: 'end-to-end' }));
+    expect(limit?.message).toContain('repeated one exchange');
+    // Without the detection of livelocks, the size of the queue ends the run.
+    const result = runSchedule(breeding, calm({ checks: 'end-to-end', checksVersion: 2 }));
     expect(result).toMatchObject({ verdict: 'limit', limit: { code: 'pending' } });
     expect(result.events).toBeLessThan(1_000_000);
   });

@@ -17,9 +17,14 @@ import { intervene } from './recovery-requests.ts';
 /** The service derives a read from its id, so this many ids are tried to find one for each key. */
 const READ_BACK_IDS = 64;
 
+/** A failover ends after this many polls, or once this many have found a leader and read from it. */
+const FAILOVER = { polls: 8, reads: 2 };
+
 export interface LastCalls {
   /** When the wait began. It covers the calls that had begun by then. */
   readonly sinceUs: Us;
+  /** Set once the leader has been restarted: the polls since, and those at which a leader was asked. */
+  readonly failover?: { readonly polls: number; readonly reads: number };
 }
 
 /** Whether the run checks Calls Return. */
@@ -55,6 +60,33 @@ function askCandidates<S, M extends PeerMessage>(world: World<S, M>): boolean {
   for (const { id } of candidates)
     intervene(world, { kind: 'ask', node: id, request: { type: 'transfer', to } });
   return candidates.length > 0;
+}
+
+/**
+ * Continues a run whose calls have returned, or returns null if it can end. A store usually answers
+ * only at the leader, so one that was restored wrongly from a snapshot shows only when another server
+ * leads. Unless the states are compared directly, the leader is restarted and the store is read again.
+ */
+export function failOver<S, M extends PeerMessage>(
+  world: World<S, M>,
+  { failover }: LastCalls,
+): LastCalls | null {
+  const { nodes, peer } = world;
+  const node = findLeader(world);
+  // This is a fault again, so no call is awaited from here on.
+  const sinceUs = -1;
+  if (failover !== undefined) {
+    const { polls, reads } = failover;
+    if (polls === FAILOVER.polls || reads === FAILOVER.reads) return null;
+    readBack(world);
+    return { sinceUs, failover: { polls: polls + 1, reads: reads + Number(node !== NONE) } };
+  }
+  const isHidden = peer.ownStore !== undefined && 'Replica Agreement' in (peer.unchecked ?? {});
+  if (!isHidden || node === NONE) return null;
+  if (!nodes.some(({ up, view }) => up && view.log.snapshotIndex > 0)) return null;
+  intervene(world, { kind: 'crash', node });
+  intervene(world, { kind: 'boot', node }, 1);
+  return { sinceUs, failover: { polls: 0, reads: 0 } };
 }
 
 /** Asks the leader for one read of each part of the store that the history has used. */

@@ -25,7 +25,13 @@ import {
 import { predatesThirdChecks } from '../check/invariant.ts';
 import { exchangeOf, holdsUpRecovery, LivelockDetector } from '../check/liveness/livelock.ts';
 import type { Node } from '../node/node.ts';
-import { awaitsReturns, beginLastCalls, pollLastCalls, type LastCalls } from './last-calls.ts';
+import {
+  awaitsReturns,
+  beginLastCalls,
+  failOver,
+  pollLastCalls,
+  type LastCalls,
+} from './last-calls.ts';
 import { economyAfterHeal, Meter } from '../check/liveness/economy.ts';
 import { violationOf, type Violation } from '../check/violation.ts';
 import { commandOf, requestOf, OPERATOR_CLIENT } from '../node/clients.ts';
@@ -369,9 +375,13 @@ export class Recovery<S, M extends PeerMessage> {
   private pollCalls(lastCalls: LastCalls): void {
     const { world } = this;
     const result = pollLastCalls(world, lastCalls);
-    this.finished = result !== 'waiting';
-    if (result === 'waiting') this.endUs = world.nowUs + pollIntervalUs(world.config);
-    else if (result !== null && this.findExcuse() === null) world.checker.report(result);
+    const next =
+      result === 'waiting' ? lastCalls : result === null ? failOver(world, lastCalls) : null;
+    this.finished = next === null;
+    this.lastCalls = next ?? lastCalls;
+    if (next !== null) this.endUs = world.nowUs + pollIntervalUs(world.config);
+    else if (result !== null && result !== 'waiting' && this.findExcuse() === null)
+      world.checker.report(result);
   }
 
   /** Starts the next request, or finishes the run if it is null. */

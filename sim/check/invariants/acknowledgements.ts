@@ -74,7 +74,8 @@ export const acknowledgedMeansCommitted = invariant({
     const places = ledger.findAppended(write.isLoggedAs).map((each) => entryFact(...each));
     const facts = factsOf(write);
     // A hidden log shows an entry only when it is applied, which may follow the acknowledgement.
-    if (places.length === 0) return node.durable.isOpaque ? null : { code: 'not-logged', facts };
+    const isHidden = node.durable.isOpaque || write.mayBeHidden === true;
+    if (places.length === 0) return isHidden ? null : { code: 'not-logged', facts };
     if (places.some((entry) => isStoredByQuorum(world, node, entry))) return null;
     const entry = places.at(-1)!;
     const committed = entryFact(entry.index, ledger.committedAt(entry.index) ?? undefined);
