@@ -135,7 +135,7 @@ export class Replies<S, M extends PeerMessage> {
     store.lastServer = node.id;
     if (outcome === 'refused' && store.withdraw(number!, position)) checker.answered(node, store);
     if (outcome !== 'acknowledged') {
-      // A client that is told of a failure tries again without waiting for its timeout.
+      // A client whose call has failed retries without waiting for its timeout.
       const refusal = { index: 0, term: 0, leader: node.view.leader };
       if ((step.input as Partial<Request> | null)?.id === id) step.answer = refusal;
       else workload.answered(node, id, refusal);
