@@ -1,5 +1,6 @@
 /** The commands. Each is imported on demand, so a process pays only for the one that it runs. */
 import type { Command } from 'commander';
+import { LAB } from '../project/extension/lab.ts';
 import type { ExitCode } from './output/exit-codes.ts';
 import type { Terminal } from './output/terminal.ts';
 
@@ -21,7 +22,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
     step: async () => (await import('./commands/step/step.ts')).addStepCommand,
   },
   Find: {
-    lab: async () => (await import('./commands/lab/lab.ts')).addLabCommand,
+    lab: async () => (await LAB.command()).addLabCommand,
     search: async () => (await import('./commands/search/search.ts')).addSearchCommand,
     'crash-points': async () =>
       (await import('./commands/crash-points/crash-points.ts')).addCrashPointsCommand,

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { findCycles, readSources, parseSource } from '../tools/imports.ts';
+import { entersLab, findCycles, isProduct, readSources, parseSource } from '../tools/imports.ts';
 import { importErrors, moduleOf, unusedEdges } from '../tools/import-rules.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { ciTest } from './tiered-test.ts';
@@ -17,6 +17,16 @@ test('the table has no unused edges', () => {
   expect(unusedEdges(readSources(ROOT))).toEqual([]);
 });
 
+test('no product file outside the lab loads it with a static import', () => {
+  const loaders = readSources(ROOT).filter(
+    ({ path, eagerImports }) =>
+      isProduct(path) &&
+      !/^(?:bench|examples|test|tools)\//.test(path) &&
+      eagerImports.some((target) => entersLab(path, target)),
+  );
+  expect(loaders.map(({ path }) => path)).toEqual([]);
+});
+
 describe('the check reports', () => {
   test.each([
     ['raft/peer.ts', '../sim/run.ts', 'raft may not import sim'],
@@ -28,6 +38,8 @@ describe('the check reports', () => {
     ],
     ['record/divergence.ts', '../scenarios/index.ts', 'record may not import scenarios'],
     ['explorer/app/main.tsx', '../../raft/peer.ts', 'explorer/app may not import raft'],
+    ['cli/main.ts', '../lab/run.ts', 'use the table in project/extension/lab.ts'],
+    ['project/extension/lab.ts', '../../lab/run.ts', 'import only its types, or call import()'],
     ['cli/main.ts', '../bench/main.ts', 'cli may not import bench'],
     ['cli/main.ts', '../raft/testing.ts', 'cli may not import raft'],
   ])('%s that imports %s', (path, target, message) => {

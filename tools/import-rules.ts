@@ -1,5 +1,5 @@
 /** The modules of the project and their allowed imports. Add new dependencies to this table. */
-import { findFolderCycles, folderOf, isProduct, type Source } from './imports.ts';
+import { entersLab, findFolderCycles, folderOf, isProduct, type Source } from './imports.ts';
 
 /**
  * The other modules that each module may import, from the lowest layer up. A module is a folder,
@@ -147,9 +147,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'record',
     'search',
     'scenarios',
-    'lab',
-    'lab/go',
-    'lab/native',
+    'project/extension',
     'host/counters',
   ],
   campaign: [
@@ -162,8 +160,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'debugger',
     'explorer',
     'scenarios',
-    'lab',
-    'lab/native',
+    'project/extension',
   ],
   'explorer/data': ['contract', 'sim/schedule/file', 'record', 'debugger'],
   explorer: ['contract', 'lib', 'sim/*', 'record', 'project', 'host', 'explorer/data'],
@@ -210,18 +207,55 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'search',
     'debugger',
     'scenarios',
-    'lab',
-    'lab/native',
+    'project/extension',
     'project',
     'explorer',
     'explorer/data',
     'linearizability',
+  ],
+  // The lab is an extension. These modules build on the ones above, which reach them only through
+  // the table in `project/extension`: see `LAB_DOORS`.
+  'project/extension': [],
+  'lab/project': ['contract', 'lib', 'sim/*', 'scenarios', 'project', 'project/extension', 'lab'],
+  'lab/campaign': [
+    'contract',
+    'lib',
+    'sim/*',
+    'record',
+    'project',
+    'campaign',
+    'lab',
+    'lab/native',
+    'lab/project',
+  ],
+  'lab/cli': [
+    'contract',
+    'lib',
+    'sim/*',
+    'record',
+    'project',
+    'campaign',
+    'cli',
+    'lab',
+    'lab/native',
+    'lab/project',
+    'lab/campaign',
   ],
   // The library's `run`, `fuzz`, simulator and regression tests.
   api: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'project', 'campaign'],
   // The entry points of the package.
   '.': ['lib', 'api', 'raft', 'sim/*', 'scenarios', 'project'],
 };
+
+/**
+ * The only product files outside lab/ that may import from it. They may import types and call
+ * `import()`, but have no static import of a value, so that loading them loads nothing of the lab.
+ */
+export const LAB_DOORS: readonly string[] = [
+  'project/extension/lab.ts',
+  // The public type `Config` accepts lab-style servers.
+  'project/config/config.ts',
+];
 
 /** Development folders. They may import any module, and no module may import them. */
 const DEVELOPMENT = ['bench', 'examples', 'test', 'tools'];
@@ -238,13 +272,18 @@ export function moduleOf(path: string): string | null {
 export function importErrors(all: readonly Source[]): readonly string[] {
   const sources = all.filter(({ path }) => isProduct(path));
   const found: string[] = [];
-  for (const { path, imports } of sources) {
+  for (const { path, imports, eagerImports } of sources) {
     const from = moduleOf(path);
     if (from === null) found.push(`${path} is in no module of tools/import-rules.ts`);
     if (from === null || DEVELOPMENT.includes(from)) continue;
     for (const target of imports) {
       const to = moduleOf(target);
-      if (to !== from && !allows(MODULES[from]!, to)) {
+      if (entersLab(path, target)) {
+        if (!LAB_DOORS.includes(path))
+          found.push(`${path} imports ${target}: use the table in ${LAB_DOORS[0]}`);
+        else if (eagerImports.includes(target))
+          found.push(`${path} imports ${target}: import only its types, or call import()`);
+      } else if (to !== from && !allows(MODULES[from]!, to)) {
         found.push(`${path} imports ${target}: ${from} may not import ${to ?? folderOf(target)}`);
       }
     }

@@ -8,6 +8,8 @@ export interface Source {
   readonly lines: number;
   /** The project files that it imports, including type-only imports. */
   readonly imports: readonly string[];
+  /** Those of `imports` that are loaded with it, which excludes `import type` and `import()`. */
+  readonly eagerImports: readonly string[];
 }
 
 /** The number of imports from each folder to each other folder. */
@@ -44,10 +46,20 @@ function pathsUnder(root: string, folder: string): string[] {
 
 /** Extracts the relative imports and the line count from the text of a file. */
 export function parseSource(path: string, text: string): Source {
-  const imports = [...text.matchAll(IMPORT)]
-    .map((match) => match.slice(1).find((target) => target !== undefined)!)
-    .map((target) => posix.join(posix.dirname(path), target));
-  return { path, lines: text.split('\n').length - 1, imports };
+  const statements = [...text.matchAll(IMPORT)];
+  const targetOf = (match: RegExpExecArray): string =>
+    posix.join(
+      posix.dirname(path),
+      match.slice(1).find((target) => target !== undefined)!,
+    );
+  return {
+    path,
+    lines: text.split('\n').length - 1,
+    imports: statements.map(targetOf),
+    eagerImports: statements
+      .filter(([code]) => /^(?:import|export) (?!type )/.test(code))
+      .map(targetOf),
+  };
 }
 
 /** Matches import statements, `import()`, and the `new URL()` that starts a worker. */
@@ -106,7 +118,21 @@ export function findCycles(graph: FolderImports): readonly (readonly string[])[]
   return found;
 }
 
-/** Finds cycles between folders. Entry points (`index.ts`) are exempt: they only re-export. */
+/**
+ * Finds cycles between folders. Entry points (`index.ts`) are exempt, because they only re-export.
+ * So are imports into the lab, because an extension imports what it extends.
+ */
 export function findFolderCycles(sources: readonly Source[]): readonly (readonly string[])[] {
-  return findCycles(folderImports(sources.filter(({ path }) => !/(?:^|\/)index\.ts$/.test(path))));
+  const inner = sources
+    .filter(({ path }) => !/(?:^|\/)index\.ts$/.test(path))
+    .map((source) => ({
+      ...source,
+      imports: source.imports.filter((target) => !entersLab(source.path, target)),
+    }));
+  return findCycles(folderImports(inner));
+}
+
+/** Whether an import leads into the lab from outside it. */
+export function entersLab(path: string, target: string): boolean {
+  return target.startsWith('lab/') && !path.startsWith('lab/');
 }

@@ -12,7 +12,7 @@ import {
   configUnderTest,
   currentSetup,
   exportUnderTest,
-  subjectUnderTest,
+  loadedUnderTest,
 } from '../../project/config/under-test.ts';
 import type { Config } from '../../project/config/config.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
@@ -69,7 +69,7 @@ export function saveRegression(request: SaveRequest): SavedRegression {
     config:
       tested !== null && peer !== null && affectsRuns(configUnderTest()) ? config?.path : undefined,
     lab:
-      tested !== null && subjectUnderTest().peer === null ? { isConfig: peer === null } : undefined,
+      tested !== null && loadedUnderTest()?.peer === null ? { isConfig: peer === null } : undefined,
     directory,
   });
   const text = printScheduleFile(saved);

@@ -2,18 +2,19 @@
 import type { JobKind } from '../engine/kind.ts';
 import type { Task } from '../engine/workers.ts';
 import { useSetup } from '../../project/config/under-test.ts';
+import { LAB } from '../../project/extension/lab.ts';
 
 type Doer = Pick<JobKind<never, never, object>, 'run' | 'frozen' | 'batches'>;
 
 /** Loaded lazily, so that a worker loads only the kind that it runs. */
 const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   fuzz: async () => (await import('./fuzz/runs.ts')).fuzzJobs,
-  lab: async () => (await import('./lab/runs.ts')).labJobs,
+  lab: async () => (await LAB.jobs()).labJobs,
   bugs: async () => (await import('./bugs/trial.ts')).trialJobs,
   ask: async () => (await import('./ask/runs.ts')).askJobs,
   'crash-points': async () => (await import('./crash-points/runs.ts')).crashPointJobs,
   rerun: async () => (await import('../failures/reruns.ts')).rerunJobs,
-  'lab-rerun': async () => (await import('./lab/failure.ts')).labRerunJobs,
+  'lab-rerun': async () => (await LAB.rerunJobs()).labRerunJobs,
 };
 
 /** In a worker: runs a job, its frozen repeat, or a batch of jobs. */

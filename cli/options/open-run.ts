@@ -16,9 +16,10 @@ import { z } from 'zod';
 import { findDivergence, nondeterminismError } from '../../campaign/failures/nondeterminism.ts';
 import { compare, requireApplicable, type Comparison } from '../../campaign/failures/replay.ts';
 import { isEarlierVersion } from '../../campaign/journal/compatibility.ts';
-import { isLabRunFile, openLabRun, type OpenedLabRun } from '../../campaign/kinds/lab/open.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
 import { configUnderTest, hasCodeChanged } from '../../project/config/under-test.ts';
+import { LAB, type OpenedLabRun } from '../../project/extension/lab.ts';
+import { isLabRunFile } from '../../project/files/lab-formats.ts';
 import { requireHeap } from '../../project/files/heap.ts';
 import { labRunIsNoSchedule, scenarioOfFile } from '../../project/files/read-schedule.ts';
 import { withRecordedPeer } from '../../project/files/recorded-peer.ts';
@@ -197,7 +198,7 @@ export async function recordResolved(
 ): Promise<OpenedRun> {
   const { source } = resolved;
   if (resolved.kind === 'lab') {
-    const labRun = await openLabRun(source);
+    const labRun = await (await LAB.labRunFile()).openLabRun(source);
     requireAtMost(maxEvents, labRun.recording.length, source);
     const notes = acceptStatus(resolved, checkLabRun(labRun));
     return { resolved, recording: labRun.recording, notes };

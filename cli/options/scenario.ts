@@ -1,14 +1,18 @@
 /** The options that select what to run: the scenario, the strategy and the number of servers. */
 import { Option, type Command } from 'commander';
-import { drawnBy as withStrategy, scenarios, DEFAULT_SCENARIO } from '../../scenarios/index.ts';
+import { drawnBy as withStrategy, DEFAULT_SCENARIO } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { didYouMean } from '../../lib/errors.ts';
 import { allStrategies, strategyNamed } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
-import { configuredScenario, subjectNamed } from '../../project/config/under-test.ts';
+import {
+  configuredScenario,
+  hasLabScenarios,
+  subjectNamed,
+} from '../../project/config/under-test.ts';
 import { parsePeerRange, parsePeers, usage, usageError, type PeerRange } from './parse.ts';
 import { ServersOption } from './servers.ts';
-import { labScenario } from '../../project/config/lab-scenario.ts';
+import { LAB_SCENARIO_NAMES } from '../../project/extension/lab.ts';
 import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 
 /** The scenario of `--strategy` without `--scenario`. It only supplies the peer under test. */
@@ -16,7 +20,7 @@ const PLAIN_SCENARIO = 'portfolio';
 
 /** Unless the configuration names a scenario, lab-style servers bring their own. */
 function defaultName(): string {
-  const usual = scenarios.includes(labScenario) ? labScenario.name : DEFAULT_SCENARIO;
+  const usual = hasLabScenarios() ? LAB_SCENARIO_NAMES.first : DEFAULT_SCENARIO;
   return configuredScenario() ?? usual;
 }
 

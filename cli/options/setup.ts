@@ -22,7 +22,7 @@ import {
   useSetup,
   type Setup,
 } from '../../project/config/under-test.ts';
-import { isTestRunFile, testRunIsNoSchedule } from '../../project/files/test-run-format.ts';
+import { isTestRunFile, testRunIsNoSchedule } from '../../project/files/lab-formats.ts';
 import { parseDurationOf } from './parse.ts';
 
 const PEER = '--peer';

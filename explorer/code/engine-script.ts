@@ -1,6 +1,6 @@
 /** Builds the script of a page's worker from the engine, the user's code and the run's schedule. */
 import { thisEngine } from '../../project/files/recorded-run.ts';
-import { originOf, subjectUnderTest } from '../../project/config/under-test.ts';
+import { originOf, loadedUnderTest } from '../../project/config/under-test.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { loadedGuests } from '../../host/realm/loaded-guests.ts';
 import { READ_GLOBALS, type GuestScripts } from '../../host/realm/realm.ts';
@@ -26,7 +26,7 @@ export async function engineScript<S, M extends PeerMessage>(
   code: PageCode | undefined,
 ): Promise<EngineScript> {
   if (!canResume) return { why: 'A script drove this run, so it can be viewed but not branched.' };
-  if (subjectUnderTest().peer === null)
+  if (loadedUnderTest()?.peer === null)
     return { why: 'Lab-style servers do not run in a browser.' };
   if (code === undefined) return { why: 'The page was written without code.' };
   const bundled = await bundleEngine(code);

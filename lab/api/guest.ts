@@ -13,9 +13,6 @@ import type { ApplyMsg, LabCommand, MakeRaft, StartResult, StateResult } from '.
  */
 export const LAB_ELECTION_US: Us = 600_000;
 
-/** The global symbol under which a transpiled class finds bridge/step-promise.ts. */
-export const STEP_PROMISE = 'raft-sim.StepPromise';
-
 /** The arguments or the reply of an RPC, as immutable plain data. `Solution.decode` reads it. */
 export type Body = unknown;
 

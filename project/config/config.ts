@@ -20,6 +20,9 @@ import type { Project } from '../../scenarios/project.ts';
 export type LabClass = (new (...args: Parameters<MakeRaft>) => LabRaft) &
   Pick<MakeRaft, 'decodeState' | 'keyValue'>;
 
+/** Lab-style servers, as a user exports them: a class or a factory function. @internal */
+export type LabServers = MakeRaft | LabClass;
+
 export interface Config {
   /**
    * The peer that every command runs, unless `--peer` overrides it. For a Raft in Go, use

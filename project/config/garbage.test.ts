@@ -7,7 +7,7 @@ import { raft } from '../../raft/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { revoked } from '../../sim/peer/testing.ts';
-import { toLabSubject } from './load-peer.ts';
+import { toLoadedPeer } from './load-peer.ts';
 
 const GARBAGE: Readonly<Record<string, unknown>> = {
   null: null,
@@ -36,7 +36,7 @@ const GARBAGE: Readonly<Record<string, unknown>> = {
 /** The result: `taken`, or the location that the error names. */
 function outcomeOf(exported: unknown): string {
   try {
-    toLabSubject(exported, 'peer.ts', 'export default');
+    toLoadedPeer(exported, 'peer.ts', 'export default');
     return 'taken';
   } catch (error) {
     return error instanceof RaftSimError && error.code === 'E_SCHEMA' ? error.path : String(error);
@@ -74,6 +74,6 @@ test('a getter that throws is reported as such', () => {
       throw new Error('hands off');
     },
   });
-  const { code, message } = errorOf(() => toLabSubject(trapped, 'peer.ts', 'export default'));
+  const { code, message } = errorOf(() => toLoadedPeer(trapped, 'peer.ts', 'export default'));
   expect([code, message]).toEqual(['E_SCHEMA', expect.stringContaining('Error: hands off')]);
 });

@@ -2,20 +2,17 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { GoBuild } from '../../lab/go/build.ts';
-import type { MakeRaft } from '../../lab/api/api.ts';
 import { thrownAt } from '../../sim/peer/thrown.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { checkPeer } from '../../sim/peer/check-peer.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { COUNTERS_GLOBAL, countersOf } from '../../lib/code-counters.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
-import type { LabClass } from './config.ts';
-import type { LabTest } from '../../lab/suite/lab-test.ts';
-import { classSubject, pureSubject, type LabSubject } from './lab-subject.ts';
+import { LAB, type GoBuild } from '../extension/lab.ts';
+import type { LabServers } from './config.ts';
 import { transpile, type UserModule } from './transpile.ts';
 
-const A_PEER =
+export const A_PEER =
   'a Peer (see docs/reference/peer.md), or a class or factory of LabRaft servers (see docs/lab.md)';
 
 /** An export of a module, such as `peer.ts#mine`. It is plain data, so workers can receive it. */
@@ -25,6 +22,20 @@ export interface Export {
   /** Present if `module.path` is the directory of a solution in Go. */
   readonly go?: GoBuild;
 }
+
+/**
+ * What the user has exported as a peer. It is either a peer that meets the contract, or lab-style
+ * servers, which only the lab can run or adapt. Exactly one of `peer` and `servers` is null.
+ */
+export type LoadedPeer = {
+  /** The name that reports print. */
+  readonly name: string;
+  /** The file or directory that errors are attributed to. */
+  readonly source: string;
+} & (
+  | { readonly peer: Peer; readonly servers: null }
+  | { readonly peer: null; readonly servers: LabServers }
+);
 
 /**
  * Transpiles the module of `FILE` or `FILE#NAME`, or compiles the Go in `DIRECTORY`. Throws
@@ -59,7 +70,7 @@ export class OnlyOwnTests extends RaftSimError {
 
 async function buildSolution(directory: string, file: string | undefined): Promise<GoBuild> {
   try {
-    return (await import('../../lab/go/build.ts')).buildGo(directory, file);
+    return (await LAB.goBuild()).buildGo(directory, file);
   } catch (error) {
     if (!(error instanceof RaftSimError) || error.code !== 'E_SCHEMA') throw error;
     throw (await hasOwnTests(directory)) ? new OnlyOwnTests(directory, error) : error;
@@ -68,7 +79,7 @@ async function buildSolution(directory: string, file: string | undefined): Promi
 
 /** Whether `directory` holds Go tests. */
 export async function hasOwnTests(directory: string): Promise<boolean> {
-  return (await import('../../lab/native/index.ts')).hasGoTests(directory);
+  return (await LAB.ownTests()).hasGoTests(directory);
 }
 
 /** A Go file stands for its package. Returns null for anything but such a file or a directory. */
@@ -122,25 +133,24 @@ function looksLikePeer(value: unknown): boolean {
  * Loads a peer, in any thread. Throws RaftSimError: E_SYNTAX if its module does not load, and
  * E_SCHEMA if the export is not a peer.
  */
-export async function loadPeer(wanted: Export): Promise<LabSubject> {
+export async function loadPeer(wanted: Export): Promise<LoadedPeer> {
   const { module, name, go } = await resolveExport(wanted);
   const exported =
     go === undefined
       ? (await loadModule(module))[name]
-      : (await import('../../lab/go/solution.ts')).loadGo(module.path, go);
-  return toLabSubject(exported, module.path, `export ${name}`);
+      : (await LAB.goSolution()).loadGo(module.path, go);
+  return toLoadedPeer(exported, module.path, `export ${name}`);
 }
 
 /**
- * Wraps a user's peer. Throws RaftSimError E_SCHEMA, located by `source` and `at`, if the value is
+ * Classifies an exported value. Throws RaftSimError E_SCHEMA, located by `source` and `at`, if it is
  * not a peer.
  */
-export function toLabSubject(value: unknown, source: string, at: string): LabSubject {
-  const subject =
-    typeof value === 'function'
-      ? classSubject(toFactory(value as LabClass | MakeRaft))
-      : pureSubject(asPeer(source, at, value));
-  return withErrorSource(source, subject);
+export function toLoadedPeer(value: unknown, source: string, at: string): LoadedPeer {
+  if (typeof value === 'function')
+    return { name: value.name, source, peer: null, servers: value as LabServers };
+  const peer = asPeer(source, at, value);
+  return { name: peer.name, source, peer, servers: null };
 }
 
 /** The URLs of the modules that hosted other code as they loaded, and so are only adapters. */
@@ -171,20 +181,6 @@ export async function loadModule({
   }
 }
 
-/** Turns a class into a factory function. A factory is returned unchanged. */
-export function toFactory(exported: LabClass | MakeRaft): MakeRaft {
-  // Only its source text distinguishes a class from a function.
-  if (!/^class\b/.test(Function.prototype.toString.call(exported))) return exported as MakeRaft;
-  const constructor = exported as LabClass;
-  const { decodeState, keyValue } = constructor;
-  const make: MakeRaft = Object.assign(
-    (...args: Parameters<MakeRaft>) => new constructor(...args),
-    decodeState && { decodeState },
-    keyValue && { keyValue },
-  );
-  return Object.defineProperty(make, 'name', { value: constructor.name });
-}
-
 function asPeer(source: string, path: string, exported: unknown): Peer {
   if (typeof exported === 'object' && exported !== null) {
     return checkPeer(exported, source, path);
@@ -197,53 +193,13 @@ function asPeer(source: string, path: string, exported: unknown): Peer {
   });
 }
 
-/**
- * Attributes to the user's file any error thrown outside a step, such as one caused by a view
- * without a log.
- */
-function withErrorSource(path: string, subject: LabSubject): LabSubject {
-  const attributeErrors = async <T>({ name }: LabTest, work: () => Promise<T>): Promise<T> => {
-    try {
-      return await work();
-    } catch (error) {
-      if (error instanceof RaftSimError) throw error;
-      throw new RaftSimError('E_SCHEMA', {
-        source: path,
-        found: `${describeThrown(error)} in ${name}`,
-        message: `${path}: the peer caused an error outside a step in ${name}: ${describeThrown(error)}`,
-        expected: A_PEER,
-        hint: describeThrowSite(error),
-      });
-    }
-  };
-  return {
-    name: subject.name,
-    peer: subject.peer,
-    solution: subject.solution,
-    messageKinds: subject.messageKinds,
-    disabled: subject.disabled,
-    checksVersion: subject.checksVersion,
-    without: (names, version) => withErrorSource(path, subject.without(names, version)),
-    checkResults: (counts) => subject.checkResults(counts),
-    describe(message): string {
-      try {
-        return subject.describe(message);
-      } catch (error) {
-        return `(describe threw ${describeThrown(error)})`;
-      }
-    },
-    run: (test, request) => attributeErrors(test, () => subject.run(test, request)),
-    record: (test, seed) => attributeErrors(test, () => subject.record(test, seed)),
-  };
-}
-
 /** `TypeError: x is not a function`, on one line. */
-function describeThrown(error: unknown): string {
+export function describeThrown(error: unknown): string {
   if (!(error instanceof Error)) return describeValue(error);
   return `${error.name}: ${error.message}`.replaceAll(/\s*\n\s*/g, ' ');
 }
 
-function describeThrowSite(error: unknown): string {
+export function describeThrowSite(error: unknown): string {
   const place = thrownAt(error);
   return place === '' ? '' : `It was thrown at ${place}.`;
 }

@@ -21,7 +21,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as esbuild from 'esbuild';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
-import { STEP_PROMISE } from '../../lab/api/guest.ts';
+import { STEP_PROMISE } from '../../lib/step-promise-key.ts';
 import { requireCompiler } from '../../lib/compiler.ts';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';

@@ -4,7 +4,6 @@
  */
 import type { Peer } from '../../contract/index.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
-import { scenarios } from '../../scenarios/index.ts';
 import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
 import { BUILT_IN } from '../../scenarios/built-in.ts';
 import {
@@ -15,10 +14,16 @@ import {
 } from '../../scenarios/resolve-subject.ts';
 import { ownRaft, peerUnderTest } from '../../scenarios/subject.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
+import { LAB, LAB_SCENARIO_NAMES } from '../extension/lab.ts';
 import { checkConfig, registerAll, toProject, type Config } from './config.ts';
-import { labScenario, labScenario2 } from './lab-scenario.ts';
-import { pureSubject, type LabSubject } from './lab-subject.ts';
-import { resolveExport, loadModule, loadPeer, toLabSubject, type Export } from './load-peer.ts';
+import {
+  resolveExport,
+  loadModule,
+  loadPeer,
+  toLoadedPeer,
+  type Export,
+  type LoadedPeer,
+} from './load-peer.ts';
 import type { UserModule } from './transpile.ts';
 
 /** The modules that the user selected. It is plain data, so workers can receive it. */
@@ -42,17 +47,38 @@ export interface Setup {
 
 const EMPTY_SETUP: Setup = { config: null, isConfigNamed: false, peer: null };
 
-let current = EMPTY_SETUP;
-let config: Config = {};
-let subject: LabSubject | null = null;
+/**
+ * A setup and what its modules export. `config` is empty if `setup.config` is null. `loaded` is the
+ * export of `setup.peer` if that is a module, or else the peer of `config`, or else null. The three
+ * are always replaced together, so they never describe different projects.
+ */
+interface UnderTest {
+  readonly setup: Setup;
+  readonly config: Config;
+  readonly loaded: LoadedPeer | null;
+}
+
+const NOTHING_LOADED: UnderTest = { setup: EMPTY_SETUP, config: {}, loaded: null };
+
+let current = NOTHING_LOADED;
 
 export function currentSetup(): Setup {
-  return current;
+  return current.setup;
 }
 
 /** The loaded configuration, which is empty if there is no file. */
 export function configUnderTest(): Config {
-  return config;
+  return current.config;
+}
+
+/** The user's peer as it was exported, or null if the built-in Raft is under test. */
+export function loadedUnderTest(): LoadedPeer | null {
+  return current.loaded;
+}
+
+/** Whether lab-style servers are under test behind the peer contract, with their own scenarios. */
+export function hasLabScenarios(): boolean {
+  return current.loaded?.peer === null && current.setup.isLabOnly !== true;
 }
 
 /**
@@ -60,10 +86,10 @@ export function configUnderTest(): Config {
  * One of the lab is ignored where it does not exist: in the lab's own tests, or with another peer.
  */
 export function configuredScenario(): string | undefined {
-  const { scenario: name } = config;
-  const lab = [labScenario, labScenario2].find((each) => each.name === name);
-  if (name === undefined || (lab !== undefined && !scenarios.includes(lab))) return undefined;
-  subjectNamed(name, current.config!.path);
+  const { scenario: name } = current.config;
+  const isOfLab = Object.values(LAB_SCENARIO_NAMES).some((each) => each === name);
+  if (name === undefined || (isOfLab && !hasLabScenarios())) return undefined;
+  subjectNamed(name, current.setup.config!.path);
   return name;
 }
 
@@ -72,7 +98,7 @@ export function configuredScenario(): string | undefined {
  * E_SCHEMA if an export is invalid, and E_USAGE if it registers a name that is taken.
  */
 export async function useSetup(next: Setup = EMPTY_SETUP): Promise<void> {
-  if (setupKey(next) === setupKey(current)) return;
+  if (setupKey(next) === setupKey(current.setup)) return;
   try {
     await load(next);
   } catch (error) {
@@ -83,35 +109,34 @@ export async function useSetup(next: Setup = EMPTY_SETUP): Promise<void> {
 
 /** Makes the compiled tests of `Setup.ownTests` the code under test. No worker can load them. */
 export function useTestBinary(url: string, code: string): void {
-  current = {
-    ...current,
-    peer: { module: { path: current.ownTests!, url, code }, name: 'default' },
-  };
+  const { setup } = current;
+  const peer = { module: { path: setup.ownTests!, url, code }, name: 'default' };
+  current = { ...current, setup: { ...setup, peer } };
 }
 
 async function load(next: Setup): Promise<void> {
   // The user's modules must not see the previous project.
-  [current, config, subject] = [EMPTY_SETUP, {}, null];
+  current = NOTHING_LOADED;
   useProject(EMPTY_PROJECT);
-  const loaded = next.config === null ? {} : await loadConfig(next.config);
+  const config = next.config === null ? {} : await loadConfig(next.config);
   // The module of --peer may look up what the configuration adds.
-  useProject(toProject(loaded, undefined));
+  useProject(toProject(config, undefined));
   const peer = next.peer && (await resolveExport(next.peer));
-  const named =
+  const loaded =
     peer !== null
       ? await loadPeer(peer)
-      : loaded.peer === undefined
+      : config.peer === undefined
         ? null
-        : toLabSubject(loaded.peer, next.config!.path, 'peer');
+        : toLoadedPeer(config.peer, next.config!.path, 'peer');
   let setup: Setup = { ...next, peer };
-  if (named?.peer === null && next.isLabOnly !== true) {
-    const { bridge } = await import('./lab-bridge.ts');
-    const { peer: bridged, stepped } = await bridge(named, setup);
+  if (loaded?.peer === null && next.isLabOnly !== true) {
+    const { bridge, LAB_SCENARIOS } = await LAB.bridge();
+    const { peer: bridged, stepped } = await bridge(loaded.servers, setup);
     setup = { ...setup, ...(stepped && { stepped }) };
-    const withLab = [...(loaded.scenarios ?? []), labScenario, labScenario2];
-    useProject(toProject({ ...loaded, scenarios: withLab }, bridged));
-  } else useProject(toProject(loaded, named?.peer ?? undefined));
-  [current, config, subject] = [setup, loaded, named];
+    const scenarios = [...(config.scenarios ?? []), ...LAB_SCENARIOS];
+    useProject(toProject({ ...config, scenarios }, bridged));
+  } else useProject(toProject(config, loaded?.peer ?? undefined));
+  current = { setup, config, loaded };
 }
 
 /**
@@ -121,9 +146,10 @@ async function load(next: Setup): Promise<void> {
  */
 export function subjectNamed(name: string, source = '--scenario'): Subject {
   const peer = peerUnderTest();
-  if (subject === null && Object.keys(config.options ?? {}).length > 0) {
+  const { setup, config, loaded } = current;
+  if (loaded === null && Object.keys(config.options ?? {}).length > 0) {
     throw new RaftSimError('E_SCHEMA', {
-      source: current.config!.path,
+      source: setup.config!.path,
       path: 'options',
       found: 'options without a peer',
       expected: 'a peer that has them, in this file or from --peer',
@@ -134,7 +160,7 @@ export function subjectNamed(name: string, source = '--scenario'): Subject {
     peer: peer === ownRaft ? BUILT_IN_PEER : peer,
     scenario: name,
     mayBypass: ({ planted, peer: own }) =>
-      current.peer === null && (planted || !BUILT_IN.some((each) => each.peer === own)),
+      setup.peer === null && (planted || !BUILT_IN.some((each) => each.peer === own)),
   });
 }
 
@@ -145,8 +171,8 @@ export function subjectNamed(name: string, source = '--scenario'): Subject {
 export async function loadComparisonPeer(exported: Export): Promise<Peer> {
   const other = await loadPeer(exported);
   const setup = { ...EMPTY_SETUP, peer: await resolveExport(exported) };
-  const peer = other.peer ?? (await (await import('./lab-bridge.ts')).bridge(other, setup)).peer;
-  return resolvePeer(peer, exported.module.path, config.options);
+  const peer = other.peer ?? (await (await LAB.bridge()).bridge(other.servers, setup)).peer;
+  return resolvePeer(peer, exported.module.path, current.config.options);
 }
 
 const A_PURE_PEER = 'a pure peer: load lab-style servers with loadLabPeer';
@@ -161,7 +187,7 @@ export function peerOfConfig(given: Config): Peer | undefined {
   if (!registered.has(given)) registerAll(given);
   registered.add(given);
   if (given.peer === undefined) return undefined;
-  const { peer, name } = toLabSubject(given.peer, 'the configuration', 'peer');
+  const { peer, name } = toLoadedPeer(given.peer, 'the configuration', 'peer');
   if (peer !== null) return resolvePeer(peer, 'the configuration', given.options);
   throw new RaftSimError('E_USAGE', {
     source: 'the configuration',
@@ -173,7 +199,7 @@ export function peerOfConfig(given: Config): Peer | undefined {
 
 /** The user's export of the peer or of the configuration, or null if there is neither. */
 export function exportUnderTest(): Export | null {
-  const { config: module, peer } = current;
+  const { config: module, peer } = current.setup;
   return peer ?? (module === null ? null : { module, name: 'default' });
 }
 
@@ -194,22 +220,29 @@ async function loadConfig(module: UserModule): Promise<Config> {
 
 /** The value of `--peer`, such as `peer.ts#mine`, or null. */
 export function nameUnderTest(): string | null {
-  if (current.peer === null) return null;
-  const { module, name } = current.peer;
+  const { peer } = current.setup;
+  if (peer === null) return null;
+  const { module, name } = peer;
   return name === 'default' ? module.path : `${module.path}#${name}`;
+}
+
+/** Servers in Go carry the digest of their compiled code and the version of the compiler. */
+interface Compiled {
+  readonly solution?: { readonly origin?: Pick<PeerOrigin, 'code' | 'toolchain'> };
 }
 
 /** How stored files identify a peer: by name, and by file and code digest if it is the user's. */
 export function originOf({ name }: Pick<Peer, 'name'>): PeerOrigin {
-  const module = current.peer?.module ?? current.config;
-  if (current.ownTests !== undefined)
-    return { name, file: current.ownTests, code: current.peer?.module.code };
-  if (module === null || subject === null || subject.name !== name) return { name };
+  const { setup, loaded } = current;
+  const module = setup.peer?.module ?? setup.config;
+  if (setup.ownTests !== undefined)
+    return { name, file: setup.ownTests, code: setup.peer?.module.code };
+  if (module === null || loaded?.name !== name) return { name };
   return {
     name,
     file: nameUnderTest() ?? module.path,
     code: module.code,
-    ...subject.solution?.origin,
+    ...(loaded.servers as Compiled | null)?.solution?.origin,
   };
 }
 
@@ -222,33 +255,28 @@ export function describePeer(peer: Pick<Peer, 'name'>): string {
 export function fileOfPeer(peer: Pick<Peer, 'name'>): string | undefined {
   // A scenario of the configuration may bring a peer of its own.
   const isBuiltIn = BUILT_IN.some((each) => each.peer.name === peer.name);
-  return originOf(peer).file ?? (isBuiltIn ? undefined : current.config?.path);
+  return originOf(peer).file ?? (isBuiltIn ? undefined : current.setup.config?.path);
 }
 
 /** Whether a peer runs the user's lab-style servers. */
 export function isLabSolution({ name }: Pick<Peer, 'name'>): boolean {
-  return subject?.peer === null && subject.name === name;
+  return current.loaded?.peer === null && current.loaded.name === name;
 }
 
 /** Whether a file was recorded with other code than runs now. False if that is unknown. */
 export function hasCodeChanged({ name, code }: PeerOrigin): boolean {
-  if (current.peer !== null && subject?.name !== name) return true;
+  if (current.setup.peer !== null && current.loaded?.name !== name) return true;
   const now = originOf({ name }).code;
   return code !== undefined && now !== undefined && now !== canonicalCode(code);
 }
 
 /** A stored digest, or today's if it is a former digest of a loaded module. */
 export function canonicalCode(code: string): string {
-  const modules = [current.peer?.module, current.config];
+  const modules = [current.setup.peer?.module, current.setup.config];
   return modules.find((module) => module?.formerCodes?.includes(code))?.code ?? code;
 }
 
 /** A stored peer, with its {@link canonicalCode}. */
 export function withCanonicalCode<P extends Pick<PeerOrigin, 'code'>>(peer: P): P {
   return peer.code === undefined ? peer : { ...peer, code: canonicalCode(peer.code) };
-}
-
-/** The peer under test, wrapped for the lab. */
-export function subjectUnderTest(): LabSubject {
-  return subject ?? pureSubject(peerUnderTest());
 }

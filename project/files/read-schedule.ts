@@ -6,10 +6,9 @@ import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { parseScheduleFile, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { requireHeap } from './heap.ts';
-import { isLabRun } from './lab-run-file.ts';
 import { unreadable, readTextFile } from './read-text.ts';
 import { withRecordedPeer } from './recorded-peer.ts';
-import { isTestRun, testRunIsNoSchedule } from './test-run-format.ts';
+import { isLabRun, isTestRun, testRunIsNoSchedule } from './lab-formats.ts';
 
 export { otherPeerError } from './recorded-peer.ts';
 

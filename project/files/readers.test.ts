@@ -10,7 +10,7 @@ import { bugsKind } from '../../campaign/kinds/bugs/definition.ts';
 import { crashPointsKind } from '../../campaign/kinds/crash-points/definition.ts';
 import { fuzzKind } from '../../campaign/kinds/fuzz/definition.ts';
 import { readLegacyCampaign } from '../../campaign/kinds/fuzz/legacy.ts';
-import { labKind } from '../../campaign/kinds/lab/definition.ts';
+import { labKind } from '../../lab/campaign/definition.ts';
 import { ExitCode, exitCodeFor } from '../../cli/output/exit-codes.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { parseTrace } from '../../record/exports/trace/parse.ts';
@@ -21,7 +21,8 @@ import { mutantOf } from '../../test/mutate.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { requireHeap } from './heap.ts';
-import { isLabRun, parseLabRunFile } from './lab-run-file.ts';
+import { isLabRun } from './lab-formats.ts';
+import { parseLabRunFile } from '../../lab/project/lab-run-file.ts';
 import { readSchedule } from './read-schedule.ts';
 import { readTextFile } from './read-text.ts';
 

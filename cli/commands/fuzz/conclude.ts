@@ -46,7 +46,7 @@ import {
   tableRows,
   type FuzzSummary,
 } from './summary.ts';
-import { labScenario, labScenario2 } from '../../../project/config/lab-scenario.ts';
+import { LAB_SCENARIO_NAMES } from '../../../project/extension/lab.ts';
 import { adaptive } from '../../../scenarios/adaptive.ts';
 import { adaptive2 } from '../../../scenarios/adaptive-2.ts';
 
@@ -226,7 +226,7 @@ function recommendScenario(name: string): string | false {
 
 const SUCCESSORS = new Map([
   [adaptive.name, adaptive2.name],
-  [labScenario.name, labScenario2.name],
+  [LAB_SCENARIO_NAMES.first, LAB_SCENARIO_NAMES.second],
 ]);
 
 /** How to continue with the remaining seeds, if there are any. */

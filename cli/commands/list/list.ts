@@ -1,6 +1,6 @@
 /** `raft-sim list`: the names of scenarios, strategies, planted bugs, invariants and lab tests. */
 import { Argument, type Command } from 'commander';
-import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
+import { LAB } from '../../../project/extension/lab.ts';
 import { scenarios } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
@@ -27,9 +27,9 @@ export function addListCommand(
     .description('list scenarios, strategies, bugs, invariants or lab tests')
     .addArgument(new Argument('[what]', 'what to list').choices(Object.keys(LISTS)))
     .addHelpText('after', LIST_HELP)
-    .action((what: keyof typeof LISTS | undefined) => {
-      if (what === undefined) listOverview(terminal);
-      else LISTS[what](terminal);
+    .action(async (what: keyof typeof LISTS | undefined) => {
+      if (what === undefined) await listOverview(terminal);
+      else await LISTS[what](terminal);
       finish(ExitCode.Pass);
     });
 }
@@ -47,7 +47,8 @@ function mainScenarios(): readonly Scenario[] {
   return scenarios.filter(({ name, planted }) => !planted || name === 'canary');
 }
 
-function listOverview(terminal: Terminal): void {
+async function listOverview(terminal: Terminal): Promise<void> {
+  const { ALL_LAB_TESTS } = await LAB.suite();
   const printNames = (heading: string, items: readonly { readonly name: string }[]): void => {
     terminal.out(terminal.style('bold', heading));
     const names = printable(items.map(({ name }) => name).join(', '));
@@ -116,7 +117,8 @@ function listStrategies(terminal: Terminal): void {
   );
 }
 
-function listTests(terminal: Terminal): void {
+async function listTests(terminal: Terminal): Promise<void> {
+  const { ALL_LAB_TESTS } = await LAB.suite();
   printTable(
     terminal,
     "Tests of the 6.824 lab, for 'lab', and the bugs they catch",

@@ -1,18 +1,12 @@
 /** `raft-sim merge`: combines shard results into the report that one machine would have printed. */
 import type { Command } from 'commander';
-import type {
-  Merged,
-  CampaignKind,
-  KindName,
-  RestoreHost,
-} from '../../../campaign/journal/campaign-kind.ts';
+import { KIND_NAMES, type KindName, type Merged } from '../../../campaign/journal/campaign-kind.ts';
 import {
   findResults,
   groupByCampaign,
   isCurrentCode,
   isOutdated,
   readResultKind,
-  mergeResults,
   type FoundCampaign,
 } from '../../../campaign/journal/merge.ts';
 import { bugsKind } from '../../../campaign/kinds/bugs/definition.ts';
@@ -27,25 +21,24 @@ import {
 } from '../../../campaign/kinds/fuzz/definition.ts';
 import { isLegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
-import { labKind } from '../../../campaign/kinds/lab/definition.ts';
-import { ownTestsKind } from '../../../campaign/kinds/own-tests/definition.ts';
 import { transpileExport } from '../../../project/config/load-peer.ts';
 import { currentSetup, useSetup } from '../../../project/config/under-test.ts';
+import { LAB } from '../../../project/extension/lab.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { fillHelp } from '../../output/help.ts';
 import { outputDirectory, outputFile } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
-import { describeMissingShards, type Circumstances } from '../../output/campaign.ts';
+import { describeMissingShards } from '../../output/campaign.ts';
 import { toPages } from '../../output/page-code.ts';
-import { reporterOption, Reporters, type ReporterChoice } from '../../options/reporters.ts';
+import { reporterOption, Reporters } from '../../options/reporters.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, invocation, plural, shellQuote } from '../../output/format.ts';
 import { printError } from '../../output/errors.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { withProgress, type Display, type ProgressHost } from '../../output/watch.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
 import { checkPage } from '../bugs/page.ts';
 import { reportTrials } from '../bugs/report.ts';
 import { checkFiles, reportCoverage } from '../coverage/report.ts';
@@ -57,10 +50,15 @@ import {
 import { conductFuzz, type FuzzCampaign } from '../fuzz/conclude.ts';
 import { loadCorpus, requireCorpus } from '../fuzz/fuzz.ts';
 import { reportOutdated, reportStored } from '../fuzz/stored.ts';
-import { concludeLab, printLabFailure } from '../lab/campaign.ts';
-import { printLabDetails } from '../lab/failure.ts';
-import { allowOnly, buildOwnTests } from '../lab/own-tests/prepare.ts';
-import { concludeOwnTests, printTestFailure } from '../lab/own-tests/report.ts';
+import {
+  circumstances,
+  readResults,
+  restore,
+  type MergeFlags,
+  type MergeProgress,
+  type Merger,
+  type MergeRequest,
+} from './merger.ts';
 
 const HELP = fillHelp(`
 Machines share a campaign by running the same command with different values of --shard. merge combines their --results. The
@@ -77,53 +75,24 @@ Examples
   ${invocation()} lab --seeds 1..1000 --shard auto
   ${invocation()} merge results`);
 
-interface MergeFlags {
-  readonly campaign?: string;
-  readonly report?: string;
-  readonly code?: boolean;
-  readonly shrink?: boolean;
-  readonly regressions?: string;
-  readonly strict?: true;
-  readonly verbose?: true;
-  readonly reporter?: readonly ReporterChoice[];
-  readonly json?: string;
-  readonly html?: string;
-  readonly update?: true;
-}
+/** The merger of each kind of campaign. Those of the lab are imported when they are needed. */
+const MERGERS: Readonly<Record<KindName, () => Merger | Promise<Merger>>> = {
+  fuzz: () => ({ kind: fuzzKind, run: mergeFuzz }),
+  coverage: () => ({ kind: coverageKind, run: mergeCoverage }),
+  lab: async () => (await LAB.mergers()).labMerger,
+  bugs: () => ({ kind: bugsKind, run: mergeBugs }),
+  'crash-points': () => ({ kind: crashPointsKind, run: mergeCrashPoints }),
+  'own-tests': async () => (await LAB.mergers()).ownTestsMerger,
+};
 
-interface MergeProgress {
-  readonly done: number;
-  readonly all: number;
-  readonly unit: 'results' | 'failures';
-}
-
-interface MergeRequest {
-  readonly terminal: Terminal;
-  /** Never empty. */
-  readonly files: readonly string[];
-  readonly flags: MergeFlags;
-  readonly watch: ProgressHost<MergeProgress>;
-}
-
-interface Merger {
-  readonly kind: CampaignKind<unknown, unknown>;
-  /** Prints the merged report and returns the exit code. */
-  readonly run: (request: MergeRequest) => Promise<ExitCode>;
-  /** The options that apply to this kind. */
-  readonly options: readonly (keyof MergeFlags)[];
-}
-
-const MERGERS: Readonly<Record<KindName, Merger>> = {
-  fuzz: {
-    kind: fuzzKind,
-    run: mergeFuzz,
-    options: ['report', 'regressions', 'strict', 'verbose', 'reporter'],
-  },
-  coverage: { kind: coverageKind, run: mergeCoverage, options: ['strict', 'html', 'json'] },
-  lab: { kind: labKind, run: mergeLab, options: ['reporter'] },
-  bugs: { kind: bugsKind, run: mergeBugs, options: ['json', 'update'] },
-  'crash-points': { kind: crashPointsKind, run: mergeCrashPoints, options: [] },
-  'own-tests': { kind: ownTestsKind, run: mergeOwnTests, options: ['reporter'] },
+/** The options that apply to each kind. */
+const OPTIONS: Readonly<Record<KindName, readonly (keyof MergeFlags)[]>> = {
+  fuzz: ['report', 'regressions', 'strict', 'verbose', 'reporter'],
+  coverage: ['strict', 'html', 'json'],
+  lab: ['reporter'],
+  bugs: ['json', 'update'],
+  'crash-points': [],
+  'own-tests': ['reporter'],
 };
 
 const DISPLAY: Display<MergeProgress> = {
@@ -165,17 +134,18 @@ export function addMergeCommand(
     .action(async (results: readonly string[], flags: MergeFlags, command: Command) => {
       const all = findResults(results);
       try {
-        const files = flags.campaign === undefined ? all : selectCampaign(all, flags.campaign);
+        const files =
+          flags.campaign === undefined ? all : await selectCampaign(all, flags.campaign);
         const kind = readResultKind(files[0]!);
         rejectOtherOptions(command, kind);
-        await loadCodeFor(kind, command);
-        const { run } = MERGERS[kind];
+        const { run, prepare = loadDeferredPeer } = await MERGERS[kind]();
+        await prepare(command);
         finish(
           await withProgress(terminal, DISPLAY, (watch) => run({ terminal, files, flags, watch })),
         );
       } catch (error) {
         if (!(error instanceof RaftSimError)) throw error;
-        const campaigns = campaignsIn(all);
+        const campaigns = await campaignsIn(all);
         const isChosen = flags.campaign !== undefined;
         const [only, ...others] = campaigns.filter(({ id }) => !isChosen || id === flags.campaign);
         const isWhole = others.length === 0 && (isChosen || only?.paths.length === all.length);
@@ -190,9 +160,9 @@ export function addMergeCommand(
 
 /** Throws RaftSimError E_USAGE if an option was given that applies only to other kinds. */
 function rejectOtherOptions(command: Command, kind: KindName): void {
-  for (const option of Object.values(MERGERS).flatMap(({ options }) => options)) {
+  for (const option of Object.values(OPTIONS).flat()) {
     if (command.getOptionValueSource(option) !== 'cli') continue;
-    const kinds = Object.entries(MERGERS).flatMap(([name, { options }]) =>
+    const kinds = Object.entries(OPTIONS).flatMap(([name, options]) =>
       options.includes(option) ? [name] : [],
     );
     if (kinds.includes(kind)) continue;
@@ -201,13 +171,9 @@ function rejectOtherOptions(command: Command, kind: KindName): void {
 }
 
 /** A Go directory is built only now, because its own tests and its Raft need different builds. */
-async function loadCodeFor(kind: KindName, command: Command): Promise<void> {
+async function loadDeferredPeer(): Promise<void> {
   const { ownTests, ...setup } = currentSetup();
-  if (kind === 'own-tests') {
-    allowOnly(command, ['--campaign', '--reporter']);
-    await buildOwnTests({});
-  } else if (ownTests !== undefined)
-    await useSetup({ ...setup, peer: await transpileExport(ownTests) });
+  if (ownTests !== undefined) await useSetup({ ...setup, peer: await transpileExport(ownTests) });
 }
 
 /** Whether the code that campaigns of this kind run has been loaded. */
@@ -216,13 +182,15 @@ function isLoadedFor(kind: KindName): boolean {
   return ownTests === undefined ? kind !== 'own-tests' : kind === 'own-tests' && peer !== null;
 }
 
-function campaignsIn(files: readonly string[]): readonly FoundCampaign[] {
-  return groupByCampaign(files, (name) => MERGERS[name].kind);
+async function campaignsIn(files: readonly string[]): Promise<readonly FoundCampaign[]> {
+  const mergers = new Map<KindName, Merger>();
+  for (const name of KIND_NAMES) mergers.set(name, await MERGERS[name]());
+  return groupByCampaign(files, (name) => mergers.get(name)!.kind);
 }
 
 /** The files of the campaign `id`. Throws RaftSimError E_USAGE if there is no such campaign. */
-function selectCampaign(files: readonly string[], id: string): readonly string[] {
-  const campaign = campaignsIn(files).find((each) => each.id === id);
+async function selectCampaign(files: readonly string[], id: string): Promise<readonly string[]> {
+  const campaign = (await campaignsIn(files)).find((each) => each.id === id);
   if (campaign === undefined) throw usage('--campaign', id, 'the id of a campaign in the results');
   return campaign.paths;
 }
@@ -263,44 +231,12 @@ function listCampaigns(
   }
 }
 
-/** Reads and sums the results, with a progress bar. Throws as `mergeResults` does. */
-function readResults<Q, S>(
-  { terminal, files, watch }: MergeRequest,
-  kind: CampaignKind<Q, S>,
-): Merged<Q, S> {
-  const all = files.length;
-  const merged = mergeResults(kind, files, (done) =>
-    watch.onProgress({ done, all, unit: 'results' }),
-  );
-  watch.pause();
-  for (const caveat of merged.caveats) terminal.err(`raft-sim: ${printable(caveat, 500)}`);
-  return merged;
-}
-
 /** The scenario with the checks that all shards had. */
 function scenarioOf({
   request: { spec },
   checksVersion,
 }: Merged<CampaignRequest, unknown>): Scenario {
   return withCheckChoice(registeredScenario(spec.scenario), { ...spec.rules, checksVersion });
-}
-
-/** Builds the outcome with a progress bar, which it clears for `onFailure` and at the end. */
-async function restore<Q, S, O, Report>(
-  { watch }: MergeRequest,
-  kind: CampaignKind<Q, S, O, Report>,
-  merged: Merged<Q, S>,
-  onFailure?: RestoreHost<Report>['onFailure'],
-): Promise<O> {
-  const outcome = await kind.restore(merged, {
-    onProgress: (done, all) => watch.onProgress({ done, all, unit: 'failures' }),
-    onFailure(report) {
-      watch.pause();
-      onFailure?.(report);
-    },
-  });
-  watch.pause();
-  return outcome;
 }
 
 async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
@@ -331,10 +267,6 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
   return conductFuzz(campaign, new Reporters(terminal, flags.reporter), watch);
 }
 
-function circumstances(merged: Merged<unknown, unknown>): Circumstances {
-  return { work: plural(merged.shards, 'shard'), missing: describeMissingShards(merged) };
-}
-
 async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
   const { terminal, flags } = request;
   checkFiles(flags);
@@ -347,29 +279,6 @@ async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
     html: flags.html,
     json: flags.json,
   });
-}
-
-async function mergeLab(request: MergeRequest): Promise<ExitCode> {
-  const merged = readResults(request, labKind);
-  const reporters = new Reporters(request.terminal, request.flags.reporter);
-  const outcome = await restore(request, labKind, merged, (report) => {
-    printLabFailure(reporters.console, report);
-    printLabDetails(reporters.console, report);
-  });
-  return concludeLab(outcome, reporters, {
-    ...circumstances(merged),
-    interrupt: request.watch.interrupt,
-  });
-}
-
-async function mergeOwnTests(request: MergeRequest): Promise<ExitCode> {
-  const merged = readResults(request, ownTestsKind);
-  const reporters = new Reporters(request.terminal, request.flags.reporter);
-  const outcome = await restore(request, ownTestsKind, merged, (report) =>
-    printTestFailure(reporters.console, merged.request, report),
-  );
-  const end = { ...circumstances(merged), interrupt: request.watch.interrupt };
-  return concludeOwnTests(outcome, reporters, end);
 }
 
 async function mergeBugs(request: MergeRequest): Promise<ExitCode> {

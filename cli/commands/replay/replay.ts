@@ -1,17 +1,12 @@
 /** `raft-sim replay`: runs a seed or a file again and reports whether the result is the same. */
 import type { Command } from 'commander';
 import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
-import { openLabRun } from '../../../campaign/kinds/lab/open.ts';
-import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
 import { decide, evidenceOfRun, type Verdict } from '../../../campaign/verdict.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
-import { isTestRunFile } from '../../../project/files/test-run-format.ts';
-import {
-  currentSetup,
-  describePeer,
-  subjectUnderTest,
-} from '../../../project/config/under-test.ts';
+import { LAB } from '../../../project/extension/lab.ts';
+import { isTestRunFile } from '../../../project/files/lab-formats.ts';
+import { currentSetup, describePeer } from '../../../project/config/under-test.ts';
 import { requireOwnPass } from '../../../project/files/recorded-peer.ts';
 import { locateConflict } from '../../../project/source/locate.ts';
 import type { Conflict } from '../../../record/cause/conflict.ts';
@@ -97,7 +92,7 @@ export function addReplayCommand(
     .addHelpText('after', REPLAY_HELP)
     .action(async (target: string, flags: ReplayFlags, command: Command) => {
       if (currentSetup().ownTests !== undefined || isTestRunFile(target)) {
-        const { replayTestRun } = await import('../lab/own-tests/replay.ts');
+        const { replayTestRun } = await LAB.testRunFile();
         return finish(await replayTestRun(terminal, target, command));
       }
       if (flags.binary !== undefined)
@@ -162,22 +157,15 @@ async function replayLabRun(
       hint,
     });
   }
+  const { openLabRun, repeatLabRun } = await LAB.labRunFile();
   const labRun = await openLabRun(path);
-  const { file, run, recording } = labRun;
+  const { file, recording } = labRun;
   requireOwnPass(file.peer, recording.result, path);
-  const { test } = file;
-  const seed = BigInt(formatSeed(file.seed));
-  const subject = subjectUnderTest().without(labRun.disabled, file.checksVersion);
-  const again = await traceLab(subject, test, seed, sink ?? (() => {}));
-  await requireSameRun(subject, { test: test.name, seed }, run, again);
+  const peer = await repeatLabRun(labRun, sink);
   const { schedule, result } = recording;
-  const title = `${printable(path)}: ${test.name}, seed ${seed}`;
+  const title = `${printable(path)}: ${file.test.name}, seed ${formatSeed(file.seed)}`;
   const verdict = decide(evidenceOfRun(result));
-  printResult(
-    terminal,
-    { title, peer: subject, schedule, result, verdict },
-    locateConflict(recording),
-  );
+  printResult(terminal, { title, peer, schedule, result, verdict }, locateConflict(recording));
   for (const row of checkLabRun(labRun).rows) wrapping(terminal).out(row);
   return verdict.exitCode;
 }

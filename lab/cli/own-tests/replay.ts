@@ -1,0 +1,245 @@
+/** Shows one run of a Go test with what it prints: `replay` of its file, and `lab --trace`. */
+import { chmodSync, copyFileSync, mkdirSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import type { Command } from 'commander';
+import type { LabRunId } from '../../campaign/runs.ts';
+import { NONDETERMINISM_HINT } from '../../campaign/own-tests/own-tests.ts';
+import { decide, type Evidence, type Verdict } from '../../../campaign/verdict.ts';
+import {
+  explainFailure,
+  NO_EXPLANATION,
+  runTest,
+  schedulerFor,
+  testCommand,
+  type Explanation,
+  type PrintedLine,
+  type TestBuild,
+  type TestRun,
+} from '../../native/index.ts';
+import { describeSystemError, printable, RaftSimError } from '../../../lib/errors.ts';
+import { shellWord } from '../../../lib/shell.ts';
+import { nameUnderTest } from '../../../project/config/under-test.ts';
+import { isReplaceable } from '../../../project/files/artefact.ts';
+import { readTextFile } from '../../../project/files/read-text.ts';
+import { parseTestRunFile, type TestRunFile } from '../../project/test-run-file.ts';
+import { requireOther } from '../../../cli/options/output.ts';
+import { usage } from '../../../cli/options/parse.ts';
+import { isSeed } from '../../../cli/options/target.ts';
+import type { ExitCode } from '../../../cli/output/exit-codes.ts';
+import { formatDuration, grouped, label, shellQuote } from '../../../cli/output/format.ts';
+import { printRows, titleRows, verdictRows, type Row } from '../../../cli/output/report.ts';
+import { catchSignals } from '../../../cli/output/signals.ts';
+import type { Terminal } from '../../../cli/output/terminal.ts';
+import { allowOnly, buildOwnTests } from './prepare.ts';
+import {
+  buildRow,
+  describeFailure,
+  expandTabs,
+  failureRows,
+  labCommand,
+  searchRows,
+} from './report.ts';
+
+/** Runs a test with one seed, and prints its output and its result. Returns the exit code. */
+export async function traceTest(
+  terminal: Terminal,
+  build: TestBuild,
+  id: LabRunId,
+): Promise<ExitCode> {
+  const shown = await runPrinting(terminal, build, id);
+  const { run, signalCode } = shown;
+  const verdict = decideRun(run, { isInterrupted: signalCode !== undefined });
+  printRows(terminal, runRows(build, id, shown, verdict));
+  return signalCode ?? verdict.exitCode;
+}
+
+/**
+ * Repeats the run of a test run file. Returns the exit code. Throws RaftSimError if the file or an
+ * option is wrong, and E_DIVERGED if the run differs although nothing has changed.
+ */
+export async function replayTestRun(
+  terminal: Terminal,
+  path: string,
+  command: Command,
+): Promise<ExitCode> {
+  allowOnly(command, ['--binary', '--trace']);
+  if (isSeed(path)) {
+    const hint = `To see one run: ${labCommand('TEST', path, false, ' --trace')}`;
+    throw usage(
+      'replay',
+      path,
+      'the file of a failure, because a seed does not name the test',
+      hint,
+    );
+  }
+  const { binary } = command.opts<{ binary?: string }>();
+  if (binary !== undefined) {
+    if (!isReplaceable(binary)) throw usage('--binary', binary, 'the name of a file');
+    requireOther('--binary', binary, [path], "another file than the failure's");
+  }
+  const file = parseTestRunFile(readTextFile(path, 'a run of a Go test'), path);
+  const build = await buildOwnTests(
+    { race: file.race, debug: binary !== undefined, scheduler: schedulerFor(file.scheduler) },
+    file.directory,
+  );
+  const id = { test: file.test, seed: BigInt(file.seed) };
+  if (!build.tests.includes(id.test)) {
+    throw new RaftSimError('E_SCHEMA', {
+      source: path,
+      path: 'test',
+      found: id.test,
+      expected: `a test of ${nameUnderTest()}`,
+      hint: `The file was recorded with --peer ${shellQuote(file.directory)}.`,
+    });
+  }
+  if (binary !== undefined) writeBinary(build, binary);
+  const shown = await runPrinting(terminal, build, id);
+  const { run, signalCode } = shown;
+  const changes = changesSince(file, build);
+  const isFinished = run.outcome !== 'unfinished';
+  const isSameRun = run.hash === file.expect.hash;
+  const isDiverged = isFinished && changes.length === 0 && !(isSameRun && run.outcome === 'failed');
+  const verdict = decideRun(run, {
+    isInterrupted: signalCode !== undefined,
+    isDiverged,
+    stale:
+      run.outcome === 'passed' && !isSameRun ? ['a different run passed, which proves no fix'] : [],
+  });
+  printRows(terminal, [
+    ...runRows(build, id, shown, verdict),
+    ['File', isFinished && compare(file, run, changes)],
+    ['Changed', changes.length > 0 && changes.join('; ')],
+    ['', isDiverged && `Neither the code nor Go has changed. ${NONDETERMINISM_HINT}`],
+    ['Next', run.outcome === 'passed' && 'one passing run does not prove a fix; test many seeds:'],
+    ['', run.outcome === 'passed' && labCommand(id.test, '1..1000', file.race), 'cyan'],
+  ]);
+  // A command must not be wrapped.
+  if (binary !== undefined)
+    terminal.data(label('Debug') + printable(delveCommand(build, id, binary)));
+  return signalCode ?? verdict.exitCode;
+}
+
+/** A run whose prints have been shown. */
+interface Shown {
+  readonly run: TestRun;
+  readonly explanation: Explanation;
+  /** The files that it wrote. */
+  readonly files: readonly string[];
+  readonly signalCode: ExitCode | undefined;
+}
+
+async function runPrinting(
+  terminal: Terminal,
+  build: TestBuild,
+  { test, seed }: LabRunId,
+): Promise<Shown> {
+  const signals = catchSignals(terminal, () => undefined);
+  const onLine = ({ timeUs, text }: PrintedLine): void => {
+    const time = `${(timeUs / 1_000_000).toFixed(6)}s`.padStart(12);
+    terminal.out(`${terminal.style('dim', time)}  ${printable(expandTabs(text))}`);
+  };
+  const files: string[] = [];
+  const onFiles = (paths: readonly string[]): void => paths.forEach((path) => files.push(path));
+  try {
+    const run = await runTest(build, test, seed, { onLine, onFiles, signal: signals.interrupt });
+    const explanation =
+      run.outcome === 'failed'
+        ? await explainFailure(build, { test, seed, hash: run.hash }, signals.interrupt)
+        : NO_EXPLANATION;
+    return { run, explanation, files, signalCode: signals.exitCode() };
+  } finally {
+    signals.release();
+  }
+}
+
+function decideRun({ outcome }: TestRun, more: Partial<Evidence>): Verdict {
+  return decide(
+    {
+      runs: Number(outcome !== 'skipped' && outcome !== 'not-runnable'),
+      failed: Number(outcome === 'failed'),
+      limited: Number(outcome === 'unfinished'),
+      ...more,
+    },
+    { input: 'seed', failed: ['FAILED', 'the test failed'], passed: 'the test passed' },
+  );
+}
+
+const MAX_FILES_LISTED = 10;
+
+function runRows(
+  build: TestBuild,
+  { test, seed }: LabRunId,
+  { run, explanation, files }: Shown,
+  verdict: Verdict,
+): readonly Row[] {
+  const length = `${formatDuration(run.virtualUs / 1_000)} of virtual time, ${grouped(run.switches)} switches`;
+  return [
+    ...titleRows(`${test} of ${nameUnderTest()}, seed ${seed}`),
+    ...verdictRows(verdict),
+    ...(run.outcome === 'failed' ? failureRows(build, run.failure, explanation) : []),
+    ['Skipped', run.outcome === 'skipped' && run.reason],
+    ['Not run', run.outcome === 'not-runnable' && run.reason],
+    ['Unfinished', run.outcome === 'unfinished' && run.reason],
+    ...files.slice(0, MAX_FILES_LISTED).map((path, i): Row => [i === 0 ? 'Wrote' : '', path]),
+    ['', files.length > MAX_FILES_LISTED && `and ${files.length - MAX_FILES_LISTED} more`],
+    ...(run.outcome === 'failed' ? searchRows(build) : []),
+    buildRow(build),
+    ['Schedule', `${run.policy}; ${length}`],
+    ['Hash', run.hash],
+  ];
+}
+
+/** What differs from when the file was written, among the things that determine a run. */
+function changesSince(
+  file: TestRunFile,
+  { code, toolchain, scheduler }: TestBuild,
+): readonly string[] {
+  return [
+    ...(code === file.code ? [] : ['the code, since the file was written']),
+    ...(toolchain === file.toolchain ? [] : [`Go, from ${file.toolchain} to ${toolchain}`]),
+    ...(file.scheduler === scheduler
+      ? []
+      : [`the scheduler, since raft-sim ${file.engine.version}`]),
+  ];
+}
+
+function compare({ expect }: TestRunFile, run: TestRun, changes: readonly string[]): string {
+  const which = run.hash === expect.hash ? 'the same run' : 'a different run';
+  const recorded = `it recorded ${describeFailure(expect)}`;
+  if (run.outcome !== 'failed') return `NOT reproduced: ${which} does not fail; ${recorded}`;
+  const { kind, site, message } = run.failure;
+  // An edit moves the lines below it.
+  const isMoved = changes.length > 0 && withoutNumbers(message) === withoutNumbers(expect.message);
+  if (kind !== expect.kind || (site !== expect.site && !isMoved)) {
+    return `NOT reproduced: ${which} fails in another way; ${recorded}`;
+  }
+  return run.hash === expect.hash
+    ? 'reproduced: the same run and the same failure'
+    : 'the same failure, but in a different run than the recorded one';
+}
+
+function withoutNumbers(text: string): string {
+  return text.replaceAll(/[0-9]+/g, '#');
+}
+
+function writeBinary({ binary }: TestBuild, path: string): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    copyFileSync(binary, path);
+    chmodSync(path, 0o755);
+  } catch (error) {
+    const found = describeSystemError(error);
+    throw new RaftSimError('E_WRITE', {
+      source: path,
+      found,
+      expected: 'to be able to write there',
+    });
+  }
+}
+
+function delveCommand(build: TestBuild, { test, seed }: LabRunId, binary: string): string {
+  const { env, args } = testCommand(build, test, seed);
+  const settings = Object.entries(env).map(([name, value]) => `${name}=${shellWord(value)}`);
+  const words = ['dlv', 'exec', resolve(binary), '--', ...args].map((word) => shellWord(word));
+  return [...settings, ...words].join(' ');
+}

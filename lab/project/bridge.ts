@@ -1,0 +1,47 @@
+/** Gives lab-style servers the peer contract. It is loaded only for them. */
+import { isMainThread } from 'node:worker_threads';
+import type { Peer } from '../../contract/index.ts';
+import type { MakeRaft } from '../api/api.ts';
+import { solutionOf, type Solution } from '../api/guest.ts';
+import { calibrate } from '../bridge/calibration.ts';
+import { classSolution } from '../bridge/class-solution.ts';
+import { bridgedPeer } from '../bridge/peer.ts';
+import { printable } from '../../lib/errors.ts';
+import type { Config, LabServers } from '../../project/config/config.ts';
+import { loadModule, type Export } from '../../project/config/load-peer.ts';
+import { transpile, type UserModule } from '../../project/config/transpile.ts';
+import { toFactory } from './subject.ts';
+
+export { LAB_SCENARIOS } from './scenarios.ts';
+
+/** The modules from which the servers were loaded. */
+interface Source {
+  readonly config: UserModule | null;
+  readonly peer: Export | null;
+  readonly stepped?: UserModule | undefined;
+}
+
+/**
+ * Returns the peer for lab-style servers. A class is loaded a second time, from `stepped`, which is
+ * returned for the workers. Throws RaftSimError as `loadPeer` and `calibrate` do.
+ */
+export async function bridge(
+  servers: LabServers,
+  source: Source,
+): Promise<{ readonly peer: Peer; readonly stepped?: UserModule }> {
+  const solution = solutionOf(toFactory(servers));
+  if (solution !== null) return { peer: toPeer(solution) };
+  const { config, peer } = source;
+  const stepped = source.stepped ?? (await transpile((peer?.module ?? config!).path, true));
+  const exports = await loadModule(stepped);
+  const exported = peer === null ? (exports['default'] as Config).peer : exports[peer.name];
+  return { peer: toPeer(classSolution(toFactory(exported as MakeRaft))), stepped };
+}
+
+/** Says on standard error which checks cannot read the solution. */
+function toPeer(solution: Solution): Peer {
+  const calibration = calibrate(solution);
+  if (isMainThread)
+    for (const each of calibration.warnings) process.stderr.write(`warning: ${printable(each)}\n`);
+  return bridgedPeer(solution, calibration);
+}

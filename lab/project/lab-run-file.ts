@@ -1,0 +1,114 @@
+/**
+ * Lab run files. One stores the test, seed, peer and outcome of a run of the 6.824 lab. The test
+ * script decides everything else, so opening the file repeats the run. Like a schedule file, it
+ * contains only data.
+ */
+import { z } from 'zod';
+import { formatSeed, parseSeed, type Seed } from '../../sim/random/choose.ts';
+import { describeValue, didYouMean, jsonText, RaftSimError } from '../../lib/errors.ts';
+import type { LabTest } from '../suite/lab-test.ts';
+import { ALL_LAB_TESTS, testOfAnyEdition } from '../suite/index.ts';
+import { commitOwnTerm } from '../../sim/check/invariants/commit.ts';
+import { allRules, CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
+import { checkOutcome } from '../../sim/schedule/file/checks.ts';
+import { MAX_STRING, parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
+import { checkFormat, schemaError } from '../../sim/schedule/file/errors.ts';
+import { int, text } from '../../sim/schedule/file/fields.ts';
+import { list } from '../../sim/schedule/file/list.ts';
+import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { scheduleFileSchema } from '../../sim/schedule/file/schema.ts';
+
+export const LAB_RUN_FORMAT = 'raft-sim/lab-run';
+export const LAB_RUN_VERSION = 3;
+
+export interface LabRunFile extends Pick<ScheduleFile, 'engine' | 'peer'> {
+  readonly test: LabTest;
+  readonly seed: Seed;
+  /** The names of the disabled checks. Version 1 has none. */
+  readonly without?: readonly string[] | undefined;
+  /** See `RuleChoice.checksVersion`. Default: the current one. Versions 1 and 2 have 1. */
+  readonly checksVersion?: number | undefined;
+  /** Has no checkpoints. If only the test's own assertion failed, `property` is the test's name. */
+  readonly expect: Expectation;
+}
+
+const { shape } = scheduleFileSchema;
+
+const schema = z.strictObject({
+  format: shape.format,
+  formatVersion: shape.formatVersion,
+  engine: shape.engine,
+  peer: shape.peer,
+  test: text(100),
+  seed: shape.seed,
+  without: list(text(MAX_STRING)).optional(),
+  checksVersion: int(1, 1_000_000).default(1),
+  expect: shape.expect.unwrap().omit({ checkpoints: true }),
+});
+
+/** `source` names the file in errors. Throws only RaftSimError, as `parseScheduleFile` does. */
+export function parseLabRunFile(input: string, source: string): LabRunFile {
+  const parsed = parseCheckedJson(input, source, 'a run of the lab');
+  checkFormat(parsed, source, LAB_RUN_FORMAT, LAB_RUN_VERSION);
+  const result = schema.safeParse(parsed, { jitless: true });
+  if (!result.success) throw schemaError(parsed, result.error.issues, source);
+  const { data } = result;
+  const test = testOfAnyEdition(data.test);
+  if (test === undefined) {
+    const names = ALL_LAB_TESTS.map(({ name }) => name);
+    throw new RaftSimError('E_SCHEMA', {
+      source,
+      path: 'test',
+      found: describeValue(data.test),
+      expected: 'the name of a test of the lab, as shown by raft-sim list',
+      hint: didYouMean(data.test, names),
+    });
+  }
+  const outcome = { ...data.expect, checkpoints: [] };
+  checkOutcome(outcome, test.servers, source);
+  return {
+    engine: data.engine,
+    peer: data.peer,
+    test,
+    seed: parseSeed(data.seed)!,
+    ...(data.without && { without: data.without }),
+    ...(data.checksVersion !== CHECKS_VERSION && { checksVersion: data.checksVersion }),
+    expect: outcome,
+  };
+}
+
+/**
+ * The checks to disable so that the run ends as it was recorded. Those of reads and replies are not
+ * named: they never apply to lab-style servers, and a pure peer's run also gets the `checksVersion`.
+ */
+export function disabledIn(
+  { without = [], checksVersion = CHECKS_VERSION }: Pick<LabRunFile, 'without' | 'checksVersion'>,
+  isPurePeer: boolean,
+): string[] {
+  // Lab-style servers had Commit Own Term before pure peers did.
+  const newer = allRules().filter(
+    (rule) =>
+      (rule.since ?? 1) > checksVersion &&
+      rule.readsReplies === undefined &&
+      rule.judges !== 'read' &&
+      (isPurePeer || rule !== commitOwnTerm),
+  );
+  return [...new Set([...without, ...newer.map(({ name }) => name)])];
+}
+
+/** The text of the file, fields in a fixed order. */
+export function printLabRunFile(file: LabRunFile): string {
+  const { checkpoints: _, ...outcome } = file.expect;
+  const fields = {
+    format: LAB_RUN_FORMAT,
+    formatVersion: LAB_RUN_VERSION,
+    engine: file.engine,
+    peer: file.peer,
+    test: file.test.name,
+    seed: formatSeed(file.seed),
+    without: file.without?.length === 0 ? undefined : file.without,
+    checksVersion: file.checksVersion ?? CHECKS_VERSION,
+    expect: outcome,
+  };
+  return `${jsonText(fields, 2)}\n`;
+}
