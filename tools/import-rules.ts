@@ -229,10 +229,8 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'lab/project',
   ],
   'lab/cli': [
-    'contract',
     'lib',
     'sim/*',
-    'record',
     'project',
     'campaign',
     'cli',
