@@ -5,7 +5,7 @@
  * The bundler is Rolldown because it leaves the names of local variables alone, and people read
  * those when they step through a peer in a debugger.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type OutputChunk, type Plugin } from 'rolldown';
@@ -34,9 +34,15 @@ export function publicEntries(root: string): readonly string[] {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
   };
-  return Object.values(exports).flatMap((entry) =>
+  const entries = Object.values(exports).flatMap((entry) =>
     typeof entry === 'string' ? [] : [entry.default.replace(/^\.\/dist\/(.*)\.js$/, '$1.ts')],
   );
+  return hasLab(root) ? entries : entries.filter((path) => !path.startsWith('lab/'));
+}
+
+/** The lab is an extension, so a checkout without it must still build. */
+function hasLab(root: string): boolean {
+  return existsSync(join(root, 'lab'));
 }
 
 /** Writes the bundle and its source maps. Rejects if a source does not compile. */
@@ -49,7 +55,7 @@ export async function bundle(options: BundleOptions): Promise<readonly OutputChu
     // With 'node', Rolldown's own helpers import node:module, which pages and realms lack.
     platform: 'neutral',
     tsconfig: join(root, 'tsconfig.json'),
-    external: isExternal,
+    external: (id) => isExternal(id) || (!hasLab(root) && /^(?:\.\.\/)+lab\//.test(id)),
     transform: { define: { CHECKOUT_BUILD: form === 'checkout' ? BUNDLE_URL : 'undefined' } },
     plugins: [...plugins, ownUrls(options)],
     checks: { pluginTimings: false },
