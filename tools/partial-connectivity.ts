@@ -5,7 +5,7 @@
  */
 import { modernRaft } from '../raft/index.ts';
 import { GRAPHS, type Graph } from '../scenarios/partial/graphs.ts';
-import { tallyPartially, type PartialOutcome } from '../scenarios/partial/trial.ts';
+import { tallyPartially, type PartialOutcome } from '../scenarios/partial/testing/trial.ts';
 
 const REASONS: Readonly<Record<Exclude<PartialOutcome['how'], 'commits'>, string>> = {
   'nobody-can-win': 'no server can win',

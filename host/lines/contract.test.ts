@@ -8,7 +8,7 @@ import { parseSync } from '@swc/core';
 import { z } from 'zod';
 import { answering } from './testing/over-lines.ts';
 import { reply } from './reply.ts';
-import { lineSchema } from './schema.ts';
+import { lineSchema } from './testing/schema.ts';
 
 // oxlint-disable-next-line typescript/no-explicit-any -- syntax trees and parsed JSON
 type Json = any;

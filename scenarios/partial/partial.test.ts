@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { modernRaft } from '../../raft/index.ts';
 import { sized } from '../../test/tier.ts';
 import { drawPartial, type Graph } from './graphs.ts';
-import { tallyPartially, type PartialOutcome } from './trial.ts';
+import { tallyPartially, type PartialOutcome } from './testing/trial.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 1, nightly: 1_000 });

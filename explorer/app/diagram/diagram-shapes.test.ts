@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { fakeRun, type FakeRun } from '../fake-run.ts';
+import { fakeRun, type FakeRun } from '../testing/fake-run.ts';
 import { ROW } from '../model/rows.ts';
 import { diagramShapes, hitAt } from './diagram-shapes.ts';
 import { DIM } from './relation.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { fakeRun } from '../fake-run.ts';
+import { fakeRun } from '../testing/fake-run.ts';
 import { overviewShapes, Strip, stripLaneY, windowOnStrip } from './overview-shapes.ts';
 import { buildScene } from './scene.ts';
 import type { Shape } from './shapes.ts';

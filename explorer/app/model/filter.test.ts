@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { fakeRun } from '../fake-run.ts';
+import { fakeRun } from '../testing/fake-run.ts';
 import { FIELDS, parseFilter } from './filter.ts';
 
 const run = fakeRun({

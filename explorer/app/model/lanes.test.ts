@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { fakeRun } from '../fake-run.ts';
+import { fakeRun } from '../testing/fake-run.ts';
 import { membershipOf } from './lanes.ts';
 
 const run = fakeRun({

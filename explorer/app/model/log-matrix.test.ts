@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ServerData } from '../../data/run-data.ts';
-import { fakeRun } from '../fake-run.ts';
+import { fakeRun } from '../testing/fake-run.ts';
 import { logMatrix, matrixRow, nextDisagreement } from './log-matrix.ts';
 
 const servers: Readonly<Record<number, Partial<ServerData>>> = {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { fakeRun } from '../fake-run.ts';
+import { fakeRun } from '../testing/fake-run.ts';
 import { Lanes } from './lanes.ts';
 import {
   followBack,

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { buildScene } from '../diagram/scene.ts';
-import { fakeRun } from '../fake-run.ts';
+import { fakeRun } from '../testing/fake-run.ts';
 import { outlineViolation, rangeStats } from './summary.ts';
 
 /**

@@ -6,7 +6,7 @@ import type {
   ServerData,
   StretchData,
   ViolationData,
-} from '../data/run-data.ts';
+} from '../../data/run-data.ts';
 
 export interface FakeRun {
   readonly servers?: number;

@@ -1,12 +1,12 @@
 /** Measures whether a cluster keeps committing under partial connectivity, and if not, why. */
-import type { OptionValues, Peer, PeerId, PeerMessage, Us } from '../../contract/index.ts';
-import { electionObstacles, type Obstacle } from '../../sim/check/liveness/electability.ts';
-import type { Simulation } from '../../sim/engine/simulation.ts';
-import { Sequence, type Seed } from '../../sim/random/choose.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
-import type { Link } from '../../sim/schedule/fault.ts';
-import { simulate } from '../../sim/simulate.ts';
-import { linksCutIn, type Graph } from './graphs.ts';
+import type { OptionValues, Peer, PeerId, PeerMessage, Us } from '../../../contract/index.ts';
+import { electionObstacles, type Obstacle } from '../../../sim/check/liveness/electability.ts';
+import type { Simulation } from '../../../sim/engine/simulation.ts';
+import { Sequence, type Seed } from '../../../sim/random/choose.ts';
+import { CALM_CONFIG } from '../../../sim/schedule/config.ts';
+import type { Link } from '../../../sim/schedule/fault.ts';
+import { simulate } from '../../../sim/simulate.ts';
+import { linksCutIn, type Graph } from '../graphs.ts';
 
 export interface PartialTrial {
   readonly graph: Graph;

@@ -1,7 +1,7 @@
 /** The JSON Schema of the line protocol, version 2. `tools/line-schema.ts` publishes it. */
-import { DISK_ERRORS, type AnyInput } from '../../contract/index.ts';
-import { SIMULATOR } from './input.ts';
-import { entries, message, reply, servers, snapshot } from './reply.ts';
+import { DISK_ERRORS, type AnyInput } from '../../../contract/index.ts';
+import { SIMULATOR } from '../input.ts';
+import { entries, message, reply, servers, snapshot } from '../reply.ts';
 import {
   anything,
   base64,
@@ -21,7 +21,7 @@ import {
   variants,
   type JsonSchema,
   type Shape,
-} from './shape.ts';
+} from '../shape.ts';
 
 const durable = named(
   'durable',
