@@ -10,7 +10,9 @@ const isShipped = (path: string) =>
 
 const pagesUnder = (folder: string) =>
   readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? [`${folder}/${name}`] : []));
-const ALL = [...PAGES, ...['docs/bugs', 'examples/rafts'].flatMap(pagesUnder)];
+const LIBRARY_BUGS = ['examples/etcd/bugs', 'examples/hashicorp/bugs'];
+const FOLDERS = ['docs/bugs', 'examples/libraft', 'examples/rafts', ...LIBRARY_BUGS];
+const ALL = [...PAGES, ...FOLDERS.flatMap(pagesUnder)];
 
 const prose = (page: string) => read(page).replaceAll(/^```[\s\S]*?^```/gm, '');
 
@@ -51,4 +53,10 @@ test('the source paths that pages name exist', () => {
   ).filter((path) => folders.includes(path.split('/')[0]!));
   expect(paths.length).toBeGreaterThan(30);
   expect(paths.filter((path) => !existsSync(path))).toEqual([]);
+});
+
+test.each(LIBRARY_BUGS)('the table in %s has one row for each schedule', (folder) => {
+  const rows = [...read(`${folder}/README.md`).matchAll(/^\| `([\w-]+)`/gm)];
+  const schedules = readdirSync(folder).filter((name) => name.endsWith('.json'));
+  expect(rows.map(([, name]) => `${name}.json`).toSorted()).toEqual(schedules.toSorted());
 });

@@ -94,7 +94,7 @@ const UNFIXED: Readonly<Record<string, string>> = {
 
 etcdTest('every file in examples/etcd/bugs is listed here', () => {
   const files = [...OLD_FINDINGS, ...NEW_FINDINGS].map(([name]) => `${name}.json`);
-  expect(new Set(readdirSync(BUGS))).toEqual(new Set(files));
+  expect(new Set(readdirSync(BUGS))).toEqual(new Set([...files, 'README.md']));
 });
 
 etcdTest('each file whose bug this version has keeps its run, and is recognised', () => {
