@@ -10,7 +10,7 @@ export function printBugIndex(examples: readonly BugExample[]): string {
     '',
     GENERATED_NOTE,
     '',
-    `These are ${examples.length} mistakes that Raft implementations have made or that the literature warns about. Each is planted in an otherwise unchanged copy of the correct peer, to show its effect and that the [invariants](../reference/invariants.md) catch it. Each page shows the smallest run that the [shrinker](../design.md#the-shrinker) found, and the schedule file next to it replays that run:`,
+    `These are ${examples.length} mistakes that Raft implementations have made or that the literature warns about. Each is planted in an otherwise unchanged copy of the correct peer, to show its effect and that the [invariants](../reference/invariants.md) catch it. Each page shows the smallest run that the [shrinker](../architecture.md#the-shrinker) found, and the schedule file next to it replays that run:`,
     '',
     '```sh',
     `raft-sim replay ${BUG_PAGES}/commit-by-counting.json --trace`,
