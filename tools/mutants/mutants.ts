@@ -1,7 +1,6 @@
 /**
- * Generates the mutants of raft/ with Stryker. Each makes one change, such as a different operator,
- * a constant condition or an empty block. In addition, each call or assignment statement is
- * removed.
+ * Generates mutants with Stryker. Each makes one change, such as a different operator, a constant
+ * condition or an empty block. In addition, each call or assignment statement is removed.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -35,16 +34,21 @@ const [OPEN, CLOSE] = ['{/*(*/', '/*)*/}'];
 
 const silent = new Proxy({}, { get: () => () => false });
 
-/**
- * Instruments the files whose repository-relative paths start with `prefix`. Mutants are in source
- * order.
- */
-export async function instrument(prefix: string): Promise<Instrumented> {
-  const files = readdirSync('raft', { recursive: true, encoding: 'utf8' })
+/** Returns the sorted paths of the sources in raft/ that start with `prefix`. */
+export function raftSources(prefix: string): string[] {
+  return readdirSync('raft', { recursive: true, encoding: 'utf8' })
     .map((name) => `raft/${name.replaceAll('\\', '/')}`)
     .filter((name) => name.startsWith(prefix) && /(?<!\.test|testing\/.*)\.ts$/.test(name))
-    .sort()
-    .map((name) => ({ name, content: inBlocks(readFileSync(name)), mutate: true }));
+    .sort();
+}
+
+/** Instruments the files with these repository-relative paths. Mutants are in source order. */
+export async function instrument(paths: readonly string[]): Promise<Instrumented> {
+  const files = paths.map((name) => ({
+    name,
+    content: inBlocks(readFileSync(name)),
+    mutate: true,
+  }));
   const options = { excludedMutations: UNUSED_OPERATORS, ignorers: [], plugins: null };
   const made = await new Instrumenter(silent as never).instrument(files, options);
   const linesOf = new Map(files.map(({ name, content }) => [name, content.split('\n')]));
@@ -63,9 +67,6 @@ export async function instrument(prefix: string): Promise<Instrumented> {
       const line = start.line + 1;
       return { number: Number(id), id: hash.slice(0, 6), file, line, original, replacement };
     });
-  if (new Set(mutants.map(({ id }) => id)).size < mutants.length) {
-    throw new Error('Two mutants have the same id: make ids longer');
-  }
   return { mutants, sources: new Map(made.files.map(({ name, content }) => [name, content])) };
 }
 

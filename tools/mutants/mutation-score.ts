@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { ARGUMENTS } from './arguments.ts';
 import { MutantRunner, type Outcome } from './runner.ts';
 import { listing, scoreTable, survivorLine } from './listing.ts';
-import { instrument, type Mutant } from './mutants.ts';
+import { instrument, raftSources, type Mutant } from './mutants.ts';
 import { isContradicted, type Result } from './score.ts';
 import { Switchboard } from './switchboard.ts';
 
@@ -33,7 +33,11 @@ const { values } = parseArgs({
 });
 const events = Number(values.events);
 const isAudited = !values['no-audit'];
-const instrumented = await instrument(values.file);
+const instrumented = await instrument(raftSources(values.file));
+const ids = new Set(instrumented.mutants.map(({ id }) => id));
+if (ids.size < instrumented.mutants.length) {
+  throw new Error('Two mutants have the same id: make ids longer');
+}
 const board = await Switchboard.of(instrumented);
 const { journal } = values;
 const lines =
@@ -67,7 +71,6 @@ const results = chosen.map(resultOf);
 console.log(`\nFound within ${events} events each:\n\n${scoreTable(results)}`);
 if (values.list !== undefined) writeFileSync(values.list, listing(results, events));
 
-const ids = new Set(instrumented.mutants.map(({ id }) => id));
 const complaints = [
   ...results
     .filter(isContradicted)

@@ -14,12 +14,13 @@ export type Rafts = Readonly<Record<'raft' | 'modernRaft' | 'guardedRaft', RaftP
 /** A step that passes this many switches is assumed to loop forever. */
 const FUEL = 2_000_000;
 
-const MAX_MUTANTS = 4_096;
+export const MAX_MUTANTS = 4_096;
 
 export class Switchboard {
   /** Indexed by mutant number. */
   readonly on = new Uint8Array(MAX_MUTANTS);
-  private fuel = FUEL;
+  /** The number of switches that the code may still pass. */
+  fuel = FUEL;
   /** Indexed by code location, which is identified by the number of its first mutant. */
   private readonly reached = new Uint8Array(MAX_MUTANTS);
   private readonly places = new Map<number, number>();
@@ -89,11 +90,13 @@ export class Switchboard {
     return true;
   }
 
-  private isAmong({ number }: Mutant, reached: Uint8Array): boolean {
+  /** Whether the location of the mutant is one of these. */
+  isAmong({ number }: Mutant, reached: Uint8Array): boolean {
     return reached[this.places.get(number)!] !== 0;
   }
 
-  private rewired(code: string): string {
+  /** Makes Stryker's instrumented code use the switches of a variable named `board`. */
+  rewired(code: string): string {
     return code
       .replaceAll(/^stryNS_\w+\(\);/gm, '')
       .replaceAll(/stryMutAct_\w+\("(\d+)"\)/g, '(board.on[$1] === 1 && board.pass($1))')

@@ -1,0 +1,103 @@
+/**
+ * Measures how many mutants of some source files their tests notice, and prints the survivors.
+ *
+ *     npm run mutants:tests -- campaign/verdict.ts campaign/verdict.test.ts
+ *     npm run mutants:tests -- --sample 100 --seed 7 SOURCES TESTS
+ *     npm run mutants:tests -- --only 3fa2c1,90b7de SOURCES TESTS
+ *
+ * A source may have a range of lines, as in `a.ts:10-20`. The test files run in the given order,
+ * so list the fast ones first. Only code in Jest's own process is mutated, and not the built
+ * program. The exit code is 1 if a test fails by itself.
+ */
+import { createHash } from 'node:crypto';
+import { resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { runCLI } from 'jest';
+import base from '../../jest.config.ts';
+import type { Trial } from './environment.ts';
+import { instrument, type Mutant } from './mutants.ts';
+import { MAX_MUTANTS, Switchboard } from './switchboard.ts';
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    only: { type: 'string' },
+    sample: { type: 'string', default: 'Infinity' },
+    seed: { type: 'string', default: '1' },
+  },
+});
+const tests = positionals.filter((path) => path.endsWith('.test.ts'));
+const targets = positionals
+  .filter((path) => !tests.includes(path))
+  .map((target) => /^(.*?)(?::(\d+)-(\d+))?$/.exec(target)!)
+  .map(([, path, from = 0, to = Infinity]) => ({ path: path!, from: +from, to: +to }));
+const { mutants: all, sources } = await instrument([...new Set(targets.map(({ path }) => path))]);
+const mutants = all.filter(({ file, line }) =>
+  targets.some(({ path, from, to }) => file === path && line >= from && line <= to),
+);
+if (all.some(({ number }) => number >= MAX_MUTANTS)) {
+  throw new Error(`There are more than ${MAX_MUTANTS} mutants: give fewer sources`);
+}
+
+// Ranking by a hash keeps most of a sample in place when the sources change a little.
+const rankOf = ({ id }: Mutant): number =>
+  createHash('sha1').update(`${values.seed} ${id}`).digest().readUInt32BE();
+const chosen = mutants
+  .filter(({ id }) => values.only?.split(',').includes(id) ?? true)
+  .sort((a, b) => rankOf(a) - rankOf(b))
+  .slice(0, Number(values.sample));
+if (chosen.length === 0 || tests.length === 0) {
+  throw new Error('Give sources, test files, and options that select at least one mutant');
+}
+
+const board = new Switchboard();
+const trial: Trial = {
+  board,
+  sources: new Map([...sources].map(([path, code]) => [resolve(path), board.rewired(code)])),
+  alive: new Set(chosen),
+  cold: new Set(),
+  queue: [],
+};
+Reflect.set(globalThis, 'mutantTrial', trial);
+process.env['BATCH'] = '0';
+
+const config = JSON.stringify({
+  ...base,
+  rootDir: resolve(),
+  testEnvironment: '<rootDir>/tools/mutants/environment.ts',
+  globalSetup: undefined,
+  globalTeardown: undefined,
+  // One test is repeated for many mutants within this time.
+  testTimeout: 3_600_000,
+  reporters: [],
+  sandboxInjectedGlobals: [...base.sandboxInjectedGlobals!, 'board'],
+}).replace('"@swc/jest"', '"<rootDir>/tools/mutants/transformer.js"');
+
+/** Runs the files in this process, and returns Jest's messages about those that fail. */
+async function runJest(paths: string[]): Promise<string[]> {
+  const argv = { $0: 'jest', _: paths, config, runInBand: true, runTestsByPath: true };
+  const { results } = await runCLI(argv, [resolve()]);
+  if (results.testResults.length < paths.length) return [`Jest does not run ${paths[0]}`];
+  return results.testResults.flatMap(({ failureMessage }) => failureMessage || []);
+}
+
+for (const path of tests) {
+  if (trial.alive.size === 0) break;
+  trial.cold.clear();
+  const [failure] = await runJest([path]);
+  if (failure !== undefined) throw new Error(`${path} fails without a mutant:\n${failure}`);
+  trial.queue.push(...[...trial.cold].filter((each) => trial.alive.has(each)));
+  const reloads = trial.queue.length;
+  if (reloads > 0) await runJest(trial.queue.map(() => path));
+  console.error(`${path}: ${trial.alive.size} left, after ${reloads} reloads`);
+}
+
+for (const { id, file, line, original, replacement } of mutants.filter((each) =>
+  trial.alive.has(each),
+)) {
+  console.log(
+    `SURVIVES ${id} ${file}:${line}: ${original.slice(0, 100)} => ${replacement.slice(0, 100)}`,
+  );
+}
+const noticed = chosen.length - trial.alive.size;
+console.log(`The tests notice ${noticed} of ${chosen.length} mutants, out of ${mutants.length}.`);
