@@ -49,3 +49,38 @@ test('every reason is given, the worst first', () => {
     'shard 2 of 2: no finished result',
   ]);
 });
+
+test.each<[Evidence, string]>([
+  [{ runs: 3 }, 'no invariant was violated'],
+  [{ runs: 0, isEmptyShard: true }, 'this shard has no runs'],
+  [{ runs: 3, known: 1 }, 'no new failure, but 1 run ended in a known one'],
+  [
+    { runs: 3, known: 2, tolerated: 1 },
+    '2 runs failed, no more than the baseline predicts; 1 of them in an unseen way',
+  ],
+  [{ runs: 3, isLeaderless: true }, 'no invariant was violated, but no leader was elected'],
+  [
+    { runs: 3, isLeaderless: true, omitsSoleVoters: true },
+    'no invariant was violated, but no leader was elected in a cluster of several voters',
+  ],
+])('the pass of %j says what it rests on', (evidence, reason) => {
+  expect(decide(evidence).summary).toBe(`PASS: ${reason}`);
+});
+
+test('a known failure that has become more frequent prevents a pass', () => {
+  const risen = ['A rose from 1 to 9'];
+  expect(decide({ runs: 20, known: 9, risen })).toMatchObject({ exitCode: 6, reasons: risen });
+});
+
+test.each<[Evidence, string]>([
+  [{ runs: 3, error: { code: 'E_NONDETERMINISM' } }, 'the same schedule ran in two ways'],
+  [{ runs: 0, error: { code: 'E_FILE' } }, 'the campaign could not continue'],
+  [{ runs: 0, failed: 1 }, '1 run violated an invariant'],
+  [{ runs: 3, failed: 1, progress: stalled }, '1 run violated an invariant'],
+  [
+    { runs: 3, limited: 1, progress: stalled },
+    '1 run reached a limit, so nothing is known about them',
+  ],
+])('%j has one reason, without its consequences', (evidence, reason) => {
+  expect(decide(evidence).reasons).toEqual([reason]);
+});

@@ -47,6 +47,11 @@ test.each([
   ]);
 });
 
+test('there is no limit without a known failure, and none below the number of runs if all may fail', () => {
+  expect(compare([], {}).limit).toBeNull();
+  expect(compare([2_000], { runs: 10 }).limit).toMatchObject({ now: 10 });
+});
+
 test('an exception keeps its identity when its line moves, but not in another file', () => {
   const [one, moved, other] = [
     'a.go:7 from b.ts:1:2',
@@ -81,11 +86,19 @@ describe('a report', () => {
       version: '1',
     });
     expect(read('{"format":"raft-sim/schedule"}')).toBeNull();
+    expect(read('{}')).toBeNull();
     expect(() => read(JSON.stringify(report).slice(0, -9))).toThrow('a whole report');
+  });
+
+  test('names its failures after the file and their first check, even if every run failed', () => {
+    expect(read(JSON.stringify({ ...report, counts: { runs: 3 } })).known).toEqual([
+      { name: 'b.json', property: 'A', signature: 'a'.repeat(16), runs: 3 },
+    ]);
   });
 
   test.each([
     [{ baseline: undefined }, 'without counts'],
+    [{ counts: { runs: 0 }, baseline: { servers, identities: [] } }, 'without counts'],
     [{ counts: { runs: 2 } }, 'more failures than runs'],
     [{ counts: {} }, 'counts.runs'],
     [{ scenario: 'other' }, 'scenario other'],

@@ -1,0 +1,129 @@
+/** Which failures of earlier campaigns a later one must still report. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import type { Peer } from '../../contract/peer.ts';
+import { fileOfRun } from '../../project/files/recorded-run.ts';
+import { createRaftPeer, raft } from '../../raft/index.ts';
+import { identityOf } from '../../record/cause/identity.ts';
+import { decided, timeout, TWO_VOTES } from '../../record/counterexample/testing.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { identityDigest, portableDigest } from '../engine/failure-log.ts';
+import { failureFileName } from '../failures/failure.ts';
+import { replay } from '../failures/replay.ts';
+import type { FuzzSpec } from '../kinds/fuzz/runs.ts';
+import type { PastResult } from './history.ts';
+import { findUnfixed } from './unfixed.ts';
+
+const doubleVote: Peer = createRaftPeer({ mayVoteFor: () => true });
+const broken: Peer = {
+  ...raft,
+  step() {
+    throw new Error('broken');
+  },
+};
+const FAILING = decided(TWO_VOTES);
+const PASSING = decided([timeout(1)]);
+
+/** A scenario in which every seed runs `schedule`. */
+function always(schedule: Schedule, peer = doubleVote): Scenario {
+  return { ...scenarioNamed('calm'), peer, draw: () => schedule };
+}
+
+/** A campaign of 100 runs with a failure for each seed from 1, which has a file unless it is null. */
+function past(files: readonly (Schedule | null)[], changes: object = {}): PastResult {
+  const folder = temporaryFolder();
+  const failures = files.map((schedule, at) => {
+    const failure = { seed: BigInt(at + 1), property: 'Vote Once', hash: String(at).repeat(16) };
+    if (schedule !== null) {
+      const file = fileOfRun(raft, schedule, replay(raft, schedule, ''));
+      writeFileSync(
+        join(folder, failureFileName('Vote Once', failure.hash)),
+        printScheduleFile(file),
+      );
+    }
+    return failure;
+  });
+  const runs = { scenario: 'calm', peersMin: 3, peersMax: 3 };
+  const totals = { runs: 100, violations: files.length };
+  const path = join(folder, 'campaign.journal');
+  return { path, peer: { name: 'raft' }, runs, totals, failures, ...changes } as never;
+}
+
+function unfixed(scenario: Scenario, results: PastResult[], spec: Partial<FuzzSpec> = {}) {
+  return findUnfixed(scenario, spec as FuzzSpec, { results, unread: [] });
+}
+
+/** The known failure that `peer` has in {@link FAILING}. */
+function knownOf(peer: Peer, digest: (identity: string) => string) {
+  const run = runSchedule(peer, FAILING);
+  const signature = digest(identityOf(peer, FAILING, run));
+  return [{ name: 'a.json', property: run.violation.property, signature, runs: 1 }];
+}
+
+test('a failure whose file still fails becomes a regression, once for each bug', () => {
+  expect(unfixed(always(PASSING), [past([PASSING, FAILING, FAILING])])).toMatchObject([
+    { name: 'of seed 2 in an earlier campaign', decisions: TWO_VOTES, isUnfixed: true },
+  ]);
+});
+
+test.each([
+  ['is missing', null],
+  ['passes', PASSING],
+])('if its file %s, its seed is run, but only in the same scenario', (_, file) => {
+  expect(unfixed(always(FAILING), [past([file])])).toHaveLength(1);
+  expect(unfixed({ ...always(FAILING), name: 'other' }, [past([file])])).toEqual([]);
+});
+
+test('its seed is not run if its file fails, nor if an earlier campaign had the same run', () => {
+  const draw = () => {
+    throw new Error('a seed was run');
+  };
+  expect(unfixed({ ...always(PASSING), draw }, [past([FAILING]), past([null])])).toHaveLength(1);
+});
+
+test('a walk is turned into decisions, and a timed run has none', () => {
+  const [walk, timed] = ['portfolio@uniform', 'calm'].map((name) => {
+    const scenario = { ...scenarioNamed(name), name: 'calm', peer: broken };
+    return unfixed(scenario, [past([null])])[0];
+  });
+  expect(walk.decisions.length).toBeGreaterThan(0);
+  expect([timed.decisions, timed.file.schedule.decisions]).toEqual([[], undefined]);
+});
+
+test('the failures of another peer, of a disabled check and of a known bug are left out', () => {
+  const [scenario, history] = [always(FAILING), [past([FAILING])]];
+  expect(unfixed(scenario, [past([FAILING], { peer: { name: 'other' } })])).toEqual([]);
+  expect(unfixed(scenario, history, { rules: { checks: 'end-to-end' } })).toEqual([]);
+  expect(unfixed(scenario, history, { known: knownOf(doubleVote, identityDigest) })).toEqual([]);
+});
+
+describe('with a baseline', () => {
+  const known = [{ name: 'b.json', property: 'Vote Once', signature: 'rare', runs: 1 }];
+  const baseline = { runs: 100, checks: ['Vote Once'], version: '' };
+  const withViolations = (violations: number, knownRuns = {}) => [
+    past([FAILING], { totals: { runs: 100, violations }, knownRuns }),
+  ];
+
+  test('a campaign that passed by chance has left nothing to fix', () => {
+    expect(unfixed(always(FAILING), withViolations(9, { rare: 8 }), { known, baseline })).toEqual(
+      [],
+    );
+  });
+
+  test('too many unseen failures, or one of another check, must be fixed', () => {
+    expect(unfixed(always(FAILING), withViolations(9), { known, baseline })).toHaveLength(1);
+    const other = { ...baseline, checks: [] };
+    expect(unfixed(always(FAILING), withViolations(1), { known, baseline: other })).toHaveLength(1);
+  });
+
+  test('a known exception is matched without its line', () => {
+    const spec = { known: knownOf(broken, portableDigest), baseline };
+    expect(unfixed(always(FAILING, broken), withViolations(9), spec)).toEqual([]);
+  });
+});
