@@ -74,7 +74,11 @@ export default class MutantEnvironment extends TestEnvironment {
       return [...alive].filter((each) => board.isAmong(each, reached));
     };
     // Jest runs the hooks before the first run of the test and after the last.
-    const steps = [...hooksOf(parent, 'afterEach').reverse(), ...hooksOf(parent, 'beforeEach'), fn];
+    const steps = [
+      ...hooksOf(parent, 'afterEach').toReversed(),
+      ...hooksOf(parent, 'beforeEach'),
+      fn,
+    ];
     const passes = (mutants: readonly Mutant[], fuel: number): Promise<boolean> => {
       board.switchTo(mutants);
       board.fuel = fuel;
