@@ -13,7 +13,12 @@ import { findGaps, listGaps } from '../coverage/gaps.ts';
 import type { FailureReport } from '../failures/failure.ts';
 import { replayRegression } from '../../api/regression.ts';
 import { replayRegressions, type RegressionOutcome } from './round.ts';
-import { readRegressions, regressionsFor, type Regression } from './regressions.ts';
+import {
+  readRegressions,
+  regressionsFor,
+  watchedRegression,
+  type Regression,
+} from './regressions.ts';
 import { compare, replay } from '../failures/replay.ts';
 import { NO_RUNS } from '../kinds/fuzz/totals.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
@@ -62,6 +67,19 @@ describe('a corpus', () => {
     expect([error.code, exitCodeFor(error)]).toEqual(['E_SCHEMA', 3]);
     expect(error.message).toContain('decisions: found none');
     expect(error.hint).toContain('raft-sim save');
+  });
+
+  test("keeps the regressions of a user's module from the built-in Raft of the same name", () => {
+    const theirs = {
+      ...twoVotes,
+      file: { ...twoVotes.file, peer: { name: 'raft', file: 'mine.ts' } },
+    };
+    expect([chaos, canary].map((each) => regressionsFor(each, [theirs]))).toEqual([[], []]);
+  });
+
+  test("takes a campaign's choice of checks", () => {
+    const { file } = watchedRegression(twoVotes, { without: ['Vote Once'] });
+    expect(file.schedule.config.without).toEqual(['Vote Once']);
   });
 
   test('selects regressions by peer and by planted bug', () => {
@@ -165,6 +183,42 @@ describe('a campaign', () => {
     expect(listGaps({ ...findGaps(scenarioNamed('calm')!, seen), invariants: [] }, 'calm')).toEqual(
       [],
     );
+  });
+
+  test('a planted bug must violate the recorded check, if the file records one', async () => {
+    const { file } = twoVotes;
+    const other = {
+      ...twoVotes,
+      name: 'other',
+      file: { ...file, expect: { ...file.expect!, property: 'Log Matching' } },
+    };
+    const bare = { ...twoVotes, file: { ...file, expect: null } };
+    expect((await round(canary, [other, bare])).totals.blind).toEqual(['other']);
+  });
+
+  test('an unfixed failure counts even if its bug is planted', async () => {
+    const { totals } = await round(canary, [{ ...twoVotes, isUnfixed: true }]);
+    expect(totals).toMatchObject({ violations: 1, blind: [], stale: [] });
+  });
+
+  test('names a stale regression, unless its check is disabled or its bug is planted', async () => {
+    const { file } = twoVotes;
+    const staleOf = async (scenario: Scenario, rules: object, expected: object) => {
+      const schedule = { ...file.schedule, config: { ...file.schedule.config, ...rules } };
+      const changed = { ...file, schedule, expect: { ...file.expect!, ...expected } };
+      return (await round(scenario, [{ ...twoVotes, file: changed }])).totals.stale;
+    };
+    const unknown = { property: 'Mine' };
+    const stale = [
+      expect.stringMatching(/^regression two-votes-in-a-term: .* Mine is not registered/),
+    ];
+    expect(await staleOf(chaos, {}, unknown)).toEqual(stale);
+    expect(
+      await staleOf(chaos, { checks: 'end-to-end' }, { ...unknown, kind: 'end-to-end' }),
+    ).toEqual(stale);
+    expect(await staleOf(chaos, { checks: 'end-to-end' }, {})).toEqual([]);
+    expect(await staleOf(chaos, { without: ['Vote Once'] }, {})).toEqual([]);
+    expect(await staleOf({ ...canary, peer: raft }, {}, unknown)).toEqual([]);
   });
 
   test('counts runs that reach a limit as inconclusive', async () => {

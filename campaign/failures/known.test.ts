@@ -8,6 +8,7 @@ import { readForAnyPeer } from '../../project/files/read-schedule.ts';
 import { fileOfRun } from '../../project/files/recorded-run.ts';
 import { createRaftPeer, raft } from '../../raft/index.ts';
 import { decided, timeout, TWO_VOTES } from '../../record/counterexample/testing.ts';
+import { CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { printScheduleFile, type Expectation } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -137,8 +138,16 @@ test('the report of a campaign is read as a baseline', () => {
 describe('a file with only the end-to-end checks', () => {
   const { schedule } = readForAnyPeer(fileOfBug('double-vote')).file;
 
+  test('covers nothing more if no local check fails', () => {
+    const step = () => {
+      throw new Error('broken');
+    };
+    expect(read({ ...raft, step }, { a: [schedule] }).known).toEqual(['a.json: Peer Contract']);
+  });
+
   test('also covers the local check that its bug violates first', () => {
-    expect(read(doubleVote, { a: [schedule] }).known).toEqual([
+    const config = { ...schedule.config, checksVersion: CHECKS_VERSION };
+    expect(read(doubleVote, { a: [{ ...schedule, config }] }).known).toEqual([
       'a.json: Election Safety',
       'a.json: Vote Once',
     ]);
@@ -236,4 +245,9 @@ test('counts of known failures are added by signature, in a fixed order', () => 
   const sum = addKnownCounts({ c: 1, a: 2 }, { c: 3, b: 4 });
   expect([JSON.stringify(sum), countKnown(sum)]).toEqual(['{"a":2,"b":4,"c":4}', 10]);
   expect([addKnownCounts(), countKnown()]).toEqual([undefined, 0]);
+});
+
+test('a file of an older release also covers the newer check that its bug violates first', () => {
+  const { file, scenario } = readForAnyPeer('scenarios/regressions/figure-8.json');
+  expect(read(scenario.peer, { a: [file.schedule] }).known).toHaveLength(2);
 });

@@ -7,6 +7,10 @@ import { Form, type Kind, type Reading } from './messages.ts';
 const SERVER = { usesStorage: true, methods: [], shown: {}, follower: {} };
 /** Servers are numbered from 1. */
 const UNUSED = {};
+const FIVE_SERVERS = {
+  peers: [1, 2, 3, 4, 5],
+  bootstrap: { voters: [1, 2, 3], outgoing: [], learners: [4] },
+};
 
 /** The records of a run. `server` changes the first server, and `members` is the run of five servers. */
 interface Records extends Partial<Omit<CalmRun, 'timers'>> {
@@ -22,6 +26,7 @@ function learnFrom(records: Records, overrides: Overrides = {}): Calibration {
     const servers = [UNUSED, { ...SERVER, ...server }, { ...SERVER, usesStorage: false }];
     const calm = { servers, timers: new Map(timers.entries()), ...rest };
     Object.assign(this, { problem: null }, five === undefined ? calm : members);
+    if (five !== undefined) expect(five).toEqual(FIVE_SERVERS);
     if (executes) this.conventions.executes = true;
   });
   jest.spyOn(CalmRun.prototype, 'provokeRefusals').mockImplementation(function (this: CalmRun) {
@@ -156,14 +161,19 @@ function replication(options: Replication = {}): Records {
   const { isCalled = false, repeats = true, counts = [1, 0, 2] } = options;
   const answer = (request: Sample, last: number, own: number, count: number, isStale = false) => {
     const body = { type: 'ack', term: 2, ok: true, ...reply(last, own, count) };
-    return sent('AppendEntriesReply', body, { request, lastIndex: own, isStale, call: -isCalled });
+    return sent('AppendEntriesReply', body, {
+      request,
+      lastIndex: own,
+      isStale,
+      call: isCalled ? -1 : 0,
+    });
   };
   let lastIndex = 0;
   const messages = counts.flatMap((count) => {
     const body = {
       type: 'append',
       term: 2,
-      entries: Array(count).fill({}),
+      entries: Array(count).fill(0),
       ...append(lastIndex, count),
     };
     const request = sent('AppendEntries', body, { call: Number(isCalled) });
@@ -511,5 +521,26 @@ describe('the clock of a class', () => {
     expect(noteOf(slow)).toMatch(/runs 200 times faster .* scenarios$/);
     expect(noteOf(slow, call)).toMatch(/; `call` waits 20000 ms by default$/);
     expect(learnFrom({ timers: TIMERS }).callTimeoutMs).toBe(1_000);
+  });
+});
+
+test('the replies to calls are told apart by their requests, even if they look alike', () => {
+  const replies = (kind: Kind, asked: Kind) =>
+    [true, false].map((ok) => sent(kind, { ok }, { request: sent(asked, {}), call: -1 }));
+  const messages = [
+    ...replies('RequestVoteReply', 'RequestVote'),
+    ...replies('AppendEntriesReply', 'AppendEntries'),
+  ];
+  expect([0, 2].map((at) => readingOf(messages[at], { messages }).kind)).toEqual([
+    'RequestVoteReply',
+    'AppendEntriesReply',
+  ]);
+});
+
+test('a flag of dissent is found at any depth', () => {
+  const messages = [false, true].map((rejected) => vote({ rejected }));
+  expect(readingOf(messages[0], { messages }).consent).toEqual({
+    path: ['rejected'],
+    value: false,
   });
 });

@@ -257,3 +257,14 @@ test.each<[Kind, unknown, string]>([
 ])('%s %j is described as %s', (type, body, text) => {
   expect(describeMessage(message(type, body))).toBe(text);
 });
+
+test('the entries of an append are the last field of its index, however many it has', () => {
+  const vocabulary = new Vocabulary({});
+  const index = { paths: [['base'], ['prev'], ['entries']], offset: 0 };
+  const request = message('AppendEntries', { term: 5, base: 1, prev: 2, entries: ['a'] }, 1);
+  vocabulary.forms.set('', Array(12).fill(reading('AppendEntries', { index })));
+  vocabulary.replies.set('AppendEntries', READINGS.bare);
+  const safe = { term: 5, vote: NONE };
+  const sent = { to: 2, body: { ok: true }, call: -1, request, safe };
+  expect(vocabulary.read(sent, 1, safe).claims.match).toBe(4);
+});

@@ -10,7 +10,9 @@ import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { expectSafe, schedulesFrom } from '../../api/property/index.ts';
+import { runSchedule } from '../../sim/run.ts';
 import { readSchedule } from './read-schedule.ts';
+import { whyStale, withStaleness } from './stale-schedule.ts';
 
 const outcome = (bug: string, peer: Peer) => replayRegression(fileOfBug(bug), peer).outcome;
 
@@ -113,4 +115,22 @@ test('an old failure that names no module does not pass with the built-in Raft',
   writeFileSync(path, JSON.stringify({ ...file, scenario: 'portfolio', peer: { name: 'raft' } }));
   expect(replayRegression(path).outcome).toContain('the built-in Raft ran');
   expect(replayRegression(path, raft).outcome).toBe('pass');
+});
+
+test('a pass is stale if its check did not run, and a failure or a file without one never is', () => {
+  const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+  const passed = runSchedule(raft, file.schedule, { strict: false });
+  const why = (changes: object, saved = file) =>
+    whyStale(raft, saved, { ...passed, ...changes }).join();
+  for (const status of ['disabled', 'not applicable']) {
+    expect(why({ checks: [{ name: 'Vote Once', status }] })).toMatch(`Vote Once is ${status}`);
+  }
+  expect(why({ checks: undefined })).toMatch('Vote Once is not registered');
+  expect(why({ checks: [], verdict: 'violation' })).toBe('');
+  expect(why({ checks: [] }, { ...file, expect: null })).toBe('');
+  expect(why({ checks: [] }, { ...file, expect: { ...file.expect!, property: null } })).toBe('');
+  expect(withStaleness(raft, file, { ...passed, checks: [] })).toMatchObject({
+    verdict: 'limit',
+    limit: { code: 'stale' },
+  });
 });
