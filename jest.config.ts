@@ -25,7 +25,11 @@ const config: Config = {
   ],
   globalSetup: '<rootDir>/test/build-program.ts',
   globalTeardown: '<rootDir>/test/remove-program.ts',
-  setupFiles: ['<rootDir>/test/setup.ts', '<rootDir>/test/without-threads.ts'],
+  setupFiles: [
+    '<rootDir>/test/setup.ts',
+    '<rootDir>/test/without-threads.ts',
+    '<rootDir>/test/without-stepping.ts',
+  ],
   // quickjs-wasi is published only as an ES module, so it must be transpiled for the tests.
   transformIgnorePatterns: ['/node_modules/(?!quickjs-wasi/)'],
   transform: {

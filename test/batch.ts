@@ -4,8 +4,7 @@
  * A file that mocks a module or registers something needs a separate copy. Mark it with
  * `@isolated` in a comment.
  */
-// oxlint-disable import/no-unassigned-import -- their mock and hook apply to the whole batch
-import './without-stepping.ts';
+// oxlint-disable import/no-unassigned-import -- its hook applies to the whole batch
 import './temporary-folder.ts';
 import { relative } from 'node:path';
 import { afterAll, describe } from '@jest/globals';

@@ -1,6 +1,4 @@
-/** Runs the command line in this process. Import it before anything that makes reports, because it replaces their stepping. */
-// oxlint-disable-next-line import/no-unassigned-import -- all that it does is to replace a module
-import './without-stepping.ts';
+/** Runs the command line in this process. */
 import { runProgram } from '../cli/program.ts';
 import type { Terminal } from '../cli/output/terminal.ts';
 

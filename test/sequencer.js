@@ -34,7 +34,7 @@ function isRegression({ path }) {
 function runsAlone({ path }) {
   return (
     /\.(?:ci|nightly)\.test\.ts$/.test(path) ||
-    /@isolated|Match(?:ing)?Snapshot\(/.test(readFileSync(path, 'utf8'))
+    /@isolated|with-stepping\.ts|Match(?:ing)?Snapshot\(/.test(readFileSync(path, 'utf8'))
   );
 }
 

@@ -1,7 +1,9 @@
 /**
  * Keeps reports in a test's process from stepping through JavaScript to find its lines. In Jest's
- * sandbox that takes seconds for each step, and undoes V8's optimisation for all later tests. The
- * tests of project/source/ and those that start the built program do step.
+ * sandbox that takes seconds for each step, and undoes V8's optimisation for all later tests.
+ *
+ * Jest loads this file before each test file, so a test runs the same code alone and in a batch. A
+ * file that needs the real tracer imports with-stepping.ts. The built program always steps.
  */
 import { jest } from '@jest/globals';
 import type * as notes from '../project/source/traced-notes.ts';

@@ -1,4 +1,6 @@
 /** @isolated The inspector steps through code, which undoes V8's optimisation of it. */
+// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
+import '../../test/with-stepping.ts';
 import { describe, expect, test } from '@jest/globals';
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
