@@ -3,7 +3,10 @@
  *
  *     npm run mutants:tests -- campaign/verdict.ts campaign/verdict.test.ts
  *     npm run mutants:tests -- --sample 100 --seed 7 SOURCES TESTS
- *     npm run mutants:tests -- --only 3fa2c1,90b7de SOURCES TESTS
+ *     npm run mutants:tests -- --only 3fa2c1,90b7de --reload SOURCES TESTS
+ *
+ * A mutant may survive only because a cache is already full. `--reload` rules that out: it loads
+ * each test file afresh for every survivor, which is slow.
  *
  * A source may have a range of lines, as in `a.ts:10-20`. The test files run in the given order,
  * so list the fast ones first. Only code in Jest's own process is mutated, and not the built
@@ -22,6 +25,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     only: { type: 'string' },
+    reload: { type: 'boolean', default: false },
     sample: { type: 'string', default: 'Infinity' },
     seed: { type: 'string', default: '1' },
   },
@@ -86,7 +90,7 @@ for (const path of tests) {
   trial.cold.clear();
   const [failure] = await runJest([path]);
   if (failure !== undefined) throw new Error(`${path} fails without a mutant:\n${failure}`);
-  trial.queue.push(...[...trial.cold].filter((each) => trial.alive.has(each)));
+  trial.queue.push(...[...trial.alive].filter((each) => values.reload || trial.cold.has(each)));
   const reloads = trial.queue.length;
   if (reloads > 0) await runJest(trial.queue.map(() => path));
   console.error(`${path}: ${trial.alive.size} left, after ${reloads} reloads`);
