@@ -134,3 +134,25 @@ test('a pass is stale if its check did not run, and a failure or a file without 
     limit: { code: 'stale' },
   });
 });
+
+/** Why the file of a planted bug would be stale if its run had passed and skipped these decisions. */
+function whyAfterSkipping(bug: string, ...skipped: object[]): string {
+  const { file, scenario } = readSchedule(fileOfBug(bug));
+  const checks = [{ name: file.expect!.property, status: 'evaluated' }];
+  const inapplicable = skipped.map((decision) => ({ decision, reason: {} }));
+  return whyStale(scenario.peer, file, { verdict: 'pass', checks, inapplicable } as never).join();
+}
+
+test('a message that the peer does not declare is named before any timer is looked for', () => {
+  const skipped = [
+    { do: 'timeout', timer: 'gone' },
+    { do: 'deliver', kind: 'Gone' },
+  ];
+  expect(whyAfterSkipping('double-vote', ...skipped)).toMatch('the peer has no message "Gone"');
+});
+
+test('an adapted schedule keeps its heal phase, in which a failure to recover shows', () => {
+  expect(whyAfterSkipping('identical-timeouts', { do: 'persist' })).toMatch(
+    'other steps, and still violates Liveness After Heal',
+  );
+});
