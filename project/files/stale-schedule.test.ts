@@ -10,6 +10,7 @@ import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { expectSafe, schedulesFrom } from '../../api/property/index.ts';
+import { describeReason } from '../../record/format/notes.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { readSchedule } from './read-schedule.ts';
 import { whyStale, withStaleness } from './stale-schedule.ts';
@@ -154,5 +155,29 @@ test('a message that the peer does not declare is named before any timer is look
 test('an adapted schedule keeps its heal phase, in which a failure to recover shows', () => {
   expect(whyAfterSkipping('identical-timeouts', { do: 'persist' })).toMatch(
     'other steps, and still violates Liveness After Heal',
+  );
+});
+
+test('a pass is stale if the peer does not handle one of its inputs', () => {
+  const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+  const reason = { code: 'not-handled', node: 1, input: 'read' } as never;
+  const inapplicable = [{ at: 0, decision: { do: 'read', node: 1 }, reason }] as never;
+  const passed = runSchedule(raft, file.schedule, { strict: false });
+  expect(whyStale(raft, file, { ...passed, inapplicable })).toEqual([
+    `the schedule no longer applies: ${describeReason(reason)}`,
+  ]);
+});
+
+test('a new timer that makes the schedule miss the bug is fired', () => {
+  // The election timeout of n2 only starts another timer, which starts the election.
+  const step: Peer['step'] = (config, state, input) => {
+    if (config.id !== 2 || input.type !== 'timer' || input.timer === 'heartbeat')
+      return doubleVote.step(config, state, input);
+    if (input.timer === 'later')
+      return doubleVote.step(config, state, { ...input, timer: 'election' });
+    return { state, effects: [{ type: 'setTimer', timer: 'later', minUs: 1_000, maxUs: 2_000 }] };
+  };
+  expect(replayRegression(savedFrom({}), { ...doubleVote, step }).outcome).toMatch(
+    /other steps, and still violates/,
   );
 });

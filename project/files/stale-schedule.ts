@@ -209,7 +209,7 @@ function extend(
 ): readonly Decision[] | null {
   const isNew = (each: Decision): boolean => !known.has(nameOf(each));
   const node = wanted.do === 'deliver' ? wanted.from : wanted.node;
-  const { timers, disk } = run.nodes[node - 1]!;
+  const { timers, disk } = run.nodes[node]!;
   if (disk.pendingWrites > 0) return [...decisions, { do: 'persist', node }];
   const messages = [...decisionsOf(run)!.spare.keys()].filter(isNew);
   if (messages.length > 0) return [...decisions, ...messages];
