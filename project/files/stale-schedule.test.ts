@@ -10,7 +10,10 @@ import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { expectSafe, schedulesFrom } from '../../api/property/index.ts';
+import { describeReason } from '../../record/format/notes.ts';
+import { runSchedule } from '../../sim/run.ts';
 import { readSchedule } from './read-schedule.ts';
+import { whyStale, withStaleness } from './stale-schedule.ts';
 
 const outcome = (bug: string, peer: Peer) => replayRegression(fileOfBug(bug), peer).outcome;
 
@@ -113,4 +116,68 @@ test('an old failure that names no module does not pass with the built-in Raft',
   writeFileSync(path, JSON.stringify({ ...file, scenario: 'portfolio', peer: { name: 'raft' } }));
   expect(replayRegression(path).outcome).toContain('the built-in Raft ran');
   expect(replayRegression(path, raft).outcome).toBe('pass');
+});
+
+test('a pass is stale if its check did not run, and a failure or a file without one never is', () => {
+  const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+  const passed = runSchedule(raft, file.schedule, { strict: false });
+  const why = (changes: object, saved = file) =>
+    whyStale(raft, saved, { ...passed, ...changes }).join();
+  for (const status of ['disabled', 'not applicable']) {
+    expect(why({ checks: [{ name: 'Vote Once', status }] })).toMatch(`Vote Once is ${status}`);
+  }
+  expect(why({ checks: undefined })).toMatch('Vote Once is not registered');
+  expect(why({ checks: [], verdict: 'violation' })).toBe('');
+  expect(why({ checks: [] }, { ...file, expect: null })).toBe('');
+  expect(why({ checks: [] }, { ...file, expect: { ...file.expect!, property: null } })).toBe('');
+  expect(withStaleness(raft, file, { ...passed, checks: [] })).toMatchObject({
+    verdict: 'limit',
+    limit: { code: 'stale' },
+  });
+});
+
+/** Why the file of a planted bug would be stale if its run had passed and skipped these decisions. */
+function whyAfterSkipping(bug: string, ...skipped: object[]): string {
+  const { file, scenario } = readSchedule(fileOfBug(bug));
+  const checks = [{ name: file.expect!.property, status: 'evaluated' }];
+  const inapplicable = skipped.map((decision) => ({ decision, reason: {} }));
+  return whyStale(scenario.peer, file, { verdict: 'pass', checks, inapplicable } as never).join();
+}
+
+test('a message that the peer does not declare is named before any timer is looked for', () => {
+  const skipped = [
+    { do: 'timeout', timer: 'gone' },
+    { do: 'deliver', kind: 'Gone' },
+  ];
+  expect(whyAfterSkipping('double-vote', ...skipped)).toMatch('the peer has no message "Gone"');
+});
+
+test('an adapted schedule keeps its heal phase, in which a failure to recover shows', () => {
+  expect(whyAfterSkipping('identical-timeouts', { do: 'persist' })).toMatch(
+    'other steps, and still violates Liveness After Heal',
+  );
+});
+
+test('a pass is stale if the peer does not handle one of its inputs', () => {
+  const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+  const reason = { code: 'not-handled', node: 1, input: 'read' } as never;
+  const inapplicable = [{ at: 0, decision: { do: 'read', node: 1 }, reason }] as never;
+  const passed = runSchedule(raft, file.schedule, { strict: false });
+  expect(whyStale(raft, file, { ...passed, inapplicable })).toEqual([
+    `the schedule no longer applies: ${describeReason(reason)}`,
+  ]);
+});
+
+test('a new timer that makes the schedule miss the bug is fired', () => {
+  // The election timeout of n2 only starts another timer, which starts the election.
+  const step: Peer['step'] = (config, state, input) => {
+    if (config.id !== 2 || input.type !== 'timer' || input.timer === 'heartbeat')
+      return doubleVote.step(config, state, input);
+    if (input.timer === 'later')
+      return doubleVote.step(config, state, { ...input, timer: 'election' });
+    return { state, effects: [{ type: 'setTimer', timer: 'later', minUs: 1_000, maxUs: 2_000 }] };
+  };
+  expect(replayRegression(savedFrom({}), { ...doubleVote, step }).outcome).toMatch(
+    /other steps, and still violates/,
+  );
 });
