@@ -18,11 +18,16 @@ export function originalLocation(place: string): string {
   return scripts.get(path)?.(Number(line), Number(column)) ?? place;
 }
 
+/** How a server gave its service something wrong: at the wrong index, also after an older snapshot, or other content. */
+export type Misapplication = 'index' | 'after-older-snapshot' | 'content';
+
 /** An error that carries its own source location, for code that is not JavaScript. */
 export class PlacedError extends Error {
   override readonly name: string = 'PlacedError';
   /** The location that reports print after `at`, in place of the stack's. */
   readonly place: string;
+  /** Set if the error is in what the server applied. */
+  readonly misapplied?: Misapplication;
 
   constructor(message: string, place: string) {
     super(message);

@@ -43,7 +43,12 @@ export function recogniserFor(minor: number, config: Evidence['config'] = {}): R
     for (const [name, [first, last, find]] of Object.entries(DEFECTS)) {
       const side = find(run);
       if (side === undefined || !run.mayHaveCaused(side)) continue;
-      return { ...side, rule: `etcd/raft: ${name}`, isRegression: minor < first || minor > last };
+      return {
+        ...side,
+        defect: name,
+        rule: `etcd/raft: ${name}`,
+        isRegression: minor < first || minor > last,
+      };
     }
     return null;
   };
@@ -64,7 +69,7 @@ function hasOneVoter({ configuration }: PeerView): boolean {
 
 /** The step in which the check failed, if the library panicked in it for this reason. */
 function panicked({ steps, violation }: Evidence, reason: RegExp): ServerStep | undefined {
-  const isMatch = violation.code === 'threw' && reason.test(violation.message);
+  const isMatch = violation.code === 'threw' && reason.test(String(violation.facts['error']));
   return isMatch ? steps.at(steps.recording.violationAt) : undefined;
 }
 
@@ -199,7 +204,11 @@ function readContext(step: ServerStep): string | undefined {
 /** The steps in which leaders took the reads that the violation names. */
 function readsAtLeaders(run: Evidence, ...checks: readonly string[]): readonly ServerStep[] {
   if (!run.violates(...checks)) return [];
-  const ids: readonly string[] = run.violation.message.match(/\bc[0-9]+\.[0-9]+/g) ?? [];
+  const { request, operations = [] } = run.violation.facts as {
+    request?: string;
+    operations?: readonly { request: string }[];
+  };
+  const ids = [request, ...operations.map((each) => each.request)];
   return run.steps.all.filter(
     (step) => step.before.role === 'leader' && ids.includes(readContext(step)?.split('#')[0] ?? ''),
   );

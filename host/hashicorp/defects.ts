@@ -102,6 +102,7 @@ export function defectRecogniser(hasFixes: boolean): Recogniser {
       return {
         ...side,
         focus: { ...side.focus!, within },
+        defect: name,
         rule,
         isRegression: isRegression(defect),
       };

@@ -3,7 +3,7 @@
  * holds every applied command, so the simulator sees a log that is never compacted.
  */
 import type { Effect, LogEntry, RequestId, SourceNote } from '../../contract/index.ts';
-import { PlacedError } from '../../lib/source-locations.ts';
+import { PlacedError, type Misapplication } from '../../lib/source-locations.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { GuestInput, Solution } from '../api/guest.ts';
 import { toEntry } from './readings.ts';
@@ -14,8 +14,11 @@ export class ApplyError extends PlacedError {
   /** The lines at fault, if they are wanted and known. */
   sources: readonly SourceNote[] | undefined;
 
-  constructor(message: string) {
+  override readonly misapplied: Misapplication;
+
+  constructor(message: string, misapplied: Misapplication = 'content') {
     super(message, '');
+    this.misapplied = misapplied;
     // The sender is no longer on the stack.
     this.stack = `${this.name}: ${message}`;
   }
@@ -65,7 +68,10 @@ export class BridgedService {
       this.#isOutOfOrder = true;
     } else {
       const why = this.hasMovedBack ? ', after an older snapshot had moved the service back' : '';
-      throw new ApplyError(`expected index ${this.#index + 1}, found ${index}${why}`);
+      throw new ApplyError(
+        `expected index ${this.#index + 1}, found ${index}${why}`,
+        this.hasMovedBack ? 'after-older-snapshot' : 'index',
+      );
     }
     this.#index = index;
   }

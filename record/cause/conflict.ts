@@ -83,9 +83,9 @@ export function conflictOf(recording: Recording): Conflict | null {
 
 /** The suspects of a run, each with the actions whose line a report names. */
 export function suspectRequests(recording: Recording): SourceRequest[] {
-  return (conflictOf(recording)?.suspects ?? []).map(({ event, text, focus }) => ({
-    event,
-    focus: focus ?? focusOf(text, recording.violation!),
+  return (conflictOf(recording)?.suspects ?? []).map((side) => ({
+    event: side.event,
+    focus: focusOf(side, recording.violation!),
   }));
 }
 
@@ -169,21 +169,31 @@ function explain(recording: Recording, violation: Violation): Conflict {
   const last = steps.at(detection);
   const detected = (weight: number): Lead =>
     last === undefined
-      ? { event: detection, node: violation.peer, text: 'the check failed here', weight }
-      : lead(last, weight, `handled ${inputOf(last)}, and the check failed`);
-  const { misstep, suspects } = weigh(steps, relevant, local, () => [
+      ? {
+          event: detection,
+          node: violation.peer,
+          kind: 'noticed',
+          text: 'the check failed here',
+          weight,
+        }
+      : lead(last, weight, 'noticed', `handled ${inputOf(last)}, and the check failed`);
+  const { misstep, suspects } = weigh(steps, relevant, local, (): Lead[] => [
     ...traceOffence(steps, violation, offence),
-    offence.event === detection ? detected(OFFENCE_WEIGHT) : { ...offence, weight: OFFENCE_WEIGHT },
+    offence.event === detection
+      ? detected(OFFENCE_WEIGHT)
+      : { ...offence, kind: 'offence', weight: OFFENCE_WEIGHT },
     detected(DETECTION_WEIGHT),
-    ...(other === undefined ? [] : [{ ...other, weight: OTHER_FACT_WEIGHT }]),
+    ...(other === undefined
+      ? []
+      : [{ ...other, kind: 'compared' as const, weight: OTHER_FACT_WEIGHT }]),
   ]);
   const cause = suspects[0]?.event ?? later.event;
   return { earlier, later, misstep, suspects, cause, detection, index };
 }
 
-/** Whether a line of `Conflict.waits` is about a lock. At the end of a stall, that is a deadlock. */
+/** Whether a line of `Conflict.waits` names a lock of Go's. At the end of a stall, that is a deadlock. */
 export function isLock(wait: string): boolean {
-  return /\bin sync\.\w*Mutex\./.test(wait);
+  return /\bsync\.\w*Mutex\./.test(wait);
 }
 
 const MAX_SUSPECTS = 3;
@@ -207,8 +217,9 @@ function weigh(
     suspects: [sideOf(misstep)],
   });
   const defect = recognise(steps);
-  if (defect !== null) return proven({ ...sideOf(defect), rule: defect.rule });
-  const { kind, code } = steps.recording.violation!;
+  if (defect !== null)
+    return proven({ ...sideOf(defect), kind: 'known-defect', rule: defect.rule });
+  const { kind, code, peer } = steps.recording.violation!;
   // An irregular election that has given its term only one leader does not explain a crash.
   const isHarmless = ({ rule, event }: Misstep): boolean =>
     kind === 'contract' &&
@@ -218,7 +229,16 @@ function weigh(
     !hasRivalLeaders(steps);
   for (const step of candidates) {
     const deviation = findDeviation(steps, step);
-    if (deviation !== null && !isHarmless(deviation)) return proven(deviation);
+    if (deviation === null || isHarmless(deviation)) continue;
+    // Servers share their code, so several may make the mistake. A local violation follows from its own server's.
+    const own =
+      kind !== 'local' || deviation.node === peer
+        ? []
+        : candidates.filter(({ node }) => node === peer);
+    const same = own
+      .map((each) => findDeviation(steps, each))
+      .find((each) => each?.kind === deviation.kind && !isHarmless(each!));
+    return proven(same ?? deviation);
   }
   if (local !== null) return proven(local);
   // What endangers safety seldom explains a lack of progress, or an exception.
@@ -250,8 +270,16 @@ function hasRivalLeaders({ all }: Steps): boolean {
   return new Set(terms).size < terms.length;
 }
 
-function sideOf({ event, node, text, focus }: Side): Side {
-  return focus === undefined ? { event, node, text } : { event, node, text, focus };
+function sideOf({ event, node, text, kind, other, detail, focus }: Side): Side {
+  return {
+    event,
+    node,
+    text,
+    kind,
+    ...(other !== undefined && { other }),
+    ...(detail && { detail }),
+    ...(focus && { focus }),
+  };
 }
 
 function findOffence(recording: Recording, violation: Violation, detection: number): Side {
@@ -271,7 +299,8 @@ function findLocalViolation(recording: Recording): Misstep | null {
   if (stricter === recording) return null;
   const violation = stricter.violation!;
   const side = findOffence(stricter, violation, stricter.violationAt);
-  return { ...side, text: violationClause(violation), rule: violation.property };
+  const offence: Side = { ...side, kind: 'offence', text: violationClause(violation) };
+  return { ...offence, focus: focusOf(offence, violation), rule: violation.property };
 }
 
 /**

@@ -53,13 +53,17 @@ export function traceOffence(steps: Steps, violation: Violation, offence: Side):
 }
 
 /** Whether a server has given its service something out of turn, which no other server can cause. */
-export function isOutOfTurn({ property, message }: Violation): boolean {
-  return property === 'Apply Order' || message.includes('applyCh: expected index');
+export function isOutOfTurn({ property, misapplied }: Violation): boolean {
+  return property === 'Apply Order' || (misapplied ?? 'content') !== 'content';
 }
 
 /** Entries are mostly applied out of order because of an old snapshot, or one that overtakes them. */
-function traceAppliedOrder(steps: Steps, { property, message }: Violation, offence: Side): Lead[] {
-  if (property !== 'Apply Order' && !message.includes('applyCh')) return [];
+function traceAppliedOrder(
+  steps: Steps,
+  { property, misapplied }: Violation,
+  offence: Side,
+): Lead[] {
+  if (property !== 'Apply Order' && misapplied === undefined) return [];
   const own = steps.of(offence.node, 0, offence.event);
   const step =
     own.findLast(({ meaning }) => meaning === 'snapshot') ??
@@ -67,9 +71,9 @@ function traceAppliedOrder(steps: Steps, { property, message }: Violation, offen
   if (step === undefined) return [];
   const words = `handled ${inputOf(step)}, its last snapshot before the violation`;
   // After an older snapshot, the line that accepted it is at fault rather than the next sender.
-  const weight = message.includes('an older snapshot') ? 68 : 66;
+  const weight = misapplied === 'after-older-snapshot' ? 68 : 66;
   const focus = { actions: ['log', 'write', 'handle'] } as const;
-  return [{ ...lead(step, weight, words), focus, isSeparate: true }];
+  return [{ ...lead(step, weight, 'last-snapshot', words), focus, isSeparate: true }];
 }
 
 function traceInput(steps: Steps, step: ServerStep): Lead[] {
@@ -79,18 +83,22 @@ function traceInput(steps: Steps, step: ServerStep): Lead[] {
     ...leadAt(
       steps.senderOf(arrived),
       45,
+      'sent-input',
       () => `sent the ${arrived!.says} that n${node} acted on`,
+      node,
     ),
     ...findTurningPoints(steps, step, 48),
     ...leadAt(
       restart,
       42,
+      'rebuilt-state',
       () => 'restarted, and rebuilt from its disk the state that it then used',
     ),
-    ...leadAt(lastSnapshot(steps, node, number - 1), 41, describeSnapshot),
+    ...leadAt(lastSnapshot(steps, node, number - 1), 41, 'rests-on-snapshot', describeSnapshot),
     ...leadAt(
       steps.of(node, 0, number).findLast(({ event }) => event.name === 'refused'),
       52,
+      'handled-failed-write',
       (each) => `handled ${inputOf(each)}`,
     ),
   ];
@@ -101,13 +109,19 @@ function traceRestart(steps: Steps, { node, event: number }: Side): Lead[] {
   if (node === NONE) return [];
   const own = steps.of(node, 0, number);
   return [
-    ...leadAt(lastSnapshot(steps, node, number), 50, describeSnapshot),
-    ...leadAt(own.findLast(writes), 46, () => 'issued its last write before the restart'),
+    ...leadAt(lastSnapshot(steps, node, number), 50, 'rests-on-snapshot', describeSnapshot),
+    ...leadAt(
+      own.findLast(writes),
+      46,
+      'last-write',
+      () => 'issued its last write before the restart',
+    ),
     ...leadAt(
       own.findLast(({ number: at }) =>
         steps.sentBy(at).some(({ vote, match }) => vote + match > 0),
       ),
       44,
+      'last-promise',
       () => 'made its last promise to another server before the restart',
     ),
   ];
@@ -139,9 +153,14 @@ function traceService(steps: Steps, { node, event: number }: Side): Lead[] {
     .findLast(({ event }) => event.effects.some(({ type }) => type === 'proposalAccepted'));
   return [
     ...traceRepetition(steps),
-    ...leadAt(taken, 69, () => `took the snapshot up to ${index} that n${node}'s service rests on`),
-    ...leadAt(restored, 55, describeSnapshot),
-    ...leadAt(accepted, 47, () => 'accepted its last request before the violation'),
+    ...leadAt(
+      taken,
+      69,
+      'took-snapshot',
+      () => `took the snapshot up to ${index} that n${node}'s service rests on`,
+    ),
+    ...leadAt(restored, 55, 'rests-on-snapshot', describeSnapshot),
+    ...leadAt(accepted, 47, 'last-request', () => 'accepted its last request before the violation'),
   ];
 }
 
@@ -162,8 +181,18 @@ function traceRepetition(steps: Steps): Lead[] {
         ({ after: { log } }) => log.entryAt(index)?.term === entry.term,
       );
       return [
-        lead(step, 71, `applied ${name} at index ${index}, a retry of the entry at ${first}`),
-        ...leadAt(appended, 58, () => `appended ${name} a second time, at index ${index}`),
+        lead(
+          step,
+          71,
+          'applied-retry',
+          `applied ${name} at index ${index}, a retry of the entry at ${first}`,
+        ),
+        ...leadAt(
+          appended,
+          58,
+          'appended-retry',
+          () => `appended ${name} a second time, at index ${index}`,
+        ),
       ];
     }
   }

@@ -6,10 +6,12 @@
  * design. What is merely unusual, or may be the fault of a message's sender, is in
  * irregularities.ts.
  */
-import { NONE, type PeerId } from '../../contract/peer.ts';
+import { NONE, type PeerId, type Snapshot } from '../../contract/peer.ts';
 import { electorateOf, isQuorum, isSameConfiguration } from '../../sim/check/quorum.ts';
 import { describeConfiguration, describeEntry } from '../../sim/node/clients.ts';
 import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
+import { sentenceOf } from './sentence.ts';
+import type { FindingKind } from './kinds.ts';
 import type { Side } from './references.ts';
 import {
   endOf,
@@ -33,28 +35,35 @@ export interface Misstep extends Side {
 /** Describes what the server did wrong, without naming it, or returns false. */
 export type StepRule = (step: ServerStep, steps: Steps) => string | false;
 
+const SNAPSHOT_CHECKS = ['Snapshot Truth', 'Snapshot Configuration'];
+
 /** Each with the invariants that check the same thing. Disabling any of them disables it. */
 const DEVIATIONS: readonly (readonly [
   rule: string,
+  kind: FindingKind,
   check: StepRule,
   invariants?: readonly string[],
 ])[] = [
-  ['Raft figure 2', lowersTerm, ['Monotone Term']],
-  ['Raft figure 2', lowersCommit, ['Monotone Commit']],
-  ['Raft §5.1', obeysOlderTerm],
-  ['Raft §5.2', changesVote, ['Vote Once']],
-  ['Raft §5.2', keepsVote],
-  ['Raft §5.2', leadsWithoutMajority, ['Elected By Majority']],
-  ['Raft §5.3', appendsWithoutLeading],
-  ['Raft §5.3', dropsMatchingEntries, ['Acknowledged Kept']],
-  ['Raft §5.3', inventsMatch, ['Match Truth']],
-  ['Raft §5.3', commitsWithoutMajority, ['Commit Durability']],
-  ['Raft §5.4.1', votesForOlderLog, ['Election Restriction']],
-  ['Raft §5.4.2', commitsByCounting, ['Commit Own Term']],
-  ['Raft §7', takesWrongSnapshot, ['Snapshot Truth', 'Snapshot Configuration']],
-  ['Raft figure 13', keepsConflictingSuffix],
-  ['dissertation §4.2.1', campaignsWithoutVote, ['Only Voters Lead']],
-  ['dissertation §4.1', acceptsWithoutChange, ['Change Answer Truth']],
+  ['Raft figure 2', 'lowered-term', lowersTerm, ['Monotone Term']],
+  ['Raft figure 2', 'lowered-commit', lowersCommit, ['Monotone Commit']],
+  ['Raft §5.1', 'obeyed-older-term', obeysOlderTerm],
+  ['Raft §5.2', 'forgot-vote', forgetsVote, ['Vote Once']],
+  ['Raft §5.2', 'changed-vote', changesVote, ['Vote Once']],
+  ['Raft §5.2', 'carried-vote', keepsVote],
+  ['Raft §5.2', 'led-in-adopted-term', leadsInAdoptedTerm, ['Elected By Majority']],
+  ['Raft §5.2', 'led-without-majority', leadsWithoutMajority, ['Elected By Majority']],
+  ['Raft §5.3', 'appended-as-follower', appendsWithoutLeading],
+  ['Raft §5.3', 'dropped-matching', dropsMatchingEntries, ['Acknowledged Kept']],
+  ['Raft §5.3', 'invented-match', inventsMatch, ['Match Truth']],
+  ['Raft §5.3', 'committed-without-majority', commitsWithoutMajority, ['Commit Durability']],
+  ['Raft §5.4.1', 'voted-for-older-log', votesForOlderLog, ['Election Restriction']],
+  ['Raft §5.4.2', 'committed-by-counting', commitsByCounting, ['Commit Own Term']],
+  ['Raft §7', 'snapshot-beyond-state', snapshotsTooMuch, SNAPSHOT_CHECKS],
+  ['Raft §7', 'snapshot-of-wrong-term', snapshotsWrongTerm, SNAPSHOT_CHECKS],
+  ['Raft §7', 'snapshot-of-wrong-configuration', snapshotsWrongConfiguration, SNAPSHOT_CHECKS],
+  ['Raft figure 13', 'kept-conflicting-suffix', keepsConflictingSuffix],
+  ['dissertation §4.2.1', 'campaigned-without-vote', campaignsWithoutVote, ['Only Voters Lead']],
+  ['dissertation §4.1', 'accepted-without-change', acceptsWithoutChange, ['Change Answer Truth']],
 ];
 
 /** Returns how a step deviates from Raft, or null if views and messages show no deviation. */
@@ -63,10 +72,11 @@ export function findDeviation(steps: Steps, step: ServerStep): Misstep | null {
   // A server may take back whatever its disk refused.
   if (step.event.name === 'refused') return null;
   const { without = [] } = steps.recording.schedule.config;
-  for (const [rule, check, invariants] of DEVIATIONS) {
+  for (const [rule, kind, check, invariants] of DEVIATIONS) {
     if (without.length > 0 && invariants?.some((name) => without.includes(name))) continue;
     const words = check(step, steps);
-    if (words !== false) return { event, node, rule, text: `n${node} ${words}` };
+    if (words !== false)
+      return { event, node, rule, kind, other: step.arrived?.from, text: sentenceOf(node, words) };
   }
   return null;
 }
@@ -96,7 +106,8 @@ function obeysOlderTerm({ arrived, meaning, event, before, after }: ServerStep):
   return isFromLeader(meaning) && follows && `took n${arrived.from} for the leader ${why}`;
 }
 
-function changesVote(step: ServerStep, steps: Steps): string | false {
+/** Whether a step gives up a vote that its server has cast in the same term. */
+function withdrawsVote(step: ServerStep, steps: Steps): boolean {
   const { node, number, before, after } = step;
   const { term, votedFor } = before;
   if (after.term !== term || votedFor === NONE || after.votedFor === votedFor) return false;
@@ -106,10 +117,20 @@ function changesVote(step: ServerStep, steps: Steps): string | false {
     // The field still held the vote of an earlier term.
     if (!isCast && inTerm[0]!.after.votedFor === votedFor && carriesVote(inTerm[0]!)) return false;
   }
-  if (after.votedFor === NONE) return `forgot its vote for n${votedFor} within term ${term}`;
+  return true;
+}
+
+function forgetsVote(step: ServerStep, steps: Steps): string | false {
+  const { before, after } = step;
+  if (after.votedFor !== NONE || !withdrawsVote(step, steps)) return false;
+  return `forgot its vote for n${before.votedFor} within term ${before.term}`;
+}
+
+function changesVote(step: ServerStep, steps: Steps): string | false {
+  const { before, after } = step;
   // Some designs record the elected leader as their vote.
-  if (after.votedFor === after.leader) return false;
-  return `voted for n${after.votedFor} in term ${term}, in which it had voted for n${votedFor}`;
+  if ([NONE, after.leader].includes(after.votedFor) || !withdrawsVote(step, steps)) return false;
+  return `voted for n${after.votedFor} in term ${after.term}, in which it had voted for n${before.votedFor}`;
 }
 
 /**
@@ -143,12 +164,16 @@ function isUnreadVoteReply({ meaning, arrived }: ServerStep): boolean {
   return meaning === 'vote reply' && arrived!.term === 0;
 }
 
+function leadsInAdoptedTerm(step: ServerStep): string | false {
+  const { before, after, node, arrived } = step;
+  if (!takesOffice(step) || before.role !== 'leader') return false;
+  if (arrived?.term !== after.term || arrived.vote === node) return false;
+  return `adopted term ${after.term} from n${arrived.from} and remained leader`;
+}
+
 function leadsWithoutMajority(step: ServerStep, steps: Steps): string | false {
   if (!takesOffice(step)) return false;
   const { before, after, node, number } = step;
-  if (before.role === 'leader' && step.arrived?.term === after.term && step.arrived.vote !== node) {
-    return `adopted term ${after.term} from n${step.arrived.from} and remained leader`;
-  }
   const configuration = steps.configurationOf(before);
   if (!steps.claimsVotes || configuration === null) return false;
   const voters = votersFor(step, steps);
@@ -276,19 +301,34 @@ function commitsByCounting(step: ServerStep, steps: Steps): string | false {
   return `committed entry ${commitIndex} of term ${entryTerm} as leader of term ${term}, before any entry of its own term`;
 }
 
-function takesWrongSnapshot(step: ServerStep, steps: Steps): string | false {
-  const { node, number, event, before } = step;
-  if (event.name !== 'snapshot') return false;
-  const snapshot = event.effects.find((each) => each.type === 'saveSnapshot')?.snapshot;
+/** The snapshot that a step stores at the request of its own service, if any. */
+function takenSnapshot({ event }: ServerStep): Snapshot | undefined {
+  if (event.name !== 'snapshot') return undefined;
+  return event.effects.find((each) => each.type === 'saveSnapshot')?.snapshot;
+}
+
+function snapshotsTooMuch(step: ServerStep): string | false {
+  const [index, taken] = [takenSnapshot(step)?.index, Number(step.event.what)];
+  if (index === undefined || !(index > taken)) return false;
+  return `stored its service's state at index ${taken} as a snapshot up to ${index}`;
+}
+
+function snapshotsWrongTerm(step: ServerStep): string | false {
+  const snapshot = takenSnapshot(step);
   if (snapshot === undefined) return false;
   const { index, term } = snapshot;
-  const taken = Number(event.what);
-  if (index > taken)
-    return `stored its service's state at index ${taken} as a snapshot up to ${index}`;
-  const actual = termAt(before.log, index) ?? term;
-  if (actual !== term) {
-    return `stored a snapshot up to ${index}/${term}, although that entry is of term ${actual}`;
-  }
+  const actual = termAt(step.before.log, index) ?? term;
+  return (
+    actual !== term &&
+    `stored a snapshot up to ${index}/${term}, although that entry is of term ${actual}`
+  );
+}
+
+function snapshotsWrongConfiguration(step: ServerStep, steps: Steps): string | false {
+  const { node, number } = step;
+  const snapshot = takenSnapshot(step);
+  if (snapshot === undefined) return false;
+  const { index } = snapshot;
   const stored = snapshot.configuration ?? bootstrapOf(steps.recording.schedule.config);
   const logged = steps.configurationAt(node, number, index);
   if (logged === null || isSameConfiguration(stored, logged)) return false;

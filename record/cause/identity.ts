@@ -5,7 +5,9 @@ import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { conflictOf, recognise } from './conflict.ts';
 import { findIrregularities } from './irregularities.ts';
-import { inputOf, Steps, takesOffice } from './steps.ts';
+import type { Side } from './references.ts';
+import { releasedDiagnosis } from './released-identity.ts';
+import { Steps, takesOffice, type ServerStep } from './steps.ts';
 import { Recording } from '../recording.ts';
 
 /** A recording holds every state, so longer runs are not diagnosed. */
@@ -42,6 +44,8 @@ export function identityOf(peer: Peer, schedule: Schedule, run: FailedRun): stri
 
 export interface Identification {
   readonly identity: string;
+  /** The identity that version 0.5.0 gave the failure, if that differs. It matches only stored digests. */
+  readonly released?: string;
   /** Whether it is a defect that the hosted version of a library should no longer have. */
   readonly isRegression?: boolean | undefined;
 }
@@ -61,18 +65,26 @@ export function identify(peer: Peer, schedule: Schedule, run: FailedRun): Identi
     const steps = new Steps(recording);
     const defect = recognise(steps);
     if (defect !== null) {
-      const { rule, isRegression } = defect;
-      return { identity: `${isRegression ? 'Regression' : 'Known defect'}: ${rule}`, isRegression };
+      const { rule, isRegression = false } = defect;
+      const identity = defectIdentity(defect.defect, isRegression);
+      return { identity, released: defectIdentity(rule, isRegression), isRegression };
     }
     if (hasThrown) return plain;
-    const { words, isWrong } = diagnosisOf(steps);
-    const isLogSafety = isWrong && LOG_SAFETY.has(run.violation.property);
+    const fingerprint = fingerprintOf(steps);
+    const isLogSafety = fingerprint.isWrong && LOG_SAFETY.has(run.violation.property);
+    const harm = isLogSafety ? 'Log safety' : symptomOf(asHarm(run.violation));
     return {
-      identity: `${isLogSafety ? 'Log safety' : symptomOf(asHarm(run.violation))}; ${words}`,
+      identity: `${harm}; ${keyOf(fingerprint)}`,
+      released: `${harm}; ${releasedDiagnosis(steps, fingerprint)}`,
     };
   } catch {
     return plain;
   }
+}
+
+/** The identity of all failures that an adapter recognises as the defect `name`. */
+export function defectIdentity(name: string, isRegression = false): string {
+  return `${isRegression ? 'Regression' : 'Known defect'}: ${name}`;
 }
 
 /** One bug lets a read violate Read Quorum or Fresh Reads, depending on whether it happens to be stale. */
@@ -82,28 +94,37 @@ function asHarm(violation: Violation): Violation {
   return { ...violation, property: 'Fresh Reads', code: 'stale', facts };
 }
 
-interface Diagnosis {
-  /** What the first suspect did, in words that are the same for all runs of one bug. */
-  readonly words: string;
+/** The part of a diagnosis that is the same in all runs of one bug. */
+export interface Fingerprint {
+  /** What the first suspect did, or null if there is none. */
+  readonly finding: Side | null;
+  /** Its step, unless that is a restart. */
+  readonly step?: ServerStep;
   /** Whether that step is wrong or irregular by itself, and not only related to the violation. */
   readonly isWrong: boolean;
+  /** A mistake that shows in many kinds of finding, and therefore stands for the finding. */
+  readonly mistake?: 'older request' | 'older reply' | 'joint quorum';
+  /** The meaning of the input, where it selects the code. */
+  readonly input?: string | undefined;
+  readonly truncates?: boolean;
+  /** The rule that the step provably breaks. */
+  readonly rule?: string | undefined;
 }
 
 /** Later suspects and, with a few exceptions, the input vary too much between runs to be used. */
-function diagnosisOf(steps: Steps): Diagnosis {
+function fingerprintOf(steps: Steps): Fingerprint {
   const { recording } = steps;
   const { misstep, suspects: [first] = [] } = conflictOf(recording)!;
   const step = first && steps.at(first.event);
-  if (first === undefined || step === undefined)
-    return { words: firstClause(first?.text ?? ''), isWrong: false };
+  if (first === undefined || step === undefined) return { finding: first ?? null, isWrong: false };
   const { arrived, meaning, event, before, after } = step;
   const { kind, property } = recording.violation!;
   // An irregularity shows the mistake itself. Whether it provably breaks a rule depends on the run.
   const [irregular] = findIrregularities(steps, [step]);
   const isWrong = irregular !== undefined || misstep !== null;
   if (kind !== 'liveness' && arrived !== null && arrived.term > 0 && arrived.term < before.term) {
-    const message = meaning?.endsWith(' reply') === true ? 'reply' : 'request';
-    return { words: `acted on a ${message} of an earlier term`, isWrong };
+    const mistake = meaning?.endsWith(' reply') === true ? 'older reply' : 'older request';
+    return { finding: null, mistake, isWrong };
   }
   // Joint quorums are counted by code of their own, which elections and commits share.
   const counts =
@@ -113,33 +134,25 @@ function diagnosisOf(steps: Steps): Diagnosis {
     (isWrong || property === 'Commit Durability') &&
     steps.configurationOf(before)?.outgoing[0] !== undefined
   ) {
-    return { words: 'counted a joint quorum', isWrong: true };
+    return { finding: null, mistake: 'joint quorum', isWrong: true };
   }
-  const says = [inputOf(step), ...steps.sentBy(step.number).map((each) => each.says)];
-  const text = says.reduce((rest, each) => rest.replace(each, ''), (irregular ?? first).text);
   const truncates = event.effects.some(
     (each) => each.type === 'appendEntries' && each.after < before.log.lastIndex,
   );
-  const words = [
-    firstClause(text),
-    isWrong && (takesOffice(step) || meaning === 'snapshot') && `on a ${meaning ?? event.name}`,
-    truncates && !isWrong && 'and truncated its log',
-    // Whether a read provably breaks a rule depends on the leases that the run's options allow.
-    irregular === undefined &&
-      misstep !== null &&
-      !['Fresh Reads', 'Read Quorum'].includes(property) &&
-      `[${misstep.rule}]`,
-  ];
-  return { words: words.filter(Boolean).join(' '), isWrong };
+  // Whether a read provably breaks a rule depends on the leases that the run's options allow.
+  const isRead = ['Fresh Reads', 'Read Quorum'].includes(property);
+  const isInputTelling = isWrong && (takesOffice(step) || meaning === 'snapshot');
+  return {
+    finding: irregular ?? first,
+    step,
+    isWrong,
+    input: isInputTelling ? (meaning ?? event.name) : undefined,
+    truncates: truncates && !isWrong,
+    rule: irregular === undefined && !isRead ? misstep?.rule : undefined,
+  };
 }
 
-/** The words of a sentence's first clause, without servers, values, roles and configurations. */
-function firstClause(text: string): string {
-  const [clause = ''] = text
-    .replaceAll(/(?:,|,? and) n[0-9]+\b|with learners?/g, '')
-    .split(/[,;:]/);
-  return clause
-    .split(' ')
-    .filter((word) => /^(?!follower|candidate)(?:[a-z]+|`\w+`)$/.test(word))
-    .join(' ');
+function keyOf({ finding, mistake, input, truncates, rule }: Fingerprint): string {
+  const parts = [mistake ?? finding?.kind, finding?.detail, input, truncates && 'truncates', rule];
+  return parts.filter(Boolean).join(' ');
 }

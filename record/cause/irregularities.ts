@@ -5,6 +5,7 @@
 import { NONE } from '../../contract/peer.ts';
 import { isQuorum } from '../../sim/check/quorum.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
+import type { FindingKind } from './kinds.ts';
 import type { StepRule } from './deviations.ts';
 import {
   actionsOf,
@@ -23,33 +24,50 @@ import {
 import { changedFields } from './turning-point.ts';
 
 /** With `sender`, the step that sent the message is a suspect too. */
-const IRREGULARITIES: readonly (readonly [weight: number, check: StepRule, sender?: true])[] = [
-  [88, storesOtherEntries, true],
-  [86, acknowledgesOtherEntries, true],
-  [85, commitsOtherEntries, true],
-  [84, skipsPreVote],
-  [82, sendsAsLeader],
-  [80, usesUnloggedConfiguration],
-  [78, installsOldSnapshot],
-  [76, countsOlderReply],
-  [74, rewritesEntries],
-  [72, leavesTermUnsaved],
-  [70, ignoresNewerTerm],
-  [69, heedsOldSnapshot],
-  [66, keepsProgress],
-  [64, lowersMatch],
-  [62, acceptsOtherEntry],
+const IRREGULARITIES: readonly (readonly [
+  weight: number,
+  kind: FindingKind,
+  check: StepRule,
+  sender?: true,
+])[] = [
+  [88, 'stored-other-entries', storesOtherEntries, true],
+  [86, 'acknowledged-other-entries', acknowledgesOtherEntries, true],
+  [85, 'committed-other-entries', commitsOtherEntries, true],
+  [84, 'skipped-pre-vote', skipsPreVote],
+  [82, 'sent-as-leader', sendsAsLeader],
+  [80, 'unlogged-configuration', usesUnloggedConfiguration],
+  [78, 'installed-old-snapshot', installsOldSnapshot],
+  [76, 'counted-older-reply', countsOlderReply],
+  [74, 'rewrote-entries', rewritesEntries],
+  [
+    72,
+    'unsaved-vote',
+    (step, steps) => step.after.votedFor !== NONE && leavesTermUnsaved(step, steps),
+  ],
+  [
+    72,
+    'unsaved-term',
+    (step, steps) => step.after.votedFor === NONE && leavesTermUnsaved(step, steps),
+  ],
+  [70, 'ignored-newer-term', ignoresNewerTerm],
+  [69, 'heeded-old-snapshot', heedsOldSnapshot],
+  [66, 'kept-progress', keepsProgress],
+  [64, 'lowered-match', lowersMatch],
+  [62, 'accepted-other-entry', acceptsOtherEntry],
 ];
 
 /** Returns the first irregularity of each kind among `candidates`, which are in order. */
 export function findIrregularities(steps: Steps, candidates: readonly ServerStep[]): Lead[] {
-  return IRREGULARITIES.flatMap(([weight, check, blamesSender]) => {
+  return IRREGULARITIES.flatMap(([weight, kind, check, blamesSender]) => {
     for (const step of candidates) {
       const words = step.event.name !== 'refused' && check(step, steps);
       if (words === false) continue;
       const sender = blamesSender ? steps.senderOf(step.arrived) : undefined;
       const sent = (): string => `sent ${step.arrived!.says}, on which n${step.node} ${words}`;
-      return [lead(step, weight, words), ...leadAt(sender, weight - 30, sent)];
+      return [
+        lead(step, weight, kind, words),
+        ...leadAt(sender, weight - 30, 'sent-misleading', sent, step.node),
+      ];
     }
     return [];
   });

@@ -33,11 +33,12 @@ export function traceDeposition(
       .of(leader, 0, number - 1)
       .findLast(({ meaning }) => meaning?.endsWith(' reply'));
     return [
-      lead(deposed, 80, down),
+      lead(deposed, 80, 'stepped-down', down),
       ...findTurningPoints(steps, deposed, 60),
       ...leadAt(
         heard,
         62,
+        'last-reply',
         (step) => `received ${inputOf(step)}, its last reply before it stepped down`,
       ),
     ];
@@ -76,36 +77,56 @@ export function traceDeposition(
   const isQuiet =
     origin.node !== leader && quietUs >= steps.recording.schedule.config.raft.electionTimeoutMinUs;
   return [
-    ...leadAt(isQuiet ? quietSince : null, 77, (step) => {
-      const did =
-        step === elected ? `took office in term ${term}` : `sent n${origin.node} a message`;
-      return `${did}, and then sent n${origin.node} nothing for ${Math.round(quietUs / 1_000)} ms`;
-    }),
+    ...leadAt(
+      isQuiet ? quietSince : null,
+      77,
+      'silent-leader',
+      (step) => {
+        const did =
+          step === elected ? `took office in term ${term}` : `sent n${origin.node} a message`;
+        return `${did}, and then sent n${origin.node} nothing for ${Math.round(quietUs / 1_000)} ms`;
+      },
+      origin.node,
+    ),
     ...leadAt(
       yielding,
       80,
+      'yielded-to-candidate',
       (step) =>
         `adopted term ${step.after.term} from ${inputOf(step)}, although n${step.before.leader} was still leading`,
     ),
     ...leadAt(
       supporter && hasLiveLeader(supporter, steps) ? supporter : null,
       79,
+      'supported-pre-vote',
       (step) =>
         `answered ${inputOf(step)} with ${origin.arrived!.says}, although n${leader} was still leading`,
     ),
     ...leadAt(
       heard && resets && !steps.setsTimer(heard, 'election') ? heard : null,
       78,
+      'kept-election-timer',
       (step) => `did not restart its election timer on ${inputOf(step)}`,
     ),
-    ...leadAt(isMute ? beat : null, 78, () => 'did not schedule its next heartbeat'),
+    ...leadAt(
+      isMute ? beat : null,
+      78,
+      'no-next-heartbeat',
+      () => 'did not schedule its next heartbeat',
+    ),
     lead(
       origin,
       72,
+      'raised-term',
       `raised its term to ${origin.after.term} on ${inputOf(origin)}, which deposes n${leader}`,
     ),
-    lead(deposed, 70, down),
-    ...leadAt(poll, 58, (step) => `started the pre-vote that succeeded, on ${inputOf(step)}`),
+    lead(deposed, 70, 'stepped-down', down),
+    ...leadAt(
+      poll,
+      58,
+      'started-pre-vote',
+      (step) => `started the pre-vote that succeeded, on ${inputOf(step)}`,
+    ),
     ...(supporter === undefined ? [] : findTurningPoints(steps, supporter, 74)),
     ...findTurningPoints(steps, origin, 62),
   ];
@@ -141,19 +162,22 @@ export function traceIsolatedLeader(steps: Steps, leader: PeerId): Lead[] {
     ...leadAt(
       missed[0],
       80,
+      'stayed-leader',
       (step) =>
         `stayed leader on ${inputOf(step)}, although it hears from ${from}${repeated(missed)}`,
     ),
     ...leadAt(
       missed[0] === first ? undefined : (first ?? own.findLast(isCheck)),
       70,
+      'last-quorum-check',
       (step) => `handled ${inputOf(step)}, its last check that could count a quorum`,
     ),
     ...leadAt(
       since.find(({ arrived }) => arrived !== null),
       66,
+      'doubtful-contact',
       (step) => `received ${inputOf(step)}, which it may count as contact`,
     ),
-    lead(elected, 50, 'took office, and never steps down'),
+    lead(elected, 50, 'never-steps-down', 'took office, and never steps down'),
   ];
 }

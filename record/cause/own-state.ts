@@ -9,6 +9,7 @@ import type { RaftField, Variable } from '../../lib/raft-fields.ts';
 import { safeStringify } from '../../sim/node/commands.ts';
 import { plural } from '../format/format.ts';
 import type { Focus } from '../source.ts';
+import type { FindingKind } from './kinds.ts';
 import { carriesVote } from './deviations.ts';
 import { inputOf, lead, namesOf, takesOffice } from './steps.ts';
 import type { Lead, ServerStep, Steps } from './steps.ts';
@@ -32,26 +33,31 @@ interface OwnState {
 
 type Rule = (step: ServerStep, run: OwnRun) => string | false;
 
-const RULES: readonly (readonly [weight: number, check: Rule, actions: Focus['actions']])[] = [
-  [94, changesVote, ['votedFor']],
-  [93, dropsLeadersEntries, ['log']],
-  [92, leadsWithoutMajority, ['role']],
-  [91, votesForOlderLog, ['votedFor']],
-  [90, differsFromLeader, ['log']],
-  [89, obeysOlderTerm, ['log', 'votedFor', 'role', 'progress', 'commitIndex']],
-  [88, commitsWithoutMajority, ['commitIndex', 'apply']],
-  [87, commitsOtherEntries, ['commitIndex', 'apply']],
-  [86, commitsByCounting, ['commitIndex', 'apply']],
+const RULES: readonly (readonly [
+  weight: number,
+  kind: FindingKind,
+  check: Rule,
+  actions: Focus['actions'],
+])[] = [
+  [94, 'changed-vote', changesVote, ['votedFor']],
+  [93, 'dropped-leaders-entries', dropsLeadersEntries, ['log']],
+  [92, 'led-without-majority', leadsWithoutMajority, ['role']],
+  [91, 'voted-for-older-log', votesForOlderLog, ['votedFor']],
+  [90, 'differs-from-leader', differsFromLeader, ['log']],
+  [89, 'obeyed-older-term', obeysOlderTerm, ['log', 'votedFor', 'role', 'progress', 'commitIndex']],
+  [88, 'committed-without-majority', commitsWithoutMajority, ['commitIndex', 'apply']],
+  [87, 'committed-other-entries', commitsOtherEntries, ['commitIndex', 'apply']],
+  [86, 'committed-by-counting', commitsByCounting, ['commitIndex', 'apply']],
 ];
 
 /** Returns the first step of each suspicious kind among `candidates`, which are in order. */
 export function findOwnIrregularities(steps: Steps, candidates: readonly ServerStep[]): Lead[] {
   if (steps.showsLog) return [];
   const run = new OwnRun(steps);
-  const found = RULES.flatMap(([weight, check, actions]) => {
+  const found = RULES.flatMap(([weight, kind, check, actions]) => {
     const step = candidates.find((each) => check(each, run) !== false);
     if (step === undefined) return [];
-    const own = { ...lead(step, weight, check(step, run) as string), focus: { actions } };
+    const own = { ...lead(step, weight, kind, check(step, run) as string), focus: { actions } };
     return check === commitsWithoutMajority
       ? [own, ...lastAnswer(step, run), ...lastProgress(step, run)]
       : [own];
@@ -304,7 +310,7 @@ function lastAnswer(step: ServerStep, run: OwnRun): Lead[] {
     );
   if (answer === undefined) return [];
   const words = `wrote to its disk and answered n${step.node}, but did not hold entry ${at + 1} afterwards`;
-  return [focused(lead(answer, 86, words), 'log', 'send')];
+  return [focused(lead(answer, 86, 'answered-without-entry', words), 'log', 'send')];
 }
 
 function lastProgress({ node, number }: ServerStep, run: OwnRun): Lead[] {
@@ -313,7 +319,7 @@ function lastProgress({ node, number }: ServerStep, run: OwnRun): Lead[] {
     .findLast(({ before, after }) => run.of(before).progress !== run.of(after).progress);
   if (step === undefined) return [];
   const words = 'last changed its record of what its followers hold';
-  return [{ ...lead(step, 85, words), focus: { actions: ['progress'] } }];
+  return [{ ...lead(step, 85, 'changed-progress', words), focus: { actions: ['progress'] } }];
 }
 
 /** The last step up to `sender` in which that leader changed its next or match index of `follower`. */
@@ -333,7 +339,9 @@ export function traceProgress(
     .of(sender.node, 0, sender.number)
     .findLast(({ before, after }) => progressIn(before) !== progressIn(after));
   const words = `last changed its record of what n${follower} holds`;
-  return step === undefined ? [] : [focused(lead(step, weight, words), 'progress')];
+  return step === undefined
+    ? []
+    : [focused(lead(step, weight, 'changed-progress', words), 'progress')];
 }
 
 function commitsOtherEntries(step: ServerStep, run: OwnRun): string | false {
@@ -417,6 +425,7 @@ function blameLoss(
   did: string,
 ): Lead[] {
   const what = action === 'log' ? 'that entry' : 'that vote';
+  const change: FindingKind = action === 'log' ? 'entry-not-kept' : 'vote-not-kept';
   const write = told.findLast(stores);
   // A write in the same step may precede the change, unless it should have stored the term too.
   const isStored =
@@ -424,13 +433,23 @@ function blameLoss(
   const isUnstored = write === undefined || write.number < step.number;
   const outcome = isUnstored ? 'answered without storing it' : 'no longer had it after a restart';
   return [
-    focused(lead(step, isStored ? 83 : 95, `${did}, and ${outcome}`), action),
-    focused(lead(start, isStored ? 95 : 84, `restarted without ${what}`), action, 'term', 'log'),
+    focused(lead(step, isStored ? 83 : 95, change, `${did}, and ${outcome}`), action),
+    focused(
+      lead(start, isStored ? 95 : 84, 'lost-in-restart', `restarted without ${what}`),
+      action,
+      'term',
+      'log',
+    ),
     ...(isUnstored
       ? []
       : [
           focused(
-            lead(write, isStored ? 94 : 82, `stored its state, which should have held ${what}`),
+            lead(
+              write,
+              isStored ? 94 : 82,
+              'stored-incomplete',
+              `stored its state, which should have held ${what}`,
+            ),
             'write',
           ),
         ]),

@@ -3,6 +3,7 @@ import type { PeerId, RequestId } from '../../contract/peer.ts';
 import { readQuorum } from '../../sim/check/invariants/reads.ts';
 import { electorateOf, isQuorum } from '../../sim/check/quorum.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
+import type { FindingKind } from './kinds.ts';
 import {
   inputOf,
   isFromLeader,
@@ -64,21 +65,37 @@ export function traceRead(steps: Steps, detection: number): Lead[] {
   const sender = ready.before.role === 'leader' ? undefined : steps.senderOf(ready.arrived);
   // A follower serves a read at the index that the leader gave it.
   const grant = sender !== undefined && sender.number > asked.number ? sender : ready;
-  const allowed = `allowed read ${id} at index ${index}${describeStanding(steps, grant)}`;
+  const standing = soleVoterOf(steps, grant);
+  const allowed = `allowed read ${id} at index ${index}${describeStanding(grant, standing)}`;
   const relayed = leadAt(
     grant === ready ? null : ready,
     60,
+    'relayed-read',
     (step) => `${allowed} on ${inputOf(step)}`,
   );
-  return [...checkGrant(steps, attempts, grant, index, allowed, grant === ready), ...relayed];
+  const leads = [
+    ...checkGrant(steps, attempts, grant, index, allowed, grant === ready),
+    ...relayed,
+  ];
+  return standing === null
+    ? leads
+    : leads.map((each) =>
+        each.event === grant.number
+          ? { ...each, detail: standing === grant.node ? 'sole voter' : 'other sole voter' }
+          : each,
+      );
 }
 
 /** Leaders tend to serve reads by other code if there is only one voter. */
-function describeStanding(steps: Steps, { node, before }: ServerStep): string {
+function soleVoterOf(steps: Steps, { before }: ServerStep): PeerId | null {
   const configuration = before.role === 'leader' ? steps.configurationOf(before) : null;
   const voters = configuration === null ? [] : electorateOf(configuration);
-  if (voters.length !== 1) return '';
-  return voters[0] === node ? ' as the only voter' : ` while n${voters[0]} was the only voter`;
+  return voters.length === 1 ? voters[0]! : null;
+}
+
+function describeStanding({ node }: ServerStep, soleVoter: PeerId | null): string {
+  if (soleVoter === null) return '';
+  return soleVoter === node ? ' as the only voter' : ` while n${soleVoter} was the only voter`;
 }
 
 /** `attempts` are the steps that received the read from its client, which retries it. */
@@ -92,12 +109,15 @@ function checkGrant(
 ): Lead[] {
   const { node, before, after } = grant;
   const asked = attempts[0]!;
-  const proof = (words: string): Lead[] => [
-    { ...lead(grant, 100, `${allowed} ${words}`), rule: 'dissertation §6.4' },
+  const proof = (kind: FindingKind, words: string): Lead[] => [
+    { ...lead(grant, 100, kind, `${allowed} ${words}`), rule: 'dissertation §6.4' },
   ];
   if (before.role !== 'leader' && after.role !== 'leader') {
-    if (attempts.includes(grant)) return proof(`as a ${before.role}, without asking the leader`);
-    return [lead(grant, 90, `${allowed} as a ${before.role}, on ${inputOf(grant)}`)];
+    if (attempts.includes(grant))
+      return proof('read-without-leader', `as a ${before.role}, without asking the leader`);
+    return [
+      lead(grant, 90, 'read-as-follower', `${allowed} as a ${before.role}, on ${inputOf(grant)}`),
+    ];
   }
   // Attempts that came before the server led this term were rejected or forwarded.
   const leading = steps
@@ -112,35 +132,52 @@ function checkGrant(
     ) ?? leading[0]!;
   const { commitIndex, log, term } = received.before;
   // The index is chosen when the read arrives, or when it is released.
-  const choices = (words: string): Lead[] =>
+  const choices = (kind: FindingKind, words: string): Lead[] =>
     // A follower may not have used the index that it was given.
     received === grant && isOwnIndex
-      ? proof(words)
+      ? proof(kind, words)
       : [
-          lead(grant, 90, `${allowed} ${words}`),
-          lead(received, 89, `received the read, and later ${allowed} ${words}`),
+          lead(grant, 90, kind, `${allowed} ${words}`),
+          lead(
+            received,
+            89,
+            'received-stale-read',
+            `received the read, and later ${allowed} ${words}`,
+          ),
         ];
-  if (index < commitIndex) return choices(`although its commit index was already ${commitIndex}`);
+  if (index < commitIndex)
+    return choices('read-below-commit', `although its commit index was already ${commitIndex}`);
   const hasClock = steps.recording.peer.needs.includes('clock');
   if (!hasClock && (termAt(after.log, index) ?? termAt(log, index) ?? term) < term) {
-    return choices(`before it had committed an entry of its term ${term}`);
+    return choices(
+      'read-before-own-commit',
+      `before it had committed an entry of its term ${term}`,
+    );
   }
   const configuration = steps.configurationOf(before);
   const confirmers = confirmersOf(steps, asked.number, grant);
   if (configuration === null || isQuorum(configuration, (id) => confirmers.has(id))) {
-    return [lead(grant, 68, allowed), lead(received, 50, `received ${inputOf(received)}`)];
+    return [
+      lead(grant, 68, 'allowed-read', allowed),
+      lead(received, 50, 'received-read', `received ${inputOf(received)}`),
+    ];
   }
   const unconfirmed = `when only ${namesOf(confirmers)} had confirmed its leadership since the read began: no majority of ${describeConfiguration(configuration)}`;
   const leased = steps.of(node, 0, grant.number).findLast((step) => steps.setsTimer(step, 'lease'));
   // A lease may also be counted in ticks, so only a wait for replies proves that there is none.
   if (grant.meaning?.endsWith(' reply') === true && leased === undefined && !hasClock) {
-    return proof(unconfirmed);
+    return proof('unconfirmed-read', unconfirmed);
   }
   return [
     leased === undefined
-      ? lead(grant, 90, `${allowed} ${unconfirmed}`)
-      : lead(grant, 75, `${allowed} on a lease, ${unconfirmed}`),
-    ...leadAt(leased, 72, () => 'started the lease timer that was last set before the read'),
+      ? lead(grant, 90, 'unconfirmed-read', `${allowed} ${unconfirmed}`)
+      : lead(grant, 75, 'read-on-lease', `${allowed} on a lease, ${unconfirmed}`),
+    ...leadAt(
+      leased,
+      72,
+      'started-lease',
+      () => 'started the lease timer that was last set before the read',
+    ),
     ...findTurningPoints(steps, grant, 70),
     ...traceSuccessor(steps, grant),
   ];
@@ -168,8 +205,14 @@ function traceSuccessor(steps: Steps, grant: ServerStep): Lead[] {
       .of(node, 0, first.number)
       .findLast((step) => requestIn(step)?.type === 'transfer');
     return [
-      ...leadAt(asked, 74, (step) => `received ${inputOf(step)}, and kept its lease`),
-      lead(first, 85, `sent ${says}, which elected n${elected.node}, and still served reads`),
+      ...leadAt(asked, 74, 'kept-lease', (step) => `received ${inputOf(step)}, and kept its lease`),
+      lead(
+        first,
+        85,
+        'elected-successor',
+        `sent ${says}, which elected n${elected.node}, and still served reads`,
+        to,
+      ),
     ];
   }
   const commit = steps
@@ -186,6 +229,7 @@ function traceSuccessor(steps: Steps, grant: ServerStep): Lead[] {
     ...leadAt(
       commit,
       steps.recording.peer.needs.includes('clock') ? 73 : 40,
+      'committed-during-lease',
       ({ after }) =>
         `committed index ${after.commitIndex} in term ${term} while n${node} still served reads`,
     ),
@@ -209,8 +253,13 @@ function brokenPromise(steps: Steps, vote: ServerStep, leader: PeerId): Lead[] {
     ({ before, after }) => before.leader === leader && after.leader !== leader,
   );
   return [
-    ...leadAt(forgot, 84, () => `restarted, and then ${voted}`),
-    lead(vote, 80, voted),
-    ...leadAt(moved, 78, (step) => `stopped following n${leader} on ${inputOf(step)}`),
+    ...leadAt(forgot, 84, 'forgot-promise', () => `restarted, and then ${voted}`),
+    lead(vote, 80, 'broke-promise', voted),
+    ...leadAt(
+      moved,
+      78,
+      'left-leader',
+      (step) => `stopped following n${leader} on ${inputOf(step)}`,
+    ),
   ];
 }

@@ -13,6 +13,8 @@ import { formatPosition } from '../format/format.ts';
 import type { Aside, RunMessage } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import type { Focus, SourceExcerpt } from '../source.ts';
+import type { FindingKind } from './kinds.ts';
+import { sentenceOf } from './sentence.ts';
 
 /** A fact about a run, and the event that established it. */
 export interface Side {
@@ -21,6 +23,12 @@ export interface Side {
   readonly node: PeerId;
   /** A main clause: `n1 was elected leader of term 2`. */
   readonly text: string;
+  /** What was found. Every cause and suspect has one, except in pages of earlier versions. */
+  readonly kind?: FindingKind | undefined;
+  /** Tells apart unrelated bugs that have this kind, such as by the name of a field. */
+  readonly detail?: string | undefined;
+  /** The server that received the message in question, or that sent the input of the step. */
+  readonly other?: PeerId | undefined;
   /** What was wrong in the event, to choose among its lines. */
   readonly focus?: Focus | undefined;
   /** The user's line, if it has been looked for and found. */
@@ -92,7 +100,7 @@ export function resolveReference(
     }
     case 'first-of-term': {
       const message = sent.find(({ term }) => term === reference.term);
-      return sending(message, `sent a message of term ${reference.term}`);
+      return sending(message, `showed others its term ${reference.term}`);
     }
     case 'last-send': {
       const { to, type, term } = reference;
@@ -213,7 +221,7 @@ export function findSendRequest(
 }
 
 function makeSide(event: number, node: PeerId, words: string): Side {
-  return { event, node, text: `n${node} ${words}` };
+  return { event, node, text: sentenceOf(node, words) };
 }
 
 /** Finds the first of `events` in which `server` (any server if null) takes a matching step. */

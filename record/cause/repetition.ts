@@ -157,15 +157,27 @@ export function traceRepetition(steps: Steps): Lead[] {
   const blamesLeader = isStuck && describeOwnSnapshot(step.after) === null;
   return [
     answer === undefined
-      ? lead(step, weight, `handled ${inputOf(step)}${times}`)
-      : lead(answer, weight, `answered ${inputOf(step)} with ${reply!.says}${times}`),
+      ? lead(step, weight, 'repeats-input', `handled ${inputOf(step)}${times}`)
+      : lead(
+          answer,
+          weight,
+          'repeats-answer',
+          `answered ${inputOf(step)} with ${reply!.says}${times}`,
+        ),
     ...leadAt(
       receiver,
       weight + (blamesLeader ? 1 : -1),
+      'repeats-receipt',
       (each) => `received ${inputOf(each)}${times}`,
     ),
     ...(isStuck ? traceProgress(steps, sender, step.node, weight - 1.5) : []),
-    ...leadAt(sender, weight - 2, () => `sent n${step.node} ${step.arrived!.says}`),
+    ...leadAt(
+      sender,
+      weight - 2,
+      'repeats-request',
+      () => `sent n${step.node} ${step.arrived!.says}`,
+      step.node,
+    ),
   ];
 }
 
@@ -182,9 +194,10 @@ export function traceLivelock(steps: Steps, { facts }: Violation): Lead[] {
     ...leadAt(
       lastBetween(from, server),
       85,
+      'asks-again',
       (step) => `received ${inputOf(step)}, and asked again for the same`,
     ).map((each): Lead => ({ ...each, focus: { actions: ['progress', 'send'], to: server } })),
-    ...leadAt(lastBetween(server, from), 80, answered),
+    ...leadAt(lastBetween(server, from), 80, 'repeats-answer', answered),
     ...traceRepetition(steps),
   ];
 }

@@ -6,6 +6,7 @@ import { linearizability } from '../../sim/check/invariants/clients.ts';
 import { readQuorum } from '../../sim/check/invariants/reads.ts';
 import { replicaAgreement } from '../../sim/check/invariants/state-machine.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import type { FindingKind } from './kinds.ts';
 import { resolveReference } from './references.ts';
 import {
   inputOf,
@@ -43,13 +44,14 @@ function answerLead(
   step: ServerStep,
   request: RequestId,
   weight: number,
+  kind: FindingKind,
   words: string,
 ): Lead {
   const isDeferred = returnsIn(step).some(
     (each) => each.id === request && each.isDeferred === true,
   );
   const decided = isDeferred ? (steps.of(step.node, 0, step.number - 1).at(-1) ?? step) : step;
-  return { ...lead(decided, weight, words), focus: { actions: ['answer'], request } };
+  return { ...lead(decided, weight, kind, words), focus: { actions: ['answer'], request } };
 }
 
 /** Whether the violation is in what the application was told, whatever else went wrong in the run. */
@@ -72,7 +74,12 @@ export function traceReplies(steps: Steps, violation: Violation): Lead[] {
     const step = steps.of(facts['server'] as PeerId).findLast(acknowledges);
     if (step === undefined) return [];
     const words = `told its caller that ${request} had succeeded, although it was not committed`;
-    return [{ ...answerLead(steps, step, request, 100, words), rule: 'Raft §5.3' }];
+    return [
+      {
+        ...answerLead(steps, step, request, 100, 'acknowledged-uncommitted', words),
+        rule: 'Raft §5.3',
+      },
+    ];
   }
   if (recording.peer.ownStore === undefined) return [];
   if (code === 'refused-took-effect') {
@@ -80,13 +87,20 @@ export function traceReplies(steps: Steps, violation: Violation): Lead[] {
     const [side] = resolveReference(recording, refersTo[0]!, recording.violationAt);
     const step = steps.at(side?.event ?? -1);
     const words = `told its caller that ${request} had no effect, although it still could have`;
-    return step === undefined ? [] : [answerLead(steps, step, request, 95, words)];
+    return step === undefined
+      ? []
+      : [answerLead(steps, step, request, 95, 'refused-possible-write', words)];
   }
   if (last === undefined) return [];
   if (property === readQuorum.name) {
     const request = facts['request'] as RequestId;
     const words = `answered read ${request} as ${last.after.role}, before a quorum had confirmed the leader`;
-    return [{ ...answerLead(steps, last, request, 100, words), rule: readQuorum.source }];
+    return [
+      {
+        ...answerLead(steps, last, request, 100, 'answered-unconfirmed', words),
+        rule: readQuorum.source,
+      },
+    ];
   }
   if (property === replicaAgreement.name) {
     // The replica that applied the index first may be the wrong one.
@@ -109,9 +123,12 @@ function traceAnswer(steps: Steps, { facts }: Violation, last: ServerStep): Lead
   );
   const answered = `answered ${request} as ${after.role} of term ${after.term} with commit index ${after.commitIndex}`;
   if (ahead === undefined)
-    return [answerLead(steps, step, request, 78, answered), ...traceState(steps, step, 80)];
+    return [
+      answerLead(steps, step, request, 78, 'answered-from-wrong-state', answered),
+      ...traceState(steps, step, 80),
+    ];
   const behind = `${answered}, although n${ahead.node} had committed index ${ahead.after.commitIndex} before the call`;
-  return [answerLead(steps, step, request, 92, behind)];
+  return [answerLead(steps, step, request, 92, 'answered-while-behind', behind)];
 }
 
 /** The last step in which the store of a server had to take its state from a snapshot. */
@@ -128,8 +145,8 @@ function traceState(steps: Steps, step: ServerStep | undefined, weight: number):
   const focus = { actions: ['commitIndex', 'write', 'handle'] } as const;
   const leads =
     installed === undefined
-      ? leadAt(restart, weight, () => `restarted with ${words}`)
-      : [lead(installed, weight, `installed ${words}`)];
+      ? leadAt(restart, weight, 'restored-at-restart', () => `restarted with ${words}`)
+      : [lead(installed, weight, 'restored-from-snapshot', `installed ${words}`)];
   return leads.map((each) => ({ ...each, focus }));
 }
 
@@ -161,12 +178,19 @@ export function traceHangingCall(steps: Steps, { facts }: Violation): Lead[] {
     ...leadAt(
       later.find(stepsDown),
       82,
+      'deposed-with-call',
       (step) => `stopped leading on ${inputOf(step)}${waits}`,
     ).map((each): Lead => ({ ...each, focus: { actions: ['role'] } })),
-    ...leadAt(later.find(installsSnapshot), 80, () => `installed a snapshot${waits}`),
+    ...leadAt(
+      later.find(installsSnapshot),
+      80,
+      'snapshot-with-call',
+      () => `installed a snapshot${waits}`,
+    ),
     lead(
       asked,
       78,
+      'call-never-returned',
       `received ${inputOf(asked)} as ${asked.after.role}, and its call never returned`,
     ),
   ];

@@ -1,6 +1,7 @@
 /** Explains why no leader is elected. */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { electorateOf, isQuorum } from '../../sim/check/quorum.ts';
+import type { FindingKind } from './kinds.ts';
 import { votersFor, type StepRule } from './deviations.ts';
 import { repeated, REPEATS } from './stalled-replication.ts';
 import {
@@ -20,37 +21,39 @@ import {
 import { changedFields, findTurningPoints } from './turning-point.ts';
 
 /** Ways to stand in the way of an election. Each counts only if it goes on until the run ends. */
-const REFUSALS: readonly (readonly [weight: number, check: StepRule])[] = [
-  [83, ignoresMajority],
-  [82, refusesVote],
-  [81, ignoresNewerTerm],
-  [80, ignoresPreVote],
-  [79, ignoresOlderTerm],
-  [78, skipsVoter],
-  [77, staysFollower],
-  [75, answersPreVote],
-  [68, postponesElection],
-  [60, discardsPreVote],
+const REFUSALS: readonly (readonly [weight: number, kind: FindingKind, check: StepRule])[] = [
+  [83, 'ignored-majority', ignoresMajority],
+  [82, 'refused-vote', refusesVote],
+  [81, 'ignored-newer-term', ignoresNewerTerm],
+  [80, 'ignored-pre-vote', ignoresPreVote],
+  [79, 'ignored-older-term', ignoresOlderTerm],
+  [78, 'skipped-voter', skipsVoter],
+  [77, 'stayed-follower', staysFollower],
+  [75, 'discouraging-pre-vote', answersPreVote],
+  [68, 'postponed-election', postponesElection],
+  [60, 'discarded-pre-vote', discardsPreVote],
 ];
 
 /** Returns the leads for a cluster that has had no leader since event `since`. */
 export function traceElections(steps: Steps, since: number): Lead[] {
   const late = (since + steps.recording.length) >> 1;
-  const refusals = REFUSALS.flatMap(([weight, check]) => {
+  const refusals = REFUSALS.flatMap(([weight, kind, check]) => {
     const found = steps.all.filter((step) => check(step, steps) !== false);
     const lasting = new Set(found.filter(({ number }) => number >= late).map(({ node }) => node));
     const same = found.filter(({ node }) => lasting.has(node));
     if (same.length < 2) return [];
     const first = same[0]!;
     return [
-      lead(first, weight, `${check(first, steps)}${repeated(same)}`),
+      lead(first, weight, kind, `${check(first, steps)}${repeated(same)}`),
       ...findTurningPoints(steps, first, weight - 8),
       // The message may misstate its sender's log or term.
       ...leadAt(
         first.meaning?.endsWith(' request') ? steps.senderOf(first.arrived) : null,
         weight - 6,
+        'sent-unsupported',
         ({ after }) =>
           `sent the ${first.arrived!.says} that n${first.node} does not support, with a log that ends at ${endOf(after.log)}`,
+        first.node,
       ),
     ];
   });
@@ -217,13 +220,19 @@ function traceTimer(steps: Steps, node: PeerId): Lead[] {
       step.before.role === 'leader',
   );
   if (stopped === undefined)
-    return leadAt(restart, 76, () => 'restarted without an election timer');
+    return leadAt(
+      restart,
+      76,
+      'restarted-without-timer',
+      () => 'restarted without an election timer',
+    );
   if (!steps.mayVote(own.at(-1)!, view.commitIndex)) return [];
   if (steps.mayVote(stopped, stopped.before.commitIndex)) {
     return [
       lead(
         stopped,
         84,
+        'left-without-timer',
         `was left without a timer after ${inputOf(stopped)}, so it never campaigns, although it is a voter`,
       ),
     ];
@@ -231,7 +240,12 @@ function traceTimer(steps: Steps, node: PeerId): Lead[] {
   const promoted = own.findLast(
     ({ before, after }) => before.configuration !== after.configuration,
   );
-  return leadAt(promoted, 84, () => 'became a voter and started no election timer');
+  return leadAt(
+    promoted,
+    84,
+    'voter-without-timer',
+    () => 'became a voter and started no election timer',
+  );
 }
 
 /** A leader that steps down must start its election timer, whatever other timers still run. */
@@ -243,7 +257,9 @@ function traceRetirement(steps: Steps, node: PeerId): Lead[] {
     stands(each) || steps.timerOf(each) === 'election' || requestedFrom(each, steps).length > 0;
   const last = later.at(-1) ?? step;
   if (later.some(wakes) || !steps.mayVote(last, last.after.commitIndex)) return [];
-  return [lead(step, 65, `stepped down on ${inputOf(step)}, and never campaigned again`)];
+  return [
+    lead(step, 65, 'retired', `stepped down on ${inputOf(step)}, and never campaigned again`),
+  ];
 }
 
 /** Fixed election timeouts split the vote again and again (Raft §5.2). */
@@ -262,5 +278,12 @@ function lockstep(steps: Steps): Lead[] {
   // A peer may draw its own delay.
   if (campaigns.length < REPEATS || peer.needs.includes('chance') || !campaigns.every(isFixed))
     return [];
-  return [lead(campaigns[0]!, 80, `set its election timer to a fixed delay${repeated(campaigns)}`)];
+  return [
+    lead(
+      campaigns[0]!,
+      80,
+      'fixed-timeout',
+      `set its election timer to a fixed delay${repeated(campaigns)}`,
+    ),
+  ];
 }

@@ -101,12 +101,15 @@ function traceFollower(
     lead(
       first,
       74,
+      'kept-commit',
       `kept its commit index at ${first.after.commitIndex} on ${inputOf(first)}, whose sender had committed ${known}${repeated(told)}`,
     ),
     lead(
       sender,
       66,
+      'withheld-commit',
       `sent n${follower} ${first.arrived!.says}, which did not tell it that ${known} is committed`,
+      follower,
     ),
   ];
 }
@@ -132,7 +135,7 @@ function traceEntries(steps: Steps, link: Link): Lead[] {
   if (unanswered.length >= REPEATS) {
     const first = unanswered[0]!;
     return [
-      lead(first, 80, `did not answer ${inputOf(first)}${repeated(unanswered)}`),
+      lead(first, 80, 'no-answer', `did not answer ${inputOf(first)}${repeated(unanswered)}`),
       ...findTurningPoints(steps, first, 70),
     ];
   }
@@ -142,18 +145,22 @@ function traceEntries(steps: Steps, link: Link): Lead[] {
       lead(
         first,
         80,
+        'stored-nothing',
         `stored nothing from ${inputOf(first)}, although its log matches the leader's before its next index${repeated(fitting)}`,
       ),
       ...findTurningPoints(steps, first, 62),
       ...leadAt(
         replies.find(({ arrived }) => steps.senderOf(arrived) === first),
         72,
+        'never-resent',
         (step) => `received ${inputOf(step)}, and never sent n${follower} entries that it stores`,
       ),
       ...leadAt(
         steps.senderOf(first.arrived),
         70,
+        'sent-unstored',
         () => `sent the ${first.arrived!.says} that n${follower} never stores`,
+        follower,
       ),
     ];
   }
@@ -187,10 +194,16 @@ function traceEntries(steps: Steps, link: Link): Lead[] {
       ? 'did not repair the log'
       : `kept the next index at ${next}, beyond what matches in the log`;
   return [
-    lead(first, 80, `received ${inputOf(first)} and ${stays} of n${follower}${repeated(unheeded)}`),
+    lead(
+      first,
+      80,
+      'kept-next-index',
+      `received ${inputOf(first)} and ${stays} of n${follower}${repeated(unheeded)}`,
+    ),
     ...leadAt(
       refusal,
       70,
+      'unhelpful-answer',
       (step) =>
         `answered ${inputOf(step)} with ${first.arrived!.says}, which never gets it the entries`,
     ),
@@ -205,10 +218,11 @@ function traceLoop(steps: Steps, { requests, replies, follower }: Link): Lead[] 
   const first = appends[0]!;
   const reply = replies.find(({ arrived }) => steps.senderOf(arrived) === first);
   return [
-    lead(first, 76, `stored nothing from ${inputOf(first)}${repeated(appends)}`),
+    lead(first, 76, 'stored-nothing', `stored nothing from ${inputOf(first)}${repeated(appends)}`),
     ...leadAt(
       reply,
       72,
+      'never-resent',
       (step) => `received ${inputOf(step)}, and never sent n${follower} entries that it stores`,
     ),
   ];
@@ -240,17 +254,21 @@ function traceSnapshots(steps: Steps, link: Link, snapshots: readonly ServerStep
       const repetition = leadAt(
         needed[1],
         78,
+        'snapshot-again',
         (step) => `received ${inputOf(step)} again, and never installs it`,
       );
-      return [lead(first, 80, words), ...repetition];
+      return [lead(first, 80, 'refused-snapshot', words), ...repetition];
     }
-    if (isNewest) return [{ ...lead(first, 95, words), rule: 'Raft figure 13' }];
+    if (isNewest)
+      return [{ ...lead(first, 95, 'refused-snapshot', words), rule: 'Raft figure 13' }];
     return [
-      lead(first, 80, words),
+      lead(first, 80, 'refused-snapshot', words),
       ...leadAt(
         steps.senderOf(first.arrived),
         78,
+        'sent-refused-snapshot',
         () => `sent ${first.arrived!.says}, which n${first.node} never installs`,
+        link.follower,
       ),
     ];
   }
@@ -265,16 +283,19 @@ function traceSnapshots(steps: Steps, link: Link, snapshots: readonly ServerStep
     ...leadAt(
       answer,
       isAcknowledged ? 82 : 70,
+      'resent-snapshot',
       (step) => `received ${inputOf(step)}, and went on sending the snapshot${repeated(snapshots)}`,
     ),
     ...leadAt(
       refusal,
       isAcknowledged ? 60 : 80,
+      'unhelpful-answer',
       (step) => `answered ${inputOf(step)} with ${answer!.arrived!.says}`,
     ),
     lead(
       first,
       74,
+      'needless-snapshot',
       `received ${inputOf(first)}, whose entries it already held${repeated(snapshots)}`,
     ),
   ];
@@ -319,28 +340,39 @@ function traceSilence(steps: Steps, { leader, follower, elected, replies }: Link
     ...leadAt(
       unused[0],
       75,
+      'sent-no-entries',
       (step) => `received ${inputOf(step)} and sent it no entries, ${lacking}${repeated(unused)}`,
     ),
     ...leadAt(
       failed,
       74,
+      'gave-up-after-failure',
       (step) => `handled ${inputOf(step)}, and never sent n${follower} entries again`,
     ),
     ...leadAt(
       beat,
       73,
+      'empty-heartbeat',
       (step) =>
         `sent n${follower} ${isSilent ? 'nothing' : 'no entries'} on ${inputOf(step)}, ${lacking}${repeated(beats)}`,
     ),
-    ...leadAt(last, 65, () => `sent n${follower} entries or a snapshot for the last time`),
+    ...leadAt(
+      last,
+      65,
+      'last-entries',
+      () => `sent n${follower} entries or a snapshot for the last time`,
+      follower,
+    ),
     ...leadAt(
       last === undefined ? (joined ?? elected) : null,
       67,
+      'never-sent-entries',
       () => `became responsible for n${follower}, and never sent it entries`,
     ),
     ...leadAt(
       isSilent ? reconfigured : null,
       72,
+      'forgot-member',
       () => `changed its configuration, and sends n${follower} nothing`,
     ),
   ];
@@ -359,6 +391,7 @@ function traceAcks(steps: Steps, { follower, requests, replies }: Link): Lead[] 
       lead(
         first,
         82,
+        'kept-match',
         `received ${inputOf(first)} and did not raise its match index${repeated(ignored)}`,
       ),
       ...findTurningPoints(steps, first, 66),
@@ -372,16 +405,19 @@ function traceAcks(steps: Steps, { follower, requests, replies }: Link): Lead[] 
     lead(
       request,
       72,
+      'no-acknowledgement',
       `did not acknowledge its log up to ${request.after.log.lastIndex} on ${inputOf(request)}${repeated(requests)}`,
     ),
     ...leadAt(
       stored,
       70,
+      'unreported-entries',
       ({ after }) => `stored its log up to ${endOf(after.log)}, which the leader never learns`,
     ),
     ...leadAt(
       replies.find(({ number }) => number > request.number),
       62,
+      'learned-nothing',
       (step) => `received ${inputOf(step)} without learning what n${follower} holds`,
     ),
   ];
@@ -406,15 +442,22 @@ function traceCommit(steps: Steps, elected: ServerStep, view: PeerView): Lead[] 
       ...leadAt(
         committed,
         82,
+        'stays-joint',
         () => `led with ${name} committed, and never appended the final configuration`,
       ),
       ...leadAt(
         ownCommit,
         81,
+        'stays-joint-after-commit',
         () =>
           `committed an entry of its own term under ${name}, and never appended the final configuration`,
       ),
-      lead(elected, 60, `took office, and never completed the change to ${name}`),
+      lead(
+        elected,
+        60,
+        'never-completes-change',
+        `took office, and never completed the change to ${name}`,
+      ),
     ];
   }
   let index = commitIndex + 1;
@@ -424,6 +467,7 @@ function traceCommit(steps: Steps, elected: ServerStep, view: PeerView): Lead[] 
       lead(
         elected,
         55,
+        'no-own-entry',
         `took office and appended no entry of its term, so ${index - 1} is never committed`,
       ),
     ];
@@ -437,7 +481,12 @@ function traceCommit(steps: Steps, elected: ServerStep, view: PeerView): Lead[] 
   if (ready !== undefined) {
     if (own.filter(({ number }) => number > ready.number).length < REPEATS) return [];
     return [
-      lead(ready, 83, `knew that a majority holds ${index}/${term}, and never committed it`),
+      lead(
+        ready,
+        83,
+        'never-commits',
+        `knew that a majority holds ${index}/${term}, and never committed it`,
+      ),
       ...findTurningPoints(steps, ready, 55),
     ];
   }
@@ -454,9 +503,15 @@ function traceCommit(steps: Steps, elected: ServerStep, view: PeerView): Lead[] 
     ...leadAt(
       written,
       71,
+      'ignores-own-write',
       (step) => `never counted its own copy of ${index}/${term} after ${inputOf(step)}`,
     ),
-    lead(appended, 69, `appended ${index}/${term}, and never counted its own copy`),
+    lead(
+      appended,
+      69,
+      'ignores-own-copy',
+      `appended ${index}/${term}, and never counted its own copy`,
+    ),
   ];
 }
 
@@ -479,10 +534,21 @@ function traceApply(steps: Steps, node: PeerId): Lead[] {
     ...leadAt(
       first,
       81,
+      'never-applies',
       ({ after }) => `had committed index ${after.commitIndex} and passed nothing on; ${stuck}`,
     ),
     ...(first === undefined ? [] : findTurningPoints(steps, first, 70)),
-    ...leadAt(passed, 63, () => `passed its service something for the last time; ${stuck}`),
-    ...leadAt(passed === undefined ? restart : null, 63, () => `restarted; ${stuck}`),
+    ...leadAt(
+      passed,
+      63,
+      'last-applied',
+      () => `passed its service something for the last time; ${stuck}`,
+    ),
+    ...leadAt(
+      passed === undefined ? restart : null,
+      63,
+      'restarted-without-applying',
+      () => `restarted; ${stuck}`,
+    ),
   ];
 }

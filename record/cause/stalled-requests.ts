@@ -56,6 +56,7 @@ export function traceRequests(
     ...leadAt(
       rejected[0],
       79,
+      'rejected-request',
       (step) => `rejected ${inputOf(step)} as the leader${repeated(rejected)}`,
     ),
     ...(rejected.length === 0 ? [] : findTurningPoints(steps, rejected[0]!, 76)),
@@ -121,17 +122,20 @@ function traceUnanswered(steps: Steps, asked: ServerStep): Lead[] {
     lead(
       end,
       isQueued ? 73 : 80,
+      isQueued ? 'queued-request' : 'ignored-request',
       `received ${inputOf(end)} and ${isQueued ? 'did not answer' : 'did nothing'}; ${what}`,
     ),
     ...leadAt(
       confirmed,
       77,
+      'confirmed-without-answer',
       (step) => `had heard from a majority with ${inputOf(step)}, yet ${what}`,
     ),
     ...[...new Set([asked, end])].flatMap((start) =>
       leadAt(
         changed(start),
         78,
+        'dropped-with-leader',
         (step) => `gave up its leader or its leadership on ${inputOf(step)}; ${what}`,
       ),
     ),
@@ -185,12 +189,14 @@ function traceTransfers(steps: Steps, asked: readonly ServerStep[], target: Peer
       ...leadAt(
         caughtUp,
         80,
+        'withheld-transfer',
         (step) =>
           `knew on ${inputOf(step)} that n${target} holds its whole log, and did not tell it to campaign`,
       ),
       lead(
         first,
         76,
+        'ignored-transfer',
         `received ${inputOf(first)}, and never told n${target} to campaign${repeated(tries)}`,
       ),
       ...findTurningPoints(steps, first, 72),
@@ -209,21 +215,35 @@ function traceTransfers(steps: Steps, asked: readonly ServerStep[], target: Peer
     ...leadAt(
       match < log.lastIndex ? sender : null,
       83,
+      'early-transfer',
       () =>
         `sent ${order!.says} when n${target} had acknowledged only ${match} of ${log.lastIndex} entries`,
+      target,
     ),
     ...leadAt(
       grown,
       82,
+      'appended-during-transfer',
       ({ after }) => `appended index ${after.log.lastIndex} during the transfer to n${target}`,
     ),
   ];
   if (term === received.before.term) {
     return [
       ...early,
-      lead(received, 80, `did not start an election on ${inputOf(received)}${repeated(tries)}`),
+      lead(
+        received,
+        80,
+        'ignored-order',
+        `did not start an election on ${inputOf(received)}${repeated(tries)}`,
+      ),
       ...findTurningPoints(steps, received, 70),
-      lead(sender, 60, `sent the ${order!.says} that n${target} did not act on`),
+      lead(
+        sender,
+        60,
+        'sent-ignored-order',
+        `sent the ${order!.says} that n${target} did not act on`,
+        target,
+      ),
     ];
   }
   const refusals = steps
@@ -236,11 +256,17 @@ function traceTransfers(steps: Steps, asked: readonly ServerStep[], target: Peer
     ...refusals
       .slice(0, 2)
       .map((step, i) =>
-        lead(step, 79 - 4 * i, `did not grant ${inputOf(step)}, the target of the transfer`),
+        lead(
+          step,
+          79 - 4 * i,
+          'refused-target',
+          `did not grant ${inputOf(step)}, the target of the transfer`,
+        ),
       ),
     lead(
       received,
       77,
+      'failed-takeover',
       `campaigned in term ${term} on ${inputOf(received)}, and did not stay leader`,
     ),
   ];

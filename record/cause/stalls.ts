@@ -98,7 +98,7 @@ function traceKeptVote(steps: Steps, healed: number): Lead[] {
   const step = steps.all.find(
     (each) => each.number >= healed && carriesVote(each) !== false && isKept(each),
   );
-  return leadAt(step, 95, (each) => carriesVote(each) as string);
+  return leadAt(step, 95, 'carried-vote', (each) => carriesVote(each) as string);
 }
 
 /** The first leaders after the faults may fall for good reasons, so take the most common way. */

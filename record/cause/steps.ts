@@ -20,6 +20,8 @@ import { Causality } from '../causality.ts';
 import { formatPosition, timerName } from '../format/format.ts';
 import type { RunEvent, RunMessage, Touch } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
+import { sentenceOf } from './sentence.ts';
+import type { FindingKind } from './kinds.ts';
 import type { Side } from './references.ts';
 
 /** An event in which a running server handled an input. */
@@ -36,6 +38,7 @@ export interface ServerStep {
 
 /** A step that may be at fault. The text gives the reason. */
 export interface Lead extends Side {
+  readonly kind: FindingKind;
   /** Ranks the leads of one run, from 0 to 100. It is not a probability. */
   readonly weight: number;
   /** Set only if the text proves the step wrong: the requirement that it breaks. */
@@ -46,29 +49,35 @@ export interface Lead extends Side {
 
 /**
  * The type of `Peer.recogniser`. It returns the step at which a known defect led to the violation of
- * the run, or null. The `rule` names the defect, and is the identity of the failure. A regression
+ * the run, or null. `defect` is its name, and the identity of the failure; `rule` cites it. A regression
  * is a defect that the hosted version should no longer have, so it never counts as a known failure.
  */
 export type Recogniser = (
   steps: Steps,
-) => (Side & { readonly rule: string; readonly isRegression?: boolean }) | null;
+) =>
+  | (Side & { readonly defect: string; readonly rule: string; readonly isRegression?: boolean })
+  | null;
 
-/** Builds a lead. `words` describes the step without naming its server. */
+/** Builds a lead. `words` describes the step without naming its server; see {@link Side} for `other`. */
 export function lead(
-  { number, node }: Pick<ServerStep, 'number' | 'node'>,
+  { number, node, arrived }: Pick<ServerStep, 'number' | 'node'> & Partial<ServerStep>,
   weight: number,
+  kind: FindingKind,
   words: string,
+  other: PeerId | undefined = arrived?.from,
 ): Lead {
-  return { event: number, node, weight, text: `n${node} ${words}` };
+  return { event: number, node, weight, kind, other, text: sentenceOf(node, words) };
 }
 
 /** Like {@link lead}, as a list that is empty if there is no such step. */
 export function leadAt<T extends Pick<ServerStep, 'number' | 'node'>>(
   step: T | null | undefined,
   weight: number,
+  kind: FindingKind,
   words: (step: T) => string,
+  other?: PeerId,
 ): Lead[] {
-  return step == null ? [] : [lead(step, weight, words(step))];
+  return step == null ? [] : [lead(step, weight, kind, words(step), other)];
 }
 
 export class Steps {

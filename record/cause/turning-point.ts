@@ -51,15 +51,31 @@ export function findTurningPoints(steps: Steps, step: ServerStep, weight: number
     const effect = `until then it would have reacted differently to ${inputOf(step)}`;
     const turn = steps.at(numbers[at]!);
     if (turn === undefined) {
-      return [lead({ number: numbers[at]!, node: step.node }, weight, `restarted; ${effect}`)];
+      return [
+        lead(
+          { number: numbers[at]!, node: step.node },
+          weight,
+          'restart-decided',
+          `restarted; ${effect}`,
+        ),
+      ];
     }
-    const fields = changedFields(steps, turn).slice(0, MAX_FIELDS).join(' and ');
+    const changes = changedFields(steps, turn).slice(0, MAX_FIELDS);
+    const fields = changes.map(({ text }) => text).join(' and ');
     const change = fields === '' ? `handled ${inputOf(turn)}` : `changed ${fields}`;
     const isVisible = (['role', 'term', 'log', 'commitIndex'] as const).some(
       (field) => turn.before[field] !== turn.after[field],
     );
     return [
-      lead(turn, isVisible ? weight - VISIBLE_PENALTY : weight, `${change}; ${effect}`),
+      {
+        ...lead(
+          turn,
+          isVisible ? weight - VISIBLE_PENALTY : weight,
+          changes.length === 0 ? 'handled-input' : 'changed-state',
+          `${change}; ${effect}`,
+        ),
+        detail: changes.map(({ name }) => name).join(),
+      },
       ...missedResets(steps, turn, step, weight),
     ];
   }
@@ -83,10 +99,11 @@ function missedResets(steps: Steps, turn: ServerStep, step: ServerStep, weight: 
     ? steps.of(step.node, since, turn.number).findLast(stepsDown)
     : undefined;
   return [
-    ...leadAt(idle, weight + 2, (each) => `did nothing when ${inputOf(each)} fired`),
+    ...leadAt(idle, weight + 2, 'idle-timer', (each) => `did nothing when ${inputOf(each)} fired`),
     ...leadAt(
       resigned,
       weight - VISIBLE_PENALTY + 1,
+      'kept-old-state',
       ({ before }) => `stepped down in term ${before.term}, and may have kept state of that term`,
     ),
   ];
@@ -123,16 +140,22 @@ function reactionOf(steps: Steps, config: PeerConfig, state: unknown, input: Any
   }
 }
 
-/** Describes the top-level private fields that a step changed: `successor from 0 to 2`. */
-export function changedFields({ recording }: Steps, { node, number }: ServerStep): string[] {
+interface FieldChange {
+  readonly name: string;
+  /** Such as `successor from 0 to 2`. */
+  readonly text: string;
+}
+
+/** Returns the top-level private fields that a step changed. */
+export function changedFields({ recording }: Steps, { node, number }: ServerStep): FieldChange[] {
   const [before, after] = [recording.touchAt(node, number), recording.touchAt(node, number + 1)];
   if (recording.peer.states !== 'immutable') return [];
   if (!isRecord(before.state) || !isRecord(after.state)) return [];
   const old = before.state;
   return Object.entries(after.state).flatMap(([name, value]) => {
     if (Object.is(old[name], value) || isShown(after, name)) return [];
-    if (isRecord(value) || isRecord(old[name])) return `\`${name}\``;
-    return `\`${name}\` from ${partText(old[name], 20)} to ${partText(value, 20)}`;
+    if (isRecord(value) || isRecord(old[name])) return { name, text: `\`${name}\`` };
+    return { name, text: `\`${name}\` from ${partText(old[name], 20)} to ${partText(value, 20)}` };
   });
 }
 

@@ -127,7 +127,7 @@ function placeLines({ diagnosis }: CounterexampleTrace, width: number): string[]
   // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
   const locked = diagnosis?.waits?.find(isLock);
   if (locked !== undefined && diagnosis?.cause === null)
-    places.unshift(locked.replace(/^.*? at /, ''));
+    places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
   if (places.length === 0) return [];
   return wrapBelow(printable(`Look at ${[...new Set(places)].join(', then ')}`), 2, width);
 }

@@ -1,5 +1,6 @@
 /** The description that all checks share, and the violation that reports a failed one. */
 import type { DesignChoice, OptionalInput, PeerId } from '../../contract/peer.ts';
+import type { Misapplication } from '../../lib/source-locations.ts';
 import type { Breaches, Facts, Finding, Offence, Reference } from './finding.ts';
 
 /** A check: something that must hold in every run. */
@@ -94,6 +95,8 @@ export interface Violation extends Pick<Property, 'kind' | 'statement' | 'source
   readonly place?: string;
   /** For an exception, the line of the peer's code that called the function at `place`, if any. */
   readonly caller?: string;
+  /** For an exception of a host's service, what the server had given it. */
+  readonly misapplied?: Misapplication;
 }
 
 /** Builds the violation of `property` by `peer`. Throws if the finding's code is undeclared. */

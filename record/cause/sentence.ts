@@ -1,0 +1,7 @@
+/** Writes the sentences of a diagnosis. They are for people, and only released-identity.ts reads them. */
+import type { PeerId } from '../../contract/peer.ts';
+
+/** Returns a main clause about a server. `words` describes its step without naming it. */
+export function sentenceOf(node: PeerId, words: string): string {
+  return `n${node} ${words}`;
+}
