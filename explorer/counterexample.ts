@@ -6,6 +6,7 @@ import {
   lostWriteReason,
   neededLosses,
   closingRemarks,
+  legendOf,
 } from '../record/counterexample/summary.ts';
 import {
   buildCounterexample,
@@ -53,7 +54,10 @@ export function counterexampleLines<S, M extends PeerMessage>(
   });
   const heal = recording.events.findIndex(({ name }) => name === 'heal');
   const healing = describeHealing(story).map((text) => text.replace(/^After step \d+ /, 'Then '));
-  const summary = closingRemarks(story).map((text) => (text.startsWith('(->N)') ? LEGEND : text));
+  const summary = [
+    ...closingRemarks(story),
+    ...legendOf(story).map((text, at) => (at === 0 ? LEGEND : text)),
+  ];
   return [...steps, ...remarks(heal, healing), ...remarks(-1, summary)];
 }
 

@@ -5,6 +5,9 @@
 import type { Operation, Peer, PeerId, PeerMessage, PeerView } from '../../contract/index.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
+import { locateConflict, locateEvents } from '../../project/source/locate.ts';
+import { diagnosisRows } from '../../record/cause/conflict.ts';
+import { Recording } from '../../record/recording.ts';
 import { printCounterexample } from '../../record/counterexample/print.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeFault } from '../../record/format/notes.ts';
@@ -319,13 +322,37 @@ function explain(
   // The shrinker checks the default invariants, and freezes nothing.
   const isPlain = options.invariants === undefined && options.strict !== true;
   const isSafety = result.violation !== null && result.violation.kind !== 'liveness';
-  const found = isPlain && isSafety ? shrinkIfPossible(peer, schedule, BUDGET) : null;
+  const found =
+    isPlain && isSafety
+      ? shrinkIfPossible(peer, schedule, { ...BUDGET, locate: locateEvents })
+      : null;
   if (found === null || found.result.best.decisions.length > MAX_STEPS_SHOWN) {
-    return { shrunk: null, lines: lastEvents(origin, tail) };
+    return {
+      shrunk: null,
+      lines: [...(isPlain ? diagnosisLines(origin, result) : []), ...lastEvents(origin, tail)],
+    };
   }
   const shrunk = found.result.best;
   const title = `Shrunk from ${result.events} events to ${plural(shrunk.decisions.length, 'step')}:`;
-  return { shrunk, lines: [title, ...printCounterexample(found.story, undefined, WIDTH + 2)] };
+  return {
+    shrunk,
+    lines: [title, ...printCounterexample(found.story, undefined, WIDTH + 2, { omits: 'message' })],
+  };
+}
+
+/** The cause or the suspects of a run that was not shrunk, with their lines of code. */
+function diagnosisLines({ peer, schedule }: Origin, { events, hash }: RunResult): string[] {
+  // A recording holds every state.
+  if (events > BUDGET.events || peer.states === 'unrepeatable') return [];
+  const recording = new Recording(peer, schedule, { strict: false });
+  const conflict = recording.result.hash === hash ? locateConflict(recording) : null;
+  const lines = (conflict === null ? [] : diagnosisRows(conflict)).flatMap(
+    ({ label, text, below }) => [
+      ...wrapBelow(`${label}: ${text}`, 2, WIDTH),
+      ...below(WIDTH - 2).map((line) => `  ${line}`),
+    ],
+  );
+  return lines.length === 0 ? [] : [...lines, ''];
 }
 
 function lastEvents({ peer, schedule, options }: Origin, keep: number): string[] {

@@ -15,7 +15,8 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { fileOfBug } from '../../test/marked-bugs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { signatureDigest } from '../engine/failure-log.ts';
+import { defectIdentity } from '../../record/cause/identity.ts';
+import { identityDigest, signatureDigest } from '../engine/failure-log.ts';
 import { addKnownCounts, countKnown, readKnown, releasedKnownSignature } from './known.ts';
 import { replay } from './replay.ts';
 
@@ -197,13 +198,20 @@ describe('a schedule that ships for a library', () => {
       'is skipped without advice if it violates another check',
       DEFECT,
       [FAILING, { property: 'Log Matching' }],
-      skipping('which now violates Vote Once, not Log Matching.'),
+      {
+        ...skipping('which now violates Vote Once, not Log Matching.'),
+        known: ['a.json: Log Matching'],
+      },
     ],
     [
-      'is for another version if it passes',
+      'still names its defect if it passes',
       null,
       [PASSING],
-      { ...NEW, failed: [], skipped: ['the known failures that this code does not have: a.json'] },
+      {
+        known: ['a.json: passing'],
+        failed: [],
+        skipped: ['the known failures whose schedules pass with this code: a.json'],
+      },
     ],
   ])('%s', (_, defect, a, outcome) => {
     expect(read(library(defect), { a })).toEqual(outcome);
@@ -228,7 +236,10 @@ describe('a schedule that ships for a library', () => {
       c: [PASSING],
       d: [decided([timeout(2)])],
     });
-    expect(readKnown(folder, peer, POPULATION)).toEqual({ known: [] });
+    const { known } = readKnown(folder, peer, POPULATION);
+    // Neither matches a run: the recogniser calls every failure a regression.
+    const defects = ['failing', 'passing'].map((each) => identityDigest(defectIdentity(each)));
+    expect(known.map(({ signature }) => signature)).toEqual(defects);
   });
 });
 

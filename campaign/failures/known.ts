@@ -13,7 +13,7 @@ import {
   scheduleFilesIn,
 } from '../../project/files/read-schedule.ts';
 import { conflictOf, recognise } from '../../record/cause/conflict.ts';
-import { identify, type FailedRun } from '../../record/cause/identity.ts';
+import { defectIdentity, identify, type FailedRun } from '../../record/cause/identity.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Violation } from '../../sim/check/violation.ts';
@@ -32,8 +32,15 @@ export interface KnownFailure {
   readonly name: string;
   /** The check that it violates. */
   readonly property: string;
-  /** The digest of its identity. In a journal before version 5, a {@link releasedKnownSignature}. */
+  /**
+   * The key under which its runs are counted. For a schedule file it is the digest that 0.5.0 stored, so
+   * that shards of both versions merge; in a journal before version 5, a {@link releasedKnownSignature}.
+   */
   readonly signature: string;
+  /** The digest of its identity, which decides whether a run matches. Default: the signature. */
+  readonly identity?: string | undefined;
+  /** Set for a library's defect whose shipped schedule does not show it with this code. */
+  readonly isUnseen?: boolean | undefined;
   /** How many runs of the baseline failed in this way, if it comes from one. */
   readonly runs?: number | undefined;
 }
@@ -60,7 +67,8 @@ export function readKnown(
  * one failure per identity, in the order of the names. Throws as reading and replaying a schedule do.
  *
  * A file that no longer fails as it did is skipped, because it would hide the return of its bug or
- * another one. `onSkipped` receives a phrase that names them. The file of a library's defect
+ * another one. `onSkipped` receives a phrase that names them. The shipped file of a library's defect
+ * still makes that defect known, because a harmless edit can keep it from replaying. One
  * that now fails for a reason that is no known defect of this version goes to `onNewFailure` instead.
  */
 export function readKnownFailures(
@@ -74,14 +82,25 @@ export function readKnownFailures(
   const shipped = shippedSchedules(peer);
   const passing: string[] = [];
   const absent: string[] = [];
+  const named: KnownFailure[] = [];
   for (const each of paths) {
     const { file } = readForAnyPeer(each);
     if (file.peer.name !== peer.name)
       throw otherPeerError(file.peer, describeValue(peer.name), each);
-    const isShipped = shipped.has(JSON.stringify(file.schedule));
+    const defect = shipped.get(JSON.stringify(file.schedule));
+    const isShipped = defect !== undefined;
     const { result } = replay(peer, file.schedule, each);
     const { violation, events } = result;
     const change = describeChange(peer, file, result);
+    if (isShipped && change !== null) {
+      const signature = identityDigest(defectIdentity(defect));
+      named.push({
+        name: basename(each),
+        property: file.expect?.property ?? defect,
+        signature,
+        isUnseen: true,
+      });
+    }
     if (violation === null) {
       (isShipped ? absent : passing).push(each);
       continue;
@@ -97,22 +116,30 @@ export function readKnownFailures(
     }
     const { schedule } = file;
     for (const run of [{ schedule, violation, events }, ...withDefaultChecks(peer, schedule)]) {
-      const { identity, isRegression } = identify(peer, run.schedule, run);
+      const { identity: text, released = text, isRegression } = identify(peer, run.schedule, run);
       if (isRegression) {
         onSkipped?.(
           printable(`the known failure ${each}, whose bug this version should not have.`),
         );
         break;
       }
-      const signature = identityDigest(identity);
-      if (known.has(signature)) continue;
-      known.set(signature, { name: basename(each), property: run.violation.property, signature });
+      const [identity, signature] = [identityDigest(text), identityDigest(released)];
+      if (known.has(identity)) continue;
+      const { property } = run.violation;
+      known.set(identity, {
+        name: basename(each),
+        property,
+        signature,
+        ...(identity !== signature && { identity }),
+      });
     }
   }
   if (absent.length > 0)
-    onSkipped?.(printable(`the known failures that this code does not have: ${namesOf(absent)}`));
+    onSkipped?.(
+      printable(`the known failures whose schedules pass with this code: ${namesOf(absent)}`),
+    );
   if (passing.length > 0) onSkipped?.(printable(describePassing(passing)));
-  return [...known.values()];
+  return [...known.values(), ...named.filter(({ signature }) => !known.has(signature))];
 }
 
 /** Whether this failure is none of the defects that the peer's adapter knows. */
@@ -121,12 +148,17 @@ function isNewFailure(peer: Peer, { expect, schedule }: ScheduleFile, run: RunRe
   return defect === null ? run.hash !== expect?.hash : defect.isRegression === true;
 }
 
-/** The schedules that ship for a library, as JSON. They cover several of its versions, wherever they lie. */
-function shippedSchedules({ name, recogniser }: Peer): ReadonlySet<string> {
+/** The defect of each schedule that ships for a library, by its JSON. They cover several of its versions, wherever they lie. */
+function shippedSchedules({ name, recogniser }: Peer): ReadonlyMap<string, string> {
   const folder = packagePath(`examples/${name}/bugs`);
   const paths =
     recogniser !== undefined && isDirectory(folder) ? scheduleFilesIn(folder, 'examples') : [];
-  return new Set(paths.map((each) => JSON.stringify(readForAnyPeer(each).file.schedule)));
+  return new Map(
+    paths.map((each) => [
+      JSON.stringify(readForAnyPeer(each).file.schedule),
+      basename(each, '.json'),
+    ]),
+  );
 }
 
 function namesOf(paths: readonly string[]): string {

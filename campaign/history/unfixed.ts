@@ -29,7 +29,7 @@ export function findUnfixed(
   { results }: History,
 ): readonly Regression[] {
   const { peer } = scenario;
-  const seen = new Set(spec.known?.map(({ signature }) => signature));
+  const seen = new Set(spec.known?.map(({ signature, identity }) => identity ?? signature));
   const hashes = new Set<string>();
   const unfixed: Regression[] = [];
   for (const past of results.filter((each) => each.peer.name === peer.name)) {

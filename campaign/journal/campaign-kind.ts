@@ -25,6 +25,8 @@ export interface CampaignKind<Q, S, O = unknown, Report = unknown> {
   /** The inverses of the schemas, needed only if those transform more than seeds. */
   requestJson?(request: Q): object;
   doneJson?(state: S): object;
+  /** The part of a request that shards of different versions must share. Default: all of it. */
+  sharedJson?(request: Q): object;
   /** Checks that the fields of a journal are consistent with each other. */
   validate(request: Q, state: S, check: FieldCheck): void;
   /** Throws RaftSimError if the code loaded now cannot have produced the journal. */

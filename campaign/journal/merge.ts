@@ -242,7 +242,10 @@ function commonFields<Q, S>(kind: CampaignKind<Q, S>, file: JournalFile<Q, S>): 
   // Earlier versions recorded fewer inputs, so those that are unchanged count as the current ones.
   const inputs = (changedInput(file) !== null && file.inputs) || inputsUnderTest().digests;
   const whole = kind.withShard(request, undefined);
-  const asked = { ...(kind.requestJson?.(whole) ?? whole), shard: shardOrWhole(kind, file).count };
+  const asked = {
+    ...((kind.sharedJson ?? kind.requestJson)?.(whole) ?? whole),
+    shard: shardOrWhole(kind, file).count,
+  };
   return withoutBigints({ engine, peer, request: asked, basis, inputs });
 }
 

@@ -10,9 +10,10 @@ import type { Terminal } from './terminal.ts';
 
 export function printConflict(terminal: Terminal, conflict: Conflict | null): void {
   if (conflict === null) return;
-  // The facts of a liveness failure, which belong to no server, only repeat the violation.
-  const sides =
-    conflict.later.node === NONE ? [] : printSides(conflict, COLUMNS - label('').length);
+  // The facts of a liveness failure or of a single event only repeat the violation.
+  const { earlier, later } = conflict;
+  const repeats = later.node === NONE || earlier?.event === later.event;
+  const sides = repeats ? [] : printSides(conflict, COLUMNS - label('').length);
   sides.forEach((line, i) => {
     terminal.out(`${label(i === 0 ? 'Conflict' : '')}${line}`);
   });

@@ -109,7 +109,11 @@ function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {
       at === 0 || each.file !== all[at - 1]!.file || each.function !== all[at - 1]!.function,
   );
   const isOwnLine = note.action === 'handle' || note.request !== undefined;
-  const deciding = isOwnLine ? 0 : stack.findIndex((each) => !isHelper(each, text));
+  const deciding = stack.findIndex(
+    (each, at) =>
+      note.text === 'throws' ||
+      !(isPlumbing(each, stack[at + 1], text) || (!isOwnLine && isHelper(each, text))),
+  );
   const at = Math.max(0, deciding);
   const own = stack[at]!;
   const isOwnCondition = stack
@@ -129,6 +133,24 @@ function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {
         ? null
         : { first, lines: lines.slice(first - 1, own.line + CONTEXT_LINES) },
   };
+}
+
+const MIN_PLUMBING_CALLS = 4;
+const MAX_PLUMBING_LINES = 20;
+
+/** Whether a function is short, is called from many places, and tests nothing of Raft's. */
+function isPlumbing(
+  location: SourceLocation,
+  caller: SourceLocation | undefined,
+  text: SourceText,
+): boolean {
+  const own = text.functionAt(location);
+  if (own === null || caller === undefined || own.body.length > MAX_PLUMBING_LINES) return false;
+  const decides = own.body.some((line) =>
+    /\b(?:if|switch|for|while)\b.*(?:term|vote|index|log|commit|role|state)/i.test(line),
+  );
+  const calls = text.linesOf(caller.file).filter((line) => line.includes(`${own.name}(`));
+  return !decides && calls.length > MIN_PLUMBING_CALLS;
 }
 
 /** Whether a function only does what its caller has decided. */

@@ -15,6 +15,7 @@ import { isOutOfTurn, isWronglyAllowedRead, traceOffence } from './data-flow.ts'
 import { findDeviation, type Misstep } from './deviations.ts';
 import { focusOf } from './focus.ts';
 import { findIrregularities } from './irregularities.ts';
+import { hasEvidence } from './kinds.ts';
 import { findOwnIrregularities } from './own-state.ts';
 import { resolveReference, type Side } from './references.ts';
 import { describeRepeatedLine, describeRepetition } from './repetition.ts';
@@ -347,15 +348,22 @@ export function describeCause(
   return misstep && printable(`${name(misstep.event)}: ${misstep.text} [${misstep.rule}]`);
 }
 
+/** The suspects that a report lists: those with evidence, and in any case the first. */
+export function listedSuspects<T extends Side>(suspects: readonly T[] = []): readonly T[] {
+  return suspects.filter(({ kind }, at) => at === 0 || hasEvidence(kind));
+}
+
 /** Returns the labelled rows of a report: the cause, or else each suspect with its reason. */
 export function describeSuspects(
   conflict: Pick<Conflict, 'misstep' | 'suspects'>,
   name = NUMBERED,
-): (readonly [label: 'Cause' | 'Suspect', text: string])[] {
+): (readonly [label: 'Cause' | 'Suspect' | 'Noticed', text: string])[] {
   const cause = describeCause(conflict, name);
   if (cause !== null) return [['Cause', cause]];
-  const { suspects = [] } = conflict;
-  return suspects.map(({ event, text }) => ['Suspect', printable(`${name(event)}: ${text}`)]);
+  return listedSuspects(conflict.suspects).map(({ event, text, kind }) => [
+    hasEvidence(kind) ? 'Suspect' : 'Noticed',
+    printable(`${name(event)}: ${text}`),
+  ]);
 }
 
 /** States how a peer's own numbers differ from the names of servers, or returns null. */
@@ -368,7 +376,7 @@ const MAX_WAITS = 12;
 
 /** A labelled row of a report. `below` returns its further lines for a width. */
 export interface DiagnosisRow {
-  readonly label: 'Repeats' | 'Cause' | 'Suspect' | 'Waiting' | 'Servers';
+  readonly label: 'Repeats' | 'Cause' | 'Suspect' | 'Noticed' | 'Waiting' | 'Servers';
   readonly text: string;
   readonly below: (width: number) => string[];
 }
@@ -380,7 +388,7 @@ export function diagnosisRows(
 ): DiagnosisRow[] {
   const plain = (label: DiagnosisRow['label'], text: string | null | undefined): DiagnosisRow[] =>
     text == null ? [] : [{ label, text: withoutLongLists(printable(text)), below: () => [] }];
-  const sides = conflict.misstep === null ? (conflict.suspects ?? []) : [conflict.misstep];
+  const sides = conflict.misstep === null ? listedSuspects(conflict.suspects) : [conflict.misstep];
   const framed = sides.findIndex(({ source }) => source !== undefined);
   return [
     ...plain('Repeats', conflict.misstep === null ? conflict.repeats : null),

@@ -44,7 +44,7 @@ export function identityOf(peer: Peer, schedule: Schedule, run: FailedRun): stri
 
 export interface Identification {
   readonly identity: string;
-  /** The identity that version 0.5.0 gave the failure, if that differs. It matches only stored digests. */
+  /** The identity that version 0.5.0 gave the failure, if that differs. Only stored counts use it. */
   readonly released?: string;
   /** Whether it is a defect that the hosted version of a library should no longer have. */
   readonly isRegression?: boolean | undefined;

@@ -1,6 +1,6 @@
 /**
  * Journals of version 0.5.0 hold digests of the words of a diagnosis. This derives those words, so
- * that such a campaign still knows its failures when it is resumed. It is frozen, and is the only
+ * that their counts of known failures still add up with those of later shards. It is frozen, and is the only
  * code that reads the sentences of a diagnosis.
  */
 import type { Fingerprint } from './identity.ts';

@@ -21,7 +21,7 @@ test('a long counterexample keeps its diagnosis and the steps that it names', ()
   const noise = Array.from({ length: 30 }, () => timeout(3));
   const decisions = [...noise, first!, ...noise, ...rest];
   const [whole, short] = [print(decisions), print(decisions, 12)];
-  const head = whole.findIndex((line) => line.startsWith('Steps'));
+  const head = whole.findIndex((line) => line.startsWith('63 steps'));
   expect(short.slice(0, head)).toEqual(whole.slice(0, head));
   expect(short.slice(0, head).join('\n')).toContain('Cause: step 63: n1 voted for n2');
   expect(stepsIn(whole)).toHaveLength(63);

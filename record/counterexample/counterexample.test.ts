@@ -57,14 +57,13 @@ describe('a counterexample', () => {
       'Vote Once is violated (local)',
       '  A server votes for at most one candidate in a term, across restarts. [Raft',
       '  §5.2]',
-      '  3 decisions, 3 servers, no crashes, no proposals',
-      '',
-      '  step 1                    | step 3',
-      '  n1 voted for n1 in term 1 | n1 voted for n2 in term 1',
+      '  Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
       '  Cause: step 3: n1 voted for n2 in term 1, in which it had voted for n1 [Raft',
       '    §5.2]',
       '',
-      "Steps (in the stepper, 'goto step N' finds the event of step N):",
+      '3 steps, 3 servers, no crashes, no proposals.',
+      '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
+      'On the right: role, term, vote, commit index, and the terms of the log.',
       ' 1 n1  election timer fires: becomes candidate in t1,   | candidate t1 n1 c0 -',
       '         asks n2,n3 (->x) for their votes in t1',
       '       x RequestVote t1 last 0/0 never reaches n2; had it arrived at once, no',
@@ -73,12 +72,9 @@ describe('a counterexample', () => {
       '         asks n1 (->3) and n3 (->x) for their votes in t1',
       ' 3 n1  receives RequestVote t1 last 0/0 from n2 (2->):  | candidate t1 n2 c0 -',
       '         votes for n2 (->x) in t1',
-      '',
-      'Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
+      'Step 1: n1 voted for n1 in term 1.',
       '2 other messages never arrive, which changes nothing.',
       'Every step is necessary: the violation needs each of them (6 runs).',
-      '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
-      'On the right: role, term, vote, commit index, and the terms of the log.',
     ]);
   });
 
@@ -160,8 +156,9 @@ describe('a counterexample', () => {
 
   test('of an empty run can be printed', () => {
     expect(printCounterexample(buildCounterexample(raft, decided([])))).toEqual([
-      'No violation (calm): 0 decisions, 3 servers, no crashes, no proposals',
+      'No violation (calm)',
       '',
+      '0 steps, 3 servers, no crashes, no proposals.',
     ]);
   });
 

@@ -112,7 +112,7 @@ describe('a printed counterexample', () => {
       '  participant n1',
       '  participant n2',
       '  participant n3',
-      '  Note over n1,n3: Vote Once is broken (3 decisions, 3 servers, no crashes, no proposals)',
+      '  Note over n1,n3: Vote Once is broken (3 steps, 3 servers, no crashes, no proposals)',
       '  Note over n1: 1. election timer fires#58; becomes candidate in t1, asks n2,n3 (-#62;x) for their votes in t1',
       '  n1--xn2: RequestVote t1 last 0/0, which must not arrive',
       '  Note over n2: 2. election timer fires#58; becomes candidate in t1, asks n1 (-#62;3) and n3 (-#62;x) for their votes in t1',

@@ -2,7 +2,8 @@
 import type { SourceLocation } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { isLock, diagnosisRows, printSides } from '../cause/conflict.ts';
+import { isLock, diagnosisRows, listedSuspects } from '../cause/conflict.ts';
+import { onlyDispatches } from '../format/source.ts';
 import { abridge } from './abridge.ts';
 import type {
   CounterexampleTrace,
@@ -17,6 +18,7 @@ import {
   neededLosses,
   describeSize,
   closingRemarks,
+  legendOf,
 } from './summary.ts';
 
 /** Highlights a part of the text. The output must be complete without it. */
@@ -31,6 +33,8 @@ export interface PrintOptions {
    * The diagnosis and the steps that it names are always printed. Default: print every step.
    */
   readonly maxSteps?: number | undefined;
+  /** What the caller has just printed, and is not repeated: the name of the check, or the violation's message. */
+  readonly omits?: 'name' | 'message' | undefined;
 }
 
 /** Reports indent a counterexample by this many columns. */
@@ -38,8 +42,6 @@ const MARGIN = 2;
 const MIN_WIDTH = 30;
 const MAX_WIDTH = 160;
 const LOG_WIDTH = 12;
-/** A step can span several events, so steps are numbered separately and never with `#`. */
-const STEPS_HEADING = "Steps (in the stepper, 'goto step N' finds the event of step N):";
 /** If less is left for the text of a step, the server's state moves to a line of its own. */
 const MIN_TEXT_WIDTH = 24;
 
@@ -51,14 +53,15 @@ export function printCounterexample(
   counterexample: CounterexampleTrace,
   style: CounterexampleStyle = (_part, text) => text,
   columns = COLUMNS,
-  { maxSteps = Infinity }: PrintOptions = {},
+  { maxSteps = Infinity, omits }: PrintOptions = {},
 ): string[] {
   const width = Math.min(Math.max(columns, MIN_WIDTH), MAX_WIDTH) - MARGIN;
   const markFor = stepMarker(counterexample);
   const layout = computeLayout(counterexample, markFor, width);
   const referred = new Set(counterexample.references.map(({ step }) => step));
-  const lines = headLines(counterexample, style, width);
-  if (counterexample.steps.length > 0) lines.push(...wrap(STEPS_HEADING, width));
+  const lines = headLines(counterexample, style, width, omits);
+  const heading = [`${describeSize(counterexample)}.`, ...legendOf(counterexample)];
+  lines.push(...heading.flatMap((text) => wrap(text, width)));
   for (const step of abridge(counterexample, maxSteps)) {
     if (!('number' in step)) {
       const text = `... steps ${step.first}-${step.last} ${step.text}`;
@@ -80,31 +83,27 @@ export function printCounterexample(
     }
   }
   const end = endLines(counterexample, style, width);
-  return end.length === 0 ? lines : [...lines, '', ...end];
+  return [...lines, ...end];
 }
 
 function headLines(
   counterexample: CounterexampleTrace,
   style: CounterexampleStyle,
   width: number,
+  omits: PrintOptions['omits'],
 ): string[] {
   const { violation, scenario } = counterexample.header;
-  if (violation === null)
-    return [
-      ...wrap(printable(`No violation (${scenario}): ${describeSize(counterexample)}`), width),
-      '',
-    ];
+  if (violation === null) return [...wrap(printable(`No violation (${scenario})`), width), ''];
   const { property, kind, statement, source } = violation;
-  return [
-    ...wrap(printable(`${property} is violated (${kind})`), width).map((line) =>
-      style('broken', line),
-    ),
-    ...placeLines(counterexample, width - 2).map((line) => `  ${line}`),
-    ...wrap(printable(`${statement} [${source}]`), width - 2).map((line) => `  ${line}`),
-    ...wrap(describeSize(counterexample), width - 2).map((line) => `  ${line}`),
-    '',
-    ...conflictLines(counterexample, width),
+  const title = omits === 'name' ? [] : wrap(printable(`${property} is violated (${kind})`), width);
+  const message = omits === 'message' ? [] : wrap(describeViolation(counterexample), width - 2);
+  const lines = [
+    ...placeLines(counterexample, width - 2),
+    ...wrap(printable(`${statement} [${source}]`), width - 2),
+    ...message.map((line) => style('broken', line)),
+    ...diagnosisLines(counterexample, width - 2),
   ];
+  return [...title.map((line) => style('broken', line)), ...lines.map((line) => `  ${line}`), ''];
 }
 
 /** A function such as `becomeLeader`, whose caller has made the decision. */
@@ -116,8 +115,8 @@ function placeOf({ file, line, function: name }: SourceLocation): string {
 
 /** Names the user's lines ahead of their explanations, which may not fit on the first screen. */
 function placeLines({ diagnosis }: CounterexampleTrace, width: number): string[] {
-  const places = (diagnosis?.suspects ?? []).flatMap(({ source }) => {
-    if (source === undefined) return [];
+  const sources = listedSuspects(diagnosis?.suspects).flatMap(({ source }) => source ?? []);
+  const places = sources.map((source) => {
     const [caller] = source.callers;
     const isObeying = source.action === 'role' && TRANSITION.test(source.function ?? '');
     return isObeying && caller !== undefined
@@ -126,30 +125,24 @@ function placeLines({ diagnosis }: CounterexampleTrace, width: number): string[]
   });
   // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
   const locked = diagnosis?.waits?.find(isLock);
-  if (locked !== undefined && diagnosis?.cause === null)
-    places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
+  const isDeadlock = locked !== undefined && diagnosis?.cause === null;
+  if (isDeadlock) places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
   if (places.length === 0) return [];
-  return wrapBelow(printable(`Look at ${[...new Set(places)].join(', then ')}`), 2, width);
+  const verb = !isDeadlock && sources.every(onlyDispatches) ? 'Noticed in' : 'Look at';
+  return wrapBelow(printable(`${verb} ${[...new Set(places)].join(', then ')}`), 2, width);
 }
 
 const stepName = (step: number): string => `step ${step}`;
-
-function conflictLines(counterexample: CounterexampleTrace, width: number): string[] {
-  const { conflict } = counterexample;
-  const sides = conflict === null ? [] : printSides(conflict, width - 2, stepName);
-  const lines = [
-    ...(sides.length > 0 ? sides : wrap(describeViolation(counterexample), width - 2)),
-    ...diagnosisLines(counterexample, width - 2),
-  ];
-  return [...lines.map((line) => `  ${line}`), ''];
-}
 
 function describeViolation({ header: { violation }, steps }: CounterexampleTrace): string {
   const where = violation!.kind === 'liveness' ? 'In the end' : `Step ${steps.length}`;
   return printable(`${where}: ${violation!.message}`);
 }
 
-function diagnosisLines({ diagnosis, header }: CounterexampleTrace, width: number): string[] {
+function diagnosisLines(
+  { diagnosis, header, steps }: CounterexampleTrace,
+  width: number,
+): string[] {
   if (diagnosis == null) return [];
   const name = (event: number): string => {
     const { step } = diagnosis.suspects.find((each) => each.event === event)!;
@@ -157,7 +150,10 @@ function diagnosisLines({ diagnosis, header }: CounterexampleTrace, width: numbe
   };
   return diagnosisRows({ ...header, ...diagnosis, misstep: diagnosis.cause }, name).flatMap(
     ({ label, text, below }) => [
-      ...wrapBelow(`${label}: ${text}`, 2, width),
+      // The violation has just said what happened in the last step.
+      ...(label === 'Noticed' && diagnosis.suspects[0]!.step === steps.length
+        ? []
+        : wrapBelow(`${label}: ${text}`, 2, width)),
       ...below(width - 2).map((line) => `  ${line}`),
     ],
   );
@@ -256,7 +252,7 @@ function asideLines(
 
 function isViolatingStep(
   { header: { violation }, steps }: CounterexampleTrace,
-  { number }: CounterexampleStep,
+  { number }: Pick<CounterexampleStep, 'number'>,
 ): boolean {
   return violation !== null && violation.kind !== 'liveness' && number === steps.length;
 }
@@ -278,16 +274,11 @@ function endLines(
   const { violation } = counterexample.header;
   const lines = describeHealing(counterexample).flatMap((text) => wrap(text, width));
   if (violation !== null) {
-    // Without two sides to show, the head has the message.
-    const text = counterexample.conflict?.earlier
-      ? wrap(describeViolation(counterexample), width)
-      : [];
-    lines.push(...text.map((line) => style('broken', line)));
     lines.push(...foldDrawing(violation.drawing ?? [], width - 2).map((line) => `  ${line}`));
   }
   for (const { step, text } of counterexample.references) {
-    // The conflict at the top already shows it.
-    if (step === counterexample.conflict?.earlier?.event) continue;
+    // The violation already describes its own step.
+    if (isViolatingStep(counterexample, { number: step })) continue;
     lines.push(...wrap(`Step ${step}: ${text}.`, width).map((line) => style('reference', line)));
   }
   lines.push(...closingRemarks(counterexample).flatMap((text) => wrap(text, width)));

@@ -9,11 +9,11 @@ import type {
 } from './counterexample.ts';
 import { formatList, plural } from '../format/format.ts';
 
-/** `6 decisions, 2 servers, no crashes, 1 proposal`. */
-export function describeSize({ header }: CounterexampleTrace): string {
-  const { decisions, servers, crashes, proposals, begins } = header;
+/** `6 steps, 2 servers, no crashes, 1 proposal`. */
+export function describeSize({ header, steps }: CounterexampleTrace): string {
+  const { servers, crashes, proposals, begins } = header;
   return [
-    plural(decisions, 'decision'),
+    plural(steps.length, 'step'),
     plural(servers, 'server'),
     crashes === 0 ? 'no crashes' : plural(crashes, 'crash', 'crashes'),
     proposals === 0 ? 'no proposals' : plural(proposals, 'proposal'),
@@ -60,26 +60,27 @@ function otherwise(verdict: NecessityVerdict | null): string {
     : 'no check would have failed';
 }
 
-/** Returns the closing remarks, one or two sentences each. */
-export function closingRemarks(counterexample: CounterexampleTrace): string[] {
-  const { messages, header } = counterexample;
+/** Explains the notation of the steps, unless they send nothing. */
+export function legendOf({ messages, header }: CounterexampleTrace): string[] {
   const { hidden = [] } = header;
   const vote = hidden.includes('vote') ? '' : ' vote,';
   const log = hidden.includes('log')
     ? 'and the last index applied'
     : 'commit index, and the terms of the log';
-  const legend =
-    messages.length === 0
-      ? []
-      : [
-          '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
-          `On the right: role, term,${vote} ${log}.`,
-        ];
+  return messages.length === 0
+    ? []
+    : [
+        '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
+        `On the right: role, term,${vote} ${log}.`,
+      ];
+}
+
+/** Returns the closing remarks, one or two sentences each. */
+export function closingRemarks(counterexample: CounterexampleTrace): string[] {
   return [
     ...lossSummary(counterexample),
     ...necessitySummary(counterexample),
     ...pastSummary(counterexample),
-    ...legend,
   ];
 }
 

@@ -76,7 +76,7 @@ export function isStricterThanSafety({ kind, property }: Violation): boolean {
 
 /** `setting` is how the user disables the rule: a flag, or an option in a test. */
 export function describeContinuation(setting: string): string {
-  return `${setting} looks past this rule, which is stricter than safety`;
+  return `${setting} looks past this stricter rule`;
 }
 
 /** `No Stale Read, as clocks left their stated bounds: n1 answers ...`. */

@@ -15,6 +15,11 @@ function describeLocation({ file, line, function: name }: SourceLocation): strin
   return `${file}:${line}${name === undefined || name === '' ? '' : ` in ${name}`}`;
 }
 
+/** Whether the line only received the input of its step, so that the fault may be in anything that it calls. */
+export function onlyDispatches({ action, text }: SourceExcerpt): boolean {
+  return action === 'handle' && text !== 'throws';
+}
+
 /**
  * Returns lines of at most `width` characters: the location and what it did, a code frame if
  * `isFramed` and otherwise the line alone, and the other functions that took part.
@@ -31,7 +36,7 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
       .slice(0, text === 'throws' ? MAX_STACK : MAX_CALLERS)
       .map((each) => `from ${describeLocation(each)}`),
   ];
-  const head = `at ${describeLocation(source)}${helpers.length === 0 ? did : ''}`;
+  const head = `${onlyDispatches(source) ? 'noticed in' : 'at'} ${describeLocation(source)}${helpers.length === 0 ? did : ''}`;
   return [
     // A path must stay in one piece, so that editors and terminals can open it.
     ...wrapWords(head, width),
@@ -41,8 +46,7 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
 }
 
 function wrapWords(text: string, width: number): string[] {
-  const [word = '', path = ''] = text.split(' ');
-  return wrapBelow(printable(text), 2, Math.max(width, word.length + path.length + 1));
+  return wrapBelow(printable(text), 2, Math.max(width, /^.*?:\d+/.exec(text)?.[0].length ?? 0));
 }
 
 function frameLines({ line, code }: SourceExcerpt, width: number, isFramed: boolean): string[] {

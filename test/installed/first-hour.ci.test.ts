@@ -27,9 +27,7 @@ test('fuzz finds the planted bug, and shrink minimises it', () => {
   expect(status).toBe(1);
   expect(stdout).toContain('VIOLATION of Vote Once (local) in seed 1,');
   const [file] = readdirSync(join(folder, 'failures')).filter((name) => name.endsWith('.json'));
-  expect(user.succeed(`npx --no raft-sim shrink failures/${file}`)).toContain(
-    '3 decisions, 2 servers',
-  );
+  expect(user.succeed(`npx --no raft-sim shrink failures/${file}`)).toContain('3 steps, 2 servers');
 });
 
 test('the first test passes, and the project type-checks', () => {

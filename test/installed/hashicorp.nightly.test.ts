@@ -12,7 +12,13 @@ describeWithHashicorp('init hashicorp', () => {
     user.succeed('npx --no -- raft-sim init hashicorp');
     if (IS_DEBIAN) user.succeed('rm go.mod go.sum library.go');
     user.succeed(`${npm} test`);
-    const out = user.succeed(`${npm} run simulate -- --seeds 1..20 --jobs 1`);
-    expect(out).toMatch(/Known +\d+ runs? failed like/);
+    // The shipped baseline is that of the pinned version.
+    const known = IS_DEBIAN ? '--known node_modules/raft-sim/examples/hashicorp/bugs' : '';
+    const out = user.succeed(`${npm} run simulate -- --seeds 1..200 --jobs 1 ${known}`);
+    expect(out).toMatch(
+      IS_DEBIAN
+        ? /Known +\d+ runs? failed like/
+        : /Baseline +[1-9]\d* of 200 runs failed in known ways/,
+    );
   });
 });

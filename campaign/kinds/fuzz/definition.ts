@@ -94,6 +94,8 @@ const requestSchema = z
         name: text(255),
         property: nameField,
         signature: hex(16),
+        identity: hex(16).optional(),
+        isUnseen: z.boolean().optional(),
         runs: count.optional(),
       }),
     ).optional(),
@@ -194,6 +196,11 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
   request: requestSchema,
   done: doneSchema,
   requestJson: ({ spec, ...rest }) => ({ ...spec, ...rest }),
+  sharedJson: ({ spec: { known, ...spec }, ...rest }) => ({
+    ...spec,
+    ...rest,
+    known: known?.flatMap(({ identity: _, isUnseen, ...each }) => (isUnseen === true ? [] : each)),
+  }),
   doneJson: ({ found, totals: sums, elapsedMs, ...rest }) => ({
     ...rest,
     elapsedMs: Math.round(elapsedMs),

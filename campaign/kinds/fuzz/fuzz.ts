@@ -203,19 +203,17 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureRep
     return this.request.spec.known?.some((each) => each.signature === signature) === true;
   }
 
-  /** The digest of a failure's identity, unless a journal of a released version has a match. */
+  /** The digest of a failure's identity, unless a journal from before version 5 has a match. */
   signatureOf(failure: FailingSeed): string {
-    const { result, identity, released } = failure;
+    const { result, identity } = failure;
     const portable = portableOf(failure);
     if (this.request.spec.baseline !== undefined && this.isKnown(portable)) return portable;
     const violation = result.violation!;
     const [known, found] = [releasedKnownSignature(violation), signatureDigest(violation)];
     if (this.isKnown(known)) return known;
     if (this.found.some((each) => (each.identity ?? each.signature) === found)) return found;
-    const stored = released && identityDigest(released);
-    if (stored && (this.isKnown(stored) || this.found.some((each) => each.identity === stored)))
-      return stored;
-    return identityDigest(identity ?? symptomOf(violation));
+    const digest = identityDigest(identity ?? symptomOf(violation));
+    return this.request.spec.known?.find((each) => each.identity === digest)?.signature ?? digest;
   }
 
   triage(finding: FailingSeed): FailureReport {

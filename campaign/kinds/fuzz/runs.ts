@@ -1,7 +1,7 @@
 /** The worker side of a fuzz campaign: generates and executes its runs. */
 import { withCountedCode } from '../../../lib/code-counters.ts';
 import { subjectNamed } from '../../../project/config/under-test.ts';
-import { identify, type Identification } from '../../../record/cause/identity.ts';
+import { identityOf } from '../../../record/cause/identity.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { outcomeOf, runSchedule, runToEnd, summarise, type RunResult } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
@@ -65,7 +65,7 @@ export const fuzzRuns: ChunkedKind<FuzzSpec, RunId, SeedResult, Totals> = {
 };
 
 /** A failing run. `identity` is absent until it has been diagnosed. */
-export type FailingSeed = SeedResult & Partial<Identification>;
+export type FailingSeed = SeedResult & { readonly identity?: string };
 
 export type FuzzResult = ChunkResult<FailingSeed, Totals>;
 
@@ -94,7 +94,7 @@ function withIdentity(spec: FuzzSpec, failure: SeedResult): FailingSeed {
   const { violation, events } = failure.result;
   return {
     ...failure,
-    ...identify(scenario.peer, schedule, { violation: violation!, events }),
+    identity: identityOf(scenario.peer, schedule, { violation: violation!, events }),
   };
 }
 

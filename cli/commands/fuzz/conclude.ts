@@ -92,9 +92,11 @@ export async function conductFuzz(
   const { interrupt } = watch;
   const terminal = wrapping(reporters.console);
   const reports: FailureReport[] = [];
+  const isOnly =
+    campaign.maxFailures === 1 && campaign.shrink && !verbose && spec.baseline === undefined;
   const onFailure = (report: FailureReport): void => {
     watch.pause();
-    printFailure(terminal, report);
+    printFailure(terminal, report, isOnly);
     reports.push(report);
   };
   const regressions = await replayRegressions(campaign, { ...watch, onFailure });
@@ -115,21 +117,27 @@ export async function conductFuzz(
     areTolerated && regression === undefined;
   const explained = reports.filter((each) => !isTolerated(each));
   if (reporters.hasConsole && explained.length > 0) {
-    await printCounterexamples(terminal, explained, { shrinker, shrink: campaign.shrink, verbose });
+    await printCounterexamples(terminal, explained, {
+      shrinker,
+      shrink: campaign.shrink,
+      verbose,
+      isOnly,
+    });
   }
   const { lastSeed, totals, hash } = outcome;
   const summary = summariseFuzz(outcome, { ...campaign, ...end, regressions, interrupt });
   const { title, verdict, rows, checks, gaps, known, excused, code } = summary;
   const { runs, events, simulatedUs } = totals;
   const speed = runs > 0 ? [speedRow(outcome, campaign.work, { runs, events }, simulatedUs)] : [];
+  // The only failure has just been explained, and the few runs before it say little.
+  const isShort = isOnly && summary.isBrief && explained.length === 1;
   printRows(terminal, [
     ...titleRows(title),
-    ...rows,
-    ...speed,
+    ...(isShort ? summary.subject : [...rows, ...speed]),
     ...(runs > 0 && !summary.isBrief ? detailRows(outcome, summary, campaign) : []),
     ...nextRows(campaign, end),
     ['Note', verdict.verdict === 'passed' && recommendScenario(scenario.name)],
-    ...summary.ending,
+    ...(isShort ? summary.shortEnding : summary.ending),
   ]);
   if (pages === null && reporters.areNone) return verdict.exitCode;
   const resumed = earlier.map((note) => reproduceFailure(scenario, spec, note, failuresDirectory));

@@ -36,22 +36,31 @@ const KINDS: Readonly<Record<Violation['kind'], string>> = {
   contract: 'the contract between a peer and the simulator',
 };
 
-/** Announces a failure: what was violated, and how to replay the original run. */
-export function printFailure(output: Terminal, report: FailureReport): void {
+/**
+ * Announces a failure: what was violated, and how to replay the original run. If it `isOnly`, it ends
+ * the campaign, and the explanation that follows at once states the violation.
+ */
+export function printFailure(output: Terminal, report: FailureReport, isOnly = false): void {
   const terminal = wrapping(output);
-  const { violation, result } = report;
+  const { violation } = report;
   const title = terminal.style('red', `VIOLATION of ${violation.property}`);
   const origin = `${describeOrigin(report)}, scenario ${report.scenario}, ${plural(report.peers, 'server')}`;
   terminal.out('');
   terminal.out(`${title} (${violation.kind}) in ${origin}`);
-  terminal.out(`${label('Violation')}${terminal.style('bold', printable(violation.message))}`);
-  terminal.out(`${label('When')}${describePosition(report.schedule, result, violation.kind)}`);
+  if (!isOnly) printViolation(terminal, report);
   originalTargets(report).forEach((target, i) => {
     terminal.out(`${label(i === 0 ? 'Original' : '')}${commandLine(`replay ${target}`)}`);
   });
 }
 
+function printViolation(terminal: Terminal, { violation, schedule, result }: FailureReport): void {
+  terminal.out(`${label('Violation')}${terminal.style('bold', printable(violation.message))}`);
+  terminal.out(`${label('When')}${describePosition(schedule, result, violation.kind)}`);
+}
+
 interface DetailOptions {
+  /** See {@link printFailure}. */
+  readonly isOnly: boolean;
   readonly shrinker: Shrinker;
   /** False: explain the original runs instead. */
   readonly shrink: boolean;
@@ -63,12 +72,12 @@ interface DetailOptions {
 export async function printCounterexamples(
   terminal: Terminal,
   reports: readonly FailureReport[],
-  { shrinker, shrink, verbose }: DetailOptions,
+  { shrinker, shrink, verbose, isOnly }: DetailOptions,
 ): Promise<void> {
   for (const report of reports) {
     const { replaces, artefactError } = report;
     if (replaces !== null) {
-      printFailure(terminal, report);
+      printFailure(terminal, report, isOnly);
       terminal.out(
         `${label('Replaces')}the violation of ${replaces.property}, which this may cause`,
       );
@@ -80,29 +89,32 @@ export async function printCounterexamples(
     const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
     const subject = shrinker.subjectOf(report);
     const isEarly = shrink && i < MAX_SHRUNK && shrinker.isSlow(report);
-    if (isEarly) await printOriginal(terminal, report, subject, verbose);
+    const original = (): Promise<void> =>
+      printOriginal(terminal, report, subject, { verbose, isOnly });
+    if (isEarly) await original();
     const shrunk = !shrink
       ? { problem: '--no-shrink was given' }
       : i < MAX_SHRUNK
         ? await shrinker.shrinkForConsole(report)
         : { problem: `only the first ${MAX_SHRUNK} failures are shrunk` };
-    if (!isEarly && (verbose || 'problem' in shrunk))
-      await printOriginal(terminal, report, subject, verbose);
+    if (!isEarly && (verbose || 'problem' in shrunk)) await original();
     if ('problem' in shrunk) row('Not shrunk', shrunk.problem);
     else {
-      printShrunk(terminal, report, shrunk);
+      printShrunk(terminal, report, shrunk, isOnly);
       if (shrunk.obstacle !== null) row('Stopped', `shrinking ended early: ${shrunk.obstacle}`);
     }
     if (report.unconfirmed !== null) row('Rerun', `not confirmed: ${report.unconfirmed}`);
     else if (report.violation.kind === 'local') {
-      row('End to end', await describeEndToEnd(report, subject));
+      row('Impact', await describeEndToEnd(report, subject));
     }
     if (isStricterThanSafety(report.violation)) {
       const flag = `--without ${shellQuote(report.violation.property)}`;
       row('Continue', describeContinuation(flag));
     }
     const disabled = describeDisabled(report.result.unwatched);
-    if (!listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);
+    // Checks that cannot run say nothing about a failure, unlike those that the user has disabled.
+    const isListed = verbose || report.result.unwatched.some(({ why }) => why === 'left-out');
+    if (isListed && !listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);
     listedDisabled.add(disabled);
     printNextCommands(terminal, report, shrunk);
   }
@@ -117,12 +129,13 @@ async function printOriginal(
   terminal: Terminal,
   report: FailureReport,
   subject: RerunSubject,
-  verbose: boolean,
+  { verbose, isOnly }: Pick<DetailOptions, 'verbose' | 'isOnly'>,
 ): Promise<void> {
   const { schedule, result, violation, faultsInEffect, conditions } = report;
   const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
   terminal.out('');
   terminal.out(terminal.style('bold', `Original run of ${describeOrigin(report)}`));
+  if (isOnly) printViolation(terminal, report);
   row('Invariant', `${violation.statement} [${violation.source}]`);
   for (const line of violation.drawing ?? []) row('', line);
   const conflict = await catchUserError(rerun(subject, 'conflict', { schedule, result }));
@@ -139,20 +152,24 @@ async function printOriginal(
   for (const line of report.lines) terminal.out(`    ${line.trim().replaceAll(/ {2,}/g, ' ')}`);
 }
 
-function printShrunk(terminal: Terminal, report: FailureReport, { story }: Shrunk): void {
+function printShrunk(
+  terminal: Terminal,
+  report: FailureReport,
+  { story }: Shrunk,
+  isOnly: boolean,
+): void {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
   const lines = printCounterexample(
     story,
     (part, text) => terminal.style(colours[part], text),
     terminal.columns,
-    ABRIDGED,
+    { ...ABRIDGED, omits: isOnly ? 'name' : undefined },
   );
   const sizes = `${plural(report.result.events, 'event')} to ${plural(story.steps.length, 'step')}`;
   terminal.out('');
   terminal.out(
     terminal.style('bold', `Counterexample for ${describeOrigin(report)}, shrunk from ${sizes}`),
   );
-  terminal.out('');
   for (const line of lines) terminal.out(line === '' ? '' : `  ${line}`);
   terminal.out('');
 }
@@ -220,7 +237,8 @@ async function describeEndToEnd(
   if (view instanceof RaftSimError) return `unknown: ${describeRerunError(view)}`;
   const { violation, limit } = view;
   if (violation === null && limit !== null) return `unknown: ${limit.message}`;
-  if (violation === null) return 'the original run violates no end-to-end invariant';
+  if (violation === null)
+    return 'none in the original run; a local rule fails before users see harm';
   const where = describePosition(schedule, view, violation.kind);
   return `the original run later violates ${violation.property} (${violation.kind}) ${where}: ${violation.message}`;
 }

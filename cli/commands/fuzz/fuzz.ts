@@ -160,7 +160,7 @@ function describe(progress: Progress, elapsedMs: number): string {
     describeRate(progress, 'seeds', elapsedMs),
     `${formatDuration(progress.simulatedUs / 1_000)} simulated`,
     `${grouped(progress.faultsApplied)} faults applied`,
-    `${grouped(progress.found)} failures`,
+    plural(progress.found, 'failing run'),
   ].join(', ');
 }
 

@@ -69,6 +69,10 @@ export interface FuzzSummary {
   readonly code: MeasuredCode;
   /** What was tested. */
   readonly rows: readonly Row[];
+  /** The rows that matter beside a single failure: the peer, and the files that were or were not used. */
+  readonly subject: readonly Row[];
+  /** {@link ending} without the failures. */
+  readonly shortEnding: readonly Row[];
   /** The verdict, followed by a row for each failure and problem. */
   readonly ending: readonly Row[];
 }
@@ -103,6 +107,11 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
           untriggeredRow(checks),
         ]),
   ];
+  const files: Row[] = [
+    ...(baseline?.rows ?? knownRows(known)),
+    ['Saved', describeRegressions(regressions, scenario)],
+    ...(options.skipped ?? []).map((text): Row => ['Skipped', text, 'yellow']),
+  ];
   const rows: Row[] = [
     ...subjectRows(scenario.peer, totals.runs > 0 ? checks : null),
     ['Replies', totals.runs > 0 && describeUncheckedReplies(scenario, checks)],
@@ -112,9 +121,7 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
         `${plural(count, 'violation')} under a lease while clocks were outside their bounds, first in seed ${seed}`,
     ],
     ['', excused?.replay],
-    ...(baseline?.rows ?? knownRows(known)),
-    ['Saved', describeRegressions(regressions, scenario)],
-    ...(options.skipped ?? []).map((text): Row => ['Skipped', text, 'yellow']),
+    ...files,
     ...(totals.runs > 0 ? numberRows(outcome, checks, reach) : []),
   ];
   const ending = [
@@ -136,6 +143,12 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
     excused,
     code,
     rows,
+    subject: [...subjectRows(scenario.peer, null), ...files],
+    shortEnding: [
+      missingRow(missing),
+      ...verdictRows(verdict),
+      ...problemRows({ ...outcome, furtherFailures: 0 }, 'kinds', replay),
+    ],
     ending,
   };
 }

@@ -17,6 +17,13 @@ export interface TemplateSpec {
 
 const FUZZ = 'npx --no -- raft-sim fuzz';
 
+/** A library has known bugs. `baseline` counts them, and `simulate` fails only for others. */
+const LIBRARY_SCRIPTS = {
+  simulate: 'raft-sim fuzz --seeds 1..1000 --known baseline.json',
+  baseline:
+    'raft-sim fuzz --seeds 100001..102000 --max-failures 1000 --no-shrink --reporter json=baseline.json',
+};
+
 const SPECS = {
   class: {
     summary:
@@ -52,11 +59,10 @@ const SPECS = {
     summary:
       'etcd/raft, in the version or fork that your Go module requires, or in a new module. Needs Go.',
     goModule: 'go-modules/etcd',
-    scripts: {
-      simulate: 'raft-sim fuzz --seeds 1..1000 --known node_modules/raft-sim/examples/etcd/bugs',
-    },
+    scripts: LIBRARY_SCRIPTS,
     firstCommands: [
-      '# Stops at a bug of the library; `npm run simulate` skips the known ones',
+      '# Stops at a bug of the library; `npm run simulate` skips the known ones.',
+      '# For another version than 3.7.0, count those first: npm run baseline',
       FUZZ,
     ],
   },
@@ -64,14 +70,11 @@ const SPECS = {
     summary:
       'hashicorp/raft, in the version or fork that your Go module requires, or in a new module. Needs Go 1.24 or later.',
     goModule: 'go-modules/hashicorp',
-    scripts: {
-      simulate:
-        'raft-sim fuzz --seeds 1..1000 --known node_modules/raft-sim/examples/hashicorp/bugs',
-    },
+    scripts: LIBRARY_SCRIPTS,
     firstCommands: [
       '# Find a bug of the library',
       FUZZ,
-      '# Fail only for new bugs',
+      '# Fail only for new bugs. For another version than 1.7.3, first: npm run baseline',
       'npm run simulate',
     ],
   },

@@ -16,7 +16,7 @@ jobs:
       - run: npm ci
       - run: npm run typecheck
       - run: npm test
-      # Names the library's known bugs that it meets, and fails for any other.
+      # Fails for failures that baseline.json lacks, or that have become more frequent.
       - run: npm run simulate
       # The runs that failed, for `replay`, `shrink` and `step`.
       - uses: actions/upload-artifact@v4
