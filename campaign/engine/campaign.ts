@@ -10,6 +10,8 @@ import type { Workers } from './workers.ts';
 import { workInOrder, type OrderedWork } from './dispatcher.ts';
 import { catchUserError } from './errors.ts';
 
+const MIN_MS_TO_START_ALONE = 60_000;
+
 /** A campaign stops after this many runs hang or run out of memory, as each costs a timeout. */
 const MAX_LOST = 3;
 
@@ -89,6 +91,7 @@ export async function runCampaign<J, R extends object, F, Report>(
 class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   readonly jobs: number;
   readonly isBatched: boolean;
+  readonly startsAlone: boolean;
   private readonly plan: Plan<J, R, F, Report>;
   private readonly options: CampaignOptions;
   private readonly workers: Workers<J, R>;
@@ -114,6 +117,8 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   ) {
     const { jobs, maxFailures = Infinity, from } = options;
     this.jobs = jobs;
+    // A new peer mostly fails at once, and a campaign of a minute hardly notices the later start.
+    this.startsAlone = maxFailures === 1 && (options.timeMs ?? 0) >= MIN_MS_TO_START_ALONE;
     this.isBatched = workers.runBatch !== undefined;
     this.plan = plan;
     this.options = options;

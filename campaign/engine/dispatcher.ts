@@ -23,6 +23,8 @@ export interface OrderedWork<T, R extends object> {
   taskAt(index: number): T | undefined;
   /** Whether {@link run} accepts more than one task. */
   readonly isBatched: boolean;
+  /** Whether the other tasks wait for the first, which may end the work before more workers start. */
+  readonly startsAlone?: boolean;
   /** Runs consecutive tasks, and returns their results in order. A rejection aborts the work. */
   run(tasks: readonly T[]): Promise<readonly (R | RaftSimError)[]>;
   /** Reads a monotonic clock. */
@@ -38,6 +40,7 @@ export interface OrderedWork<T, R extends object> {
 /** Resolves when every task that was started has been processed. */
 export async function workInOrder<T, R extends object>(work: OrderedWork<T, R>): Promise<void> {
   const dispatcher = new Dispatcher(work);
+  if (work.startsAlone === true) await dispatcher.serve(1);
   await Promise.all(
     Array.from({ length: work.jobs * BATCHES_PER_WORKER }, () => dispatcher.serve()),
   );
@@ -59,10 +62,10 @@ class Dispatcher<T, R extends object> {
     this.work = work;
   }
 
-  /** Runs one batch after another until no tasks are left. */
-  async serve(): Promise<void> {
+  /** Runs one batch after another until no tasks are left, and at most `batches`. */
+  async serve(batches = Infinity): Promise<void> {
     const { work } = this;
-    while (!work.isOver()) {
+    for (let left = batches; left > 0 && !work.isOver(); left--) {
       const tasks = this.takeBatch();
       if (tasks.length === 0) return;
       const batch = this.started++;

@@ -4,7 +4,7 @@ import { countedSetup } from '../../project/config/counted-module.ts';
 import { currentSetup, type Setup } from '../../project/config/under-test.ts';
 import { isSameRun, type JobKind, type LimitNote } from './kind.ts';
 import { describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
-import { createThreads, type Threads } from './threads.ts';
+import { createThreads, sideThread, stopSideThread, type Threads } from './threads.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { catchUserError } from './errors.ts';
 
@@ -30,7 +30,7 @@ export interface Task {
   readonly job: unknown;
 }
 
-/** Starts `count` worker threads, plus one for frozen repeats if the kind has them. */
+/** Starts `count` worker threads, and gives frozen repeats to the side thread if the kind has them. */
 export function startThreads<S, J, R extends object>(
   kind: JobKind<S, J, R>,
   spec: S,
@@ -41,17 +41,26 @@ export function startThreads<S, J, R extends object>(
   const setup = kind.measuresCode === true ? countedSetup() : null;
   const runners = create(count);
   const { name, frozen, batches } = kind;
-  const freezer = frozen === undefined ? null : create(1);
+  let openRepeats = 0;
   const taskOf = (form: Task['form']): Omit<Task, 'job'> => {
     return { kind: name, setup: (form === 'frozen' ? null : setup) ?? currentSetup(), form, spec };
   };
   const isDue = (job: J): boolean => frozen?.isDue(spec, job) === true;
 
+  async function repeatFrozen(job: J): Promise<Completed<object>> {
+    openRepeats++;
+    try {
+      return await complete<J, object>(sideThread(), kind, taskOf('frozen'), job);
+    } finally {
+      openRepeats--;
+    }
+  }
+
   /** `loss` is a run of this job that was already lost in a batch. */
   async function run(job: J, loss?: LostRun): Promise<R> {
     const [first, again] = await Promise.all([
       complete<J, R>(runners, kind, taskOf('job'), job, loss),
-      isDue(job) ? complete<J, object>(freezer!, kind, taskOf('frozen'), job) : null,
+      isDue(job) ? repeatFrozen(job) : null,
     ]);
     const whole = withLost(kind, job, first.result, first.lost, true);
     const result = withLost(kind, job, whole, first.lostRepeats, false);
@@ -86,7 +95,7 @@ export function startThreads<S, J, R extends object>(
     run: (job) => run(job),
     runBatch: batches && runBatch,
     async destroy(): Promise<void> {
-      await Promise.all([runners.destroy(), freezer?.destroy()]);
+      await Promise.all([runners.destroy(), openRepeats > 0 && stopSideThread()]);
     },
   };
 }

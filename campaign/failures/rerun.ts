@@ -8,7 +8,7 @@ import { currentSetup } from '../../project/config/under-test.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { describeThrown } from '../../sim/peer/thrown.ts';
-import { createThreads, type Threads } from '../engine/threads.ts';
+import { sideThread, stopSideThread } from '../engine/threads.ts';
 import type { Task } from '../engine/workers.ts';
 import { sharedCounters } from '../watchdog/status.ts';
 import { Abandoned, describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
@@ -32,9 +32,6 @@ const STEPS_PER_EVENT = 100;
 /** Tracing the user's lines takes seconds, even in a short run. */
 const BASE_MS = 20_000;
 const MS_PER_EVENT = 1;
-
-/** One worker, started on first use. It does not keep the process alive. */
-let threads: Threads<Task> | undefined;
 
 /**
  * Performs one of the functions of reruns.ts. Rejects only with RaftSimError: the function's own,
@@ -71,7 +68,7 @@ export async function inWorker<R>(
     isSaving,
   };
   try {
-    return await (threads ??= createThreads(1)).perform<R>(task, source, bounds);
+    return await sideThread<Task>().perform<R>(task, source, bounds);
   } catch (error) {
     if (error instanceof RaftSimError) throw error;
     const found = describeThrown(error);
@@ -81,9 +78,7 @@ export async function inWorker<R>(
 
 /** Terminates the worker, and the programs that it has started. */
 export async function stopReruns(): Promise<void> {
-  const stopped = threads?.destroy();
-  threads = undefined;
-  await stopped;
+  await stopSideThread();
 }
 
 /** Why a rerun has no result, as a clause. */
