@@ -59,7 +59,23 @@ export function readKnown(
   { onSkipped, onNewFailure }: KnownFileHandlers = {},
 ): KnownSpec {
   const counted = isDirectory(path) ? null : readBaseline(path, { ...population, peer: peer.name });
-  return counted ?? { known: readKnownFailures(path, peer, onSkipped, onNewFailure) };
+  if (counted === null) return { known: readKnownFailures(path, peer, onSkipped, onNewFailure) };
+  return {
+    ...counted,
+    known: [...counted.known!, ...rareDefects(peer, basename(path), counted.known!)],
+  };
+}
+
+/**
+ * The defects of a library that no run of a baseline met. They are known with a count of zero, so that
+ * a rare one is not taken for a new bug, and a frequent one has risen.
+ */
+function rareDefects(peer: Peer, name: string, counted: readonly KnownFailure[]): KnownFailure[] {
+  return [...shippedSchedules(peer).values()].flatMap((defect) => {
+    const signature = identityDigest(defectIdentity(defect));
+    const isCounted = counted.some((each) => each.signature === signature);
+    return isCounted ? [] : { name, property: defect, signature, runs: 0 };
+  });
 }
 
 /**
