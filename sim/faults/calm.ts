@@ -512,10 +512,12 @@ export class CalmPeriod<S, M extends PeerMessage> {
 
   private findLost({ requests }: Episode): Lapse | null {
     const lost = requests.find(({ server, request, mayVanish }) => {
-      const { open, reads, accepted } = this.world.nodes[server]!;
+      const { open, reads, accepted, service } = this.world.nodes[server]!;
+      // An overwritten proposal at the same index may have been completed in place of an applied one.
+      const unapplied = accepted.filter(({ index }) => index === 0 || index > service.appliedIndex);
       return (
         [...open, ...reads].some(({ id }) => id === request) ||
-        (!mayVanish && accepted.some(({ command }) => requestOf(command) === request))
+        (!mayVanish && unapplied.some(({ command }) => requestOf(command) === request))
       );
     });
     if (lost === undefined) return null;
