@@ -20,7 +20,7 @@ import type { Project } from '../../scenarios/project.ts';
 export type LabClass = (new (...args: Parameters<MakeRaft>) => LabRaft) &
   Pick<MakeRaft, 'decodeState' | 'keyValue'>;
 
-/** Lab-style servers, as a user exports them: a class or a factory function. @internal */
+/** Lab-style servers, as a user exports them: a class or a factory function. */
 export type LabServers = MakeRaft | LabClass;
 
 export interface Config {
