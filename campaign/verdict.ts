@@ -1,7 +1,8 @@
 /**
- * Decides whether a run, a search or a campaign has passed. Every entry point collects evidence,
- * calls {@link decide} and renders the result. A pass needs evidence: the absence of a violation is
- * not enough. This module is pure, and also runs in browsers.
+ * Decides whether a run, a search or a campaign has passed. Campaigns and commands such as `replay`
+ * collect evidence, call {@link decide} and render the result. `run`, `simulate`, `replayRegression`
+ * and the conformance suite judge their own runs. A pass needs evidence: the absence of a violation
+ * is not enough. This module is pure, and also runs in browsers.
  */
 import type { RaftSimError } from '../lib/errors.ts';
 import { ExitCode, exitCodeFor } from '../lib/exit-codes.ts';
