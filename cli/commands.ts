@@ -1,6 +1,6 @@
 /** The commands. Each is imported on demand, so a process pays only for the one that it runs. */
 import type { Command } from 'commander';
-import { LAB } from '../project/extension/lab.ts';
+import { LAB, unlessLabMissing } from '../project/extension/lab.ts';
 import type { ExitCode } from './output/exit-codes.ts';
 import type { Terminal } from './output/terminal.ts';
 
@@ -56,13 +56,13 @@ const LOADERS = new Map(Object.values(GROUPS).flatMap((group) => Object.entries(
 
 /**
  * Imports the command called `name`. Any other word imports all commands, because the help and the
- * suggestion for a misspelt command list them.
+ * suggestion for a misspelt command list them. They leave out `lab` in a checkout without the lab.
  */
-export function loadCommands(name = ''): Promise<readonly AddCommand[]> {
+export async function loadCommands(name = ''): Promise<readonly AddCommand[]> {
   const loader = LOADERS.get(name);
-  return Promise.all(
-    (loader === undefined ? [...LOADERS.values()] : [loader]).map((load) => load()),
-  );
+  if (loader !== undefined) return [await loader()];
+  const all = await Promise.all([...LOADERS.values()].map((load) => unlessLabMissing(load())));
+  return all.filter((add) => add !== null);
 }
 
 /** The heading under which the help lists a command. */

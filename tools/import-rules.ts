@@ -215,7 +215,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   ],
   // The lab is an extension. These modules build on the ones above, which reach them only through
   // the table in `project/extension`: see `LAB_DOORS`.
-  'project/extension': [],
+  'project/extension': ['lib'],
   'lab/project': ['contract', 'lib', 'sim/*', 'scenarios', 'project', 'project/extension', 'lab'],
   'lab/campaign': [
     'contract',

@@ -5,41 +5,72 @@
  * The lab builds on project/, campaign/ and cli/, and this table is the only way back.
  * tools/import-rules.ts enforces that. project/files/lab-formats.ts recognises the lab's files without it.
  */
+import { RaftSimError } from '../../lib/errors.ts';
 
 export type { GoBuild } from '../../lab/go/build.ts';
 export type { OpenedLabRun } from '../../lab/campaign/open.ts';
 
+/** In a checkout without lab/, every entry rejects with {@link LabMissing}. */
 export const LAB = {
   // Loaders.
   /** Gives lab-style servers the peer contract, and provides their scenarios. */
-  bridge: () => import('../../lab/project/bridge.ts'),
+  bridge: () => import('../../lab/project/bridge.ts').catch(explainAbsence),
   /** Compiles a solution in Go. */
-  goBuild: () => import('../../lab/go/build.ts'),
+  goBuild: () => import('../../lab/go/build.ts').catch(explainAbsence),
   /** Loads a compiled solution. */
-  goSolution: () => import('../../lab/go/solution.ts'),
+  goSolution: () => import('../../lab/go/solution.ts').catch(explainAbsence),
   /** Finds a directory's own Go tests. */
-  ownTests: () => import('../../lab/native/index.ts'),
+  ownTests: () => import('../../lab/native/index.ts').catch(explainAbsence),
 
   // Campaign kinds.
   /** The jobs of a worker that runs the lab's tests. */
-  jobs: () => import('../../lab/campaign/runs.ts'),
+  jobs: () => import('../../lab/campaign/runs.ts').catch(explainAbsence),
   /** The jobs of a worker that repeats a failed test. */
-  rerunJobs: () => import('../../lab/campaign/failure.ts'),
+  rerunJobs: () => import('../../lab/campaign/failure.ts').catch(explainAbsence),
   /** Merges the shards of the kinds `lab` and `own-tests`. */
-  mergers: () => import('../../lab/cli/merge.ts'),
+  mergers: () => import('../../lab/cli/merge.ts').catch(explainAbsence),
 
   // File formats.
   /** Opens and repeats a lab run file. */
-  labRunFile: () => import('../../lab/campaign/open.ts'),
+  labRunFile: () => import('../../lab/campaign/open.ts').catch(explainAbsence),
   /** Replays a run of a directory's own Go tests. */
-  testRunFile: () => import('../../lab/cli/own-tests/replay.ts'),
+  testRunFile: () => import('../../lab/cli/own-tests/replay.ts').catch(explainAbsence),
 
   // Commands.
   /** Adds `raft-sim lab`. */
-  command: () => import('../../lab/cli/lab.ts'),
+  command: () => import('../../lab/cli/lab.ts').catch(explainAbsence),
   /** The tests that `raft-sim list` names. */
-  suite: () => import('../../lab/suite/index.ts'),
+  suite: () => import('../../lab/suite/index.ts').catch(explainAbsence),
 } as const;
 
 /** The names of the scenarios that exist only while lab-style servers are under test. */
 export const LAB_SCENARIO_NAMES = { first: 'lab-1', second: 'lab-2' } as const;
+
+/** E_USAGE: something needs the lab, and this copy of raft-sim has none. */
+export class LabMissing extends RaftSimError {
+  constructor() {
+    super('E_USAGE', {
+      source: 'lab/',
+      found: 'no such folder',
+      expected: 'the 6.824 lab',
+      message: 'this needs the 6.824 lab, and this copy of raft-sim has no folder lab/',
+      hint: 'Restore that folder, or install the package raft-sim, which includes it.',
+    });
+  }
+}
+
+/** Resolves to null instead of rejecting with {@link LabMissing}, for callers that can do without. */
+export async function unlessLabMissing<T>(loading: T | Promise<T>): Promise<T | null> {
+  try {
+    return await loading;
+  } catch (error) {
+    if (error instanceof LabMissing) return null;
+    throw error;
+  }
+}
+
+/** Only a missing source of the lab counts: a missing package or chunk is a broken installation. */
+function explainAbsence(error: unknown): never {
+  const isAbsent = /Cannot find module '[^']*[\\/]lab[\\/][^']*\.ts'/.test(String(error));
+  throw isAbsent ? new LabMissing() : error;
+}

@@ -1,6 +1,6 @@
 /** `raft-sim list`: the names of scenarios, strategies, planted bugs, invariants and lab tests. */
 import { Argument, type Command } from 'commander';
-import { LAB } from '../../../project/extension/lab.ts';
+import { LAB, unlessLabMissing } from '../../../project/extension/lab.ts';
 import { scenarios } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
@@ -48,7 +48,7 @@ function mainScenarios(): readonly Scenario[] {
 }
 
 async function listOverview(terminal: Terminal): Promise<void> {
-  const { ALL_LAB_TESTS } = await LAB.suite();
+  const suite = await unlessLabMissing(LAB.suite());
   const printNames = (heading: string, items: readonly { readonly name: string }[]): void => {
     terminal.out(terminal.style('bold', heading));
     const names = printable(items.map(({ name }) => name).join(', '));
@@ -58,15 +58,15 @@ async function listOverview(terminal: Terminal): Promise<void> {
   printNames('Scenarios, for --scenario', mainScenarios());
   printNames('Strategies, for --strategy', allStrategies());
   terminal.out(terminal.style('bold', 'With descriptions'));
-  const counts: Record<keyof typeof LISTS, string> = {
+  const counts: Record<keyof typeof LISTS, string | null> = {
     scenarios: plural(mainScenarios().length, 'scenario'),
     strategies: `${allStrategies().length} strategies`,
     bugs: plural(scenarios.filter(({ planted }) => planted).length, 'planted bug'),
     invariants: plural(allChecks().length, 'check'),
-    tests: plural(ALL_LAB_TESTS.length, 'lab test'),
+    tests: suite && plural(suite.ALL_LAB_TESTS.length, 'lab test'),
   };
   for (const [what, count] of Object.entries(counts)) {
-    terminal.out(`  ${invocation()} list ${what.padEnd(10)}  # ${count}`);
+    if (count !== null) terminal.out(`  ${invocation()} list ${what.padEnd(10)}  # ${count}`);
   }
 }
 

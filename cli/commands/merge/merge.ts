@@ -23,7 +23,7 @@ import { isLegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
 import { transpileExport } from '../../../project/config/load-peer.ts';
 import { currentSetup, useSetup } from '../../../project/config/under-test.ts';
-import { LAB } from '../../../project/extension/lab.ts';
+import { LAB, LabMissing, unlessLabMissing } from '../../../project/extension/lab.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
@@ -182,10 +182,15 @@ function isLoadedFor(kind: KindName): boolean {
   return ownTests === undefined ? kind !== 'own-tests' : kind === 'own-tests' && peer !== null;
 }
 
+/** In a checkout without the lab, its results are skipped like any that cannot be read. */
 async function campaignsIn(files: readonly string[]): Promise<readonly FoundCampaign[]> {
-  const mergers = new Map<KindName, Merger>();
-  for (const name of KIND_NAMES) mergers.set(name, await MERGERS[name]());
-  return groupByCampaign(files, (name) => mergers.get(name)!.kind);
+  const mergers = new Map<KindName, Merger | null>();
+  for (const name of KIND_NAMES) mergers.set(name, await unlessLabMissing(MERGERS[name]()));
+  return groupByCampaign(files, (name) => {
+    const merger = mergers.get(name);
+    if (!merger) throw new LabMissing();
+    return merger.kind;
+  });
 }
 
 /** The files of the campaign `id`. Throws RaftSimError E_USAGE if there is no such campaign. */
