@@ -12,10 +12,13 @@ import { peerOfConfig, useSetup } from '../project/config/under-test.ts';
 import { ownRaft, peerUnderTest } from '../scenarios/subject.ts';
 import { readRegression, runRegression } from '../campaign/corpus/regressions.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
+import { diagnosisLines } from './property/failure.ts';
 
 export interface RegressionReplay extends RunResult {
   /** `pass`, or why not: the violation, the limit, or why the schedule no longer applies. */
   readonly outcome: string;
+  /** The outcome, and below a violation its cause or suspects with their lines of code. */
+  readonly report: string;
 }
 
 /**
@@ -40,7 +43,10 @@ export function replayRegression(file: URL | string, tested?: Peer | Config): Re
   const regression = readRegression(path, given === undefined ? readSchedule : readForAnyPeer);
   const peer = given ?? regression.scenario.peer;
   const result = withStaleness(peer, regression.file, runRegression(regression, peer).result);
-  return { ...result, outcome: describeOutcome(result) };
+  const outcome = describeOutcome(result);
+  const { schedule } = regression.file;
+  const diagnosis = result.violation === null ? [] : diagnosisLines(peer, schedule, result);
+  return { ...result, outcome, report: [outcome, ...diagnosis].join('\n').trimEnd() };
 }
 
 function peerOf(tested: Peer | Config): Peer | undefined {

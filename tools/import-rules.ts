@@ -240,7 +240,17 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     'lab/campaign',
   ],
   // The library's `run`, `fuzz`, simulator and regression tests.
-  api: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'project', 'campaign'],
+  api: [
+    'contract',
+    'lib',
+    'sim/*',
+    'record',
+    'search',
+    'scenarios',
+    'project',
+    'campaign',
+    'api/property',
+  ],
   // The entry points of the package.
   '.': ['lib', 'api', 'raft', 'sim/*', 'scenarios', 'project'],
 };

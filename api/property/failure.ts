@@ -329,7 +329,10 @@ function explain(
   if (found === null || found.result.best.decisions.length > MAX_STEPS_SHOWN) {
     return {
       shrunk: null,
-      lines: [...(isPlain ? diagnosisLines(origin, result) : []), ...lastEvents(origin, tail)],
+      lines: [
+        ...(isPlain ? diagnosisLines(peer, schedule, result) : []),
+        ...lastEvents(origin, tail),
+      ],
     };
   }
   const shrunk = found.result.best;
@@ -341,7 +344,11 @@ function explain(
 }
 
 /** The cause or the suspects of a run that was not shrunk, with their lines of code. */
-function diagnosisLines({ peer, schedule }: Origin, { events, hash }: RunResult): string[] {
+export function diagnosisLines(
+  peer: Peer,
+  schedule: Schedule,
+  { events, hash }: RunResult,
+): string[] {
   // A recording holds every state.
   if (events > BUDGET.events || peer.states === 'unrepeatable') return [];
   const recording = new Recording(peer, schedule, { strict: false });

@@ -60,7 +60,7 @@ export function regressionTest(request: RegressionTest): string {
   const schedule = `const schedule = new URL('./${name}.json', import.meta.url);`;
   const guard = (title: string, replayed: string): string[] => [
     `test(${literal(title)}, () => {`,
-    equals(`replayRegression(${replayed}).outcome`, `'pass'`),
+    equals(`replayRegression(${replayed}).report`, `'pass'`),
     '});',
   ];
   const tests = planted

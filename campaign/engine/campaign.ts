@@ -10,6 +10,7 @@ import type { Workers } from './workers.ts';
 import { workInOrder, type OrderedWork } from './dispatcher.ts';
 import { catchUserError } from './errors.ts';
 
+/** A shorter campaign starts all its workers at once. */
 const MIN_MS_TO_START_ALONE = 60_000;
 
 /** A campaign stops after this many runs hang or run out of memory, as each costs a timeout. */

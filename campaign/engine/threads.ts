@@ -27,23 +27,6 @@ export interface Threads<T> {
   destroy(): Promise<void>;
 }
 
-let side: Threads<unknown> | undefined;
-
-/**
- * The thread for runs beside a campaign: frozen repeats, and the reruns of a failure. They share it
- * because loading a peer takes longer than most of them. It does not keep the process alive.
- */
-export function sideThread<T>(): Threads<T> {
-  return (side ??= createThreads(1));
-}
-
-/** Terminates the side thread, and the programs that it has started. */
-export async function stopSideThread(): Promise<void> {
-  const stopped = side?.destroy();
-  side = undefined;
-  await stopped;
-}
-
 /** Returns up to `count` threads that run kinds/worker.ts. All but the first start when they have work. */
 export function createThreads<T>(count: number): Threads<T> {
   const threads = new Piscina<WatchedTask<T>, Delivery<unknown>>({

@@ -4,7 +4,8 @@ import { countedSetup } from '../../project/config/counted-module.ts';
 import { currentSetup, type Setup } from '../../project/config/under-test.ts';
 import { isSameRun, type JobKind, type LimitNote } from './kind.ts';
 import { describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
-import { createThreads, sideThread, stopSideThread, type Threads } from './threads.ts';
+import { sideThread, stopSideThread } from './side-thread.ts';
+import { createThreads, type Threads } from './threads.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { catchUserError } from './errors.ts';
 

@@ -228,6 +228,25 @@ describe('a schedule that ships for a library', () => {
     );
   });
 
+  test('is known beside a baseline, with no runs unless that has counted some', () => {
+    const path = join(temporaryFolder(), 'baseline.json');
+    const [failing, passing] = ['failing', 'passing'].map((each) =>
+      identityDigest(defectIdentity(each)),
+    );
+    const { scenario, servers } = POPULATION;
+    const baseline = {
+      servers,
+      identities: [{ identity: failing, checks: ['Vote Once'], runs: 3 }],
+    };
+    const head = { format: 'raft-sim/report', engine: { version: '0.6.0' }, peer: { name } };
+    writeFileSync(path, JSON.stringify({ ...head, scenario, counts: { runs: 9 }, baseline }));
+    const { known } = readKnown(path, library(null), POPULATION);
+    expect(known.map(({ signature, runs }) => [signature, runs])).toEqual([
+      [failing, 3],
+      [passing, 0],
+    ]);
+  });
+
   test('is left out in silence if the caller has no handlers', () => {
     const peer = library(REGRESSION);
     const folder = save(temporaryFolder(), peer, {

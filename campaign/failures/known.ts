@@ -40,7 +40,7 @@ export interface KnownFailure {
   /** The digest of its identity, which decides whether a run matches. Default: the signature. */
   readonly identity?: string | undefined;
   /** Set for a library's defect whose shipped schedule does not show it with this code. */
-  readonly isUnseen?: boolean | undefined;
+  readonly isNotShown?: boolean | undefined;
   /** How many runs of the baseline failed in this way, if it comes from one. */
   readonly runs?: number | undefined;
 }
@@ -114,7 +114,7 @@ export function readKnownFailures(
         name: basename(each),
         property: file.expect?.property ?? defect,
         signature,
-        isUnseen: true,
+        isNotShown: true,
       });
     }
     if (violation === null) {

@@ -8,7 +8,7 @@ import { currentSetup } from '../../project/config/under-test.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { describeThrown } from '../../sim/peer/thrown.ts';
-import { sideThread, stopSideThread } from '../engine/threads.ts';
+import { sideThread, stopSideThread } from '../engine/side-thread.ts';
 import type { Task } from '../engine/workers.ts';
 import { sharedCounters } from '../watchdog/status.ts';
 import { Abandoned, describeLoss, WorkerLost } from '../watchdog/watchdog.ts';

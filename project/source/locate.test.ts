@@ -195,3 +195,35 @@ describe('a class', () => {
     expect(source!.callers[0]).toMatchObject({ function: 'receive' });
   });
 });
+
+test('a report leads with the caller of a short function that many places call', () => {
+  const file = join(temporaryFolder(), 'future.go');
+  const respond = [
+    'func respond(err error) {',
+    ...Array(4).fill(['\tif done {', '\t\treturn', '\t}']).flat(),
+    '\tch <- err',
+    '}',
+  ];
+  const lineWith = (calls) => {
+    writeFileSync(
+      file,
+      [
+        ...respond,
+        'func lead() {',
+        ...Array(calls).fill('\trespond(nil)'),
+        ...Array(9).fill('\twork()'),
+        '}',
+      ].join('\n'),
+    );
+    const stack = [
+      { file, line: 14, function: 'respond' },
+      { file, line: 17, function: 'lead' },
+    ];
+    const recording = {
+      events: [],
+      sources: () => [[{ action: 'answer', request: 'c1.1', stack }]],
+    };
+    return locateEvents(recording, [{ event: 0 }])[0].function;
+  };
+  expect([lineWith(1), lineWith(4)]).toEqual(['respond', 'lead']);
+});

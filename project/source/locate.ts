@@ -88,7 +88,11 @@ function chooseNote(notes: readonly TracedNote[], focus: Focus | undefined): Tra
     const isMeant = ({ to, request }: TracedNote): boolean =>
       (to !== undefined && to === focus?.to) ||
       (request !== undefined && request === focus?.request);
-    const note = alike.find(isMeant) ?? other;
+    // The text of a note has the program's own name for the field.
+    const match = alike.findLast(
+      ({ text = '' }) => focus?.isMatch === true && /match|acked/i.test(text),
+    );
+    const note = alike.find(isMeant) ?? match ?? other;
     if (note !== undefined) return note;
   }
   return null;

@@ -6,7 +6,7 @@ import { HELD_OUT_MARKS, MARKS, recordingOfBug } from '../../test/marked-bugs.ts
 import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { Recording } from '../recording.ts';
-import { describeCause, printSides, conflictOf } from './conflict.ts';
+import { describeCause, describeSuspects, printSides, conflictOf } from './conflict.ts';
 import { findDeviation } from './deviations.ts';
 import { Steps } from './steps.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -85,3 +85,13 @@ ciTest.each(['portfolio', 'modern'])(
     }
   },
 );
+
+test('a report lists the first suspect, and further ones only with evidence', () => {
+  const suspects = ['noticed', 'compared', 'rewrote-entries'].map((kind, event) => {
+    return { event, node: 1, kind, text: kind };
+  });
+  expect(describeSuspects({ misstep: null, suspects })).toEqual([
+    ['Noticed', '#0: noticed'],
+    ['Suspect', '#2: rewrote-entries'],
+  ]);
+});

@@ -300,7 +300,8 @@ function findLocalViolation(recording: Recording): Misstep | null {
   if (stricter === recording) return null;
   const violation = stricter.violation!;
   const side = findOffence(stricter, violation, stricter.violationAt);
-  const offence: Side = { ...side, kind: 'offence', text: violationClause(violation) };
+  const detail = `${violation.property}: ${violation.code}`;
+  const offence: Side = { ...side, kind: 'offence', detail, text: violationClause(violation) };
   return { ...offence, focus: focusOf(offence, violation), rule: violation.property };
 }
 

@@ -38,8 +38,12 @@ export function isWronglyAllowedRead(steps: Steps, { property }: Violation): boo
 export function traceOffence(steps: Steps, violation: Violation, offence: Side): Lead[] {
   const detection = steps.recording.violationAt;
   const step = steps.at(offence.event);
+  // The sender's snapshot passed this check when it was taken, so the receiver has changed it.
+  const isInstalled = violation.property === 'Snapshot Truth' && step?.meaning === 'snapshot';
   const isService =
-    SERVICE_CHECKS.includes(violation.property) && steps.recording.peer.ownStore === undefined;
+    !isInstalled &&
+    SERVICE_CHECKS.includes(violation.property) &&
+    steps.recording.peer.ownStore === undefined;
   const read = READ_CHECKS.includes(violation.property) ? traceRead(steps, detection) : [];
   // A non-linearizable answer to a read need not be a stale one.
   const isStale = violation.property !== 'Linearizability';

@@ -2,7 +2,7 @@
 import type { SourceAction } from '../../contract/peer.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Focus } from '../source.ts';
-import { actionsOfKind } from './kinds.ts';
+import { actionsOfKind, type FindingKind } from './kinds.ts';
 import type { Side } from './references.ts';
 
 /** The actions that violate each check. */
@@ -50,6 +50,9 @@ const BY_CHECK: readonly (readonly [actions: readonly SourceAction[], ...checks:
   [['handle'], 'Leader Heeded'],
 ];
 
+const MATCH_CHECKS = ['Match Truth', 'Monotone Match'];
+const MATCH_KINDS: readonly FindingKind[] = ['invented-match', 'kept-progress', 'lowered-match'];
+
 /** Returns the focus of a suspect, or undefined if any action may matter. */
 export function focusOf({ kind, other, focus }: Side, violation: Violation): Focus | undefined {
   if (focus !== undefined) return focus;
@@ -58,5 +61,6 @@ export function focusOf({ kind, other, focus }: Side, violation: Violation): Foc
   const own = kind && actionsOfKind(kind);
   const actions = own ?? BY_CHECK.find((row) => row.includes(property))?.[0];
   const to = own == null && typeof facts['to'] === 'number' ? facts['to'] : other;
-  return actions && { actions, ...(to !== undefined && { to }) };
+  const isMatch = own == null ? MATCH_CHECKS.includes(property) : MATCH_KINDS.includes(kind!);
+  return actions && { actions, ...(to !== undefined && { to }), ...(isMatch && { isMatch }) };
 }

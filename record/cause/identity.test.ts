@@ -5,7 +5,9 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { identityOf } from './identity.ts';
+import { recordingOfBug } from '../../test/marked-bugs.ts';
+import { suspectRequests } from './conflict.ts';
+import { identify as identifyFailure, identityOf } from './identity.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 function identify(peer: Peer, schedule: Schedule): string {
@@ -87,4 +89,49 @@ test('a failure that does not recur has an identity that no diagnosed run has', 
   );
   expect(identity).toContain(violation!.property);
   expect(identity).not.toBe(identify(scenario.peer, schedule));
+});
+
+function identifyBug(bug: string) {
+  const { peer, schedule, violation, length: events } = recordingOfBug(bug);
+  return identifyFailure(peer, schedule, { violation, events });
+}
+
+test.each([
+  [
+    'old-leader-obeyed',
+    'Log safety; older request',
+    'Log safety; acted on a request of an earlier term',
+  ],
+  [
+    'reply-of-any-term',
+    'Log safety; older reply',
+    'Log safety; acted on a reply of an earlier term',
+  ],
+  [
+    'snapshot-drops-suffix',
+    'Log safety; dropped-matching snapshot Raft §5.3',
+    'Log safety; dropped its entries from on on a snapshot [Raft §5.3]',
+  ],
+  [
+    'entries-in-place-of-snapshot',
+    'Log Matching: written-otherwise-before earlier earlierPrevTerm entry prevTerm server; noticed',
+    'Log Matching: written-otherwise-before earlier earlierPrevTerm entry prevTerm server; handled',
+  ],
+  ['majority-of-all', 'Log safety; joint quorum', 'Log safety; counted a joint quorum'],
+])('%s has the identity %p, and had %p in 0.5.0', (bug, identity, released) => {
+  expect(identifyBug(bug)).toEqual({ identity, released });
+});
+
+test('with only end-to-end checks, the local rule that would have failed tells bugs apart', () => {
+  const bugs = ['tail-forgotten', 'wiped-disk', 'configuration-forgotten'];
+  expect(new Set(bugs.map((bug) => identifyBug(bug).identity)).size).toBe(3);
+});
+
+test.each([
+  ['commit-to-end-of-log', 'commitIndex'],
+  ['early-vote', 'send'],
+  ['match-from-own-log', 'progress'],
+  ['double-vote', 'votedFor'],
+])('the line of %s is one that acts on %s', (bug, action) => {
+  expect(suspectRequests(recordingOfBug(bug))[0].focus.actions[0]).toBe(action);
 });

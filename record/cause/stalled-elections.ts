@@ -213,12 +213,21 @@ function traceTimer(steps: Steps, node: PeerId): Lead[] {
   if (timers.names.some((_, slot) => timers.isRunning(slot))) return [];
   const restart = steps.restartOf(node);
   const own = steps.of(node, restart?.number ?? 0);
-  const stopped = own.findLast(
-    (step) =>
-      step.event.name === 'timer' ||
-      step.event.effects.some(({ type }) => type === 'cancelTimer') ||
-      step.before.role === 'leader',
-  );
+  const endsElectionTimer = (step: ServerStep): boolean =>
+    step.before.role === 'leader' ||
+    steps.timerOf(step) === 'election' ||
+    step.event.effects.some(
+      (each) => each.type === 'cancelTimer' && recording.peer.timer(each.timer) === 'election',
+    );
+  // Other timers, such as those of calls, count only if the election timer is not known.
+  const stopped =
+    own.findLast(endsElectionTimer) ??
+    own.findLast(
+      (step) =>
+        step.event.name === 'timer' ||
+        step.event.effects.some(({ type }) => type === 'cancelTimer') ||
+        step.before.role === 'leader',
+    );
   if (stopped === undefined)
     return leadAt(
       restart,

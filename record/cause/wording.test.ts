@@ -1,18 +1,16 @@
 /** @isolated */
 import { expect, jest, test } from '@jest/globals';
-import { MARKS, recordingOfBug } from '../../test/marked-bugs.ts';
 import { leading } from '../../test/tier.ts';
-import { conflictOf, suspectRequests } from './conflict.ts';
-import { identify } from './identity.ts';
 
 const mockWording = { isChanged: false };
 const mockReword = (text) => (mockWording.isChanged ? 'in other words, as n9 says' : text);
 
-jest.mock('./sentence.ts', () => ({
+jest.resetModules();
+jest.doMock('./sentence.ts', () => ({
   sentenceOf: (node, words) => mockReword(`n${node} ${words}`),
 }));
 
-jest.mock('../../sim/check/violation.ts', () => {
+jest.doMock('../../sim/check/violation.ts', () => {
   const actual = jest.requireActual('../../sim/check/violation.ts');
   return {
     ...actual,
@@ -26,6 +24,10 @@ jest.mock('../../sim/check/violation.ts', () => {
     },
   };
 });
+
+const { MARKS, recordingOfBug } = jest.requireActual('../../test/marked-bugs.ts');
+const { conflictOf, suspectRequests } = jest.requireActual('./conflict.ts');
+const { identify } = jest.requireActual('./identity.ts');
 
 function diagnose(bug, isChanged) {
   mockWording.isChanged = isChanged;

@@ -101,7 +101,7 @@ function headLines(
     ...placeLines(counterexample, width - 2),
     ...wrap(printable(`${statement} [${source}]`), width - 2),
     ...message.map((line) => style('broken', line)),
-    ...diagnosisLines(counterexample, width - 2),
+    ...diagnosisLines(counterexample, width - 2, message.length > 0),
   ];
   return [...title.map((line) => style('broken', line)), ...lines.map((line) => `  ${line}`), ''];
 }
@@ -142,6 +142,7 @@ function describeViolation({ header: { violation }, steps }: CounterexampleTrace
 function diagnosisLines(
   { diagnosis, header, steps }: CounterexampleTrace,
   width: number,
+  followsViolation: boolean,
 ): string[] {
   if (diagnosis == null) return [];
   const name = (event: number): string => {
@@ -151,7 +152,7 @@ function diagnosisLines(
   return diagnosisRows({ ...header, ...diagnosis, misstep: diagnosis.cause }, name).flatMap(
     ({ label, text, below }) => [
       // The violation has just said what happened in the last step.
-      ...(label === 'Noticed' && diagnosis.suspects[0]!.step === steps.length
+      ...(followsViolation && label === 'Noticed' && diagnosis.suspects[0]!.step === steps.length
         ? []
         : wrapBelow(`${label}: ${text}`, 2, width)),
       ...below(width - 2).map((line) => `  ${line}`),

@@ -18,5 +18,5 @@ test('acknowledged-before-written: the peer of scenario bug-early-ack breaks Eff
 });
 
 test('acknowledged-before-written: the correct peer does not', () => {
-  expect(replayRegression(schedule, raft).outcome).toBe('pass');
+  expect(replayRegression(schedule, raft).report).toBe('pass');
 });

@@ -35,5 +35,5 @@ test('figure-8: the peer of scenario bug-commit-by-counting breaks Leader Comple
 });
 
 test('figure-8: the correct peer does not', () => {
-  expect(replayRegression(schedule, raft).outcome).toBe('pass');
+  expect(replayRegression(schedule, raft).report).toBe('pass');
 });

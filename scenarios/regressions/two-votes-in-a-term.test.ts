@@ -17,5 +17,5 @@ test('two-votes-in-a-term: the peer of scenario canary breaks Vote Once', () => 
 });
 
 test('two-votes-in-a-term: the correct peer does not', () => {
-  expect(replayRegression(schedule, raft).outcome).toBe('pass');
+  expect(replayRegression(schedule, raft).report).toBe('pass');
 });

@@ -140,6 +140,12 @@ if (IS_DEBIAN) {
     const { violation, inapplicable } = replay(withClients(etcd()), schedule, 'twice').result;
     expect([violation, inapplicable]).toEqual([null, []]);
   });
+} else {
+  etcdTest('a proposal at the index of an overwritten one is not lost', () => {
+    const { schedule } = readForAnyPeer('test/etcd/index-accepted-twice.json').file;
+    const { violation, inapplicable } = replay(withClients(etcd()), schedule, 'twice').result;
+    expect([violation, inapplicable]).toEqual([null, []]);
+  });
 }
 
 etcdTest('a shipped known file that fails for no known defect is a new failure', () => {

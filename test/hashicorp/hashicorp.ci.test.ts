@@ -164,10 +164,11 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
     // The fork undoes the fix: a transfer ends as soon as TimeoutNow has been answered.
     const wait = '{\n\t\t\t\t\t\t// Wait for up to ElectionTimeout';
     const buggy = IS_DEBIAN ? peer : load(forkWith(wait, `if future.respond(nil); false ${wait}`));
+    const shown = (all) => all.filter(({ isNotShown }) => isNotShown !== true).length;
     const known = (hasFixes: boolean): number =>
-      readKnownFailures(path, { ...buggy, recogniser: defectRecogniser(hasFixes) }).length;
+      shown(readKnownFailures(path, { ...buggy, recogniser: defectRecogniser(hasFixes) }));
     expect([known(false), known(true)]).toEqual([1, 0]);
-    expect(readKnownFailures(path, buggy)).toHaveLength(IS_DEBIAN ? 1 : 0);
+    expect(shown(readKnownFailures(path, buggy))).toBe(IS_DEBIAN ? 1 : 0);
   });
 
   test("a fork's own bug is new, although a known one violates the same check", () => {

@@ -95,7 +95,7 @@ const requestSchema = z
         property: nameField,
         signature: hex(16),
         identity: hex(16).optional(),
-        isUnseen: z.boolean().optional(),
+        isNotShown: z.boolean().optional(),
         runs: count.optional(),
       }),
     ).optional(),
@@ -199,7 +199,9 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
   sharedJson: ({ spec: { known, ...spec }, ...rest }) => ({
     ...spec,
     ...rest,
-    known: known?.flatMap(({ identity: _, isUnseen, ...each }) => (isUnseen === true ? [] : each)),
+    known: known?.flatMap(({ identity: _, isNotShown, ...each }) =>
+      isNotShown === true ? [] : each,
+    ),
   }),
   doneJson: ({ found, totals: sums, elapsedMs, ...rest }) => ({
     ...rest,
