@@ -12,6 +12,8 @@ import { Recording } from '../../record/recording.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
+import { suspectRequests } from '../../record/cause/conflict.ts';
+import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
@@ -226,4 +228,17 @@ test('a report leads with the caller of a short function that many places call',
     return locateEvents(recording, [{ event: 0 }])[0].function;
   };
   expect([lineWith(1), lineWith(4)]).toEqual(['respond', 'lead']);
+});
+
+test('a wrong match index is named at its own line, and not at that of the next index', () => {
+  const notes = ['matchIndex', 'nextIndex'].map((name, at) => {
+    return {
+      action: 'progress',
+      text: `sets ${name}[2] to 3`,
+      stack: [{ file: 'a.ts', line: at + 1 }],
+    };
+  });
+  const recording = recordingOfBug('match-from-own-log');
+  const [wanted] = suspectRequests(recording);
+  expect(locateEvents({ events: [], sources: () => [notes] }, [wanted])[0].line).toBe(1);
 });

@@ -6,6 +6,8 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
+import { readForAnyPeer } from '../../project/files/read-schedule.ts';
+import { withClients } from '../../scenarios/subject.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { buildCounterexample } from '../counterexample/counterexample.ts';
@@ -109,4 +111,17 @@ describe('the suspects', () => {
   test('are absent from a run that passes', () => {
     expect(diagnose(modernRaft as Peer, decided(N1_COMMITS))).toBeNull();
   });
+});
+
+test('a snapshot that its receiver has changed is not blamed on its sender', () => {
+  const step = (config, state, input) => {
+    const offered = input.message?.snapshot;
+    const snapshot = offered && state.kept && { ...offered, data: state.kept.data };
+    const given = snapshot ? { ...input, message: { ...input.message, snapshot } } : input;
+    const next = modernRaft.step(config, state, given);
+    return { ...next, state: { ...next.state, kept: state.kept ?? offered } };
+  };
+  const { schedule } = readForAnyPeer('test/peers/old-snapshot-data.json').file;
+  const { suspects, detection } = diagnose(withClients({ ...modernRaft, step }), schedule);
+  expect(suspects[0]).toMatchObject({ node: 2, event: detection.event });
 });
