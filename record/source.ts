@@ -10,7 +10,7 @@ export interface Focus {
   readonly to?: PeerId | undefined;
   /** The id of the request, if the answer to one is meant. */
   readonly request?: string | undefined;
-  /** Whether the match index is meant, and not the next index that usually changes with it. */
+  /** @internal Whether the match index is meant, and not the next index that usually changes with it. */
   readonly isMatch?: boolean | undefined;
   /** The function whose line is wanted. If no action passed through it, no line is named. */
   readonly within?: string | undefined;

@@ -243,7 +243,7 @@ function commonFields<Q, S>(kind: CampaignKind<Q, S>, file: JournalFile<Q, S>): 
   const inputs = (changedInput(file) !== null && file.inputs) || inputsUnderTest().digests;
   const whole = kind.withShard(request, undefined);
   const asked = {
-    ...((kind.sharedJson ?? kind.requestJson)?.(whole) ?? whole),
+    ...(kind.sharedJson?.(whole) ?? kind.requestJson?.(whole) ?? whole),
     shard: shardOrWhole(kind, file).count,
   };
   return withoutBigints({ engine, peer, request: asked, basis, inputs });

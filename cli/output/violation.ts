@@ -2,7 +2,7 @@
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
-import { diagnosisRows, printSides, type Conflict } from '../../record/cause/conflict.ts';
+import { diagnosisRows, type Conflict } from '../../record/cause/conflict.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
@@ -10,13 +10,13 @@ import type { Terminal } from './terminal.ts';
 
 export function printConflict(terminal: Terminal, conflict: Conflict | null): void {
   if (conflict === null) return;
-  // The facts of a liveness failure or of a single event only repeat the violation.
+  // The violation has stated its own fact. The facts of a liveness failure belong to no server.
   const { earlier, later } = conflict;
-  const repeats = later.node === NONE || earlier?.event === later.event;
-  const sides = repeats ? [] : printSides(conflict, COLUMNS - label('').length);
-  sides.forEach((line, i) => {
-    terminal.out(`${label(i === 0 ? 'Conflict' : '')}${line}`);
-  });
+  if (earlier !== null && earlier.event !== later.event && later.node !== NONE) {
+    const other = later.kind === 'compared' ? later : earlier;
+    const text = printable(`with #${other.event}: ${other.text}`);
+    for (const line of wrapRow(label('Conflict'), text)) terminal.out(line);
+  }
   for (const line of diagnosisLines(conflict)) terminal.out(line);
 }
 

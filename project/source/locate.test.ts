@@ -202,7 +202,7 @@ test('a report leads with the caller of a short function that many places call',
   const file = join(temporaryFolder(), 'future.go');
   const respond = [
     'func respond(err error) {',
-    ...Array(4).fill(['\tif done {', '\t\treturn', '\t}']).flat(),
+    ...Array.from({ length: 4 }, () => ['\tif done {', '\t\treturn', '\t}']).flat(),
     '\tch <- err',
     '}',
   ];

@@ -146,7 +146,7 @@ function explain(recording: Recording, violation: Violation): Conflict {
       ? [null, { ...offence, text: violationClause(violation) }]
       : other.event < offence.event
         ? [other, offence]
-        : [offence, other];
+        : [offence, { ...other, kind: 'compared' as const }];
   const local = violation.kind === 'contract' ? null : findLocalViolation(recording);
   const roots = [(earlier ?? later).event, later.event, detection].filter(
     (event) => event < recording.length,

@@ -23,11 +23,11 @@ export interface Side {
   readonly node: PeerId;
   /** A main clause: `n1 was elected leader of term 2`. */
   readonly text: string;
-  /** What was found. Every cause and suspect has one, except in pages of earlier versions. */
+  /** @internal What was found. Every cause and suspect has one, except in pages of earlier versions. */
   readonly kind?: FindingKind | undefined;
-  /** Tells apart unrelated bugs that have this kind, such as by the name of a field. */
+  /** @internal Tells apart unrelated bugs that have this kind, such as by the name of a field. */
   readonly detail?: string | undefined;
-  /** The server that received the message in question, or that sent the input of the step. */
+  /** @internal The server that received the message in question, or that sent the input of the step. */
   readonly other?: PeerId | undefined;
   /** What was wrong in the event, to choose among its lines. */
   readonly focus?: Focus | undefined;

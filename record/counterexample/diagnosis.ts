@@ -20,7 +20,7 @@ export interface Pointer extends RunPlace {
   readonly node: PeerId;
   /** The evidence, as a sentence without a full stop. */
   readonly text: string;
-  /** What was found, as a name that does not depend on the wording. */
+  /** @internal What was found, as a name that does not depend on the wording. */
   readonly kind?: Side['kind'];
   /** The user's line, if it has been looked for and found. */
   readonly source?: SourceExcerpt | undefined;

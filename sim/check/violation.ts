@@ -95,7 +95,7 @@ export interface Violation extends Pick<Property, 'kind' | 'statement' | 'source
   readonly place?: string;
   /** For an exception, the line of the peer's code that called the function at `place`, if any. */
   readonly caller?: string;
-  /** For an exception of a host's service, what the server had given it. */
+  /** @internal For an exception of a host's service, what the server had given it. */
   readonly misapplied?: Misapplication;
 }
 

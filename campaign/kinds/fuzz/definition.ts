@@ -199,8 +199,8 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
   sharedJson: ({ spec: { known, ...spec }, ...rest }) => ({
     ...spec,
     ...rest,
-    known: known?.flatMap(({ identity: _, isNotShown, ...each }) =>
-      isNotShown === true ? [] : each,
+    known: known?.flatMap(({ name, property, signature, runs, isNotShown }) =>
+      isNotShown === true ? [] : { name, property, signature, runs },
     ),
   }),
   doneJson: ({ found, totals: sums, elapsedMs, ...rest }) => ({
