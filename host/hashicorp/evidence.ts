@@ -78,10 +78,14 @@ export class Evidence {
 
   /** The steps of the stall in which a server that lags behind the leader logs such a line. */
   laggardLogs(pattern: RegExp): readonly ServerStep[] {
-    const { log } = this.leader?.view ?? {};
+    const { log, commitIndex = 0 } = this.leader?.view ?? {};
     return this.stall.filter((step) => {
-      const own = this.steps.finalView(step.node)?.log;
-      const lags = own?.lastIndex !== log?.lastIndex || own?.lastTerm !== log?.lastTerm;
+      const { log: own, commitIndex: reached = 0 } = this.steps.finalView(step.node) ?? {};
+      // A server that rejects every append may hold the whole log, and still never learn of commits.
+      const lags =
+        own?.lastIndex !== log?.lastIndex ||
+        own?.lastTerm !== log?.lastTerm ||
+        reached < commitIndex;
       return lags && logged(step, pattern) !== undefined;
     });
   }
