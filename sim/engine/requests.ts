@@ -239,7 +239,15 @@ export class Requests<S, M extends PeerMessage> {
         term,
         leader: node.id,
       });
-    } else if (accepted.term !== term) return;
+    } else if (accepted.term !== term) {
+      // The entry may be that of a later proposal. Answering it now would change the runs of seeds.
+      node.accepted = node.accepted.map((each) =>
+        (each.index === index && each.term === term) || isForwarded(each, entry.command)
+          ? { ...each, isApplied: true }
+          : each,
+      );
+      return;
+    }
     const { checker, ledger } = this.world;
     ledger.recordAnswer(index);
     const { history } = ledger;

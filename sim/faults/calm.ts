@@ -512,9 +512,8 @@ export class CalmPeriod<S, M extends PeerMessage> {
 
   private findLost({ requests }: Episode): Lapse | null {
     const lost = requests.find(({ server, request, mayVanish }) => {
-      const { open, reads, accepted, service } = this.world.nodes[server]!;
-      // An overwritten proposal at the same index may have been completed in place of an applied one.
-      const unapplied = accepted.filter(({ index }) => index === 0 || index > service.appliedIndex);
+      const { open, reads, accepted } = this.world.nodes[server]!;
+      const unapplied = accepted.filter(({ isApplied }) => isApplied !== true);
       return (
         [...open, ...reads].some(({ id }) => id === request) ||
         (!mayVanish && unapplied.some(({ command }) => requestOf(command) === request))

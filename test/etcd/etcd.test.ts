@@ -142,9 +142,11 @@ if (IS_DEBIAN) {
   });
 } else {
   etcdTest('a proposal at the index of an overwritten one is not lost', () => {
-    const { schedule } = readForAnyPeer('test/etcd/index-accepted-twice.json').file;
-    const { violation, inapplicable } = replay(withClients(etcd()), schedule, 'twice').result;
-    expect([violation, inapplicable]).toEqual([null, []]);
+    for (const name of ['index-accepted-twice', 'index-forwarded-again']) {
+      const { schedule } = readForAnyPeer(`test/etcd/${name}.json`).file;
+      const { violation, inapplicable } = replay(withClients(etcd()), schedule, name).result;
+      expect([violation, inapplicable]).toEqual([null, []]);
+    }
   });
 }
 
