@@ -13,7 +13,6 @@ import { withCountedCode } from '../lib/code-counters.ts';
 import { printable, RaftSimError } from '../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
 import type { CodeCoverage, UnreachedCode } from '../project/config/reporter.ts';
-import { locateEvents } from '../project/source/locate.ts';
 import { printCounterexample } from '../record/counterexample/print.ts';
 import { summariseChecks } from '../record/format/checks.ts';
 import { describeRefusals, listRefusals, type RefusalCount } from '../record/format/refusals.ts';
@@ -253,7 +252,7 @@ function repeat(
 }
 
 function shrinkFailure(peer: Peer, failing: Schedule, runs?: number): Counterexample | null {
-  const shrunk = shrinkIfPossible(peer, failing, { runs, locate: locateEvents });
+  const shrunk = shrinkIfPossible(peer, failing, { runs });
   if (shrunk === null) return null;
   const { schedule, violation } = shrunk.result.best;
   return { schedule, violation, text: printCounterexample(shrunk.story).join('\n') };

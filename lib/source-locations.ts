@@ -34,3 +34,13 @@ export class PlacedError extends Error {
     this.place = place;
   }
 }
+
+/** The {@link PlacedError.misapplied} of any thrown value. Never throws. */
+export function misapplicationIn(error: unknown): Misapplication | undefined {
+  try {
+    return error instanceof PlacedError ? error.misapplied : undefined;
+  } catch {
+    // A revoked proxy throws when it is examined.
+    return undefined;
+  }
+}

@@ -339,7 +339,7 @@ function explain(
   const title = `Shrunk from ${result.events} events to ${plural(shrunk.decisions.length, 'step')}:`;
   return {
     shrunk,
-    lines: [title, ...printCounterexample(found.story, undefined, WIDTH + 2, { omits: 'message' })],
+    lines: [title, ...printCounterexample(found.story, undefined, WIDTH + 2)],
   };
 }
 

@@ -108,7 +108,12 @@ export function readKnownFailures(
     const { result } = replay(peer, file.schedule, each);
     const { violation, events } = result;
     const change = describeChange(peer, file, result);
-    if (isShipped && change !== null) {
+    const isNew =
+      violation !== null &&
+      onNewFailure !== undefined &&
+      isShipped &&
+      isNewFailure(peer, file, result);
+    if (isShipped && change !== null && !isNew) {
       const signature = identityDigest(defectIdentity(defect));
       named.push({
         name: basename(each),
@@ -121,7 +126,7 @@ export function readKnownFailures(
       (isShipped ? absent : passing).push(each);
       continue;
     }
-    if (onNewFailure !== undefined && isShipped && isNewFailure(peer, file, result)) {
+    if (isNew) {
       onNewFailure(each);
       continue;
     }

@@ -33,8 +33,8 @@ export interface PrintOptions {
    * The diagnosis and the steps that it names are always printed. Default: print every step.
    */
   readonly maxSteps?: number | undefined;
-  /** What the caller has just printed, and is not repeated: the name of the check, or the violation's message. */
-  readonly omits?: 'name' | 'message' | undefined;
+  /** Leaves out the title, because the caller has just named the violated check. Default: false. */
+  readonly omitsTitle?: boolean | undefined;
 }
 
 /** Reports indent a counterexample by this many columns. */
@@ -53,13 +53,13 @@ export function printCounterexample(
   counterexample: CounterexampleTrace,
   style: CounterexampleStyle = (_part, text) => text,
   columns = COLUMNS,
-  { maxSteps = Infinity, omits }: PrintOptions = {},
+  { maxSteps = Infinity, omitsTitle = false }: PrintOptions = {},
 ): string[] {
   const width = Math.min(Math.max(columns, MIN_WIDTH), MAX_WIDTH) - MARGIN;
   const markFor = stepMarker(counterexample);
   const layout = computeLayout(counterexample, markFor, width);
   const referred = new Set(counterexample.references.map(({ step }) => step));
-  const lines = headLines(counterexample, style, width, omits);
+  const lines = headLines(counterexample, style, width, omitsTitle);
   const heading = [`${describeSize(counterexample)}.`, ...legendOf(counterexample)];
   lines.push(...heading.flatMap((text) => wrap(text, width)));
   for (const step of abridge(counterexample, maxSteps)) {
@@ -90,18 +90,18 @@ function headLines(
   counterexample: CounterexampleTrace,
   style: CounterexampleStyle,
   width: number,
-  omits: PrintOptions['omits'],
+  omitsTitle: boolean,
 ): string[] {
   const { violation, scenario } = counterexample.header;
   if (violation === null) return [...wrap(printable(`No violation (${scenario})`), width), ''];
   const { property, kind, statement, source } = violation;
-  const title = omits === 'name' ? [] : wrap(printable(`${property} is violated (${kind})`), width);
-  const message = omits === 'message' ? [] : wrap(describeViolation(counterexample), width - 2);
+  const title = omitsTitle ? [] : wrap(printable(`${property} is violated (${kind})`), width);
+  const message = wrap(describeViolation(counterexample), width - 2);
   const lines = [
     ...placeLines(counterexample, width - 2),
     ...wrap(printable(`${statement} [${source}]`), width - 2),
     ...message.map((line) => style('broken', line)),
-    ...diagnosisLines(counterexample, width - 2, message.length > 0),
+    ...diagnosisLines(counterexample, width - 2),
   ];
   return [...title.map((line) => style('broken', line)), ...lines.map((line) => `  ${line}`), ''];
 }
@@ -142,7 +142,6 @@ function describeViolation({ header: { violation }, steps }: CounterexampleTrace
 function diagnosisLines(
   { diagnosis, header, steps }: CounterexampleTrace,
   width: number,
-  followsViolation: boolean,
 ): string[] {
   if (diagnosis == null) return [];
   const name = (event: number): string => {
@@ -152,7 +151,7 @@ function diagnosisLines(
   return diagnosisRows({ ...header, ...diagnosis, misstep: diagnosis.cause }, name).flatMap(
     ({ label, text, below }) => [
       // The violation has just said what happened in the last step.
-      ...(followsViolation && label === 'Noticed' && diagnosis.suspects[0]!.step === steps.length
+      ...(label === 'Noticed' && diagnosis.suspects[0]!.step === steps.length
         ? []
         : wrapBelow(`${label}: ${text}`, 2, width)),
       ...below(width - 2).map((line) => `  ${line}`),

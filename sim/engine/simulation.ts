@@ -96,7 +96,7 @@ import { checkNeeds, Supplies } from './supplies.ts';
 import { fireTicks } from './ticks.ts';
 import { TraceHash, highWord } from './trace-hash.ts';
 import { unboxed } from '../../lib/numbers.ts';
-import { PlacedError } from '../../lib/source-locations.ts';
+import { misapplicationIn } from '../../lib/source-locations.ts';
 
 /** Creates the scheduler of a run. It is called after the nodes exist, before the first event. */
 export type SchedulerFactory<S, M extends PeerMessage> = (world: World<S, M>) => Scheduler;
@@ -676,7 +676,7 @@ function reportThrown<S, M extends PeerMessage>(
     const facts = { error: describeThrown(error), during };
     const [place = '', caller] = thrownThrough(error);
     const threw = contractViolation(peer, { code: 'threw', facts }, place);
-    const misapplied = error instanceof PlacedError && error.misapplied;
+    const misapplied = misapplicationIn(error);
     checker.report({ ...threw, ...(caller && { caller }), ...(misapplied && { misapplied }) });
     observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
   } else {

@@ -113,7 +113,7 @@ etcdTest('each file whose bug this version has keeps its run, and is recognised'
     ]);
     expect(schedule.decisions!.length).toBeLessThanOrEqual(most);
     expect(identityOf(peer, schedule, { violation: violation!, events })).toBe(
-      `Known defect: etcd/raft: ${name.replace('-history', '')}`,
+      `Known defect: ${name.replace('-history', '')}`,
     );
   }
 });
@@ -128,7 +128,7 @@ etcdTest('each other file passes, or meets a known bug first', () => {
     const isOverQuota = name === 'dropped-change-stays-pending';
     expect([name, violation && identityOf(peer, schedule, { violation, events })]).toEqual([
       name,
-      isOverQuota ? 'Known defect: etcd/raft: auto-leave-over-quota' : null,
+      isOverQuota ? 'Known defect: auto-leave-over-quota' : null,
     ]);
   }
 });

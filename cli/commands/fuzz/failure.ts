@@ -163,7 +163,7 @@ function printShrunk(
     story,
     (part, text) => terminal.style(colours[part], text),
     terminal.columns,
-    { ...ABRIDGED, omits: isOnly ? 'name' : undefined },
+    { ...ABRIDGED, omitsTitle: isOnly },
   );
   const sizes = `${plural(report.result.events, 'event')} to ${plural(story.steps.length, 'step')}`;
   terminal.out('');
