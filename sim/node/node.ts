@@ -256,7 +256,7 @@ export interface Accepted {
   readonly term: number;
   /** The proposed command. A faulty server may have a different one at that index. */
   readonly command: Command;
-  /** Set if it was applied at the index of an overwritten proposal, and was therefore not answered. */
+  /** @internal Set if it was applied at the index of an overwritten proposal, and was therefore not answered. */
   readonly isApplied?: boolean;
 }
 
