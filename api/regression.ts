@@ -12,6 +12,7 @@ import { peerOfConfig, useSetup } from '../project/config/under-test.ts';
 import { ownRaft, peerUnderTest } from '../scenarios/subject.ts';
 import { readRegression, runRegression } from '../campaign/corpus/regressions.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
+import { unobserved } from '../sim/peer/printing.ts';
 import { diagnosisLines } from './property/failure.ts';
 
 export interface RegressionReplay extends RunResult {
@@ -45,7 +46,9 @@ export function replayRegression(file: URL | string, tested?: Peer | Config): Re
   const result = withStaleness(peer, regression.file, runRegression(regression, peer).result);
   const outcome = describeOutcome(result);
   const { schedule } = regression.file;
-  const diagnosis = result.violation === null ? [] : diagnosisLines(peer, schedule, result);
+  // These runs must neither print the peer's output again nor stop at the user's breakpoints.
+  const diagnosis =
+    result.violation === null ? [] : unobserved(() => diagnosisLines(peer, schedule, result));
   return { ...result, outcome, report: [outcome, ...diagnosis].join('\n').trimEnd() };
 }
 
