@@ -28,7 +28,9 @@ function measure(given: Peer, scenario: string, range: number): string {
     const { violation, position: events } = runToEnd(peer, schedule);
     total += Math.max(1, events);
     if (violation === null) continue;
-    const identity = peer.recogniser ? identityOf(peer, schedule, { violation, events }) : '';
+    const identity = peer.adapter?.recogniser
+      ? identityOf(peer, schedule, { violation, events })
+      : '';
     if (identity.startsWith('Known defect')) continue;
     failing.push(runs);
     codes.add(violation.code);

@@ -9,15 +9,18 @@
  * of delays, and the simulator draws the delay. The simulator uses peers only through this
  * interface, so any peer that implements it can be fuzzed, replayed and shrunk.
  */
+import type { ProbeChannel } from '../lib/probes.ts';
+import type { AdapterTraits } from './adapter.ts';
 import type { DesignChoice } from './design.ts';
 import type { StepResult, Us } from './effects.ts';
-import type { Input, OptionalInput, StoreCall } from './inputs.ts';
-import type { Command, Configuration, LogEntry, PeerId, Snapshot } from './log.ts';
+import type { Input, OptionalInput } from './inputs.ts';
+import type { Configuration, LogEntry, PeerId, Snapshot } from './log.ts';
 import type { MessageMeaning, TimerMeaning } from './meanings.ts';
 import type { Claims, PeerMessage } from './messages.ts';
 import type { Service } from './service.ts';
 import type { PeerView } from './view.ts';
 
+export type * from './adapter.ts';
 export * from './design.ts';
 export type * from './effects.ts';
 export * from './inputs.ts';
@@ -93,12 +96,6 @@ export interface SharedClock {
   markRead(): void;
 }
 
-/** Describes a peer that runs its own state machine and answers clients itself. @internal */
-export interface OwnStore {
-  /** Whether a logged command is the write that `call` asked for. True if that cannot be told. */
-  isLoggedAs(call: StoreCall, command: Command): boolean;
-}
-
 /** The settings passed to `init` and `step`. All durations are virtual microseconds. */
 export interface PeerConfig {
   /** This server's id. */
@@ -136,9 +133,9 @@ export interface PeerConfig {
   readonly chance?: Chance;
   /** The time of this step. Present if `Peer.needs` includes `clock`. */
   readonly clock?: Clock;
-  /** Present if the peer has `sharesClock`, except in runs stored by 0.5.0 or earlier. @internal */
+  /** Present if the adapter has `sharesClock`, except in runs stored by 0.5.0 or earlier. @internal */
   readonly sharedClock?: SharedClock;
-  /** Passed to `init` of a peer with `earlier`, in a run stored by 0.5.0 or earlier. @internal */
+  /** Passed to `init` of an adapter with `earlier`, in a run stored by 0.5.0 or earlier. @internal */
   readonly isEarlier?: true;
   /**
    * True if the run is recorded for a person to read. Otherwise a peer can save the time that `log`
@@ -150,6 +147,8 @@ export interface PeerConfig {
    * JavaScript may then return `StepResult.sources`. Nothing else may depend on it.
    */
   readonly sources?: boolean;
+  /** Present with `sources`. A hosted class connects the probes in its code to it. @internal */
+  readonly probes?: ProbeChannel;
 }
 
 /**
@@ -188,86 +187,14 @@ export interface Peer<
    * implementation conventions that Raft itself does not require. Default: none.
    */
   readonly rules?: readonly string[] | undefined;
-  /**
-   * The checks that an adapter cannot support, by name, each with the reason that reports give. They
-   * do not run.
-   *
-   * @internal
-   */
-  readonly unchecked?: Readonly<Record<string, string>> | undefined;
-  /**
-   * The traits for runs stored by 0.5.0 or earlier, if an adapter now reads more of the hosted code.
-   * Walks and verdicts depend on what is read.
-   *
-   * @internal
-   */
-  readonly earlier?: Pick<Peer, 'storage' | 'unchecked'> | undefined;
-  /**
-   * What an adapter has found out about the code that it hosts, as sentences for reports.
-   *
-   * @internal
-   */
-  readonly adapterNotes?: readonly string[] | undefined;
-  /**
-   * Set if an adapter has found that the code makes no progress even without faults. The message of
-   * a liveness violation begins with this clause.
-   *
-   * @internal
-   */
-  readonly obstacle?: string | undefined;
-  /**
-   * Names the step behind a violation if an adapter recognises a known defect of the code that it
-   * hosts. Its type is `Recogniser` in record/cause/steps.ts.
-   *
-   * @internal
-   */
-  readonly recogniser?: unknown;
-  /**
-   * The longest election timeout of a peer that does not take it from its configuration. A cluster
-   * gets at least 20 of them to recover.
-   *
-   * @internal
-   */
-  readonly longestElectionUs?: Us | undefined;
-  /**
-   * Restricts the initial configuration of generated runs, for code that has no learners (`voters`) or
-   * that starts with all servers as voters (`everyone`).
-   *
-   * @internal
-   */
-  readonly initialMembers?: 'voters' | 'everyone' | undefined;
-  /**
-   * Set if the code waits for each reply and for each write. A later message then does not replace
-   * an earlier one, and a new term shows only once it is durable. Generated walks allow for both.
-   *
-   * @internal
-   */
-  readonly makesCalls?: boolean | undefined;
-  /**
-   * Asks for `PeerConfig.sharedClock`.
-   *
-   * @internal
-   */
-  readonly sharesClock?: boolean | undefined;
-  /**
-   * Set if the peer executes the operations of `service` itself. Its inputs then have a `call`, which
-   * it ends with `callReturned`.
-   *
-   * @internal
-   */
-  readonly ownStore?: OwnStore | undefined;
+  /** What an adapter of this package knows about the code that it hosts. @internal */
+  readonly adapter?: AdapterTraits | undefined;
   /**
    * Promises that a proposal is acknowledged, with `callReturned`, only once it is committed, and that
    * every call returns when faults have stopped. Enables Acknowledged Means Committed and Calls
    * Return. Default: what the peer tells its callers is not checked.
    */
   readonly acknowledges?: 'committed' | undefined;
-  /**
-   * Set if a transfer is a call too, which ends with `callReturned` under the id `transfer to n2`.
-   *
-   * @internal
-   */
-  readonly awaitsTransfers?: boolean | undefined;
   /**
    * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
    */

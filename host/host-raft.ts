@@ -161,10 +161,10 @@ function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const names = missing.map((name) => `\`${name}\``).join(', ');
   const note = `the class reads ${names}, which a realm lacks and the adapter must define on \`globalThis\``;
   const notes = [note, ...calibration.notes];
-  const obstacle = calibration.obstacle && `${calibration.obstacle}: ${note}`;
+  const stalledBecause = calibration.stalledBecause && `${calibration.stalledBecause}: ${note}`;
   return createPeer(
     realms,
-    { ...learned, calibration: { ...calibration, notes, obstacle } },
+    { ...learned, calibration: { ...calibration, notes, stalledBecause } },
     options,
   );
 }

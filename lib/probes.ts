@@ -29,8 +29,10 @@ export interface ProbeListener {
   locate(mayHaveEnded: boolean): unknown;
 }
 
-export const probes = {
-  /** The number of servers that have been started with probes. */
-  started: 0,
-  listener: null as ProbeListener | null,
-};
+/** What one repetition of a run shares with the servers that it starts. */
+export interface ProbeChannel {
+  /** Set by a host when it starts a server whose code has probes. */
+  isConnected: boolean;
+  /** The tracer of the current step, or null if that step is not traced. */
+  listener: ProbeListener | null;
+}

@@ -83,7 +83,8 @@ export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSc
   if (calm !== null) return calm;
   const generator = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : walks);
   const adapted = adaptToPeer(peer, seed, generator.draw(seed, peers));
-  const drawn = peer.makesCalls === true && generator !== traffic ? lengthened(adapted) : adapted;
+  const drawn =
+    peer.adapter?.isBlocking === true && generator !== traffic ? lengthened(adapted) : adapted;
   const { config } = drawn;
   const heals = config.healAtUs < config.durationUs;
   const { stableLeader = false, inputs = [] } = peer;

@@ -11,7 +11,7 @@ import type * as notes from '../project/source/traced-notes.ts';
 jest.mock('../project/source/traced-notes.ts', () => {
   const actual = jest.requireActual<typeof notes>('../project/source/traced-notes.ts');
   function StepTrace(...[text, budget]: ConstructorParameters<typeof actual.StepTrace>) {
-    if (budget === 'probes') return new actual.StepTrace(text, budget);
+    if (typeof budget !== 'number') return new actual.StepTrace(text, budget);
     return { pauses: 0, run: (step: () => unknown) => step(), notes: () => [] };
   }
   return { ...actual, StepTrace };

@@ -168,8 +168,8 @@ describe('a failure to recover, after a change of the code,', () => {
   });
 
   test('must be a known defect if the peer is a library', () => {
-    expect(read({ ...idle, recogniser: () => DEFECT }, { a }).known).toHaveLength(1);
-    expect(read({ ...idle, recogniser: () => null }, { a })).toEqual(
+    expect(read({ ...idle, adapter: { recogniser: () => DEFECT } }, { a }).known).toHaveLength(1);
+    expect(read({ ...idle, adapter: { recogniser: () => null } }, { a })).toEqual(
       changed('Liveness After Heal for a reason that is no known defect'),
     );
   });
@@ -183,7 +183,7 @@ describe('a schedule that ships for a library', () => {
   const library = (defect: object | null): Peer => ({
     ...doubleVote,
     name,
-    recogniser: () => defect,
+    adapter: { recogniser: () => defect },
   });
   const NEW = { known: [], skipped: [], failed: ['a.json'] };
   const REGRESSION = { ...DEFECT, isRegression: true };

@@ -1,4 +1,5 @@
 /** The rows and the report fields that all kinds of campaign share. */
+import type { Peer } from '../../contract/index.ts';
 import { unmeasuredCode } from '../../campaign/coverage/code.ts';
 import type { Ending, Outcome } from '../../campaign/engine/campaign.ts';
 import type { RunId } from '../../campaign/engine/kind.ts';
@@ -62,12 +63,12 @@ export function engineEvidence(
 
 /** Names the peer and its file, and counts the checks by status if any run was made. */
 export function subjectRows(
-  peer: { readonly name: string; readonly adapterNotes?: readonly string[] | undefined },
+  peer: Pick<Peer, 'name' | 'adapter'>,
   checks: readonly CheckResult[] | null,
 ): readonly Row[] {
   return [
     ['Peer', describePeer(peer)],
-    ...(peer.adapterNotes ?? []).map((note, at): Row => [at === 0 ? 'Adapter' : '', note]),
+    ...(peer.adapter?.notes ?? []).map((note, at): Row => [at === 0 ? 'Adapter' : '', note]),
     ['Checks', checks !== null && summariseChecks(checks)],
   ];
 }

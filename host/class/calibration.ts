@@ -2,7 +2,13 @@
  * Learns how to read a class from a calm run. Field names suggest a reading, and it is used only if
  * it agrees with what the servers did throughout that run, because a wrong one causes false alarms.
  */
-import type { OwnStore, Peer, PeerId, Service, TimerMeaning } from '../../contract/index.ts';
+import type {
+  AdapterTraits,
+  OwnStore,
+  PeerId,
+  Service,
+  TimerMeaning,
+} from '../../contract/index.ts';
 import type { Realms, RequestMethod } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
 import {
@@ -41,7 +47,7 @@ export interface Calibration {
   readonly conventions: Conventions;
   /** The optional methods of the guest. */
   readonly methods: readonly RequestMethod[];
-  readonly initialMembers: Peer['initialMembers'];
+  readonly initialMembers: AdapterTraits['initialMembers'];
   /** The kinds of message that the run had. */
   readonly kinds: ReadonlySet<Kind>;
   readonly readsVotes: boolean;
@@ -63,8 +69,8 @@ export interface Calibration {
   readonly longestElectionMs: number;
   /** The default timeout of `call`, on the clock of the class. */
   readonly callTimeoutMs: number;
-  /** See `Peer.obstacle`. */
-  readonly obstacle: string | undefined;
+  /** See `AdapterTraits.stalledBecause`. */
+  readonly stalledBecause: string | undefined;
   /** What was learned and what was not, as sentences. */
   readonly notes: readonly string[];
 }
@@ -148,12 +154,14 @@ export function calibrate(
   const shows = (member: keyof ClassShown): boolean =>
     servers.some(({ shown }) => shown === null || member in shown);
   const failure = messages.length === 0 ? 'sent no message' : 'elected no leader';
-  const obstacle = run.hasNoLeader ? `even without faults, three servers ${failure}` : undefined;
+  const stalledBecause = run.hasNoLeader
+    ? `even without faults, three servers ${failure}`
+    : undefined;
   const notes = [
-    obstacle ?? (problem !== null && `a run without faults stopped early: ${problem}`),
+    stalledBecause ?? (problem !== null && `a run without faults stopped early: ${problem}`),
     learned.length > 0 && `learned: ${learned.join('; ')}`,
     initialMembers !== undefined && MEMBER_NOTES[initialMembers],
-    obstacle === undefined && unlearned.length > 0 && `not learned: ${unlearned.join('; ')}`,
+    stalledBecause === undefined && unlearned.length > 0 && `not learned: ${unlearned.join('; ')}`,
   ];
   return {
     usesStorage,
@@ -176,7 +184,7 @@ export function calibrate(
     showsLeader: shows('leader'),
     longestElectionMs: timing.longestElectionMs,
     callTimeoutMs: timing.callTimeoutMs,
-    obstacle,
+    stalledBecause,
     notes: notes.filter((each) => each !== false),
   };
 }
@@ -187,7 +195,10 @@ const MEMBER_NOTES = {
 } as const;
 
 /** Finds out what a leader makes of a learner and of a server outside the initial configuration. */
-function learnMembers(run: CalmRun, bounded: (run: () => void) => void): Peer['initialMembers'] {
+function learnMembers(
+  run: CalmRun,
+  bounded: (run: () => void) => void,
+): AdapterTraits['initialMembers'] {
   const [learner, outsider] = [4, 5];
   const bootstrap = { voters: [1, 2, 3], outgoing: [], learners: [learner] };
   bounded(() => run.play({ peers: [1, 2, 3, learner, outsider], bootstrap }));

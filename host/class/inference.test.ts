@@ -297,7 +297,7 @@ describe('a calibration', () => {
     });
     expect(calibration).toMatchObject({
       hasFailed: false,
-      obstacle: undefined,
+      stalledBecause: undefined,
       ownStore: undefined,
     });
   });
@@ -364,7 +364,7 @@ describe('a calibration', () => {
     expect(learnFrom(leaderless).notes).toEqual([
       'even without faults, three servers sent no message',
     ]);
-    expect(learnFrom({ ...leaderless, messages: [vote({})] }).obstacle).toMatch(
+    expect(learnFrom({ ...leaderless, messages: [vote({})] }).stalledBecause).toMatch(
       /elected no leader$/,
     );
   });

@@ -104,7 +104,8 @@ function classPeer(
   { create }: Realms,
   { calibration, calibrationFor }: Learned,
 ): Peer<ClassServer, ClassMessage> {
-  const { conventions, methods, kinds, notes, obstacle, longestElectionMs, ownStore } = calibration;
+  const { conventions, methods, kinds, notes, stalledBecause, longestElectionMs, ownStore } =
+    calibration;
   const { usPerMs } = conventions;
   // A declared meaning tells searches and the conformance suite that the class has the feature.
   const meaningOf = (kind: Kind): MessageMeaning | null => (kinds.has(kind) ? KINDS[kind] : null);
@@ -114,8 +115,7 @@ function classPeer(
     methods.includes(input) || (input === 'read' && ownStore !== undefined);
   return {
     ...declared,
-    ...(ownStore && { ownStore, service: conventions.service }),
-    sharesClock: true,
+    ...(ownStore && { service: conventions.service }),
     states: 'mutable',
     storage: 'log',
     needs: ['chance'],
@@ -124,19 +124,23 @@ function classPeer(
     kinds: Object.fromEntries(
       (Object.keys(KINDS) as Kind[]).map((kind) => [kind, meaningOf(kind)]),
     ),
-    adapterNotes: [...notes, ...(obstacle === undefined ? describeLost(lost) : [])],
-    obstacle,
-    initialMembers: calibration.initialMembers,
-    longestElectionUs: longestElectionMs * usPerMs,
-    unchecked: {
-      ...SIMULATED_SERVICE,
-      ...lost,
-      ...because('the simulator reads the configuration from the log', 'Configuration Truth'),
+    adapter: {
+      ownStore,
+      sharesClock: true,
+      notes: [...notes, ...(stalledBecause === undefined ? describeLost(lost) : [])],
+      stalledBecause,
+      initialMembers: calibration.initialMembers,
+      longestElectionUs: longestElectionMs * usPerMs,
+      unchecked: {
+        ...SIMULATED_SERVICE,
+        ...lost,
+        ...because('the simulator reads the configuration from the log', 'Configuration Truth'),
+      },
     },
     init(config, durable) {
       const { conventions: current, callTimeoutMs } = calibrationFor(config);
       const state = new ClassServer(config, durable, current);
-      state.realm = create(state, config.sources);
+      state.realm = create(state, config.probes);
       return {
         state,
         effects: state.start(durable, { isTyped: true, callTimeoutMs, awaitsCalls }),
@@ -176,28 +180,30 @@ const NEEDS_STORAGE = because(
 function opaquePeer(
   declared: Declared,
   { create, images }: Realms,
-  { calibration: { longestElectionMs, obstacle, hasStarted, notes } }: Learned,
+  { calibration: { longestElectionMs, stalledBecause, hasStarted, notes } }: Learned,
 ): Peer<OpaqueServer, HostedMessage> {
   const awaitsCalls = declared.acknowledges !== undefined;
   const peer: Peer<OpaqueServer, HostedMessage> = {
     ...declared,
-    // A search that copies states could never merge two of them if they held the time.
-    sharesClock: images === undefined,
     states: 'mutable',
     storage: 'hidden',
     needs: ['chance'],
-    // A class that fails as it starts may never have come to its storage.
-    adapterNotes: hasStarted
-      ? [
-          'without `storage` or `syncStorage`, the log, votes and durability are not checked, and a missing `await` cannot be found',
-        ]
-      : notes.slice(0, 1),
-    obstacle,
-    longestElectionUs: longestElectionMs * 1_000,
-    unchecked: { ...SIMULATED_SERVICE, ...NEEDS_STORAGE },
+    adapter: {
+      // A search that copies states could never merge two of them if they held the time.
+      sharesClock: images === undefined,
+      // A class that fails as it starts may never have come to its storage.
+      notes: hasStarted
+        ? [
+            'without `storage` or `syncStorage`, the log, votes and durability are not checked, and a missing `await` cannot be found',
+          ]
+        : notes.slice(0, 1),
+      stalledBecause,
+      longestElectionUs: longestElectionMs * 1_000,
+      unchecked: { ...SIMULATED_SERVICE, ...NEEDS_STORAGE },
+    },
     init(config, durable) {
       const state = new OpaqueServer(config);
-      state.realm = create(state, config.sources);
+      state.realm = create(state, config.probes);
       const settings = { isTyped: false, callTimeoutMs: CALL_TIMEOUT_MS, awaitsCalls };
       return { state, effects: state.start(durable, settings) };
     },

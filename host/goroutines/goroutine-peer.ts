@@ -118,11 +118,11 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     states: 'mutable',
     storage: 'log',
     needs: ['chance'],
-    makesCalls: true,
+    adapter: { isBlocking: true, awaitsTransfers: acknowledges !== undefined },
     inputs,
     design: [...new Set([...design, 'requested-snapshots' as const])],
     stableLeader: options.stableLeader,
-    ...(acknowledges && { acknowledges, awaitsTransfers: true }),
+    ...(acknowledges && { acknowledges }),
     options: { pauses: PAUSES, ...options.options },
     kinds,
     init(config, durable) {

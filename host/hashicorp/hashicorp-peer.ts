@@ -172,7 +172,8 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     electionTimeoutMs: ELECTION_TIMEOUT_MS,
     ticks: TICKS,
   });
-  return { ...peer, recogniser: defectRecogniser(hasPreVote), adapterNotes: [note] };
+  const adapter = { ...peer.adapter, recogniser: defectRecogniser(hasPreVote), notes: [note] };
+  return { ...peer, adapter };
 }
 
 /** Returns the library's directory, and a sentence for reports on where it comes from. */

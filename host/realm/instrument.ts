@@ -2,10 +2,10 @@
  * Adds probes to the statements of a guest's script. It relies on the layout of esbuild's output, in
  * which each statement begins a line and indentation shows the nesting. No line moves.
  */
-import { probes, type ProbeKind } from '../../lib/probes.ts';
+import type { ProbeChannel, ProbeKind } from '../../lib/probes.ts';
 import type { Port } from './realm.ts';
 
-/** The global through which the script calls {@link probe}. */
+/** The global through which the script reports each probe. */
 export const PROBE_GLOBAL = 'raftSimProbe';
 
 /** The lines whose children are statements, apart from a lone brace. */
@@ -117,24 +117,9 @@ function lastLineOf(
   return null;
 }
 
-/** Returns its first value, so that it can enclose the result of a function. */
-export function probe(
-  kind: ProbeKind,
-  line: number,
-  column: number,
-  self: () => unknown,
-  ...values: readonly unknown[]
-): unknown {
-  probes.listener?.probe(kind, line, column, self, values);
-  return values[0];
-}
-
-function locate(mayHaveEnded: boolean): unknown {
-  return probes.listener?.locate(mayHaveEnded);
-}
-
 /** Returns a port that reports the calls of its methods, and of those of its disk. */
-export function probePort(port: Port): Port {
+export function probePort(port: Port, probes: ProbeChannel): Port {
+  const locate = (mayHaveEnded: boolean): unknown => probes.listener?.locate(mayHaveEnded);
   const watched = <T extends object>(target: T): T =>
     new Proxy(target, {
       get(_, name: string) {

@@ -14,11 +14,11 @@ import { isDebugged } from '../../lib/debugging.ts';
 import { deferredChecks } from '../../lib/deferred-checks.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { held, HELD_GLOBAL } from '../../lib/held.ts';
-import { probes } from '../../lib/probes.ts';
+import type { ProbeChannel, ProbeKind } from '../../lib/probes.ts';
 import { GuestState } from './guest-state.ts';
 import type { Incarnation } from './incarnation.ts';
 import type { Inside } from './inside.ts';
-import { instrument, probe, PROBE_GLOBAL, probePort } from './instrument.ts';
+import { instrument, PROBE_GLOBAL, probePort } from './instrument.ts';
 import {
   READ_GLOBALS,
   type GuestInput,
@@ -59,7 +59,20 @@ export interface CountedGuest extends ScriptText {
 
 class Context {
   readonly inside: Inside;
-  private readonly sandbox: Fields = { [HELD_GLOBAL]: held, [PROBE_GLOBAL]: probe };
+  /** The channel of the server that runs in this context now, if its code has probes. */
+  probes: ProbeChannel | undefined;
+  /** Returns its first value, so that it can enclose the result of a function. */
+  private readonly probe = (
+    kind: ProbeKind,
+    line: number,
+    column: number,
+    self: () => unknown,
+    ...values: readonly unknown[]
+  ): unknown => {
+    this.probes?.listener?.probe(kind, line, column, self, values);
+    return values[0];
+  };
+  private readonly sandbox: Fields = { [HELD_GLOBAL]: held, [PROBE_GLOBAL]: this.probe };
   private readonly global: Fields;
   /** Each names a change of the shared objects. There are none unless the context is shared. */
   private readonly watches: (() => string | null)[] = [];
@@ -80,7 +93,7 @@ class Context {
     // V8 gives a prototype a fixed shape, which makes the loop in `takeGlobals` nearly free.
     for (const key in Object.create(sandbox)) void key;
     const isSkipped = (member: unknown, owner: object): boolean =>
-      owner === this.global ? member === held || member === probe : isMethod(member);
+      owner === this.global ? member === held || member === this.probe : isMethod(member);
     const builtIns = BUILT_INS.runInContext(sandbox) as Record<string, object>;
     this.watches.push(watchObjects(builtIns, isSkipped));
   }
@@ -133,20 +146,21 @@ class NodeRealm implements Realm {
   private server!: Incarnation;
   private globals: Fields | null = null;
   private state: GuestState | undefined;
-  /** The name of the guest's script, if it has probes. */
-  private readonly probed: string | null;
+  /** The name of the guest's script and the channel of its probes, if it has any. */
+  private readonly probed: { readonly path: string; readonly probes: ProbeChannel } | null;
 
-  constructor(context: Context, port: Port, probed: string | null = null) {
+  constructor(context: Context, port: Port, probed: NodeRealm['probed'] = null) {
     this.context = context;
-    this.port = probed === null ? port : probePort(port);
+    this.port = probed === null ? port : probePort(port, probed.probes);
     this.probed = probed;
   }
 
   ask(input: GuestInput): boolean {
-    const { context } = this;
+    const { context, probed } = this;
+    context.probes = probed?.probes;
     if (input.kind === 'start') this.server = context.inside.create(this.port, input);
     if (this.globals !== null) context.putGlobals(this.globals);
-    if (this.probed !== null) probes.listener?.begin(this.probed, () => this.guestState().find());
+    probed?.probes.listener?.begin(probed.path, () => this.guestState().find());
     const hasImmediates = context.inside.act(this.server, input);
     this.globals = context.takeGlobals();
     return hasImmediates;
@@ -156,12 +170,11 @@ class NodeRealm implements Realm {
     const { context } = this;
     if (this.globals !== null) context.putGlobals(this.globals);
     // The getters that `show` calls are no part of the step.
-    const { listener } = probes;
-    probes.listener = null;
+    context.probes = undefined;
     try {
       return context.inside.show(this.server) as Shown | null;
     } finally {
-      probes.listener = listener;
+      context.probes = this.probed?.probes;
       this.globals = context.takeGlobals();
     }
   }
@@ -223,13 +236,13 @@ export function nodeRealms(
   let sharedProbed: Context | null = null;
   return {
     findChange,
-    create(port, wantsProbes = false) {
-      if (wantsProbes && probed === undefined)
+    create(port, probes) {
+      if (probes !== undefined && probed === undefined)
         probed = withProbes(plain.runtime, textOf(guest), guest.path);
-      if (wantsProbes && probed != null) {
-        probes.started++;
+      if (probes !== undefined && probed != null) {
+        probes.isConnected = true;
         if (sharedProbed === null || !isShared) sharedProbed = new Context(probed, isShared);
-        return new NodeRealm(sharedProbed, port, guest.path);
+        return new NodeRealm(sharedProbed, port, { path: guest.path, probes });
       }
       const scripts = counting.isOn ? (counted ??= withCounters()) : plain;
       if (!isShared) return new NodeRealm(new Context(scripts, false, prepare), port);

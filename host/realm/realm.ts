@@ -3,6 +3,7 @@
  * which promises, timers and randomness are simulated. Inputs go in; the guest's actions come out as
  * calls of a {@link Port}. Each side copies the values that it receives.
  */
+import type { ProbeChannel } from '../../lib/probes.ts';
 import type {
   CallOutcome,
   Configuration,
@@ -51,8 +52,8 @@ export interface Realm {
 
 /** Creates realms for one guest. */
 export interface Realms {
-  /** Creates the realm of a starting server, with probes in its code if wanted and possible. */
-  readonly create: (port: Port, wantsProbes?: boolean) => Realm;
+  /** Creates the realm of a starting server, with probes in its code if it gets their channel. */
+  readonly create: (port: Port, probes?: ProbeChannel) => Realm;
   /** Absent if the engine cannot copy a realm. */
   readonly images?: {
     readonly save: (realm: Realm) => unknown;

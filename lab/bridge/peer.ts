@@ -1,5 +1,5 @@
 /** Presents a lab-style solution as a peer, for `fuzz`, `shrink` and the debuggers. */
-import type { Peer } from '../../contract/index.ts';
+import type { AdapterTraits, Peer } from '../../contract/index.ts';
 import type { Solution } from '../api/guest.ts';
 import { calibrate, type Calibration } from './calibration.ts';
 import { callDigest, describeCall, KINDS, type CallMessage } from './messages.ts';
@@ -11,7 +11,7 @@ const UNCHECKED = {
   'Leader Heeded': 'GetState does not tell which leader a server follows',
 };
 
-function traitsOf({ log, unchecked }: Calibration): Pick<Peer, 'storage' | 'unchecked'> {
+function traitsOf({ log, unchecked }: Calibration): NonNullable<AdapterTraits['earlier']> {
   return { storage: log === '' ? 'hidden' : 'blobs', unchecked: { ...UNCHECKED, ...unchecked } };
 }
 
@@ -21,11 +21,12 @@ export function bridgedPeer(
   layout: Calibration = calibrate(solution),
 ): Peer<BridgedServer, CallMessage> {
   const { earlier = layout } = layout;
+  const { storage, unchecked } = traitsOf(layout);
   return {
     name: solution.name,
     states: 'mutable',
-    ...traitsOf(layout),
-    earlier: traitsOf(earlier),
+    storage,
+    adapter: { unchecked, earlier: traitsOf(earlier) },
     needs: ['chance'],
     kinds: KINDS,
     firstServerNumber: 0,

@@ -8,7 +8,7 @@ import type {
   StepResult,
 } from '../../contract/index.ts';
 import { isDebugged } from '../../lib/debugging.ts';
-import { probes } from '../../lib/probes.ts';
+import type { ProbeChannel } from '../../lib/probes.ts';
 import type { Recording } from '../../record/recording.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { silently } from '../../sim/peer/printing.ts';
@@ -26,7 +26,7 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
   private readonly text: SourceText;
   private watched: PeerId | null = null;
   private reportsSources = false;
-  private readonly probedBefore = probes.started;
+  private readonly probes: ProbeChannel = { isConnected: false, listener: null };
   /** A tick timer may fire many times in one event, and only the last tick does anything. */
   private skippedTicks = 0;
   private notes: TracedNote[] = [];
@@ -65,12 +65,12 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
   }
 
   override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<unknown> {
-    const asking = { ...config, sources: true };
+    const asking = { ...config, sources: true, probes: this.probes };
     return this.collect(config.id, () => this.peer.init(asking, durable, incarnation));
   }
 
   override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
-    const asking = { ...config, sources: true };
+    const asking = { ...config, sources: true, probes: this.probes };
     return this.collect(config.id, () => this.peer.step(asking, state, input));
   }
 
@@ -82,7 +82,7 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
 
   private collect(id: PeerId, step: () => StepResult<unknown>): StepResult<unknown> {
     const isWatched = id === this.watched && this.skippedTicks-- <= 0;
-    if (isWatched && probes.started > this.probedBefore) return this.trace(step, 'probes');
+    if (isWatched && this.probes.isConnected) return this.trace(step, this.probes);
     const isTraced = isWatched && !this.reportsSources && this.allowance > 0;
     const isPure = this.states === 'immutable' && this.needs.length === 0;
     if (isTraced && !isPure) return this.trace(step, this.allowance);
@@ -103,7 +103,10 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     }
   }
 
-  private trace(step: () => StepResult<unknown>, budget: number | 'probes'): StepResult<unknown> {
+  private trace(
+    step: () => StepResult<unknown>,
+    budget: number | ProbeChannel,
+  ): StepResult<unknown> {
     const trace = new StepTrace(this.text, budget);
     try {
       return trace.run(step);

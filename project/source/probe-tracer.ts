@@ -4,7 +4,7 @@
  */
 import type { SourceAction } from '../../contract/index.ts';
 import { isPackage } from './hosted-lines.ts';
-import { probes, type ProbeKind, type ProbeListener } from '../../lib/probes.ts';
+import type { ProbeChannel, ProbeKind, ProbeListener } from '../../lib/probes.ts';
 import { readRaftFields, variableNamed } from '../../lib/raft-fields.ts';
 import { originalLocation } from '../../lib/source-locations.ts';
 import { partText } from '../../sim/node/values.ts';
@@ -44,7 +44,10 @@ export class ProbeTracer implements ProbeListener {
   /** The line that has begun and not ended, if the last probe was before one. */
   private running: TracedLine | null = null;
 
-  constructor(text: SourceText, watcher: Watcher) {
+  private readonly channel: ProbeChannel;
+
+  constructor(text: SourceText, watcher: Watcher, channel: ProbeChannel) {
+    this.channel = channel;
     this.text = text;
     this.watcher = watcher;
   }
@@ -55,11 +58,11 @@ export class ProbeTracer implements ProbeListener {
   }
 
   during<T>(body: () => T): T {
-    probes.listener = this;
+    this.channel.listener = this;
     try {
       return body();
     } finally {
-      probes.listener = null;
+      this.channel.listener = null;
     }
   }
 

@@ -10,6 +10,7 @@ import type {
 import { isPackage } from './hosted-lines.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
 import { fieldsOf } from '../../lib/raft-fields.ts';
+import type { ProbeChannel } from '../../lib/probes.ts';
 import type { Condition } from '../../record/source.ts';
 import { safeStringify } from '../../sim/node/commands.ts';
 import { inspectorSession, scripts } from './own-inspector.ts';
@@ -61,10 +62,13 @@ export class StepTrace {
   /** Null if the step threw. */
   private result: StepResult<unknown> | null = null;
 
-  /** `budget` is the number of the inspector's pauses, unless the peer's code has probes. */
-  constructor(text: SourceText, budget: number | 'probes') {
+  /** `budget` is the number of the inspector's pauses, or the channel of the probes in the peer's code. */
+  constructor(text: SourceText, budget: number | ProbeChannel) {
     this.text = text;
-    this.tracer = budget === 'probes' ? new ProbeTracer(text, this.watcher) : this.stepper(budget);
+    this.tracer =
+      typeof budget === 'number'
+        ? this.stepper(budget)
+        : new ProbeTracer(text, this.watcher, budget);
   }
 
   private stepper(maxPauses: number): Tracer {

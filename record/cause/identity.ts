@@ -58,7 +58,8 @@ export function identify(peer: Peer, schedule: Schedule, run: FailedRun): Identi
   const hasThrown = kind === 'contract';
   const anywhere = { ...run.violation, facts: { ...facts, during: undefined } };
   const plain = { identity: hasThrown && place ? symptomOf(anywhere) : symptom };
-  if (run.events > MAX_EVENTS || (hasThrown && peer.recogniser === undefined)) return plain;
+  if (run.events > MAX_EVENTS || (hasThrown && peer.adapter?.recogniser === undefined))
+    return plain;
   try {
     const recording = new Recording(peer, schedule, { strict: false });
     if (recording.violation === null || symptomOf(recording.violation) !== symptom) return plain;

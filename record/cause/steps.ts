@@ -48,7 +48,7 @@ export interface Lead extends Side {
 }
 
 /**
- * The type of `Peer.recogniser`. It returns the step at which a known defect led to the violation of
+ * Returns the step at which a known defect led to the violation of
  * the run, or null. `defect` is its name, and the identity of the failure; `rule` cites it. A regression
  * is a defect that the hosted version should no longer have, so it never counts as a known failure.
  */
@@ -57,6 +57,14 @@ export type Recogniser = (
 ) =>
   | (Side & { readonly defect: string; readonly rule: string; readonly isRegression?: boolean })
   | null;
+
+/** @internal */
+declare module '../../contract/adapter.ts' {
+  interface AdapterTraits {
+    /** Names the step behind a violation if it is a known defect of the hosted library. */
+    readonly recogniser?: Recogniser | undefined;
+  }
+}
 
 /** Builds a lead. `words` describes the step without naming its server; see {@link Side} for `other`. */
 export function lead(

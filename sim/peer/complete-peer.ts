@@ -7,6 +7,7 @@
  */
 import {
   plainMeaning,
+  type AdapterTraits,
   type Claims,
   type DesignChoice,
   type Durable,
@@ -27,6 +28,7 @@ import {
   type Storage,
 } from '../../contract/index.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
+import { DeprecatedTraits } from './deprecated-traits.ts';
 import { upgradePeer } from './deprecated.ts';
 import { safeStringify, structuralDigest } from '../node/commands.ts';
 import { partText } from '../node/values.ts';
@@ -53,7 +55,7 @@ export interface AuditedConfig extends PeerConfig {
 }
 
 /** The constant properties of a peer, with defaults filled in. Decorators inherit them. */
-export class Traits {
+export class Traits extends DeprecatedTraits {
   readonly name: string;
   /** Names of the kinds of message, by number. */
   readonly messageKinds: readonly string[];
@@ -85,34 +87,15 @@ export class Traits {
   readonly savesStates: boolean;
   /** See {@link Audited}. */
   readonly isAudited?: boolean | undefined;
-  /** See `Peer.unchecked`. */
-  readonly unchecked?: Readonly<Record<string, string>> | undefined;
-  /** See `Peer.earlier`. @internal */
-  readonly earlier?: Peer['earlier'];
-  /** See `Peer.adapterNotes`. */
-  readonly adapterNotes?: readonly string[] | undefined;
-  /** See `Peer.obstacle`. */
-  readonly obstacle?: string | undefined;
-  /** See `Peer.recogniser`. */
-  readonly recogniser?: unknown;
-  /** See `Peer.longestElectionUs`. */
-  readonly longestElectionUs?: number | undefined;
-  /** See `Peer.initialMembers`. */
-  readonly initialMembers?: Peer['initialMembers'];
-  /** See `Peer.makesCalls`. */
-  readonly makesCalls?: boolean | undefined;
-  /** See `Peer.sharesClock`. @internal */
-  readonly sharesClock?: boolean | undefined;
-  /** See `Peer.ownStore`. @internal */
-  readonly ownStore?: Peer['ownStore'];
-  /** See `Peer.awaitsTransfers`. @internal */
-  readonly awaitsTransfers?: boolean | undefined;
+  /** See `Peer.adapter`. @internal */
+  readonly adapter?: AdapterTraits | undefined;
   /** See `Peer.acknowledges`. */
   readonly acknowledges?: Peer['acknowledges'];
   /** See `Peer.firstServerNumber`. */
   readonly firstServerNumber?: number | undefined;
 
   constructor(traits: Traits) {
+    super();
     this.name = traits.name;
     this.messageKinds = traits.messageKinds;
     this.meanings = traits.meanings;
@@ -130,18 +113,8 @@ export class Traits {
     this.states = traits.states;
     this.savesStates = traits.savesStates;
     this.isAudited = traits.isAudited;
-    this.unchecked = traits.unchecked;
-    this.earlier = traits.earlier;
-    this.adapterNotes = traits.adapterNotes;
-    this.obstacle = traits.obstacle;
-    this.recogniser = traits.recogniser;
-    this.longestElectionUs = traits.longestElectionUs;
-    this.initialMembers = traits.initialMembers;
-    this.makesCalls = traits.makesCalls;
-    this.sharesClock = traits.sharesClock;
-    this.ownStore = traits.ownStore;
+    this.adapter = traits.adapter;
     this.acknowledges = traits.acknowledges;
-    this.awaitsTransfers = traits.awaitsTransfers;
     this.firstServerNumber = traits.firstServerNumber;
   }
 }
@@ -168,18 +141,8 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     states,
     savesStates: states === 'immutable' || peer.save !== undefined,
     isAudited: (peer as Audited).isAudited,
-    unchecked: peer.unchecked,
-    earlier: peer.earlier,
-    adapterNotes: peer.adapterNotes,
-    obstacle: peer.obstacle,
-    recogniser: peer.recogniser,
-    longestElectionUs: peer.longestElectionUs,
-    initialMembers: peer.initialMembers,
-    makesCalls: peer.makesCalls,
-    sharesClock: peer.sharesClock,
-    ownStore: peer.ownStore,
+    adapter: peer.adapter,
     acknowledges: peer.acknowledges,
-    awaitsTransfers: peer.awaitsTransfers,
     firstServerNumber: peer.firstServerNumber,
   };
 }

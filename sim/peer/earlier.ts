@@ -1,11 +1,13 @@
-/** Lets a stored run see a peer as the release that stored it did; see `Peer.earlier`. */
+/** Lets a stored run see a peer as the release that stored it did; see `AdapterTraits.earlier`. */
 import type { Durable, PeerConfig, PeerMessage, StepResult } from '../../contract/index.ts';
 import { Traits, type CompletePeer } from './complete-peer.ts';
 import { DecoratedPeer } from './decorated-peer.ts';
 
 export class EarlierPeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
   constructor(inner: CompletePeer<S, M>) {
-    super(inner, Object.assign(new Traits(inner), inner.earlier));
+    const { storage, unchecked } = inner.adapter!.earlier!;
+    const adapter = { ...inner.adapter, unchecked };
+    super(inner, Object.assign(new Traits(inner), { storage, adapter }));
   }
 
   override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<S, M> {

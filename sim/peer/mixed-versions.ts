@@ -89,10 +89,13 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
       ),
       options,
       storage,
-      sharesClock: versions.some(({ sharesClock }) => sharesClock === true),
+      adapter: {
+        ...newest.adapter,
+        sharesClock: versions.some(({ adapter }) => adapter?.sharesClock === true),
+        awaitsTransfers: versions.every(({ adapter }) => adapter?.awaitsTransfers === true),
+      },
       // A version that makes no promise does not report that its calls return.
       acknowledges: versions.every(({ acknowledges }) => acknowledges) ? 'committed' : undefined,
-      awaitsTransfers: versions.every(({ awaitsTransfers }) => awaitsTransfers === true),
       // Use the weakest guarantee of any version, because any server may run it.
       states: STATES.findLast((kind) => kinds.has(kind))!,
       savesStates: versions.every(({ savesStates }) => savesStates),

@@ -166,7 +166,12 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
     const buggy = IS_DEBIAN ? peer : load(forkWith(wait, `if future.respond(nil); false ${wait}`));
     const shown = (all) => all.filter(({ isNotShown }) => isNotShown !== true).length;
     const known = (hasFixes: boolean): number =>
-      shown(readKnownFailures(path, { ...buggy, recogniser: defectRecogniser(hasFixes) }));
+      shown(
+        readKnownFailures(path, {
+          ...buggy,
+          adapter: { ...buggy.adapter, recogniser: defectRecogniser(hasFixes) },
+        }),
+      );
     expect([known(false), known(true)]).toEqual([1, 0]);
     expect(shown(readKnownFailures(path, buggy))).toBe(IS_DEBIAN ? 1 : 0);
   });

@@ -11,7 +11,7 @@ import { CHECKS_WITHOUT_FAULTS } from '../liveness/without-faults.ts';
 import type { DisabledCheck } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
-import { reportsReplies, type CheckedPeer } from './rules.ts';
+import { reportsReplies, uncheckedOf, type CheckedPeer } from './rules.ts';
 import { availabilityDuringFaults } from '../liveness/availability.ts';
 
 /** No check is in the group `lab` any more, but stored reports have it. */
@@ -170,7 +170,7 @@ export function checkResults(
     if (!reportsReplies(peer, check.readsReplies)) {
       return ['not applicable', "the peer must declare `acknowledges: 'committed'`"];
     }
-    const reason = peer.unchecked?.[name];
+    const reason = uncheckedOf(peer)[name];
     if (reason !== undefined) return ['not applicable', reason];
     if (judges !== undefined && !peer.inputs.includes(judges)) {
       return ['not applicable', `the peer must have '${judges}' in its \`inputs\``];

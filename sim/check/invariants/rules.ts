@@ -48,19 +48,25 @@ export interface CheckedPeer {
   readonly stableLeader?: boolean | OptionValues | undefined;
   readonly isAudited?: boolean | undefined;
   readonly meanings?: readonly (MessageMeaning | null)[] | undefined;
+  /** @deprecated Disable checks with `RuleChoice.without`. */
   readonly unchecked?: Readonly<Record<string, string>> | undefined;
   readonly acknowledges?: Peer['acknowledges'];
   /** @internal */
-  readonly ownStore?: Peer['ownStore'];
+  readonly adapter?: Peer['adapter'];
+}
+
+/** The checks that the peer's adapter cannot support, each with the reason. */
+export function uncheckedOf(peer: CheckedPeer): Readonly<Record<string, string>> {
+  return peer.adapter?.unchecked ?? peer.unchecked ?? {};
 }
 
 /** Whether the peer reports the replies that a check reads. */
 export function reportsReplies(
-  { acknowledges, ownStore }: Partial<CheckedPeer>,
+  { acknowledges, adapter }: Partial<CheckedPeer>,
   replies: Property['readsReplies'],
 ): boolean {
   if (replies === undefined || acknowledges !== undefined) return true;
-  return replies === 'acknowledgements' && ownStore !== undefined;
+  return replies === 'acknowledgements' && adapter?.ownStore !== undefined;
 }
 
 /** The version of the default checks. See `RuleChoice.checksVersion`. */
@@ -128,9 +134,9 @@ function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
     storage,
     serves,
     peer.acknowledges,
-    peer.ownStore !== undefined,
+    peer.adapter?.ownStore !== undefined,
     peer.meanings?.some(isFromLeader),
-    Object.keys(peer.unchecked ?? {}),
+    Object.keys(uncheckedOf(peer)),
   ]);
   let rules = ruleSetCache.get(key);
   if (rules === undefined) {
@@ -171,14 +177,15 @@ const ADAPTABLE = ['Commit Own Term', 'Election Restriction', 'Elected By Majori
 function whyDisabled(
   { name, kind, bookkeeping, since = 1, judgesClaims, readsKinds, readsDisk, readsLog }: Property,
   { checks, checksVersion = Infinity, without = [], with: asked = [] }: RuleChoice,
-  { rules, makesClaims, meanings = [], storage, unchecked = {} }: CheckedPeer,
+  peer: CheckedPeer,
 ): DisabledCheck['why'] | null {
+  const { rules, makesClaims, meanings = [], storage } = peer;
   if (without.includes(name)) return 'left-out';
   if (judgesClaims === true && !makesClaims) return 'nothing-claimed';
   const isAdapted = ADAPTABLE.includes(name) && rules.includes(name);
   if (readsDisk === true && (storage ?? 'log') !== 'log' && !isAdapted) return 'log-in-blobs';
   if (readsLog === true && storage === 'hidden' && !isAdapted) return 'log-not-shown';
-  if (Object.hasOwn(unchecked, name)) return 'state-hidden';
+  if (Object.hasOwn(uncheckedOf(peer), name)) return 'state-hidden';
   if (readsKinds === true && !meanings.some(isFromLeader)) return 'kinds-undeclared';
   if (asked.includes(name)) return null;
   const isGuarantee = kind !== 'local' && kind !== 'contract' && bookkeeping !== true;

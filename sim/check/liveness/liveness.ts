@@ -48,7 +48,9 @@ export interface RecoveringWorld {
   readonly size: number;
   readonly nowUs: Us;
   readonly ledger: Ledger;
-  readonly peer?: Pick<Peer, 'storage' | 'obstacle' | 'describe' | 'longestElectionUs'> & {
+  readonly peer?: Pick<Peer, 'storage' | 'describe'> & {
+    /** @internal */
+    readonly adapter?: Peer['adapter'];
     readonly meanings?: readonly (string | null)[];
   };
   /** By peer id; slot 0 is a placeholder. */
@@ -104,9 +106,9 @@ export function checkLiveness(
   const { missing, closing } = whatIsMissing(world, index, earlier, healedUs);
   if (missing === null) return { verdict: 'recovered', reason: '', violation: null, closing };
   const found = violationOf(livenessAfterHeal, findLeader(world) || 1, missing);
-  const obstacle = world.peer?.obstacle;
+  const cause = world.peer?.adapter?.stalledBecause;
   const violation =
-    obstacle === undefined ? found : { ...found, message: `${obstacle}; so ${found.message}` };
+    cause === undefined ? found : { ...found, message: `${cause}; so ${found.message}` };
   const reason = violation.message;
   const excuse = whyRecoveryIsImpossible(world, aftermathUs);
   return excuse === null
@@ -233,7 +235,7 @@ export function longestRoundUs({ network, disk }: SimulationConfig): Us {
 
 /** The longest election timeout: that of the configuration, or the peer's own. */
 export function longestElectionUs({ config, peer }: RecoveringWorld): Us {
-  return Math.max(config.raft.electionTimeoutMaxUs, peer?.longestElectionUs ?? 0);
+  return Math.max(config.raft.electionTimeoutMaxUs, peer?.adapter?.longestElectionUs ?? 0);
 }
 
 /** The servers that are expected to recover. */

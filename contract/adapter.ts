@@ -1,0 +1,65 @@
+/**
+ * What the adapters of this package tell the simulator about the code that they host. It is not part
+ * of the public contract: users' peers have no `adapter` member.
+ */
+import type { Us } from './effects.ts';
+import type { StoreCall } from './inputs.ts';
+import type { Command } from './log.ts';
+import type { Storage } from './peer.ts';
+
+/**
+ * The type of `Peer.adapter`. Every member is constant for the life of the peer, and an absent one
+ * means that the peer is treated like any other. `record/cause/steps.ts` adds the member `recogniser`,
+ * whose type the contract cannot import.
+ *
+ * @internal
+ */
+export interface AdapterTraits {
+  /** What the adapter has found out about the code, as sentences for reports. */
+  readonly notes?: readonly string[] | undefined;
+  /** The checks that the adapter cannot support, by name, each with its reason. They do not run. */
+  readonly unchecked?: Readonly<Record<string, string>> | undefined;
+  /**
+   * What 0.5.0 read of the code, if the adapter now reads more. Runs that were stored by then use
+   * these values, because walks and verdicts depend on what is read.
+   */
+  readonly earlier?:
+    | { readonly storage: Storage; readonly unchecked: AdapterTraits['unchecked'] }
+    | undefined;
+  /**
+   * Set if the code makes no progress even without faults. The message of a liveness violation begins
+   * with this clause.
+   */
+  readonly stalledBecause?: string | undefined;
+  /**
+   * The longest election timeout, if the code does not take it from its configuration. A cluster gets
+   * at least 20 of them to recover.
+   */
+  readonly longestElectionUs?: Us | undefined;
+  /**
+   * Restricts the initial configuration of generated runs, for code that has no learners (`voters`) or
+   * that starts with all servers as voters (`everyone`).
+   */
+  readonly initialMembers?: 'voters' | 'everyone' | undefined;
+  /**
+   * Set if the code blocks until each reply arrives and each write is durable. A later message then
+   * does not replace an earlier one, and a new term shows only once it is durable. Generated walks
+   * allow for both.
+   */
+  readonly isBlocking?: boolean | undefined;
+  /** Asks for `PeerConfig.sharedClock`. */
+  readonly sharesClock?: boolean | undefined;
+  /**
+   * Set if the code executes the operations of `Peer.service` itself. Its inputs then have a `call`,
+   * which it ends with `callReturned`.
+   */
+  readonly ownStore?: OwnStore | undefined;
+  /** Set if a transfer is a call too, which ends with `callReturned` under the id `transfer to n2`. */
+  readonly awaitsTransfers?: boolean | undefined;
+}
+
+/** Describes a peer that runs its own state machine and answers clients itself. @internal */
+export interface OwnStore {
+  /** Whether a logged command is the write that `call` asked for. True if that cannot be told. */
+  isLoggedAs(call: StoreCall, command: Command): boolean;
+}

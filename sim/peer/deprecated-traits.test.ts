@@ -1,0 +1,34 @@
+import { expect, test } from '@jest/globals';
+import { raft } from '../../raft/index.ts';
+import { rulesFor } from '../check/invariants/rules.ts';
+import { completePeer } from './complete-peer.ts';
+
+test('a complete peer still has the members that 0.5.0 published', () => {
+  const recogniser = () => null;
+  const unchecked = { 'Vote Once': 'no claims' };
+  const adapter = {
+    unchecked,
+    notes: ['learned'],
+    stalledBecause: 'no leader',
+    recogniser,
+    longestElectionUs: 7,
+    initialMembers: 'voters',
+    isBlocking: true,
+  } as const;
+  const peer = completePeer({ ...raft, adapter });
+  expect([
+    peer.unchecked,
+    peer.adapterNotes,
+    peer.obstacle,
+    peer.recogniser,
+    peer.longestElectionUs,
+    peer.initialMembers,
+    peer.makesCalls,
+  ]).toEqual(Object.values(adapter));
+  expect(completePeer(raft).adapterNotes).toBeUndefined();
+});
+
+test('rulesFor still reads `unchecked` from its argument', () => {
+  const peer = { ...completePeer(raft), unchecked: { 'Vote Once': 'no claims' } };
+  expect(rulesFor({}, peer).unwatched).toContainEqual({ name: 'Vote Once', why: 'state-hidden' });
+});

@@ -1,0 +1,37 @@
+/** Keeps the members of `Peer.adapter` that 0.5.0 published as members of a `CompletePeer`. */
+import type { AdapterTraits } from '../../contract/index.ts';
+
+const MOVED = {
+  unchecked: 'unchecked',
+  adapterNotes: 'notes',
+  obstacle: 'stalledBecause',
+  recogniser: 'recogniser',
+  longestElectionUs: 'longestElectionUs',
+  initialMembers: 'initialMembers',
+  makesCalls: 'isBlocking',
+} as const;
+
+export class DeprecatedTraits {
+  /** @deprecated Read the checks of a campaign's result, which give the reason for each. */
+  declare readonly unchecked?: Readonly<Record<string, string>> | undefined;
+  /** @deprecated Only the simulator needs it. */
+  declare readonly adapterNotes?: readonly string[] | undefined;
+  /** @deprecated Only the simulator needs it. */
+  declare readonly obstacle?: string | undefined;
+  /** @deprecated Only the simulator needs it. */
+  declare readonly recogniser?: unknown;
+  /** @deprecated Only the simulator needs it. */
+  declare readonly longestElectionUs?: number | undefined;
+  /** @deprecated Only the simulator needs it. */
+  declare readonly initialMembers?: 'voters' | 'everyone' | undefined;
+  /** @deprecated Only the simulator needs it. */
+  declare readonly makesCalls?: boolean | undefined;
+}
+
+for (const [former, name] of Object.entries(MOVED)) {
+  Object.defineProperty(DeprecatedTraits.prototype, former, {
+    get(this: { readonly adapter?: AdapterTraits }): unknown {
+      return Reflect.get(this.adapter ?? {}, name);
+    },
+  });
+}
