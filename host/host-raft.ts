@@ -189,12 +189,12 @@ function createPeer(realms: Realms, learned: Learned, options: HostOptions): Hos
 }
 
 /** Only an endless loop takes this long. Under the watchdog, a real run then reports where it is. */
-const CALM_RUN_TIMEOUT_MS = 20_000;
+const LEARNING_TIMEOUT_MS = 20_000;
 
 function withTimeout(run: () => void): void {
   try {
     unobserved(
-      () => runInNewContext('run()', { run }, { timeout: CALM_RUN_TIMEOUT_MS }) as unknown,
+      () => runInNewContext('run()', { run }, { timeout: LEARNING_TIMEOUT_MS }) as unknown,
     );
   } catch {
     // The run records that it did not end.

@@ -10,7 +10,7 @@ import { argumentsOf } from '../lib/arguments.ts';
 import { hostedCode } from '../lib/hosted-code.ts';
 import { linePeer, type LineOptions } from './lines/line-peer.ts';
 import { ProgramPool } from './lines/program-pool.ts';
-import { PROTOCOLS, type Server } from './lines/server.ts';
+import { PROTOCOLS, type LineServer } from './lines/server.ts';
 import { releaseWhenIdle, startIdleTimer } from './process/idle.ts';
 import { Patience } from './process/patience.ts';
 import { ChildProgram } from './process/program.ts';
@@ -68,7 +68,9 @@ export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends Lin
  * // peer.ts, for `raft-sim fuzz --peer peer.ts`
  * export default processPeer({ command: ['python3', 'raft.py'], protocol: 2 });
  */
-export function processPeer<M extends PeerMessage>(options: ProcessOptions<M>): Peer<Server, M> {
+export function processPeer<M extends PeerMessage>(
+  options: ProcessOptions<M>,
+): Peer<LineServer, M> {
   const check = argumentsOf('processPeer');
   check.object('options', options).list('command', options.command);
   const later = LATER_DECLARATIONS.find((member) => options[member] !== undefined);

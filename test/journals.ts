@@ -1,6 +1,6 @@
 /** Interrupted campaigns, for tests that resume them. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { inThisThread } from '../campaign/engine/workers.ts';
+import { inThisThread } from '../campaign/engine/testing.ts';
 import { FuzzJournal } from '../campaign/kinds/fuzz/journal.ts';
 import type { CampaignRequest } from '../campaign/kinds/fuzz/definition.ts';
 import { runFuzz, type FuzzOutcome, type FuzzState } from '../campaign/kinds/fuzz/fuzz.ts';

@@ -1,5 +1,4 @@
-/** Executes the jobs of a campaign, either on worker threads or in the current thread. */
-import { setImmediate as breathe } from 'node:timers/promises';
+/** Executes the jobs of a campaign on worker threads. */
 import { countedSetup } from '../../project/config/counted-module.ts';
 import { currentSetup, type Setup } from '../../project/config/under-test.ts';
 import { isSameRun, type JobKind, type LimitNote } from './kind.ts';
@@ -164,22 +163,4 @@ function withLost<S, J, R extends object>(
   isMissing: boolean,
 ): R {
   return lost.length === 0 ? result : recovery!.merge(job, result, lost, isMissing);
-}
-
-/** Runs jobs in the current thread, for campaigns too small to be worth starting threads. */
-export function inThisThread<S, J, R extends object>(
-  kind: JobKind<S, J, R>,
-  spec: S,
-): Workers<J, R> {
-  const { frozen } = kind;
-  return {
-    async run(job): Promise<R> {
-      // Yield to signal handlers and the progress bar.
-      await breathe();
-      const result = await kind.run(spec, job);
-      if (frozen?.isDue(spec, job) !== true) return result;
-      return frozen.merge(job, result, await frozen.run(spec, job));
-    },
-    destroy: () => Promise.resolve(),
-  };
 }

@@ -8,7 +8,7 @@ import { edit } from '../../test/journals.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { inThisThread } from '../engine/workers.ts';
+import { inThisThread } from '../engine/testing.ts';
 import { runFuzz, type FuzzOutcome, type FuzzState } from '../kinds/fuzz/fuzz.ts';
 import { fuzzJobs } from '../kinds/fuzz/runs.ts';
 import type { Shard } from '../engine/shard.ts';

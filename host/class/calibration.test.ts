@@ -1,4 +1,4 @@
-/** A guess about the messages and entries of a class is used only if the calm run proves it. */
+/** A guess about the messages and entries of a class is used only if the learning run proves it. */
 import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';

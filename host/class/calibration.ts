@@ -1,5 +1,5 @@
 /**
- * Learns how to read a class from a calm run. Field names suggest a reading, and it is used only if
+ * Learns how to read a class from a learning run. Field names suggest a reading, and it is used only if
  * it agrees with what the servers did throughout that run, because a wrong one causes false alarms.
  */
 import type {
@@ -12,13 +12,13 @@ import type {
 import type { Realms, RequestMethod } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
 import {
-  CalmRun,
+  LearningRun,
   DEFAULT_CALL_MS,
   TERM_NAME,
-  type CalmSettings,
+  type LearningSettings,
   type Sample,
   type TimerSample,
-} from './calm-run.ts';
+} from './learning-run.ts';
 import type { Conventions } from './class-server.ts';
 import { learnCommands, learnWrites } from './entries.ts';
 import { leavesOf, valueAt, type Leaf, type Path } from './fields.ts';
@@ -82,7 +82,7 @@ export const CALL_TIMEOUT_MS = 1_000;
 export function calibrate(
   realms: Realms,
   overrides: Overrides,
-  settings: CalmSettings,
+  settings: LearningSettings,
   bounded: (run: () => void) => void,
 ): Calibration {
   const vocabulary = new Vocabulary(overrides);
@@ -96,7 +96,7 @@ export function calibrate(
     service,
     executes: false,
   };
-  const run = new CalmRun(realms, initial, settings);
+  const run = new LearningRun(realms, initial, settings);
   let hasEnded = false;
   bounded(() => {
     run.play();
@@ -113,7 +113,7 @@ export function calibrate(
   const methods = servers[0]?.methods ?? [];
   const initialMembers =
     usesStorage && problem === null && methods.includes('reconfigure')
-      ? learnMembers(new CalmRun(realms, run.conventions, settings), bounded)
+      ? learnMembers(new LearningRun(realms, run.conventions, settings), bounded)
       : undefined;
   const find = (kind: Kind, has: (reading: Reading) => unknown): Reading | undefined =>
     readings.find((each) => each.kind === kind && Boolean(has(each)));
@@ -196,7 +196,7 @@ const MEMBER_NOTES = {
 
 /** Finds out what a leader makes of a learner and of a server outside the initial configuration. */
 function learnMembers(
-  run: CalmRun,
+  run: LearningRun,
   bounded: (run: () => void) => void,
 ): AdapterTraits['initialMembers'] {
   const [learner, outsider] = [4, 5];
@@ -220,7 +220,7 @@ function describeSum({ paths, offset }: Sum): string {
 }
 
 /** Fills `vocabulary`, and returns its readings. */
-function learnMessages(run: CalmRun, vocabulary: Vocabulary): Reading[] {
+function learnMessages(run: LearningRun, vocabulary: Vocabulary): Reading[] {
   const groups = new Map<string, Sample[]>();
   for (const sample of run.messages) {
     const { tag, number } = new Form(sample.message.body);
@@ -254,7 +254,7 @@ const DISSENT = /reject|denied|refuse/i;
 function learnReading(
   kind: Kind,
   group: readonly Sample[],
-  run: CalmRun,
+  run: LearningRun,
   lastIndices: Map<Sample, number>,
 ): Reading {
   const leaves = group.flatMap(({ message }) => leavesOf(message.body));
@@ -292,7 +292,7 @@ function consents({ message }: Sample, { path, value }: Flag): boolean {
 function learnConsent(
   kind: 'RequestVoteReply' | 'AppendEntriesReply',
   group: readonly Sample[],
-  { provoked, ignored }: CalmRun,
+  { provoked, ignored }: LearningRun,
 ): Flag | null {
   const mayConsent = ({ sender, to }: Sample): boolean =>
     kind === 'AppendEntriesReply' || sender.votedFor === to || sender.votedFor === 0;
@@ -323,7 +323,7 @@ function distinctPaths(leaves: readonly Leaf[]): Path[] {
 
 const OFFSETS = [0, 1, -1];
 
-/** In a calm run, an append with entries ends where the follower's log ends when it replies. */
+/** In a learning run, an append with entries ends where the follower's log ends when it replies. */
 function learnLastIndex(appends: readonly Sample[], all: readonly Sample[]): Sum | null {
   const leaves = appends.flatMap(({ message }) => leavesOf(message.body));
   const [entries] = distinctPaths(leaves.filter(({ value }) => Array.isArray(value)));
@@ -397,7 +397,7 @@ interface Timing {
 }
 
 /** A timer is recognised by the text of its callback and, since callbacks are shared, its delay. */
-function learnTimers(run: CalmRun, override: Overrides['timer']): Timing {
+function learnTimers(run: LearningRun, override: Overrides['timer']): Timing {
   const samples = [...run.timers.values()];
   const sites = new Map<string, (ms: number) => TimerMeaning | null>();
   for (const site of new Set(samples.map((each) => each.site))) {

@@ -27,7 +27,7 @@ import type { GuestInput, Port, RequestMethod, Returned, TypedPort } from '../re
 import type { ClassShown, Json } from '../realm/runtime.ts';
 import { isObject, serverNamed, valueAt } from './fields.ts';
 import type { ClassMessage, Outgoing, Vocabulary } from './messages.ts';
-import { Server } from './server.ts';
+import { HostedServer } from './server.ts';
 import { StateMachine, type Applier } from './state-machine.ts';
 import { StoreFollower } from './store-follower.ts';
 import { decode, Storage, type EntryFormat, type Writer } from './storage.ts';
@@ -66,7 +66,7 @@ const MAX_LOOPBACKS = 10_000;
 
 const ROLES = new Map<unknown, Role>();
 
-export class ClassServer extends Server<ClassMessage> implements Port, Writer, Applier {
+export class ClassServer extends HostedServer<ClassMessage> implements Port, Writer, Applier {
   readonly storage: Storage;
   readonly peers: readonly PeerId[];
   /** The optional methods of the guest. */

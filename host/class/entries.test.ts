@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { COMMANDS, type CalmRun } from './calm-run.ts';
+import { COMMANDS, type LearningRun } from './learning-run.ts';
 import { learnCommands, learnWrites } from './entries.ts';
 import { ownStore } from './own-store.ts';
 import type { EntryFormat } from './storage.ts';
@@ -12,7 +12,7 @@ const formatWith = (override?: EntryFormat['override']): EntryFormat => {
 describe('the command of an entry', () => {
   const learn = (written: object[], override?: EntryFormat['override']) => {
     const format = formatWith(override);
-    return { note: learnCommands({ written } as CalmRun, format), ...format };
+    return { note: learnCommands({ written } as LearningRun, format), ...format };
   };
 
   test.each([

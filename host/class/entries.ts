@@ -1,11 +1,11 @@
-/** Learns from a calm run where the entries of a class hold what clients have asked for. */
+/** Learns from a learning run where the entries of a class hold what clients have asked for. */
 import type { Command, OwnStore, Service, StoreCall } from '../../contract/index.ts';
-import { COMMANDS, type CalmRun } from './calm-run.ts';
+import { COMMANDS, type LearningRun } from './learning-run.ts';
 import { isObject, leavesOf, type Fields } from './fields.ts';
 import type { EntryFormat } from './storage.ts';
 
 /** Finds the proposed commands in the stored entries. Returns a note, or null if it failed. */
-export function learnCommands({ written }: CalmRun, format: EntryFormat): string | null {
+export function learnCommands({ written }: LearningRun, format: EntryFormat): string | null {
   const undecided = written.filter((entry) => format.override?.(entry as never) === undefined);
   const candidates = undecided
     .flatMap((entry) => leavesOf(entry))
@@ -50,7 +50,7 @@ function textOf(command: Command): string {
  * the log checks compare. The note is null if no way held for every write, as when values are encoded.
  */
 export function learnWrites(
-  run: CalmRun,
+  run: LearningRun,
   format: EntryFormat,
 ): OwnStore & { readonly note: string | null } {
   const { written, writes, conventions } = run;

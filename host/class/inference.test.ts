@@ -1,7 +1,13 @@
-/** What calibration concludes from calm runs that are made up, so that each differs in one respect. */
+/** What calibration concludes from learning runs that are made up, so that each differs in one respect. */
 import { describe, expect, jest, test } from '@jest/globals';
 import { calibrate, type Calibration, type Overrides } from './calibration.ts';
-import { CalmRun, COMMANDS, DEFAULT_CALL_MS, type Sample, type TimerSample } from './calm-run.ts';
+import {
+  LearningRun,
+  COMMANDS,
+  DEFAULT_CALL_MS,
+  type Sample,
+  type TimerSample,
+} from './learning-run.ts';
 import { Form, type Kind, type Reading } from './messages.ts';
 
 const SERVER = { usesStorage: true, methods: [], shown: {}, follower: {} };
@@ -13,23 +19,25 @@ const FIVE_SERVERS = {
 };
 
 /** The records of a run. `server` changes the first server, and `members` is the run of five servers. */
-interface Records extends Partial<Omit<CalmRun, 'timers'>> {
+interface Records extends Partial<Omit<LearningRun, 'timers'>> {
   readonly timers?: readonly TimerSample[];
   readonly server?: object;
-  readonly members?: Partial<CalmRun>;
+  readonly members?: Partial<LearningRun>;
   readonly executes?: boolean;
 }
 
 function learnFrom(records: Records, overrides: Overrides = {}): Calibration {
   const { timers = [], server, members, provoked = [], executes, ...rest } = records;
-  jest.spyOn(CalmRun.prototype, 'play').mockImplementation(function (this: CalmRun, five) {
+  jest.spyOn(LearningRun.prototype, 'play').mockImplementation(function (this: LearningRun, five) {
     const servers = [UNUSED, { ...SERVER, ...server }, { ...SERVER, usesStorage: false }];
-    const calm = { servers, timers: new Map(timers.entries()), ...rest };
-    Object.assign(this, { problem: null }, five === undefined ? calm : members);
+    const learned = { servers, timers: new Map(timers.entries()), ...rest };
+    Object.assign(this, { problem: null }, five === undefined ? learned : members);
     if (five !== undefined) expect(five).toEqual(FIVE_SERVERS);
     if (executes) this.conventions.executes = true;
   });
-  jest.spyOn(CalmRun.prototype, 'provokeRefusals').mockImplementation(function (this: CalmRun) {
+  jest.spyOn(LearningRun.prototype, 'provokeRefusals').mockImplementation(function (
+    this: LearningRun,
+  ) {
     this.provoked.push(...provoked);
   });
   return calibrate(null, overrides, { options: {}, sharesClock: false }, (run) => run());

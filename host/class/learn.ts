@@ -1,4 +1,4 @@
-/** Chooses the calm runs from which a class is learned, and keeps their results. */
+/** Chooses the learning runs from which a class is learned, and keeps their results. */
 import type { OptionValues, Peer, PeerConfig } from '../../contract/index.ts';
 import type { Realms } from '../realm/realm.ts';
 import { calibrate, type Calibration, type Overrides } from './calibration.ts';
@@ -13,7 +13,7 @@ export interface Learned {
 const MAX_CALIBRATIONS = 256;
 
 /**
- * Options may change timeouts and formats, so each set of values has its own calm run. That run first
+ * Options may change timeouts and formats, so each set of values has its own learning run. That run first
  * keeps the clock still between timers, as stored runs do. Only a class that fails so gets another.
  */
 export function learn(

@@ -17,7 +17,7 @@ import { copyJson } from '../realm/copy.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
 import type { GuestInput, Port, Returned } from '../realm/realm.ts';
 import type { Json, Shown } from '../realm/runtime.ts';
-import { Server } from './server.ts';
+import { HostedServer } from './server.ts';
 import { expire, nameTimer, removeTimer, type Timers } from './timers.ts';
 
 /** The guest's message if it has a `type`. Otherwise the type is `message` and `body` holds it. */
@@ -48,7 +48,7 @@ export interface OpaqueImage {
 /** As many as the simulator allows. */
 const TIMER_NAMES = Array.from({ length: 512 }, (_, i) => String(i + 1));
 
-export class OpaqueServer extends Server<HostedMessage> implements Port {
+export class OpaqueServer extends HostedServer<HostedMessage> implements Port {
   private outside: Outside = {
     shown: { role: 'follower', term: 0 },
     log: [],

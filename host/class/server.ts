@@ -29,8 +29,11 @@ const MAX_FRAMES = 16;
 /** The timers whose names say nothing about their purpose. */
 const UNEXPLAINED = /^(?:\d|timeout|call)/;
 
-/** One incarnation of a server. */
-export abstract class Server<M extends PeerMessage> {
+/**
+ * One incarnation of a hosted class. The class runs only during `start` and `step`, and each of them
+ * returns the effects of exactly that call, so `effects` is empty between steps.
+ */
+export abstract class HostedServer<M extends PeerMessage> {
   realm!: Realm;
   timers: Timers = createTimers();
   /** A copy of the guest's own fields, if the run is recorded and they can be found. */

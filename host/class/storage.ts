@@ -69,6 +69,12 @@ export interface Writer {
   compacting(data: unknown, index: number, term: number): unknown;
 }
 
+/**
+ * `term`, `vote` and `log` are what the class has written, and are ahead of the simulator's disk by
+ * the writes in `(durableToken, token]`. `durableToken` never exceeds `token`. `unsafe` lists the terms
+ * and votes among those writes in the order of their tokens, so `safe` equals `term` and `vote`
+ * whenever that list is empty.
+ */
 export class Storage implements Disk {
   term: number;
   vote: PeerId;

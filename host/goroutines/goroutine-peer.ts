@@ -15,7 +15,7 @@ import {
   type Kinds,
 } from './messages.ts';
 import { Pool } from './pool.ts';
-import { Server, type Library } from './server.ts';
+import { GoroutineServer, type Library } from './server.ts';
 import { Symbols } from './symbols.ts';
 
 export type { CallMessage };
@@ -113,7 +113,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     hasWriteErrors: inputs.includes('writeFailed'),
     reportsReturns: acknowledges !== undefined,
   };
-  const peer: Peer<Server, CallMessage, OptionalInput> = {
+  const peer: Peer<GoroutineServer, CallMessage, OptionalInput> = {
     name,
     states: 'mutable',
     storage: 'log',
@@ -126,7 +126,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     options: { pauses: PAUSES, ...options.options },
     kinds,
     init(config, durable) {
-      const state = new Server(library, config, durable);
+      const state = new GoroutineServer(library, config, durable);
       return { state, effects: state.start(), sources: state.sources };
     },
     step: (config, state, input) => ({

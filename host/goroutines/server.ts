@@ -86,7 +86,7 @@ const writer = new Writer();
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-export class Server extends HostedTasks {
+export class GoroutineServer extends HostedTasks {
   /** Changes in place. */
   readonly view: Mutable<PeerView>;
   /** The lines that acted in the last step, if the run asks for them. */

@@ -8,7 +8,7 @@ import type {
   StepResult,
 } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
-import { Server, type Channel, type Duties, type Protocol } from './server.ts';
+import { LineServer, type Channel, type Duties, type Protocol } from './server.ts';
 
 /**
  * The members of {@link Peer} that describe a Raft, such as `inputs`, `design`, `options`, `kinds`
@@ -62,7 +62,7 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
   options: LineOptions<M> & { readonly name: string },
   protocol: Protocol,
   open: (config: PeerConfig) => C,
-): Peer<Server<C>, M> {
+): Peer<LineServer<C>, M> {
   const {
     ignores = [],
     ticks = false,
@@ -94,7 +94,7 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
     states: 'mutable',
     needs: [...new Set(['chance' as const, ...needs])],
     init(config, durable) {
-      const state = new Server(protocol, open(config), config);
+      const state = new LineServer(protocol, open(config), config);
       return resultOf(config, state, state.start(config, durable, dutiesOf(config)));
     },
     step: (config, state, input) =>
@@ -105,9 +105,9 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
 
 function resultOf<M extends PeerMessage, C extends Channel>(
   { sources }: PeerConfig,
-  state: Server<C>,
+  state: LineServer<C>,
   all: readonly Effect[],
-): StepResult<Server<C>, M> {
+): StepResult<LineServer<C>, M> {
   const effects = all as readonly Effect<M>[];
   return sources === true ? { state, effects, sources: state.takeSources() } : { state, effects };
 }

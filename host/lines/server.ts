@@ -59,7 +59,7 @@ const MAX_IDLE_REPLIES = 256;
 const NO_EFFECTS: readonly Effect[] = [];
 
 /** The members are private, so that debuggers show no state but what the program reports. */
-export class Server<C extends Channel = Channel> {
+export class LineServer<C extends Channel = Channel> {
   readonly #protocol: Protocol;
   readonly #channel: C;
   readonly #mirror: Mirror;

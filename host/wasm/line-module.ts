@@ -3,10 +3,10 @@ import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { linePeer, type LineOptions } from '../lines/line-peer.ts';
 import type { SavedMirror } from '../lines/mirror.ts';
 import { ProgramPool, type Program as Running } from '../lines/program-pool.ts';
-import { PROTOCOLS, Server, type Channel } from '../lines/server.ts';
+import { PROTOCOLS, LineServer, type Channel } from '../lines/server.ts';
 import { Machine, type Image } from './machine.ts';
 import type { Program } from './module/program.ts';
-import { MachinePool, type Server as Tenant } from './servers.ts';
+import { MachinePool, type PooledServer } from './servers.ts';
 
 type Options<M extends PeerMessage> = LineOptions<M> & { readonly name: string };
 
@@ -19,9 +19,9 @@ interface Saved {
 export function copyingPeer<M extends PeerMessage>(
   program: Program,
   options: Options<M>,
-): Peer<Server<TenantChannel>, M> {
+): Peer<LineServer<TenantChannel>, M> {
   const machines = new MachinePool(program);
-  const open = (tenant: Tenant): TenantChannel => new TenantChannel(machines, tenant);
+  const open = (tenant: PooledServer): TenantChannel => new TenantChannel(machines, tenant);
   return {
     ...linePeer('wasmPeer', options, PROTOCOLS[2], (config) => open(machines.add(config))),
     save: ({ channel, mirror }): Saved => ({
@@ -30,7 +30,7 @@ export function copyingPeer<M extends PeerMessage>(
     }),
     restore(config, saved) {
       const { image, mirror } = saved as Saved;
-      const server = new Server(PROTOCOLS[2], open(machines.add(config, image)), config);
+      const server = new LineServer(PROTOCOLS[2], open(machines.add(config, image)), config);
       server.mirror.restore(mirror);
       return server;
     },
@@ -44,16 +44,16 @@ export function copyingPeer<M extends PeerMessage>(
 export function reusingPeer<M extends PeerMessage>(
   program: Program,
   options: Options<M>,
-): Peer<Server, M> {
+): Peer<LineServer, M> {
   const programs = new ProgramPool(() => new RunningMachine(program), true);
   return linePeer('wasmPeer', options, PROTOCOLS[2], ({ id }) => programs.open(id));
 }
 
 class TenantChannel implements Channel {
-  readonly tenant: Tenant;
+  readonly tenant: PooledServer;
   readonly #machines: MachinePool;
 
-  constructor(machines: MachinePool, tenant: Tenant) {
+  constructor(machines: MachinePool, tenant: PooledServer) {
     this.#machines = machines;
     this.tenant = tenant;
   }

@@ -23,7 +23,7 @@ import { Reader, Writer } from './encoding.ts';
 import { copyingPeer, reusingPeer } from './line-module.ts';
 import type { Image, Machine } from './machine.ts';
 import { loadProgram, type Program } from './module/program.ts';
-import { MachinePool, type Server } from './servers.ts';
+import { MachinePool, type PooledServer } from './servers.ts';
 
 export interface WasmOptions<M extends PeerMessage = WasmMessage> extends LineOptions<M> {
   /** The file: `new URL('./raft.wasm', import.meta.url)`, or a path. */
@@ -53,14 +53,14 @@ export function createModulePeer<M extends PeerMessage>(
   source: string,
   bytes: Uint8Array,
   options: WasmOptions<M>,
-): Peer<Server, M> {
+): Peer<PooledServer, M> {
   const { module: _, name = source.replace(/\.wasm$/, ''), fields, startsOver, ...rest } = options;
   const declarations = { ...rest, name };
   const program = loadProgram(source, bytes);
   // A state is opaque to users, so all three kinds share the type that was released.
   if (program.speaksLines) {
     const create = startsOver === true ? reusingPeer : copyingPeer;
-    return create(program, declarations) as unknown as Peer<Server, M>;
+    return create(program, declarations) as unknown as Peer<PooledServer, M>;
   }
   const expected = `nothing, because ${source} uses the binary ABI and does not export \`line\``;
   for (const member of LINE_OPTIONS) {
@@ -68,15 +68,22 @@ export function createModulePeer<M extends PeerMessage>(
     argumentsOf('wasmPeer').that(member, given, ![given].flat().some(Boolean), expected);
   }
   const { needs: _none, ...declared } = declarations;
-  return { ...binaryPeer(program, name, fields ?? {}), ...declared } as unknown as Peer<Server, M>;
+  return { ...binaryPeer(program, name, fields ?? {}), ...declared } as unknown as Peer<
+    PooledServer,
+    M
+  >;
 }
 
-function binaryPeer(program: Program, name: string, fields: Fields): Peer<Server, WasmMessage> {
+function binaryPeer(
+  program: Program,
+  name: string,
+  fields: Fields,
+): Peer<PooledServer, WasmMessage> {
   const { source } = program;
   const servers = new MachinePool(program);
   const writer = new Writer();
   const reader = new Reader(source);
-  const entryAt = (state: Server, index: number): LogEntry => {
+  const entryAt = (state: PooledServer, index: number): LogEntry => {
     const machine = servers.machineOf(state);
     const address = machine.entry(index);
     return readEntry(reader.open(machine.bytes, address, 'entry'));

@@ -14,8 +14,11 @@ import type { Program } from './module/program.ts';
 /** Enough for two concurrent runs of five servers, such as one run with and without recording. */
 const MAX_MACHINES = 10;
 
-/** The state of a server, either in an instance or swapped out. */
-export interface Server {
+/**
+ * The state of a server. It is in the instance of `place` while that slot's tenant is this server,
+ * and otherwise in `image`. A server with neither has been discarded, and cannot take another step.
+ */
+export interface PooledServer {
   /** This object identifies a server within a run. */
   readonly config: PeerConfig;
   /** The slot that it last used, which may have another tenant by now. */
@@ -26,7 +29,7 @@ export interface Server {
 
 interface Slot {
   readonly machine: Machine;
-  tenant: Server | null;
+  tenant: PooledServer | null;
   /** The value of the use counter at its last use. */
   used: number;
 }
@@ -52,17 +55,17 @@ export class MachinePool {
    * Creates a server in the state `image`, by default the initial one. It replaces any earlier
    * server with the same configuration object.
    */
-  add(config: PeerConfig, image = this.#start): Server {
+  add(config: PeerConfig, image = this.#start): PooledServer {
     return { config, place: null, image };
   }
 
   /** A copy of its state. */
-  save(server: Server): Image {
+  save(server: PooledServer): Image {
     return server.image ?? this.machineOf(server).save(this.#memory);
   }
 
   /** Returns the machine of `server`, which is valid until another server needs one. */
-  machineOf(server: Server): Machine {
+  machineOf(server: PooledServer): Machine {
     let { place } = server;
     if (place === null || place.tenant !== server) {
       const { image, config } = server;

@@ -8,7 +8,7 @@ import { hostedCode } from '../../lib/hosted-code.ts';
 import type { WasmMessage } from './abi.ts';
 import { loadedModules } from './loaded-modules.ts';
 import { createModulePeer, type WasmOptions } from './module-peer.ts';
-import type { Server } from './servers.ts';
+import type { PooledServer } from './servers.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { WasmOptions };
@@ -24,7 +24,7 @@ export type { WasmOptions };
  */
 export async function wasmPeer<M extends PeerMessage = WasmMessage>(
   options: WasmOptions<M>,
-): Promise<Peer<Server, M>> {
+): Promise<Peer<PooledServer, M>> {
   argumentsOf('wasmPeer').object('options', options);
   const { module } = options;
   const path = module instanceof URL ? fileURLToPath(module) : module;

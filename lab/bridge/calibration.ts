@@ -120,8 +120,8 @@ class Script {
     this.commit(2);
     first.isCut = false;
     // The old leader may start an election at once, after which a new entry would never commit.
-    const calmUs = this.nowUs + (this.isPatient ? REJOIN_US : 0);
-    this.until('no time passed', () => this.nowUs >= calmUs);
+    const rejoinedUs = this.nowUs + (this.isPatient ? REJOIN_US : 0);
+    this.until('no time passed', () => this.nowUs >= rejoinedUs);
     this.commit(1);
     for (const server of this.servers) {
       server.guest = this.solution.create(server.owner);

@@ -9,8 +9,7 @@ import { ciTest } from '../../test/tiered-test.ts';
 
 import { chunkAt, workersFor, chunkedKind, type Chunk } from '../../campaign/engine/chunk.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
-import { backwards } from '../../campaign/engine/testing.ts';
-import { inThisThread } from '../../campaign/engine/workers.ts';
+import { backwards, inThisThread } from '../../campaign/engine/testing.ts';
 import { parseLabRunFile } from '../project/lab-run-file.ts';
 import { classSubject, pureSubject, type LabSubject } from '../project/subject.ts';
 import { makeFigure2Raft } from '../examples/figure-2-raft.ts';

@@ -76,13 +76,13 @@ export function traceStall(steps: Steps, violation: Violation): Lead[] {
   const depositions = steps.all.filter((step) => step.number >= healed && stepsDown(step));
   const isUnstable = depositions.length >= REPEATS;
   const isLeaderless = current === undefined || code === 'no-leader';
-  const calm = isUnstable ? healed : (depositions.at(-1)?.number ?? healed);
+  const electionsFrom = isUnstable ? healed : (depositions.at(-1)?.number ?? healed);
   const concerned = (code === 'behind-while-idle' ? behind : quorum) ?? steps.ids;
   return [
     ...requests,
     ...(current === undefined ? [] : traceReplication(steps, current, concerned)),
     ...(current === undefined ? [] : traceIsolatedLeader(steps, current)),
-    ...(isLeaderless || isUnstable ? traceElections(steps, calm) : []),
+    ...(isLeaderless || isUnstable ? traceElections(steps, electionsFrom) : []),
     ...(isLeaderless && !steps.showsLog ? traceKeptVote(steps, healed) : []),
     ...(isUnstable ? traceRepeatedDeposition(steps, depositions) : []),
     ...traceRepetition(steps),

@@ -262,16 +262,16 @@ function* subsets<T>(items: readonly T[], size: number): Generator<T[]> {
 // --- Simplifying the configuration, the decisions and the names ---
 
 /**
- * Moves the configuration toward the calm default: all servers vote and restart, clocks do not
+ * Moves the configuration toward the default: all servers vote and restart, clocks do not
  * drift, and disks and services take no time.
  */
 const simplifyConfig: Pass = {
   name: 'simplify configuration',
   *offer(start) {
     let current = start;
-    for (const calmer of CONFIG_SIMPLIFICATIONS) {
+    for (const simpler of CONFIG_SIMPLIFICATIONS) {
       const { config } = current.schedule;
-      const tried = calmer(config);
+      const tried = simpler(config);
       if (JSON.stringify(tried) === JSON.stringify(config)) continue;
       current = (yield { base: current, decisions: current.decisions, config: tried }) ?? current;
     }

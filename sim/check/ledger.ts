@@ -131,6 +131,11 @@ export interface Unheeded {
   readonly awaited: readonly string[];
 }
 
+/**
+ * The ledger only learns. The first leader of a term and the first entry committed at an index are
+ * never replaced, so an invariant compares each later one with them. `base` and `committedIndex` never
+ * fall. The entries at or below `base` are forgotten, which a check must not take for their absence.
+ */
 export class Ledger {
   /** `cells[i]` describes index `base + 1 + i`. */
   base = 0;

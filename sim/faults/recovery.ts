@@ -275,8 +275,8 @@ export class Recovery<S, M extends PeerMessage> {
       holdsUpRecovery(world, node) &&
       !world.checker.unwatched.some(({ name }) => name === livenessAfterHeal.name);
     if (isDue) {
-      const calmUs = world.nowUs - Math.max(sinceUs, this.healedUs, this.aftermathUs);
-      const isLong = calmUs > LIVELOCK.elections * longestElectionUs(world);
+      const undisturbedUs = world.nowUs - Math.max(sinceUs, this.healedUs, this.aftermathUs);
+      const isLong = undisturbedUs > LIVELOCK.elections * longestElectionUs(world);
       this.suspectedLivelock = { code: 'livelock', facts };
       if ((isLong && count >= LIVELOCK.messages) || count > LIVELOCK.anyway)
         this.fail(this.suspectedLivelock);

@@ -18,6 +18,11 @@ interface ConfigChange {
 /** Beyond every index. With Infinity, each index derived from it would become a double. */
 const ALL = 0x7fffffff;
 
+/**
+ * The entries are consecutive and begin directly after the snapshot, so `lastIndex` is never below
+ * `snapshotIndex`. The image does not assume that terms rise along the log: a faulty peer may write
+ * any entries, and the invariants must be able to see them.
+ */
 export class LogImage {
   snapshotIndex = 0;
   snapshotTerm = 0;

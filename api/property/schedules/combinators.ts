@@ -77,20 +77,20 @@ export function towards<T>(...targets: readonly T[]): (value: T) => readonly T[]
 }
 
 /**
- * For {@link simplify}: resets one group of fields at a time to its values in `calm`. Fields that
+ * For {@link simplify}: resets one group of fields at a time to its values in `simplest`. Fields that
  * depend on each other, such as the ends of a range, form one group.
  */
 export function resetFields<T extends object>(
-  calm: T,
+  simplest: T,
   ...groups: readonly (readonly (keyof T)[])[]
 ): (value: T) => readonly T[] {
   return (value) =>
     groups.flatMap((group) => {
       const changed = group.filter(
-        (key) => JSON.stringify(value[key]) !== JSON.stringify(calm[key]),
+        (key) => JSON.stringify(value[key]) !== JSON.stringify(simplest[key]),
       );
-      const calmed = Object.fromEntries(changed.map((key) => [key, calm[key]]));
-      return changed.length === 0 ? [] : [{ ...value, ...calmed }];
+      const reset = Object.fromEntries(changed.map((key) => [key, simplest[key]]));
+      return changed.length === 0 ? [] : [{ ...value, ...reset }];
     });
 }
 

@@ -6,7 +6,12 @@ import {
   type LimitConfig,
 } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { calmRaft, resolveOptions, type ResolvedOptions, type ScheduleOptions } from './options.ts';
+import {
+  simplestRaft,
+  resolveOptions,
+  type ResolvedOptions,
+  type ScheduleOptions,
+} from './options.ts';
 import { assemble, type Conditions, type Parts } from './parts.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 
@@ -17,7 +22,7 @@ const HEAL_US = 10_000_000;
 export const GENERATED_LIMITS: LimitConfig = { ...DEFAULT_LIMITS, maxEvents: 1_000_000 };
 
 /** Constant delays, no losses and no reordering. */
-export const CALM_CONDITIONS: Conditions = {
+export const SIMPLEST_CONDITIONS: Conditions = {
   network: {
     latencyMinUs: 1_000,
     latencyMaxUs: 1_000,
@@ -32,19 +37,19 @@ export const CALM_CONDITIONS: Conditions = {
   clocks: { ratePpm: [] },
 };
 
-export function calmClients({ clients }: ResolvedOptions): ClientConfig {
+export function simplestClients({ clients }: ResolvedOptions): ClientConfig {
   return { ...CALM_CONFIG.clients, count: clients.min };
 }
 
 /** The parts of the empty schedule. */
-export function calmParts(options: ResolvedOptions): Parts {
+export function simplestParts(options: ResolvedOptions): Parts {
   return {
     faults: [],
     adversaries: [],
-    conditions: CALM_CONDITIONS,
+    conditions: SIMPLEST_CONDITIONS,
     peers: options.peers.min,
-    clients: calmClients(options),
-    raft: calmRaft(options),
+    clients: simplestClients(options),
+    raft: simplestRaft(options),
     chaosUs: options.durationUs.min,
     healUs: options.heal ? HEAL_US : 0,
     limits: GENERATED_LIMITS,
@@ -60,5 +65,5 @@ export function calmParts(options: ResolvedOptions): Parts {
  */
 export function emptySchedule(options: ScheduleOptions = {}): Schedule {
   argumentsOf('emptySchedule').object('options', options);
-  return assemble(calmParts(resolveOptions(options)));
+  return assemble(simplestParts(resolveOptions(options)));
 }

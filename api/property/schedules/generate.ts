@@ -18,7 +18,7 @@ import type {
 } from '../../../sim/schedule/config.ts';
 import type { FaultKind } from '../../../sim/schedule/fault.ts';
 import { cutFromLinks } from './cut.ts';
-import { CALM_CONDITIONS, calmParts } from './empty.ts';
+import { SIMPLEST_CONDITIONS, simplestParts } from './empty.ts';
 import type { ResolvedOptions } from './options.ts';
 import type { Parts, FaultPart, Conditions } from './parts.ts';
 
@@ -49,17 +49,17 @@ export function arbitraryParts(options: ResolvedOptions): fc.Arbitrary<Parts> {
       faults: arbitraryFaults(options, size),
       adversaries: options.adversaries ? arbitraryAdversaries() : fc.constant([]),
       conditions: fc.oneof(
-        { weight: 1, arbitrary: fc.constant(CALM_CONDITIONS) },
+        { weight: 1, arbitrary: fc.constant(SIMPLEST_CONDITIONS) },
         { weight: 7, arbitrary: arbitraryConditions(options, size) },
       ),
       peers: fc.constant(size),
       clients: arbitraryClients(options),
       raft: arbitraryRaft(options),
       chaosUs: fc.constant(options.durationUs.max),
-      healUs: fc.constant(calmParts(options).healUs),
-      limits: fc.constant(calmParts(options).limits),
+      healUs: fc.constant(simplestParts(options).healUs),
+      limits: fc.constant(simplestParts(options).limits),
       seed: record({ high: fc.constant(0), low: uniform(0, 0x7fffffff) }),
-      scenario: fc.constant(calmParts(options).scenario),
+      scenario: fc.constant(simplestParts(options).scenario),
     }),
   );
 }
@@ -112,7 +112,7 @@ function arbitraryRaft(options: ResolvedOptions): fc.Arbitrary<RaftConfig> {
   const { raft } = options;
   const isGiven =
     raft.electionTimeoutMinUs !== undefined || raft.electionTimeoutMaxUs !== undefined;
-  const base = calmParts(options).raft;
+  const base = simplestParts(options).raft;
   const election = fc.constantFrom(
     { electionTimeoutMinUs: 150 * MS, electionTimeoutMaxUs: 300 * MS },
     { electionTimeoutMinUs: 150 * MS, electionTimeoutMaxUs: 500 * MS },

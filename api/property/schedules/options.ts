@@ -106,7 +106,7 @@ export function resolveOptions(options: ScheduleOptions): ResolvedOptions {
 }
 
 /** The configured values, with those of CALM_CONFIG for the rest. */
-export function calmRaft({ raft }: ResolvedOptions): RaftConfig {
+export function simplestRaft({ raft }: ResolvedOptions): RaftConfig {
   return { ...CALM_CONFIG.raft, ...raft };
 }
 

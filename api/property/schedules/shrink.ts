@@ -5,7 +5,7 @@ import type { ClientConfig, DiskConfig } from '../../../sim/schedule/config.ts';
 import type { FaultKind } from '../../../sim/schedule/fault.ts';
 import { MAX_PEERS } from '../../../sim/schedule/file/fields.ts';
 import { MAX_FAULTS } from '../../../sim/schedule/file/schema.ts';
-import { CALM_CONDITIONS, calmParts } from './empty.ts';
+import { SIMPLEST_CONDITIONS, simplestParts } from './empty.ts';
 import type { Cut } from './cut.ts';
 import type { ResolvedOptions } from './options.ts';
 import type { Conditions, FaultPart, Parts } from './parts.ts';
@@ -27,18 +27,18 @@ const kept = <T>(): fc.Arbitrary<T> => simplify<T>(() => []);
  * the seed, which changes the whole run.
  */
 export function partsShrinker(options: ResolvedOptions): fc.Arbitrary<Parts> {
-  const calm = calmParts(options);
+  const simplest = simplestParts(options);
   const fields: { [K in keyof Parts]: fc.Arbitrary<Parts[K]> } = {
     faults: fc.array(simplify(simplerFaults), { maxLength: MAX_FAULTS }),
     adversaries: fc.array(kept(), { maxLength: 100 }),
-    conditions: jumpFirst(towards(CALM_CONDITIONS), simplerConditions()),
+    conditions: jumpFirst(towards(SIMPLEST_CONDITIONS), simplerConditions()),
     peers: fc.integer({ min: options.peers.min, max: MAX_PEERS }),
-    clients: jumpFirst(towards(calm.clients), simplify(simplerClients(calm.clients))),
+    clients: jumpFirst(towards(simplest.clients), simplify(simplerClients(simplest.clients))),
     raft: jumpFirst(
-      towards(calm.raft),
+      towards(simplest.raft),
       simplify(
         resetFields(
-          calm.raft,
+          simplest.raft,
           ['electionTimeoutMinUs', 'electionTimeoutMaxUs'],
           ['heartbeatUs'],
           ['noopOnElection'],
@@ -48,29 +48,32 @@ export function partsShrinker(options: ResolvedOptions): fc.Arbitrary<Parts> {
       ),
     ),
     chaosUs: simplify(less(options.durationUs.min, TENTH)),
-    healUs: simplify(towards(calm.healUs)),
-    limits: simplify(towards(calm.limits)),
+    healUs: simplify(towards(simplest.healUs)),
+    limits: simplify(towards(simplest.limits)),
     scenario: kept(),
     seed: simplify(towards(...SEEDS)),
   };
-  return jumpFirst(faultFreeVariants(calm), fc.record(fields, { noNullPrototype: true }));
+  return jumpFirst(faultFreeVariants(simplest), fc.record(fields, { noNullPrototype: true }));
 }
 
 /**
  * Fault-free schedules with other seeds, which soon expose bugs that need only an unlucky election.
  * Small steps may not get there, because removing one thing often gives a run that passes.
  */
-function faultFreeVariants(calm: Parts): (value: Parts) => readonly Parts[] {
+function faultFreeVariants(simplest: Parts): (value: Parts) => readonly Parts[] {
   return (value) => {
     const { peers, chaosUs, scenario, conditions, clients, raft } = value;
-    const sizes = new Set([calm.peers, calm.peers + 1, 3, peers].filter((size) => size <= peers));
+    const sizes = new Set(
+      [simplest.peers, simplest.peers + 1, 3, peers].filter((size) => size <= peers),
+    );
     const bare = [...sizes]
-      .filter((size) => size >= calm.peers)
-      .map((size): Parts => ({ ...calm, peers: size, chaosUs, scenario }));
+      .filter((size) => size >= simplest.peers)
+      .map((size): Parts => ({ ...simplest, peers: size, chaosUs, scenario }));
     const quiet: Parts = { ...value, faults: [], adversaries: [] };
     const isQuiet = value.faults.length === 0 && value.adversaries.length === 0;
     const isBare =
-      isQuiet && same([conditions, clients, raft], [calm.conditions, calm.clients, calm.raft]);
+      isQuiet &&
+      same([conditions, clients, raft], [simplest.conditions, simplest.clients, simplest.raft]);
     const reseeded = (world: Parts, times: number): Parts[] =>
       SEEDS.slice(0, times).map((seed) => ({ ...world, seed }));
     return [
@@ -85,8 +88,8 @@ const same = (left: unknown, right: unknown): boolean =>
   JSON.stringify(left) === JSON.stringify(right);
 
 function simplerConditions(): fc.Arbitrary<Conditions> {
-  const { network, disk, service, clocks } = CALM_CONDITIONS;
-  const calmDisk = resetFields(disk, ['writeMinUs', 'writeMaxUs'], ['onCrash']);
+  const { network, disk, service, clocks } = SIMPLEST_CONDITIONS;
+  const simplerDisk = resetFields(disk, ['writeMinUs', 'writeMaxUs'], ['onCrash']);
   return fc.record(
     {
       network: simplify(
@@ -100,7 +103,7 @@ function simplerConditions(): fc.Arbitrary<Conditions> {
         ),
       ),
       disk: simplify<DiskConfig>((value) => [
-        ...calmDisk(value),
+        ...simplerDisk(value),
         ...(value.onCrash === 'tear' ? [{ ...value, onCrash: 'lose' as const }] : []),
       ]),
       service: simplify(resetFields(service, ['applyMinUs', 'applyMaxUs'], ['snapshotEvery'])),
@@ -110,10 +113,13 @@ function simplerConditions(): fc.Arbitrary<Conditions> {
   );
 }
 
-function simplerClients(calm: ClientConfig): (value: ClientConfig) => readonly ClientConfig[] {
-  const fewer = less(calm.count);
-  const calmer = resetFields(calm, ['thinkMinUs', 'thinkMaxUs'], ['timeoutUs'], ['retryUs']);
-  return (value) => [...fewer(value.count).map((count) => ({ ...value, count })), ...calmer(value)];
+function simplerClients(simplest: ClientConfig): (value: ClientConfig) => readonly ClientConfig[] {
+  const fewer = less(simplest.count);
+  const simpler = resetFields(simplest, ['thinkMinUs', 'thinkMaxUs'], ['timeoutUs'], ['retryUs']);
+  return (value) => [
+    ...fewer(value.count).map((count) => ({ ...value, count })),
+    ...simpler(value),
+  ];
 }
 
 /** The minimum duration to which each kind of fault shrinks. */

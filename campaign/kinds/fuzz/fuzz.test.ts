@@ -10,8 +10,7 @@ import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { chunkAt, chunkedKind, type Chunk } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
 import { isRepeated, MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
-import { inThisThread } from '../../engine/workers.ts';
-import { backwards } from '../../engine/testing.ts';
+import { backwards, inThisThread } from '../../engine/testing.ts';
 import { RERUNS } from '../../failures/reruns.ts';
 import { findGaps } from '../../coverage/gaps.ts';
 import {

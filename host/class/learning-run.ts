@@ -52,7 +52,7 @@ export interface WriteSample {
   readonly entriesBefore: number;
 }
 
-export interface CalmSettings {
+export interface LearningSettings {
   readonly options: OptionValues;
   /** Whether the clock runs between a server's timers too. */
   readonly sharesClock: boolean;
@@ -80,13 +80,13 @@ const LEADERLESS = { steps: 3_000, ms: 60_000 };
 /** Each stage of the provocation ends after this many timers, and each timer after this many messages. */
 const PROVOCATION = { timers: 400, messages: 50 };
 
-export class CalmRun {
+export class LearningRun {
   readonly messages: Sample[] = [];
-  /** The messages that followed the calm part, in which servers had reasons to refuse requests. */
+  /** The messages that followed the fault-free part, in which servers had reasons to refuse requests. */
   readonly provoked: Sample[] = [];
   /** The kinds of request that were delivered again in a later term, and got no reply. */
   readonly ignored = new Set<Kind>();
-  /** Every entry that a server wrote in the calm part, in the class's own form. */
+  /** Every entry that a server wrote in the fault-free part, in the class's own form. */
   readonly written: Fields[] = [];
   /** The acknowledged writes that have changed the class's own store. */
   readonly writes: WriteSample[] = [];
@@ -111,10 +111,10 @@ export class CalmRun {
   private isStale = false;
   private isProvoking = false;
   private readonly calls: WriteSample[] = [];
-  private readonly settings: CalmSettings;
+  private readonly settings: LearningSettings;
   private readonly clock = new StepTime();
 
-  constructor(realms: Realms, conventions: Conventions, settings: CalmSettings) {
+  constructor(realms: Realms, conventions: Conventions, settings: LearningSettings) {
     this.settings = settings;
     this.realms = realms;
     this.conventions = conventions;
@@ -198,7 +198,7 @@ export class CalmRun {
     this.act(leader, { ...input, call }, null);
   }
 
-  /** Records the entries and the acknowledgements among the effects of the calm part. */
+  /** Records the entries and the acknowledgements among the effects of the fault-free part. */
   private note(effect: Effect): void {
     if (effect.type === 'appendEntries') {
       this.written.push(...effect.entries.map((each) => Reflect.get(each, 'original') as Fields));
@@ -281,7 +281,7 @@ export class CalmRun {
   private nextTimer(
     among?: readonly PeerId[],
   ): readonly [Timer, { readonly id: PeerId; readonly atMs: number }] | null {
-    let next: ReturnType<CalmRun['nextTimer']> = null;
+    let next: ReturnType<LearningRun['nextTimer']> = null;
     for (const each of this.deadlines) {
       const [timer, { id, atMs }] = each;
       if (this.servers[id]!.timers.byId.get(timer.id) !== timer) this.deadlines.delete(timer);
