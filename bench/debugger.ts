@@ -13,7 +13,7 @@ import { CHAOS, chaosFaults, R0, SEED } from './cases.ts';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { saveRun } from '../project/files/recorded-run.ts';
+import { saveRun } from '../project/files/save-run.ts';
 import { Editor } from '../cli/servers/dap/testing.ts';
 import { withLocalRules } from '../record/cause/conflict.ts';
 import { Recording } from '../record/recording.ts';

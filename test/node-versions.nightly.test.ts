@@ -2,7 +2,7 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { saveRun } from '../project/files/recorded-run.ts';
+import { saveRun } from '../project/files/save-run.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { parseSeed } from '../sim/random/choose.ts';

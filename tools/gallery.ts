@@ -11,7 +11,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { readForAnyPeer } from '../project/files/read-schedule.ts';
-import { saveRun } from '../project/files/recorded-run.ts';
+import { saveRun } from '../project/files/save-run.ts';
 import type { Peer } from '../contract/index.ts';
 import { strategyNamed } from '../search/strategies/index.ts';
 import { runSchedule } from '../sim/run.ts';

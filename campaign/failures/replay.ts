@@ -10,11 +10,8 @@ import { withBinding } from '../../lib/program-waits.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import {
-  ENGINE_SEMANTICS,
-  type Expectation,
-  type ScheduleFile,
-} from '../../sim/schedule/file/schedule-file.ts';
+import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { ENGINE_SEMANTICS } from '../../sim/schedule/file/semantics.ts';
 import type { Observer } from '../../sim/world/observer.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { hasCodeChanged } from '../../project/config/under-test.ts';

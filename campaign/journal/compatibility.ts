@@ -9,7 +9,7 @@ import {
   type CheckCounts,
 } from '../../sim/check/invariants/catalogue.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
-import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
+import { ENGINE_SEMANTICS } from '../../sim/schedule/file/semantics.ts';
 import type { JournalFile } from './campaign-kind.ts';
 
 /**

@@ -42,13 +42,8 @@ import { commandLine, fileTarget, ruleOptions, seedTarget } from '../output/comm
 import { usageError } from './parse.ts';
 import { toRuleChoice, withOption, withoutOption } from './rules.ts';
 import { seedPeersOption, seedScenarioOption, strategyOption } from './scenario.ts';
-import {
-  applyRuleFlags,
-  parseSeedTarget,
-  readWithRules,
-  resolveSchedule,
-  type TargetFlags,
-} from './target.ts';
+import { applyRuleFlags, parseSeedTarget, rejectLenient, type TargetFlags } from './target.ts';
+import { readWithRules, resolveSchedule } from './target-schedule.ts';
 
 export interface RunOptions extends TargetFlags {
   /** The name of the command, for error messages. */
@@ -114,19 +109,14 @@ const HEAP_BYTES = {
  * target, E_TOO_LARGE if it does not fit the heap, and the errors of `readSchedule` and `parseTrace`.
  */
 export function resolveRun(target: string, options: RunOptions): ResolvedRun {
-  const { command, lenient } = options;
+  const { command } = options;
   const seed = parseSeedTarget(command, target, options)?.seed;
   if (seed === undefined && isLabRunFile(target)) {
     rejectLabOptions(target, options);
     return { kind: 'lab', source: target, args: fileTarget(target), options };
   }
   if (seed !== undefined) {
-    if (lenient)
-      throw usageError('--lenient applies to files only', {
-        source: '--lenient',
-        found: target,
-        expected: 'a file',
-      });
+    rejectLenient(target, options);
     const { scenario, schedule, source } = resolveSchedule(command, target, options);
     const args = seedTarget(seed, scenario.name, schedule.config);
     return { kind: 'seed', seed, scenario, schedule, source, args, options };

@@ -1,7 +1,6 @@
 /** The `<seed|file>` argument and its options. Commands open the run through open-run.ts. */
 import type { Command } from 'commander';
 import { toSeed } from '../../campaign/engine/seeds.ts';
-import { readSchedule, type LoadedSchedule } from '../../project/files/read-schedule.ts';
 import { withCheckChoice, type Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { isDefaultChoice, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
@@ -44,30 +43,24 @@ export function withTarget(command: Command): Command {
     .addOption(withOption());
 }
 
-/** The schedule of a seed or schedule file. Throws E_USAGE, and the errors of `readSchedule`. */
-export function resolveSchedule(command: string, target: string, flags: TargetFlags): TargetRun {
+/** The run that `target` names if it is a seed, or null for a file. Throws E_USAGE. */
+export function drawTarget(command: string, target: string, flags: TargetFlags): TargetRun | null {
   const drawn = parseSeedTarget(command, target, flags);
-  if (drawn === null) {
-    const { file, scenario } = readWithRules(target, flags);
-    return { scenario, schedule: file.schedule, source: target };
-  }
+  if (drawn === null) return null;
   const seed = toSeed(drawn.seed);
   const { scenario, peers } = drawn;
   const schedule = { scenario: scenario.name, seed, ...scenario.draw(seed, peers) };
   return { scenario, schedule, source: `seed ${drawn.seed}` };
 }
 
-export interface FileWithRules extends LoadedSchedule {
-  /** Whether the flags change which invariants are enabled. `file.expect` is null if they do. */
-  readonly hasOtherRules: boolean;
-}
-
-/** Reads a schedule file and applies the invariant flags. Throws the errors of `readSchedule`. */
-export function readWithRules(path: string, flags: RuleFlags): FileWithRules {
-  const { file, scenario } = readSchedule(path);
-  const schedule = applyRuleFlags(file.schedule, flags);
-  if (schedule === file.schedule) return { file, scenario, hasOtherRules: false };
-  return { file: { ...file, schedule, expect: null }, scenario, hasOtherRules: true };
+/** Throws E_USAGE for `--lenient`, which a seed cannot use. */
+export function rejectLenient(seed: string, { lenient }: TargetFlags): void {
+  if (!lenient) return;
+  throw usageError('--lenient applies to files only', {
+    source: '--lenient',
+    found: seed,
+    expected: 'a file',
+  });
 }
 
 /** Returns `schedule` itself if the flags select the invariants that it already has. */

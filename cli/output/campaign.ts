@@ -200,10 +200,6 @@ export function printMissing(terminal: Terminal, missing: string | null): void {
   printRows(terminal, [missingRow(missing)]);
 }
 
-export function printCheckSummary(terminal: Terminal, checks: readonly CheckResult[]): void {
-  printRows(terminal, [['Checks', summariseChecks(checks)]]);
-}
-
 /** The fields of a report that do not depend on the kind of campaign. */
 export function commonFields(
   peer: { readonly name: string },

@@ -9,15 +9,20 @@ import { label } from './format.ts';
 import type { Terminal } from './terminal.ts';
 
 export function printConflict(terminal: Terminal, conflict: Conflict | null): void {
-  if (conflict === null) return;
+  for (const line of conflictLines(conflict)) terminal.out(line);
+}
+
+/** The row of the conflicting fact, followed by {@link diagnosisLines}. */
+export function conflictLines(conflict: Conflict | null): string[] {
+  if (conflict === null) return [];
   // The violation has stated its own fact. The facts of a liveness failure belong to no server.
   const { earlier, later } = conflict;
   if (earlier !== null && earlier.event !== later.event && later.node !== NONE) {
     const other = later.kind === 'compared' ? later : earlier;
     const text = printable(`with #${other.event}: ${other.text}`);
-    for (const line of wrapRow(label('Conflict'), text)) terminal.out(line);
+    return [...wrapRow(label('Conflict'), text), ...diagnosisLines(conflict)];
   }
-  for (const line of diagnosisLines(conflict)) terminal.out(line);
+  return diagnosisLines(conflict);
 }
 
 /** The rows of the cause or the suspects, with their lines of code. */

@@ -3,16 +3,11 @@ import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
-import {
-  ENGINE_SEMANTICS,
-  printScheduleFile,
-  type HashCheckpoint,
-  type ScheduleFile,
-} from '../../sim/schedule/file/schedule-file.ts';
+import type { HashCheckpoint, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { ENGINE_SEMANTICS } from '../../sim/schedule/file/semantics.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { originOf } from '../config/under-test.ts';
-import { writeArtefactTo } from './artefact.ts';
 import { expectationOf, type RecordedRun, recordRun } from './checkpointed-run.ts';
 import { packageVersion } from './package-version.ts';
 
@@ -58,7 +53,6 @@ export function thisEngine(): ScheduleFile['engine'] {
 }
 
 /** A run in a form that a schedule file can store. */
-
 export interface DecidedRun {
   readonly schedule: Schedule;
   readonly recorded: RecordedRun;
@@ -86,14 +80,4 @@ export function decidedRun(peer: Peer, schedule: Schedule, recorded: RecordedRun
 
 function describeViolation(violation: Violation | null): string {
   return violation === null ? 'no violation' : `a violation of ${violation.property}`;
-}
-
-/**
- * Runs `schedule`, writes it with its outcome to `path`, and returns the path. Throws RaftSimError
- * E_WRITE, or E_TIMING as {@link decidedRun} does.
- */
-export function saveRun(peer: Peer, schedule: Schedule, path: string): string {
-  const run = decidedRun(peer, schedule, recordRun(peer, schedule));
-  const text = printScheduleFile(fileOfRun(peer, run.schedule, run.recorded));
-  return writeArtefactTo(path, text, 'save');
 }

@@ -98,6 +98,23 @@ describe.each([
   });
 });
 
+test('the package replays a passing seed from few files, without parsers or diagnosis', () => {
+  const coverage = join(root, '../coverage');
+  const env = { TMPDIR: process.env['TMPDIR'], NODE_V8_COVERAGE: coverage };
+  expect(spawnSync(process.execPath, [MAIN, 'replay', '5'], { cwd: root, env }).status).toBe(0);
+  const chunks = fs
+    .readdirSync(coverage)
+    .flatMap((name) => JSON.parse(fs.readFileSync(join(coverage, name), 'utf8')).result)
+    .flatMap(({ url }) => (url.includes('/chunks/') ? [url] : []));
+  const sources = chunks
+    .map((url) => new URL(`${url}.map`))
+    .filter((map) => fs.existsSync(map))
+    .flatMap((map) => JSON.parse(fs.readFileSync(map, 'utf8')).sources);
+  expect(chunks.length).toBeLessThan(45);
+  expect(sources).toContainEqual(expect.stringContaining('sim/engine/simulation.ts'));
+  expect(sources.filter((path) => /\/(?:zod|record\/cause|lab)\//.test(path))).toEqual([]);
+});
+
 describe('the cached build', () => {
   test('gives the running instance of a source file to a peer that imports it by path', () => {
     writePeer(

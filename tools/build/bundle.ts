@@ -10,12 +10,19 @@ import { isAbsolute, join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type OutputChunk, type Plugin } from 'rolldown';
 import { Visitor } from 'rolldown/utils';
+import { startUpChunks } from './start-up-chunks.ts';
 
 /** ES modules on the start-up path, which take long to load file by file. */
 export const BUNDLED_PACKAGES: readonly string[] = ['pure-rand', 'zod'];
 
 /** The modules that threads start with. */
 const THREAD_ENTRIES = ['campaign/kinds/worker.ts', 'campaign/watchdog/monitor.ts'];
+
+/** What every command loads, and the command whose time is mostly that of loading. */
+const START_UP = ['cli/process.ts', 'cli/commands/replay/replay.ts'];
+
+/** The public entry points that are used without the simulator, and must not load it. */
+const SMALL_ENTRIES = ['raft/index.ts', 'linearizability/index.ts'];
 
 export interface BundleOptions {
   /** The checkout, as an absolute path. */
@@ -49,6 +56,10 @@ function hasLab(root: string): boolean {
 export async function bundle(options: BundleOptions): Promise<readonly OutputChunk[]> {
   const { root, directory, form, entries = [], plugins = [] } = options;
   const sources = ['cli/main.ts', ...THREAD_ENTRIES, ...publicEntries(root), ...entries];
+  const absolute = (paths: readonly string[]): string[] => paths.map((path) => join(root, path));
+  const alone = ['cli/main.ts', ...THREAD_ENTRIES, ...SMALL_ENTRIES, ...entries];
+  const users = [...alone.map((path) => [path]), publicEntries(root)].map(absolute);
+  const name = startUpChunks(absolute(START_UP), users);
   const { output } = await build({
     cwd: root,
     input: Object.fromEntries(sources.map((path) => [path.replace(/\.ts$/, ''), join(root, path)])),
@@ -58,10 +69,12 @@ export async function bundle(options: BundleOptions): Promise<readonly OutputChu
     external: (id) => isExternal(id) || (!hasLab(root) && /^(?:\.\.\/)+lab\//.test(id)),
     transform: { define: { CHECKOUT_BUILD: form === 'checkout' ? BUNDLE_URL : 'undefined' } },
     plugins: [...plugins, ownUrls(options)],
+    preserveEntrySignatures: 'allow-extension',
     checks: { pluginTimings: false },
     output: {
       dir: directory,
       chunkFileNames: 'chunks/[name]-[hash].js',
+      codeSplitting: { includeDependenciesRecursively: false, groups: [{ name }] },
       sourcemap: true,
       sourcemapExcludeSources: form === 'checkout',
       keepNames: true,

@@ -33,12 +33,8 @@ import {
   withShardHelp,
   type ShardFlags,
 } from '../../options/shard.ts';
-import {
-  parseSeedTarget,
-  readWithRules,
-  resolveSchedule,
-  type TargetRun,
-} from '../../options/target.ts';
+import { parseSeedTarget, type TargetRun } from '../../options/target.ts';
+import { readWithRules, resolveSchedule } from '../../options/target-schedule.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
 import { fillHelp } from '../../output/help.ts';

@@ -30,6 +30,7 @@ import { usageError, usage } from '../../options/parse.ts';
 import { breakOnCall } from '../../../project/source/own-inspector.ts';
 import { label, plural, grouped } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import type { InspectOptions } from './flags.ts';
 
 /** A schedule that has been replayed without stops. */
 interface InspectedRun {
@@ -226,20 +227,8 @@ function announce(terminal: Terminal, recording: Recording, stops: Stops, wasOpe
 }
 
 /** The options that select stops. They can be combined. */
-export interface InspectOptions {
-  readonly inspectAt?: number;
-  readonly breakAtCause?: true;
-  readonly breakAtViolation?: true;
-  readonly breakOn?: string;
-}
-
 /** For each event to stop before, in ascending order, the options that selected it. */
 type Stops = ReadonlyMap<number, readonly string[]>;
-
-export function wantsInspector(options: InspectOptions): boolean {
-  const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
-  return (inspectAt ?? breakAtCause ?? breakAtViolation ?? breakOn) !== undefined;
-}
 
 /** Throws RaftSimError E_USAGE if an option selects no event or the predicate is invalid. */
 function selectStops(recording: Recording, options: InspectOptions): Stops {

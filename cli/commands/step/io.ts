@@ -5,7 +5,7 @@ import type { StepperIo } from '../../../debugger/stepper/command.ts';
 import { printConflict } from '../../../debugger/stepper/inspecting.ts';
 import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { saveRun } from '../../../project/files/recorded-run.ts';
+import { saveRun } from '../../../project/files/save-run.ts';
 import { allExports } from '../../../record/exports/index.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { usageError } from '../../options/parse.ts';

@@ -27,17 +27,10 @@ import {
 } from './schema.ts';
 import { MAX_PEERS } from './fields.ts';
 
+export { ENGINE_SEMANTICS } from './semantics.ts';
+
 export const SCHEDULE_FORMAT = 'raft-sim/schedule';
 export const FORMAT_VERSION = 6;
-/**
- * Incremented whenever the trace hash of any schedule changes. Hashes are comparable only between
- * runs with the same semantics.
- *
- * - 2: clocks have no drift in the heal phase.
- * - 3: a recovered cluster gets further requests.
- * - 4: clients in a planned walk retry several commands at a time.
- */
-export const ENGINE_SEMANTICS = 4;
 
 /** The trace hash after `position` events. */
 export type HashCheckpoint = readonly [position: number, hash: string];

@@ -1,0 +1,74 @@
+/** Replays a schedule file, a trace or a lab run. A seed does not load their parsers. */
+import type { TraceSink } from '../../../campaign/failures/replay.ts';
+import { decide, evidenceOfRun } from '../../../campaign/verdict.ts';
+import { printable } from '../../../lib/errors.ts';
+import { LAB } from '../../../project/extension/lab.ts';
+import { requireOwnPass } from '../../../project/files/recorded-peer.ts';
+import type { RecordedRun } from '../../../project/files/recorded-run.ts';
+import { locateConflict } from '../../../project/source/locate.ts';
+import { formatSeed } from '../../../sim/random/choose.ts';
+import {
+  checkLabRun,
+  checkRun,
+  resolveRun,
+  toRunnable,
+  type FileStatus,
+} from '../../options/open-run.ts';
+import { usageError } from '../../options/parse.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
+import { conflictLines } from '../../output/violation.ts';
+import { wantsInspector, type InspectOptions, type ReplayFlags } from './flags.ts';
+import { printResult } from './report.ts';
+import { replaySchedule } from './schedule.ts';
+
+/** Returns the exit code. Throws RaftSimError as `resolveRun` and {@link replaySchedule} do. */
+export async function replayFile(
+  terminal: Terminal,
+  path: string,
+  flags: ReplayFlags,
+  sink: TraceSink | undefined,
+): Promise<ExitCode> {
+  const resolved = resolveRun(path, { ...flags, command: 'replay' });
+  const { source } = resolved;
+  if (resolved.kind === 'lab') return replayLabRun(terminal, source, sink, flags);
+  const check = (run: RecordedRun): FileStatus => {
+    if (resolved.kind === 'schedule') requireOwnPass(resolved.file.peer, run.result, source);
+    return checkRun(resolved, run);
+  };
+  const target = { ...toRunnable(resolved), source, name: printable(source), check };
+  return (await replaySchedule(terminal, target, flags, sink)).verdict.exitCode;
+}
+
+async function replayLabRun(
+  terminal: Terminal,
+  path: string,
+  sink: TraceSink | undefined,
+  stops: InspectOptions,
+): Promise<ExitCode> {
+  if (wantsInspector(stops)) {
+    const message = 'replay cannot stop a lab run under a debugger';
+    const hint = 'Put a debugger statement into the peer: see docs/lab.md.';
+    throw usageError(message, {
+      source: 'replay',
+      found: 'a lab run',
+      expected: 'a schedule file or a seed',
+      hint,
+    });
+  }
+  const { openLabRun, repeatLabRun } = await LAB.labRunFile();
+  const labRun = await openLabRun(path);
+  const { file, recording } = labRun;
+  requireOwnPass(file.peer, recording.result, path);
+  const peer = await repeatLabRun(labRun, sink);
+  const { schedule, result } = recording;
+  const title = `${printable(path)}: ${file.test.name}, seed ${formatSeed(file.seed)}`;
+  const verdict = decide(evidenceOfRun(result));
+  printResult(
+    terminal,
+    { title, peer, schedule, result, verdict },
+    conflictLines(locateConflict(recording)),
+  );
+  for (const row of checkLabRun(labRun).rows) wrapping(terminal).out(row);
+  return verdict.exitCode;
+}

@@ -1,0 +1,97 @@
+/** The report of a replayed run. */
+import type { Verdict } from '../../../campaign/verdict.ts';
+import type { Peer } from '../../../contract/peer.ts';
+import { printable } from '../../../lib/errors.ts';
+import { describePeer } from '../../../project/config/under-test.ts';
+import { describeExpected, summariseChecks } from '../../../record/format/checks.ts';
+import { formatMicros } from '../../../record/format/format.ts';
+import type { RunResult } from '../../../sim/run.ts';
+import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { grouped, label, plural } from '../../output/format.ts';
+import { printRows } from '../../output/report.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
+
+/** For example `scenario chaos, 5 servers, 3 faults on the timeline`. */
+export function describeSchedule({ scenario, config, faults, decisions, walk }: Schedule): string {
+  const content =
+    walk !== undefined
+      ? `a walk of ${plural(walk.events, 'event')}`
+      : decisions === undefined
+        ? `${plural(faults.length, 'fault')} on the timeline`
+        : plural(decisions.length, 'decision');
+  return `scenario ${printable(scenario)}, ${plural(config.peers, 'server')}, ${content}`;
+}
+
+interface Replayed {
+  readonly title: string;
+  readonly peer: Pick<Peer, 'name'>;
+  readonly schedule: Schedule;
+  readonly result: RunResult;
+  readonly verdict: Verdict;
+}
+
+/** Prints the report of a run. `diagnosis` holds the lines that explain its violation. */
+export function printResult(
+  output: Terminal,
+  { title, peer, schedule, result, verdict }: Replayed,
+  diagnosis: readonly string[],
+): void {
+  const terminal = wrapping(output);
+  const row = (name: string, text: string): void => terminal.out(`${label(name)}${text}`);
+  // Walks and decisions have no clock, so their virtual times mean nothing.
+  const isTimed = schedule.walk === undefined && schedule.decisions === undefined;
+  const time = isTimed ? formatMicros(result.simulatedUs) : null;
+  terminal.out(terminal.style('bold', title));
+  row('Peer', describePeer(peer));
+  row('Verdict', describeVerdict(terminal, result, verdict));
+  if (result.violation !== null) {
+    const { statement, source, message } = result.violation;
+    row('Invariant', `${printable(statement)} [${printable(source)}]`);
+    row('Violation', printable(message));
+    row('When', describeWhen(result, time));
+    for (const line of diagnosis) terminal.out(line);
+  }
+  if (result.expected !== null) {
+    row('Expected', printable(describeExpected(result.expected)));
+    row('Excused', `${plural(result.excused ?? 1, 'violation')}; the first is above`);
+  }
+  if (result.checks !== undefined)
+    printRows(terminal, [['Checks', summariseChecks(result.checks)]]);
+  if (result.recovery !== null) row('Recovery', describeRecovery(schedule, result));
+  row('Events', `${grouped(result.events)}${time === null ? '' : ` in ${time} of cluster time`}`);
+  row('Hash', `${result.hash}, in two runs`);
+}
+
+function describeWhen({ events, violation }: RunResult, time: string | null): string {
+  const elapsed = time === null ? '' : `, ${time} into the run`;
+  if (violation?.kind === 'liveness')
+    return `at the end${elapsed}, after ${grouped(events)} events`;
+  return events === 0 ? 'as the servers start' : `at event #${events - 1}${elapsed}`;
+}
+
+/** Whether the cluster recovered after the faults stopped, and which servers were still alive. */
+function describeRecovery(
+  { config: { peers, lostForGood = [] } }: Schedule,
+  { recovery, recoveryReason, violation }: RunResult,
+): string {
+  const ids = Array.from({ length: peers }, (_, i) => i + 1);
+  const live = ids.filter((id) => !lostForGood.includes(id)).map((id) => `n${id}`);
+  const failed = lostForGood.map((id) => `n${id}`);
+  const servers = `live: ${live.join(', ')}; permanently failed: ${failed.join(', ') || 'none'}`;
+  // If there is a violation, its own rows give the reason.
+  const why =
+    recovery === 'legitimately stuck' && violation === null ? `, as ${recoveryReason}` : '';
+  return printable(`${recovery}${why} (${servers})`);
+}
+
+function describeVerdict(
+  terminal: Terminal,
+  { violation, limit }: RunResult,
+  { verdict, summary }: Verdict,
+): string {
+  if (violation !== null) {
+    return terminal.style('red', `VIOLATION of ${violation.property} (${violation.kind})`);
+  }
+  const text = limit === null ? summary : `UNKNOWN: a limit was reached (${limit.message})`;
+  return terminal.style(verdict === 'passed' ? 'green' : 'yellow', printable(text));
+}

@@ -1,0 +1,67 @@
+/** Replays the schedule of a seed or a file, and reports it. */
+import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
+import { decide, evidenceOfRun, type Verdict } from '../../../campaign/verdict.ts';
+import { printable } from '../../../lib/errors.ts';
+import type { RecordedRun } from '../../../project/files/recorded-run.ts';
+import { describeLogLine } from '../../../record/format/events.ts';
+import { unobserved } from '../../../sim/peer/printing.ts';
+import type { Observer } from '../../../sim/world/observer.ts';
+import type { FileStatus, Runnable } from '../../options/open-run.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
+import { wantsInspector, type InspectOptions } from './flags.ts';
+import { describeSchedule, printResult } from './report.ts';
+
+interface Target extends Runnable {
+  /** Names the run in errors. */
+  readonly source: string;
+  /** Names it in the title of the report. */
+  readonly name: string;
+  /** Compares the run with its file. A seed has none. */
+  readonly check?: (run: RecordedRun) => FileStatus;
+}
+
+/** Returns the run and its verdict. Throws what `replay` and `check` throw, and any divergence. */
+export async function replaySchedule(
+  terminal: Terminal,
+  { scenario: { peer, bypassesPeer }, schedule, source, name, check }: Target,
+  stops: InspectOptions,
+  sink: TraceSink | undefined,
+): Promise<{ readonly run: RecordedRun; readonly verdict: Verdict }> {
+  const inspects = wantsInspector(stops);
+  const printer = createPrinter(terminal, schedule.config.peers);
+  // Under a debugger, the trace is printed by the run that stops, as its events happen.
+  const run = inspects
+    ? unobserved(() => replay(peer, schedule, source))
+    : replay(peer, schedule, source, sink, printer);
+  const { rows = [], divergence = null, stale = [] } = unobserved(() => check?.(run)) ?? {};
+  if (inspects) {
+    const { inspect } = await import('./inspect.ts');
+    await inspect(terminal, { peer, schedule, source, run, printer }, stops, sink);
+  }
+  const { result } = run;
+  const verdict = decide({ ...evidenceOfRun(result), checks: result.checks, stale, bypassesPeer });
+  const title = `${name}: ${describeSchedule(schedule)}`;
+  const diagnosis =
+    result.violation === null
+      ? []
+      : (await import('./explain.ts')).explainRun(peer, schedule, result);
+  printResult(terminal, { title, peer, schedule, result, verdict }, diagnosis);
+  // Verifying the file is the purpose of this command, so --lenient does not excuse a divergence.
+  if (divergence !== null) throw divergence;
+  for (const row of rows) wrapping(terminal).out(row);
+  return { run, verdict };
+}
+
+/** Prints each line of a peer's console at once, so that a step that hangs has printed too. */
+function createPrinter(terminal: Terminal, servers: number): Observer {
+  let position = 0;
+  let hasStarted = false;
+  return {
+    onEvent: ({ number }) => void (position = number + 1),
+    onPrint(node, text) {
+      const line = describeLogLine({ node, text, printed: hasStarted ? 'in-event' : 'at-start' });
+      terminal.out(`#${position} ${printable(line)}`);
+    },
+    onStep: ({ node }) => void (hasStarted ||= node.id === servers),
+  };
+}

@@ -1,0 +1,9 @@
+/**
+ * Incremented whenever the trace hash of any schedule changes. Hashes are comparable only between
+ * runs with the same semantics.
+ *
+ * - 2: clocks have no drift in the heal phase.
+ * - 3: a recovered cluster gets further requests.
+ * - 4: clients in a planned walk retry several commands at a time.
+ */
+export const ENGINE_SEMANTICS = 4;
