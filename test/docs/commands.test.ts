@@ -17,7 +17,6 @@ const RUN_ELSEWHERE: readonly (readonly [command: RegExp, file: string])[] = [
   [/^npm ci && npm run check$/, '.ci/run'],
   // A shorter campaign cannot pass --strict.
   [/ --seeds 1\.\.4000 --strict$/, '.ci/run'],
-  [/ --scenario chaos .* --strict$/, '.ci/nightly'],
   // These wait for a debugger.
   [/ --(inspect-at|break-at-\w+|break-on)\b/, 'cli/commands/replay/inspect.ci.test.ts'],
 ];
