@@ -28,7 +28,7 @@ function measure(given: Peer, scenario: string, range: number): string {
     const { violation, position: events } = runToEnd(peer, schedule);
     total += Math.max(1, events);
     if (violation === null) continue;
-    const identity = peer.adapter?.recogniser
+    const identity = peer.adapterTraits?.recogniser
       ? identityOf(peer, schedule, { violation, events })
       : '';
     if (identity.startsWith('Known defect')) continue;

@@ -1,6 +1,7 @@
 /**
  * What the adapters of this package tell the simulator about the code that they host. It is not part
- * of the public contract: users' peers have no `adapter` member.
+ * of the public contract: users' peers do not set it. The member has a long name because a peer that is
+ * an instance of a class may have an unrelated field called `adapter`.
  */
 import type { Us } from './effects.ts';
 import type { StoreCall } from './inputs.ts';
@@ -8,7 +9,7 @@ import type { Command } from './log.ts';
 import type { Storage } from './peer.ts';
 
 /**
- * The type of `Peer.adapter`. Every member is constant for the life of the peer, and an absent one
+ * The type of `Peer.adapterTraits`. Every member is constant for the life of the peer, and an absent one
  * means that the peer is treated like any other. `record/cause/steps.ts` adds the member `recogniser`,
  * whose type the contract cannot import.
  *

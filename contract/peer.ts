@@ -188,7 +188,7 @@ export interface Peer<
    */
   readonly rules?: readonly string[] | undefined;
   /** What an adapter of this package knows about the code that it hosts. @internal */
-  readonly adapter?: AdapterTraits | undefined;
+  readonly adapterTraits?: AdapterTraits | undefined;
   /**
    * Promises that a proposal is acknowledged, with `callReturned`, only once it is committed, and that
    * every call returns when faults have stopped. Enables Acknowledged Means Committed and Calls

@@ -10,7 +10,7 @@ const stubs = { http: resolve('examples/http/http.ts') };
 
 test('a Raft commits through it under faults, and its messages are understood', async () => {
   const peer = await hostRaft({ entry: 'examples/http/adapter.ts', stubs });
-  expect(peer.adapter?.notes).toEqual([expect.stringMatching(/^learned: .*a vote is/)]);
+  expect(peer.adapterTraits?.notes).toEqual([expect.stringMatching(/^learned: .*a vote is/)]);
   const { verdict, evaluations } = run(peer, { seed: 1, servers: 3, scenario: 'chaos' });
   expect(verdict).toBe('pass');
   for (const check of ['Vote Once', 'State Machine Safety']) {

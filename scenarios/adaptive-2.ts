@@ -85,7 +85,7 @@ export function drawAdaptive2(
   return { ...run, config: { ...run.config, idle } };
 }
 
-function directed({ adapter }: Peer, run: GeneratedSchedule, seed: Seed): GeneratedSchedule {
+function directed({ adapterTraits }: Peer, run: GeneratedSchedule, seed: Seed): GeneratedSchedule {
   const { config, walk } = run;
   if (walk?.walker.kind !== 'traffic') return run;
   // Scripts need servers that can replace a leader, and messages that can overtake each other.
@@ -93,7 +93,7 @@ function directed({ adapter }: Peer, run: GeneratedSchedule, seed: Seed): Genera
     return withDirection(run, { scripts: [] });
   const draw = new Sequence(seed, 'direction');
   const { small, large } =
-    adapter?.isBlocking === true
+    adapterTraits?.isBlocking === true
       ? WITH_GOROUTINES
       : { small: SMALL_CLUSTERS, large: LARGE_CLUSTERS };
   const direction = draw.pick<Direction>(config.peers < 5 ? small : large);

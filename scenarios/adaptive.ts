@@ -84,7 +84,9 @@ export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSc
   const generator = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : walks);
   const adapted = adaptToPeer(peer, seed, generator.draw(seed, peers));
   const drawn =
-    peer.adapter?.isBlocking === true && generator !== traffic ? lengthened(adapted) : adapted;
+    peer.adapterTraits?.isBlocking === true && generator !== traffic
+      ? lengthened(adapted)
+      : adapted;
   const { config } = drawn;
   const heals = config.healAtUs < config.durationUs;
   const { stableLeader = false, inputs = [] } = peer;

@@ -40,7 +40,7 @@ export function toDecisions<S, M extends PeerMessage>(
   const complete = completePeer(peer);
   const needsTimes = complete.needs.includes('clock');
   const recorder =
-    needsTimes || complete.adapter?.sharesClock === true
+    needsTimes || complete.adapterTraits?.sharesClock === true
       ? new TimedRecorder<M>(complete)
       : new DecisionRecorder<M>(complete);
   const simulation = simulate<S, M>({ peer, ...schedule, observer: recorder });

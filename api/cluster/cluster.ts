@@ -158,7 +158,7 @@ export class Cluster<S, M extends PeerMessage> {
    * RaftSimError E_USAGE for an adapter with `execute`, which takes only generated operations.
    */
   propose(server: PeerId, command: Command): ProposalOutcome | null {
-    if (this.peer.adapter?.ownStore !== undefined && ownerOf(command) < 0) {
+    if (this.peer.adapterTraits?.ownStore !== undefined && ownerOf(command) < 0) {
       throw new RaftSimError('E_USAGE', {
         source: 'Cluster.propose',
         found: `${this.peer.name}, whose adapter has \`execute\``,

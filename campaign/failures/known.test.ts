@@ -168,8 +168,10 @@ describe('a failure to recover, after a change of the code,', () => {
   });
 
   test('must be a known defect if the peer is a library', () => {
-    expect(read({ ...idle, adapter: { recogniser: () => DEFECT } }, { a }).known).toHaveLength(1);
-    expect(read({ ...idle, adapter: { recogniser: () => null } }, { a })).toEqual(
+    expect(
+      read({ ...idle, adapterTraits: { recogniser: () => DEFECT } }, { a }).known,
+    ).toHaveLength(1);
+    expect(read({ ...idle, adapterTraits: { recogniser: () => null } }, { a })).toEqual(
       changed('Liveness After Heal for a reason that is no known defect'),
     );
   });
@@ -183,7 +185,7 @@ describe('a schedule that ships for a library', () => {
   const library = (defect: object | null): Peer => ({
     ...doubleVote,
     name,
-    adapter: { recogniser: () => defect },
+    adapterTraits: { recogniser: () => defect },
   });
   const NEW = { known: [], skipped: [], failed: ['a.json'] };
   const REGRESSION = { ...DEFECT, isRegression: true };

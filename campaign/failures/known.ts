@@ -170,10 +170,10 @@ function isNewFailure(peer: Peer, { expect, schedule }: ScheduleFile, run: RunRe
 }
 
 /** The defect of each schedule that ships for a library, by its JSON. They cover several of its versions, wherever they lie. */
-function shippedSchedules({ name, adapter }: Peer): ReadonlyMap<string, string> {
+function shippedSchedules({ name, adapterTraits }: Peer): ReadonlyMap<string, string> {
   const folder = packagePath(`examples/${name}/bugs`);
   const paths =
-    adapter?.recogniser !== undefined && isDirectory(folder)
+    adapterTraits?.recogniser !== undefined && isDirectory(folder)
       ? scheduleFilesIn(folder, 'examples')
       : [];
   return new Map(
@@ -225,7 +225,7 @@ function describeChange(
   if (decisions !== undefined && kind === 'liveness') {
     // The decisions do not cover the time after the faults, in which a new bug may come first.
     const isSame =
-      peer.adapter?.recogniser === undefined ||
+      peer.adapterTraits?.recogniser === undefined ||
       recognise(new Steps(new Recording(peer, schedule, { strict: false }))) !== null;
     return isSame ? null : `now violates ${property} for a reason that is no known defect`;
   }

@@ -63,6 +63,13 @@ describe('a trace', () => {
     expect(out).not.toContain('cluster time');
   });
 
+  test('that is cut short says how much of the run it confirms', async () => {
+    const cut = inFolder('cut.jsonl');
+    writeFileSync(cut, readFileSync(path, 'utf8').split('\n').slice(0, 6).join('\n') + '\n');
+    expect((await run('replay', cut)).out).toMatch(/which holds only 4\s+events of the run/);
+    expect((await run('replay', path)).out).not.toContain('which holds only');
+  });
+
   test('is shrunk', async () => {
     const { code } = await run('shrink', path, '--runs', '1', '-o', inFolder('small.json'));
     expect(code).toBe(0);

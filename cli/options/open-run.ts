@@ -303,8 +303,13 @@ function checkTrace(resolved: ResolvedRun & { kind: 'trace' }, given?: Recording
   if (applyRuleFlags(stored, options) !== stored) return oneLineStatus(OTHER_RULES, true);
   const { scenario, schedule } = toRunnable(resolved);
   const difference = compareTrace(trace, given ?? new Recording(scenario.peer, schedule));
-  if (difference === null)
-    return oneLineStatus('reproduced: the same events as in the trace', false);
+  if (difference === null) {
+    const isPartial = trace.end === null || trace.header.from > 0;
+    const part = isPartial
+      ? `, which holds only ${plural(trace.events.length, 'event')} of the run`
+      : '';
+    return oneLineStatus(`reproduced: the same events as in the trace${part}`, false);
+  }
   const { event, recorded, found } = difference;
   if (isFromOtherEngine(trace)) {
     const version = printable(trace.header.engine.version);

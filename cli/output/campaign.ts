@@ -63,12 +63,12 @@ export function engineEvidence(
 
 /** Names the peer and its file, and counts the checks by status if any run was made. */
 export function subjectRows(
-  peer: Pick<Peer, 'name' | 'adapter'>,
+  peer: Pick<Peer, 'name' | 'adapterTraits'>,
   checks: readonly CheckResult[] | null,
 ): readonly Row[] {
   return [
     ['Peer', describePeer(peer)],
-    ...(peer.adapter?.notes ?? []).map((note, at): Row => [at === 0 ? 'Adapter' : '', note]),
+    ...(peer.adapterTraits?.notes ?? []).map((note, at): Row => [at === 0 ? 'Adapter' : '', note]),
     ['Checks', checks !== null && summariseChecks(checks)],
   ];
 }

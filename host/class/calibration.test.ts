@@ -29,7 +29,7 @@ const GRANTS_OLD: Edit = [
 
 test('the flag of an envelope is not taken for a vote', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, ENVELOPE);
-  expect(peer.adapter!.notes![0]).toContain('a vote is `body.success: true`');
+  expect(peer.adapterTraits!.notes![0]).toContain('a vote is `body.success: true`');
   const results = runSeeds(peer, 1, 2);
   expect(outcomeOf(results)).toBeNull();
   expect(evaluationsOf(results, 'Vote Once')).toBeGreaterThan(0);
@@ -41,7 +41,7 @@ ciTest('the flag of an envelope does not turn a request into a reply', async () 
     ['raft.handle(from, request)', 'raft.handle(from, request.body)'],
     GRANTS_ALL,
   ]);
-  expect(peer.adapter?.notes).not.toContainEqual(expect.stringContaining('not learned'));
+  expect(peer.adapterTraits?.notes).not.toContainEqual(expect.stringContaining('not learned'));
   expect(runSeeds(peer, 1, 10).at(-1)!.violation?.property).toBe('Election Restriction');
 });
 
@@ -55,7 +55,7 @@ ciTest.each([
 
 ciTest('a flag that never changes is not used, and the lost checks are named', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, [GRANTS_ALL, GRANTS_OLD]);
-  expect(peer.adapter?.notes).toContainEqual(
+  expect(peer.adapterTraits?.notes).toContainEqual(
     expect.stringMatching(/^not checked: Vote Once, Election Restriction/),
   );
 });
@@ -85,6 +85,6 @@ ciTest('an option that returns undefined leaves the case to inference', async ()
   const options = { content: undecided, claims: undecided, kind: undecided, timer: undecided };
   const inferred = await hostEdited(folder, ASYNC_CLASS, edits);
   const peer = await hostEdited(folder, ASYNC_CLASS, edits, options);
-  expect(peer.adapter?.notes).toEqual(inferred.adapter?.notes);
+  expect(peer.adapterTraits?.notes).toEqual(inferred.adapterTraits?.notes);
   expect(outcomeOf(runSeeds(peer, 1, 5))).toBeNull();
 });

@@ -206,13 +206,13 @@ describe('calibration', () => {
 
   test('reports what it cannot read, and disables the checks that need it', async () => {
     const peer = await hostEdited(folder, SYNC_CLASS, [RENAMED]);
-    expect(peer.adapter?.notes?.slice(1, 3)).toEqual([
+    expect(peer.adapterTraits?.notes?.slice(1, 3)).toEqual([
       'not learned: which replies grant a vote (option `claims`)',
       expect.stringMatching(
         /^not checked: Vote Once, Election Restriction, Effect Ordering of votes \(pass `claims`/,
       ),
     ]);
-    expect(peer.adapter?.unchecked).toHaveProperty(['Vote Once']);
+    expect(peer.adapterTraits?.unchecked).toHaveProperty(['Vote Once']);
   });
 
   ciTest.each<[string | undefined, Edit[]]>([
@@ -221,7 +221,7 @@ describe('calibration', () => {
     [undefined, [['bootstrap.voters.map', '[...bootstrap.voters, ...bootstrap.learners].map']]],
   ])('restricts the initial members to %s', async (expected, edits) => {
     const peer = await hostEdited(folder, OPERATED, edits);
-    expect(peer.adapter?.initialMembers).toBe(expected);
+    expect(peer.adapterTraits?.initialMembers).toBe(expected);
     const starts = Array.from({ length: 60 }, (_, i) => drawn(peer, i).schedule.config.bootstrap);
     expect([starts.some(Boolean), starts.some((each) => each?.learners.length)]).toEqual([
       expected !== 'everyone',
@@ -244,7 +244,7 @@ describe('calibration', () => {
     'finds nothing missing in %s',
     async (code) => {
       const peer = await hostEdited(folder, ASYNC_CLASS, callingWith(code));
-      expect(peer.adapter?.notes).toEqual([expect.stringMatching(/^learned/)]);
+      expect(peer.adapterTraits?.notes).toEqual([expect.stringMatching(/^learned/)]);
     },
   );
 
@@ -253,7 +253,7 @@ describe('calibration', () => {
     const given: Edit = ['rpc: call', 'rpc: (to, request) => call(to, request, 1000)'];
     const plain = await hostEdited(folder, ASYNC_CLASS, [edit]);
     const explicit = await hostEdited(folder, ASYNC_CLASS, [edit, given]);
-    expect(plain.adapter!.notes![0]).toContain('times faster');
+    expect(plain.adapterTraits!.notes![0]).toContain('times faster');
     expect(run(plain, 1).hash).toBe(run(explicit, 1).hash);
   });
 
@@ -262,14 +262,14 @@ describe('calibration', () => {
       claims: ({ term, sure }: { term: number; sure?: boolean }, _from, to) =>
         sure === true ? { term, vote: to } : undefined,
     });
-    expect(peer.adapter?.unchecked).not.toHaveProperty(['Vote Once']);
+    expect(peer.adapterTraits?.unchecked).not.toHaveProperty(['Vote Once']);
     expect(() => new Cluster(peer).elect(1)).toThrow('Effect Ordering');
   });
 
   ciTest('does not take the length of the log for a match index', async () => {
     const edit: Edit = ['ok: true, index }', 'ok: true, index: this.log.length }'];
     const peer = await hostEdited(folder, SYNC_CLASS, [edit]);
-    expect(peer.adapter?.unchecked).toHaveProperty(['Acknowledged Kept']);
+    expect(peer.adapterTraits?.unchecked).toHaveProperty(['Acknowledged Kept']);
   });
 });
 

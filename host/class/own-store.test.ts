@@ -66,7 +66,7 @@ describe('a correct store passes', () => {
   ciTest('if it encodes its values, and is told which check it loses', async () => {
     const peer = await hostEdited(folder, STORE_CLASS, ENCODED);
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
-    expect(peer.adapter?.notes).toContainEqual(
+    expect(peer.adapterTraits?.notes).toContainEqual(
       expect.stringContaining(`not checked: ${ACKNOWLEDGED} (pass \`content\``),
     );
   });

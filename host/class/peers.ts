@@ -124,7 +124,7 @@ function classPeer(
     kinds: Object.fromEntries(
       (Object.keys(KINDS) as Kind[]).map((kind) => [kind, meaningOf(kind)]),
     ),
-    adapter: {
+    adapterTraits: {
       ownStore,
       sharesClock: true,
       notes: [...notes, ...(stalledBecause === undefined ? describeLost(lost) : [])],
@@ -188,7 +188,7 @@ function opaquePeer(
     states: 'mutable',
     storage: 'hidden',
     needs: ['chance'],
-    adapter: {
+    adapterTraits: {
       // A search that copies states could never merge two of them if they held the time.
       sharesClock: images === undefined,
       // A class that fails as it starts may never have come to its storage.

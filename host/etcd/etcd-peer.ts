@@ -103,7 +103,10 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   });
   // Unlike other programs, this one reads no file.
   hostedCode.set(command.join(' '), { files: () => files });
-  return { ...peer, adapter: { ...peer.adapter, recogniser: recogniserFor(minor, config) } };
+  return {
+    ...peer,
+    adapterTraits: { ...peer.adapterTraits, recogniser: recogniserFor(minor, config) },
+  };
 }
 
 /** Only the program knows the fields of its `raft.Config`. Without input, it checks them and ends. */

@@ -118,7 +118,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     states: 'mutable',
     storage: 'log',
     needs: ['chance'],
-    adapter: { isBlocking: true, awaitsTransfers: acknowledges !== undefined },
+    adapterTraits: { isBlocking: true, awaitsTransfers: acknowledges !== undefined },
     inputs,
     design: [...new Set([...design, 'requested-snapshots' as const])],
     stableLeader: options.stableLeader,

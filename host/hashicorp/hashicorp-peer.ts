@@ -172,8 +172,12 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     electionTimeoutMs: ELECTION_TIMEOUT_MS,
     ticks: TICKS,
   });
-  const adapter = { ...peer.adapter, recogniser: defectRecogniser(hasPreVote), notes: [note] };
-  return { ...peer, adapter };
+  const adapterTraits = {
+    ...peer.adapterTraits,
+    recogniser: defectRecogniser(hasPreVote),
+    notes: [note],
+  };
+  return { ...peer, adapterTraits };
 }
 
 /** Returns the library's directory, and a sentence for reports on where it comes from. */

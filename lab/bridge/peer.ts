@@ -26,7 +26,7 @@ export function bridgedPeer(
     name: solution.name,
     states: 'mutable',
     storage,
-    adapter: { unchecked, earlier: traitsOf(earlier) },
+    adapterTraits: { unchecked, earlier: traitsOf(earlier) },
     needs: ['chance'],
     kinds: KINDS,
     firstServerNumber: 0,

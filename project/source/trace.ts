@@ -86,7 +86,7 @@ export function traceCode(
   };
   const session = inspectorSession();
   // Of all peers in JavaScript, only hosted classes share a clock.
-  const isHosted = recording.peer.adapter?.sharesClock === true && scripts.hasRealms();
+  const isHosted = recording.peer.adapterTraits?.sharesClock === true && scripts.hasRealms();
   const first = rewind();
   const points = isHosted ? pausePointsIn(() => first.runTo(number + 1)) : [];
   const world = isHosted ? rewind() : first;

@@ -165,7 +165,8 @@ function explain(recording: Recording, violation: Violation): Conflict {
   const isAboutApplying = isOutOfTurn(violation) && !steps.showsLog;
   // A library with known defects deviates in many runs, mostly without harm.
   const isAboutReading =
-    recording.peer.adapter?.recogniser !== undefined && isWronglyAllowedRead(steps, violation);
+    recording.peer.adapterTraits?.recogniser !== undefined &&
+    isWronglyAllowedRead(steps, violation);
   const relevant = isAboutApplying || isAboutReading || isAboutReplies(violation) ? [] : related;
   const last = steps.at(detection);
   const detected = (weight: number): Lead =>
@@ -263,7 +264,7 @@ function weigh(
 
 /** The known defect that the peer's adapter finds behind the violation, if any. */
 export function recognise(steps: Steps): ReturnType<Recogniser> {
-  return steps.recording.peer.adapter?.recogniser?.(steps) ?? null;
+  return steps.recording.peer.adapterTraits?.recogniser?.(steps) ?? null;
 }
 
 function hasRivalLeaders({ all }: Steps): boolean {

@@ -43,7 +43,7 @@ export function traceOffence(steps: Steps, violation: Violation, offence: Side):
   const isService =
     !isInstalled &&
     SERVICE_CHECKS.includes(violation.property) &&
-    steps.recording.peer.adapter?.ownStore === undefined;
+    steps.recording.peer.adapterTraits?.ownStore === undefined;
   const read = READ_CHECKS.includes(violation.property) ? traceRead(steps, detection) : [];
   // A non-linearizable answer to a read need not be a stale one.
   const isStale = violation.property !== 'Linearizability';

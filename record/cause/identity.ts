@@ -58,7 +58,7 @@ export function identify(peer: Peer, schedule: Schedule, run: FailedRun): Identi
   const hasThrown = kind === 'contract';
   const anywhere = { ...run.violation, facts: { ...facts, during: undefined } };
   const plain = { identity: hasThrown && place ? symptomOf(anywhere) : symptom };
-  if (run.events > MAX_EVENTS || (hasThrown && peer.adapter?.recogniser === undefined))
+  if (run.events > MAX_EVENTS || (hasThrown && peer.adapterTraits?.recogniser === undefined))
     return plain;
   try {
     const recording = new Recording(peer, schedule, { strict: false });

@@ -81,7 +81,7 @@ export function traceReplies(steps: Steps, violation: Violation): Lead[] {
       },
     ];
   }
-  if (recording.peer.adapter?.ownStore === undefined) return [];
+  if (recording.peer.adapterTraits?.ownStore === undefined) return [];
   if (code === 'refused-took-effect') {
     const { request } = facts['refused'] as { readonly request: RequestId };
     const [side] = resolveReference(recording, refersTo[0]!, recording.violationAt);

@@ -33,7 +33,7 @@ export interface Property {
   readonly bookkeeping?: true;
   /**
    * For a built-in check, the `checksVersion` from which it is a default. Default: 1. Give a new check
-   * the next number, unless the highest has not been released yet.
+   * one more than the highest, and see "Adding an invariant" in docs/architecture.md.
    */
   readonly since?: number;
   /** The check must recognise a leader's messages, so it needs `Peer.kinds`. */

@@ -93,7 +93,7 @@ export class ServiceRunner<S, M extends PeerMessage> {
       const entry = entries[i]!;
       service.apply(entry);
       // The state of the peer's own store is not that of this service, which only follows the log.
-      const state = peer.adapter?.ownStore === undefined ? service.digest : Number.NaN;
+      const state = peer.adapterTraits?.ownStore === undefined ? service.digest : Number.NaN;
       checker.applied(node, service.appliedIndex, entry, state);
       if (node.accepted.length > 0) host.requests.applied(node, service.appliedIndex, entry);
       workload.applied(node, entry.command);

@@ -50,7 +50,7 @@ export class Replies<S, M extends PeerMessage> {
   /** Begins the call that asks for a leadership transfer, if the peer reports its return. */
   beginTransfer({ id: server }: Node<S, M>, to: PeerId): void {
     const { ledger, healed, nowUs, peer } = this.world;
-    if (peer.adapter?.awaitsTransfers !== true) return;
+    if (peer.adapterTraits?.awaitsTransfers !== true) return;
     const call = { server, id: transferId(to), command: undefined, number: undefined };
     ledger.calls?.begin({ ...call, kind: 'transfer', sinceUs: healed ? nowUs : 0 });
   }
@@ -152,7 +152,7 @@ export class Replies<S, M extends PeerMessage> {
       if (!ledger.calls!.open.some((each) => each.number === number)) store.releaseSession(number!);
       if (kind === 'write' && store.service.changes?.(input, output) !== false) {
         const isLoggedAs = (logged: Command): boolean =>
-          peer.adapter!.ownStore!.isLoggedAs(call, logged);
+          peer.adapterTraits!.ownStore!.isLoggedAs(call, logged);
         const words = describeOperation(store.service, operation);
         this.acknowledged(
           node,

@@ -190,7 +190,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     if (options.invariants !== undefined)
       argumentsOf('Simulation').list('invariants', options.invariants);
     const current = completePeer(options.peer);
-    const isEarlier = current.adapter?.earlier !== undefined && predatesThirdChecks(options);
+    const isEarlier = current.adapterTraits?.earlier !== undefined && predatesThirdChecks(options);
     const complete = isEarlier ? new EarlierPeer(current) : current;
     const code = withImmutableStates(options.strict === true ? new FrozenPeer(complete) : complete);
     const peer = new GuardedPeer(code);
@@ -206,10 +206,10 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       : (this.observer?.onPrint?.bind(this.observer) ?? null);
     this.service = options.service ?? null;
     this.limits = new RunLimits(config.limits);
-    const sharesClock = peer.adapter?.sharesClock === true && !predatesThirdChecks(this);
+    const sharesClock = peer.adapterTraits?.sharesClock === true && !predatesThirdChecks(this);
     const supplies =
       peer.needs.length > 0 ? new Supplies(peer.needs, config.clocks, sharesClock) : null;
-    const hasOwnStore = peer.adapter?.ownStore !== undefined;
+    const hasOwnStore = peer.adapterTraits?.ownStore !== undefined;
     const given = options.machine === undefined || hasOwnStore ? peer.service : undefined;
     const service = given && guardService(given);
     this.replicated = service === undefined || hasOwnStore ? null : new Replicated(service);

@@ -24,7 +24,7 @@ interface PeerCapabilities {
   readonly options?: OptionSpecs;
   readonly design?: readonly DesignChoice[] | undefined;
   /** @internal */
-  readonly adapter?: Peer['adapter'];
+  readonly adapterTraits?: Peer['adapterTraits'];
 }
 
 /** The rates at which a walk tries to fail a write, per million events: off, weak or strong. */
@@ -80,7 +80,7 @@ function drawMidChange(seed: Seed): AdversaryConfig[] {
 }
 
 function adaptConfig(
-  { inputs = [], options, design, adapter }: PeerCapabilities,
+  { inputs = [], options, design, adapterTraits }: PeerCapabilities,
   seed: Seed,
   config: SimulationConfig,
 ): SimulationConfig {
@@ -92,11 +92,11 @@ function adaptConfig(
     ...(design?.includes('unique-ids') === true && { uniqueIds: true as const }),
     ...(options && { options: { ...drawOptions({ options }, seed), ...config.options } }),
   };
-  if (adapter?.initialMembers === 'everyone') return { ...tuned, bootstrap: undefined };
+  if (adapterTraits?.initialMembers === 'everyone') return { ...tuned, bootstrap: undefined };
   if (!inputs.includes('reconfigure') || config.bootstrap !== undefined) return tuned;
   const bootstrap = drawBootstrap(seed, config.peers);
   if (bootstrap === null) return tuned;
-  const learners = adapter?.initialMembers === 'voters' ? [] : bootstrap.learners;
+  const learners = adapterTraits?.initialMembers === 'voters' ? [] : bootstrap.learners;
   const smaller = { ...tuned, bootstrap: { ...bootstrap, learners } };
   return lostProblem(smaller) === null ? smaller : withLost(smaller, []);
 }

@@ -39,7 +39,7 @@ export function awaitsReturns<S, M extends PeerMessage>({ peer, checker }: World
  */
 export function beginLastCalls<S, M extends PeerMessage>(world: World<S, M>): LastCalls | null {
   const { config, nowUs, peer } = world;
-  if (peer.adapter?.ownStore !== undefined) readBack(world);
+  if (peer.adapterTraits?.ownStore !== undefined) readBack(world);
   else if (!awaitsReturns(world)) return null;
   else if (askCandidates(world)) return { sinceUs: nowUs };
   else if (findOpenCall(world, nowUs - config.raft.electionTimeoutMaxUs) === undefined) return null;
@@ -54,7 +54,11 @@ export function beginLastCalls<S, M extends PeerMessage>(world: World<S, M>): La
 function askCandidates<S, M extends PeerMessage>(world: World<S, M>): boolean {
   const { nodes, peer } = world;
   const to = findLeader(world);
-  if (peer.adapter?.awaitsTransfers !== true || !peer.inputs.includes('transfer') || to === NONE)
+  if (
+    peer.adapterTraits?.awaitsTransfers !== true ||
+    !peer.inputs.includes('transfer') ||
+    to === NONE
+  )
     return false;
   const candidates = nodes.filter(({ up, view }) => up && view.role === 'candidate');
   for (const { id } of candidates)
@@ -82,7 +86,8 @@ export function failOver<S, M extends PeerMessage>(
     return { sinceUs, failover: { polls: polls + 1, reads: reads + Number(node !== NONE) } };
   }
   const isHidden =
-    peer.adapter?.ownStore !== undefined && 'Replica Agreement' in (peer.adapter?.unchecked ?? {});
+    peer.adapterTraits?.ownStore !== undefined &&
+    'Replica Agreement' in (peer.adapterTraits?.unchecked ?? {});
   if (!isHidden || node === NONE) return null;
   if (!nodes.some(({ up, view }) => up && view.log.snapshotIndex > 0)) return null;
   intervene(world, { kind: 'crash', node });

@@ -347,7 +347,8 @@ export class Recovery<S, M extends PeerMessage> {
         liveness.closing || (liveness.verdict !== 'recovered' && settledUs > this.endUs);
       const isEarly =
         liveness.verdict !== 'recovered' &&
-        this.endUs < this.healedUs + MIN_ELECTIONS * (world.peer.adapter?.longestElectionUs ?? 0);
+        this.endUs <
+          this.healedUs + MIN_ELECTIONS * (world.peer.adapterTraits?.longestElectionUs ?? 0);
       if (isEarly || (mayRecover && this.endUs < this.healedUs + (1 + MAX_EXTENSIONS) * phaseUs)) {
         this.progress = recoveryProgress(world, earlier);
         this.meter = null;

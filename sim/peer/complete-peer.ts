@@ -87,8 +87,8 @@ export class Traits extends DeprecatedTraits {
   readonly savesStates: boolean;
   /** See {@link Audited}. */
   readonly isAudited?: boolean | undefined;
-  /** See `Peer.adapter`. @internal */
-  readonly adapter?: AdapterTraits | undefined;
+  /** See `Peer.adapterTraits`. @internal */
+  readonly adapterTraits?: AdapterTraits | undefined;
   /** See `Peer.acknowledges`. */
   readonly acknowledges?: Peer['acknowledges'];
   /** See `Peer.firstServerNumber`. */
@@ -113,7 +113,7 @@ export class Traits extends DeprecatedTraits {
     this.states = traits.states;
     this.savesStates = traits.savesStates;
     this.isAudited = traits.isAudited;
-    this.adapter = traits.adapter;
+    this.adapterTraits = traits.adapterTraits;
     this.acknowledges = traits.acknowledges;
     this.firstServerNumber = traits.firstServerNumber;
   }
@@ -141,7 +141,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     states,
     savesStates: states === 'immutable' || peer.save !== undefined,
     isAudited: (peer as Audited).isAudited,
-    adapter: peer.adapter,
+    adapterTraits: peer.adapterTraits,
     acknowledges: peer.acknowledges,
     firstServerNumber: peer.firstServerNumber,
   };

@@ -6,7 +6,7 @@ import { completePeer } from './complete-peer.ts';
 test('a complete peer still has the members that 0.5.0 published', () => {
   const recogniser = () => null;
   const unchecked = { 'Vote Once': 'no claims' };
-  const adapter = {
+  const adapterTraits = {
     unchecked,
     notes: ['learned'],
     stalledBecause: 'no leader',
@@ -15,7 +15,7 @@ test('a complete peer still has the members that 0.5.0 published', () => {
     initialMembers: 'voters',
     isBlocking: true,
   } as const;
-  const peer = completePeer({ ...raft, adapter });
+  const peer = completePeer({ ...raft, adapterTraits });
   expect([
     peer.unchecked,
     peer.adapterNotes,
@@ -24,7 +24,7 @@ test('a complete peer still has the members that 0.5.0 published', () => {
     peer.longestElectionUs,
     peer.initialMembers,
     peer.makesCalls,
-  ]).toEqual(Object.values(adapter));
+  ]).toEqual(Object.values(adapterTraits));
   expect(completePeer(raft).adapterNotes).toBeUndefined();
 });
 
@@ -32,3 +32,12 @@ test('rulesFor still reads `unchecked` from its argument', () => {
   const peer = { ...completePeer(raft), unchecked: { 'Vote Once': 'no claims' } };
   expect(rulesFor({}, peer).unwatched).toContainEqual({ name: 'Vote Once', why: 'state-hidden' });
 });
+
+test.each(['postgres', { notes: 5, unchecked: { 'Vote Once': 'no' } }])(
+  "a peer's own field `adapter` means nothing to the simulator: %j",
+  (adapter) => {
+    const peer = completePeer({ ...raft, adapter } as typeof raft);
+    expect(rulesFor({}, peer)).toEqual(rulesFor({}, completePeer(raft)));
+    expect(peer.adapterNotes).toBeUndefined();
+  },
+);

@@ -1,4 +1,4 @@
-/** Keeps the members of `Peer.adapter` that 0.5.0 published as members of a `CompletePeer`. */
+/** Keeps the members of `Peer.adapterTraits` that 0.5.0 published as members of a `CompletePeer`. */
 import type { AdapterTraits } from '../../contract/index.ts';
 
 const MOVED = {
@@ -30,8 +30,8 @@ export class DeprecatedTraits {
 
 for (const [former, name] of Object.entries(MOVED)) {
   Object.defineProperty(DeprecatedTraits.prototype, former, {
-    get(this: { readonly adapter?: AdapterTraits }): unknown {
-      return Reflect.get(this.adapter ?? {}, name);
+    get(this: { readonly adapterTraits?: AdapterTraits }): unknown {
+      return Reflect.get(this.adapterTraits ?? {}, name);
     },
   });
 }

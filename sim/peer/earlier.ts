@@ -5,9 +5,9 @@ import { DecoratedPeer } from './decorated-peer.ts';
 
 export class EarlierPeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
   constructor(inner: CompletePeer<S, M>) {
-    const { storage, unchecked } = inner.adapter!.earlier!;
-    const adapter = { ...inner.adapter, unchecked };
-    super(inner, Object.assign(new Traits(inner), { storage, adapter }));
+    const { storage, unchecked } = inner.adapterTraits!.earlier!;
+    const adapterTraits = { ...inner.adapterTraits, unchecked };
+    super(inner, Object.assign(new Traits(inner), { storage, adapterTraits }));
   }
 
   override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<S, M> {

@@ -89,10 +89,12 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
       ),
       options,
       storage,
-      adapter: {
-        ...newest.adapter,
-        sharesClock: versions.some(({ adapter }) => adapter?.sharesClock === true),
-        awaitsTransfers: versions.every(({ adapter }) => adapter?.awaitsTransfers === true),
+      adapterTraits: {
+        ...newest.adapterTraits,
+        sharesClock: versions.some(({ adapterTraits }) => adapterTraits?.sharesClock === true),
+        awaitsTransfers: versions.every(
+          ({ adapterTraits }) => adapterTraits?.awaitsTransfers === true,
+        ),
       },
       // A version that makes no promise does not report that its calls return.
       acknowledges: versions.every(({ acknowledges }) => acknowledges) ? 'committed' : undefined,

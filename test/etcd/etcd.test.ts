@@ -160,7 +160,7 @@ etcdTest('a shipped known file that fails for no known defect is a new failure',
     return [readKnownFailures(path, withClients(peer), undefined, onNewFailure).length, failing];
   };
   expect(read(etcd())).toEqual([1, []]);
-  expect(read({ ...etcd(), adapter: { recogniser: () => null } })).toEqual([0, [path]]);
+  expect(read({ ...etcd(), adapterTraits: { recogniser: () => null } })).toEqual([0, [path]]);
 });
 
 etcdTest('a recognised step must lie in the causal past of the violation', () => {

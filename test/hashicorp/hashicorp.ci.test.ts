@@ -169,7 +169,7 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
       shown(
         readKnownFailures(path, {
           ...buggy,
-          adapter: { ...buggy.adapter, recogniser: defectRecogniser(hasFixes) },
+          adapterTraits: { ...buggy.adapterTraits, recogniser: defectRecogniser(hasFixes) },
         }),
       );
     expect([known(false), known(true)]).toEqual([1, 0]);

@@ -45,7 +45,7 @@ function has(peer: Peer, feature: Feature): boolean {
     case 'time by order':
       return peer.needs?.includes('clock') !== true;
     case 'any command':
-      return peer.adapter?.ownStore === undefined;
+      return peer.adapterTraits?.ownStore === undefined;
     case 'datagrams':
       return !handles(peer, 'sendFailed');
     case 'configurations when appended':
@@ -55,7 +55,7 @@ function has(peer: Peer, feature: Feature): boolean {
     case 'pre-vote':
       return sends(peer, 'pre-vote request', 'pre-vote reply');
     case 'settings':
-      return peer.adapter?.longestElectionUs === undefined;
+      return peer.adapterTraits?.longestElectionUs === undefined;
     case 'snapshots':
       return sends(peer, 'snapshot');
     default:

@@ -164,7 +164,7 @@ function describeUncheckedReplies(
   if (peer.acknowledges !== undefined) return null;
   if (planted || fileOfPeer(peer) === undefined || isLabSolution(peer)) return null;
   const cause = "the peer does not declare `acknowledges: 'committed'`";
-  if (peer.adapter?.ownStore === undefined) return `not checked: ${cause}`;
+  if (peer.adapterTraits?.ownStore === undefined) return `not checked: ${cause}`;
   // A store's replies are checked without the declaration, unless those checks are lost or disabled.
   const isEvaluated = ({ name }: { readonly name: string }): boolean =>
     checks.some((check) => check.name === name && check.status === 'evaluated');

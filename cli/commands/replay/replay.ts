@@ -18,7 +18,7 @@ import { replaySchedule } from './schedule.ts';
 const REPLAY_HELP = fillHelp(`
 Runs the schedule twice and compares the hashes. The exit code is that of the run: 1 if it violates an invariant, even if the file expects that.
 
-A file also holds the recorded result. If the peer's code has changed since, the report says whether the recorded violation still occurs and how many decisions no longer apply. With unchanged code, a run that diverges or a decision that does not apply is an error (exit code 4); --lenient skips such decisions. For a file with other engine semantics, only the verdicts are compared.
+A schedule file also holds the recorded result. If the peer's code has changed since, the report says whether the recorded violation still occurs and how many decisions no longer apply. With unchanged code, a run that diverges or a decision that does not apply is an error (exit code 4); --lenient skips such decisions. For a file with other engine semantics, only the verdicts are compared.
 
 For a failure of a directory's own Go tests, replay runs the test once and shows what it prints, with virtual times. If changed code or another Go gives a different run that passes, the exit code is 6, because that proves no fix. See docs/go-lab.md.
 

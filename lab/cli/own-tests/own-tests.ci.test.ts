@@ -155,7 +155,9 @@ describeWithGo("a directory's own tests", () => {
       child.kill('SIGKILL');
       await ended(child);
       const resume = 'lab --resume --failures killed --peer';
-      expect((await run(`${resume} other`)).code).toBe(4);
+      copy('edited');
+      appendFileSync(join(cwd, 'edited/service.go'), '// changed\n');
+      expect((await run(`${resume} edited`)).code).toBe(4);
       expect((await run(`${resume} service --seeds 1..9`)).code).toBe(2);
       const { out, err } = await run(`${resume} service --reporter json`);
       expect(err).toMatch(/resuming .*: [1-9]\d* runs done/);

@@ -85,7 +85,7 @@ function readAfterCommit<S, M extends PeerMessage>(
   const others = director.voters(leader).filter((id) => id !== server);
   const informed = director.some(others, director.needed(leader));
   // The reply to a call counts for its request, even if it comes from a later term.
-  const asksAll = director.moves.world.peer.adapter?.isBlocking === true && director.oneIn(2);
+  const asksAll = director.moves.world.peer.adapterTraits?.isBlocking === true && director.oneIn(2);
   const rest = asksAll ? others : others.filter((id) => !informed.includes(id));
   return [
     ...commitEntry(director, leader, informed),

@@ -80,7 +80,7 @@ function campaign<S, M extends PeerMessage>(
   return [
     ...director.restartDown([candidate, ...voters]),
     ...director.deposeLeaders([candidate]),
-    ...(director.moves.world.peer.adapter?.isBlocking === true
+    ...(director.moves.world.peer.adapterTraits?.isBlocking === true
       ? voters.flatMap((at) => rival(director, at))
       : []),
     ...ballot(candidate, voters),

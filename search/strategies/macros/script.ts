@@ -174,7 +174,7 @@ export class Script {
     step: Extract<Step, { at: PeerId }>,
     stopsOneIn = 0,
   ): SimEvent | null {
-    if (moves.world.peer.adapter?.isBlocking !== true) return null;
+    if (moves.world.peer.adapterTraits?.isBlocking !== true) return null;
     const event =
       stopsOneIn > 0 && this.dice.below(stopsOneIn) === 0 ? null : moves.persist(step.at);
     if (event !== null) this.steps.push(step);
@@ -189,7 +189,7 @@ export class Script {
     const isNewest = step.voters.every((voter) => {
       const { view } = moves.node(voter);
       // A term and a vote that take separate writes may be parted by a crash.
-      const mayVote = moves.world.peer.adapter?.isBlocking === true && view.votedFor === NONE;
+      const mayVote = moves.world.peer.adapterTraits?.isBlocking === true && view.votedFor === NONE;
       return view.term < term || (mayVote && view.term === term);
     });
     if (role === 'leader' || (role === 'candidate' && isNewest)) return null;
@@ -234,7 +234,7 @@ export class Script {
     const length = countOn(moves, from, to);
     if (length === 0) return deliverOwn(moves, from, to, 0);
     if (this.dice.happens(this.stale)) return deliverOwn(moves, from, to, this.dice.below(length));
-    if (moves.world.peer.adapter?.isBlocking !== true)
+    if (moves.world.peer.adapterTraits?.isBlocking !== true)
       return deliverOwn(moves, from, to, length - 1);
     const link = moves.onLink(from, to);
     const place = firstAwaited(moves, link);

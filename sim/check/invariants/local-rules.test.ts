@@ -19,6 +19,7 @@ import { entry, FakeCluster, write } from '../testing.ts';
 import { commitDurability, commitOwnTerm } from './commit.ts';
 import { electedByMajority, electionRestriction } from './election.ts';
 import { oneChangeAtATime } from './membership.ts';
+import { CHECKS_VERSION } from './rules.ts';
 
 describe('Commit Own Term', () => {
   /** n1 wrote entry 1 in term 1 and leads term 3. `holders` got the entry in term `got`. */
@@ -272,7 +273,7 @@ describe('a file from before these checks', () => {
     expect(parseScheduleFile(printScheduleFile(file), path)).toEqual(file);
     const schedule = { ...file.schedule, config: CALM_CONFIG, decisions: undefined };
     const text = printScheduleFile({ ...file, schedule, expect: null });
-    expect(text).toContain('"checksVersion": 3');
+    expect(text).toContain(`"checksVersion": ${CHECKS_VERSION}`);
     expect(parseScheduleFile(text, path).schedule.config).toEqual(CALM_CONFIG);
   });
 });

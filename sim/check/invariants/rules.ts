@@ -52,21 +52,21 @@ export interface CheckedPeer {
   readonly unchecked?: Readonly<Record<string, string>> | undefined;
   readonly acknowledges?: Peer['acknowledges'];
   /** @internal */
-  readonly adapter?: Peer['adapter'];
+  readonly adapterTraits?: Peer['adapterTraits'];
 }
 
 /** The checks that the peer's adapter cannot support, each with the reason. */
 export function uncheckedOf(peer: CheckedPeer): Readonly<Record<string, string>> {
-  return peer.adapter?.unchecked ?? peer.unchecked ?? {};
+  return peer.adapterTraits?.unchecked ?? peer.unchecked ?? {};
 }
 
 /** Whether the peer reports the replies that a check reads. */
 export function reportsReplies(
-  { acknowledges, adapter }: Partial<CheckedPeer>,
+  { acknowledges, adapterTraits }: Partial<CheckedPeer>,
   replies: Property['readsReplies'],
 ): boolean {
   if (replies === undefined || acknowledges !== undefined) return true;
-  return replies === 'acknowledgements' && adapter?.ownStore !== undefined;
+  return replies === 'acknowledgements' && adapterTraits?.ownStore !== undefined;
 }
 
 /** The version of the default checks. See `RuleChoice.checksVersion`. */
@@ -134,7 +134,7 @@ function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
     storage,
     serves,
     peer.acknowledges,
-    peer.adapter?.ownStore !== undefined,
+    peer.adapterTraits?.ownStore !== undefined,
     peer.meanings?.some(isFromLeader),
     Object.keys(uncheckedOf(peer)),
   ]);

@@ -50,7 +50,7 @@ export interface RecoveringWorld {
   readonly ledger: Ledger;
   readonly peer?: Pick<Peer, 'storage' | 'describe'> & {
     /** @internal */
-    readonly adapter?: Peer['adapter'];
+    readonly adapterTraits?: Peer['adapterTraits'];
     readonly meanings?: readonly (string | null)[];
   };
   /** By peer id; slot 0 is a placeholder. */
@@ -106,7 +106,7 @@ export function checkLiveness(
   const { missing, closing } = whatIsMissing(world, index, earlier, healedUs);
   if (missing === null) return { verdict: 'recovered', reason: '', violation: null, closing };
   const found = violationOf(livenessAfterHeal, findLeader(world) || 1, missing);
-  const cause = world.peer?.adapter?.stalledBecause;
+  const cause = world.peer?.adapterTraits?.stalledBecause;
   const violation =
     cause === undefined ? found : { ...found, message: `${cause}; so ${found.message}` };
   const reason = violation.message;
@@ -235,7 +235,7 @@ export function longestRoundUs({ network, disk }: SimulationConfig): Us {
 
 /** The longest election timeout: that of the configuration, or the peer's own. */
 export function longestElectionUs({ config, peer }: RecoveringWorld): Us {
-  return Math.max(config.raft.electionTimeoutMaxUs, peer?.adapter?.longestElectionUs ?? 0);
+  return Math.max(config.raft.electionTimeoutMaxUs, peer?.adapterTraits?.longestElectionUs ?? 0);
 }
 
 /** The servers that are expected to recover. */

@@ -393,7 +393,7 @@ function drawAge<S, M extends PeerMessage>(
   offered: number,
   word: number,
 ): number {
-  if (peer.adapter?.ownStore !== undefined && peer.service?.sessions !== true) return 0;
+  if (peer.adapterTraits?.ownStore !== undefined && peer.service?.sessions !== true) return 0;
   if (ledger.history === null || below(word, 3) > 0) return 0;
   return Math.min(offered - 1, 1 + below(another(word), 3));
 }
