@@ -47,6 +47,13 @@ test.each([
   ]);
 });
 
+test('one unseen failure is too many if a baseline without rare ones has three times the runs', () => {
+  const sample = { runs: 100, knownRuns: {}, unseenRuns: 1, unseenChecks: ['A'] };
+  const isRejected = (runs: number) =>
+    compareWithBaseline([], { runs, checks: ['A'], version: '' }, sample).hasTooManyUnseen;
+  expect([299, 300].map(isRejected)).toEqual([false, true]);
+});
+
 test('there is no limit without a known failure, and none below the number of runs if all may fail', () => {
   expect(compare([], {}).limit).toBeNull();
   expect(compare([2_000], { runs: 10 }).limit).toMatchObject({ now: 10 });

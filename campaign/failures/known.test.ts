@@ -15,7 +15,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { fileOfBug } from '../../test/marked-bugs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { defectIdentity } from '../../record/cause/identity.ts';
+import { defectIdentity, identify } from '../../record/cause/identity.ts';
 import { identityDigest, signatureDigest } from '../engine/failure-log.ts';
 import { addKnownCounts, countKnown, readKnown, releasedKnownSignature } from './known.ts';
 import { replay } from './replay.ts';
@@ -116,6 +116,15 @@ test('a file without decisions must fail after the same number of events', () =>
   );
 });
 
+test('a failure is matched by its identity, and counted under the words of 0.5.0', () => {
+  const folder = save(temporaryFolder(), doubleVote, { a: [FAILING] });
+  const { identity, released } = identify(doubleVote, FAILING, runSchedule(doubleVote, FAILING));
+  expect(identity).not.toBe(released);
+  expect(readKnown(folder, doubleVote, POPULATION).known).toMatchObject([
+    { identity: identityDigest(identity), signature: identityDigest(released) },
+  ]);
+});
+
 test('a file of another peer, and a missing file, are errors', () => {
   const folder = save(temporaryFolder(), doubleVote, { a: [FAILING] });
   const readAs = (name: string, file: string) => () =>
@@ -146,6 +155,16 @@ describe('a file with only the end-to-end checks', () => {
     expect(read({ ...raft, step }, { a: [schedule] }).known).toEqual(['a.json: Peer Contract']);
   });
 
+  test('does not cover a local check that another bug violates first', () => {
+    const step: Peer['step'] = (config, state, input) => {
+      if (config.id === 3) throw new Error('broken');
+      return doubleVote.step(config, state, input);
+    };
+    const both = decided([...TWO_VOTES, timeout(3)]);
+    const a: Saved = [{ ...both, config: { ...both.config, checks: 'end-to-end' } }];
+    expect(read({ ...doubleVote, step }, { a }).known).toEqual(['a.json: Peer Contract']);
+  });
+
   test('also covers the local check that its bug violates first', () => {
     const config = { ...schedule.config, checksVersion: CHECKS_VERSION };
     expect(read(doubleVote, { a: [{ ...schedule, config }] }).known).toEqual([
@@ -165,6 +184,13 @@ describe('a failure to recover, after a change of the code,', () => {
 
   test('is known wherever it is noticed', () => {
     expect(read(idle, { a }).known).toEqual(['a.json: Liveness After Heal']);
+  });
+
+  test('must come after the same number of events if the file has no decisions', () => {
+    const timed = { ...schedule, decisions: undefined };
+    expect(read(idle, { a: [timed, { ...CHANGED, position: 99_999 }] })).toEqual(
+      changed('Liveness After Heal at another step'),
+    );
   });
 
   test('must be a known defect if the peer is a library', () => {
@@ -217,6 +243,22 @@ describe('a schedule that ships for a library', () => {
     expect(read(library(defect), { a })).toEqual(outcome);
   });
 
+  test.each([CHANGED, null])(
+    'that passes with the outcome %j is known, but not shown',
+    (outcome) => {
+      const folder = save(temporaryFolder(), library(null), { a: [PASSING, outcome] });
+      const { known } = readKnown(folder, library(null), POPULATION, { onNewFailure() {} });
+      expect(known).toMatchObject([
+        { signature: identityDigest(defectIdentity('passing')), isNotShown: true },
+      ]);
+    },
+  );
+
+  test('that passes adds nothing if another file shows its defect', () => {
+    const peer = library({ ...DEFECT, defect: 'passing' });
+    expect(read(peer, { a: [FAILING], b: [PASSING] }).known).toEqual(KNOWN.known);
+  });
+
   test('is an ordinary file for a peer that only has the name of the library', () => {
     expect(read({ ...doubleVote, name }, { a: [FAILING, CHANGED] })).toEqual(KNOWN);
   });
@@ -230,19 +272,24 @@ describe('a schedule that ships for a library', () => {
 
   test('is known beside a baseline, with no runs unless that has counted some', () => {
     const path = join(temporaryFolder(), 'baseline.json');
-    const [failing, passing] = ['failing', 'passing'].map((each) =>
+    const [failing, passing, other] = ['failing', 'passing', 'other'].map((each) =>
       identityDigest(defectIdentity(each)),
     );
     const { scenario, servers } = POPULATION;
     const baseline = {
       servers,
-      identities: [{ identity: failing, checks: ['Vote Once'], runs: 3 }],
+      identities: [failing, other].map((identity) => ({
+        identity,
+        checks: ['Vote Once'],
+        runs: 3,
+      })),
     };
     const head = { format: 'raft-sim/report', engine: { version: '0.6.0' }, peer: { name } };
     writeFileSync(path, JSON.stringify({ ...head, scenario, counts: { runs: 9 }, baseline }));
     const { known } = readKnown(path, library(null), POPULATION);
     expect(known.map(({ signature, runs }) => [signature, runs])).toEqual([
       [failing, 3],
+      [other, 3],
       [passing, 0],
     ]);
   });

@@ -103,6 +103,11 @@ test('the failures of another peer, of a disabled check and of a known bug are l
   expect(unfixed(scenario, history, { known: knownOf(doubleVote, identityDigest) })).toEqual([]);
 });
 
+test('a known exception is matched with its line', () => {
+  const known = knownOf(broken, identityDigest);
+  expect(unfixed(always(FAILING, broken), [past([FAILING])], { known })).toEqual([]);
+});
+
 describe('with a baseline', () => {
   const known = [{ name: 'b.json', property: 'Vote Once', signature: 'rare', runs: 1 }];
   const baseline = { runs: 100, checks: ['Vote Once'], version: '' };
