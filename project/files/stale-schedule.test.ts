@@ -1,19 +1,177 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { replayRegression } from '../../api/regression.ts';
-import type { Peer } from '../../contract/peer.ts';
+import type { AnyInput, Peer, PeerConfig } from '../../contract/peer.ts';
 import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
+import { RaftLog } from '../../raft/log/log.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
+import { modernPeer } from '../../scenarios/modern.ts';
+import { ownRaft } from '../../scenarios/subject.ts';
 import { fileOfBug } from '../../test/marked-bugs.ts';
 import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { expectSafe, schedulesFrom } from '../../api/property/index.ts';
+import { crash, decided, deliver, persist, timeout } from '../../record/counterexample/testing.ts';
 import { describeReason } from '../../record/format/notes.ts';
 import { runSchedule } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { readSchedule } from './read-schedule.ts';
 import { whyStale, withStaleness } from './stale-schedule.ts';
+
+test.each([
+  ['0.4.0', undefined, 'portfolio', true],
+  ['0.5.0', undefined, 'portfolio', false],
+  ['10.0.0', undefined, 'portfolio', false],
+  ['0.4.0', 'raft.ts', 'portfolio', false],
+  ['0.4.0', undefined, 'bug-double-vote', false],
+  ['0.4.0', undefined, 'unknown', false],
+])("a file of %s with module %p in %s may be another peer's: %p", (version, file, scenario, is) => {
+  const saved = { engine: { version }, peer: { file }, schedule: { scenario } };
+  for (const peer of [ownRaft, modernPeer]) {
+    const [reason] = whyStale(
+      peer,
+      { ...saved, expect: { property: 'Vote Once' } } as never,
+      {
+        verdict: 'pass',
+      } as never,
+    );
+    expect(reason).toMatch(is ? 'names no module' : 'is not registered');
+  }
+});
+
+describe('with a made-up peer', () => {
+  const set = (timer: string) => ({ type: 'setTimer', timer, minUs: 1_000, maxUs: 1_000 });
+  const send = (type: string, to: number, requires = 0) => {
+    return { type: 'send', to, message: { type }, requires };
+  };
+  const write = (token: number) => ({ type: 'saveHardState', token, term: 0, votedFor: 0 });
+  const nameOf = (input: AnyInput): string => input.timer ?? input.message?.type ?? '';
+
+  /** By the name of a timer or a message, the effects of its nth arrival at a server. */
+  type Script = Record<string, (nth: number, config: PeerConfig, counts: object) => object[]>;
+
+  const counts = { term: 0, votedFor: 0, leader: 0, commitIndex: 0, lastApplied: 0 };
+  const view = { ...counts, role: 'follower', log: RaftLog.startingAfter(0, 0), progress: null };
+
+  function fail(): never {
+    throw new Error('broken');
+  }
+
+  /** Starts the timer `a`, and by default throws at the message `Go`. */
+  function following(script: Script): Peer {
+    return {
+      name: 'made-up',
+      options: { isBroken: { default: false } },
+      init: () => ({ state: {}, effects: [set('a')] }),
+      step(config, state, input) {
+        const name = nameOf(input);
+        const nth = (state[name] ?? 0) + 1;
+        const effects = { Go: fail, ...script }[name]?.(nth, config, state) ?? [];
+        return { state: { ...state, [name]: nth }, effects };
+      },
+      view: () => view,
+    } as never;
+  }
+
+  /** Why a passing run of `saved` says nothing about a violation of `property`. */
+  function why(script: Script, saved: Schedule, property = 'Peer Contract'): string {
+    const [peer, schedule] = [following(script), { ...saved, scenario: 'unknown' }];
+    const result = runSchedule(peer, schedule);
+    expect(result.violation).toBeNull();
+    const file = { engine: { version: '0.6.0' }, peer: {}, schedule, expect: { property } };
+    const checks = [{ name: property, status: 'evaluated' }];
+    return whyStale(peer, file as never, { ...result, checks } as never).join();
+  }
+
+  const withConfig = (schedule: Schedule, changes: object): Schedule => {
+    return { ...schedule, config: { ...schedule.config, ...changes } };
+  };
+
+  const [A, GO] = [timeout(1, 'a'), deliver('Go', 1, 2)];
+  const [ADAPTED, OTHER_RUNS] = ['takes other steps, and still', 'other runs still violate'];
+
+  /** n1 sends `Go` at one timeout in `period`. */
+  const every = (period: number): Script => ({
+    a: (nth, { id }) => [set('a'), ...(id === 1 && nth % period === 0 ? [send('Go', 2)] : [])],
+  });
+
+  test('a timeout is added up to four times for one decision', () => {
+    expect(why(every(5), decided([A, GO]))).toMatch(ADAPTED);
+    expect(why(every(6), decided([A, GO]))).toMatch(OTHER_RUNS);
+  });
+
+  test('no timeout is added for a server that had none', () => {
+    expect(why(every(1), decided([timeout(2, 'a'), GO]))).toMatch(OTHER_RUNS);
+  });
+
+  test('a timeout is added for a later timer', () => {
+    const script = { a: (nth) => [set(nth < 2 ? 'a' : 'b')], b: fail };
+    expect(why(script, decided([A, timeout(1, 'b')]))).toMatch(ADAPTED);
+  });
+
+  test('a new write is completed, also after an added timeout', () => {
+    const once = { a: (_, { id }) => (id === 1 ? [write(1), send('Go', 2, 1)] : []) };
+    expect(why(once, decided([A, GO], 1_000))).toMatch(ADAPTED);
+    const twice = {
+      a: (nth, { id }) => [write(nth), id === 1 && nth === 2 ? send('Go', 2, nth) : set('a')],
+    };
+    expect(why(twice, decided([A, persist(1), GO], 1_000))).toMatch(ADAPTED);
+  });
+
+  test('new messages are delivered before the decision that waits for them', () => {
+    const script = {
+      a: (_, { id }) => (id === 1 ? [send('Ask', 3)] : []),
+      Ask: () => [send('Yes', 1)],
+      Yes: () => [send('Go', 2)],
+    };
+    expect(why(script, decided([A, GO, crash(2)]))).toMatch(ADAPTED);
+    // The heal phase would deliver them too, but only after the timeout of n2.
+    const early = { ...script, Go: (_nth, _config, { a }) => (a === undefined ? fail() : []) };
+    const saved = decided([A, GO]);
+    const durationUs = saved.config.durationUs + 1_000_000;
+    const healing = withConfig(saved, { durationUs, without: ['Liveness After Heal'] });
+    expect(why(early, healing)).toMatch(ADAPTED);
+  });
+
+  ciTest('the search for added steps gives up after 60', () => {
+    const pairs = Array.from({ length: 60 }, (_, at) => [A, deliver('Go', 1, 2, at + 1)]);
+    // Generated runs have more servers, and end at once.
+    const Go = (nth, { peers }) => (nth === 60 || peers.length > 2 ? fail() : []);
+    const schedule = withConfig(decided(pairs.flat()), { peers: 2 });
+    expect(why({ ...every(2), Go }, schedule)).toMatch(OTHER_RUNS);
+  });
+
+  test('a violation of another check does not make a pass stale', () => {
+    expect(why(every(2), decided([A, GO]), 'Vote Once')).toBe('');
+  });
+
+  test('a message is in use if only the schedule itself sends it', () => {
+    const script = { a: (_, { peers }) => (peers.length === 2 ? [send('Go', 2)] : fail()) };
+    expect(why(script, withConfig(decided([GO, A]), { peers: 2 }), 'Vote Once')).toBe('');
+  });
+
+  ciTest('a timer is not in use if it is only cancelled', () => {
+    const cancel = { type: 'cancelTimer', timer: 'b' };
+    const script = { a: (_, { peers }) => (peers.length === 2 ? [cancel] : fail()) };
+    const schedule = withConfig(decided([A, timeout(1, 'b')]), { peers: 2 });
+    expect(why(script, schedule)).toMatch('the peer has no timer "b"');
+  });
+
+  test('a schedule without decisions can pass', () => {
+    expect(why({ a: fail }, { ...decided([]), decisions: undefined }, 'Vote Once')).toBe('');
+  });
+
+  test.each<[object, (config: PeerConfig) => boolean]>([
+    [{ peers: 5 }, ({ peers }) => peers.length === 5],
+    [{ options: { isBroken: true } }, ({ options }) => options.isBroken],
+  ])('other runs have the %j of the schedule', (settings, isBroken) => {
+    const script = { a: (_, config) => (isBroken(config) ? fail() : []) };
+    expect(why(script, withConfig(decided([]), settings))).toMatch(OTHER_RUNS);
+  });
+});
 
 const outcome = (bug: string, peer: Peer) => replayRegression(fileOfBug(bug), peer).outcome;
 
