@@ -76,6 +76,12 @@ describe("a write to the class's own store", () => {
     ]);
   });
 
+  test.each([{}, { values() {} }])('is recognised by its id with the service %p', (service) => {
+    const writes = [{ call: CALLS[0], entriesBefore: 0 }];
+    const run = { written: [{ command: 'c1.1' }], writes, conventions: { service } };
+    expect(learnWrites(run as never, formatWith()).note).toMatch(/by its id$/);
+  });
+
   test('is looked for in what the option `content` returns', () => {
     const content = ({ n }) => (n === undefined ? null : { command: ['one', 'two'][n] });
     expect(learn([{ n: 0 }, { n: 1 }], CALLS, content)).toMatchObject({

@@ -227,7 +227,8 @@ describe('the last index of an append', () => {
     const append = (prev: number, count: number) => ({ prev: count === 0 ? 9 : prev });
     expect(indexIn('AppendEntries', replication({ append }))).toBe('prev + entries + 0');
     expect(indexIn('AppendEntries', replication({ counts: [1, 0] }))).toBeNull();
-    const messages = [sent('AppendEntries', { prev: 1 })];
+    const request = sent('AppendEntries', { prev: 1 });
+    const messages = [request, sent('AppendEntriesReply', { ok: true }, { request })];
     expect(indexIn('AppendEntries', { messages })).toBeNull();
   });
 });
@@ -247,6 +248,7 @@ describe('the index that a reply acknowledges', () => {
     ],
     ['the end of the log, under another name', (_, own) => ({ lastAck: own }), null],
     ['a term or an id', (last) => ({ lastTerm: last, id: last }), null],
+    ['a list', (last) => ({ match: Array(last).fill(0) }), null],
     ['half of the index', (last) => ({ half: last / 2 }), null],
     [
       'a number that is wrong in the repeat',
@@ -268,6 +270,14 @@ describe('the index that a reply acknowledges', () => {
       sent('AppendEntriesReply', { type: 'ack', index: 9, ...fields }, { request, isStale: true });
     const others = [reply({ ok: false }, messages[0]), reply({ ok: true }, null)];
     expect(indexIn('AppendEntriesReply', { messages: [...others, ...messages] })).toBe('index + 0');
+  });
+
+  test('must also be right while the log is empty', () => {
+    const counts = [0, 1, 2];
+    expect(acknowledged({ counts })).toBe('match + 0');
+    expect(
+      acknowledged({ counts, reply: (last) => ({ match: last === 0 ? 9 : last }) }),
+    ).toBeNull();
   });
 
   test('is not learned from replies that all have the same index', () => {
