@@ -121,6 +121,17 @@ describe('with a made-up peer', () => {
     expect(why(twice, decided([A, persist(1), GO], 1_000))).toMatch(ADAPTED);
   });
 
+  test('a write is added although the heal phase would complete it, too late for the bug', () => {
+    const script = {
+      a: (_, { id }) => (id === 1 ? [write(1), send('Go', 2, 1)] : []),
+      Go: (_nth, _config, { a }) => (a === undefined ? fail() : []),
+    };
+    const saved = decided([A, GO, timeout(2, 'a')], 1_000);
+    const durationUs = saved.config.durationUs + 1_000_000;
+    const healing = withConfig(saved, { durationUs, without: ['Liveness After Heal'] });
+    expect(why(script, healing)).toMatch(ADAPTED);
+  });
+
   test('new messages are delivered before the decision that waits for them', () => {
     const script = {
       a: (_, { id }) => (id === 1 ? [send('Ask', 3)] : []),
@@ -128,12 +139,6 @@ describe('with a made-up peer', () => {
       Yes: () => [send('Go', 2)],
     };
     expect(why(script, decided([A, GO, crash(2)]))).toMatch(ADAPTED);
-    // The heal phase would deliver them too, but only after the timeout of n2.
-    const early = { ...script, Go: (_nth, _config, { a }) => (a === undefined ? fail() : []) };
-    const saved = decided([A, GO]);
-    const durationUs = saved.config.durationUs + 1_000_000;
-    const healing = withConfig(saved, { durationUs, without: ['Liveness After Heal'] });
-    expect(why(early, healing)).toMatch(ADAPTED);
   });
 
   ciTest('the search for added steps gives up after 60', () => {
