@@ -1,8 +1,9 @@
-/** What `hashicorpPeer` rejects before it builds anything. test/hashicorp runs the library. */
+/** The parts of `hashicorpPeer` that need no build. test/hashicorp runs the library. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { defectRecogniser } from './defects.ts';
 import { hashicorpPeer } from './hashicorp-peer.ts';
 import { addedFile, readDeclarations } from './library.ts';
 
@@ -67,3 +68,25 @@ test('`config` sets only public fields of this version, to values of their type'
   expect(() => addedTo('', '', { skipStartup: true })).toThrow(/a field of this version/);
   expect(() => addedTo('', '', { MaxAppendEntries: '2' })).toThrow(/a value of type int/);
 });
+
+// No version that the tests run has `RestoreCommittedLogs`, so this run is made up.
+test.each([
+  [true, 2, 'restore-skips-configuration'],
+  [true, 1, undefined],
+  [false, 2, undefined],
+])(
+  'with restoreCommittedLogs %p, a restart at commit index %i is %p',
+  (isSet, commitIndex, defect) => {
+    const entryAt = (index: number) => ({ term: 1, kind: index === 2 ? 'config' : 'noop' });
+    const view = { commitIndex, log: { snapshotIndex: 0, lastIndex: 2, entryAt } };
+    const recording = {
+      violation: { property: 'Election Safety', kind: 'end-to-end', facts: {}, refersTo: [] },
+      events: [{ number: 0, asides: [{ kind: 'restart', node: 1 }] }],
+      schedule: { config: { options: { restoreCommittedLogs: isSet } } },
+      peer: { options: {} },
+      touchAt: () => ({ view }),
+    };
+    const steps = { recording, all: [], ids: [], of: () => [], finalView: () => view };
+    expect(defectRecogniser(true)(steps as never)?.defect).toBe(defect);
+  },
+);

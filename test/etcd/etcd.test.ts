@@ -123,13 +123,12 @@ etcdTest('each other file passes, or meets a known bug first', () => {
   const others = IS_DEBIAN ? NEW_FINDINGS : OLD_FINDINGS.filter(([name]) => !(name in UNFIXED));
   for (const [name] of others) {
     const { schedule } = readForAnyPeer(join(BUGS, `${name}.json`)).file;
-    const { violation, events } = runSchedule(peer, schedule);
+    const { verdict, violation, events } = runSchedule(peer, schedule);
     // The quota of this file also drops the entry with which 3.4 leaves a joint configuration.
     const isOverQuota = name === 'dropped-change-stays-pending';
-    expect([name, violation && identityOf(peer, schedule, { violation, events })]).toEqual([
-      name,
-      isOverQuota ? 'Known defect: auto-leave-over-quota' : null,
-    ]);
+    expect([name, violation ? identityOf(peer, schedule, { violation, events }) : verdict]).toEqual(
+      [name, isOverQuota ? 'Known defect: auto-leave-over-quota' : 'pass'],
+    );
   }
 });
 

@@ -103,10 +103,18 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
     peer = load();
   });
 
-  test.each(NAMES)('%s shows its bug, if this version has it', (name) => {
-    const expected = ABSENT.includes(name) ? null : expect.stringMatching(`^Known.*: ${name}$`);
-    expect(failureOf(peer, scheduleOf(name))).toEqual(expected);
-    expect(readFileSync(join(BUGS, 'README.md'), 'utf8')).toContain(`| \`${name}\``);
+  test.each(NAMES.filter((name) => !ABSENT.includes(name)))('%s is recognised', (name) => {
+    expect(failureOf(peer, scheduleOf(name))).toBe(`Known defect: ${name}`);
+  });
+
+  // This says nothing about the recogniser, which only sees runs that fail.
+  test.each(ABSENT)('this version passes the schedule of %s', (name) => {
+    expect(runSchedule(peer, scheduleOf(name)).verdict).toBe('pass');
+  });
+
+  test('the README lists every schedule', () => {
+    const readme = readFileSync(join(BUGS, 'README.md'), 'utf8');
+    expect(NAMES.filter((name) => !readme.includes(`| \`${name}\``))).toEqual([]);
   });
 
   test('the stale read takes at most 40 steps', () => {
