@@ -10,7 +10,7 @@ import { Recording } from '../../record/recording.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import { ownStore } from './own-store.ts';
 import {
   BY_INDEX,
@@ -94,13 +94,19 @@ describe('a correct store passes', () => {
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
   });
 
-  ciTest('the conformance cases that need no scripted command', async () => {
+  ciTest('conformance omits the cases that need a scripted command', async () => {
     const cases = conformanceCases(await hostEdited(folder, STORE_CLASS));
     const facts = cases.filter(({ tier }) => tier === 'facts');
     expect(new Set(facts.map(({ expected }) => expected))).toEqual(new Set(['missing']));
     const others = cases.filter(({ expected }) => expected === 'passes');
     expect(others.length).toBeGreaterThan(10);
-    for (const each of leading(others, 0, 0)) each.check();
+  });
+
+  nightlyTest('the other conformance cases', async () => {
+    const cases = conformanceCases(await hostEdited(folder, STORE_CLASS));
+    const others = cases.filter(({ expected }) => expected === 'passes');
+    expect(others.length).toBeGreaterThan(10);
+    for (const each of others) expect(() => each.check()).not.toThrow();
   });
 });
 

@@ -61,8 +61,9 @@ test('counters match the views of the servers', () => {
 ciTest('in virtual time, events are placed at the time they happened', () => {
   const recording = recordingOf(['chaos', 2, 5]);
   const { entries } = readPerfetto(printPerfetto(recording, { time: 'virtual' }));
-  for (const { ph, cat, ts, args } of entries) {
-    if (ph !== 'X' || cat === 'role') continue;
+  const steps = entries.filter(({ ph, cat }) => ph === 'X' && cat !== 'role');
+  expect(steps).not.toHaveLength(0);
+  for (const { ts, args } of steps) {
     expect(Math.abs(ts! - Number(args!['vt']))).toBeLessThan(2);
   }
 });

@@ -208,7 +208,9 @@ describe('the selected event', () => {
   });
 
   test('highlights nothing by default', () => {
-    for (const { ink, alpha } of messageLines(shapesOf(given, { event: 2 }))) {
+    const lines = messageLines(shapesOf(given, { event: 2 }));
+    expect(lines).not.toHaveLength(0);
+    for (const { ink, alpha } of lines) {
       expect(['past', 'future']).not.toContain(ink);
       expect(alpha).toBe(1);
     }
