@@ -1,5 +1,6 @@
 /** What a learning run records of made-up guests, which act on their servers without a realm. */
 import { describe, expect, test } from '@jest/globals';
+import { ciTest } from '../../test/tiered-test.ts';
 import type { GuestInput } from '../realm/realm.ts';
 import type { ClassServer } from './class-server.ts';
 import {
@@ -289,7 +290,7 @@ describe('the provocation', () => {
     expect(refusalsIn(provoked).slice(0, 2)).toEqual([SHORT_LOG, GAP]);
   });
 
-  test('goes on if the leader never sends it', () => {
+  ciTest('goes on if the leader never sends it', () => {
     const { provoked } = provoke((input, server, self) => {
       if (!isOwnCommand(input)) raft(input, server, self);
     });

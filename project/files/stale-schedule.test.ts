@@ -153,7 +153,7 @@ describe('with a made-up peer', () => {
     expect(why(every(2), decided([A, GO]), 'Vote Once')).toBe('');
   });
 
-  test('a message is in use if only the schedule itself sends it', () => {
+  ciTest('a message is in use if only the schedule itself sends it', () => {
     const script = { a: (_, { peers }) => (peers.length === 2 ? [send('Go', 2)] : fail()) };
     expect(why(script, withConfig(decided([GO, A]), { peers: 2 }), 'Vote Once')).toBe('');
   });
@@ -169,7 +169,7 @@ describe('with a made-up peer', () => {
     expect(why({ a: fail }, { ...decided([]), decisions: undefined }, 'Vote Once')).toBe('');
   });
 
-  test.each<[object, (config: PeerConfig) => boolean]>([
+  ciTest.each<[object, (config: PeerConfig) => boolean]>([
     [{ peers: 5 }, ({ peers }) => peers.length === 5],
     [{ options: { isBroken: true } }, ({ options }) => options.isBroken],
   ])('other runs have the %j of the schedule', (settings, isBroken) => {
