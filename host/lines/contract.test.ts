@@ -114,6 +114,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       bootstrap: 'voters',
       chance: 'random',
       sharedClock: null,
+      probes: null,
       isEarlier: null,
     },
   ],

@@ -62,7 +62,7 @@ const identities = jest.requireActual<typeof Identities>('./identity.ts');
 function identify(run: Run) {
   const { recogniser, events = 9 } = run;
   const violation = { ...VIOLATION, ...run.violation };
-  const [peer, schedule] = [{ adapter: { recogniser } }, { ...run, violation }];
+  const [peer, schedule] = [{ adapterTraits: { recogniser } }, { ...run, violation }];
   return identities.identify(peer as never, schedule as never, { violation, events } as never);
 }
 

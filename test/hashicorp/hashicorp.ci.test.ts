@@ -63,6 +63,9 @@ const FIXED = [
 /** The bugs that this version lacks. `RestoreCommittedLogs` is newer than 1.7.3. */
 const ABSENT = IS_DEBIAN ? LATER : [...FIXED, 'restore-skips-configuration'];
 
+/** The schedules that pass. 1.1.2 has `deposed-replicator`, but takes other steps in its schedule. */
+const PASSING = IS_DEBIAN ? [...ABSENT, 'deposed-replicator'] : ABSENT;
+
 const fileOf = (name: string): string => join(BUGS, `${name}.json`);
 const scheduleOf = (name: string): Schedule => readForAnyPeer(fileOf(name)).file.schedule;
 
@@ -103,12 +106,12 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
     peer = load();
   });
 
-  test.each(NAMES.filter((name) => !ABSENT.includes(name)))('%s is recognised', (name) => {
+  test.each(NAMES.filter((name) => !PASSING.includes(name)))('%s is recognised', (name) => {
     expect(failureOf(peer, scheduleOf(name))).toBe(`Known defect: ${name}`);
   });
 
   // This says nothing about the recogniser, which only sees runs that fail.
-  test.each(ABSENT)('this version passes the schedule of %s', (name) => {
+  test.each(PASSING)('this version passes the schedule of %s', (name) => {
     expect(runSchedule(peer, scheduleOf(name)).verdict).toBe('pass');
   });
 
