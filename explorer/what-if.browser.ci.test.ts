@@ -74,7 +74,9 @@ function stepped(target: readonly string[], ...branches: readonly string[]): str
 const CONFIG = `
 import { writeFileSync } from 'node:fs';
 import { breach, defineConfig, invariant, keyValue, raft } from 'raft-sim';
+import { Cluster } from 'raft-sim/testing';
 
+Object.assign(globalThis, { Cluster });
 export default defineConfig({
   peer: { ...raft, name: 'mine', service: { ...keyValue, request: () => ({ f: 'write', key: 'x', value: 'mine' }) } },
   invariants: [

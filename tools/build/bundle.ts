@@ -21,8 +21,16 @@ const THREAD_ENTRIES = ['campaign/kinds/worker.ts', 'campaign/watchdog/monitor.t
 /** What every command loads, and the command whose time is mostly that of loading. */
 const START_UP = ['cli/process.ts', 'cli/commands/replay/replay.ts'];
 
-/** The public entry points that are used without the simulator, and must not load it. */
-const SMALL_ENTRIES = ['raft/index.ts', 'linearizability/index.ts'];
+/** Sets of public entry points that must not load what only other entry points import. */
+const SEPARATE_ENTRIES = [
+  // These are used without the simulator.
+  ['raft/index.ts'],
+  ['linearizability/index.ts'],
+  // These run in a browser.
+  ['index.ts', 'api/simulator.ts', 'debugger/index.ts'],
+  // These load in an explorer page, if the file of a peer imports them.
+  ['api/cluster/index.ts', 'api/conformance/index.ts'],
+];
 
 export interface BundleOptions {
   /** The checkout, as an absolute path. */
@@ -57,8 +65,10 @@ export async function bundle(options: BundleOptions): Promise<readonly OutputChu
   const { root, directory, form, entries = [], plugins = [] } = options;
   const sources = ['cli/main.ts', ...THREAD_ENTRIES, ...publicEntries(root), ...entries];
   const absolute = (paths: readonly string[]): string[] => paths.map((path) => join(root, path));
-  const alone = ['cli/main.ts', ...THREAD_ENTRIES, ...SMALL_ENTRIES, ...entries];
-  const users = [...alone.map((path) => [path]), publicEntries(root)].map(absolute);
+  const alone = ['cli/main.ts', ...THREAD_ENTRIES, ...entries];
+  const users = [...alone.map((path) => [path]), ...SEPARATE_ENTRIES, publicEntries(root)].map(
+    absolute,
+  );
   const name = startUpChunks(absolute(START_UP), users);
   const { output } = await build({
     cwd: root,
