@@ -112,7 +112,8 @@ function campaignDuringSnapshot(run: Evidence): Found {
 }
 
 function autoLeaveByRemovedLeader(run: Evidence): Found {
-  const step = panicked(run, /nil pointer .*progress\.go/);
+  const step = panicked(run, /nil pointer/);
+  if (!/\bprogress\.go:/.test(run.violation.place ?? '')) return undefined;
   if (run.option('autoLeave') !== true || step?.before.role !== 'leader') return undefined;
   if (votes(step.node, step.before)) return undefined;
   return blame(step, ['handle'], 'left a joint configuration in which it is no member');
