@@ -258,9 +258,13 @@ describeWithGo("a directory's own tests", () => {
     const service = await buildTests(SERVICE);
     expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
     // Raise SCHEDULER_VERSION if this changes, since stored failures then replay differently.
+    // A run also depends on the release of Go, which a stored failure therefore names.
+    const expected = service.toolchain.startsWith('go1.27')
+      ? 'e32fce16df12923e'
+      : '1aba660356107e32';
     for (const scheduler of [2, 3]) {
       const { hash } = await runTest({ ...service, scheduler }, 'TestAlwaysPasses', 1n);
-      expect(hash).toBe('1aba660356107e32');
+      expect(hash).toBe(expected);
     }
     const sites = new Set<string>();
     for (let seed = 1n; seed <= sized({ check: 40, nightly: 2000 }); seed++) {

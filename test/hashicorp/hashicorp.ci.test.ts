@@ -15,6 +15,7 @@ import { defectRecogniser } from '../../host/hashicorp/defects.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { identityOf } from '../../record/cause/identity.ts';
+import { findHangingCall } from '../../record/cause/replies.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { isWronglyAllowedRead } from '../../record/cause/data-flow.ts';
 import { Recording } from '../../record/recording.ts';
@@ -75,6 +76,15 @@ function failureOf(peer: Peer, schedule: Schedule): string | null {
   return violation && identityOf(peer, schedule, { violation, events });
 }
 
+/** Whether a candidate never answers a transfer: hashicorp/raft#413, a bug of 1.1.2 that has no recogniser. */
+function hangsAtCandidate(peer: Peer, schedule: Schedule): boolean {
+  const recording = new Recording(peer, schedule, { strict: false });
+  const { code, facts, peer: server } = recording.violation!;
+  if (code !== 'call-hangs' || facts['kind'] !== 'transfer') return false;
+  const step = findHangingCall(new Steps(recording), server, facts['request'] as string);
+  return step?.before.role === 'candidate';
+}
+
 /** The runs of the default scenario from seed 1 on. */
 function campaign(peer: Peer, runs: number): Schedule[] {
   const draw: (seed: never, peers: number) => ReturnType<typeof drawAdaptive> = (seed, peers) =>
@@ -125,9 +135,11 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
   });
 
   test('a campaign raises no other alarm', () => {
-    const failures = campaign(peer, sized({ check: 40, nightly: 3000 })).flatMap(
-      (schedule) => failureOf(peer, schedule) ?? [],
-    );
+    const failures = campaign(peer, sized({ check: 40, nightly: 3000 })).flatMap((schedule) => {
+      const failure = failureOf(peer, schedule);
+      const isExcused = IS_DEBIAN && failure !== null && hangsAtCandidate(peer, schedule);
+      return failure === null || isExcused ? [] : failure;
+    });
     expect(new Set(failures).size).toBeGreaterThan(2);
     expect(failures.filter((each) => !each.startsWith('Known defect'))).toEqual([]);
   });

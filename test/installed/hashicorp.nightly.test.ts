@@ -12,8 +12,10 @@ describeWithHashicorp('init hashicorp', () => {
     user.succeed('npx --no -- raft-sim init hashicorp');
     if (IS_DEBIAN) user.succeed('rm go.mod go.sum library.go');
     user.succeed(`${npm} test`);
-    // The shipped baseline is that of the pinned version.
-    const known = IS_DEBIAN ? '--known node_modules/raft-sim/examples/hashicorp/bugs' : '';
+    // The shipped baseline is that of the pinned version. In 1.1.2 a candidate never answers a transfer.
+    const known = IS_DEBIAN
+      ? "--known node_modules/raft-sim/examples/hashicorp/bugs --without 'Calls Return'"
+      : '';
     const out = user.succeed(`${npm} run simulate -- --seeds 1..200 --jobs 1 ${known}`);
     expect(out).toMatch(
       IS_DEBIAN
