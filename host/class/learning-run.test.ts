@@ -290,7 +290,7 @@ describe('the provocation', () => {
     expect(refusalsIn(provoked).slice(0, 2)).toEqual([SHORT_LOG, GAP]);
   });
 
-  ciTest('goes on if the leader never sends it', () => {
+  ciTest('continues if the leader never replicates the new command', () => {
     const { provoked } = provoke((input, server, self) => {
       if (!isOwnCommand(input)) raft(input, server, self);
     });
