@@ -165,6 +165,14 @@ describe('a file with only the end-to-end checks', () => {
     expect(read({ ...doubleVote, step }, { a }).known).toEqual(['a.json: Peer Contract']);
   });
 
+  test('does not cover a bug that its run reaches only if values are not frozen', () => {
+    const step: Peer['step'] = (config, state, input) =>
+      doubleVote.step(config, state, Object.assign(input, { isSeen: true }));
+    expect(read({ ...doubleVote, step }, { a: [schedule] }).known).toEqual([
+      'a.json: Peer Contract',
+    ]);
+  });
+
   test('also covers the local check that its bug violates first', () => {
     const config = { ...schedule.config, checksVersion: CHECKS_VERSION };
     expect(read(doubleVote, { a: [{ ...schedule, config }] }).known).toEqual([
@@ -172,6 +180,18 @@ describe('a file with only the end-to-end checks', () => {
       'a.json: Vote Once',
     ]);
   });
+});
+
+test('a file that fails only with the behaviour of its release covers that failure', () => {
+  // The clock that servers share is newer than the first version of the checks.
+  const step: Peer['step'] = (config, state, input) => {
+    if (config.sharedClock === undefined) throw new Error('broken');
+    return raft.step(config, state, input);
+  };
+  const peer = { ...raft, step, needs: ['chance'], adapterTraits: { sharesClock: true } };
+  const a: Saved = [{ ...PASSING, config: { ...PASSING.config, checksVersion: 1 } }];
+  expect(runSchedule(peer, PASSING).violation).toBeNull();
+  expect(read(peer, { a }).known).toEqual(['a.json: Peer Contract']);
 });
 
 const DEFECT = { rule: 'a defect', event: 0, node: 1, text: 'n1 has a defect' };

@@ -165,7 +165,7 @@ export function readKnownFailures(
 
 /** Whether this failure is none of the defects that the peer's adapter knows. */
 function isNewFailure(peer: Peer, { expect, schedule }: ScheduleFile, run: RunResult): boolean {
-  const defect = recognise(new Steps(new Recording(peer, schedule, { strict: false })));
+  const defect = recognise(new Steps(new Recording(peer, schedule)));
   return defect === null ? run.hash !== expect?.hash : defect.isRegression === true;
 }
 
@@ -203,7 +203,7 @@ function withDefaultChecks(peer: Peer, old: Schedule): (FailedRun & { schedule: 
   const { checks, checksVersion = CHECKS_VERSION, ...config } = old.config;
   if (checks === undefined && checksVersion === CHECKS_VERSION) return [];
   const schedule = { ...old, config };
-  const [before, now] = [old, schedule].map((each) => new Recording(peer, each, { strict: false }));
+  const [before, now] = [old, schedule].map((each) => new Recording(peer, each));
   const { violation, events } = now!.result;
   const isSame =
     violation !== null && conflictOf(now!)!.cause === conflictOf(before!)?.misstep?.event;
@@ -226,7 +226,7 @@ function describeChange(
     // The decisions do not cover the time after the faults, in which a new bug may come first.
     const isSame =
       peer.adapterTraits?.recogniser === undefined ||
-      recognise(new Steps(new Recording(peer, schedule, { strict: false }))) !== null;
+      recognise(new Steps(new Recording(peer, schedule))) !== null;
     return isSame ? null : `now violates ${property} for a reason that is no known defect`;
   }
   // Decisions survive a change of the code, and lead to the failure with the last of them.

@@ -290,10 +290,14 @@ describe('the provocation', () => {
     expect(refusalsIn(provoked).slice(0, 2)).toEqual([SHORT_LOG, GAP]);
   });
 
-  ciTest('continues if the leader never replicates the new command', () => {
+  ciTest('continues after 400 timers if the leader never replicates the new command', () => {
+    let timers = 0;
     const { provoked } = provoke((input, server, self) => {
-      if (!isOwnCommand(input)) raft(input, server, self);
+      if (isOwnCommand(input)) timers = 0;
+      else raft(input, server, self);
+      if (self.id === 1 && input.kind === 'timer') timers++;
     });
+    expect(timers).toBe(400);
     expect(refusalsIn(provoked)).toEqual([OLD_VOTE, OLD_APPEND]);
   });
 
@@ -306,7 +310,8 @@ describe('the provocation', () => {
       if (isEcho || (self.id === 3 && input.kind === 'timer')) server.send(5 - self.id, 'echo');
     });
     expect(refusalsIn(provoked)).toEqual(ALL);
-    expect(echoes).toBeLessThanOrEqual(50);
+    // The two requests for a vote and the one reply count toward the 50 messages too.
+    expect(echoes).toBe(47);
   });
 
   test('reaches an election timer although a shorter timer repeats', () => {
@@ -536,8 +541,8 @@ describe('a run ends early', () => {
   });
 
   test.each([
-    ['3,000 steps', 1_000, 3_000],
-    ['a minute', 15, 4_000],
+    ['3,000 steps', 1_000, 3_001],
+    ['a minute', 15, 4_003],
   ])('if no server has led within %s', (_, ms, steps) => {
     let count = 0;
     const run = play((_input, server, { id }) => {
@@ -545,6 +550,20 @@ describe('a run ends early', () => {
       if (id === 1) server.setTimer(1, ms, 'timeout', null);
     });
     expect(run).toMatchObject({ problem: 'no leader sent heartbeats', hasNoLeader: true });
-    expect(count).toBeCloseTo(steps, -1);
+    expect(count).toBe(steps);
+  });
+
+  ciTest('if a leader sends nothing within 30,000 steps', () => {
+    let count = 0;
+    const run = play((_input, server, self) => {
+      count++;
+      self.role = 'leader';
+      if (self.id === 1) server.setTimer(1, 50, 'timeout', null);
+    });
+    expect([run.problem, run.hasNoLeader, count]).toEqual([
+      'no leader sent heartbeats',
+      false,
+      30_000,
+    ]);
   });
 });

@@ -149,6 +149,13 @@ describe('with a made-up peer', () => {
     expect(why({ ...every(2), Go }, schedule)).toMatch(OTHER_RUNS);
   });
 
+  test('the violation is looked for in 20 generated runs', () => {
+    const runs = new Set();
+    // The schedule itself fires no timer, and each generated run ends at its first.
+    why({ a: (_, config) => runs.add(config) && fail() }, decided([]), 'Vote Once');
+    expect(runs.size).toBe(20);
+  });
+
   test('a violation of another check does not make a pass stale', () => {
     expect(why(every(2), decided([A, GO]), 'Vote Once')).toBe('');
   });

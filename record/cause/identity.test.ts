@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
+import { withMembers } from '../../lib/with-members.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -89,6 +90,19 @@ test('a failure that does not recur has an identity that no diagnosed run has', 
   );
   expect(identity).toContain(violation!.property);
   expect(identity).not.toBe(identify(scenario.peer, schedule));
+});
+
+test('a failure is diagnosed although the peer changes its inputs, which few runs freeze', () => {
+  const { peer, schedule, violation, length: events } = recordingOfBug('old-leader-obeyed');
+  const step: Peer['step'] = (config, state, input) => {
+    if (input.type === 'message') Object.assign(input, { isSeen: true });
+    return peer.step(config, state, input);
+  };
+  const changing = withMembers(peer, { step });
+  expect(runSchedule(changing, schedule, { strict: true }).violation.property).toBe(
+    'Peer Contract',
+  );
+  expect(identityOf(changing, schedule, { violation, events })).toBe('Log safety; older request');
 });
 
 function identifyBug(bug: string) {
