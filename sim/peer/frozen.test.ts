@@ -23,3 +23,13 @@ test('mutating an argument is reported with its location', () => {
     expect(thrownAt(error)).toMatch(/frozen\.test\.ts:\d+:\d+$/);
   }
 });
+
+test('a state that cannot be frozen is reported with the declaration that it needs', () => {
+  const state = { global: new Proxy({}, { preventExtensions: () => false }) };
+  const start = (declared: object) => () => {
+    const peer = { ...raft, ...declared, init: () => ({ state, effects: [] }) };
+    return new FrozenPeer(completePeer(peer)).init({ id: 1 } as PeerConfig, {} as Durable);
+  };
+  expect(start({})).toThrow("declare states: 'mutable'");
+  expect(start({ states: 'mutable' })).not.toThrow();
+});

@@ -67,9 +67,21 @@ export class FrozenPeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
     } catch (error) {
       throw explainFrozenError(error);
     }
-    if (this.states === 'immutable') deepFreeze(result.state);
+    if (this.states === 'immutable') freezeState(result.state);
     deepFreeze(result.effects);
     return result;
+  }
+}
+
+/** Some objects refuse to be frozen, such as the global object in the state of a hosted class. */
+function freezeState(state: unknown): void {
+  try {
+    deepFreeze(state);
+  } catch (error) {
+    throw new FrozenError(
+      `its state cannot be frozen (${describeThrown(error)}); declare states: 'mutable', or, if it wraps another peer, copy all the members of that peer with { ...peer }`,
+      '',
+    );
   }
 }
 
