@@ -127,6 +127,12 @@ describe('replaying', () => {
     ).toEqual(['#10 ', '#11 ', '#12 ']);
   });
 
+  test('says so if the window begins after the last event', async () => {
+    const from = (event: string) => run('replay', '2', '--scenario', 'canary', '--from', event);
+    expect((await from('186')).out).not.toContain('selects nothing');
+    expect((await from('187')).out).toContain('--from 187 selects nothing: the run has 187 events');
+  });
+
   test('a file without an outcome is reported as such', async () => {
     const { code, out } = await run('replay', write(printScheduleFile(file)));
     expect(out).toContain('records no outcome to compare with');

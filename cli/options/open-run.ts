@@ -17,7 +17,7 @@ import { findDivergence, nondeterminismError } from '../../campaign/failures/non
 import { compare, requireApplicable, type Comparison } from '../../campaign/failures/replay.ts';
 import { isEarlierVersion } from '../../campaign/journal/compatibility.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
-import { configUnderTest, hasCodeChanged } from '../../project/config/under-test.ts';
+import { configUnderTest, describePeer, hasCodeChanged } from '../../project/config/under-test.ts';
 import { LAB, type OpenedLabRun } from '../../project/extension/lab.ts';
 import { isLabRunFile } from '../../project/files/lab-formats.ts';
 import { requireHeap } from '../../project/files/heap.ts';
@@ -323,7 +323,7 @@ function checkTrace(resolved: ResolvedRun & { kind: 'trace' }, given?: Recording
       found: found === null ? 'no such event' : `hash ${found}`,
       expected: `hash ${recorded ?? 'none'} and the same steps, as the trace recorded`,
       message: `${source}: the run differs from the trace at event #${event}`,
-      hint: 'A trace does not name the module of its peer: is --peer missing? Otherwise the peer or the simulator has changed since, or the trace was edited.',
+      hint: `The trace was recorded with other code than ${describePeer(scenario.peer)}, or it was edited. A trace does not name its module, so --peer must select the code that recorded it.`,
     }),
   );
 }

@@ -18,7 +18,7 @@ import { usageError } from '../../options/parse.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { conflictLines } from '../../output/violation.ts';
-import { wantsInspector, type InspectOptions, type ReplayFlags } from './flags.ts';
+import { noteEmptyWindow, wantsInspector, type ReplayFlags } from './flags.ts';
 import { printResult } from './report.ts';
 import { replaySchedule } from './schedule.ts';
 
@@ -44,9 +44,9 @@ async function replayLabRun(
   terminal: Terminal,
   path: string,
   sink: TraceSink | undefined,
-  stops: InspectOptions,
+  flags: ReplayFlags,
 ): Promise<ExitCode> {
-  if (wantsInspector(stops)) {
+  if (wantsInspector(flags)) {
     const message = 'replay cannot stop a lab run under a debugger';
     const hint = 'Put a debugger statement into the peer: see docs/lab.md.';
     throw usageError(message, {
@@ -69,6 +69,7 @@ async function replayLabRun(
     { title, peer, schedule, result, verdict },
     conflictLines(locateConflict(recording)),
   );
+  noteEmptyWindow(terminal, flags, result.events);
   for (const row of checkLabRun(labRun).rows) wrapping(terminal).out(row);
   return verdict.exitCode;
 }

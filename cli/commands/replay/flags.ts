@@ -2,6 +2,7 @@
 import type { TraceSink } from '../../../campaign/failures/replay.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import type { TargetFlags } from '../../options/target.ts';
+import { label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
 export interface InspectOptions {
@@ -21,6 +22,14 @@ export interface ReplayFlags extends InspectOptions, TargetFlags {
 export function wantsInspector(options: InspectOptions): boolean {
   const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
   return (inspectAt ?? breakAtCause ?? breakAtViolation ?? breakOn) !== undefined;
+}
+
+/** Says why nothing was printed if `--from` lies beyond a run of `events` events. */
+export function noteEmptyWindow(terminal: Terminal, { from }: ReplayFlags, events: number): void {
+  if (from === undefined || from < events) return;
+  terminal.out(
+    `${label('Note')}--from ${from} selects nothing: the run has ${plural(events, 'event')}`,
+  );
 }
 
 /** Prints the events that the flags select, if any. Throws E_USAGE for a reversed range. */

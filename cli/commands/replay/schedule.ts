@@ -8,7 +8,7 @@ import { unobserved } from '../../../sim/peer/printing.ts';
 import type { Observer } from '../../../sim/world/observer.ts';
 import type { FileStatus, Runnable } from '../../options/open-run.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { wantsInspector, type InspectOptions } from './flags.ts';
+import { noteEmptyWindow, wantsInspector, type ReplayFlags } from './flags.ts';
 import { describeSchedule, printResult } from './report.ts';
 
 interface Target extends Runnable {
@@ -24,10 +24,10 @@ interface Target extends Runnable {
 export async function replaySchedule(
   terminal: Terminal,
   { scenario: { peer, bypassesPeer }, schedule, source, name, check }: Target,
-  stops: InspectOptions,
+  flags: ReplayFlags,
   sink: TraceSink | undefined,
 ): Promise<{ readonly run: RecordedRun; readonly verdict: Verdict }> {
-  const inspects = wantsInspector(stops);
+  const inspects = wantsInspector(flags);
   const printer = createPrinter(terminal, schedule.config.peers);
   // Under a debugger, the trace is printed by the run that stops, as its events happen.
   const run = inspects
@@ -36,7 +36,7 @@ export async function replaySchedule(
   const { rows = [], divergence = null, stale = [] } = unobserved(() => check?.(run)) ?? {};
   if (inspects) {
     const { inspect } = await import('./inspect.ts');
-    await inspect(terminal, { peer, schedule, source, run, printer }, stops, sink);
+    await inspect(terminal, { peer, schedule, source, run, printer }, flags, sink);
   }
   const { result } = run;
   const verdict = decide({ ...evidenceOfRun(result), checks: result.checks, stale, bypassesPeer });
@@ -46,6 +46,7 @@ export async function replaySchedule(
       ? []
       : (await import('./explain.ts')).explainRun(peer, schedule, result);
   printResult(terminal, { title, peer, schedule, result, verdict }, diagnosis);
+  noteEmptyWindow(terminal, flags, result.events);
   // Verifying the file is the purpose of this command, so --lenient does not excuse a divergence.
   if (divergence !== null) throw divergence;
   for (const row of rows) wrapping(terminal).out(row);
