@@ -11,7 +11,8 @@ const isShipped = (path: string) =>
 const pagesUnder = (folder: string) =>
   readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? [`${folder}/${name}`] : []));
 const LIBRARY_BUGS = ['examples/etcd/bugs', 'examples/hashicorp/bugs'];
-const FOLDERS = ['docs/bugs', 'examples/libraft', 'examples/rafts', ...LIBRARY_BUGS];
+const ADAPTERS = ['examples/etcd', 'examples/hashicorp', 'examples/libraft', 'examples/rafts'];
+const FOLDERS = ['docs/bugs', ...ADAPTERS, ...LIBRARY_BUGS];
 const ALL = [...PAGES, ...FOLDERS.flatMap(pagesUnder)];
 
 const prose = (page: string) => read(page).replaceAll(/^```[\s\S]*?^```/gm, '');

@@ -222,7 +222,7 @@ etcdTest('deferring quiet inputs changes no run', () => {
   }
 });
 
-/** docs/go-libraries.md explains these. */
+/** examples/etcd/README.md explains these. */
 const DEVIATIONS = {
   'a leader that is removed goes when the others can do without it': 'it keeps leading',
   'a follower that answers gets each entry once': 'an empty MsgApp announces each commit index',
