@@ -67,7 +67,7 @@ const BREACHES = {
   }),
   'claimed-nonsense': breach<{ claims: string }>({
     words: ({ claims }) =>
-      `returned invalid claims for a message: found ${claims}, expected null or a term with a vote and a match`,
+      `returned invalid claims for a message: found ${claims}, expected null or numbers: a term, the server voted for and the last index acknowledged`,
   }),
   'waits-for-unissued-write': breach<{ write: string }>({
     words: ({ write }) => `sent a message that waits for write ${write}, which it has not issued`,

@@ -172,6 +172,8 @@ export class Outbox<S, M extends PeerMessage> {
 
 /** Written so that NaN and undefined fail every comparison. */
 function areValidClaims({ term, vote = NONE, match = 0 }: Claims): boolean {
+  // `true` compares as 1, but a peer that claims it has mistaken the field for a flag.
+  if ((vote as unknown) === true || (match as unknown) === true) return false;
   return term >= 0 && vote >= 0 && match >= 0;
 }
 

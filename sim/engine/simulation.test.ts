@@ -258,6 +258,8 @@ describe('the contract', () => {
   test.each<[unknown, string]>([
     [{ term: Number.NaN }, '{"term":null}'],
     [{ term: 1, vote: 'n2' }, '{"term":1,"vote":"n2"}'],
+    [{ term: 1, vote: true }, '{"term":1,"vote":true}'],
+    [{ term: 1, match: true }, '{"term":1,"match":true}'],
     [5, '5'],
   ])('is violated by messages that claim %j', (claims, text) => {
     const peer = { ...raft, claims: () => claims } as Peer;
