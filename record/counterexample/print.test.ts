@@ -136,6 +136,14 @@ describe('a printed counterexample', () => {
     expect(text).toContain('* marks the 3 of 4 steps that the violation needs (9 runs).');
   });
 
+  test('does not call a step irrelevant if the violation needs it', () => {
+    const trace = toldInFull(canary, [timeout(3), ...TWO_VOTES]);
+    const steps = trace.steps.map((step) => ({ ...step, necessary: trace.steps[1]!.necessary }));
+    const text = printCounterexample({ ...trace, steps }).join(' ');
+    expect(text).toContain('but matters if marked *');
+    expect(text).not.toContain('irrelevant');
+  });
+
   test('a style changes only the styling', () => {
     const story = toldInFull(canary, [
       timeout(3),

@@ -130,6 +130,11 @@ function pastSummary({ past, steps, header }: CounterexampleTrace): string[] {
   const outside = steps.filter(({ inPast }) => !inPast).length;
   if (past === null || outside === 0) return [];
   const share = `${plural(outside, 'step')} (${Math.round(past.outsideShare * 100)} %)`;
+  // A step that the violation needs is relevant, whatever the check says that it compares.
+  const isNeeded = steps.some(({ inPast, necessary }) => !inPast && isNecessary(necessary));
+  if (past.of === 'violation' && isNeeded) {
+    return [`~ sends nothing that leads to the violation, but matters if marked *: ${share}.`];
+  }
   if (past.of === 'violation') {
     return [`~ outside the causal past of the violation, so irrelevant to it: ${share}.`];
   }
