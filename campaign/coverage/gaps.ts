@@ -184,7 +184,7 @@ export function listGaps(gaps: Gaps, scenario: string): readonly Gap[] {
   add('invariant', 'invariants never evaluated', gaps.invariants);
   add('regression', 'regressions that no longer show the planted bug', gaps.blindRegressions);
   if (undecided > 0) {
-    const text = `runs whose client history may not have been checked completely: ${undecided}`;
+    const text = `runs whose client history may not have been checked completely, as when it is too long or too concurrent: ${undecided}`;
     list.push({ count: plural(undecided, 'client history', 'client histories'), text });
   }
   if (gaps.plantedBugMissed) {

@@ -35,7 +35,7 @@ export function campaignPeersOption(): Option {
   return new ServersOption('N|A..B', text).argParser(parsePeerRange);
 }
 
-const DEFAULT_SIZES = `default: 1..7 in ${DEFAULT_SCENARIO}, else 5`;
+const DEFAULT_SIZES = 'default: 1..7 in the adaptive scenarios, 3 or 5 for a lab, else 5';
 
 /** The options of a campaign that select its runs. */
 export interface PopulationFlags {

@@ -315,9 +315,7 @@ function describeRecovery({ judged, recovered, legitimatelyStuck }: Totals): str
 /** Names every gap. */
 export function gapRows(gaps: readonly Gap[], strict: boolean): readonly Row[] {
   if (gaps.length === 0) return [];
-  const effect = strict
-    ? 'with --strict this fails the campaign'
-    : 'more seeds may help; --strict fails on this';
+  const effect = strict ? 'with --strict this fails the campaign' : '--strict fails on this';
   return [
     [LINE, ''],
     ['Not tested', `(${effect})`, 'yellow'],

@@ -58,7 +58,7 @@ export function addSaveCommand(
     .command('save')
     .description('save a failing schedule as a regression test')
     .argument('<file>', 'a schedule file or a trace')
-    .requiredOption('--as <name>', 'the name of the regression', parseName)
+    .requiredOption('--as <name>', 'the name of the regression (required)', parseName)
     .option(
       '--directory <directory>',
       'the directory of regressions',
