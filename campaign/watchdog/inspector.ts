@@ -68,18 +68,30 @@ export function locateMainThread(onLocation: LocationListener): void {
 
 let workerInspector: WorkerInspector | null = null;
 
-/** In the main thread: locates a worker, then resumes it unless `onLocation` has terminated it. */
-export function locateWorker(threadId: number, onLocation: LocationListener): void {
-  workerInspector ??= new WorkerInspector();
-  const connection = workerInspector.connect(threadId);
+/**
+ * In the main thread: locates a worker, then resumes it. To terminate the worker instead,
+ * `onLocation` returns a function that does so. The worker then stays paused until the inspector has
+ * detached from all workers, and that function is called. The order matters, because Node aborts the
+ * whole process if the inspector sends anything to a worker that is exiting.
+ */
+export function locateWorker(
+  threadId: number,
+  onLocation: (location: StackLocation | null) => (() => void) | null,
+): void {
+  const inspector = (workerInspector ??= new WorkerInspector());
+  const report: LocationListener = (location) => {
+    const terminate = onLocation(location);
+    if (terminate !== null) inspector.terminations.set(threadId, terminate);
+  };
+  const connection = inspector.connect(threadId);
   if (connection === null) {
-    workerInspector.closeIfIdle();
-    return onLocation(null);
+    report(null);
+    return inspector.closeIfIdle();
   }
   const timer = setTimeout(() => cancel(), WORKER_TIMEOUT_MS);
   const cancel = pauseAndLocate(connection, (location) => {
     clearTimeout(timer);
-    onLocation(location);
+    report(location);
   });
 }
 
@@ -128,6 +140,8 @@ function pauseAndLocate(connection: Connection, onLocation: LocationListener): (
  * instance, because every session receives the messages of all workers.
  */
 class WorkerInspector {
+  /** The functions that terminate workers once they are detached, by thread id. */
+  readonly terminations = new Map<number, () => void>();
   private readonly session = new Session();
   /** The inspector session of each worker, by thread id. */
   private readonly sessionIds = new Map<number, string>();
@@ -171,7 +185,7 @@ class WorkerInspector {
         // The worker's next task may have opened a connection in the meantime.
         if (this.listeners.get(sessionId) !== listeners) return;
         this.listeners.delete(sessionId);
-        post('Debugger.disable');
+        if (!this.terminations.has(threadId)) post('Debugger.disable');
         this.closeIfIdle();
       },
     };
@@ -182,15 +196,16 @@ class WorkerInspector {
    * of a step would wait for this thread to resume it, and could not even be terminated.
    */
   closeIfIdle(): void {
-    if (this.listeners.size > 0) return;
-    workerInspector = null;
     // A session must not be closed while it delivers a message.
     setImmediate(() => {
+      if (this.listeners.size > 0 || workerInspector !== this) return;
+      workerInspector = null;
       // Closing the session alone would leave the workers attached.
       for (const sessionId of this.sessionIds.values()) {
         this.session.post('NodeWorker.detach', { sessionId });
       }
       this.session.disconnect();
+      for (const terminate of this.terminations.values()) terminate();
     });
   }
 }

@@ -156,8 +156,8 @@ function startMonitor(workerData: MonitorData): Worker {
 
 /**
  * Watches a worker's task until the returned function is called. Besides hangs it detects runaway
- * memory use, which would abort the whole process. Calls `onLost` at most once, while the worker is
- * paused; the callback must terminate the worker.
+ * memory use, which would abort the whole process. Calls `onLost` at most once, and not after the
+ * returned function; the callback must terminate the worker at once.
  */
 export function startWatchdog(
   status: WorkerStatus,
@@ -165,9 +165,16 @@ export function startWatchdog(
   bounds?: RunBounds,
 ): () => void {
   if (patienceMs === 0) return () => {};
-  const watchdog = new WorkerWatchdog(status, onLost, bounds);
+  let isWatching = true;
+  const report = (loss: Loss): void => {
+    if (isWatching) onLost(loss);
+  };
+  const watchdog = new WorkerWatchdog(status, report, bounds);
   const timer = setInterval(() => watchdog.poll(), POLL_MS);
-  return () => clearInterval(timer);
+  return () => {
+    isWatching = false;
+    clearInterval(timer);
+  };
 }
 
 /**
@@ -248,13 +255,14 @@ class WorkerWatchdog {
       const now = readStatus(this.status);
       const isSameStep = now.run === run && now.steps === steps;
       const maxMb = isSameStep ? MAX_STEP_MB : MAX_RUN_MB;
-      if (location !== null && location.heapMb >= maxMb) this.onLost({ stuckMs: null, location });
-      else if (isSameStep && (isStuck || (location === null && this.hasGrown()))) {
-        this.onLost({ stuckMs: this.stuckMs, location });
-      } else {
-        this.isLocating = false;
-        this.baselineMb = residentMb();
+      const hasLeaked = location !== null && location.heapMb >= maxMb;
+      if (hasLeaked || (isSameStep && (isStuck || (location === null && this.hasGrown())))) {
+        const loss = { stuckMs: hasLeaked ? null : this.stuckMs, location };
+        return () => this.onLost(loss);
       }
+      this.isLocating = false;
+      this.baselineMb = residentMb();
+      return null;
     });
   }
 }
