@@ -52,8 +52,9 @@ export function predatesThirdChecks({ config }: Pick<InvariantContext, 'config'>
 /** An invariant's hooks, all optional. A hook returns null if the invariant holds. */
 export interface Hooks<F extends Finding> {
   /**
-   * Called after a step that changed the view, apart from the vote. `before` is from the same
-   * incarnation.
+   * Called after a step that changed `role`, `term`, `commitIndex`, `lastApplied`, `progress`, `log`,
+   * `configuration` or `preCandidate`. A change of only `votedFor` or `leader` does not call it.
+   * `before` is from the same incarnation.
    */
   readonly onStep?: (
     world: InvariantContext,
