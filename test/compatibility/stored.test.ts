@@ -80,7 +80,7 @@ describe('versions', () => {
     coverage: COVERAGE_VERSION,
     trends: TRENDS_VERSION,
   };
-  /** Add a row for each package version. Never change an existing one. */
+  /** `npm run version:raise` adds a row. Never change that of a released version. */
   const RELEASES: Record<string, string> = {
     '0.1.0': 'semantics 4 schedule 3 trace 1 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
     '0.2.0': 'semantics 4 schedule 3 trace 2 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
@@ -88,6 +88,7 @@ describe('versions', () => {
     '0.4.0': 'semantics 4 schedule 4 trace 2 campaign 4 lab-run 2 report 2 coverage 2 trends 1',
     '0.5.0': 'semantics 4 schedule 5 trace 3 campaign 5 lab-run 3 report 3 coverage 3 trends 1',
     '0.6.0': 'semantics 4 schedule 6 trace 3 campaign 6 lab-run 3 report 4 coverage 3 trends 1',
+    '0.7.0': 'semantics 4 schedule 6 trace 3 campaign 6 lab-run 3 report 4 coverage 3 trends 1',
   };
 
   test('a new format version or new engine semantics need a new package version', () => {

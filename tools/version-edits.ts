@@ -1,0 +1,45 @@
+/** The changes to files that raise the package version. */
+
+const VERSION = /^\d+\.\d+\.\d+$/;
+
+/**
+ * Returns the new text of each file that names the package version. `checksVersion` is that of the
+ * version that is left behind. Throws if `version` is not a later one, or a file lacks its place.
+ */
+export function versionEdits(
+  version: string,
+  checksVersion: number,
+  read: (path: string) => string,
+): Map<string, string> {
+  const { version: old } = JSON.parse(read('package.json')) as { readonly version: string };
+  if (!VERSION.test(version) || version.localeCompare(old, 'en', { numeric: true }) <= 0)
+    throw new Error(`Expected a version such as 1.2.3 that is later than ${old}, not ${version}.`);
+
+  const escaped = old.replaceAll('.', '\\.');
+  const manifest = [`("name": "raft-sim",\\s+"version": )"${escaped}"`, `$1"${version}"`] as const;
+  const tarball = [`raft-sim-${escaped}\\.tgz`, `raft-sim-${version}.tgz`] as const;
+  const places: Readonly<Record<string, readonly [pattern: string, replacement: string]>> = {
+    'package.json': manifest,
+    'package-lock.json': manifest,
+    'docs/reference/formats.md': manifest,
+    'docs/tutorial.md': tarball,
+    'docs/go-libraries.md': tarball,
+    // The new version begins with the formats of the old one.
+    'test/compatibility/stored.test.ts': [
+      `( +)'${escaped}'(: 'semantics .*\\n)`,
+      `$&$1'${version}'$2`,
+    ],
+    'campaign/journal/compatibility.ts': [
+      '(const CHECKS_OF_VERSIONS[^;]*\\n)(\\]\\);)',
+      `$1  ['${old}', ${checksVersion}],\n$2`,
+    ],
+  };
+  return new Map(
+    Object.entries(places).map(([path, [pattern, replacement]]) => {
+      const text = read(path);
+      const edited = text.replace(new RegExp(pattern, 'g'), replacement);
+      if (edited === text) throw new Error(`Nothing in ${path} matches /${pattern}/.`);
+      return [path, edited];
+    }),
+  );
+}
