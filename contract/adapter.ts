@@ -6,6 +6,7 @@
 import type { Us } from './effects.ts';
 import type { StoreCall } from './inputs.ts';
 import type { Command } from './log.ts';
+import type { Hidden } from './observations.ts';
 import type { Storage } from './peer.ts';
 
 /**
@@ -18,15 +19,13 @@ import type { Storage } from './peer.ts';
 export interface AdapterTraits {
   /** What the adapter has found out about the code, as sentences for reports. */
   readonly notes?: readonly string[] | undefined;
-  /** The checks that the adapter cannot support, by name, each with its reason. They do not run. */
-  readonly unchecked?: Readonly<Record<string, string>> | undefined;
+  /** What the adapter cannot show. The checks that observe any of it do not run. */
+  readonly hidden?: Hidden | undefined;
   /**
    * What 0.5.0 read of the code, if the adapter now reads more. Runs that were stored by then use
    * these values, because walks and verdicts depend on what is read.
    */
-  readonly earlier?:
-    | { readonly storage: Storage; readonly unchecked: AdapterTraits['unchecked'] }
-    | undefined;
+  readonly earlier?: { readonly storage: Storage; readonly hidden: Hidden } | undefined;
   /**
    * Set if the code makes no progress even without faults. The message of a liveness violation begins
    * with this clause.

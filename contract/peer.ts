@@ -26,6 +26,7 @@ export type * from './effects.ts';
 export * from './inputs.ts';
 export * from './log.ts';
 export type * from './messages.ts';
+export type * from './observations.ts';
 export * from './source.ts';
 export * from './view.ts';
 

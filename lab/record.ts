@@ -18,6 +18,7 @@ import { describeRpc, rpcKinds } from './network/rpc-message.ts';
 import { ClassRecorder } from './class-recorder.ts';
 import { runOn, type LabRun } from './run.ts';
 import { blackBoxResults } from './checks/black-box.ts';
+import { commitOwnTerm } from '../sim/check/invariants/commit.ts';
 
 export interface RecordedLab {
   readonly run: LabRun;
@@ -85,7 +86,7 @@ async function record<S, M extends PeerMessage>(
   const summary = summarise(simulation);
   const violation = violationIn(test, run);
   // A commit shows only in a later call.
-  if (recorder instanceof ClassRecorder && violation?.property === 'Commit Own Term')
+  if (recorder instanceof ClassRecorder && violation?.property === commitOwnTerm.name)
     recorder.recallSource('commitIndex');
   const result: RunResult = {
     ...summary,

@@ -2,6 +2,7 @@
 import type { Argument, Command } from 'commander';
 import { createProgram } from '../cli/program.ts';
 import { allChecks, type Check } from '../sim/check/invariants/catalogue.ts';
+import { OBSERVATIONS, observationsOf } from '../sim/check/observations.ts';
 
 /** The generated section of each page, by its path from the root of the repository. */
 export async function generatedSections(): Promise<ReadonlyMap<string, string>> {
@@ -58,18 +59,9 @@ function printChecks(checks: readonly Check[]): string {
 function needs(check: Check): string {
   return [
     check.bookkeeping && 'opt-in',
-    check.judgesClaims && '`claims`',
     check.judges && `the input \`${check.judges}\``,
-    check.judgesService && 'a service',
-    check.readsReplies === 'returns' && '`acknowledges`',
-    check.readsReplies === 'acknowledgements' && '`acknowledges` or `execute`',
     check.needsDesign && `the design \`${check.needsDesign}\``,
-    check.needsStableLeader && '`stableLeader`',
-    check.readsDisk && 'standard storage',
-    check.readsLog && 'the whole log in the view',
-    check.readsView === 'reads without a lease'
-      ? check.readsView
-      : check.readsView && `\`${check.readsView}\` in the view`,
+    ...observationsOf(check).map((each) => OBSERVATIONS[each]),
   ]
     .filter(Boolean)
     .join(', ');

@@ -14,6 +14,7 @@ import { Cluster } from '../../api/cluster/index.ts';
 import { checkConformance } from '../../api/conformance/index.ts';
 import { hostRaft } from '../host-raft.ts';
 import { ASYNC_CLASS, hostEdited, hostScript, SYNC_CLASS, type Edit } from './testing.ts';
+import { checksLostTo } from '../../sim/check/invariants/index.ts';
 
 const SEEDS = sized({ check: 4, ci: 15, nightly: 3_000 });
 const folder = temporaryFolder();
@@ -212,7 +213,7 @@ describe('calibration', () => {
         /^not checked: Vote Once, Election Restriction, Effect Ordering of votes \(pass `claims`/,
       ),
     ]);
-    expect(peer.adapterTraits?.unchecked).toHaveProperty(['Vote Once']);
+    expect(checksLostTo(peer.adapterTraits.hidden)).toHaveProperty(['Vote Once']);
   });
 
   ciTest.each<[string | undefined, Edit[]]>([
@@ -262,14 +263,14 @@ describe('calibration', () => {
       claims: ({ term, sure }: { term: number; sure?: boolean }, _from, to) =>
         sure === true ? { term, vote: to } : undefined,
     });
-    expect(peer.adapterTraits?.unchecked).not.toHaveProperty(['Vote Once']);
+    expect(checksLostTo(peer.adapterTraits.hidden)).not.toHaveProperty(['Vote Once']);
     expect(() => new Cluster(peer).elect(1)).toThrow('Effect Ordering');
   });
 
   ciTest('does not take the length of the log for a match index', async () => {
     const edit: Edit = ['ok: true, index }', 'ok: true, index: this.log.length }'];
     const peer = await hostEdited(folder, SYNC_CLASS, [edit]);
-    expect(peer.adapterTraits?.unchecked).toHaveProperty(['Acknowledged Kept']);
+    expect(checksLostTo(peer.adapterTraits.hidden)).toHaveProperty(['Acknowledged Kept']);
   });
 });
 

@@ -9,6 +9,16 @@ import { takesOffice, type Recogniser, type ServerStep } from '../../record/caus
 import { electorateOf, isSameConfiguration } from '../../sim/check/quorum.ts';
 import { blame, effectsOf, Evidence, logged } from '../hashicorp/evidence.ts';
 import type { EtcdMessage } from './messages.ts';
+import { freshReads, linearizability } from '../../sim/check/invariants/clients.ts';
+import { effectOrdering } from '../../sim/check/invariants/durability.ts';
+import {
+  configurationTruth,
+  oneChangeAtATime,
+  snapshotConfiguration,
+} from '../../sim/check/invariants/membership.ts';
+import { readQuorum } from '../../sim/check/invariants/reads.ts';
+import { requestsWithoutFaults } from '../../sim/check/liveness/without-faults.ts';
+import type { Property } from '../../sim/check/violation.ts';
 
 type Found = Side | undefined;
 
@@ -75,7 +85,7 @@ function panicked({ steps, violation }: Evidence, reason: RegExp): ServerStep | 
 
 function voteRequestBeforeWrite(run: Evidence): Found {
   const { facts, peer } = run.violation;
-  if (!run.violates('Effect Ordering') || facts['message'] !== 'MsgVote') return undefined;
+  if (!run.violates(effectOrdering) || facts['message'] !== 'MsgVote') return undefined;
   if (run.option('asyncStorageWrites') !== true || run.option('holdVoteRequests')) return undefined;
   return blame(
     run.steps.of(peer).at(-1),
@@ -121,7 +131,7 @@ function autoLeaveByRemovedLeader(run: Evidence): Found {
 
 function autoLeaveTwice(run: Evidence): Found {
   const isPanic = panicked(run, /can't leave a non-joint config/) !== undefined;
-  if (!isPanic && !run.violates('One Change at a Time')) return undefined;
+  if (!isPanic && !run.violates(oneChangeAtATime)) return undefined;
   const leavesAgain = ({ node, number }: ServerStep, index: number, context: unknown): boolean =>
     ['', 'CAA='].includes((context as { protobuf?: string } | undefined)?.protobuf ?? 'none') &&
     run.steps.configurationAt(node, number + 1, index - 1)?.outgoing.length === 0;
@@ -141,7 +151,7 @@ function autoLeaveTwice(run: Evidence): Found {
 }
 
 function snapshotOvertakesChange(run: Evidence): Found {
-  const isWrong = run.violates('Configuration Truth', 'Snapshot Configuration');
+  const isWrong = run.violates(configurationTruth, snapshotConfiguration);
   const overtaken = /snapshot has overtaken/;
   const earlier = run.lastLife(run.violation.peer).findLast((each) => logged(each, overtaken));
   return blame(
@@ -203,7 +213,7 @@ function readContext(step: ServerStep): string | undefined {
 }
 
 /** The steps in which leaders took the reads that the violation names. */
-function readsAtLeaders(run: Evidence, ...checks: readonly string[]): readonly ServerStep[] {
+function readsAtLeaders(run: Evidence, ...checks: readonly Property[]): readonly ServerStep[] {
   if (!run.violates(...checks)) return [];
   const { request, operations = [] } = run.violation.facts as {
     request?: string;
@@ -215,7 +225,7 @@ function readsAtLeaders(run: Evidence, ...checks: readonly string[]): readonly S
   );
 }
 
-const STALE_READ = ['Fresh Reads', 'Read Quorum', 'Linearizability'];
+const STALE_READ = [freshReads, readQuorum, linearizability];
 
 function removedLeaderStaleRead(run: Evidence): Found {
   return blame(
@@ -268,7 +278,7 @@ function repeatedReadIndex(run: Evidence): Found {
 }
 
 function readLostInRemoval(run: Evidence): Found {
-  const read = readsAtLeaders(run, 'Requests Without Faults').at(-1);
+  const read = readsAtLeaders(run, requestsWithoutFaults).at(-1);
   if (run.violation.code !== 'lost' || read === undefined || hasOneVoter(read.before))
     return undefined;
   return blame(
@@ -281,8 +291,7 @@ function readLostInRemoval(run: Evidence): Found {
 }
 
 function droppedChangeStaysPending(run: Evidence): Found {
-  if (!run.violates('Requests Without Faults') || run.violation.code !== 'refused')
-    return undefined;
+  if (!run.violates(requestsWithoutFaults) || run.violation.code !== 'refused') return undefined;
   const pending = /possible unapplied conf change at index ([0-9]+)/;
   const own = run.lastLife(run.violation.peer);
   const refusal = own.findLast((each) => logged(each, /^call ProposeConfChange/));

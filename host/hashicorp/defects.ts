@@ -9,6 +9,15 @@ import { findHangingCall } from '../../record/cause/replies.ts';
 import type { Recogniser, ServerStep } from '../../record/cause/steps.ts';
 import type { CallMessage } from '../goroutines/messages.ts';
 import { blame, effectsOf, Evidence, logged, received, sent } from './evidence.ts';
+import { acknowledgedMeansCommitted } from '../../sim/check/invariants/acknowledgements.ts';
+import { freshReads, linearizability } from '../../sim/check/invariants/clients.ts';
+import { leaderCompleteness } from '../../sim/check/invariants/commit.ts';
+import { electionRestriction } from '../../sim/check/invariants/election.ts';
+import { acknowledgedKept, committedNeverTruncated } from '../../sim/check/invariants/log.ts';
+import { configurationTruth, onlyVotersLead } from '../../sim/check/invariants/membership.ts';
+import { readQuorum } from '../../sim/check/invariants/reads.ts';
+import { stateMachineSafety } from '../../sim/check/invariants/state-machine.ts';
+import { callsReturn } from '../../sim/check/liveness/calls-return.ts';
 
 type Found = Side | undefined;
 
@@ -93,7 +102,7 @@ export function defectRecogniser(hasFixes: boolean): Recogniser {
   return (steps) => {
     const run = new Evidence(steps);
     if (obeysOlderTerm(run)) return null;
-    const isAboutCalls = run.violates('Acknowledged Means Committed', 'Calls Return');
+    const isAboutCalls = run.violates(acknowledgedMeansCommitted, callsReturn);
     for (const [name, defect] of defects) {
       const { find, upstream, within, affectsCalls = false } = defect;
       const side = affectsCalls === isAboutCalls ? find(run) : undefined;
@@ -155,8 +164,8 @@ function lastChange(log: LogView, last = log.lastIndex): number {
 function tornVote(run: Evidence): Found {
   const { peer, facts } = run.violation;
   // The voter breaks the first rule, and the leader that it elects the second.
-  const isElected = run.violates('Leader Completeness');
-  if (!isElected && !run.violates('Election Restriction')) return undefined;
+  const isElected = run.violates(leaderCompleteness);
+  if (!isElected && !run.violates(electionRestriction)) return undefined;
   const { term, vote = peer } = facts as { term: number; vote?: PeerId };
   const voted = (isElected ? run.steps.all : run.steps.of(peer)).find(
     (each) =>
@@ -178,7 +187,7 @@ function tornVote(run: Evidence): Found {
 
 /** The goroutine sleeps after a failed call, and then reads whatever the log holds by now. */
 function deposedReplicator(run: Evidence): Found {
-  if (!run.violates('Committed Never Truncated', 'Acknowledged Kept')) return undefined;
+  if (!run.violates(committedNeverTruncated, acknowledgedKept)) return undefined;
   const taken = run.steps.of(run.violation.peer).find((step) => {
     const request = received(step, 'AppendEntries');
     const isCurrent = request !== undefined && request.term >= step.before.term;
@@ -193,7 +202,7 @@ function deposedReplicator(run: Evidence): Found {
 
 /** A read that VerifyLeader allowed on a majority of replies, not all of which should count. */
 function wrongVerification(run: Evidence, needsNonVoter: boolean): Found {
-  if (!run.violates('Fresh Reads', 'Read Quorum', 'Linearizability')) return undefined;
+  if (!run.violates(freshReads, readQuorum, linearizability)) return undefined;
   const { request } = run.violation.facts;
   const own = run.lastLife(run.violation.peer);
   for (const grant of own.toReversed()) {
@@ -281,7 +290,7 @@ function verifyAwaitsRemoved(run: Evidence): Found {
 }
 
 function nonVoterLeads(run: Evidence, isOrdered: boolean): Found {
-  if (!run.violates('Only Voters Lead')) return undefined;
+  if (!run.violates(onlyVotersLead)) return undefined;
   const own = run.lastLife(run.violation.peer);
   const campaign = own.findLast(
     (step) => step.before.role !== 'candidate' && step.after.role !== 'follower',
@@ -322,7 +331,7 @@ function votedKnowingly({ steps, violation: { peer } }: Evidence): boolean {
 }
 
 function unstoredConfiguration(run: Evidence): Found {
-  if (!run.violates('Configuration Truth')) return undefined;
+  if (!run.violates(configurationTruth)) return undefined;
   const own = run.lastLife(run.violation.peer);
   const changed = own.findLast((step) => logged(step, /updating configuration/));
   const next = own.find(
@@ -341,7 +350,7 @@ function unstoredConfiguration(run: Evidence): Found {
 }
 
 function revertedConfiguration(run: Evidence): Found {
-  if (!run.violates('Configuration Truth')) return undefined;
+  if (!run.violates(configurationTruth)) return undefined;
   const own = run.lastLife(run.violation.peer);
   const step = own.findLast((each) => effectsOf(each, 'applySnapshot').length > 0);
   const snapshot = step && effectsOf(step, 'applySnapshot').at(-1)!.snapshot;
@@ -599,7 +608,7 @@ function conflictSurvivesSnapshot(run: Evidence): Found {
 }
 
 function commitBeyondRequest(run: Evidence): Found {
-  if (!run.violates('State Machine Safety')) return undefined;
+  if (!run.violates(stateMachineSafety)) return undefined;
   const step = run
     .lastLife(run.violation.peer)
     .findLast(({ before, after }) => after.commitIndex > before.commitIndex);

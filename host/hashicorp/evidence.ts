@@ -3,6 +3,7 @@ import type { Effect, PeerId, PeerView, SourceAction } from '../../contract/inde
 import { resolveReference, type Side } from '../../record/cause/references.ts';
 import type { ServerStep, Steps } from '../../record/cause/steps.ts';
 import type { CallMessage } from '../goroutines/messages.ts';
+import type { Property } from '../../sim/check/violation.ts';
 
 export class Evidence {
   readonly steps: Steps;
@@ -53,8 +54,8 @@ export class Evidence {
     return schedule.config.options?.[name] ?? peer.options[name]?.default;
   }
 
-  violates(...checks: readonly string[]): boolean {
-    return checks.includes(this.violation.property);
+  violates(...checks: readonly Property[]): boolean {
+    return checks.some(({ name }) => name === this.violation.property);
   }
 
   /** The steps of the server of `step` since it last started, up to and including `step`. */

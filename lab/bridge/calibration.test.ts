@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { GuestInput, GuestOutput, Solution } from '../api/guest.ts';
 import { JSON_SNAPSHOTS } from '../harness/services.ts';
 import { calibrate } from './calibration.ts';
+import { checksLostTo } from '../../sim/check/invariants/index.ts';
 
 function solutionThat(run: (input: GuestInput) => readonly GuestOutput[]): Solution {
   const guest = { nextUs: Infinity, status: { term: 0, isLeader: false }, run };
@@ -11,7 +12,7 @@ function solutionThat(run: (input: GuestInput) => readonly GuestOutput[]): Solut
 
 test('a check that is off because the trial run failed says how it failed', () => {
   const idle = calibrate(solutionThat(() => []));
-  expect(idle.unchecked).toMatchObject({
+  expect(checksLostTo(idle.hidden)).toMatchObject({
     'Leader Completeness': 'in a trial run, no leader was elected',
   });
   const { warnings } = calibrate(

@@ -11,6 +11,9 @@ import type { Guest, GuestInput, GuestOutput, Layout, Solution } from '../api/gu
 import { readAppend } from './leadership.ts';
 import { asksForVote, fieldsOf, grantsVote, kindOfMethod } from './messages.ts';
 import { NO_LAYOUT, valueAt } from './readings.ts';
+import type { Hidden, Observation } from '../../contract/index.ts';
+import { checksLostTo } from '../../sim/check/invariants/index.ts';
+import { hide } from '../../sim/check/observations.ts';
 
 const SERVERS = 3;
 const STEP_US = 10_000;
@@ -382,8 +385,8 @@ function runTrial(solution: Solution, isPatient: boolean): Trial {
 }
 
 export interface Calibration extends Layout {
-  /** Why a check cannot be made, by its name. */
-  readonly unchecked: Readonly<Record<string, string>>;
+  /** What could not be read, each with the reason. */
+  readonly hidden: Hidden;
   /** Sentences about the checks that are off or reduced, unless the user has chosen that. */
   readonly warnings: readonly string[];
   /** What release 0.5.0 read, which the runs that it stored depend on. */
@@ -438,23 +441,25 @@ function conclude(
     log === false
       ? 'fields.log is false'
       : (failure ?? 'no field held the log throughout a trial run');
-  const gaps: (readonly [checks: readonly string[], why: string | null])[] = [
-    [['Vote Once', 'Election Restriction', 'Elected By Majority'], noVotes],
-    [['Commit Own Term'], whyNoAppends(script, entryTerm)],
-    [['Leader Completeness', 'Election Restriction'], layout === undefined ? noLog : null],
+  const gaps: (readonly [why: string | null, ...observations: Observation[]])[] = [
+    [noVotes, 'votes', 'supporters'],
+    [whyNoAppends(script, entryTerm), 'entry terms'],
+    [layout === undefined ? noLog : null, 'candidate logs'],
   ];
-  const unchecked: Record<string, string> = {};
+  const hidden: Hidden = {};
   const warnings: string[] = [];
-  for (const [checks, why] of gaps) {
+  for (const [why, ...observations] of gaps) {
     if (why === null) continue;
-    for (const name of checks) unchecked[name] ??= why;
+    const gap = hide(why, ...observations);
+    Object.assign(hidden, gap);
+    const checks = Object.keys(checksLostTo(gap));
     if (why !== noLog || log !== false) warnings.push(`cannot check ${checks.join(', ')}: ${why}`);
   }
   if (vote === undefined && votedFor !== false)
     warnings.push(
       `Restart Truth checks the term but not the vote: ${noVotes ?? whyNoVoteField(trial)}`,
     );
-  return { ...(layout ?? NO_LAYOUT), vote: vote ?? '', unchecked, warnings };
+  return { ...(layout ?? NO_LAYOUT), vote: vote ?? '', hidden, warnings };
 }
 
 /** Before the script's first commit, the RPCs may simply not have occurred. */

@@ -1,18 +1,16 @@
 /** Presents a lab-style solution as a peer, for `fuzz`, `shrink` and the debuggers. */
-import type { AdapterTraits, Peer } from '../../contract/index.ts';
+import type { AdapterTraits, Hidden, Peer } from '../../contract/index.ts';
 import type { Solution } from '../api/guest.ts';
 import { calibrate, type Calibration } from './calibration.ts';
 import { callDigest, describeCall, KINDS, type CallMessage } from './messages.ts';
 import { RPC_CHECKS } from './rpc-checks.ts';
 import { BridgedServer } from './server.ts';
 
-/** The checks that need more than any solution's view shows. */
-const UNCHECKED = {
-  'Leader Heeded': 'GetState does not tell which leader a server follows',
-};
+/** What no solution's view shows. */
+const ALWAYS_HIDDEN: Hidden = { leader: 'GetState does not tell which leader a server follows' };
 
-function traitsOf({ log, unchecked }: Calibration): NonNullable<AdapterTraits['earlier']> {
-  return { storage: log === '' ? 'hidden' : 'blobs', unchecked: { ...UNCHECKED, ...unchecked } };
+function traitsOf({ log, hidden }: Calibration): NonNullable<AdapterTraits['earlier']> {
+  return { storage: log === '' ? 'hidden' : 'blobs', hidden: { ...ALWAYS_HIDDEN, ...hidden } };
 }
 
 /** `layout` says which fields invariants may read. By default, it throws as `calibrate` does. */
@@ -21,12 +19,12 @@ export function bridgedPeer(
   layout: Calibration = calibrate(solution),
 ): Peer<BridgedServer, CallMessage> {
   const { earlier = layout } = layout;
-  const { storage, unchecked } = traitsOf(layout);
+  const { storage, hidden } = traitsOf(layout);
   return {
     name: solution.name,
     states: 'mutable',
     storage,
-    adapterTraits: { unchecked, earlier: traitsOf(earlier) },
+    adapterTraits: { hidden, earlier: traitsOf(earlier) },
     needs: ['chance'],
     kinds: KINDS,
     firstServerNumber: 0,

@@ -6,12 +6,14 @@ import type { PeerId, PeerView } from '../../contract/index.ts';
 import type { Body, Guest, Solution } from '../api/guest.ts';
 import { Leadership } from './leadership.ts';
 import { refusesVote, type CallMessage, type LogEnd } from './messages.ts';
+import { commitOwnTerm } from '../../sim/check/invariants/commit.ts';
+import { electedByMajority, electionRestriction } from '../../sim/check/invariants/election.ts';
 
-export const RPC_CHECKS = [
-  'Commit Own Term',
-  'Election Restriction',
-  'Elected By Majority',
-] as const;
+export const RPC_CHECKS: readonly string[] = [
+  commitOwnTerm.name,
+  electionRestriction.name,
+  electedByMajority.name,
+];
 
 /** Stands for the term of a vote request that could not be read. */
 const ANY_TERM = 0;
@@ -61,7 +63,7 @@ export class RpcChecks {
     if (leadership.isSettled) return;
     const counted = leadership.sent(this.solution.decode(body), applied);
     if (counted !== null)
-      this.report('Commit Own Term', 'counted-older-entry', { term, ...counted });
+      this.report(commitOwnTerm.name, 'counted-older-entry', { term, ...counted });
   }
 
   answered(from: PeerId, { type, body }: CallMessage): void {
@@ -82,7 +84,7 @@ export class RpcChecks {
   /** The logs are as they were when the candidate asked, and when the request arrived here. */
   voted(term: number, vote: PeerId, own: LogEnd, other: LogEnd): void {
     if ((own.lastTerm - other.lastTerm || own.lastIndex - other.lastIndex) > 0)
-      this.report('Election Restriction', 'voted-for-older-log', { term, vote, own, other });
+      this.report(electionRestriction.name, 'voted-for-older-log', { term, vote, own, other });
   }
 
   /** Call at the end of each step. */
@@ -94,10 +96,10 @@ export class RpcChecks {
     const votes = 1 + new Set(others).size;
     if (2 * votes > this.servers.length) return;
     const configuration = { voters: this.servers, learners: [], outgoing: [] };
-    this.report('Elected By Majority', 'too-few-votes', { term, votes, configuration });
+    this.report(electedByMajority.name, 'too-few-votes', { term, votes, configuration });
   }
 
-  private report(check: (typeof RPC_CHECKS)[number], code: string, facts: object): void {
+  private report(check: string, code: string, facts: object): void {
     this.finding = { check, code, facts: { server: this.id, ...facts } };
   }
 }

@@ -40,6 +40,7 @@ import { logEndIn, logView, toLabCommand, voteIn } from './readings.ts';
 import { RpcChecks } from './rpc-checks.ts';
 import { Senders } from './senders.ts';
 import { ApplyError, BridgedService } from './service.ts';
+import { commitOwnTerm } from '../../sim/check/invariants/commit.ts';
 
 /** How far a tick advances the guest's clock. */
 const TICK_US: Us = 20_000;
@@ -316,7 +317,7 @@ export class BridgedServer {
   #addEarlierSources(sources: SourceNote[], before: PeerView | undefined): void {
     const { view } = this;
     for (const note of sources) this.#lastSources.set(note.action, note);
-    const isFound = view.finding !== before?.finding && view.finding?.check === 'Commit Own Term';
+    const isFound = view.finding !== before?.finding && view.finding?.check === commitOwnTerm.name;
     for (const action of ['term', 'votedFor', 'role', 'commitIndex'] as const) {
       const note = this.#lastSources.get(action);
       const isShown = view[action] !== before?.[action] || (isFound && action === 'commitIndex');

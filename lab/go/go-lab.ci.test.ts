@@ -357,7 +357,7 @@ describeWithGo('a solution in Go', () => {
       expect(calibration.earlier).toMatchObject({
         vote: '',
         log: '',
-        unchecked: { 'Commit Own Term': expect.any(String) },
+        hidden: { 'entry terms': expect.any(String) },
       });
       const { peer: bridged, schedule } = drawSeed(bridgedPeer(solution, calibration), 1);
       const statusUnder = (checksVersion: number) => {

@@ -9,7 +9,7 @@ import { describeValue, didYouMean, jsonText, RaftSimError } from '../../lib/err
 import type { LabTest } from '../suite/lab-test.ts';
 import { ALL_LAB_TESTS, testOfAnyEdition } from '../suite/index.ts';
 import { commitOwnTerm } from '../../sim/check/invariants/commit.ts';
-import { allRules, CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
+import { allRules, reportsReplies, CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
 import { checkOutcome } from '../../sim/schedule/file/checks.ts';
 import { MAX_STRING, parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { checkFormat, schemaError } from '../../sim/schedule/file/errors.ts';
@@ -89,7 +89,7 @@ export function disabledIn(
   const newer = allRules().filter(
     (rule) =>
       (rule.since ?? 1) > checksVersion &&
-      rule.readsReplies === undefined &&
+      reportsReplies({}, rule) &&
       rule.judges !== 'read' &&
       (isPurePeer || rule !== commitOwnTerm),
   );

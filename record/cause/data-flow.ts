@@ -18,18 +18,16 @@ import {
   type Steps,
 } from './steps.ts';
 import { findTurningPoints } from './turning-point.ts';
-
-/** The checks that compare the states and answers of services, and not logs. */
-const SERVICE_CHECKS = ['Linearizability', 'Replica Agreement', 'Snapshot Truth'];
-
-const READ_CHECKS = ['Fresh Reads', 'Read Quorum', 'Linearizability'];
+import { isAbout } from '../../sim/check/invariants/index.ts';
+import { linearizability } from '../../sim/check/invariants/clients.ts';
+import { applyOrder, snapshotTruth } from '../../sim/check/invariants/state-machine.ts';
 
 /** From this weight on, a lead says why its step should not have allowed a read. */
 const WRONG_GRANT_WEIGHT = 90;
 
 /** Whether the violation is about a read that a server allowed without the right to. */
-export function isWronglyAllowedRead(steps: Steps, { property }: Violation): boolean {
-  if (!READ_CHECKS.includes(property)) return false;
+export function isWronglyAllowedRead(steps: Steps, violation: Violation): boolean {
+  if (!isAbout(violation, 'reads')) return false;
   const leads = traceRead(steps, steps.recording.violationAt);
   return leads.some(({ weight }) => weight >= WRONG_GRANT_WEIGHT);
 }
@@ -39,14 +37,14 @@ export function traceOffence(steps: Steps, violation: Violation, offence: Side):
   const detection = steps.recording.violationAt;
   const step = steps.at(offence.event);
   // The sender's snapshot passed this check when it was taken, so the receiver has changed it.
-  const isInstalled = violation.property === 'Snapshot Truth' && step?.meaning === 'snapshot';
+  const isInstalled = violation.property === snapshotTruth.name && step?.meaning === 'snapshot';
   const isService =
     !isInstalled &&
-    SERVICE_CHECKS.includes(violation.property) &&
+    isAbout(violation, 'service') &&
     steps.recording.peer.adapterTraits?.ownStore === undefined;
-  const read = READ_CHECKS.includes(violation.property) ? traceRead(steps, detection) : [];
+  const read = isAbout(violation, 'reads') ? traceRead(steps, detection) : [];
   // A non-linearizable answer to a read need not be a stale one.
-  const isStale = violation.property !== 'Linearizability';
+  const isStale = violation.property !== linearizability.name;
   return [
     ...traceReplies(steps, violation),
     ...read.map(({ rule, ...each }) => (isStale && rule !== undefined ? { ...each, rule } : each)),
@@ -58,7 +56,7 @@ export function traceOffence(steps: Steps, violation: Violation, offence: Side):
 
 /** Whether a server has given its service something out of turn, which no other server can cause. */
 export function isOutOfTurn({ property, misapplied }: Violation): boolean {
-  return property === 'Apply Order' || (misapplied ?? 'content') !== 'content';
+  return property === applyOrder.name || (misapplied ?? 'content') !== 'content';
 }
 
 /** Entries are mostly applied out of order because of an old snapshot, or one that overtakes them. */
@@ -67,7 +65,7 @@ function traceAppliedOrder(
   { property, misapplied }: Violation,
   offence: Side,
 ): Lead[] {
-  if (property !== 'Apply Order' && misapplied === undefined) return [];
+  if (property !== applyOrder.name && misapplied === undefined) return [];
   const own = steps.of(offence.node, 0, offence.event);
   const step =
     own.findLast(({ meaning }) => meaning === 'snapshot') ??

@@ -25,6 +25,18 @@ import {
   type ServerStep,
   type Steps,
 } from './steps.ts';
+import { commitDurability, commitOwnTerm, matchTruth } from '../../sim/check/invariants/commit.ts';
+import {
+  electedByMajority,
+  electionRestriction,
+  voteOnce,
+} from '../../sim/check/invariants/election.ts';
+import { acknowledgedKept } from '../../sim/check/invariants/log.ts';
+import { onlyVotersLead, snapshotConfiguration } from '../../sim/check/invariants/membership.ts';
+import { monotoneCommit, monotoneTerm } from '../../sim/check/invariants/monotone.ts';
+import { changeAnswerTruth } from '../../sim/check/invariants/operator.ts';
+import { snapshotTruth } from '../../sim/check/invariants/state-machine.ts';
+import type { Invariant } from '../../sim/check/invariant.ts';
 
 /** A step that deviates from the Raft specification. */
 export interface Misstep extends Side {
@@ -35,35 +47,35 @@ export interface Misstep extends Side {
 /** Describes what the server did wrong, without naming it, or returns false. */
 export type StepRule = (step: ServerStep, steps: Steps) => string | false;
 
-const SNAPSHOT_CHECKS = ['Snapshot Truth', 'Snapshot Configuration'];
+const SNAPSHOT_CHECKS = [snapshotTruth, snapshotConfiguration];
 
 /** Each with the invariants that check the same thing. Disabling any of them disables it. */
 const DEVIATIONS: readonly (readonly [
   rule: string,
   kind: FindingKind,
   check: StepRule,
-  invariants?: readonly string[],
+  invariants?: readonly Invariant[],
 ])[] = [
-  ['Raft figure 2', 'lowered-term', lowersTerm, ['Monotone Term']],
-  ['Raft figure 2', 'lowered-commit', lowersCommit, ['Monotone Commit']],
+  ['Raft figure 2', 'lowered-term', lowersTerm, [monotoneTerm]],
+  ['Raft figure 2', 'lowered-commit', lowersCommit, [monotoneCommit]],
   ['Raft §5.1', 'obeyed-older-term', obeysOlderTerm],
-  ['Raft §5.2', 'forgot-vote', forgetsVote, ['Vote Once']],
-  ['Raft §5.2', 'changed-vote', changesVote, ['Vote Once']],
+  ['Raft §5.2', 'forgot-vote', forgetsVote, [voteOnce]],
+  ['Raft §5.2', 'changed-vote', changesVote, [voteOnce]],
   ['Raft §5.2', 'carried-vote', keepsVote],
-  ['Raft §5.2', 'led-in-adopted-term', leadsInAdoptedTerm, ['Elected By Majority']],
-  ['Raft §5.2', 'led-without-majority', leadsWithoutMajority, ['Elected By Majority']],
+  ['Raft §5.2', 'led-in-adopted-term', leadsInAdoptedTerm, [electedByMajority]],
+  ['Raft §5.2', 'led-without-majority', leadsWithoutMajority, [electedByMajority]],
   ['Raft §5.3', 'appended-as-follower', appendsWithoutLeading],
-  ['Raft §5.3', 'dropped-matching', dropsMatchingEntries, ['Acknowledged Kept']],
-  ['Raft §5.3', 'invented-match', inventsMatch, ['Match Truth']],
-  ['Raft §5.3', 'committed-without-majority', commitsWithoutMajority, ['Commit Durability']],
-  ['Raft §5.4.1', 'voted-for-older-log', votesForOlderLog, ['Election Restriction']],
-  ['Raft §5.4.2', 'committed-by-counting', commitsByCounting, ['Commit Own Term']],
+  ['Raft §5.3', 'dropped-matching', dropsMatchingEntries, [acknowledgedKept]],
+  ['Raft §5.3', 'invented-match', inventsMatch, [matchTruth]],
+  ['Raft §5.3', 'committed-without-majority', commitsWithoutMajority, [commitDurability]],
+  ['Raft §5.4.1', 'voted-for-older-log', votesForOlderLog, [electionRestriction]],
+  ['Raft §5.4.2', 'committed-by-counting', commitsByCounting, [commitOwnTerm]],
   ['Raft §7', 'snapshot-beyond-state', snapshotsTooMuch, SNAPSHOT_CHECKS],
   ['Raft §7', 'snapshot-of-wrong-term', snapshotsWrongTerm, SNAPSHOT_CHECKS],
   ['Raft §7', 'snapshot-of-wrong-configuration', snapshotsWrongConfiguration, SNAPSHOT_CHECKS],
   ['Raft figure 13', 'kept-conflicting-suffix', keepsConflictingSuffix],
-  ['dissertation §4.2.1', 'campaigned-without-vote', campaignsWithoutVote, ['Only Voters Lead']],
-  ['dissertation §4.1', 'accepted-without-change', acceptsWithoutChange, ['Change Answer Truth']],
+  ['dissertation §4.2.1', 'campaigned-without-vote', campaignsWithoutVote, [onlyVotersLead]],
+  ['dissertation §4.1', 'accepted-without-change', acceptsWithoutChange, [changeAnswerTruth]],
 ];
 
 /** Returns how a step deviates from Raft, or null if views and messages show no deviation. */
@@ -73,7 +85,7 @@ export function findDeviation(steps: Steps, step: ServerStep): Misstep | null {
   if (step.event.name === 'refused') return null;
   const { without = [] } = steps.recording.schedule.config;
   for (const [rule, kind, check, invariants] of DEVIATIONS) {
-    if (without.length > 0 && invariants?.some((name) => without.includes(name))) continue;
+    if (without.length > 0 && invariants?.some(({ name }) => without.includes(name))) continue;
     const words = check(step, steps);
     if (words !== false)
       return { event, node, rule, kind, other: step.arrived?.from, text: sentenceOf(node, words) };

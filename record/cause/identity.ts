@@ -9,23 +9,13 @@ import type { Side } from './references.ts';
 import { releasedDiagnosis } from './released-identity.ts';
 import { Steps, takesOffice, type ServerStep } from './steps.ts';
 import { Recording } from '../recording.ts';
+import { isAbout } from '../../sim/check/invariants/index.ts';
+import { freshReads } from '../../sim/check/invariants/clients.ts';
+import { commitDurability } from '../../sim/check/invariants/commit.ts';
+import { readQuorum } from '../../sim/check/invariants/reads.ts';
 
 /** A recording holds every state, so longer runs are not diagnosed. */
 const MAX_EVENTS = 200_000;
-
-/**
- * The checks that notice damaged logs. Which of them fails first is a matter of chance, so a wrong
- * step is one failure for all of them.
- */
-const LOG_SAFETY = new Set([
-  'Acknowledged Kept',
-  'Commit Durability',
-  'Committed Never Truncated',
-  'Leader Completeness',
-  'Log Matching',
-  'Match Truth',
-  'State Machine Safety',
-]);
 
 /** How a run failed. */
 export interface FailedRun {
@@ -72,7 +62,8 @@ export function identify(peer: Peer, schedule: Schedule, run: FailedRun): Identi
     }
     if (hasThrown) return plain;
     const fingerprint = fingerprintOf(steps);
-    const isLogSafety = fingerprint.isWrong && LOG_SAFETY.has(run.violation.property);
+    // A wrong step is one failure for all the checks that notice damaged logs.
+    const isLogSafety = fingerprint.isWrong && isAbout(run.violation, 'log safety');
     const harm = isLogSafety ? 'Log safety' : symptomOf(asHarm(run.violation));
     return {
       identity: `${harm}; ${keyOf(fingerprint)}`,
@@ -90,9 +81,9 @@ export function defectIdentity(name: string, isRegression = false): string {
 
 /** One bug lets a read violate Read Quorum or Fresh Reads, depending on whether it happens to be stale. */
 function asHarm(violation: Violation): Violation {
-  if (violation.property !== 'Read Quorum') return violation;
+  if (violation.property !== readQuorum.name) return violation;
   const facts = { server: violation.peer, request: violation.facts['request'], index: 0, shown: 0 };
-  return { ...violation, property: 'Fresh Reads', code: 'stale', facts };
+  return { ...violation, property: freshReads.name, code: 'stale', facts };
 }
 
 /** The part of a diagnosis that is the same in all runs of one bug. */
@@ -132,7 +123,7 @@ function fingerprintOf(steps: Steps): Fingerprint {
     takesOffice(step) || (before.role === 'leader' && after.commitIndex > before.commitIndex);
   if (
     counts &&
-    (isWrong || property === 'Commit Durability') &&
+    (isWrong || property === commitDurability.name) &&
     steps.configurationOf(before)?.outgoing[0] !== undefined
   ) {
     return { finding: null, mistake: 'joint quorum', isWrong: true };
@@ -141,7 +132,7 @@ function fingerprintOf(steps: Steps): Fingerprint {
     (each) => each.type === 'appendEntries' && each.after < before.log.lastIndex,
   );
   // Whether a read provably breaks a rule depends on the leases that the run's options allow.
-  const isRead = ['Fresh Reads', 'Read Quorum'].includes(property);
+  const isRead = [freshReads.name, readQuorum.name].includes(property);
   const isInputTelling = isWrong && (takesOffice(step) || meaning === 'snapshot');
   return {
     finding: irregular ?? first,

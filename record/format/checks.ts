@@ -5,7 +5,7 @@ import {
   DISABLED_BY_NAME,
 } from '../../sim/check/invariants/catalogue.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
-import { callsReturn } from '../../sim/check/liveness/calls-return.ts';
+import { allRules } from '../../sim/check/invariants/rules.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { plural } from './format.ts';
 
@@ -70,8 +70,8 @@ export function describeDisabled(unwatched: readonly DisabledCheck[]): string {
  * Whether a Raft may violate the check and still be safe. Such a finding can hide worse ones, so its
  * report says how to continue past it.
  */
-export function isStricterThanSafety({ kind, property }: Violation): boolean {
-  return kind === 'local' || property === callsReturn.name;
+export function isStricterThanSafety({ property }: Violation): boolean {
+  return allRules().some(({ name, stricterThanSafety }) => name === property && stricterThanSafety);
 }
 
 /** `setting` is how the user disables the rule: a flag, or an option in a test. */

@@ -34,6 +34,7 @@ import {
   type State,
   type InFlightMessage,
 } from './state.ts';
+import { readQuorum } from '../../sim/check/invariants/reads.ts';
 
 export interface SearchResult {
   /** `exhausted`: no path within the bounds has a violation. `limit`: `maxStates` was reached. */
@@ -111,8 +112,8 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
   ) {
     const { inputs } = completePeer(peer);
     // The vector clocks of Read Quorum triple the states, so it must be asked for by name.
-    const skipsRule = inputs.includes('read') && given.with?.includes('Read Quorum') !== true;
-    const config = skipsRule ? withRules(given, { without: ['Read Quorum'] }) : given;
+    const skipsRule = inputs.includes('read') && given.with?.includes(readQuorum.name) !== true;
+    const config = skipsRule ? withRules(given, { without: [readQuorum.name] }) : given;
     this.peer = peer;
     this.config = config;
     // Voters and learners are not interchangeable.

@@ -31,17 +31,16 @@ import type { DisabledCheck } from './disabled.ts';
 import { heldEntry } from './explain.ts';
 import type { Finding } from './finding.ts';
 import type { History } from './history.ts';
-import { indexHooks, type HooksByName, VIEW_CHANGES, HOOK_NUMBERS } from './hooks.ts';
-import type { Invariant, InvariantContext } from './invariant.ts';
+import { indexHooks, type HooksByName, VIEW_CHANGES } from './hooks.ts';
+import { HOOK_NAMES, HOOK_NUMBERS, type Invariant, type InvariantContext } from './invariant.ts';
 import type { ProvisionalCommit } from './ledger.ts';
+import { observationsOf, type ShownInRuns } from './observations.ts';
 import { violationOf, type Violation } from './violation.ts';
 import { witnessesOf } from './witnesses.ts';
 import { float64s } from '../../lib/typed-arrays.ts';
 
-const HOOK_COUNT = Object.keys(HOOK_NUMBERS).length;
-
 /** Whether any server has shown each optional view member; null until one could have. */
-type ViewMembers = Record<NonNullable<Invariant['readsView']>, boolean | null>;
+type ViewMembers = Record<ShownInRuns, boolean | null>;
 
 /** A checkpoint's copy of the checker's state; the ledger is saved separately. */
 export interface CheckerImage {
@@ -67,7 +66,7 @@ export class Checker {
     'reads without a lease': null,
   };
   /** How often each kind of hook was due, by {@link HOOK_NUMBERS}. */
-  private readonly calls = float64s(HOOK_COUNT);
+  private readonly calls = float64s(HOOK_NAMES.length);
 
   readonly invariants: readonly Invariant[];
   readonly unwatched: readonly DisabledCheck[];
@@ -111,8 +110,11 @@ export class Checker {
 
   /** Returns the evaluation count of invariant `at`, or 0 if the view lacks what it reads. */
   timesEvaluated(at: number): number {
-    const { readsView } = this.invariants[at]!;
-    return readsView === undefined || this.shows[readsView] === true ? this.callsOf(at) : 0;
+    const shows: Partial<Record<string, boolean | null>> = this.shows;
+    const isShown = observationsOf(this.invariants[at]!).every(
+      (each) => shows[each] === undefined || shows[each] === true,
+    );
+    return isShown ? this.callsOf(at) : 0;
   }
 
   /** Copies the checker's state between two events. The ledger is cloned separately. */

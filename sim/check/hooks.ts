@@ -4,10 +4,14 @@
  */
 import { NONE } from '../../contract/peer.ts';
 import type { Finding } from './finding.ts';
-import { checkHooks, type Hooks, type Invariant } from './invariant.ts';
+import {
+  checkHooks,
+  HOOK_NAMES,
+  HOOK_NUMBERS,
+  type HookName,
+  type Invariant,
+} from './invariant.ts';
 import { violationOf } from './violation.ts';
-
-type HookName = keyof Hooks<Finding>;
 
 /** A hook of the invariant at position `at`. */
 interface Hook<K extends HookName> {
@@ -25,30 +29,9 @@ export const VIEW_CHANGES = {
 } as const;
 const CHANGE_MASKS = 32;
 
-/** The position of each hook's call counter. */
-export const HOOK_NUMBERS = {
-  onStep: 0,
-  onElected: 1,
-  onAppend: 2,
-  onLeaderWrite: 3,
-  onCommit: 4,
-  onFirstCommit: 5,
-  onHandOver: 6,
-  onApply: 7,
-  onVote: 8,
-  onSend: 9,
-  onMatch: 10,
-  onSnapshot: 11,
-  onRead: 12,
-  onAnswer: 13,
-  onChangeAnswer: 14,
-  onRestart: 15,
-  onStop: 16,
-  onAcknowledge: 17,
-  onReadAllowed: 18,
-} as const satisfies Record<HookName, number>;
+type NamedHooks = { readonly [K in HookName]: readonly Hook<K>[] };
 
-export type HooksByName = { readonly [K in HookName]: readonly Hook<K>[] } & {
+export type HooksByName = NamedHooks & {
   /** By a mask of {@link VIEW_CHANGES}, the `onStep` hooks that can find something in such a step. */
   readonly onStepWith: readonly (readonly Hook<'onStep'>[])[];
   /** By invariant, the {@link HOOK_NUMBERS} of its hooks. */
@@ -80,33 +63,16 @@ export function indexHooks(invariants: readonly Invariant[]): HooksByName {
   let hooks = hookCache.get(invariants);
   if (hooks === undefined) {
     for (const each of invariants) if (!builtIn.has(each)) checkHooks(each, 'invariants');
-    const onStep = hooksNamed(invariants, 'onStep');
-    const numbered = Object.entries(HOOK_NUMBERS) as [HookName, number][];
+    const named = Object.fromEntries(
+      HOOK_NAMES.map((name) => [name, hooksNamed(invariants, name)]),
+    ) as unknown as NamedHooks;
     hooks = {
-      onStep,
-      onElected: hooksNamed(invariants, 'onElected'),
-      onAppend: hooksNamed(invariants, 'onAppend'),
-      onLeaderWrite: hooksNamed(invariants, 'onLeaderWrite'),
-      onCommit: hooksNamed(invariants, 'onCommit'),
-      onFirstCommit: hooksNamed(invariants, 'onFirstCommit'),
-      onHandOver: hooksNamed(invariants, 'onHandOver'),
-      onApply: hooksNamed(invariants, 'onApply'),
-      onVote: hooksNamed(invariants, 'onVote'),
-      onSend: hooksNamed(invariants, 'onSend'),
-      onMatch: hooksNamed(invariants, 'onMatch'),
-      onSnapshot: hooksNamed(invariants, 'onSnapshot'),
-      onRead: hooksNamed(invariants, 'onRead'),
-      onReadAllowed: hooksNamed(invariants, 'onReadAllowed'),
-      onAnswer: hooksNamed(invariants, 'onAnswer'),
-      onAcknowledge: hooksNamed(invariants, 'onAcknowledge'),
-      onChangeAnswer: hooksNamed(invariants, 'onChangeAnswer'),
-      onRestart: hooksNamed(invariants, 'onRestart'),
-      onStop: hooksNamed(invariants, 'onStop'),
+      ...named,
       onStepWith: Array.from({ length: CHANGE_MASKS }, (_, changes) =>
-        onStep.filter(({ at }) => isConcerned(invariants[at]!, changes)),
+        named.onStep.filter(({ at }) => isConcerned(invariants[at]!, changes)),
       ),
       numbersOf: invariants.map((invariant) =>
-        numbered.filter(([name]) => invariant[name] !== undefined).map(([, number]) => number),
+        HOOK_NAMES.flatMap((name) => (invariant[name] === undefined ? [] : HOOK_NUMBERS[name])),
       ),
     };
     hookCache.set(invariants, hooks);
@@ -150,7 +116,7 @@ export function trust(invariants: readonly Invariant[]): void {
 type HookFunction = (...facts: readonly unknown[]) => Finding | null | undefined;
 
 /** Returns the named hook, if any. A custom hook is wrapped so that it throws only HookError. */
-function guardHook<K extends keyof Hooks<Finding>>(invariant: Invariant, name: K): Invariant[K] {
+function guardHook<K extends HookName>(invariant: Invariant, name: K): Invariant[K] {
   const run = invariant[name];
   if (run === undefined || builtIn.has(invariant)) return run;
   const guarded: HookFunction = (...facts) => {

@@ -5,7 +5,13 @@
  * Hooks must only read the ledger and the nodes. The checker calls them before it records the event
  * in the ledger, so a hook compares the new event with everything that preceded it.
  */
-import type { LogEntry, PeerId, PeerView, Snapshot } from '../../contract/peer.ts';
+import {
+  SOURCE_ACTIONS,
+  type LogEntry,
+  type PeerId,
+  type PeerView,
+  type Snapshot,
+} from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { Breaches, Finding, FindingOf } from './finding.ts';
 import type { Acknowledgement } from './calls.ts';
@@ -13,6 +19,7 @@ import type { History } from './history.ts';
 import type { Ledger } from './ledger.ts';
 import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
+import { OBSERVATIONS } from './observations.ts';
 import type { Property } from './violation.ts';
 import type { AllowedRead } from './witnesses.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -205,7 +212,7 @@ export interface Invariant extends Property, Hooks<Finding> {
  * Declares an invariant. Its hooks may return any finding that its `breaches` describe. Pass it in
  * `invariants`, and its violations are counted, shrunk and reported like any other.
  *
- * @throws RaftSimError E_USAGE if the name, the kind or a hook is invalid.
+ * @throws RaftSimError E_USAGE if the name, the kind, an observation, an action or a hook is invalid.
  *
  * @example
  * const noLearnerLeads = invariant({
@@ -213,6 +220,7 @@ export interface Invariant extends Property, Hooks<Finding> {
  *   kind: 'end-to-end',
  *   statement: 'Only the first three servers become leader.',
  *   source: 'our deployment',
+ *   actions: ['role'],
  *   breaches: {
  *     'learner-leads': breach<{ server: PeerId; term: number }>({
  *       words: ({ server, term }) => `n${server} is a learner and leads term ${term}.`,
@@ -233,27 +241,32 @@ export function invariant<B extends Breaches>(
   return given;
 }
 
-const HOOK_NAMES: Readonly<Record<keyof Hooks<Finding>, true>> = {
-  onStep: true,
-  onElected: true,
-  onAppend: true,
-  onLeaderWrite: true,
-  onCommit: true,
-  onFirstCommit: true,
-  onHandOver: true,
-  onApply: true,
-  onVote: true,
-  onSend: true,
-  onMatch: true,
-  onSnapshot: true,
-  onRead: true,
-  onReadAllowed: true,
-  onAnswer: true,
-  onAcknowledge: true,
-  onChangeAnswer: true,
-  onRestart: true,
-  onStop: true,
-};
+export type HookName = keyof Hooks<Finding>;
+
+/** Every hook, with the position of its call counter. All other lists of hooks derive from this. */
+export const HOOK_NUMBERS = {
+  onStep: 0,
+  onElected: 1,
+  onAppend: 2,
+  onLeaderWrite: 3,
+  onCommit: 4,
+  onFirstCommit: 5,
+  onHandOver: 6,
+  onApply: 7,
+  onVote: 8,
+  onSend: 9,
+  onMatch: 10,
+  onSnapshot: 11,
+  onRead: 12,
+  onAnswer: 13,
+  onChangeAnswer: 14,
+  onRestart: 15,
+  onStop: 16,
+  onAcknowledge: 17,
+  onReadAllowed: 18,
+} as const satisfies Record<HookName, number>;
+
+export const HOOK_NAMES = Object.keys(HOOK_NUMBERS) as readonly HookName[];
 
 /** Throws RaftSimError E_USAGE unless `given` is an invariant. Catches misspelt hook names. */
 export function checkInvariant(given: object, source: string): void {
@@ -261,12 +274,22 @@ export function checkInvariant(given: object, source: string): void {
   const { name, kind } = given as Invariant;
   check.text('name', name);
   check.that('kind', kind, kind === 'end-to-end' || kind === 'local', "'end-to-end' or 'local'");
+  checkNames(given, source, 'observes', Object.keys(OBSERVATIONS));
+  checkNames(given, source, 'actions', SOURCE_ACTIONS);
   checkHooks(given, source);
+}
+
+function checkNames(given: object, source: string, member: string, known: readonly string[]): void {
+  const names: unknown = Reflect.get(given, member) ?? [];
+  const check = argumentsOf(source).list(member, names);
+  for (const name of names as readonly string[]) {
+    check.that(member, name, known.includes(name), `any of: ${known.join(', ')}`);
+  }
 }
 
 /** Throws RaftSimError E_USAGE if a hook is no function, or if another member looks like a hook. */
 export function checkHooks(given: object, source: string): void {
-  const hooks = Object.keys(HOOK_NAMES);
+  const hooks: readonly string[] = HOOK_NAMES;
   const hasHook = hooks.some((hook) => Reflect.get(given, hook) !== undefined);
   for (const key of membersOf(given)) {
     const value: unknown = Reflect.get(given, key);

@@ -25,6 +25,7 @@ import { allInvariants } from './invariants/index.ts';
 import { linearizability } from './invariants/clients.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 import type { NodeFacts } from '../node/node.ts';
+import { observes } from './observations.ts';
 
 /** A message with arbitrary claims. */
 export type FakeMessage = PeerMessage & Claims;
@@ -61,10 +62,14 @@ export interface FakeWrite {
   readonly entries: readonly LogEntry[];
 }
 
-/** The invariants that fit fake servers, which commit in a separate step and have no service. */
+/**
+ * The invariants that fit fake servers, which commit in a separate step and have no service. Scripts
+ * take shortcuts that a later invariant may forbid, so its test passes it to the cluster itself.
+ */
 export const fakeClusterInvariants = allInvariants
+  .filter(({ since = 1 }) => since <= 3)
   .filter(({ needsDesign, onChangeAnswer }) => (needsDesign ?? onChangeAnswer) === undefined)
-  .filter(({ readsReplies }) => readsReplies === undefined)
+  .filter((each) => !observes(each, 'acknowledgements'))
   .filter((each) => each !== commitProgress && each !== logAsWritten && each !== linearizability);
 
 export class FakeCluster implements InvariantContext {

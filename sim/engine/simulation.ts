@@ -21,7 +21,7 @@ import { Calls } from '../check/calls.ts';
 import { History } from '../check/history.ts';
 import { StoreHistory } from '../check/store-history.ts';
 import { predatesThirdChecks, type Invariant } from '../check/invariant.ts';
-import { reportsReplies, rulesFor } from '../check/invariants/rules.ts';
+import { reportsAcknowledgements, rulesFor } from '../check/invariants/rules.ts';
 import { Ledger } from '../check/ledger.ts';
 import type { LivenessReport } from '../check/liveness/liveness.ts';
 import { serviceInput, Replicated, guardService } from '../clients/replicated.ts';
@@ -224,7 +224,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
         ? new ConnectionNetwork(this)
         : new Network(config.network, config.peers, peer, seed));
     this.ledger = new Ledger(config.peers, service && createHistory(service, hasOwnStore));
-    if (reportsReplies(peer, 'acknowledgements')) this.ledger.calls = new Calls();
+    if (reportsAcknowledgements(peer)) this.ledger.calls = new Calls();
     this.arrivals = new Arrivals(config.peers);
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
     const { invariants, unwatched } = rulesFor(config, complete);

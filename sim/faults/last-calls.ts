@@ -87,7 +87,7 @@ export function failOver<S, M extends PeerMessage>(
   }
   const isHidden =
     peer.adapterTraits?.ownStore !== undefined &&
-    'Replica Agreement' in (peer.adapterTraits?.unchecked ?? {});
+    peer.adapterTraits.hidden?.['applied states'] !== undefined;
   if (!isHidden || node === NONE) return null;
   if (!nodes.some(({ up, view }) => up && view.log.snapshotIndex > 0)) return null;
   intervene(world, { kind: 'crash', node });

@@ -5,9 +5,7 @@ import { completePeer } from './complete-peer.ts';
 
 test('a complete peer still has the members that 0.5.0 published', () => {
   const recogniser = () => null;
-  const unchecked = { 'Vote Once': 'no claims' };
   const adapterTraits = {
-    unchecked,
     notes: ['learned'],
     stalledBecause: 'no leader',
     recogniser,
@@ -15,9 +13,12 @@ test('a complete peer still has the members that 0.5.0 published', () => {
     initialMembers: 'voters',
     isBlocking: true,
   } as const;
-  const peer = completePeer({ ...raft, adapterTraits });
+  const peer = completePeer({
+    ...raft,
+    adapterTraits: { ...adapterTraits, hidden: { 'applied index': 'why' } },
+  });
+  expect(peer.unchecked).toEqual({ 'Monotone Applied': 'why' });
   expect([
-    peer.unchecked,
     peer.adapterNotes,
     peer.obstacle,
     peer.recogniser,

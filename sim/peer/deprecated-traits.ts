@@ -1,8 +1,8 @@
 /** Keeps the members of `Peer.adapterTraits` that 0.5.0 published as members of a `CompletePeer`. */
 import type { AdapterTraits } from '../../contract/index.ts';
+import { checksLostTo } from '../check/invariants/index.ts';
 
 const MOVED = {
-  unchecked: 'unchecked',
   adapterNotes: 'notes',
   obstacle: 'stalledBecause',
   recogniser: 'recogniser',
@@ -35,3 +35,10 @@ for (const [former, name] of Object.entries(MOVED)) {
     },
   });
 }
+
+Object.defineProperty(DeprecatedTraits.prototype, 'unchecked', {
+  get(this: { readonly adapterTraits?: AdapterTraits }): unknown {
+    const hidden = this.adapterTraits?.hidden;
+    return hidden && checksLostTo(hidden);
+  },
+});

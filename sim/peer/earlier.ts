@@ -5,8 +5,8 @@ import { DecoratedPeer } from './decorated-peer.ts';
 
 export class EarlierPeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
   constructor(inner: CompletePeer<S, M>) {
-    const { storage, unchecked } = inner.adapterTraits!.earlier!;
-    const adapterTraits = { ...inner.adapterTraits, unchecked };
+    const { storage, hidden } = inner.adapterTraits!.earlier!;
+    const adapterTraits = { ...inner.adapterTraits, hidden };
     super(inner, Object.assign(new Traits(inner), { storage, adapterTraits }));
   }
 

@@ -11,8 +11,9 @@ import { CHECKS_WITHOUT_FAULTS } from '../liveness/without-faults.ts';
 import type { DisabledCheck } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
-import { reportsReplies, uncheckedOf, type CheckedPeer } from './rules.ts';
+import { reportsReplies, whyUnsupported, type CheckedPeer } from './rules.ts';
 import { availabilityDuringFaults } from '../liveness/availability.ts';
+import { observes, SHOWN_IN_RUNS } from '../observations.ts';
 
 /** No check is in the group `lab` any more, but stored reports have it. */
 export type CheckGroup = 'invariant' | 'liveness' | 'contract' | 'audit' | 'lab';
@@ -162,15 +163,15 @@ export function checkResults(
   without: readonly string[] = [],
 ): readonly CheckResult[] {
   return buildCheckResults(counts, (check) => {
-    const { name, group, judges, judgesService, needsDesign, needsStableLeader, readsView } = check;
+    const { name, group, judges, needsDesign } = check;
     if (without.includes(name)) return DISABLED_BY_NAME;
     if (group === 'audit' && peer.isAudited !== true) {
       return ['not applicable', 'the peer must be the built-in Raft of scenario audit'];
     }
-    if (!reportsReplies(peer, check.readsReplies)) {
+    if (!reportsReplies(peer, check)) {
       return ['not applicable', "the peer must declare `acknowledges: 'committed'`"];
     }
-    const reason = uncheckedOf(peer)[name];
+    const reason = whyUnsupported(check, peer);
     if (reason !== undefined) return ['not applicable', reason];
     if (judges !== undefined && !peer.inputs.includes(judges)) {
       return ['not applicable', `the peer must have '${judges}' in its \`inputs\``];
@@ -178,13 +179,14 @@ export function checkResults(
     if (needsDesign !== undefined && peer.design?.includes(needsDesign) !== true) {
       return ['not applicable', `the peer must have '${needsDesign}' in its \`design\``];
     }
-    if (judgesService === true && peer.service === undefined) {
+    if (observes(check, 'service') && peer.service === undefined) {
       return ['not applicable', 'the peer must provide `service`'];
     }
-    if (needsStableLeader === true && (peer.stableLeader ?? false) === false) {
+    if (observes(check, 'stable leader') && (peer.stableLeader ?? false) === false) {
       return ['not applicable', 'the peer must declare `stableLeader`'];
     }
-    if (readsView !== undefined && counts.lacks.includes(readsView)) return lacking(readsView);
+    const lack = SHOWN_IN_RUNS.find((each) => observes(check, each) && counts.lacks.includes(each));
+    if (lack !== undefined) return lacking(lack);
     const why = unwatched.find((each) => each.name === name)?.why;
     return why === undefined ? null : SKIPPED[why];
   });

@@ -39,6 +39,9 @@ import { monotoneApplied, monotoneCommit, monotoneMatch, monotoneTerm } from './
 import { Registry } from '../../../lib/registry.ts';
 import { changeAnswerTruth } from './operator.ts';
 import { readQuorum } from './reads.ts';
+import type { Hidden } from '../../../contract/index.ts';
+import { whyHidden } from '../observations.ts';
+import type { Concern, Violation } from '../violation.ts';
 
 /** The guarantees that the protocol gives to its users. */
 export let endToEndInvariants: readonly Invariant[] = [
@@ -92,6 +95,26 @@ trust(allInvariants);
 
 const registry = new Registry<Invariant>('invariant');
 for (const each of allInvariants) registry.add(each.name, each);
+
+/** Returns the built-in or registered invariant that `violation` reports, if it is one. */
+export function invariantOf({ property }: Pick<Violation, 'property'>): Invariant | undefined {
+  return allInvariants.find(({ name }) => name === property);
+}
+
+/** Whether the violated check declares `concern`. */
+export function isAbout(violation: Pick<Violation, 'property'>, concern: Concern): boolean {
+  return invariantOf(violation)?.concerns?.includes(concern) === true;
+}
+
+/** Names the default invariants that cannot run without what an adapter hides, each with the reason. */
+export function checksLostTo(hidden: Hidden): Record<string, string> {
+  const lost: Record<string, string> = {};
+  for (const each of allInvariants) {
+    const reason = whyHidden(each, hidden);
+    if (reason !== undefined && each.bookkeeping !== true) lost[each.name] = reason;
+  }
+  return lost;
+}
 
 /**
  * Enables `invariant` in every later run. Runs with `checks: 'end-to-end'` include it only if it is

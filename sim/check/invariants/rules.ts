@@ -28,6 +28,8 @@ import { AUDIT_CHECKS } from '../external-checks.ts';
 import { isFromLeader } from '../unheeded.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 import { availabilityDuringFaults } from '../liveness/availability.ts';
+import { addFlags } from '../deprecated-flags.ts';
+import { observes, whyHidden, type Observing } from '../observations.ts';
 
 /** The checks selected for a run. */
 export interface RuleSet {
@@ -55,19 +57,27 @@ export interface CheckedPeer {
   readonly adapterTraits?: Peer['adapterTraits'];
 }
 
-/** The checks that the peer's adapter cannot support, each with the reason. */
-export function uncheckedOf(peer: CheckedPeer): Readonly<Record<string, string>> {
-  return peer.adapterTraits?.unchecked ?? peer.unchecked ?? {};
+/** Returns the reason why the peer's adapter cannot support `check`, if it cannot. */
+export function whyUnsupported(
+  check: Observing & Pick<Property, 'name'>,
+  peer: CheckedPeer,
+): string | undefined {
+  const hidden = peer.adapterTraits?.hidden;
+  return hidden === undefined ? peer.unchecked?.[check.name] : whyHidden(check, hidden);
 }
 
-/** Whether the peer reports the replies that a check reads. */
-export function reportsReplies(
-  { acknowledges, adapterTraits }: Partial<CheckedPeer>,
-  replies: Property['readsReplies'],
-): boolean {
-  if (replies === undefined || acknowledges !== undefined) return true;
-  return replies === 'acknowledgements' && adapterTraits?.ownStore !== undefined;
+/** Whether the peer tells which writes it has acknowledged. */
+export function reportsAcknowledgements(peer: Partial<CheckedPeer>): boolean {
+  return peer.acknowledges !== undefined || peer.adapterTraits?.ownStore !== undefined;
 }
+
+/** Whether the peer reports the replies that `check` observes. */
+export function reportsReplies(peer: Partial<CheckedPeer>, check: Observing): boolean {
+  if (observes(check, 'returns')) return peer.acknowledges !== undefined;
+  return !observes(check, 'acknowledgements') || reportsAcknowledgements(peer);
+}
+
+for (const each of allRules()) addFlags(each);
 
 /** The version of the default checks. See `RuleChoice.checksVersion`. */
 export const CHECKS_VERSION = Math.max(...allRules().map(({ since = 1 }) => since));
@@ -136,7 +146,7 @@ function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
     peer.acknowledges,
     peer.adapterTraits?.ownStore !== undefined,
     peer.meanings?.some(isFromLeader),
-    Object.keys(uncheckedOf(peer)),
+    Object.keys(peer.adapterTraits?.hidden ?? peer.unchecked ?? {}),
   ]);
   let rules = ruleSetCache.get(key);
   if (rules === undefined) {
@@ -161,32 +171,31 @@ function choose(choice: RuleChoice, peer: CheckedPeer): RuleSet {
 
 /** Whether the peer has the input, the service or the design that a check is about. */
 function appliesTo(
-  { judges, judgesService, needsDesign, readsReplies }: Property,
+  check: Property,
   peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design' | 'acknowledges'>,
 ): boolean {
   const { inputs, service, design = [] } = peer;
-  if (!reportsReplies(peer, readsReplies)) return false;
+  const { judges, needsDesign } = check;
+  if (!reportsReplies(peer, check)) return false;
   if (needsDesign !== undefined && !design.includes(needsDesign)) return false;
-  if (judgesService === true && service === undefined) return false;
+  if (observes(check, 'service') && service === undefined) return false;
   return judges === undefined || inputs.includes(judges);
 }
 
-/** An adapter that lists one of these in its `rules` checks it itself; see `PeerView.finding`. */
-const ADAPTABLE = ['Commit Own Term', 'Election Restriction', 'Elected By Majority'];
-
 function whyDisabled(
-  { name, kind, bookkeeping, since = 1, judgesClaims, readsKinds, readsDisk, readsLog }: Property,
+  check: Property,
   { checks, checksVersion = Infinity, without = [], with: asked = [] }: RuleChoice,
   peer: CheckedPeer,
 ): DisabledCheck['why'] | null {
+  const { name, kind, bookkeeping, since = 1 } = check;
   const { rules, makesClaims, meanings = [], storage } = peer;
   if (without.includes(name)) return 'left-out';
-  if (judgesClaims === true && !makesClaims) return 'nothing-claimed';
-  const isAdapted = ADAPTABLE.includes(name) && rules.includes(name);
-  if (readsDisk === true && (storage ?? 'log') !== 'log' && !isAdapted) return 'log-in-blobs';
-  if (readsLog === true && storage === 'hidden' && !isAdapted) return 'log-not-shown';
-  if (Object.hasOwn(uncheckedOf(peer), name)) return 'state-hidden';
-  if (readsKinds === true && !meanings.some(isFromLeader)) return 'kinds-undeclared';
+  if (observes(check, 'claims') && !makesClaims) return 'nothing-claimed';
+  const isAdapted = check.adaptable === true && rules.includes(name);
+  if (observes(check, 'disk') && (storage ?? 'log') !== 'log' && !isAdapted) return 'log-in-blobs';
+  if (observes(check, 'log') && storage === 'hidden' && !isAdapted) return 'log-not-shown';
+  if (whyUnsupported(check, peer) !== undefined) return 'state-hidden';
+  if (observes(check, 'kinds') && !meanings.some(isFromLeader)) return 'kinds-undeclared';
   if (asked.includes(name)) return null;
   const isGuarantee = kind !== 'local' && kind !== 'contract' && bookkeeping !== true;
   if (checks === 'end-to-end' && !isGuarantee) return 'no-promise';

@@ -48,8 +48,8 @@ export const availabilityDuringFaults: Property = {
   statement:
     'While a quorum is healthy and connected, a leader is elected, stays in office and completes requests, whatever the other servers do. A leader without a quorum steps down.',
   source: 'dissertation §9.6, §4.2.3',
+  observes: ['stable leader'],
   breaches: OUTAGES,
-  needsStableLeader: true,
 };
 
 /** Whether a peer's `stableLeader` holds under these option values, which include defaults. */

@@ -20,7 +20,8 @@ export const callsReturn: Property = {
     'Once faults stop, every call to a running member of the cluster returns, with a result or an error.',
   source: 'dissertation §6.2',
   since: 3,
-  readsReplies: 'returns',
+  observes: ['returns'],
+  stricterThanSafety: true,
   breaches: {
     'call-hangs': breach<{
       server: PeerId;

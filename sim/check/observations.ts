@@ -1,0 +1,81 @@
+/** Decides whether a peer shows what a check observes. */
+import type { Hidden, Observation } from '../../contract/peer.ts';
+import { observationsOfFlags, type ObservationFlags } from './deprecated-flags.ts';
+
+/** The members of a check that say what it observes. */
+export interface Observing extends ObservationFlags {
+  /**
+   * What the check reads beyond roles and terms. It does not run for a peer that cannot show one of
+   * these, and reports say so. Default: nothing.
+   */
+  readonly observes?: readonly Observation[];
+}
+
+/** Only a run tells whether a peer shows these, because its view may leave them out. */
+export const SHOWN_IN_RUNS = [
+  'progress',
+  'configuration',
+  'entry terms',
+  'leader',
+  'reads without a lease',
+] as const satisfies readonly Observation[];
+
+export type ShownInRuns = (typeof SHOWN_IN_RUNS)[number];
+
+/**
+ * Every observation, with its name in the manual's table of checks. That is null if every pure peer
+ * shows it, or if another observation of the same checks implies it.
+ */
+export const OBSERVATIONS: Readonly<Record<Observation, string | null>> = {
+  claims: '`claims`',
+  kinds: '`kinds`',
+  disk: 'standard storage',
+  log: 'the whole log in the view',
+  service: 'a service',
+  acknowledgements: '`acknowledges` or `execute`',
+  returns: '`acknowledges`',
+  'stable leader': '`stableLeader`',
+  progress: '`progress` in the view',
+  configuration: '`configuration` in the view',
+  leader: '`leader` in the view',
+  'entry terms': 'the terms of entries',
+  'reads without a lease': 'reads without a lease',
+  'commit index': null,
+  'applied index': null,
+  'applied entries': null,
+  'applied states': null,
+  votes: null,
+  supporters: null,
+  'candidate logs': null,
+  'acknowledged entries': null,
+  'logged writes': null,
+  'served reads': null,
+  'stored state': null,
+};
+
+const known = new WeakMap<Observing, readonly Observation[]>();
+
+/** Lists what `check` observes, whether it says so in `observes` or with deprecated flags. */
+export function observationsOf(check: Observing): readonly Observation[] {
+  let all = known.get(check);
+  if (all === undefined) {
+    all = [...new Set([...(check.observes ?? []), ...observationsOfFlags(check)])];
+    known.set(check, all);
+  }
+  return all;
+}
+
+export function observes(check: Observing, observation: Observation): boolean {
+  return observationsOf(check).includes(observation);
+}
+
+/** Returns the reason why an adapter that hides these cannot support `check`, if it cannot. */
+export function whyHidden(check: Observing, hidden: Hidden): string | undefined {
+  const observation = observationsOf(check).find((each) => hidden[each] !== undefined);
+  return observation && hidden[observation];
+}
+
+/** Gives one reason for hiding several observations. */
+export function hide(reason: string, ...observations: readonly Observation[]): Hidden {
+  return Object.fromEntries(observations.map((each) => [each, reason]));
+}
