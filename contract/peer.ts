@@ -201,6 +201,19 @@ export interface Peer<
    */
   readonly design?: readonly DesignChoice[] | undefined;
   /**
+   * Returns how many of `voters` servers must hold an entry before it is committed, from 1 to `voters`.
+   * An election then needs a majority that overlaps every such set, and the checks count accordingly.
+   * Each half of a joint configuration is counted by itself. Default: a majority.
+   *
+   * @example commitQuorum: (voters) => Math.ceil(voters / 2) // Half of an even cluster commits.
+   */
+  readonly commitQuorum?: ((voters: number) => number) | undefined;
+  /**
+   * False promises that no read depends on the clock, although the code looks at it, say for a log
+   * line. Default: a look at the clock may be the check of a lease, and exempts the read from Read Quorum.
+   */
+  readonly clockLease?: boolean | undefined;
+  /**
    * Promises that a leader with a healthy, connected quorum stays in office whatever the other
    * servers do, as PreVote with CheckQuorum ensures (dissertation §9.6, §4.2.3). An object gives the
    * option values under which the promise holds. A leader without a quorum must step down. Enables

@@ -15,13 +15,14 @@ import type {
   Service,
   TimerMeaning,
 } from '../contract/index.ts';
+import { DESIGN_CHOICES } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { bundleGuest, bundleGuestSync, registerBundle, type Bundle, type Stubs } from './bundle.ts';
 import { countedGuest } from './bundle-counters.ts';
 import { calibrate } from './class/calibration.ts';
 import { defaultsOf, learn, type Learned } from './class/learn.ts';
 import type { HostedMessage } from './class/opaque-server.ts';
-import { hostedPeer } from './class/peers.ts';
+import { CLASS_DESIGNS, hostedPeer } from './class/peers.ts';
 import type { EntryContent } from './class/storage.ts';
 import { mentionedGlobals, watchGlobals } from './realm/missing-globals.ts';
 import { nodeRealms } from './realm/node-realm.ts';
@@ -29,6 +30,8 @@ import { quickJsRealms } from './realm/quickjs-realm.ts';
 import type { Realms } from './realm/realm.ts';
 import type { Unchecked } from './realm/runtime.ts';
 import { unobserved } from '../sim/peer/printing.ts';
+import type { DesignDeclarations } from './declarations.ts';
+import { warnOfOption, warnOfUnknownOptions, type OptionNames } from './unknown-options.ts';
 
 export type { HostedMessage };
 
@@ -36,7 +39,7 @@ export type { HostedMessage };
  * The options `kind`, `claims`, `timer` and `content` replace what the simulator would learn about a
  * class with typed storage. Each may return undefined to leave a case to the simulator.
  */
-export interface HostOptions {
+export interface HostOptions extends DesignDeclarations {
   /**
    * The adapter module, whose default export is a {@link ClassBoot}: `new URL('./adapter.ts',
    * import.meta.url)`, or a path.
@@ -108,6 +111,7 @@ export type HostedPeer = Peer<Hosted, HostedMessage>;
  */
 export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
   const entry = entryOf(options);
+  warnOfIgnored(options);
   const scripts = await bundleGuest(entry, options.stubs ?? {});
   registerBundle(entry, scripts);
   if (options.engine !== 'quickjs') return hostInNode(scripts, options);
@@ -121,12 +125,43 @@ export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
  */
 hostRaft.sync = (options: HostOptions): HostedPeer => {
   const entry = entryOf(options);
+  warnOfIgnored(options);
   const { engine = 'node', stubs = {} } = options;
   argumentsOf('hostRaft.sync').that('engine', engine, engine === 'node', "'node'");
   const scripts = bundleGuestSync(entry, stubs);
   registerBundle(entry, scripts);
   return hostInNode(scripts, options);
 };
+
+const OPTION_NAMES: OptionNames<HostOptions> = {
+  entry: true,
+  name: true,
+  acknowledges: true,
+  service: true,
+  options: true,
+  stubs: true,
+  engine: true,
+  isolate: true,
+  kind: true,
+  claims: true,
+  timer: true,
+  content: true,
+  design: true,
+  commitQuorum: true,
+  clockLease: true,
+  rules: true,
+};
+
+/** Warns of each option and design choice that has no effect on a class. */
+function warnOfIgnored(options: HostOptions): void {
+  warnOfUnknownOptions('hostRaft', options, OPTION_NAMES);
+  for (const choice of options.design ?? []) {
+    if (CLASS_DESIGNS.includes(choice)) continue;
+    warnOfOption(
+      `hostRaft ignores the design '${choice}'. A class can declare ${CLASS_DESIGNS.join(', ')}.`,
+    );
+  }
+}
 
 /** Checks the options, and returns the path of the adapter. */
 function entryOf(options: HostOptions): string {
@@ -136,7 +171,7 @@ function entryOf(options: HostOptions): string {
   for (const name of ['kind', 'claims', 'timer', 'content'] as const) {
     if (options[name] !== undefined) check.function(name, options[name]);
   }
-  const { acknowledges, service, options: settings } = options;
+  const { acknowledges, service, options: settings, design = [] } = options;
   check.that(
     'acknowledges',
     acknowledges,
@@ -145,6 +180,15 @@ function entryOf(options: HostOptions): string {
   );
   if (service !== undefined) check.object('service', service, 'apply', 'request');
   if (settings !== undefined) check.object('options', settings);
+  check.list('design', design);
+  for (const choice of design) {
+    check.that(
+      'design',
+      choice,
+      DESIGN_CHOICES.includes(choice),
+      `any of ${CLASS_DESIGNS.join(', ')}`,
+    );
+  }
   check.that('entry', entry, typeof entry === 'string' || entry instanceof URL, 'a URL or a path');
   return typeof entry === 'string' ? resolve(entry) : fileURLToPath(entry);
 }

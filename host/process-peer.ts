@@ -14,6 +14,7 @@ import { PROTOCOLS, type LineServer } from './lines/server.ts';
 import { releaseWhenIdle, startIdleTimer } from './process/idle.ts';
 import { Patience } from './process/patience.ts';
 import { ChildProgram } from './process/program.ts';
+import { LINE_OPTION_NAMES, warnOfUnknownOptions, type OptionNames } from './unknown-options.ts';
 
 /** The declarations that need lines which version 1 of the protocol lacks. */
 const LATER_DECLARATIONS = [
@@ -60,6 +61,18 @@ export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends Lin
   readonly patienceS?: number;
 }
 
+const OPTION_NAMES: OptionNames<ProcessOptions> = {
+  ...LINE_OPTION_NAMES,
+  protocol: true,
+  command: true,
+  directory: true,
+  env: true,
+  name: true,
+  startsOver: true,
+  multiplexes: true,
+  patienceS: true,
+};
+
 /**
  * Creates a peer from a command. Throws RaftSimError E_USAGE if an option is invalid or the command
  * does not start.
@@ -73,6 +86,7 @@ export function processPeer<M extends PeerMessage>(
 ): Peer<LineServer, M> {
   const check = argumentsOf('processPeer');
   check.object('options', options).list('command', options.command);
+  warnOfUnknownOptions('processPeer', options, OPTION_NAMES);
   const later = LATER_DECLARATIONS.find((member) => options[member] !== undefined);
   const {
     command,

@@ -65,6 +65,7 @@ export interface Calibration {
   readonly showsCommit: boolean;
   readonly showsMatch: boolean;
   readonly showsLeader: boolean;
+  readonly showsConfiguration: boolean;
   /** The longest election timeout, on the clock of the class; 0 if it is unknown. */
   readonly longestElectionMs: number;
   /** The default timeout of `call`, on the clock of the class. */
@@ -182,6 +183,7 @@ export function calibrate(
     showsCommit: shows('commitIndex'),
     showsMatch: shows('matchIndex'),
     showsLeader: shows('leader'),
+    showsConfiguration: shows('configuration'),
     longestElectionMs: timing.longestElectionMs,
     callTimeoutMs: timing.callTimeoutMs,
     stalledBecause,

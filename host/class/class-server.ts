@@ -4,6 +4,7 @@ import {
   type AnyInput,
   type Command,
   type Configuration,
+  type DesignChoice,
   type Durable,
   type Effect,
   type LogEntry,
@@ -19,6 +20,7 @@ import {
   type WriteToken,
 } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
+import { isSameConfiguration } from '../../sim/check/quorum.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import { copyJson } from '../realm/copy.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
@@ -85,7 +87,12 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   private leader: PeerId = NONE;
   private commitIndex: number;
   private lastApplied: number;
+  /** The last index that the simulator's service has applied. */
+  private serviceIndex: number;
   private progress: (ProgressView | null)[] | null = null;
+  // Each of these is undefined unless the declared design needs it.
+  private configuration: Configuration | undefined = undefined;
+  private preCandidate: boolean | undefined = undefined;
   /** Proposals that are not in the log yet, by {@link keyOf} their command. */
   private readonly proposals = new Map<unknown, RequestId>();
   /** The operations that `execute` has received, by the number of their call. */
@@ -100,7 +107,12 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   private hasRun = false;
   private flushes = 0;
 
-  constructor(config: PeerConfig, durable: Durable, conventions: Conventions) {
+  constructor(
+    config: PeerConfig,
+    durable: Durable,
+    conventions: Conventions,
+    design: readonly DesignChoice[] = [],
+  ) {
     super(config, conventions.usPerMs);
     this.peers = config.peers;
     this.conventions = conventions;
@@ -118,9 +130,16 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.votedFor = durable.votedFor;
     this.commitIndex = machine.handed;
     this.lastApplied = machine.handed;
+    this.serviceIndex = machine.handed;
+    if (design.includes('applied-configurations')) {
+      this.configuration = durable.snapshot?.configuration ?? config.bootstrap;
+    }
+    if (design.includes('pre-candidates')) this.preCandidate = false;
   }
 
   protected handle(input: AnyInput<ClassMessage>): void {
+    if (input.type === 'applied') this.serviceIndex = input.index;
+    this.followService();
     if (input.type === 'timer') return this.timeOut(input.timer);
     this.flushes = 0;
     if (this.conventions.executes && (input.type === 'propose' || input.type === 'read')) {
@@ -145,11 +164,21 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
         this.storage.persisted(input.token);
         if (this.storage.hasBackgroundWrites) this.run({ kind: 'durable', token: input.token });
         return;
-      case 'applied':
-        this.lastApplied = input.index;
-        return;
       default:
     }
+  }
+
+  /**
+   * The service receives a configuration as soon as it is committed. A class that applies it later
+   * still counts by the previous one, so the view's applied index waits for the class.
+   */
+  private followService(): void {
+    const { configuration, serviceIndex } = this;
+    if (configuration !== undefined && serviceIndex !== this.lastApplied) {
+      const applied = this.storage.log.configurationAt(serviceIndex) ?? this.config.bootstrap;
+      if (!isSameConfiguration(applied, configuration)) return;
+    }
+    this.lastApplied = serviceIndex;
   }
 
   private execute(id: RequestId, call: StoreCall | undefined): void {
@@ -203,6 +232,9 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const isShown = this.conventions.executes
       ? this.followStore(mayLag)
       : this.followMachine(mayLag);
+    // A configuration is checked against the commit index, so it waits until that is shown.
+    if (isShown && this.shown !== null) this.readConfiguration(this.shown);
+    if (this.shown !== null) this.readProgress(this.shown);
     if (this.unread.length > 0) {
       for (const { place, sent } of this.unread) {
         const message = this.conventions.vocabulary.read(sent, this.config.id, storage);
@@ -251,7 +283,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
 
   private read(shown: ClassShown): void {
     const { peers, storage } = this;
-    const { term, votedFor, commitIndex = 0, matchIndex } = shown;
+    const { term, votedFor, commitIndex = 0 } = shown;
     if (!Number.isSafeInteger(commitIndex) || commitIndex < 0) {
       throw new TypeError(
         `show().commitIndex is ${describeValue(commitIndex)}; expected the number of committed entries`,
@@ -265,6 +297,22 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.votedFor =
       votedFor === undefined ? storedVote : serverNamed(votedFor, peers, 'show().votedFor');
     this.leader = serverNamed(shown.leader, peers, 'show().leader');
+    if (this.preCandidate !== undefined) this.preCandidate = /^pre/i.test(shown.role);
+  }
+
+  private readConfiguration({ configuration }: ClassShown): void {
+    if (this.configuration === undefined) return;
+    if (!isObject(configuration?.voters)) {
+      throw new TypeError(
+        `show().configuration is ${describeValue(configuration)}; expected { voters, outgoing?, learners? } with lists of servers`,
+      );
+    }
+    const used = this.storage.toConfiguration(configuration);
+    if (!isSameConfiguration(used, this.configuration)) this.configuration = used;
+  }
+
+  private readProgress({ matchIndex }: ClassShown): void {
+    const { peers } = this;
     this.progress = null;
     if (matchIndex === undefined || this.role !== 'leader') return;
     const progress: (ProgressView | null)[] = [null, ...peers.map(() => null)];
@@ -284,7 +332,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     if (!this.methods.includes('reconfigure')) return true;
     const { log } = this.storage;
     const { voters, outgoing, learners } =
-      log.configurationAt(log.lastIndex) ?? this.config.bootstrap;
+      this.configuration ?? log.configurationAt(log.lastIndex) ?? this.config.bootstrap;
     return voters.includes(id) || outgoing.includes(id) || learners.includes(id);
   }
 
@@ -318,7 +366,11 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const { role, term, votedFor, leader, commitIndex, lastApplied, progress } = this;
     const { log } = this.storage;
     const state = this.fields;
-    return { role, term, votedFor, leader, commitIndex, lastApplied, log, progress, state };
+    const view = { role, term, votedFor, leader, commitIndex, lastApplied, log, progress, state };
+    const { configuration, preCandidate } = this;
+    const tickLease = this.shown?.tickLease === true || undefined;
+    if ((configuration ?? preCandidate ?? tickLease) === undefined) return view;
+    return { ...view, configuration, preCandidate, tickLease };
   }
 
   started(methods: readonly RequestMethod[]): void {

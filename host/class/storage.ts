@@ -232,8 +232,13 @@ export class Storage implements Disk {
     return { term, kind: 'config', configuration, original };
   }
 
-  private toConfiguration({ voters, outgoing, learners }: Partial<Configuration>): Configuration {
-    const ids = (names: readonly unknown[] | undefined): PeerId[] =>
+  /** Converts the class's names of members. Throws TypeError if one names no server. */
+  toConfiguration({
+    voters,
+    outgoing,
+    learners,
+  }: Partial<Record<keyof Configuration, Iterable<unknown> | undefined>>): Configuration {
+    const ids = (names: Iterable<unknown> | undefined): PeerId[] =>
       Array.from(names ?? [], (name) => serverNamed(name, this.writer.peers, 'a member')).sort(
         (a, b) => a - b,
       );

@@ -11,8 +11,10 @@ import { buildAdapter } from './build.ts';
 import { recogniserFor } from './defects.ts';
 import { checkFeatures, optionsFor, type EtcdFeatures } from './features.ts';
 import { claims, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
+import { declarationsIn, DESIGN_MEMBERS, type DesignDeclarations } from '../declarations.ts';
 
-export interface EtcdOptions {
+/** A fork declares how its design differs from the library's. */
+export interface EtcdOptions extends DesignDeclarations {
   /**
    * A directory of the Go module that requires the library, or of the library itself. Outside a
    * module, the library comes from GOPATH or from Debian's package. Default: the
@@ -79,7 +81,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   const args = config === undefined ? [] : [JSON.stringify(config)];
   if (config !== undefined) checkConfig(program, args);
   const command = [program, ...flags, ...args];
-  const design = [...DESIGN];
+  const design = [...DESIGN, ...(options.design ?? [])];
   // Before 3.6, a leader counts its own entries while they are still being written.
   if (minor < 6) design.push('unstable-log');
   if (options.reuseIds !== true) design.push('unique-ids');
@@ -93,7 +95,8 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
     ticks: true,
     tracksRequests: true,
     inputs: ['read', 'reconfigure', 'transfer', 'sendFailed'],
-    design,
+    ...declarationsIn(options),
+    design: [...new Set(design)],
     stableLeader: { preVote: true, checkQuorum: true, campaigns: false },
     options: optionsFor(features, minor),
     kinds: KINDS,
@@ -126,18 +129,22 @@ function checkOptions(options: EtcdOptions): void {
   const { directory = '.', library = '', features = {}, config = {}, env = {}, ...rest } = options;
   const { name = '', deferInputs = true, reuseIds = false, ...unknown } = rest;
   for (const key of Object.keys(unknown)) {
+    if (DESIGN_MEMBERS.some((each) => each === key)) continue;
     check.that(
       'options',
       key,
       false,
-      'directory, library, features, config, deferInputs, reuseIds, env or name',
+      'directory, library, features, config, deferInputs, reuseIds, env, name or a declaration such as design',
     );
   }
   check.that('deferInputs', deferInputs, typeof deferInputs === 'boolean', 'true or false');
   check.that('reuseIds', reuseIds, typeof reuseIds === 'boolean', 'true or false');
   if (!(directory instanceof URL)) check.text('directory', directory);
   check.text('library', library).text('name', name);
-  check.object('config', config).object('env', env);
+  check
+    .object('config', config)
+    .object('env', env)
+    .list('design', options.design ?? []);
   checkFeatures(features);
   for (const field of Object.keys(config)) {
     // Go matches the names of fields without regard to case.

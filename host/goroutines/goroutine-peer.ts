@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { OptionalInput, Peer } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
+import { declarationsIn, DESIGN_MEMBERS, type DesignDeclarations } from '../declarations.ts';
 import { buildAdapter, type Preparation } from './build.ts';
 import { compileProgram, Machine } from './machine.ts';
 import {
@@ -22,10 +23,10 @@ export type { CallMessage };
 
 type Declared = Pick<
   Peer<unknown, CallMessage>,
-  'name' | 'options' | 'inputs' | 'design' | 'stableLeader' | 'claims' | 'describe' | 'acknowledges'
+  'name' | 'options' | 'inputs' | 'stableLeader' | 'claims' | 'describe' | 'acknowledges'
 >;
 
-export interface GoroutineOptions extends Declared {
+export interface GoroutineOptions extends Declared, DesignDeclarations {
   /** A directory with the adapter: a package `main` that imports `raftsim/sim` and the library. */
   readonly adapter: string | URL;
   /** The import path of the library. Reports name the lines of its module. */
@@ -59,7 +60,7 @@ const KEYS = [
   'ticks',
   'options',
   'inputs',
-  'design',
+  ...DESIGN_MEMBERS,
   'stableLeader',
   'claims',
   'describe',
@@ -120,6 +121,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
     needs: ['chance'],
     adapterTraits: { isBlocking: true, awaitsTransfers: acknowledges !== undefined },
     inputs,
+    ...declarationsIn(options),
     design: [...new Set([...design, 'requested-snapshots' as const])],
     stableLeader: options.stableLeader,
     ...(acknowledges && { acknowledges }),

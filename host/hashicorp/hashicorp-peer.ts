@@ -11,6 +11,7 @@ import { findLibrary, findWorkspace, listPackages } from '../toolchain/packages.
 import { defectRecogniser } from './defects.ts';
 import { addedFile, LATER_FEATURES, readDeclarations, SOURCE } from './library.ts';
 import type { Declarations } from './library.ts';
+import { declarationsIn, DESIGN_MEMBERS, type DesignDeclarations } from '../declarations.ts';
 
 /** The ways to configure and drive the library. A campaign varies those that the version has. */
 export interface HashicorpFeatures {
@@ -44,7 +45,8 @@ export interface HashicorpFeatures {
   readonly pauses: number;
 }
 
-export interface HashicorpOptions {
+/** A fork declares how its design differs from the library's. */
+export interface HashicorpOptions extends DesignDeclarations {
   /**
    * A directory of the Go module that requires the library, or of the library itself. Outside a
    * module, the library comes from GOPATH or from Debian's package. Default: the current directory.
@@ -164,6 +166,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     adapter: shippedPath('host/hashicorp/adapter'),
     library: LIBRARY,
     prepare: () => ({ added, tags: hasPreVote ? ['raftsim_prevote'] : [] }),
+    ...declarationsIn(options),
     kinds: KINDS,
     options: optionsOf(features, declared),
     inputs: ['read', 'reconfigure', 'transfer', 'writeFailed'],
@@ -218,7 +221,13 @@ function checkOptions(options: HashicorpOptions): void {
   const check = argumentsOf(SOURCE).object('options', options);
   const { directory = '.', features = {}, config = {}, env = {}, name = '', ...unknown } = options;
   for (const key of Object.keys(unknown)) {
-    check.that('options', key, false, 'directory, features, config, env or name');
+    if (DESIGN_MEMBERS.some((each) => each === key)) continue;
+    check.that(
+      'options',
+      key,
+      false,
+      'directory, features, config, env, name or a declaration such as design',
+    );
   }
   if (!(directory instanceof URL)) check.text('directory', directory);
   check.text('name', name).object('features', features).object('config', config).object('env', env);

@@ -157,6 +157,19 @@ export interface ClassShown {
     | ReadonlyMap<ServerName, number>
     | Readonly<Record<string | number, number>>
     | undefined;
+  /**
+   * The members by which the server counts its quorums. It is read only with the design
+   * `applied-configurations`, which requires it. Otherwise the newest configuration in the log counts.
+   */
+  readonly configuration?:
+    | {
+        readonly voters: Iterable<ServerName>;
+        readonly outgoing?: Iterable<ServerName> | undefined;
+        readonly learners?: Iterable<ServerName> | undefined;
+      }
+    | undefined;
+  /** True while the server measures a lease by counting ticks; see `PeerView.tickLease`. */
+  readonly tickLease?: boolean | undefined;
 }
 
 /** A server as its adapter presents it. An exception or rejection fails the run. */

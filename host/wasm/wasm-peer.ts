@@ -10,8 +10,17 @@ import { loadedModules } from './loaded-modules.ts';
 import { createModulePeer, type WasmOptions } from './module-peer.ts';
 import type { PooledServer } from './servers.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { LINE_OPTION_NAMES, warnOfUnknownOptions, type OptionNames } from '../unknown-options.ts';
 
 export type { WasmOptions };
+
+const OPTION_NAMES: OptionNames<WasmOptions> = {
+  ...LINE_OPTION_NAMES,
+  module: true,
+  name: true,
+  fields: true,
+  startsOver: true,
+};
 
 /**
  * Creates a peer from a WebAssembly file. Throws RaftSimError E_FILE if it cannot be read,
@@ -26,6 +35,7 @@ export async function wasmPeer<M extends PeerMessage = WasmMessage>(
   options: WasmOptions<M>,
 ): Promise<Peer<PooledServer, M>> {
   argumentsOf('wasmPeer').object('options', options);
+  warnOfUnknownOptions('wasmPeer', options, OPTION_NAMES);
   const { module } = options;
   const path = module instanceof URL ? fileURLToPath(module) : module;
   const source = basename(path);

@@ -267,14 +267,15 @@ function commitsWithoutMajority(step: ServerStep, steps: Steps): string | false 
       ? isReplicated(step, steps, id, commitIndex)
       : progress[id].matchIndex >= commitIndex);
   const [old, used] = [steps.configurationOf(before), steps.configurationOf(after)];
-  if (old === null || used === null || isQuorum(old, has)) return false;
+  const { commitQuorum } = steps.recording.peer;
+  if (old === null || used === null || isQuorum(old, has, commitQuorum)) return false;
   // A new configuration may count at once, but not for the joint one that it replaces.
   const entry = after.log.entryAt(commitIndex);
   const isJoint =
     entry?.kind === 'config' &&
     isSameConfiguration(entry.configuration, old) &&
     old.outgoing.length > 0;
-  if (!isJoint && isQuorum(used, has)) return false;
+  if (!isJoint && isQuorum(used, has, commitQuorum)) return false;
   // A sole voter is in every quorum of its own configuration and of one with a second voter.
   const previous = steps.configurationAt(node, number, before.commitIndex);
   const isSole = previous !== null && isQuorum(previous, (id) => id === node);
@@ -309,7 +310,14 @@ function commitsByCounting(step: ServerStep, steps: Steps): string | false {
   let own = commitIndex + 1;
   while (own <= log.lastIndex && termAt(log, own) !== term) own++;
   const progress = step.after.progress;
-  if (isQuorum(configuration, (id) => (progress?.[id]?.matchIndex ?? 0) >= own)) return false;
+  if (
+    isQuorum(
+      configuration,
+      (id) => (progress?.[id]?.matchIndex ?? 0) >= own,
+      steps.recording.peer.commitQuorum,
+    )
+  )
+    return false;
   return `committed entry ${commitIndex} of term ${entryTerm} as leader of term ${term}, before any entry of its own term`;
 }
 

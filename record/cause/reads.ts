@@ -156,7 +156,10 @@ function checkGrant(
   }
   const configuration = steps.configurationOf(before);
   const confirmers = confirmersOf(steps, asked.number, grant);
-  if (configuration === null || isQuorum(configuration, (id) => confirmers.has(id))) {
+  if (
+    configuration === null ||
+    isQuorum(configuration, (id) => confirmers.has(id), steps.recording.peer.commitQuorum)
+  ) {
     return [
       lead(grant, 68, 'allowed-read', allowed),
       lead(received, 50, 'received-read', `received ${inputOf(received)}`),

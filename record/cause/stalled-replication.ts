@@ -476,6 +476,7 @@ function traceCommit(steps: Steps, elected: ServerStep, view: PeerView): Lead[] 
     isQuorum(
       configuration,
       (id) => (self && id === elected.node) || (progress?.[id]?.matchIndex ?? 0) >= index,
+      steps.recording.peer.commitQuorum,
     );
   const ready = own.find((step) => hasQuorum(step, false));
   if (ready !== undefined) {

@@ -153,7 +153,10 @@ function firstConfirmation(steps: Steps, received: ServerStep): ServerStep | und
   return replies.slice(0, 4 * steps.ids.length).find((step) => {
     const configuration = steps.configurationOf(step.before);
     const confirmers = confirmersOf(steps, received.number, step);
-    return configuration !== null && isQuorum(configuration, (id) => confirmers.has(id));
+    return (
+      configuration !== null &&
+      isQuorum(configuration, (id) => confirmers.has(id), steps.recording.peer.commitQuorum)
+    );
   });
 }
 

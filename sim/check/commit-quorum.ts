@@ -84,8 +84,9 @@ function awaitsOwnWrite(world: InvariantContext, node: NodeFacts, index: number)
   if (entry === null || holdsDurably(node, index, entry)) return false;
   const holds = (id: PeerId): boolean => holdsDurably(world.nodes[id]!, index, entry);
   const configurations = countingConfigurations(world, node, index);
+  const size = node.design.quorums?.commit;
   return (
-    !configurations.some((each) => isQuorum(each, holds)) &&
-    configurations.some((each) => isQuorum(each, (id) => id === node.id || holds(id)))
+    !configurations.some((each) => isQuorum(each, holds, size)) &&
+    configurations.some((each) => isQuorum(each, (id) => id === node.id || holds(id), size))
   );
 }

@@ -134,6 +134,11 @@ export type Breaches = Readonly<Record<string, Breach>>;
 export interface Finding<C extends string = string, F extends Facts = Facts> {
   readonly code: C;
   readonly facts: F;
+  /**
+   * A sentence that the message ends with, such as a declaration that would make the behaviour legal.
+   * Unlike the facts, it has no part in deciding whether two failures are the same.
+   */
+  readonly advice?: string | undefined;
 }
 
 /** The union of the findings that the violation kinds `B` describe. */

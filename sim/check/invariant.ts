@@ -8,6 +8,7 @@
 import {
   SOURCE_ACTIONS,
   type LogEntry,
+  type Peer,
   type PeerId,
   type PeerView,
   type Snapshot,
@@ -34,6 +35,8 @@ export interface InvariantContext {
   readonly size: number;
   /** @internal */
   readonly config?: { readonly checksVersion?: number | undefined };
+  /** @internal */
+  readonly peer?: Pick<Peer, 'adapterTraits'>;
 }
 
 /**

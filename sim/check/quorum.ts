@@ -4,23 +4,29 @@
  * that a server has written, never from its view.
  */
 import type { Configuration, PeerId } from '../../contract/log.ts';
+import type { QuorumSize } from '../node/design.ts';
 import type { NodeFacts } from '../node/node.ts';
 
 /**
- * Whether the servers that satisfy `has` are a majority of the voters and, in a joint
- * configuration, also of the outgoing voters.
+ * Whether the servers that satisfy `has` are a quorum of the voters and, in a joint configuration,
+ * also of the outgoing voters. Without `size`, that is a majority.
  */
 export function isQuorum(
   { voters, outgoing }: Configuration,
   has: (id: PeerId) => boolean,
+  size?: QuorumSize,
 ): boolean {
-  return hasMajority(voters, has) && (outgoing.length === 0 || hasMajority(outgoing, has));
+  return areEnough(voters, has, size) && (outgoing.length === 0 || areEnough(outgoing, has, size));
 }
 
-function hasMajority(voters: readonly PeerId[], has: (id: PeerId) => boolean): boolean {
-  let lead = 0;
-  for (const id of voters) lead += has(id) ? 1 : -1;
-  return lead > 0;
+function areEnough(
+  voters: readonly PeerId[],
+  has: (id: PeerId) => boolean,
+  size: QuorumSize | undefined,
+): boolean {
+  let count = 0;
+  for (const id of voters) if (has(id)) count++;
+  return size === undefined ? 2 * count > voters.length : count > 0 && count >= size(voters.length);
 }
 
 /** Whether every quorum of `a` shares a server with every quorum of `b`. Exponential, but rare. */

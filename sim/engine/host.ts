@@ -247,7 +247,8 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   private hear(node: Node<S, M>, envelope: Envelope<M> | null): void {
     const { world } = this;
     const hasLease = node.timers.hasLeases && runningLeaseTerm(node) < Infinity;
-    const usesTime = hasLease || this.supplies?.mayKnowTime === true;
+    const usesTime =
+      hasLease || (this.supplies?.mayKnowTime === true && this.peer.clockLease !== false);
     const { count } = world.ledger.reads;
     node.heard = heardAfterStep(world, node.heard, node.id, count, envelope?.heard, usesTime);
   }

@@ -256,7 +256,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     const peerOptions = resolveOptions(peer, config.options);
     const ids = serverIds(config.peers);
     const bootstrap = bootstrapOf(config);
-    const design = designOf(peer.design, config.uniqueIds);
+    const design = designOf(peer, config.uniqueIds);
     const hidesLog = peer.storage !== undefined && peer.storage !== 'log';
     // Add members only when needed, so that ordinary configurations share one object shape.
     const extras = {};

@@ -88,7 +88,9 @@ export function drawEpisode<S, M extends PeerMessage>(
   }
 
   function restart(): Plan | null {
-    const spare = followers.filter((id) => isQuorum(configuration, (other) => other !== id));
+    const spare = followers.filter((id) =>
+      isQuorum(configuration, (other) => other !== id, design.quorums?.progress),
+    );
     if (spare.length === 0) return null;
     const node = draw.pick(spare);
     const missed = requests(draw.pick([2, 8, 24]), 4 * roundUs, [], false);

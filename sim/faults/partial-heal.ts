@@ -233,7 +233,7 @@ function leadsUnheard<S, M extends PeerMessage>(
   if (!node.up || node.view.role !== 'leader' || node.view.term !== term) return false;
   const isHeard = (other: PeerId): boolean => nodes[other]!.up && !network.isCut(other, id);
   const configurations = [node.configuration, node.view.configuration ?? node.configuration];
-  return !configurations.some((each) => isQuorum(each, isHeard));
+  return !configurations.some((each) => isQuorum(each, isHeard, node.design.quorums?.commit));
 }
 
 function areConnected<S, M extends PeerMessage>(
@@ -251,7 +251,11 @@ function connectedLeader<S, M extends PeerMessage>(world: World<S, M>): Node<S, 
       (node) =>
         node.up &&
         node.view.role === 'leader' &&
-        isQuorum(node.configuration, (id) => areConnected(world, node.id, id)),
+        isQuorum(
+          node.configuration,
+          (id) => areConnected(world, node.id, id),
+          node.design.quorums?.progress,
+        ),
     )
     .toSorted((a, b) => b.view.term - a.view.term)[0];
 }
@@ -278,10 +282,11 @@ function bareQuorum<S, M extends PeerMessage>(
   });
   const preferred = followers.filter((other) => healthy.includes(other));
   const quorum = [id];
+  const size = leader.design.quorums?.progress;
   for (const follower of new Set([...preferred, ...followers])) {
-    if (!isQuorum(configuration, (other) => quorum.includes(other))) quorum.push(follower);
+    if (!isQuorum(configuration, (other) => quorum.includes(other), size)) quorum.push(follower);
   }
-  const isEnough = isQuorum(configuration, (other) => quorum.includes(other));
+  const isEnough = isQuorum(configuration, (other) => quorum.includes(other), size);
   return isEnough ? quorum.toSorted((a, b) => a - b) : null;
 }
 

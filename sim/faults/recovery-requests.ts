@@ -184,7 +184,7 @@ function chooseRemoval<S, M extends PeerMessage>(
   if (config.recovery !== undefined && new Sequence(seed, 'recovery removal').chance(500_000)) {
     // Many implementations make the operator transfer leadership first.
     const remaining = { voters: others, outgoing: [], learners };
-    if (isQuorum(remaining, (id) => nodes[id]!.up)) {
+    if (isQuorum(remaining, (id) => nodes[id]!.up, leader.design.quorums?.progress)) {
       return { kind: 'reconfigure', voters: others, optional: true };
     }
   }

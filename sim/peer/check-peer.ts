@@ -24,6 +24,9 @@ const OPTIONAL = [
   'restore',
 ] as const satisfies readonly (keyof Peer)[];
 
+/** No cluster is larger. */
+const MAX_VOTERS = 15;
+
 const A_PEER = 'a peer, as contract/peer.ts describes it';
 
 /** Members of the first version of the contract, and their replacements. */
@@ -94,6 +97,10 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   if (rules !== undefined && !isList) fail('rules', describeValue(rules), 'a list of names');
   if (options !== undefined) checkOptions(options, fail);
   checkStableLeader(members, fail);
+  if (members['commitQuorum'] !== undefined) checkCommitQuorum(value as Peer, fail);
+  const { clockLease = true } = members;
+  if (typeof clockLease !== 'boolean')
+    fail('clockLease', describeValue(clockLease), 'true or false');
   const { acknowledges = 'committed' } = members;
   if (acknowledges !== 'committed') {
     fail('acknowledges', describeValue(acknowledges), "'committed', or nothing");
@@ -154,6 +161,21 @@ function checkStableLeader(members: Readonly<Record<string, unknown>>, fail: Fai
   if (typeof stableLeader === 'boolean') return;
   if (typeof stableLeader !== 'object' || stableLeader === null || Array.isArray(stableLeader)) {
     fail('stableLeader', describeValue(stableLeader), 'true, false, or option values by name');
+  }
+}
+
+function checkCommitQuorum(peer: Peer, fail: Fail): void {
+  if (typeof peer.commitQuorum !== 'function') {
+    return fail(
+      'commitQuorum',
+      describeValue(peer.commitQuorum),
+      'a function of the number of voters',
+    );
+  }
+  for (let voters = 1; voters <= MAX_VOTERS; voters++) {
+    const size = peer.commitQuorum(voters);
+    if (Number.isInteger(size) && size >= 1 && size <= voters) continue;
+    fail(`commitQuorum(${voters})`, describeValue(size), `an integer from 1 to ${voters}`);
   }
 }
 

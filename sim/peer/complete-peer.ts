@@ -91,6 +91,10 @@ export class Traits extends DeprecatedTraits {
   readonly adapterTraits?: AdapterTraits | undefined;
   /** See `Peer.acknowledges`. */
   readonly acknowledges?: Peer['acknowledges'];
+  /** See `Peer.commitQuorum`. */
+  readonly commitQuorum?: Peer['commitQuorum'];
+  /** See `Peer.clockLease`. */
+  readonly clockLease?: boolean | undefined;
   /** See `Peer.firstServerNumber`. */
   readonly firstServerNumber?: number | undefined;
 
@@ -115,6 +119,8 @@ export class Traits extends DeprecatedTraits {
     this.isAudited = traits.isAudited;
     this.adapterTraits = traits.adapterTraits;
     this.acknowledges = traits.acknowledges;
+    this.commitQuorum = traits.commitQuorum;
+    this.clockLease = traits.clockLease;
     this.firstServerNumber = traits.firstServerNumber;
   }
 }
@@ -143,6 +149,8 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     isAudited: (peer as Audited).isAudited,
     adapterTraits: peer.adapterTraits,
     acknowledges: peer.acknowledges,
+    commitQuorum: peer.commitQuorum?.bind(peer),
+    clockLease: peer.clockLease,
     firstServerNumber: peer.firstServerNumber,
   };
 }

@@ -25,7 +25,8 @@ export function mayEmptyDisk<S, M extends PeerMessage>(world: World<S, M>, id: P
   }
   if (node.disk.isOpaque || nodes.some(({ firstMessage }) => firstMessage > 0)) return false;
   const past = [node.config.bootstrap, ...ledger.configurations.map((each) => each.configuration)];
-  if (past.some((each) => isQuorum(each, (voter) => voter === id))) return false;
+  if (past.some((each) => isQuorum(each, (voter) => voter === id, node.design.quorums?.commit)))
+    return false;
   if (!past.some((each) => membersOf(each).includes(id))) return false;
   return nodes.every((other) => other.id === 0 || other === node || hasForgotten(other, id));
 }

@@ -61,7 +61,8 @@ const LACKS = {
   'log indexes': 'commands must be applied at the indexes at which AppendEntries carries them',
   'entry terms': 'the entries in the view must have their terms',
   leader: 'the view of a follower must show its `leader`',
-  'reads without a lease': 'some read must be served without a lease or a look at the clock',
+  'reads without a lease':
+    'some read must be served without a lease; if the clock is read for another reason, declare `clockLease: false`',
 } as const;
 
 export type Lack = keyof typeof LACKS;

@@ -41,7 +41,11 @@ export function electionObstacles(
     );
     refusing.push(...newer);
     const isNoVoter = !mayStand(node);
-    if (!isNoVoter && isQuorum(node.configuration, (id) => !refusing.includes(id))) return null;
+    if (
+      !isNoVoter &&
+      isQuorum(node.configuration, (id) => !refusing.includes(id), node.design.quorums?.progress)
+    )
+      return null;
     obstacles.push({ candidate: node.id, isNoVoter, down, cutOff, newer });
   }
   return obstacles;
@@ -72,8 +76,12 @@ export function findDisruptor(nodes: readonly NodeFacts[]): PeerId | undefined {
  * from outside its configuration (dissertation §4.2.3). Only CheckQuorum makes it step down.
  */
 export function findBlockingLeader(nodes: readonly NodeFacts[]): PeerId | undefined {
-  return nodes.find(({ id, up, view, configuration }) => {
-    if (!up || view.role !== 'leader' || isQuorum(configuration, (each) => nodes[each]!.up)) {
+  return nodes.find(({ id, up, view, configuration, design }) => {
+    if (
+      !up ||
+      view.role !== 'leader' ||
+      isQuorum(configuration, (each) => nodes[each]!.up, design.quorums?.progress)
+    ) {
       return false;
     }
     const voters = electorateOf(configuration);

@@ -1,0 +1,16 @@
+/**
+ * Sentences for a violation that a correct Raft of another design would cause too. Each names the
+ * declaration with which that design is checked by its own rules.
+ */
+
+export const APPLIED_CONFIGURATIONS =
+  "If configurations take effect only when they are applied, declare `design: ['applied-configurations']`.";
+
+export const UNSTABLE_LOG =
+  "If a leader counts its own entries before they are durable, and applies them only afterwards, declare `design: ['unstable-log']`.";
+
+/** For a commit by `holders` of `voters`, who are no majority. */
+export function smallerCommitQuorum(holders: number, voters: number): string {
+  const example = 2 * holders === voters ? '(voters) => Math.ceil(voters / 2)' : `(voters) => …`;
+  return `If ${holders} of ${voters} voters may commit because ${voters - holders + 1} must elect, declare \`commitQuorum: ${example}\`.`;
+}
