@@ -20,4 +20,9 @@ export interface Claims {
    * acknowledges nothing.
    */
   readonly match?: number;
+  /**
+   * The term that the sender claims to lead, or 0 for none, as when a follower relays a snapshot.
+   * Default: `term` for an append, a heartbeat, a snapshot or a kind named TimeoutNow, and otherwise 0.
+   */
+  readonly leads?: number;
 }

@@ -30,8 +30,8 @@ import { quickJsRealms } from './realm/quickjs-realm.ts';
 import type { Realms } from './realm/realm.ts';
 import type { Unchecked } from './realm/runtime.ts';
 import { unobserved } from '../sim/peer/printing.ts';
-import type { DesignDeclarations } from './declarations.ts';
-import { warnOfOption, warnOfUnknownOptions, type OptionNames } from './unknown-options.ts';
+import type { DesignDeclarations } from './options/declarations.ts';
+import { warnOfOption, warnOfUnknownOptions, type OptionNames } from './options/unknown-options.ts';
 
 export type { HostedMessage };
 

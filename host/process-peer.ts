@@ -14,7 +14,11 @@ import { PROTOCOLS, type LineServer } from './lines/server.ts';
 import { releaseWhenIdle, startIdleTimer } from './process/idle.ts';
 import { Patience } from './process/patience.ts';
 import { ChildProgram } from './process/program.ts';
-import { LINE_OPTION_NAMES, warnOfUnknownOptions, type OptionNames } from './unknown-options.ts';
+import {
+  LINE_OPTION_NAMES,
+  warnOfUnknownOptions,
+  type OptionNames,
+} from './options/unknown-options.ts';
 
 /** The declarations that need lines which version 1 of the protocol lacks. */
 const LATER_DECLARATIONS = [

@@ -1,8 +1,9 @@
 /** The conformance suite as a list of cases, and its outcome as a table. */
-import type { Peer, PeerMessage } from '../../contract/index.ts';
+import { majorityOf, type Peer, type PeerMessage } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeValue, didYouMean, RaftSimError, printable } from '../../lib/errors.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { serverIds } from '../../sim/schedule/bootstrap.ts';
 import { contractCases } from '../cluster/index.ts';
 import { FactCluster, NotReached } from './facts/fact-cluster.ts';
 import { FACTS, type Fact } from './facts/index.ts';
@@ -137,6 +138,7 @@ function listClaims(peer: Peer): readonly Claim[] {
       const { name, source, needs = [] } = fact;
       const claim = { title: name, tier: 'facts', source, needs: [...SCRIPTED, ...needs] } as const;
       const check = (): void => playFact(peer, fact);
+      if (!hasMajorities(peer, fact)) return { ...claim, check, probe: () => NEEDS_MAJORITIES };
       if (fact.mayMiss !== true) return { ...claim, check };
       return { ...claim, check, probe: () => whyUnreached(peer, fact) };
     }),
@@ -145,6 +147,17 @@ function listClaims(peer: Peer): readonly Claim[] {
       return { title: name, tier: 'scenarios', source, needs, check: () => play(peer, scenario) };
     }),
   ];
+}
+
+const NEEDS_MAJORITIES = 'needs a `commitQuorum` that is a majority';
+
+/** Whether the peer's quorums are the majorities that the script of a fact counts on. */
+function hasMajorities(peer: Peer, { cluster, needs = [] }: Fact): boolean {
+  const { servers = 3 } = cluster ?? {};
+  const sizes = needs.includes('reconfigure') ? serverIds(servers) : [servers];
+  return sizes.every(
+    (size) => (peer.commitQuorum?.(size) ?? majorityOf(size)) === majorityOf(size),
+  );
 }
 
 /** Throws if the peer contradicts the fact, or if the fact has missed its subject. */

@@ -241,6 +241,9 @@ const CAUGHT: Readonly<Record<string, readonly string[]>> = {
 /** The same for other bugs. */
 const CAUGHT_BESIDES: Readonly<Record<string, readonly string[]>> = {
   'term and vote are written in each step': ['nothing is written while nothing happens'],
+  'voters are ranked once for each commit': [
+    'a majority is counted anew when a server overtakes another',
+  ],
   'heartbeats are sent twice': ['a heartbeat is one message to each follower'],
   'a snapshot is sent with each heartbeat': [
     'a snapshot that is on its way is not sent again at once',

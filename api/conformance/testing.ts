@@ -52,10 +52,32 @@ const starving: Modern = {
   },
 };
 
+/** The first two servers to pass the commit index keep their ranks, even if others overtake them. */
+function rankingOnce(): Modern {
+  let ranked = 0;
+  const inner = createModernRaftPeer({
+    quorumMatchIndex: (ascending) => Math.max(ranked, ascending[(ascending.length - 1) >> 1]),
+  });
+  return {
+    ...inner,
+    step(config, before, input) {
+      const { progress, commitIndex, ranks = [] } = before;
+      const matchOf = (id) => progress?.[id]?.matchIndex ?? 0;
+      const ahead = config.peers.filter((id) => matchOf(id) > commitIndex);
+      const kept = [...new Set([...ranks.filter((id) => ahead.includes(id)), ...ahead])];
+      const isThird = kept.length === 2 && input.message?.success && !kept.includes(input.from);
+      ranked = isThird ? Math.min(matchOf(kept[1]), input.message.matchIndex) : 0;
+      const { state, effects } = inner.step(config, before, input);
+      return { state: { ...state, ranks: kept }, effects };
+    },
+  };
+}
+
 const { options } = modernRaft;
 
 export const MISTAKES: Readonly<Record<string, Peer>> = {
   'term and vote are written in each step': createRaftPeer({ mustSaveHardState: () => true }),
+  'voters are ranked once for each commit': rankingOnce(),
   'a snapshot is sent with each heartbeat': createRaftPeer({ resendsSnapshot: () => true }),
   'heartbeats are sent twice': rewriting(raft, (effect) =>
     effect.type === 'send' && raft.kind(effect.message) === 'Heartbeat'

@@ -10,5 +10,5 @@ test('the row Unchecked names Read Quorum if every read looked at the clock', ()
   const peer = { ...withClients(raft), inputs: ['read'] };
   const rowFor = (lacks) => untriggeredRow(checkResults(peer, { evaluations, lacks }, []))[1];
   expect(rowFor([])).toBe('no run triggered Read Quorum');
-  expect(rowFor(['reads without a lease'])).toMatch(/^for Read Quorum, .* look at the clock$/);
+  expect(rowFor(['reads without a lease'])).toMatch(/^for Read Quorum, .* `clockLease: false`$/);
 });

@@ -97,6 +97,8 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   private readonly proposals = new Map<unknown, RequestId>();
   /** The operations that `execute` has received, by the number of their call. */
   private readonly operations = new Map<number, unknown>();
+  /** The servers from which this incarnation has received a snapshot. */
+  private readonly snapshotSenders = new Set<PeerId>();
   private changes: { readonly id: RequestId; readonly wanted: Configuration }[] = [];
   // What follows is resolved at the end of the step.
   private unnamed: Timer[] = [];
@@ -147,6 +149,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     }
     switch (input.type) {
       case 'message':
+        if (input.message.type === 'InstallSnapshot') this.snapshotSenders.add(input.from);
         return this.run(toInput(input.from, input.message));
       case 'propose':
         this.proposals.set(keyOf(input.command), input.id);
@@ -237,7 +240,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     if (this.shown !== null) this.readProgress(this.shown);
     if (this.unread.length > 0) {
       for (const { place, sent } of this.unread) {
-        const message = this.conventions.vocabulary.read(sent, this.config.id, storage);
+        const message = this.readMessage(sent);
         effects[place] = { type: 'send', to: sent.to, message, requires: 0 };
       }
       this.unread = [];
@@ -248,6 +251,18 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
       for (const each of this.returns.splice(0)) this.report(each);
     }
     this.arm();
+  }
+
+  private readMessage(sent: Outgoing): ClassMessage {
+    const { vocabulary } = this.conventions;
+    const message = vocabulary.read(sent, this.config.id, this.storage);
+    const { type, call, claims } = message;
+    if (type === 'InstallSnapshot' && call === 0 && this.snapshotSenders.has(sent.to)) {
+      // A reply that repeats the fields of a snapshot can be mistaken for one.
+      return claims === null ? message : { ...message, claims: { leads: 0, ...claims } };
+    }
+    if (!vocabulary.isOrderOf(message, this.term)) return message;
+    return { ...message, claims: { term: 0, leads: this.term, ...claims } };
   }
 
   /** Shows the commit index and passes on what was applied. Returns false if the log lags behind. */

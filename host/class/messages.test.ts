@@ -116,7 +116,11 @@ const ONLY_THE_DISK = { term: 3, vote: NONE, match: 0 };
 describe('a message claims', () => {
   test.each([
     ['the term of a leader', { type: 'append' }, { term: 5 }],
-    ['the term of a heartbeat', { type: 'beat' }, { term: 5 }],
+    [
+      'the term of an unverified heartbeat, but no leadership',
+      { type: 'beat' },
+      { term: 5, leads: 0 },
+    ],
     ['a granted vote', { type: 'vote', ok: true }, { term: 5, vote: 2 }],
     ['an acknowledged index', { type: 'ack', ok: true, match: 4 }, { term: 5, match: 4 }],
     ['no refused vote', { type: 'vote', ok: false }, {}],

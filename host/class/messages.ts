@@ -6,10 +6,11 @@ import {
   type PeerId,
   type PeerMessage,
 } from '../../contract/index.ts';
+import { isTimeoutNow } from '../../sim/check/leader-messages.ts';
 import { structuralDigest } from '../../sim/node/commands.ts';
 import { partText } from '../../sim/node/values.ts';
 import { mix32 } from '../../sim/random/mix.ts';
-import { isObject, valueAt, type Fields, type Path } from './fields.ts';
+import { isObject, leavesOf, valueAt, type Fields, type Path } from './fields.ts';
 
 export const KINDS = {
   RequestVote: 'vote request',
@@ -196,17 +197,35 @@ export class Vocabulary {
     const { body, call, request, to } = sent;
     const form = request === null ? new Form(body) : null;
     const reading = form === null ? this.replies.get(request!.type) : this.readingOf(form);
-    const type =
-      this.kindGiven(body, request) ??
-      reading?.kind ??
-      form?.guess ??
-      REPLIES[request!.type] ??
-      'OtherReply';
+    const given = this.kindGiven(body, request);
+    const type = given ?? reading?.kind ?? form?.guess ?? REPLIES[request!.type] ?? 'OtherReply';
     let claims = this.overrides.claims?.(body as never, from, to, request?.body as never);
     if (claims === undefined) {
       claims = reading?.kind === type ? this.claimsOf(reading, sent, from, written) : null;
     }
-    return { type, body, call, claims };
+    const message = { type, body, call, claims };
+    const isAppend = type === 'AppendEntries' || type === 'Heartbeat';
+    const isDoubtful = isAppend && given === undefined && !isVerified(type, body, form, reading);
+    return isDoubtful && claims !== null
+      ? { ...message, claims: { leads: 0, ...claims } }
+      : message;
+  }
+
+  /**
+   * Whether a message is a snapshot or a TimeoutNow of `term`. The trial run has neither, so the term
+   * must be in a field that is named and nested like that of an append.
+   */
+  isOrderOf({ type, body, call }: ClassMessage, term: number): boolean {
+    if (call < 0 || (type !== 'InstallSnapshot' && type !== 'Other')) return false;
+    const { tag, shape } = new Form(body);
+    const names = [String(tag), ...(isObject(body) ? Object.keys(body) : [])];
+    if (type === 'Other' ? !names.some(isTimeoutNow) : shape > ENTRIES) return false;
+    const appends = [...this.forms.values()].flat().filter(({ kind }) => kind === 'AppendEntries');
+    return leavesOf(body).some(
+      ({ path, name, value }) =>
+        value === term &&
+        appends.some((each) => each.term?.length === path.length && each.term.at(-1) === name),
+    );
   }
 
   private readingOf({ tag, number }: Form): Reading | undefined {
@@ -244,6 +263,16 @@ export class Vocabulary {
     }
     return { term: Math.min(term, safe.term), vote: NONE, match: 0 };
   }
+}
+
+/**
+ * Whether a message is an append like those of the trial run. One that only resembles them, such as a
+ * forwarded batch of commands, may come from a follower.
+ */
+function isVerified(type: Kind, body: unknown, form: Form | null, reading?: Reading): boolean {
+  if (form === null || reading?.kind !== type) return false;
+  if (reading.index !== null && !Number.isNaN(sumIn(body, reading.index))) return true;
+  return /^(?:append_?(?:entries)?|heartbeat)_?(?:req|request)?$/i.test(String(form.tag));
 }
 
 /** Returns NaN if a field is missing. */

@@ -11,7 +11,11 @@ import { buildAdapter } from './build.ts';
 import { recogniserFor } from './defects.ts';
 import { checkFeatures, optionsFor, type EtcdFeatures } from './features.ts';
 import { claims, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
-import { declarationsIn, DESIGN_MEMBERS, type DesignDeclarations } from '../declarations.ts';
+import {
+  declarationsIn,
+  DESIGN_MEMBERS,
+  type DesignDeclarations,
+} from '../options/declarations.ts';
 
 /** A fork declares how its design differs from the library's. */
 export interface EtcdOptions extends DesignDeclarations {

@@ -5,7 +5,11 @@ import { fileURLToPath } from 'node:url';
 import type { OptionalInput, Peer } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
-import { declarationsIn, DESIGN_MEMBERS, type DesignDeclarations } from '../declarations.ts';
+import {
+  declarationsIn,
+  DESIGN_MEMBERS,
+  type DesignDeclarations,
+} from '../options/declarations.ts';
 import { buildAdapter, type Preparation } from './build.ts';
 import { compileProgram, Machine } from './machine.ts';
 import {

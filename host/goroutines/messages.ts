@@ -9,6 +9,7 @@ import {
 } from '../../contract/index.ts';
 import { digestOfEntry } from '../../sim/node/commands.ts';
 import { hashName, mix32 } from '../../sim/random/mix.ts';
+import { isTimeoutNow } from '../../sim/check/leader-messages.ts';
 
 /** What the host adds to a message. */
 export interface Envelope {
@@ -46,7 +47,8 @@ export type Kinds = Readonly<Record<string, MessageMeaning | null>>;
 /** A candidate may ask for votes while it stores its own, so a request claims no vote. */
 export function claimsOf(kinds: Kinds, m: CallMessage, to: PeerId): Claims | null {
   const meaning = kinds[m.type] ?? null;
-  if (meaning === null || m.term === 0) return null;
+  if (m.term === 0) return null;
+  if (meaning === null) return isTimeoutNow(m.type) ? { term: 0, leads: m.term } : null;
   // A later request of a stream may never reach the library, which must not count as ignoring it.
   if (m.position > 0) return null;
   if (meaning === 'pre-vote request' || meaning === 'pre-vote reply') return null;

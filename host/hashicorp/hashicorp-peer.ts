@@ -11,7 +11,11 @@ import { findLibrary, findWorkspace, listPackages } from '../toolchain/packages.
 import { defectRecogniser } from './defects.ts';
 import { addedFile, LATER_FEATURES, readDeclarations, SOURCE } from './library.ts';
 import type { Declarations } from './library.ts';
-import { declarationsIn, DESIGN_MEMBERS, type DesignDeclarations } from '../declarations.ts';
+import {
+  declarationsIn,
+  DESIGN_MEMBERS,
+  type DesignDeclarations,
+} from '../options/declarations.ts';
 
 /** The ways to configure and drive the library. A campaign varies those that the version has. */
 export interface HashicorpFeatures {

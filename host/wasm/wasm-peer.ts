@@ -10,7 +10,11 @@ import { loadedModules } from './loaded-modules.ts';
 import { createModulePeer, type WasmOptions } from './module-peer.ts';
 import type { PooledServer } from './servers.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
-import { LINE_OPTION_NAMES, warnOfUnknownOptions, type OptionNames } from '../unknown-options.ts';
+import {
+  LINE_OPTION_NAMES,
+  warnOfUnknownOptions,
+  type OptionNames,
+} from '../options/unknown-options.ts';
 
 export type { WasmOptions };
 

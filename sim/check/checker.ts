@@ -15,10 +15,11 @@ import {
   type PeerView,
   type Snapshot,
   type PeerId,
+  type PeerMessage,
   type RequestId,
 } from '../../contract/peer.ts';
 import type { Envelope, Heard } from '../node/envelope.ts';
-import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
+import type { Node, NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import type { LogWrite, Step } from '../node/step.ts';
 import {
@@ -26,6 +27,7 @@ import {
   effectiveCommitIndex,
   provisionalCommitOf,
 } from './commit-quorum.ts';
+import { trackCommitWait } from './commit-waits.ts';
 import type { Acknowledgement } from './calls.ts';
 import type { DisabledCheck } from './disabled.ts';
 import { heldEntry } from './explain.ts';
@@ -217,6 +219,26 @@ export class Checker {
     }
     if (term > revealed.term) revealed.term = term;
     if (binding > 0) revealed.recordMatch(term, binding);
+  }
+
+  /** Checks a message by which `node` claims to lead `term`. `view` is as for {@link sent}. */
+  sentAsLeader(node: NodeFacts, term: number, envelope: Envelope, view: PeerView): void {
+    this.calls[HOOK_NUMBERS.onLeaderMessage]!++;
+    for (const hook of this.hooks.onLeaderMessage) {
+      this.note(hook.at, node.id, hook.run(this.world, node, term, envelope, view));
+    }
+  }
+
+  /** Checks how long a server that leads after `step` has waited to commit. Call it after `stepped`. */
+  led<S, M extends PeerMessage>(step: Step<M, Node<S, M>>): void {
+    if (this.hooks.onCommitWait.length === 0) return;
+    const { node, before, after } = step;
+    const wait = trackCommitWait(this.world.ledger, step);
+    if (wait === null && after.commitIndex === before.commitIndex) return;
+    this.calls[HOOK_NUMBERS.onCommitWait]!++;
+    for (const hook of this.hooks.onCommitWait) {
+      this.note(hook.at, node.id, hook.run(this.world, node, wait));
+    }
   }
 
   /** Checks a step after all its effects have been carried out. */

@@ -17,7 +17,7 @@ import type { Envelope } from '../node/envelope.ts';
 import type { Breaches, Finding, FindingOf } from './finding.ts';
 import type { Acknowledgement } from './calls.ts';
 import type { History } from './history.ts';
-import type { Ledger } from './ledger.ts';
+import type { CommitWait, Ledger } from './ledger.ts';
 import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import { OBSERVATIONS } from './observations.ts';
@@ -149,6 +149,27 @@ export interface Hooks<F extends Finding> {
     match: number,
   ) => F | null;
   /**
+   * Called when a sent message claims that `node` leads `term` (see `Claims.leads`). If it is sent
+   * during a step, `before` is the view before that step, and `node.view` the one after it.
+   */
+  readonly onLeaderMessage?: (
+    world: InvariantContext,
+    node: NodeFacts,
+    term: number,
+    envelope: Envelope,
+    before: PeerView,
+  ) => F | null;
+  /**
+   * Called when a leader has waited another round to commit an entry, or with null when it commits.
+   *
+   * @internal
+   */
+  readonly onCommitWait?: (
+    world: InvariantContext,
+    node: NodeFacts,
+    wait: CommitWait | null,
+  ) => F | null;
+  /**
    * Called when a leader changes its match index for `follower`, which may be the leader itself.
    * `matchBefore` is 0 for the first value of a leadership.
    */
@@ -267,6 +288,8 @@ export const HOOK_NUMBERS = {
   onStop: 16,
   onAcknowledge: 17,
   onReadAllowed: 18,
+  onLeaderMessage: 19,
+  onCommitWait: 20,
 } as const satisfies Record<HookName, number>;
 
 export const HOOK_NAMES = Object.keys(HOOK_NUMBERS) as readonly HookName[];

@@ -286,6 +286,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const { world } = this;
     const { node, before, after } = step;
     world.checker.stepped(step);
+    if (after.role === 'leader') world.checker.led(step);
     if (step.hasReplies) this.replies.stepped(step);
     trackUnheeded(world, step, this.peer.meanings);
     if (before.role !== after.role || before.term !== after.term) {

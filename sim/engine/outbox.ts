@@ -24,6 +24,7 @@ import type { Step } from '../node/step.ts';
 import type { Node } from '../node/node.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { Blame } from '../check/contract.ts';
+import { leaderKindsOf } from '../check/leader-messages.ts';
 import { enterStep, leaveStep, reenterStep, stepUnderWay } from '../peer/purity-guard.ts';
 import { isCount } from '../peer/shapes.ts';
 import type { Observer } from '../world/observer.ts';
@@ -35,11 +36,13 @@ export class Outbox<S, M extends PeerMessage> {
   private readonly world: EngineWorld<S, M>;
   private readonly peer: CompletePeer<S, M>;
   private readonly blame: Blame;
+  private readonly leaderKinds: readonly boolean[];
 
   constructor(world: EngineWorld<S, M>, peer: CompletePeer<S, M>, blame: Blame) {
     this.world = world;
     this.peer = peer;
     this.blame = blame;
+    this.leaderKinds = leaderKindsOf(peer);
   }
 
   /** Sends a message from a step, as soon as the write it requires is durable. */
@@ -129,7 +132,11 @@ export class Outbox<S, M extends PeerMessage> {
       match: claims?.match ?? 0,
       heard: node.heard,
     };
-    if (claims !== null) world.checker.sent(node, envelope, view);
+    if (claims !== null) {
+      const { term, leads = this.leaderKinds[kind] === true ? term : 0 } = claims;
+      if (term > 0 || leads === 0) world.checker.sent(node, envelope, view);
+      if (leads > 0) world.checker.sentAsLeader(node, leads, envelope, view);
+    }
     world.recovery.sent(envelope);
     const fate = this.route(envelope);
     if (world.observer !== null) this.notifySend(world.observer, envelope, fate);
@@ -171,10 +178,10 @@ export class Outbox<S, M extends PeerMessage> {
 }
 
 /** Written so that NaN and undefined fail every comparison. */
-function areValidClaims({ term, vote = NONE, match = 0 }: Claims): boolean {
+function areValidClaims({ term, vote = NONE, match = 0, leads = 0 }: Claims): boolean {
   // `true` compares as 1, but a peer that claims it has mistaken the field for a flag.
   if ((vote as unknown) === true || (match as unknown) === true) return false;
-  return term >= 0 && vote >= 0 && match >= 0;
+  return term >= 0 && vote >= 0 && match >= 0 && typeof leads === 'number' && leads >= 0;
 }
 
 /**

@@ -90,6 +90,24 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     },
   },
   {
+    name: 'a majority is counted anew when a server overtakes another',
+    source: 'Raft figure 2',
+    cluster: FIVE,
+    play(cluster) {
+      cluster.elect(1);
+      cluster.commit(1, 'a');
+      // n2 is ahead of the leader's disk, and then falls behind both it and n3.
+      cluster.stall(1);
+      spread(cluster, [2], 'b');
+      cluster.stall();
+      cluster.settle();
+      const index = cluster.view(1).log.lastIndex;
+      spread(cluster, [3], 'c');
+      cluster.heartbeat(1, 2);
+      cluster.expect(cluster.appliedIndex(1) <= index, 'n1 not to commit what two of five hold');
+    },
+  },
+  {
     name: 'a leader counts its own entries when they are durable',
     source: 'Dissertation §10.2.1',
     cluster: FIVE,

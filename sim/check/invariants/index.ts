@@ -39,6 +39,8 @@ import { monotoneApplied, monotoneCommit, monotoneMatch, monotoneTerm } from './
 import { Registry } from '../../../lib/registry.ts';
 import { changeAnswerTruth } from './operator.ts';
 import { readQuorum } from './reads.ts';
+import { onlyLeadersReplicate } from './only-leaders-replicate.ts';
+import { commitKeepsUp } from './commit-keeps-up.ts';
 import type { Hidden } from '../../../contract/index.ts';
 import { whyHidden } from '../observations.ts';
 import type { Concern, Violation } from '../violation.ts';
@@ -88,6 +90,8 @@ export let localInvariants: readonly Invariant[] = [
   electedByMajority,
   leaderHeeded,
   readQuorum,
+  onlyLeadersReplicate,
+  commitKeepsUp,
 ];
 
 export let allInvariants: readonly Invariant[] = [...endToEndInvariants, ...localInvariants];

@@ -1,5 +1,5 @@
 /** The members with which a Raft declares its design. Every adapter takes them as options. */
-import type { Peer } from '../contract/index.ts';
+import type { Peer } from '../../contract/index.ts';
 
 export const DESIGN_MEMBERS = ['design', 'commitQuorum', 'clockLease', 'rules'] as const;
 

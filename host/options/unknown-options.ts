@@ -1,7 +1,7 @@
 /** Warns of options that an adapter does not know. Earlier releases ignored them, so they are no error. */
 import { isMainThread } from 'node:worker_threads';
-import { didYouMean } from '../lib/errors.ts';
-import type { LineOptions } from './lines/line-peer.ts';
+import { didYouMean } from '../../lib/errors.ts';
+import type { LineOptions } from '../lines/line-peer.ts';
 
 /** The names of all options of type `T`. The compiler rejects a table that omits one. */
 export type OptionNames<T> = Readonly<Record<keyof T, true>>;

@@ -1,0 +1,68 @@
+/** The rule that only the leader of a term sends that term's appends, snapshots and TimeoutNow. */
+import type { PeerId } from '../../../contract/peer.ts';
+import type { NodeFacts } from '../../node/node.ts';
+import { peerName } from '../explain.ts';
+import { breach } from '../finding.ts';
+import { invariant, type InvariantContext } from '../invariant.ts';
+import { votesIfTooFew } from '../supporters.ts';
+
+type Sent = {
+  readonly server: PeerId;
+  readonly to: PeerId;
+  readonly term: number;
+  /** The leader of `term`, or null if it has none yet. */
+  readonly leader: PeerId | null;
+};
+
+/**
+ * A receiver takes the sender of such a message for the leader of its term, and lets it overwrite its
+ * log (Raft figure 2). The usual cause is a deposed leader whose replication loop reads the new term.
+ *
+ * A message of a term that the sender has led is legal at any time, because the network may delay it
+ * anyway. A view may show an election late, so a candidate that may have won is not reported either.
+ */
+export const onlyLeadersReplicate = invariant({
+  name: 'Only Leaders Replicate',
+  kind: 'local',
+  statement: 'Only the leader of a term sends appends, snapshots or TimeoutNow in that term.',
+  source: 'Raft §5.2, §5.3',
+  since: 4,
+  observes: ['claims', 'kinds'],
+  actions: ['send'],
+  breaches: {
+    'sent-without-leading': breach<Sent>({
+      words: (facts) =>
+        `${describeSent(facts)}, ${facts.leader === null ? 'which it has not won' : `which ${peerName(facts.leader)} leads`}.`,
+      refersTo: ({ leader, term }) =>
+        leader === null ? [] : [{ kind: 'elected', server: leader, term }],
+      offence: (facts) => ({ words: describeSent(facts) }),
+    }),
+  },
+  compares: 'references',
+  onLeaderMessage(world, node, term, { to }, before) {
+    const { id: server, view } = node;
+    if (view.role === 'leader' && view.term === term) return null;
+    const leader = world.ledger.leaders.get(term) ?? null;
+    if (leader === server) return null;
+    const mayHaveWon =
+      leader === null &&
+      mayHaveStood(world, node, term) &&
+      votesIfTooFew(world, node, term, before) === null;
+    return mayHaveWon
+      ? null
+      : { code: 'sent-without-leading', facts: { server, to, term, leader } };
+  },
+});
+
+function mayHaveStood(
+  { ledger }: InvariantContext,
+  { id, view }: NodeFacts,
+  term: number,
+): boolean {
+  if (view.term !== term || view.role === 'candidate' || view.votedFor === id) return true;
+  return ledger.revealed[id]!.votes.get(term) === id;
+}
+
+function describeSent({ server, to, term }: Sent): string {
+  return `${peerName(server)} sent ${peerName(to)} a message that only a leader sends, in term ${term}`;
+}

@@ -1,0 +1,89 @@
+/** Rafts whose commit quorum is no majority pass if they declare it, and only if it is safe. */
+import { expect, test } from '@jest/globals';
+import { Cluster } from '../../api/cluster/index.ts';
+import { conformanceCases } from '../../api/conformance/index.ts';
+import { createRaftPeer } from '../../raft/index.ts';
+import { resolveSubject } from '../../scenarios/resolve-subject.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { sized } from '../tier.ts';
+
+const half = (voters) => Math.ceil(voters / 2);
+const two = (voters) => Math.min(2, half(voters));
+const allButOne = (voters) => Math.max(voters - 1, (voters >> 1) + 1);
+
+function withQuorum(
+  commit,
+  elect = (voters) => Math.max(voters >> 1, voters - commit(voters)) + 1,
+) {
+  return createRaftPeer({
+    quorumSize: elect,
+    quorumMatchIndex: (ascending) => ascending.at(-commit(ascending.length)),
+  });
+}
+
+function firstViolation(given, servers, seeds) {
+  const subject = resolveSubject({ source: 'test', peer: given, scenario: 'adaptive-2' });
+  for (let low = 1; low <= seeds; low++) {
+    const seed = { high: 0, low };
+    const drawn = subject.draw(seed, servers);
+    const { violation } = runSchedule(subject.peer, { scenario: 'test', seed, ...drawn });
+    if (violation !== null) return violation;
+  }
+  return null;
+}
+
+test.each([
+  ['half', 4, half],
+  ['two', 5, two],
+  ['all but one', 5, allButOne],
+])('a commit by %s of %i passes if it is declared', (_, servers, commitQuorum) => {
+  const peer = { ...withQuorum(commitQuorum), commitQuorum };
+  expect(firstViolation(peer, servers, sized({ check: 10, ci: 60, nightly: 5_000 }))).toBeNull();
+});
+
+test.each([
+  [4, half],
+  [5, two],
+])('without the declaration, a commit in a cluster of %i names it', (servers, commit) => {
+  expect(firstViolation(withQuorum(commit), servers, 20)).toMatchObject({
+    property: 'Commit Durability',
+    message: expect.stringContaining('commitQuorum'),
+  });
+});
+
+test('a declared quorum is still required', () => {
+  const peer = { ...withQuorum(two), commitQuorum: allButOne };
+  expect(firstViolation(peer, 5, 20)).toMatchObject({
+    property: 'Commit Durability',
+    message: expect.not.stringContaining('commitQuorum'),
+  });
+});
+
+test('a small commit quorum needs a large election', () => {
+  const peer = { ...withQuorum(two, (voters) => (voters >> 1) + 1), commitQuorum: two };
+  const cluster = new Cluster(peer, { servers: 5 });
+  cluster.isolate(4, 5);
+  expect(() => cluster.elect(1)).toThrow(
+    expect.objectContaining({
+      violation: expect.objectContaining({ property: 'Elected By Majority' }),
+    }),
+  );
+});
+
+test.each([() => 0, (voters) => voters / 2, (voters) => voters + 1, 2])(
+  'the commit quorum %p is rejected',
+  (commitQuorum) => {
+    expect(() => completePeer({ ...createRaftPeer(), commitQuorum })).toThrow(
+      expect.objectContaining({ code: 'E_SCHEMA', path: expect.stringContaining('commitQuorum') }),
+    );
+  },
+);
+
+const caseOf = (peer, title) => conformanceCases(peer).find((each) => each.title === title);
+
+test('conformance skips only the cases whose cluster has other quorums', () => {
+  const peer = { ...withQuorum(half), commitQuorum: half };
+  expect(caseOf(peer, 'half of an even cluster commits nothing').expected).toBe('missing');
+  expect(caseOf(peer, 'less than a majority commits nothing').expected).toBe('passes');
+});
