@@ -5,6 +5,7 @@
 import { describeCode, measureCode } from '../campaign/coverage/code.ts';
 import { isFrozen, isRepeated } from '../campaign/engine/seeds.ts';
 import { fuzzEvidence } from '../campaign/kinds/fuzz/evidence.ts';
+import { counterRows, type Sums } from '../campaign/kinds/fuzz/counters.ts';
 import { RunningTotals } from '../campaign/kinds/fuzz/totals.ts';
 import { decide } from '../campaign/verdict.ts';
 import type { Peer, PeerMessage } from '../contract/index.ts';
@@ -15,7 +16,7 @@ import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
 import type { CodeCoverage, UnreachedCode } from '../project/config/reporter.ts';
 import { printCounterexample } from '../record/counterexample/print.ts';
 import { summariseChecks } from '../record/format/checks.ts';
-import { describeRefusals, listRefusals, type RefusalCount } from '../record/format/refusals.ts';
+import { listRefusals, type RefusalCount } from '../record/format/refusals.ts';
 import { identityOf } from '../record/cause/identity.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
 import { shrinkIfPossible } from '../search/shrink/driver.ts';
@@ -222,7 +223,7 @@ function runSeeds(
     code: measureCode(NOT_HOSTED, totals.code).coverage,
     events,
   };
-  return { ...result, summary: formatSummary(result, checks, scenario, options) };
+  return { ...result, summary: formatSummary(result, totals, checks, scenario, options) };
 }
 
 /**
@@ -260,6 +261,7 @@ function shrinkFailure(peer: Peer, failing: Schedule, runs?: number): Counterexa
 
 function formatSummary(
   result: Findings,
+  sums: Sums,
   checks: readonly CheckResult[],
   scenario: Scenario,
   options: ScenarioOptions,
@@ -291,9 +293,7 @@ function formatSummary(
     ['Not tested', inapplicable && `not applicable to this peer: ${inapplicable}`],
     ['Excused', excused > 0 && `${excused} violations, due to clock drift`],
     ['Undecided', undecided > 0 && `${undecided} client histories`],
-    ...describeRefusals(result.refusals).map(
-      (text, at) => [at === 0 ? 'Refusals' : '', text] as const,
-    ),
+    ...counterRows(sums),
     ...limits
       .slice(0, 3)
       .map(({ seed, message }) => ['Limit', `seed ${seed}: ${message}`] as const),

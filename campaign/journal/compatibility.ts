@@ -168,19 +168,6 @@ export function addCheckFields(parsed: unknown): unknown {
   return { ...parsed, formatVersion: 4, done: { ...done, ...added } };
 }
 
-/**
- * Upgrades a parsed journal of version 4 or 5 to version 6, without validating it; returns any other
- * unchanged. Version 5 only added optional fields, and neither counted refusals.
- */
-export function addRefusalCounts(parsed: unknown): unknown {
-  const version = fieldOf(parsed, 'formatVersion');
-  if (!isRecord(parsed) || (version !== 4 && version !== 5)) return parsed;
-  const { done } = parsed;
-  if (!isRecord(done) || !isRecord(done['totals'])) return { ...parsed, formatVersion: 6 };
-  const totals = { ...done['totals'], refusals: [] };
-  return { ...parsed, formatVersion: 6, done: { ...done, totals } };
-}
-
 function fuzzTotals(totals: Readonly<Record<string, unknown>>, request: unknown): object {
   const { runs, events, judged, legitimatelyStuck, evaluations, tally } = totals;
   const without = fieldOf(fieldOf(request, 'rules'), 'without');

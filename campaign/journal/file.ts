@@ -10,7 +10,7 @@ import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { hex, name as nameField } from './fields.ts';
-import { isOldJournal, migrateJournal, addCheckFields, addRefusalCounts } from './compatibility.ts';
+import { isOldJournal, migrateJournal, addCheckFields } from './compatibility.ts';
 import {
   KIND_NAMES,
   type FieldCheck,
@@ -75,7 +75,7 @@ export function parseJournal<Q, S>(
   source: string,
   kind: CampaignKind<Q, S>,
 ): JournalFile<Q, S> {
-  const parsed = addRefusalCounts(addCheckFields(parseJournalJson(input, source)));
+  const parsed = addCheckFields(parseJournalJson(input, source));
   const name = kindIn(parsed, source);
   if (name !== kind.name) throw wrongKindError(source, name, kind.name);
   if (isOldJournal(parsed)) {

@@ -8,7 +8,6 @@ import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scena
 import { allChecks } from '../../../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
-import { FAULT_NAMES, SITUATION_NAMES } from '../../../sim/coverage/tally.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { bool, int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
 import { list, longList } from '../../../sim/schedule/file/list.ts';
@@ -42,15 +41,12 @@ import {
 } from '../../journal/compatibility.ts';
 import {
   count,
-  each,
   hex,
   limits,
   name as nameField,
-  reachedCode,
   seed,
   seedSet,
   shard,
-  checkCounts,
   checkSeedSet,
 } from '../../journal/fields.ts';
 import {
@@ -70,7 +66,8 @@ import {
   generateRun,
   type FuzzSpec,
 } from './runs.ts';
-import { NO_PROGRESS_COUNTS, addTotals, type Totals } from './totals.ts';
+import { totalsJson, totalsSchema } from './stored-totals.ts';
+import { addTotals, type Totals } from './totals.ts';
 
 /** The options that affect the outcome of a campaign. */
 export interface CampaignRequest {
@@ -112,50 +109,6 @@ const requestSchema = z
       return { spec: { ...spec, rules, shard: selected }, timeMs, maxFailures, strict };
     },
   );
-
-/** Counts that are stored as pairs of a name and a number. `what` says what the names stand for. */
-function countsByName(what: string): z.ZodType<Record<string, number>> {
-  return list(z.tuple([nameField, count]))
-    .superRefine((all, context) => {
-      const names = new Set<string>();
-      const repeated = all.findIndex(([name], i) => names.add(name).size <= i);
-      if (repeated >= 0)
-        context.addIssue({ code: 'custom', path: [repeated, 0], message: `each ${what} once` });
-    })
-    .transform((all) => Object.fromEntries(all));
-}
-
-const totalsSchema = z.strictObject({
-  runs: count,
-  violations: count,
-  limits: count,
-  repeats: count,
-  events: count,
-  simulatedUs: count,
-  committed: count,
-  answered: count,
-  judged: count,
-  recovered: count,
-  legitimatelyStuck: count,
-  tally: z.strictObject({
-    faults: each(FAULT_NAMES, z.strictObject({ attempted: count, applied: count })),
-    situations: each(SITUATION_NAMES, count),
-    // There can be more cells than an object in a file may have fields. The valid names depend on
-    // the peer; `checkCells` checks them.
-    cells: countsByName('cell'),
-  }),
-  excused: count,
-  excusedSeed: seed.nullable(),
-  undecided: count,
-  // A message may be any text, even one that is unsafe as the name of a field.
-  refusals: countsByName('message'),
-  // Journals before version 6 do not tell these runs from the others.
-  soleVoter: each(['runs', 'elections', 'proposals', 'committed', 'recoveries'], count).default(
-    NO_PROGRESS_COUNTS,
-  ),
-  code: reachedCode,
-  ...checkCounts,
-});
 
 const doneSchema = z
   .strictObject({
@@ -203,14 +156,10 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       isNotShown === true ? [] : { name, property, signature, runs },
     ),
   }),
-  doneJson: ({ found, totals: sums, elapsedMs, ...rest }) => ({
+  doneJson: ({ found, totals, elapsedMs, ...rest }) => ({
     ...rest,
     elapsedMs: Math.round(elapsedMs),
-    totals: {
-      ...sums,
-      tally: { ...sums.tally, cells: Object.entries(sums.tally.cells) },
-      refusals: Object.entries(sums.refusals),
-    },
+    totals: totalsJson(totals),
     // File paths are not stored. They follow from the journal's directory.
     failures: found.map(({ seed: value, property, kind, hash, signature, identity }) => {
       return { seed: value, property, kind, hash, signature, identity };

@@ -2,7 +2,8 @@ import { expect, test } from '@jest/globals';
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 import { livenessAfterHeal } from '../../../sim/check/liveness/liveness.ts';
 import { fuzzEvidence } from './evidence.ts';
-import { addProgressCounts, NO_PROGRESS_COUNTS, NO_RUNS, type ProgressCounts } from './totals.ts';
+import { addProgressCounts, NO_PROGRESS_COUNTS, type ProgressCounts } from './progress.ts';
+import { NO_RUNS } from './totals.ts';
 
 type Counts = Partial<ProgressCounts>;
 

@@ -2,7 +2,8 @@
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 import { livenessAfterHeal } from '../../../sim/check/liveness/liveness.ts';
 import type { Evidence } from '../../verdict.ts';
-import { addProgressCounts, progressCountsOf, type Totals } from './totals.ts';
+import { addProgressCounts, progressCountsOf } from './progress.ts';
+import type { Totals } from './totals.ts';
 
 /**
  * Faults keep a correct cluster from electing a leader in up to an eighth of the runs, and from

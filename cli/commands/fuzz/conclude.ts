@@ -9,6 +9,7 @@ import {
   isRunOfSeed,
   type FailureReport,
 } from '../../../campaign/failures/failure.ts';
+import { reportedCounts } from '../../../campaign/kinds/fuzz/counters.ts';
 import { reproduceFailure } from '../../../campaign/kinds/fuzz/definition.ts';
 import {
   EMPTY_STATE,
@@ -174,8 +175,7 @@ export async function conductFuzz(
       furtherSeeds,
     });
   }
-  const { tally: _, lacks: _lacks, excusedSeed: _seed, soleVoter: _sole, ...reported } = totals;
-  const { evaluations, refusals, code: _code, ...counts } = reported;
+  const { evaluations, refusals } = totals;
   const listed = [
     ...outcome.found.map((each) => each.identity),
     ...(spec.known ?? []).map((each) => each.signature),
@@ -191,7 +191,7 @@ export async function conductFuzz(
     seeds:
       lastSeed === null ? null : { first: String(seedsOf(spec).first), last: String(lastSeed) },
     hash,
-    counts: { ...counts, regressions: regressions.totals.replayed },
+    counts: { ...reportedCounts(totals), regressions: regressions.totals.replayed },
     checks: invariants.map(({ name, kind }) => ({ name, kind, times: evaluations[name] ?? 0 })),
     unwatched,
     catalogue: checks,

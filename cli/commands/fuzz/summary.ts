@@ -4,6 +4,7 @@ import type { MeasuredCode } from '../../../campaign/coverage/code.ts';
 import { checksOf, findGaps, listGaps, type Gap } from '../../../campaign/coverage/gaps.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { countKnown } from '../../../campaign/failures/known.ts';
+import { counterRows } from '../../../campaign/kinds/fuzz/counters.ts';
 import { checksRecovery, fuzzEvidence } from '../../../campaign/kinds/fuzz/evidence.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { seedsOf, generateRun, runCount } from '../../../campaign/kinds/fuzz/runs.ts';
@@ -12,7 +13,6 @@ import { decide, type Verdict } from '../../../campaign/verdict.ts';
 import type { ExcusedViolations, KnownFailureRuns } from '../../../project/config/reporter.ts';
 import { fileOfPeer, isLabSolution } from '../../../project/config/under-test.ts';
 import { describeSkipped } from '../../../record/format/checks.ts';
-import { describeRefusals, listRefusals } from '../../../record/format/refusals.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Subject } from '../../../scenarios/resolve-subject.ts';
 import { acknowledgedMeansCommitted } from '../../../sim/check/invariants/acknowledgements.ts';
@@ -281,14 +281,13 @@ function numberRows(
   const time = isTimed(events, simulatedUs)
     ? `${formatDuration(simulatedUs / 1_000)} of cluster time, `
     : '';
-  const refusals = describeRefusals(listRefusals(totals.refusals));
   return [
     ['Simulated', time + plural(events, 'event')],
     [
       'Committed',
       `${grouped(committed)} log entries; ${plural(answered, 'command')} answered to clients`,
     ],
-    ...refusals.map((text, at): Row => [at === 0 ? 'Refusals' : '', text]),
+    ...counterRows(totals),
     ['Recovery', totals.judged > 0 && checksRecovery(checks) && describeRecovery(totals)],
     ...reach,
     ...determinismRows(totals.repeats, hash, outcome),

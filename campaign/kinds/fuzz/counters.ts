@@ -1,0 +1,161 @@
+/**
+ * The counters of a fuzz campaign. Totals, journals, reports and summaries are derived from this table,
+ * so a new counter is one entry at its end. It needs no new format version, because a file that lacks
+ * a counter is read as having its zero.
+ */
+import type { PeerMessage } from '../../../contract/peer.ts';
+import { describeRefusals, listRefusals } from '../../../record/format/refusals.ts';
+import { addRefusals, NO_REFUSALS, type Refusals } from '../../../sim/check/refusals.ts';
+import type { Simulation } from '../../../sim/engine/simulation.ts';
+import { formatSeed } from '../../../sim/random/choose.ts';
+import type { RunOutcome } from '../../../sim/run.ts';
+import { bootstrapOf } from '../../../sim/schedule/bootstrap.ts';
+import {
+  addProgressCounts,
+  NO_PROGRESS_COUNTS,
+  progressCountsOf,
+  type ProgressCounts,
+} from './progress.ts';
+
+/** What counters read of a finished simulation. */
+export type FinishedRun = Pick<
+  Simulation<unknown, PeerMessage>,
+  'config' | 'ledger' | 'seed' | 'tally'
+>;
+
+export interface Counter<T> {
+  readonly zero: T;
+  /** The value of one run. */
+  measure(outcome: RunOutcome, run: FinishedRun): T;
+  /** Must be commutative and associative, so that totals do not depend on jobs or shards. */
+  add(a: T, b: T): T;
+  /** How a journal stores it. The schemas are in stored-totals.ts, which workers need not load. */
+  readonly schema: 'count' | 'seed' | 'messages' | 'progress';
+  /** Set if every journal has it. Any other count is left out of journals and reports while it is 0. */
+  readonly isRequired?: boolean;
+  /** Its label and lines in a summary. There is no row for a count of 0. */
+  row?(value: T): readonly [label: string, ...lines: string[]];
+}
+
+function count(
+  measure: Counter<number>['measure'],
+  more?: Pick<Counter<number>, 'isRequired' | 'row'>,
+): Counter<number> {
+  return { zero: 0, measure, add: (a, b) => a + b, schema: 'count', ...more };
+}
+
+const REQUIRED = { isRequired: true };
+
+const judged = count(({ recovery }) => Number(recovery !== null), REQUIRED);
+const stuck = count(({ recovery }) => Number(recovery === 'legitimately stuck'), REQUIRED);
+
+/** Files list the counters in this order. */
+const COUNTERS = {
+  runs: count(() => 1, REQUIRED),
+  /** Runs with a violation. */
+  violations: count(({ verdict }) => Number(verdict === 'violation'), REQUIRED),
+  /** Runs that were cut short and are inconclusive. */
+  limits: count(({ verdict }) => Number(verdict === 'limit'), REQUIRED),
+  /** Runs that were repeated to check determinism. The campaign adds them itself. */
+  repeats: count(() => 0, REQUIRED),
+  events: count(({ events }) => events, REQUIRED),
+  simulatedUs: count(({ simulatedUs }) => simulatedUs, REQUIRED),
+  /** Highest log index committed, summed over runs. */
+  committed: count(({ committed }) => committed, REQUIRED),
+  /** Client commands that received a reply. */
+  answered: count(({ answered }) => answered, REQUIRED),
+  /** Runs that finished their heal phase, after which recovery is checked. */
+  judged,
+  /** Runs that recovered after the faults. */
+  recovered: count(({ recovery }) => Number(recovery === 'recovered'), REQUIRED),
+  /** Runs that could not be expected to recover. */
+  legitimatelyStuck: stuck,
+  /** Violations that a lease on a clock outside its bounds explains. */
+  excused: count(({ excused = 0 }) => excused, REQUIRED),
+  /** The lowest seed with an excused violation; null if there is none. */
+  excusedSeed: {
+    zero: null,
+    measure: ({ excused = 0 }, { seed }) => (excused === 0 ? null : BigInt(formatSeed(seed))),
+    add: (a, b) => (a === null || (b !== null && b < a) ? b : a),
+    schema: 'seed',
+    isRequired: true,
+  } satisfies Counter<bigint | null>,
+  /** Runs in which some answers to clients were not checked for linearizability. */
+  undecided: count((_, { ledger }) => Number(ledger.history?.isUndecided === true), REQUIRED),
+  /** The calls that the peer ended with an error, by message. */
+  refusals: {
+    zero: NO_REFUSALS,
+    measure: (_, { ledger }) => ledger.refusals,
+    add: addRefusals,
+    schema: 'messages',
+    row: (refusals) => ['Refusals', ...describeRefusals(listRefusals(refusals))],
+  } satisfies Counter<Refusals>,
+  /** The share of the runs that began with one voter, which needs no other server for progress. */
+  soleVoter: {
+    zero: NO_PROGRESS_COUNTS,
+    measure: (outcome, run) =>
+      bootstrapOf(run.config).voters.length === 1
+        ? progressCountsOf({
+            runs: 1,
+            committed: outcome.committed,
+            judged: judged.measure(outcome, run),
+            legitimatelyStuck: stuck.measure(outcome, run),
+            tally: run.tally.report(),
+          })
+        : NO_PROGRESS_COUNTS,
+    add: addProgressCounts,
+    schema: 'progress',
+  } satisfies Counter<ProgressCounts>,
+};
+
+type Table = typeof COUNTERS;
+
+/** A value for each counter. */
+export type Sums = { readonly [K in keyof Table]: ReturnType<Table[K]['add']> };
+
+const ENTRIES = Object.entries(COUNTERS) as readonly [keyof Sums, Counter<unknown>][];
+
+/** Builds an object with the result of `make` for each counter, in the order of the table. */
+export function mapCounters<T>(
+  make: (counter: Counter<unknown>, name: keyof Sums) => T,
+): Record<keyof Sums, T> {
+  const entries = ENTRIES.map(([name, counter]) => [name, make(counter, name)]);
+  return Object.fromEntries(entries) as Record<keyof Sums, T>;
+}
+
+export const NO_SUMS = mapCounters(({ zero }) => zero) as Sums;
+
+export function sumsOf(outcome: RunOutcome, run: FinishedRun): Sums {
+  return mapCounters((counter) => counter.measure(outcome, run)) as Sums;
+}
+
+export function addSums(a: Sums, b: Sums): Sums {
+  return mapCounters((counter, name) => counter.add(a[name], b[name])) as Sums;
+}
+
+/** The counters that files hold, each with its value. */
+export function storedCounters(
+  sums: Sums,
+): readonly (readonly [name: string, value: unknown, counter: Counter<unknown>])[] {
+  return ENTRIES.filter(([name, { isRequired }]) => isRequired === true || sums[name] !== 0).map(
+    ([name, counter]) => [name, sums[name], counter],
+  );
+}
+
+/** The `counts` of a JSON report: the stored counters that are plain numbers. */
+export function reportedCounts(sums: Sums): Readonly<Record<string, number>> {
+  return Object.fromEntries(
+    storedCounters(sums).flatMap(([name, value]) =>
+      typeof value === 'number' ? [[name, value]] : [],
+    ),
+  );
+}
+
+/** The rows of a summary. Only the first line of each counter has a label. */
+export function counterRows(sums: Sums): readonly (readonly [label: string, text: string])[] {
+  return ENTRIES.flatMap(([name, counter]) => {
+    if (counter.row === undefined || sums[name] === 0) return [];
+    const [label, ...lines] = counter.row(sums[name]);
+    return lines.map((text, at) => [at === 0 ? label : '', text] as const);
+  });
+}
