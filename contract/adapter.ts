@@ -21,6 +21,8 @@ export interface AdapterTraits {
   readonly notes?: readonly string[] | undefined;
   /** What the adapter cannot show. The checks that observe any of it do not run. */
   readonly hidden?: Hidden | undefined;
+  /** Returns the user's line that made the peer, such as `/home/me/peer.ts:12:7`, or '' if unknown. */
+  readonly declaredAt?: (() => string) | undefined;
   /**
    * What 0.5.0 read of the code, if the adapter now reads more. Runs that were stored by then use
    * these values, because walks and verdicts depend on what is read.

@@ -8,6 +8,7 @@ import type {
   StepResult,
 } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { thrownAt } from '../../sim/peer/thrown.ts';
 import { LineServer, type Channel, type Duties, type Protocol } from './server.ts';
 
 /**
@@ -89,8 +90,11 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
     if (!byRun.has(config)) byRun.set(config, dutiesFor(config.options ?? {}));
     return byRun.get(config)!;
   };
+  // The stack shows the user's call, next to which the declarations usually are.
+  const made = new Error(source);
   return {
     ...declarations,
+    adapterTraits: { ...declarations.adapterTraits, declaredAt: () => thrownAt(made) },
     states: 'mutable',
     needs: [...new Set(['chance' as const, ...needs])],
     init(config, durable) {

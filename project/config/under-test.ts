@@ -4,6 +4,7 @@
  */
 import type { Peer } from '../../contract/index.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
+import { locatePeersWith } from '../../lib/peer-files.ts';
 import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
 import { BUILT_IN } from '../../scenarios/built-in.ts';
 import {
@@ -137,6 +138,7 @@ async function load(next: Setup): Promise<void> {
     useProject(toProject({ ...config, scenarios }, bridged));
   } else useProject(toProject(config, loaded?.peer ?? undefined));
   current = { setup, config, loaded };
+  locatePeersWith((name) => originOf({ name }).file);
 }
 
 /**

@@ -24,6 +24,7 @@ import { diskRequests } from './blocking-writes.ts';
 import type { Outbox } from './outbox.ts';
 import type { AnswerEffect, Requests } from './requests.ts';
 import type { Timekeeper } from './timekeeper.ts';
+import { requireDeclaredDesign, requireDeclaredStorage } from './declarations.ts';
 import type { EngineWorld } from './engine-world.ts';
 import { upgradeAnswer } from '../peer/deprecated.ts';
 
@@ -172,6 +173,7 @@ export class Effects<S, M extends PeerMessage> {
     checkEffect(effects[i], i);
     if (node.design[design]) return true;
     const effect = field === '' ? effects[i]!.type : `${effects[i]!.type} with ${field}`;
+    requireDeclaredDesign(this.world, effect, design);
     this.blame(node.id, { code: 'used-undeclared-design', facts: { effect, design } });
     return false;
   }
@@ -232,6 +234,8 @@ export class Effects<S, M extends PeerMessage> {
 
   private checkBlob({ id, disk }: Node<S, M>, effects: readonly Effect<M>[], at: number): void {
     const finding = blobFinding(this.world.peer.storage, disk, effects, at);
+    if (finding?.code === 'saved-undeclared-blob')
+      requireDeclaredStorage(this.world, finding.facts.key);
     if (finding !== null) this.blame(id, finding);
   }
 

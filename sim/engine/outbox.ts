@@ -27,6 +27,7 @@ import type { Blame } from '../check/contract.ts';
 import { enterStep, leaveStep, reenterStep, stepUnderWay } from '../peer/purity-guard.ts';
 import { isCount } from '../peer/shapes.ts';
 import type { Observer } from '../world/observer.ts';
+import { requireDeclaredKind } from './declarations.ts';
 import type { EngineWorld } from './engine-world.ts';
 
 const RELEASE_STALE = faultNamed('release-stale');
@@ -108,6 +109,7 @@ export class Outbox<S, M extends PeerMessage> {
     const claims = peer.claims(message, id, to);
     const kind = peer.messageKind(message);
     if (kind < 0 || !network.admits(kind)) {
+      requireDeclaredKind(world, message);
       this.blame(id, { code: 'sent-unknown-kind', facts: { message: peer.describe(message) } });
       return;
     }

@@ -63,6 +63,8 @@ export class Traits extends DeprecatedTraits {
   readonly meanings: readonly (MessageMeaning | null)[];
   /** Whether the peer declares its kinds. If not, `messageKinds` grows as new ones appear. */
   readonly declaresKinds: boolean;
+  /** The name that the peer gives the kind of a message. It may be any value. @internal */
+  readonly kindOf?: ((message: PeerMessage) => unknown) | undefined;
   /** Whether the peer declares the claims of its messages. */
   readonly makesClaims: boolean;
   /** The bookkeeping rules that the peer opts into, by name. */
@@ -104,6 +106,7 @@ export class Traits extends DeprecatedTraits {
     this.messageKinds = traits.messageKinds;
     this.meanings = traits.meanings;
     this.declaresKinds = traits.declaresKinds;
+    this.kindOf = traits.kindOf;
     this.makesClaims = traits.makesClaims;
     this.rules = traits.rules;
     this.design = traits.design;
@@ -134,6 +137,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     messageKinds: Object.keys(kinds ?? {}),
     meanings: Object.values(kinds ?? {}),
     declaresKinds: kinds !== undefined,
+    kindOf: (message) => (peer.kind === undefined ? message.type : peer.kind(message as M)),
     makesClaims: peer.claims !== undefined,
     rules,
     design,

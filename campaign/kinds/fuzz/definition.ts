@@ -261,9 +261,9 @@ export function reproduceFailure(
   const isFrozen = kind === 'contract';
   // The current checks are tried first, because only their runs can be named by a seed.
   let asRun = scenario;
-  let run = runSeed(asRun, spec, value, isFrozen);
-  const isSame = run.result.hash === hash && run.result.violation?.property === property;
-  if (!isSame && checksVersion !== undefined) {
+  let run = unlessSetUpProblem(checksVersion, () => runSeed(scenario, spec, value, isFrozen));
+  const isSame = run?.result.hash === hash && run.result.violation?.property === property;
+  if (run === null || (!isSame && checksVersion !== undefined)) {
     asRun = withEarlierChecks(scenario, spec, checksVersion);
     run = runSeed(asRun, spec, value, isFrozen);
   }
@@ -272,6 +272,17 @@ export function reproduceFailure(
     throw divergedError(source, `hash ${result.hash} of seed ${value} (${result.verdict})`, hash);
   }
   return triage(asRun, { seed: value, ...run }, directory);
+}
+
+/** Returns null instead of a usage error, which an earlier `checksVersion` may have stored as a violation. */
+function unlessSetUpProblem<T>(checksVersion: number | undefined, run: () => T): T | null {
+  try {
+    return run();
+  } catch (error) {
+    if (checksVersion !== undefined && error instanceof RaftSimError && error.code === 'E_USAGE')
+      return null;
+    throw error;
+  }
 }
 
 function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck): void {
