@@ -67,6 +67,11 @@ export function withChecksOf<T extends CheckCounts>(
   return { ...counts, evaluations: Object.fromEntries(kept) };
 }
 
+/** Whether a run with an earlier `checksVersion` may have a violation where today's throws `error`. */
+export function mayHaveBeenViolation(error: unknown, checksVersion: number | undefined): boolean {
+  return checksVersion !== undefined && error instanceof RaftSimError && error.code === 'E_USAGE';
+}
+
 type Provenance = Pick<JournalFile<unknown, unknown>, 'engine' | 'peer' | 'inputs'>;
 
 /** Whether an earlier version of raft-sim, which had fewer checks, wrote the result. */
@@ -82,8 +87,11 @@ export function changedInput({ engine, peer, inputs }: Provenance): string | nul
   if (peer.code !== originOf(peer).code) return "the peer's code";
   if (inputs === undefined) return null;
   const { digests } = inputsUnderTest();
+  // Test data has been recorded since 0.6.0, whose checks have version 3.
   const isRecorded = (key: string): boolean =>
-    key !== TEST_DATA || engine.version === packageVersion() || key in inputs;
+    key !== TEST_DATA ||
+    (checksVersionOf({ engine, peer, inputs }) ?? Infinity) >= 3 ||
+    key in inputs;
   const name = Object.keys({ ...inputs, ...digests }).find(
     (key) => inputs[key] !== digests[key] && isRecorded(key),
   );

@@ -16,7 +16,11 @@ import {
 import { addLabSums, labTotalsOf, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
 import { labRunCount, createLabRunner, labVerdict, type LabSpec } from './runs.ts';
 import { disabledIn } from '../project/lab-run-file.ts';
-import { divergedError, withChecksOf } from '../../campaign/journal/compatibility.ts';
+import {
+  divergedError,
+  mayHaveBeenViolation,
+  withChecksOf,
+} from '../../campaign/journal/compatibility.ts';
 import { MAX_FAILURES } from '../../campaign/kinds/fuzz/definition.ts';
 import {
   amount,
@@ -156,8 +160,13 @@ async function reproduceLabFailure(
   const id = { test: name, seed: value };
   // The current checks are tried first, because only their runs can be named by a seed.
   let subject = subjectUnderTest().without(without);
-  let finding = await createLabRunner(subject).repeat(id, false);
-  if (finding.run.hash !== hash && checksVersion !== undefined) {
+  let finding: Awaited<ReturnType<ReturnType<typeof createLabRunner>['repeat']>> | null = null;
+  try {
+    finding = await createLabRunner(subject).repeat(id, false);
+  } catch (error) {
+    if (!mayHaveBeenViolation(error, checksVersion)) throw error;
+  }
+  if (finding === null || (finding.run.hash !== hash && checksVersion !== undefined)) {
     const disabled = disabledIn({ without, checksVersion }, subject.peer !== null);
     subject = subject.without(disabled, checksVersion);
     finding = await createLabRunner(subject).repeat(id, false);

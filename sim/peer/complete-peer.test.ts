@@ -13,10 +13,13 @@ function renaming(): Peer<RaftState, RaftMessage> {
 
 function run(peer: Peer<RaftState, RaftMessage>, low: number) {
   const seed = { high: 0, low };
+  const drawn = drawSwarm(seed, 3, EVERYTHING);
   const { hash, violation } = runSchedule(peer, {
     scenario: 'kinds',
     seed,
-    ...drawSwarm(seed, 3, EVERYTHING),
+    ...drawn,
+    // Later checks end such a run with a usage error.
+    config: { ...drawn.config, checksVersion: 3 },
   });
   return [low, hash, violation?.code];
 }

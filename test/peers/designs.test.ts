@@ -134,31 +134,32 @@ describe('without the declaration', () => {
   test.each([
     [applyingConfigurations(), 2, /Configuration Truth|One Change/],
     [countingUnstable(), 2, /Match Truth|Commit Durability/],
-    [
-      keepingEntries(),
-      1,
-      "returned saveSnapshot with keep, but its `design` lacks 'trailing-entries'",
-    ],
-    [
-      storingCommit(),
-      2,
-      "returned saveHardState with commitIndex, but its `design` lacks 'stored-commit'",
-    ],
   ] as const)('a correct variant fails (%#)', (peer, seed, words) => {
     const [alarm] = alarms({ ...peer, design: [] }, seed);
     expect(alarm).toMatch(words);
+  });
+
+  test.each([
+    [keepingEntries(), 1, 'trailing-entries'],
+    [storingCommit(), 2, 'stored-commit'],
+  ] as const)('a correct variant is told what to declare (%#)', (peer, seed, design) => {
+    expect(() => alarms({ ...peer, design: [] }, seed)).toThrow(
+      expect.objectContaining({ code: 'E_USAGE', hint: expect.stringContaining(design) }),
+    );
   });
 
   test.each<Effect>([
     { type: 'stop' },
     { type: 'requestSnapshot' },
     { type: 'proposalForwarded', id: 'c1.1', leader: 2 },
-  ])('$type violates the contract', (effect) => {
+  ])('$type is a usage error', (effect) => {
     const peer = layered(modern, {
       initial: {},
       onInput: ({ effects }) => void effects.push(effect),
     });
-    expect(() => new Cluster(peer).timeout(1)).toThrow(`returned ${effect.type}, but`);
+    expect(() => new Cluster(peer).timeout(1)).toThrow(
+      expect.objectContaining({ code: 'E_USAGE', path: 'design' }),
+    );
   });
 });
 

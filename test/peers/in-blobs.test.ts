@@ -70,8 +70,9 @@ describe('the report lists the invariants that are disabled for it', () => {
 
   test('a peer must declare where it keeps its log', () => {
     const { storage: _, ...undeclared } = inBlobs;
-    const [{ violation }] = runs(undeclared, 'timed', 1) as [RunResult];
-    expect(violation).toMatchObject({ property: 'Peer Contract', code: 'saved-undeclared-blob' });
+    expect(() => runs(undeclared, 'timed', 1)).toThrow(
+      expect.objectContaining({ code: 'E_USAGE', path: 'storage' }),
+    );
   });
 });
 

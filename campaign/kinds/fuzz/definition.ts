@@ -36,6 +36,7 @@ import {
   checksVersionOf,
   earlierChecks,
   FIRST_CHECKS,
+  mayHaveBeenViolation,
   withChecksOf,
   requireSame,
 } from '../../journal/compatibility.ts';
@@ -261,7 +262,12 @@ export function reproduceFailure(
   const isFrozen = kind === 'contract';
   // The current checks are tried first, because only their runs can be named by a seed.
   let asRun = scenario;
-  let run = unlessSetUpProblem(checksVersion, () => runSeed(scenario, spec, value, isFrozen));
+  let run: ReturnType<typeof runSeed> | null = null;
+  try {
+    run = runSeed(scenario, spec, value, isFrozen);
+  } catch (error) {
+    if (!mayHaveBeenViolation(error, checksVersion)) throw error;
+  }
   const isSame = run?.result.hash === hash && run.result.violation?.property === property;
   if (run === null || (!isSame && checksVersion !== undefined)) {
     asRun = withEarlierChecks(scenario, spec, checksVersion);
@@ -272,17 +278,6 @@ export function reproduceFailure(
     throw divergedError(source, `hash ${result.hash} of seed ${value} (${result.verdict})`, hash);
   }
   return triage(asRun, { seed: value, ...run }, directory);
-}
-
-/** Returns null instead of a usage error, which an earlier `checksVersion` may have stored as a violation. */
-function unlessSetUpProblem<T>(checksVersion: number | undefined, run: () => T): T | null {
-  try {
-    return run();
-  } catch (error) {
-    if (checksVersion !== undefined && error instanceof RaftSimError && error.code === 'E_USAGE')
-      return null;
-    throw error;
-  }
 }
 
 function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck): void {
