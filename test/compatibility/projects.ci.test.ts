@@ -51,8 +51,8 @@ describe('the declarations', () => {
     if (status !== 0) throw new Error(stdout);
   });
 
-  test('accept the project of f7a05a6', () => {
-    expect(tsc('-p', copyProject('f7a05a6', root))).toEqual({ status: 0, stdout: '' });
+  test.each(['f7a05a6', '5dc65f86'])('accept the project of %s', (release) => {
+    expect(tsc('-p', copyProject(release, root))).toEqual({ status: 0, stdout: '' });
   });
 
   // The two releases give the same names incompatible types, and the declarations follow the later.

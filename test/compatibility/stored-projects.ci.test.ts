@@ -10,7 +10,7 @@ import { describeWithGo, GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
 import { describeWithHashicorp, etcdTest } from '../go-libraries/tools.ts';
 import { PACKAGE, runProgramAlone, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { tierOf } from '../tier.ts';
+import { leading, tierOf } from '../tier.ts';
 import { nightlyTest } from '../tiered-test.ts';
 
 // The first build compiles Go's library.
@@ -29,6 +29,14 @@ beforeAll(() => {
   cpSync('test/compatibility/stored/cd654d90/projects', root, { recursive: true });
   cpSync('test/compatibility/stored/57d5cfd6/projects', root, { recursive: true });
   cpSync('test/compatibility/stored/0.6.0/projects', root, { recursive: true });
+  // Later files for the same sources go into a copy of the project.
+  for (const name of ['clock', 'go', 'go-tests']) {
+    const filter = (path: string) => !/\.jsonl?$|results$/.test(path);
+    cpSync(join(root, name), join(root, '5dc65f86', name), { recursive: true, filter });
+  }
+  cpSync('test/compatibility/stored/5dc65f86/projects', join(root, '5dc65f86'), {
+    recursive: true,
+  });
   mkdirSync(join(root, 'node_modules'));
   symlinkSync(PACKAGE, join(root, 'node_modules/raft-sim'));
   writeFileSync(join(root, 'package.json'), '{ "type": "module" }');
@@ -184,18 +192,92 @@ describeWithHashicorp('hashicorp/raft 1.7.3', () => {
 });
 
 describeWithGo("a directory's own Go tests", () => {
-  test('a failing run repeats', async () => {
-    const { toolchain } = JSON.parse(read('go-tests', 'test-run.json'));
+  const projects = leading(['go-tests', '5dc65f86/go-tests'], 1, 1);
+
+  test.each(projects)('a failing run of %s repeats', async (project) => {
+    const { toolchain } = JSON.parse(read(project, 'test-run.json'));
     const installed = execFileSync('go', ['env', 'GOVERSION'], { encoding: 'utf8' }).trim();
-    const { code, out } = await cli('go-tests', 'replay test-run.json --peer counter');
+    const { code, out } = await cli(project, 'replay test-run.json --peer counter');
     // Another release of Go may change the order of events.
     const row =
       installed === toolchain ? /File +reproduced/ : /File +(reproduced|the same failure)/;
     expect([code, out]).toEqual([1, expect.stringMatching(row)]);
   });
 
-  test('its result merges', async () => {
-    const { code, out } = await cli('go-tests', 'merge results --peer counter');
+  test.each(projects)('the result of %s merges', async (project) => {
+    const { code, out } = await cli(project, 'merge results --peer counter');
     expect([code, out]).toEqual([1, expect.stringContaining('the total is 1, not 2')]);
+  });
+});
+
+describe('the projects of 5dc65f86', () => {
+  // CI runs the leading rows of each table.
+  test.each(
+    leading(
+      [
+        ['template', 'results', 'fuzz --seeds 1..6 --jobs 1'],
+        ['template', 'store-results', 'merge store-results --peer store-peer.ts'],
+        ['undeclared', 'results', 'merge results --peer peer.ts'],
+        ['template', 'results', 'merge results'],
+        ['template', 'store-results', 'fuzz --seeds 1..4 --jobs 1 --peer store-peer.ts'],
+      ],
+      3,
+      3,
+    ),
+  )('%s gives the report of %s for %s', (project, results, command) =>
+    expectReport(`5dc65f86/${project}`, results, command),
+  );
+
+  test.each(
+    leading(
+      [
+        ['clock', 'walk.short.json', ''],
+        ['undeclared', 'shrunk.json', '--peer peer.ts'],
+        ['clock', 'walk.json', ''],
+        ['clock', 'timed.json', ''],
+        ['clock', 'timed.short.json', ''],
+        ['template', 'forgetful.json', '--peer forgetful.ts'],
+        ['template', 'forgetful.short.json', '--peer forgetful.ts'],
+      ],
+      2,
+      2,
+    ),
+  )('%s/%s is reproduced', (project, name, flags) =>
+    expectReproduced(`5dc65f86/${project}`, name, flags),
+  );
+
+  test.each(
+    leading(
+      [
+        ['template', 'timed', ''],
+        ['template', 'walk', ''],
+        ['undeclared', 'shrunk', '--peer peer.ts'],
+      ],
+      1,
+      1,
+    ),
+  )('%s/%s.trace.jsonl repeats', (project, name, flags) =>
+    expectRepeated(`5dc65f86/${project}`, `${name}.trace.jsonl`, flags),
+  );
+
+  describeNightly('Go libraries', () => {
+    const project = '5dc65f86/go';
+
+    describe.each([
+      ['etcd', etcdTest, describe, 4, 'etcd-seed'],
+      ['hashicorp', test, describeWithHashicorp, 2, 'hashicorp'],
+    ] as const)('%s', (name, each, group, seeds, trace) => {
+      const peer = `--peer ${name}.ts#raft`;
+      group('with its library', () => {
+        each('its seeds keep their runs', () =>
+          expectReport(project, `${name}-results`, `fuzz --seeds 1..${seeds} --jobs 1 ${peer}`),
+        );
+        each('its result merges', () =>
+          expectReport(project, `${name}-results`, `merge ${name}-results ${peer}`),
+        );
+        each('its schedule is reproduced', () => expectReproduced(project, `${name}.json`, peer));
+        each('its trace repeats', () => expectRepeated(project, `${trace}.trace.jsonl`, peer));
+      });
+    });
   });
 });

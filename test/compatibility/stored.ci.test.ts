@@ -40,17 +40,19 @@ test("a user's peer keeps its code digest, on which merge and --since depend", a
   );
 });
 
-describe('the project of 57d5cfd6', () => {
-  function copyProject(): string {
+describe("a user's pure peer", () => {
+  function copyProject(name = '57d5cfd6/project'): string {
     const cwd = temporaryFolder();
-    cpSync(new URL('stored/57d5cfd6/project', import.meta.url), cwd, { recursive: true });
+    cpSync(new URL(`stored/${name}`, import.meta.url), cwd, { recursive: true });
     mkdirSync(join(cwd, 'node_modules'));
     symlinkSync(PACKAGE, join(cwd, 'node_modules/raft-sim'));
     return cwd;
   }
 
-  test('its saved test fails with the bug, and passes after the fix', () => {
-    const cwd = copyProject();
+  const saved = ['57d5cfd6/project', '5dc65f86/projects/saved'];
+
+  test.each(saved)('the saved test of %s fails until the bug is fixed', (name) => {
+    const cwd = copyProject(name);
     const args = [...SOURCES.slice(0, 2), 'regressions/votes-twice.test.ts'];
     const runTest = () => spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
     expect(runTest()).toMatchObject({ status: 1, stdout: expect.stringMatching(/violation/i) });

@@ -7,9 +7,9 @@ import { describe, expect, test } from '@jest/globals';
 import { LAB_RUN_VERSION, parseLabRunFile } from '../../lab/project/lab-run-file.ts';
 import { TEST_RUN_VERSION } from '../../lab/project/test-run-file.ts';
 import { packageVersion } from '../../project/files/package-version.ts';
-import { JOURNAL_VERSION } from '../../campaign/journal/file.ts';
+import { JOURNAL_VERSION, parseJournal } from '../../campaign/journal/file.ts';
 import { mergeResults } from '../../campaign/journal/merge.ts';
-import { coverageKind } from '../../campaign/kinds/fuzz/definition.ts';
+import { coverageKind, fuzzKind } from '../../campaign/kinds/fuzz/definition.ts';
 import { findJournal } from '../../campaign/kinds/fuzz/journal.ts';
 import { replayRegression } from '../../api/regression.ts';
 import { REPORT_VERSION } from '../../project/config/reporter.ts';
@@ -25,6 +25,7 @@ import { ENGINE_SEMANTICS, FORMAT_VERSION } from '../../sim/schedule/file/schedu
 import { edit } from '../journals.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, tierOf } from '../tier.ts';
+import { ciTest } from '../tiered-test.ts';
 import { withoutSpeed } from '../timeless.ts';
 import make from './stored/idle-raft.ts';
 
@@ -39,7 +40,8 @@ const stored = (name: string) => join(STORED, name);
 const named = (pattern: RegExp) =>
   FILES.filter((name) => pattern.test(name) && !name.includes('projects'));
 /** The check tier skips these files, which take thousands of events to replay. */
-const SLOW = /^(f7a05a6|57d5cfd6).(start|window|schedule)|^(0489697|cb26ade|cd654d90).schedule/;
+const SLOW =
+  /^(f7a05a6|57d5cfd6).(start|window|schedule)|^(0489697|cb26ade|cd654d90|5dc65f86).schedule/;
 const sampled = (pattern: RegExp) =>
   named(pattern).filter((name) => tierOf() !== 'check' || !SLOW.test(name));
 const read = (path: string) => readFileSync(path, 'utf8');
@@ -88,7 +90,7 @@ describe('versions', () => {
     '0.4.0': 'semantics 4 schedule 4 trace 2 campaign 4 lab-run 2 report 2 coverage 2 trends 1',
     '0.5.0': 'semantics 4 schedule 5 trace 3 campaign 5 lab-run 3 report 3 coverage 3 trends 1',
     '0.6.0': 'semantics 4 schedule 6 trace 3 campaign 6 lab-run 3 report 4 coverage 3 trends 1',
-    '0.7.0': 'semantics 4 schedule 6 trace 3 campaign 6 lab-run 3 report 4 coverage 3 trends 1',
+    '0.7.0': 'semantics 4 schedule 6 trace 3 campaign 7 lab-run 3 report 5 coverage 3 trends 1',
   };
 
   test('a new format version or new engine semantics need a new package version', () => {
@@ -328,63 +330,107 @@ test.each([
   ['fuzz', '0.5.0', 1, /Vote Once.*4 runs/s],
   ['lab', '0.5.0', 0, /2 runs/],
   ['fuzz', '0.6.0', 1, /Vote Once.*4 runs/s],
+  ['fuzz', '0.7.0', 1, /Vote Once.*4 runs/s],
 ])('a %s result of %s merges', async (kind, version, code, text) => {
   const corpus = kind === 'fuzz' ? ['--no-shrink', ...NO_CORPUS] : [];
   const outcome = await cli('merge', copyOf(`${version}/shards/${kind}`), ...corpus);
   expect(outcome).toMatchObject({ code, out: expect.stringMatching(text) });
 });
 
-describe('campaigns of cd654d90', () => {
+describe.each([
+  ['cd654d90', '0.5.0', 2],
+  ['5dc65f86', '0.6.0', 3],
+])('campaigns of %s', (release, version, checksVersion) => {
   test.each([
     ['coverage', /4 runs/],
     ['lab', /2 runs/],
     ['bugs', /double-vote/],
     ['crash-points', /2 of/],
   ])('a %s result merges', async (kind, text) => {
-    const outcome = await cli('merge', copyOf(`cd654d90/shards/${kind}`));
+    const outcome = await cli('merge', copyOf(`${release}/shards/${kind}`));
     expect(outcome).toMatchObject({ code: 0, out: expect.stringMatching(text) });
   });
 
   test('a fuzz result merges to its report', async () => {
-    const folder = copyOf('cd654d90/history');
+    const folder = copyOf(`${release}/history`);
     const { out } = await cli('merge --no-shrink --reporter json', folder, ...NO_CORPUS);
-    const old = json(stored('cd654d90/report.json'));
+    const old = json(stored(`${release}/report.json`));
     expect(JSON.parse(out)).toMatchObject({ hash: old.hash, counts: old.counts, exitCode: 1 });
   });
 
-  test('its results count as checks of version 2, and earlier ones as version 1', () => {
+  test('its results count as the checks of its version, and earlier ones as version 1', () => {
     const versionOf = (name: string) =>
       mergeResults(coverageKind, journalsIn(stored(name))).checksVersion;
-    expect(versionOf('cd654d90/shards/coverage')).toBe(2);
+    expect(versionOf(`${release}/shards/coverage`)).toBe(checksVersion);
     expect(versionOf('57d5cfd6/shards/coverage')).toBe(1);
   });
 
   test('--since continues its history, and trends counts the new runs apart', async () => {
-    const folder = copyOf('cd654d90/history');
+    const folder = copyOf(`${release}/history`);
     const flags = `${CANARY} --max-failures 1 --no-shrink --since`;
     const { err } = await cli(`fuzz ${flags}`, folder, ...NO_CORPUS);
-    expect(err).toMatch(/from seed 5 .*only the new seeds: raft-sim 0\.5\.0 had fewer checks/s);
+    expect(err).toMatch(/from seed 5 .*only the new seeds: raft-sim [\d.]+ had fewer checks/s);
     // A result without a digest of its code is told apart by its commit.
     for (const path of journalsIn(folder)) edit(path, ['commit'], 'abcdef12');
     await cli('trends --json', join(folder, 'trends.json'), folder);
     expect(json(join(folder, 'trends.json')).trends).toMatchObject([
-      { versions: [{ raftSim: '0.5.0' }, { raftSim: packageVersion() }] },
+      { versions: [{ raftSim: version }, { raftSim: packageVersion() }] },
     ]);
   });
 
   test('the report keeps its fields', async () => {
     const flags = `${CANARY} --seeds 1..4 --no-shrink --reporter json --failures`;
     const { out } = await cli(`fuzz ${flags}`, temporaryFolder(), ...NO_CORPUS);
-    expectFieldsOf(json(stored('cd654d90/report.json')), JSON.parse(out));
+    expectFieldsOf(json(stored(`${release}/report.json`)), JSON.parse(out));
   });
 
   test('trends reads the history as before', async () => {
-    const folder = copyOf('cd654d90/history');
+    const folder = copyOf(`${release}/history`);
     const path = join(folder, 'trends.json');
     await cli('trends --json', path, folder);
-    const old = json(stored('cd654d90/trends.json'));
+    const old = json(stored(`${release}/trends.json`));
     expect(JSON.parse(read(path).replaceAll(folder, 'history'))).toMatchObject(old);
   });
+});
+
+describe('of 5dc65f86', () => {
+  ciTest(
+    'a journal starts over, and ends with the report of the uninterrupted campaign',
+    async () => {
+      const flags = '--jobs 1 --no-shrink --reporter json --resume --failures';
+      const { out } = await cli(`fuzz ${flags}`, copyOf('5dc65f86/interrupted'), ...NO_CORPUS);
+      const { hash, counts } = json(stored('5dc65f86/interrupted.report.json'));
+      expect(JSON.parse(out)).toMatchObject({ hash, counts });
+    },
+  );
+
+  test('a baseline still knows its failures', async () => {
+    const flags = `${CANARY} --seeds 1..8 --no-shrink --reporter json --known`;
+    const baseline = stored('5dc65f86/baseline.json');
+    const { out } = await cli(
+      `fuzz ${flags}`,
+      baseline,
+      '--failures',
+      temporaryFolder(),
+      ...NO_CORPUS,
+    );
+    const { exitCode, counts, failures, tolerated = [] } = JSON.parse(out);
+    expect([exitCode, failures, tolerated]).toEqual([0, [], []]);
+    expect(counts.violations).toBe(json(baseline).counts.violations);
+  });
+});
+
+test.each([
+  ['5dc65f86', false],
+  ['0.7.0', true],
+])('a result of %s has the counts of its report, and zero for any other', (release, isCounted) => {
+  const [path] = journalsIn(stored(`${release}/projects/go/etcd-results`));
+  const { totals } = parseJournal(read(path!), path!, fuzzKind).state;
+  const { regressions: _, ...counts } = json(
+    stored(`${release}/projects/go/etcd-results.report.json`),
+  ).counts;
+  expect(totals).toMatchObject({ timedOutReads: 0, ...counts });
+  expect(totals.timedOutReads > 0).toBe(isCounted);
 });
 
 test('coverage JSON keeps its fields', async () => {
