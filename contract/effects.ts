@@ -155,6 +155,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly leader: PeerId;
       /** @internal Set if a host has given up on the request, but its call has not returned. */
       readonly isPending?: boolean;
+      /** @internal Set if the host rejects a read that its program has left unanswered. */
+      readonly isTimedOut?: boolean;
     }
   /**
    * Reports that the call which request `id` made has returned to the application. A peer that

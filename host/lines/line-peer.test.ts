@@ -120,7 +120,12 @@ describe('the duties of the host', () => {
   const TICK: AnyInput = { type: 'timer', timer: 'tick' };
   const read = (id: string): AnyInput => ({ type: 'read', id });
   const ready = (id: string) => ({ type: 'readReady', id, index: 1 });
-  const dropped = (id: string, leader = 0) => ({ type: 'requestDropped', id, leader });
+  const dropped = (id: string, leader = 0) => ({
+    type: 'requestDropped',
+    id,
+    leader,
+    isTimedOut: true,
+  });
 
   test.each([
     [150, 50, [50, 4, 1]],

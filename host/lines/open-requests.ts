@@ -73,7 +73,8 @@ export class OpenRequests {
     );
     if (expired.length === 0) return kept;
     state.open = state.open.filter((each) => !expired.includes(each));
-    return [...kept, ...expired.map(({ id }): Effect => ({ type: 'requestDropped', id, leader }))];
+    const rejection = { type: 'requestDropped', leader, isTimedOut: true } as const;
+    return [...kept, ...expired.map(({ id }): Effect => ({ ...rejection, id }))];
   }
 
   /** Closes the request that `effect` answers. Returns false if it is an answer to no open one. */

@@ -7,7 +7,7 @@ import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 
 export const REPORT_FORMAT = 'raft-sim/report';
-export const REPORT_VERSION = 4;
+export const REPORT_VERSION = 5;
 
 export interface CampaignReport {
   readonly format: typeof REPORT_FORMAT;
@@ -45,7 +45,10 @@ export interface CampaignReport {
   }[];
   /** A digest of all runs. */
   readonly hash: string;
-  /** Totals, such as `runs`, `violations` and `events`. */
+  /**
+   * Totals, such as `runs`, `violations` and `events`. From format version 5 on, a count that is absent
+   * is 0, and `timedOutReads` counts the reads that `tracksRequests` rejected for a program.
+   */
   readonly counts: Readonly<Record<string, number>>;
   /** The enabled invariants, or the lab tests, and how often each was evaluated. */
   readonly checks: readonly {

@@ -170,6 +170,8 @@ export class Ledger {
   calls: Calls | null = null;
   /** How many calls have failed with each message. See refusals.ts. */
   refusals: Refusals = NO_REFUSALS;
+  /** How many reads the host has rejected, because its program did not answer them. @internal */
+  timedOutReads = 0;
 
   constructor(peers: number, history?: History) {
     this.history = history ?? null;
@@ -340,6 +342,7 @@ export class Ledger {
     const copy = new Ledger(this.revealed.length - 1, this.history?.clone());
     copy.calls = this.calls?.clone() ?? null;
     copy.refusals = this.refusals;
+    copy.timedOutReads = this.timedOutReads;
     copy.base = this.base;
     copy.cells = this.cells.map((cell) => cell.clone());
     copy.leaders = new Map(this.leaders);

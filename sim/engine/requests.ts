@@ -157,6 +157,7 @@ export class Requests<S, M extends PeerMessage> {
     const isAmbiguous = asks === null && named.some((each) => each.asks !== request.asks);
     node.open = afterAnswer(node.open, request, isAmbiguous);
     if (type === 'requestDropped') {
+      if (answer.isTimedOut === true) this.world.ledger.timedOutReads++;
       this.world.recovery.calm?.refused(node.id, id);
       if (node.reads.length > 0) node.reads = node.reads.filter((read) => read.id !== id);
     } else if (request.asks !== asks) {

@@ -4,6 +4,7 @@
  * a counter is read as having its zero.
  */
 import type { PeerMessage } from '../../../contract/peer.ts';
+import { plural } from '../../../record/format/format.ts';
 import { describeRefusals, listRefusals } from '../../../record/format/refusals.ts';
 import { addRefusals, NO_REFUSALS, type Refusals } from '../../../sim/check/refusals.ts';
 import type { Simulation } from '../../../sim/engine/simulation.ts';
@@ -106,6 +107,13 @@ const COUNTERS = {
     add: addProgressCounts,
     schema: 'progress',
   } satisfies Counter<ProgressCounts>,
+  /** Reads that a program left unanswered until the host rejected them; see `tracksRequests`. */
+  timedOutReads: count((_, { ledger }) => ledger.timedOutReads, {
+    row: (reads) => [
+      'Timed out',
+      `${plural(reads, 'read')}, by the host; the retries would hide a read that hangs`,
+    ],
+  }),
 };
 
 type Table = typeof COUNTERS;
