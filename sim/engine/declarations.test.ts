@@ -49,7 +49,7 @@ test.each<[string, Peer, string, string, string]>([
   ],
   [
     'an unlisted kind in a mix of versions',
-    mixedVersions([incomplete, incomplete], () => 0) as unknown as Peer,
+    mixedVersions([incomplete, incomplete], () => 0),
     'kinds',
     '`RequestVoteReply: null`',
     'sent-unknown-kind',
