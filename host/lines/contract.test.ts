@@ -79,6 +79,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'saveBlob.background': null,
       // Internal: only hosts set these.
       'requestDropped.isPending': null,
+      'requestDropped.isTimedOut': null,
       'callReturned.isDeferred': null,
       'callReturned.isPending': null,
       'callReturned.isWrite': null,
@@ -150,7 +151,11 @@ test.each(TYPES)('the lines carry every member of %s', (_, objects, fields, rena
 test('every declaration of a peer is passed on', () => {
   const implemented = ['init', 'step', 'view', 'states', 'save', 'restore', 'needs'];
   const names = listMembers(objectsOf('Peer')).filter((name) => !implemented.includes(name));
-  const declarations = Object.fromEntries(names.map((name) => [name, `the ${name}`]));
+  const declarations = {
+    ...Object.fromEntries(names.map((name) => [name, `the ${name}`])),
+    // The host adds to these.
+    adapterTraits: { notes: ['a note'] },
+  };
   expect(answering(() => String, { ...declarations, needs: ['clock'] })).toMatchObject({
     ...declarations,
     needs: ['chance', 'clock'],

@@ -52,7 +52,8 @@ function kindsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Pick<Peer<S, M>, '
         peer.messageKind === undefined
           ? inherited.indexOf(peer.kind?.(message) ?? message.type)
           : peer.messageKind(message);
-      return names[index] ?? `messageKinds[${index}]`;
+      // A number without a name is no kind, which violates the contract as it always did.
+      return names[index] ?? '';
     },
   };
 }
