@@ -211,18 +211,18 @@ describeWithGo("a directory's own Go tests", () => {
 });
 
 describe('the projects of 5dc65f86', () => {
-  // CI runs the leading rows of each table.
+  // CI runs only the leading rows of a table.
   test.each(
     leading(
       [
-        ['template', 'results', 'fuzz --seeds 1..6 --jobs 1'],
         ['template', 'store-results', 'merge store-results --peer store-peer.ts'],
         ['undeclared', 'results', 'merge results --peer peer.ts'],
         ['template', 'results', 'merge results'],
+        ['template', 'results', 'fuzz --seeds 1..6 --jobs 1'],
         ['template', 'store-results', 'fuzz --seeds 1..4 --jobs 1 --peer store-peer.ts'],
       ],
-      3,
-      3,
+      2,
+      2,
     ),
   )('%s gives the report of %s for %s', (project, results, command) =>
     expectReport(`5dc65f86/${project}`, results, command),
@@ -246,17 +246,11 @@ describe('the projects of 5dc65f86', () => {
     expectReproduced(`5dc65f86/${project}`, name, flags),
   );
 
-  test.each(
-    leading(
-      [
-        ['template', 'timed', ''],
-        ['template', 'walk', ''],
-        ['undeclared', 'shrunk', '--peer peer.ts'],
-      ],
-      1,
-      1,
-    ),
-  )('%s/%s.trace.jsonl repeats', (project, name, flags) =>
+  nightlyTest.each([
+    ['template', 'timed', ''],
+    ['template', 'walk', ''],
+    ['undeclared', 'shrunk', '--peer peer.ts'],
+  ])('%s/%s.trace.jsonl repeats', (project, name, flags) =>
     expectRepeated(`5dc65f86/${project}`, `${name}.trace.jsonl`, flags),
   );
 
