@@ -67,6 +67,11 @@ export function withChecksOf<T extends CheckCounts>(
   return { ...counts, evaluations: Object.fromEntries(kept) };
 }
 
+/** Whether a run with an earlier `checksVersion` may have a violation where today's throws `error`. */
+export function mayHaveBeenViolation(error: unknown, checksVersion: number | undefined): boolean {
+  return checksVersion !== undefined && error instanceof RaftSimError && error.code === 'E_USAGE';
+}
+
 type Provenance = Pick<JournalFile<unknown, unknown>, 'engine' | 'peer' | 'inputs'>;
 
 /** Whether an earlier version of raft-sim, which had fewer checks, wrote the result. */
@@ -82,8 +87,11 @@ export function changedInput({ engine, peer, inputs }: Provenance): string | nul
   if (peer.code !== originOf(peer).code) return "the peer's code";
   if (inputs === undefined) return null;
   const { digests } = inputsUnderTest();
+  // Test data has been recorded since 0.6.0, whose checks have version 3.
   const isRecorded = (key: string): boolean =>
-    key !== TEST_DATA || engine.version === packageVersion() || key in inputs;
+    key !== TEST_DATA ||
+    (checksVersionOf({ engine, peer, inputs }) ?? Infinity) >= 3 ||
+    key in inputs;
   const name = Object.keys({ ...inputs, ...digests }).find(
     (key) => inputs[key] !== digests[key] && isRecorded(key),
   );
@@ -166,19 +174,6 @@ export function addCheckFields(parsed: unknown): unknown {
       isRecord(sums) && { sums: { ...sums, ...NO_CHECK_COUNTS, isUncounted: true } }),
   };
   return { ...parsed, formatVersion: 4, done: { ...done, ...added } };
-}
-
-/**
- * Upgrades a parsed journal of version 4 or 5 to version 6, without validating it; returns any other
- * unchanged. Version 5 only added optional fields, and neither counted refusals.
- */
-export function addRefusalCounts(parsed: unknown): unknown {
-  const version = fieldOf(parsed, 'formatVersion');
-  if (!isRecord(parsed) || (version !== 4 && version !== 5)) return parsed;
-  const { done } = parsed;
-  if (!isRecord(done) || !isRecord(done['totals'])) return { ...parsed, formatVersion: 6 };
-  const totals = { ...done['totals'], refusals: [] };
-  return { ...parsed, formatVersion: 6, done: { ...done, totals } };
 }
 
 function fuzzTotals(totals: Readonly<Record<string, unknown>>, request: unknown): object {
