@@ -3,8 +3,9 @@
  * `f = __name(() => {}, "f")`, and that call takes longer than creating the closure. Without the
  * call, the language itself names the closure after what it is assigned to.
  */
-import { createRequire } from 'node:module';
+import { isMainThread } from 'node:worker_threads';
 import type * as Acorn from 'acorn';
+import { acorn, childrenOf, isUnreadable, requireCompiles } from './counters/syntax.ts';
 
 const WRAPPER = '/* @__PURE__ */ __name(';
 
@@ -28,30 +29,23 @@ function needlessCall(holder: Acorn.AnyNode): Acorn.CallExpression | null {
   return isNaming && isSame && closure?.type === 'ArrowFunctionExpression' ? call : null;
 }
 
-function collect(node: Acorn.AnyNode, calls: Acorn.CallExpression[]): void {
-  const call = needlessCall(node);
-  if (call !== null) calls.push(call);
-  for (const child of Object.values(node).flat() as (Acorn.AnyNode | null)[]) {
-    if (child?.type !== undefined) collect(child, calls);
+function needlessCalls(script: string): Acorn.CallExpression[] {
+  const calls: Acorn.CallExpression[] = [];
+  const pending: Acorn.AnyNode[] = [acorn().parse(script, { ecmaVersion: 'latest' })];
+  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+    const call = needlessCall(node);
+    if (call !== null) calls.push(call);
+    for (const child of childrenOf(node)) pending.push(child);
   }
+  return calls;
 }
 
-/** Replaces each needless call by parentheses and spaces, so that the source map stays valid. */
-export function withoutNeedlessNaming(script: string): string {
-  if (!script.includes(WRAPPER)) return script;
-  const { parse } = createRequire(import.meta.url)('acorn') as typeof Acorn;
-  const calls: Acorn.CallExpression[] = [];
-  try {
-    collect(parse(script, { ecmaVersion: 'latest' }), calls);
-  } catch (error) {
-    // Syntax that is newer than the parser leaves the script correct, only slower.
-    if (error instanceof SyntaxError) return script;
-    throw error;
-  }
-  const blanks = calls
-    .flatMap(({ callee, arguments: [closure, name] }) => [
+function withBlanks(script: string): string {
+  const blanks = needlessCalls(script)
+    .flatMap(({ callee, arguments: [, name] }) => [
       [callee.start, callee.end] as const,
-      [closure!.end, name!.end] as const,
+      // The closure's own range leaves out any parentheses around it.
+      [script.lastIndexOf(',', name!.start), name!.end] as const,
     ])
     .toSorted(([a], [b]) => a - b);
   let result = '';
@@ -59,4 +53,23 @@ export function withoutNeedlessNaming(script: string): string {
     result += script.slice(result.length, start) + script.slice(start, end).replaceAll(/./g, ' ');
   }
   return result + script.slice(result.length);
+}
+
+/**
+ * Replaces each needless call by parentheses and spaces, so that the source map stays valid. If that
+ * fails, it warns and returns the script unchanged, which is correct but slower.
+ */
+export function withoutNeedlessNaming(script: string): string {
+  if (!script.includes(WRAPPER)) return script;
+  try {
+    const result = withBlanks(script);
+    requireCompiles(result, false);
+    return result;
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
+    const text = `raft-sim cannot optimise the bundle (${String(error)}), and uses it as it is`;
+    // Each worker of a campaign bundles the adapter again.
+    if (isMainThread) process.emitWarning(text, { type: 'RaftSimWarning', code: 'RAFT_SIM_NOT_OPTIMISED' });
+    return script;
+  }
 }

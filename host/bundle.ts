@@ -13,7 +13,7 @@ import type { BuildOptions, Message } from 'esbuild';
 import { requireCompiler } from '../lib/compiler.ts';
 import { RaftSimError, type ErrorDetails } from '../lib/errors.ts';
 import { hostedCode } from '../lib/hosted-code.ts';
-import { registerSourceMap } from '../lib/source-locations.ts';
+import { decodeSource, registerSourceMap } from '../lib/source-locations.ts';
 import { describeBundleErrors, ENTRY_SCRIPT } from './bundle-errors.ts';
 import {
   ALL_MODULES,
@@ -25,6 +25,7 @@ import {
   type Stubs,
 } from './bundle-modules.ts';
 import { withoutNeedlessNaming } from './bundle-names.ts';
+import { replaceInCode } from './counters/syntax.ts';
 import { loadedGuests } from './realm/loaded-guests.ts';
 import { mentionedGlobals } from './realm/missing-globals.ts';
 import { BUILT_IN, READ_GLOBALS, type GuestScripts, type Script } from './realm/realm.ts';
@@ -53,7 +54,7 @@ export function registerInlineMap({ path, text }: Script): void {
     const found = map.findEntry(line - 1, column - 1);
     if (!('originalSource' in found)) return null;
     const { originalSource, originalLine, originalColumn } = found;
-    return `${resolve(originalSource)}:${originalLine + 1}:${originalColumn + 1}`;
+    return `${resolve(decodeSource(originalSource))}:${originalLine + 1}:${originalColumn + 1}`;
   });
 }
 
@@ -126,7 +127,7 @@ function importsOfGlobals(script: string): string {
 }
 
 /** Matches a bundled CommonJS file that does not ask for strict mode. */
-const SLOPPY_MODULE = /__commonJS\(\{\n +".*\.c?[jt]s"\(.*\{\n(?! *"use strict")/;
+const SLOPPY_MODULE = /__commonJS\(\{\n +["'`].*\.c?[jt]sx?["'`]\(.*\{\n(?! *"use strict")/;
 
 /**
  * ES modules are strict, but a bundle is a script. Strict mode would extend to every module in it, so
@@ -151,7 +152,8 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
     build({
       ...OPTIONS,
       stdin: {
-        contents: `${prelude}import boot from ${JSON.stringify(entry)};\nraftSimExports.boot = boot;`,
+        // The bundler renames the user's variables that would hide a global which is mentioned here.
+        contents: `${prelude}import boot from ${JSON.stringify(entry)};\nraftSimExports.boot = boot;\nraftSim;`,
         resolveDir: directory,
         sourcefile: ENTRY_SCRIPT,
       },
@@ -180,7 +182,7 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
     const prelude = importsOfGlobals(plain.outputFiles[0]!.text);
     const guest = prelude === '' ? plain : await buildGuest(prelude);
     const text = HELPERS.reduce(
-      (all, [old, replacement]) => all.replace(old, replacement),
+      (all, [old, replacement]) => replaceInCode(all, old, replacement),
       withOwnModule(inStrictMode(guest.outputFiles[0]!.text)),
     );
     const stateless = await withDefinitions(text, transform);

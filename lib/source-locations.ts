@@ -18,6 +18,20 @@ export function originalLocation(place: string): string {
   return scripts.get(path)?.(Number(line), Number(column)) ?? place;
 }
 
+/**
+ * Converts a `file:` URL or an entry of a source map's `sources`, which is a URL too, to a path. A
+ * relative URL gives a relative path.
+ */
+export function decodeSource(url: string): string {
+  let path = url.replace(/^file:\/\/(?=[^/])/, '//').replace(/^file:\/\//, '');
+  try {
+    path = decodeURIComponent(path);
+  } catch {
+    // Some compilers write plain paths, in which `%` is an ordinary character.
+  }
+  return /^\/[A-Za-z]:\//.test(path) ? path.slice(1).replaceAll('/', '\\') : path;
+}
+
 /** How a server gave its service something wrong: at the wrong index, also after an older snapshot, or other content. */
 export type Misapplication = 'index' | 'after-older-snapshot' | 'content';
 

@@ -8,6 +8,7 @@ import type {
   PeerView,
 } from '../../contract/index.ts';
 import { originalLocation } from '../../lib/source-locations.ts';
+import { framesOf } from '../../sim/peer/thrown.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
 import type { Actions, GuestInput, Realm, Returned, Start } from '../realm/realm.ts';
 import { printFromRealm } from '../../sim/peer/printing.ts';
@@ -181,8 +182,9 @@ export abstract class HostedServer<M extends PeerMessage> {
 
 /** The innermost `file:line` of the guest in a stack trace, other than in a substitute for a module. */
 function guestLineIn(stack: string): string | undefined {
-  return [...stack.matchAll(/(?:at |\()([^(\n]+\.realm:\d+:\d+)\)?$/gm)]
-    .map(([, place]) => originalLocation(place!))
+  return framesOf(stack)
+    .filter((place) => /\.realm:\d+:\d+$/.test(place))
+    .map((place) => originalLocation(place))
     .filter((place) => !/realm[/\\]modules[/\\]|\.realm:/.test(place))[0]
     ?.replaceAll(/^.*[/\\]|:\d+$/g, '');
 }

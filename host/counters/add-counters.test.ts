@@ -216,6 +216,6 @@ test('a script that cannot be parsed stays as it is', () => {
   expect(addCounters({ ...bundle, text }, () => ['', ''])).toMatchObject({
     text,
     blocks: [],
-    problem: expect.stringContaining('cannot be parsed'),
+    problem: expect.stringContaining('SyntaxError'),
   });
 });

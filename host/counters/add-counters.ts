@@ -7,9 +7,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, relative, resolve, sep } from 'node:path';
 import type * as Codec from '@jridgewell/sourcemap-codec';
-import type * as Acorn from 'acorn';
 import type { CountedCode } from '../../lib/code-counters.ts';
-import { BlockFinder, type Insertion, type Origin } from './blocks.ts';
+import { decodeSource } from '../../lib/source-locations.ts';
+import { BlockFinder, type Origin } from './blocks.ts';
+import { acorn, isUnreadable, marked, requireCompiles, withInsertions, type Insertion } from './syntax.ts';
 import { findUnreferenced } from './unreferenced.ts';
 
 /** The output of esbuild. All paths are absolute. */
@@ -54,18 +55,29 @@ function packageOf(file: string, entry: string): string | undefined {
   return /.*(?:^|\/)node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1];
 }
 
-/** Never throws because of the script: code that cannot be parsed has a `problem` and no blocks. */
+/** Never throws because of the script: if it cannot have counters, it has a `problem` and no blocks. */
 export function addCounters(bundle: CountableBundle, frame: Frame): CountedBundle {
-  // Most commands need neither package.
+  try {
+    const counted = withCounters(bundle, frame);
+    requireCompiles(counted.text, bundle.isModule);
+    return counted;
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
+    const problem = `raft-sim cannot add counters to the bundle of ${shown(bundle.entry)} (${String(error)})`;
+    return { id: '', blocks: [], adapters: [], packages: [], problem, text: bundle.text };
+  }
+}
+
+function withCounters(bundle: CountableBundle, frame: Frame): CountedBundle {
+  // Most commands do not need this package.
   const load = createRequire(import.meta.url);
   const { decode, encode } = load('@jridgewell/sourcemap-codec') as typeof Codec;
-  const { parse } = load('acorn') as typeof Acorn;
   const end = bundle.text.lastIndexOf(MAP_COMMENT);
   const script = bundle.text.slice(0, end);
   const encoded = Buffer.from(bundle.text.slice(end + MAP_COMMENT.length), 'base64');
   const map = JSON.parse(encoded.toString()) as SourceMap;
   const mappings = decode(map.mappings);
-  const sources = map.sources.map((source) => resolve(bundle.mapDirectory, source));
+  const sources = map.sources.map((source) => resolve(bundle.mapDirectory, decodeSource(source)));
   const mapped = new Map(sources.map((file) => [file, new Set<number>()]));
   for (const segments of mappings) {
     for (const each of segments)
@@ -74,14 +86,8 @@ export function addCounters(bundle: CountableBundle, frame: Frame): CountedBundl
   const { texts, adapters } = chooseFiles(bundle, mapped);
   const packages = bundle.imports.flatMap((file) => packageOf(file, bundle.entry) ?? []);
   const omitted = { adapters: adapters.map(shown), packages: [...new Set(packages)].toSorted() };
-  let program: Acorn.Program;
-  try {
-    const sourceType = bundle.isModule ? 'module' : 'script';
-    program = parse(script, { ecmaVersion: 'latest', sourceType });
-  } catch (error) {
-    const problem = `the bundle of ${shown(bundle.entry)} cannot be parsed (${String(error)})`;
-    return { id: '', blocks: [], ...omitted, problem, text: bundle.text };
-  }
+  const sourceType = bundle.isModule ? 'module' : 'script';
+  const program = acorn().parse(script, { ecmaVersion: 'latest', sourceType });
 
   const positionOf = positionsIn(script);
   const own = withoutRepeats(mappings);
@@ -113,15 +119,11 @@ export function addCounters(bundle: CountableBundle, frame: Frame): CountedBundl
 
   const [before, after] = frame(id, blocks.length);
   const all = [{ offset: program.body[0]?.start ?? end, code: before }, ...insertions]
-    // The comments let `withoutProbes` restore the text of a function.
-    .map(({ offset, code }) => ({ offset, code: `/*<*/${code}/*>*/` }))
+    .map(marked)
     .toSorted((a, b) => a.offset - b.offset);
-  const parts = all.map(
-    ({ offset, code }, at) => script.slice(all[at - 1]?.offset ?? 0, offset) + code,
-  );
   const moved = JSON.stringify({ ...map, mappings: encode(shift(mappings, all, positionOf)) });
-  const tail = `${script.slice(all.at(-1)!.offset)}\n${after}${MAP_COMMENT}`;
-  const text = `${parts.join('')}${tail}${Buffer.from(moved).toString('base64')}\n`;
+  const tail = `\n${after}${MAP_COMMENT}${Buffer.from(moved).toString('base64')}\n`;
+  const text = withInsertions(script, all) + tail;
   return { id, blocks, ...omitted, problem: null, text };
 }
 

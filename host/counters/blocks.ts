@@ -1,6 +1,7 @@
 /** Divides the functions of a bundle into blocks, and says where the counter of each belongs. */
 import type { AnyNode, Function as FunctionNode, Node, Program } from 'acorn';
 import { COUNTERS, type CodeBlock } from '../../lib/code-counters.ts';
+import { calls, type Insertion } from './syntax.ts';
 
 /** A place in one of the user's files. The line counts from 1. */
 export interface Origin {
@@ -8,11 +9,6 @@ export interface Origin {
   readonly line: number;
   /** The text of the line. */
   readonly text: string;
-}
-
-export interface Insertion {
-  readonly offset: number;
-  readonly code: string;
 }
 
 /** Stands for code that has no counter: the top level of a module, or code that is not the user's. */
@@ -23,15 +19,6 @@ const MAX_NAME = 100;
 
 /** The statements after which the next one is not certain to run, even if nothing throws. */
 const COMPOUND = /^(?:If|For|ForIn|ForOf|While|DoWhile|Switch|Try|Block|Labeled)Statement$/;
-
-/** Whether `node` calls the bundler's helper of this name. */
-function calls(node: AnyNode | null | undefined, helper: string): boolean {
-  return (
-    node?.type === 'CallExpression' &&
-    node.callee.type === 'Identifier' &&
-    node.callee.name === helper
-  );
-}
 
 /** Whether a statement does nothing at its place. A directive must also stay first. */
 function isInert(node: AnyNode): boolean {
@@ -47,7 +34,7 @@ function nameNodeOf(node: FunctionNode, holder: AnyNode): AnyNode | null {
   if (holder.type === 'AssignmentExpression' && holder.left.type === 'MemberExpression') {
     return holder.left.property;
   }
-  return holder.type === 'CallExpression' && calls(holder, '__name') ? holder.arguments[1]! : null;
+  return holder.type === 'CallExpression' && calls(holder, '__name') ? (holder.arguments[1] ?? null) : null;
 }
 
 export class BlockFinder {

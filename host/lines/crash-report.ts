@@ -1,4 +1,5 @@
 /** Finds the reason and the source line in what a runtime prints when a program crashes. */
+import { framesOf } from '../../sim/peer/thrown.ts';
 
 export interface Crash {
   /** The number of the line at which the report starts, from 0. */
@@ -97,8 +98,9 @@ function node(lines: readonly string[]): Crash | null {
   if (!/^Node\.js v\d/.test(lines.at(-1) ?? '')) return null;
   const start = lines.findIndex((line) => /^\w*Error\b/.test(line));
   if (start < 0) return null;
-  const frame = /^at (?:.* \()?(?:file:\/\/)?((?!node:)[^() ]+:\d+:\d+)\)?(?: \{)?$/;
-  return { start, reason: lines[start]!, source: firstMatch(lines.slice(start), frame) };
+  // The properties of the error begin in the line of its last frame.
+  const stack = lines.slice(start).map((line) => ` ${line.replace(/ \{$/, '')}`);
+  return { start, reason: lines[start]!, source: framesOf(stack.join('\n'))[0] ?? '' };
 }
 
 function firstMatch(lines: readonly string[], pattern: RegExp): string {

@@ -15,10 +15,11 @@ import { deferredChecks } from '../../lib/deferred-checks.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { held, HELD_GLOBAL } from '../../lib/held.ts';
 import type { ProbeChannel, ProbeKind } from '../../lib/probes.ts';
+import { addProbes } from './add-probes.ts';
 import { GuestState } from './guest-state.ts';
 import type { Incarnation } from './incarnation.ts';
 import type { Inside } from './inside.ts';
-import { instrument, PROBE_GLOBAL, probePort } from './instrument.ts';
+import { PROBE_GLOBAL, probePort } from './instrument.ts';
 import {
   READ_GLOBALS,
   type GuestInput,
@@ -196,7 +197,7 @@ export interface NodeRealms extends Realms {
 /** Returns null if the script does not parse with probes. The inspector then traces it. */
 function withProbes(runtime: Script, text: string, filename: string): Scripts | null {
   try {
-    return { runtime, guest: new Script(instrument(text), { filename }) };
+    return { runtime, guest: new Script(addProbes(text), { filename }) };
   } catch {
     return null;
   }

@@ -75,7 +75,9 @@ export async function withDefinitions(
     .replaceAll(/^ {2}var /gm, 'const ')
     .replaceAll(/^ {2}(function\*?) ([\w$]+)/gm, 'const $2 = $1');
   try {
-    await compile(constant, { logLevel: 'silent', logOverride: { 'assign-to-constant': 'error' } });
+    // The export fails if a line of a template literal was taken for a definition.
+    const checked = `${constant}export { ${names.join()} };`;
+    await compile(checked, { logLevel: 'silent', logOverride: { 'assign-to-constant': 'error' } });
   } catch {
     return null;
   }

@@ -180,7 +180,7 @@ describe('a class', () => {
     const file = realpathSync(locateEvents(run, [{ event: 0 }])[0]!.file);
     const [{ scriptId } = {}] = scripts.containing(file);
     const script = request(inspectorSession(), 'Debugger.getScriptSource', { scriptId });
-    expect(script).toMatchObject({ scriptSource: expect.not.stringContaining('$probe') });
+    expect(script).toMatchObject({ scriptSource: expect.not.stringContaining('$raftSimProbe') });
   });
 
   ciTest('is named at no line if the step is too long to trace', async () => {

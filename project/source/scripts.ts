@@ -4,6 +4,7 @@ import type { Debugger } from 'node:inspector';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { isAbsolute, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { decodeSource } from '../../lib/source-locations.ts';
 
 /** An absolute path and a 1-based line. */
 export interface Place {
@@ -120,12 +121,19 @@ export function canonicalPath(path: string): string | null {
   return canonicalPaths.get(path)!;
 }
 
+/** The path that an entry of a map's `sources` names, or null for a bundler's virtual module. */
+function pathOfSource({ url }: Script, source: string): string | null {
+  if (/^(?!file:)[a-z][\w+.-]+:/i.test(source)) return null;
+  return resolve(fileURLToPath(url), '..', decodeSource(source));
+}
+
 /** The file behind an entry of a map's `sources`, or null if it does not exist. */
-function findSource({ url }: Script, source: string): string | null {
-  const sourceUrl = new URL(source, url);
-  if (sourceUrl.protocol !== 'file:') return null;
+function findSource(script: Script, source: string): string | null {
+  const path = pathOfSource(script, source);
+  if (path === null) return null;
   // The map of a hosted peer is relative to the working directory.
-  return canonicalPath(fileURLToPath(sourceUrl)) ?? canonicalPath(resolve(source));
+  const here = canonicalPath(resolve(decodeSource(source)));
+  return IN_REALM.test(script.name) ? (here ?? canonicalPath(path)) : (canonicalPath(path) ?? here);
 }
 
 /** The path that an entry of a map's `sources` names, and the file behind it. Either may be null. */
@@ -137,9 +145,7 @@ interface Origin {
 function originOf(script: Script, name: string): Origin {
   const origins = (script.origins ??= new Map<string, Origin>());
   if (!origins.has(name)) {
-    const url = new URL(name, script.url);
-    const source = url.protocol === 'file:' ? fileURLToPath(url) : null;
-    origins.set(name, { source, file: findSource(script, name) });
+    origins.set(name, { source: pathOfSource(script, name), file: findSource(script, name) });
   }
   return origins.get(name)!;
 }

@@ -3,7 +3,7 @@
  * again, for example through a getter or a revoked proxy.
  */
 
-import { originalLocation, PlacedError } from '../../lib/source-locations.ts';
+import { decodeSource, originalLocation, PlacedError } from '../../lib/source-locations.ts';
 
 /** Longer messages are truncated, because a peer may put its whole state into one. */
 const MAX_CHARACTERS = 1_000;
@@ -60,13 +60,10 @@ const FRAME =
   /^ +at (?!.*\(eval at )(?:async )?(?:.*? \()??((?:file:\/\/|\/|[A-Za-z]:\\).*:[0-9]+:[0-9]+)\)?$/gm;
 
 /** The `path:line:column` of each frame that has a file. */
-function framesOf(stack: string): string[] {
-  return Array.from(stack.matchAll(FRAME), ([, place = '']) => {
-    if (!place.startsWith('file://')) return place;
-    const path = place.slice('file://'.length);
-    const decoded = safely(path, () => decodeURIComponent(path));
-    return /^\/[A-Za-z]:\//.test(decoded) ? decoded.slice(1).replaceAll('/', '\\') : decoded;
-  });
+export function framesOf(stack: string): string[] {
+  return Array.from(stack.matchAll(FRAME), ([, place = '']) =>
+    place.startsWith('file://') ? decodeSource(place) : place,
+  );
 }
 
 /**

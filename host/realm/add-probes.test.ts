@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { runInNewContext } from 'node:vm';
-import { instrument, PROBE_GLOBAL } from './instrument.ts';
+import { addProbes } from './add-probes.ts';
+import { PROBE_GLOBAL } from './instrument.ts';
 
 /** In the layout of esbuild's output. Every line that ends with a number must have a probe. */
 const SCRIPT = `(() => {
@@ -58,7 +59,7 @@ test('probes see each statement, and change no result', () => {
     seen.add(line);
     return value;
   };
-  expect(runInNewContext(instrument(SCRIPT), { [PROBE_GLOBAL]: probe })).toBe(
+  expect(runInNewContext(addProbes(SCRIPT), { [PROBE_GLOBAL]: probe })).toBe(
     runInNewContext(SCRIPT),
   );
   const missed = SCRIPT.split('\n').filter(

@@ -1,0 +1,72 @@
+/** Reads and checks the syntax of a bundle, for the code that rewrites it. */
+import { createRequire } from 'node:module';
+import { Script } from 'node:vm';
+import type * as Acorn from 'acorn';
+
+/** Most commands do not need the parser, so it is loaded on demand. */
+export function acorn(): typeof Acorn {
+  return createRequire(import.meta.url)('acorn') as typeof Acorn;
+}
+
+/** The nodes directly below `node`. */
+export function childrenOf(node: Acorn.AnyNode): Acorn.AnyNode[] {
+  const values = Object.values(node).flat() as (Acorn.AnyNode | null)[];
+  return values.filter((child): child is Acorn.AnyNode => child?.type !== undefined);
+}
+
+/** Whether `node` calls the bundler's helper of this name. */
+export function calls(node: Acorn.AnyNode | null | undefined, helper: string): boolean {
+  return (
+    node?.type === 'CallExpression' &&
+    node.callee.type === 'Identifier' &&
+    node.callee.name === helper
+  );
+}
+
+/** Whether an error means that code has syntax which is too new, or is nested too deeply. */
+export function isUnreadable(error: unknown): boolean {
+  // The error may come from another realm.
+  return /^(?:Syntax|Range)Error$/.test((error as Error).name);
+}
+
+/** Throws SyntaxError if `text` does not compile. Nothing runs. */
+export function requireCompiles(text: string, isModule: boolean): void {
+  // Node compiles a module without running it only behind a flag.
+  if (isModule) acorn().parse(text, { ecmaVersion: 'latest', sourceType: 'module' });
+  else void new Script(text);
+}
+
+/** Replaces the first occurrence of `old` that is code, as opposed to a literal or a comment. */
+export function replaceInCode(script: string, old: string, replacement: string): string {
+  const last = script.lastIndexOf(old);
+  if (last < 0) return script;
+  const { tokenizer, tokTypes } = acorn();
+  try {
+    for (const { type, start, end } of tokenizer(script, { ecmaVersion: 'latest' })) {
+      if (start > last) break;
+      if (type === tokTypes.template || start === end || !script.startsWith(old, start)) continue;
+      return script.slice(0, start) + replacement + script.slice(start + old.length);
+    }
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
+  }
+  return script;
+}
+
+export interface Insertion {
+  readonly offset: number;
+  readonly code: string;
+}
+
+/** Encloses added code in comments, so that `withoutProbes` can restore the text of a function. */
+export function marked({ offset, code }: Insertion): Insertion {
+  return { offset, code: `/*<*/${code}/*>*/` };
+}
+
+/** `insertions` must be ordered by offset. */
+export function withInsertions(script: string, insertions: readonly Insertion[]): string {
+  const parts = insertions.map(
+    ({ offset, code }, at) => script.slice(insertions[at - 1]?.offset ?? 0, offset) + code,
+  );
+  return parts.join('') + script.slice(insertions.at(-1)?.offset ?? 0);
+}
