@@ -69,7 +69,8 @@ export function withoutNeedlessNaming(script: string): string {
     if (!isUnreadable(error)) throw error;
     const text = `raft-sim cannot optimise the bundle (${String(error)}), and uses it as it is`;
     // Each worker of a campaign bundles the adapter again.
-    if (isMainThread) process.emitWarning(text, { type: 'RaftSimWarning', code: 'RAFT_SIM_NOT_OPTIMISED' });
+    if (isMainThread)
+      process.emitWarning(text, { type: 'RaftSimWarning', code: 'RAFT_SIM_NOT_OPTIMISED' });
     return script;
   }
 }

@@ -210,6 +210,15 @@ test('reports a compiled file at the lines of its source', () => {
   ]);
 });
 
+test('a script that would not compile with counters stays as it is', () => {
+  const bundle = bundleOf('say(1);');
+  expect(addCounters(bundle, () => ['(', ''])).toMatchObject({
+    text: bundle.text,
+    blocks: [],
+    problem: expect.stringContaining('SyntaxError'),
+  });
+});
+
 test('a script that cannot be parsed stays as it is', () => {
   const bundle = bundleOf('say(1);');
   const text = `@future ${bundle.text}`;

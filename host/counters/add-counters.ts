@@ -10,7 +10,14 @@ import type * as Codec from '@jridgewell/sourcemap-codec';
 import type { CountedCode } from '../../lib/code-counters.ts';
 import { decodeSource } from '../../lib/source-locations.ts';
 import { BlockFinder, type Origin } from './blocks.ts';
-import { acorn, isUnreadable, marked, requireCompiles, withInsertions, type Insertion } from './syntax.ts';
+import {
+  acorn,
+  isUnreadable,
+  marked,
+  requireCompiles,
+  withInsertions,
+  type Insertion,
+} from './syntax.ts';
 import { findUnreferenced } from './unreferenced.ts';
 
 /** The output of esbuild. All paths are absolute. */

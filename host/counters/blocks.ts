@@ -34,7 +34,9 @@ function nameNodeOf(node: FunctionNode, holder: AnyNode): AnyNode | null {
   if (holder.type === 'AssignmentExpression' && holder.left.type === 'MemberExpression') {
     return holder.left.property;
   }
-  return holder.type === 'CallExpression' && calls(holder, '__name') ? (holder.arguments[1] ?? null) : null;
+  return holder.type === 'CallExpression' && calls(holder, '__name')
+    ? (holder.arguments[1] ?? null)
+    : null;
 }
 
 export class BlockFinder {

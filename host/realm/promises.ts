@@ -203,7 +203,14 @@ export function runAsync(
 ): JobPromise {
   const promise = new JobPromise(INTERNAL);
   body.prototype = TASK_PROTOTYPE;
-  const task = args === null ? body.call(self) : body.apply(self, args);
+  let task: Generator;
+  try {
+    task = args === null ? body.call(self) : body.apply(self, args);
+  } catch (error) {
+    // Destructuring a parameter, or its default value, has thrown.
+    settle(promise, REJECTED, error);
+    return promise;
+  }
   const reaction = { fulfilled, rejected, next: null };
   let awaits = 0;
   function fulfilled(value: unknown): void {

@@ -37,7 +37,7 @@ function withCounters(setup: Setup): Setup {
   return peer === null ? { ...setup, config: copy } : { ...setup, peer: { ...peer, module: copy } };
 }
 
-function copyWithCounters(module: UserModule, isConfig: boolean): UserModule {
+export function copyWithCounters(module: UserModule, isConfig: boolean): UserModule {
   const { url, sources = [], externals = [] } = module;
   const [path, entry] = [fileURLToPath(url), resolve(module.path)];
   const bundle = {

@@ -90,7 +90,7 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
       path,
       Object.values(metafile.inputs).reduce((sum, { bytes }) => sum + bytes, 0),
     );
-    writeFileSync(output, outputFiles[0]!.contents);
+    writeFileSync(output, withRequire(outputFiles[0]!.text, metafile, file));
     const sources = Object.keys(metafile.inputs)
       .filter((input) => !input.startsWith(`${SHARED}:`))
       .sort();
@@ -158,18 +158,30 @@ const markExternals = (found: Set<string>): Plugin => ({
       const file = locate(wanted);
       if (file === null) return undefined;
       const running = runningFile(file);
-      if (running !== null) return external(running);
+      if (running !== null) return external(running, wanted);
       if (isBundledModule(file)) return { path: file, namespace: SHARED };
       if (/^(?:[./]|file:)/.test(wanted.path)) return { path: file };
       found.add(file);
-      return external(file);
+      return external(file, wanted);
     });
     build.onLoad({ filter: /./, namespace: SHARED }, ({ path }) => ({ contents: reexport(path) }));
   },
 });
 
-function external(file: string): OnResolveResult {
-  return { path: pathToFileURL(file).href, external: true };
+function external(file: string, { kind }: OnResolveArgs): OnResolveResult {
+  return { path: kind === 'require-call' ? file : pathToFileURL(file).href, external: true };
+}
+
+/** An ES module has no `require`, which bundled CommonJS needs for packages and Node's modules. */
+function withRequire(text: string, { outputs }: esbuild.Metafile, entry: string): string {
+  const imports = Object.values(outputs).flatMap((output) => output.imports);
+  if (!imports.some(({ kind }) => kind === 'require-call')) return text;
+  // Both declarations are hoisted, and at the end they move no line.
+  const added = `import { createRequire as raftSimCreateRequire } from 'node:module';
+function require(id) { return raftSimCreateRequire(${JSON.stringify(entry)})(id); }
+`;
+  const end = text.lastIndexOf('//# sourceMappingURL=');
+  return text.slice(0, end) + added + text.slice(end);
 }
 
 /**
