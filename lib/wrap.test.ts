@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { wrap, wrapRow } from './wrap.ts';
+import { wrap, wrapBelow, wrapRow } from './wrap.ts';
 
 const words = fc.array(fc.stringMatching(/^[a-z]{1,20}$/), { minLength: 1, maxLength: 40 });
 
@@ -36,4 +36,10 @@ describe('a row', () => {
       }),
     );
   });
+});
+
+test('a word that is longer than a line, such as a path, gains no spaces', () => {
+  const path = '/folder'.repeat(20);
+  const lines = wrapBelow(`thrown in a file at ${path}`, 2, 40).slice(1);
+  expect(lines.map((line) => line.trim()).join('')).toBe(path);
 });

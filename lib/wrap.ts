@@ -32,6 +32,8 @@ export function wrapBelow(text: string, indent: number, width: number): string[]
   const columnWidth = Math.max(width - indent, Math.min(MIN_COLUMN_WIDTH, width));
   return [
     first,
-    ...wrap(rest.join(' '), columnWidth).map((line) => ' '.repeat(width - columnWidth) + line),
+    ...wrap(text.slice(first.length).trimStart(), columnWidth).map(
+      (line) => ' '.repeat(width - columnWidth) + line,
+    ),
   ];
 }

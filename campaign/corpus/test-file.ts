@@ -44,13 +44,15 @@ interface Environment {
 export function regressionTest(request: RegressionTest): string {
   const { name, property, planted, tested, config, lab, directory } = request;
   const { helper, raft, runner } = detectEnvironment(directory);
+  // Node reads the specifier of an import as a URL, and the other runners as a path.
+  const isUrl = runner === 'node';
   const addsConfig = config !== undefined && lab === undefined;
   const imports = [
     ...RUNNERS[runner],
     ...(planted ? [`import { raft } from '${raft}';`] : []),
     `import { ${lab === undefined ? '' : 'loadLabPeer, '}replayRegression } from '${helper}';`,
-    ...(addsConfig ? [`import config from ${specifierOf(config, directory)};`] : []),
-    ...(tested === null ? [] : [importStatement(tested, request)]),
+    ...(addsConfig ? [`import config from ${specifierOf(config, directory, isUrl)};`] : []),
+    ...(tested === null ? [] : [importStatement(tested, request, isUrl)]),
   ];
   const subject = addsConfig ? '{ ...config, peer: tested }' : 'tested';
   const equals = (actual: string, expected: string): string =>
@@ -82,13 +84,14 @@ export function regressionTest(request: RegressionTest): string {
 function importStatement(
   { module, name }: Export,
   { directory, config, lab }: RegressionTest,
+  isUrl: boolean,
 ): string {
-  const specifier = specifierOf(module.path, directory);
+  const specifier = specifierOf(module.path, directory, isUrl || lab !== undefined);
   if (lab !== undefined) {
     const options = [
       ...(lab.isConfig ? ['isConfig: true'] : []),
       ...(name === 'default' ? [] : [`name: ${literal(name)}`]),
-      ...(config === undefined ? [] : [`config: ${urlOf(specifierOf(config, directory))}`]),
+      ...(config === undefined ? [] : [`config: ${urlOf(specifierOf(config, directory, true))}`]),
     ];
     const rest = options.length === 0 ? '' : `, { ${options.join(', ')} }`;
     return `\nconst tested = await loadLabPeer(${urlOf(specifier)}${rest});`;
@@ -103,9 +106,10 @@ function urlOf(specifier: string): string {
 }
 
 /** The literal by which a test in `directory` imports `path`. */
-function specifierOf(path: string, directory: string): string {
+function specifierOf(path: string, directory: string, isUrl: boolean): string {
   const steps = relative(realPath(directory), realPath(path)).split(sep).join('/');
-  return literal(steps.replace(/^(?!\.\.\/)/, './'));
+  const escaped = isUrl ? steps.replaceAll(/[%#?]/g, encodeURIComponent) : steps;
+  return literal(escaped.replace(/^(?!\.\.\/)/, './'));
 }
 
 const RUNNERS: Readonly<Record<Environment['runner'], readonly string[]>> = {

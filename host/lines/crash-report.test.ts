@@ -72,6 +72,14 @@ Node.js v20.20.2`,
     "TypeError: Cannot read properties of null (reading 'x')",
     '/src/raft.mjs:1:19',
   ],
+  [
+    'Node, in a folder with a special name',
+    `Error: no
+    at f (file:///r%C3%A9plica%20(old)/raft.mjs:1:19) {
+Node.js v20.20.2`,
+    'Error: no',
+    '/réplica (old)/raft.mjs:1:19',
+  ],
 ])('reads a crash report of %s', (_, report, reason, source) => {
   expect(findCrash(splitLines(`became leader\n${report}`))).toMatchObject({ reason, source });
 });

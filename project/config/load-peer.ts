@@ -1,11 +1,12 @@
 /** Loads the user's peer: a pure peer, a class or factory function for the lab, or a Raft in Go. */
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { thrownAt } from '../../sim/peer/thrown.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { checkPeer } from '../../sim/peer/check-peer.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { COUNTERS_GLOBAL, countersOf } from '../../lib/code-counters.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
 import { LAB, type GoBuild } from '../extension/lab.ts';
@@ -49,7 +50,8 @@ export async function transpileExport(text: string): Promise<Export> {
     const module = { path: directory, url: pathToFileURL(go.module).href, code: go.code };
     return { module, name: 'default', go };
   }
-  const at = text.lastIndexOf('#');
+  // The name of a file or folder may contain `#` too.
+  const at = existsSync(text) ? -1 : text.search(/#[^#/\\]*$/);
   const path = at < 0 ? text : text.slice(0, at);
   return { module: await transpile(path), name: at < 0 ? 'default' : text.slice(at + 1) };
 }
@@ -63,7 +65,7 @@ export class OnlyOwnTests extends RaftSimError {
       found,
       expected,
       message: `this command cannot work on ${directory}, which has Go tests but no Raft that it can host (${found === 'no function Make' ? found : message})`,
-      hint: `Run those with lab --peer ${directory}. fuzz and the debugging commands take the directory of the Raft.${near}`,
+      hint: `Run those with lab --peer ${shellQuote(directory)}. fuzz and the debugging commands take the directory of the Raft.${near}`,
     });
   }
 }

@@ -6,6 +6,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { BUILT_IN } from '../../scenarios/built-in.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { peerUnderTest } from '../../scenarios/subject.ts';
@@ -97,6 +98,6 @@ export function otherPeerError(
     found,
     expected,
     message: `${source} was recorded with the peer ${found}, which is not under test`,
-    hint: `A file never loads code by itself: add ${option} ${file}, the module that exports this peer.`,
+    hint: `A file never loads code by itself: add ${option} ${shellQuote(file)}, the module that exports this peer.`,
   });
 }
