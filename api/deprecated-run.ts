@@ -18,6 +18,7 @@ import type { ScheduleLike } from '../sim/schedule/schedule.ts';
 import { schedulerFor, type SimulateOptions } from '../sim/simulate.ts';
 import { type Observer, observers } from '../sim/world/observer.ts';
 import { upgradeObserver } from '../record/format/deprecated-observer.ts';
+import { withSentences } from '../record/format/deprecated-reason.ts';
 import type { Recorder } from './deprecated-recorder.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { scheduleOf } from '../sim/schedule/arguments.ts';
@@ -58,7 +59,7 @@ export class Simulation<S, M extends PeerMessage> extends Engine<S, M> {
       order: options.order ?? schedulerFor(options),
       observer: recording === undefined ? observer : observers([recording, observer]),
     });
-    Object.defineProperty(this, 'decisions', { get: () => decisionsOf(this) });
+    Object.defineProperty(this, 'decisions', { get: () => withSentences(decisionsOf(this)) });
   }
 
   /** The simulations that `simulate` and recordings return are instances too. */
@@ -79,9 +80,9 @@ export function runSchedule<S, M extends PeerMessage>(
   argumentsOf('runSchedule').object('options', options);
   const schedule = scheduleOf(givenSchedule, 'runSchedule');
   if (options.observer === undefined && options.recorder === undefined) {
-    return runCurrent(peer, schedule, options);
+    return withSentences(runCurrent(peer, schedule, options));
   }
   const simulation = new Simulation<S, M>({ peer, ...schedule, ...options });
   simulation.run();
-  return summarise(simulation);
+  return withSentences(summarise(simulation));
 }

@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import type { Peer } from '../contract/peer.ts';
 import type { RunResult } from '../sim/run.ts';
+import { withSentences } from '../record/format/deprecated-reason.ts';
 import { readForAnyPeer, readSchedule } from '../project/files/read-schedule.ts';
 import { withStaleness } from '../project/files/stale-schedule.ts';
 import { resolvePeer } from '../scenarios/resolve-subject.ts';
@@ -49,7 +50,11 @@ export function replayRegression(file: URL | string, tested?: Peer | Config): Re
   // These runs must neither print the peer's output again nor stop at the user's breakpoints.
   const diagnosis =
     result.violation === null ? [] : unobserved(() => diagnosisLines(peer, schedule, result));
-  return { ...result, outcome, report: [outcome, ...diagnosis].join('\n').trimEnd() };
+  return {
+    ...withSentences(result),
+    outcome,
+    report: [outcome, ...diagnosis].join('\n').trimEnd(),
+  };
 }
 
 function peerOf(tested: Peer | Config): Peer | undefined {

@@ -12,6 +12,7 @@ import type { Inapplicable } from '../sim/world/scheduler.ts';
 import { withNonZeroLatency, withDecisions } from '../sim/to-decisions.ts';
 import { runToEnd } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
+import { withSentences } from '../record/format/deprecated-reason.ts';
 import type { Recording } from '../record/recording.ts';
 import { countBelow } from '../lib/arrays.ts';
 import type { RunMessage } from '../record/recorder/run-event.ts';
@@ -110,7 +111,7 @@ export function branchOff<S, M extends PeerMessage>(
   const changed = [...decisions.slice(0, taken), ...applyChange(recording, position, turn, rest)];
   const config = withNonZeroLatency(schedule.config);
   const whole = withDecisions({ ...schedule, config }, changed, heals);
-  const { applied, inapplicable } = decisionsOf(runToEnd(peer, whole))!;
+  const { applied, inapplicable } = withSentences(decisionsOf(runToEnd(peer, whole))!);
   return { schedule: withDecisions(whole, applied, heals), inapplicable };
 }
 

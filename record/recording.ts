@@ -19,6 +19,7 @@ import {
   type RecorderSource,
 } from '../sim/scheduler/decisions/decision-recorder.ts';
 import { simulate } from '../sim/simulate.ts';
+import { withSentences } from './format/deprecated-reason.ts';
 import type { RunEvent, Touch, RunMessage, Aside } from './recorder/run-event.ts';
 import { FullRecorder } from './recorder/run-recorder.ts';
 import { TimeTravel } from './recorder/time-travel.ts';
@@ -83,10 +84,11 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     this.size = keeper.beginning.length - 1;
     this.events = keeper.events;
     this.messages = keeper.messages;
-    this.result = result;
+    this.result = withSentences(result);
     this.sources = run?.sources;
     this.keeper = keeper;
     this.travel = travel;
+    for (const event of this.events) event.attach(this);
   }
 
   /** Number of events, and the last position. */

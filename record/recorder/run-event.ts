@@ -21,6 +21,7 @@ import type { MessageDescriber, Envelope } from '../../sim/node/envelope.ts';
 import { EventKind, type SimEvent, type Ticks } from '../../sim/node/events.ts';
 import type { MessageName, Survival } from '../../sim/schedule/decision.ts';
 import type { Discarded, Note } from '../../sim/world/observer.ts';
+import { adoptFormerEvent, isFormerEvent } from './deprecated-event.ts';
 
 /** The kind of an event, as users see it. */
 export type EventName =
@@ -115,6 +116,10 @@ interface NewEvent<S, M extends PeerMessage> extends Pick<RunEvent<S, M>, EventF
   readonly rolling: { readonly first: number; readonly second: number };
 }
 
+interface Decider {
+  decidedAt(position: number): number;
+}
+
 /** An event of a run. Event k leads from position k to position k + 1. */
 export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
   readonly number: number;
@@ -138,7 +143,10 @@ export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
   private readonly first: number;
   private readonly second: number;
 
-  constructor(event: NewEvent<S, M>) {
+  #run: Decider | undefined;
+
+  constructor(given: NewEvent<S, M>) {
+    const event = isFormerEvent(given) ? adoptFormerEvent(this, given) : given;
     this.number = event.number;
     this.name = event.name;
     this.node = event.node;
@@ -228,6 +236,16 @@ export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
   /** @deprecated Use `sent`. 0 if the event sent nothing. */
   get endSent(): number {
     return this.firstSent + this.sent.length;
+  }
+
+  /** @deprecated Use `Recording.decidedAt`. 0 for an event that belongs to no recording. */
+  get decided(): number {
+    return this.#run?.decidedAt(this.number) ?? 0;
+  }
+
+  /** Tells the event which recording it belongs to. @internal */
+  attach(run: Decider): void {
+    this.#run = run;
   }
 
   /** @deprecated Use `hash`. */

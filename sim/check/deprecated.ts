@@ -1,6 +1,11 @@
-/** Adapts invariants that declare no `breaches` and whose hooks return a sentence. */
-import type { Finding } from './finding.ts';
+/** Adapts invariants whose hooks return a sentence, and other code that reports one. */
+import { NONE, type PeerId } from '../../contract/peer.ts';
+import { peerContract } from './contract.ts';
+import { peerName } from './explain.ts';
+import type { Breaches, Finding } from './finding.ts';
 import type { Invariant } from './invariant.ts';
+import { allInvariants } from './invariants/index.ts';
+import { violationOf, type Violation } from './violation.ts';
 import type { Envelope } from '../node/envelope.ts';
 
 type Hook = (...args: readonly unknown[]) => unknown;
@@ -20,32 +25,54 @@ const HOOKS = [
   'onRestart',
 ] as const;
 
+const SENTENCES: Breaches = { violated: { words: (facts) => String(facts['message']) } };
+
+const sentence = (message: string): Finding => ({ code: 'violated', facts: { message } });
+
+/** The violation of the peer's contract that `what` describes, such as `has lost its log`. */
+export function blamedFor(peer: PeerId, what: string): Violation {
+  const message = peer === NONE ? what : `${peerName(peer)} ${what}`;
+  return violationOf({ ...peerContract, breaches: SENTENCES }, peer, sentence(message));
+}
+
+/** Checkers cache their hooks by the identity of the list. */
+const upgraded = new WeakMap<readonly Invariant[], readonly Invariant[]>();
+
 /** Returns the list itself unless an invariant in it needs the adapter. */
 export function upgradeInvariants(invariants: readonly Invariant[]): readonly Invariant[] {
-  if (invariants.every(isCurrent)) return invariants;
-  return invariants.map((each) => (isCurrent(each) ? each : upgrade(each)));
+  if (invariants.some(({ breaches }) => breaches === undefined)) return invariants.map(upgrade);
+  if (!upgraded.has(invariants)) {
+    const list = invariants.map(upgrade);
+    upgraded.set(invariants, list.every((each, at) => each === invariants[at]) ? invariants : list);
+  }
+  return upgraded.get(invariants)!;
 }
 
-function isCurrent({ breaches }: Invariant): boolean {
-  return breaches !== undefined;
-}
-
+/**
+ * An old invariant declares no `breaches`, unless it is a spread copy of a built-in one. It may also
+ * borrow a built-in hook, or return what one has found.
+ */
 function upgrade(invariant: Invariant): Invariant {
+  const isCopy = invariant.breaches !== undefined;
+  const original = allInvariants.find(({ breaches }) => breaches === invariant.breaches);
+  if (isCopy && (original === undefined || original === invariant)) return invariant;
   const hooks: Record<string, Hook> = {};
   for (const name of HOOKS) {
     const hook = invariant[name] as Hook | undefined;
-    if (hook === undefined) continue;
+    if (hook === undefined || (isCopy && hook === original![name])) continue;
+    const lender = allInvariants.find((each) => each.breaches && each[name] === hook);
     hooks[name] = (...args): unknown => {
-      const result = hook.apply(invariant, formerArguments(name, args));
-      if (typeof result !== 'string') return result;
-      return { code: 'violated', facts: { message: result } } satisfies Finding;
+      const isCurrent = isCopy || lender !== undefined;
+      const result = hook.apply(invariant, isCurrent ? [...args] : formerArguments(name, args));
+      if (typeof result === 'string') return sentence(result);
+      if (isCopy || result == null) return result;
+      const { code, facts } = result as Finding;
+      const finder = lender ?? allInvariants.find((each) => each[name] && each.breaches?.[code]);
+      return finder === undefined ? result : sentence(finder.breaches[code]!.words(facts));
     };
   }
-  return {
-    ...invariant,
-    ...hooks,
-    breaches: { violated: { words: (facts) => String(facts['message']) } },
-  };
+  if (isCopy && Object.keys(hooks).length === 0) return invariant;
+  return { ...invariant, ...hooks, breaches: { ...SENTENCES, ...invariant.breaches } };
 }
 
 function formerArguments(hook: string, args: readonly unknown[]): unknown[] {

@@ -50,7 +50,7 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
   reliable = true;
   /** Whether most replies get a long delay. */
   longReordering = false;
-  private readonly options: RpcNetworkOptions<M>;
+  protected readonly options: RpcNetworkOptions<M>;
   /** The incarnation registered under each server's name. */
   private registered: Int32Array;
 

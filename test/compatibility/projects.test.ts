@@ -21,6 +21,14 @@ test.each(RELEASES)('a program written against %s prints what it printed then', 
   expect(printed).toBe(readFileSync(join(folder, 'expected.txt'), 'utf8'));
 });
 
+test('members of cb26ade that have changed since give what they gave then', () => {
+  const folder = copyProject('cb26ade');
+  const printed = execFileSync(process.execPath, [join(folder, 'members.mjs')], {
+    encoding: 'utf8',
+  });
+  expect(printed).toBe(readFileSync(join(folder, 'members.txt'), 'utf8'));
+});
+
 test('built-in peers and their copies do not go through the adapter', () => {
   // A mix of versions is already complete, so it never reaches the adapter.
   const peers = [raft, ...scenarios.map(({ peer }) => peer)].filter(
