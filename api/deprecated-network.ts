@@ -27,8 +27,7 @@ type FormerUnclog = [queue: Queue, nowUs: Us, links: readonly Link[]];
 
 const NO_CLAIMS = { term: 0, vote: NONE, match: 0 };
 
-/** A model of labrpc, the network of MIT's 6.824 labs. */
-export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Engine<M> {
+class CompatibleNetwork<M extends PeerMessage = PeerMessage> extends Engine<M> {
   /** What is known about the message that is being sent, beyond the former arguments of `send`. */
   #known: Partial<Envelope> = {};
 
@@ -75,12 +74,16 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Engine<M> {
     super.unclog({ queue, nowUs } as NetworkContext, links);
   }
 
-  override clone(): RpcNetwork<M> {
-    return Object.assign(new RpcNetwork<M>(this.options), super.clone());
+  override clone(): CompatibleNetwork<M> {
+    return Object.assign(new CompatibleNetwork<M>(this.options), super.clone());
   }
 
   /** The networks of the lab's clusters are instances too. */
   static override [Symbol.hasInstance](value: unknown): boolean {
-    return Function.prototype[Symbol.hasInstance].call(this === RpcNetwork ? Engine : this, value);
+    return Function.prototype[Symbol.hasInstance].call(this === CompatibleNetwork ? Engine : this, value);
   }
 }
+
+/** A model of labrpc, the network of MIT's 6.824 labs. */
+export const RpcNetwork: typeof Engine = CompatibleNetwork;
+export type RpcNetwork<M extends PeerMessage = PeerMessage> = Engine<M>;
