@@ -80,7 +80,10 @@ class CompatibleNetwork<M extends PeerMessage = PeerMessage> extends Engine<M> {
 
   /** The networks of the lab's clusters are instances too. */
   static override [Symbol.hasInstance](value: unknown): boolean {
-    return Function.prototype[Symbol.hasInstance].call(this === CompatibleNetwork ? Engine : this, value);
+    return Function.prototype[Symbol.hasInstance].call(
+      this === CompatibleNetwork ? Engine : this,
+      value,
+    );
   }
 }
 

@@ -18,7 +18,7 @@ import type { ScheduleLike } from '../sim/schedule/schedule.ts';
 import { schedulerFor, type SimulateOptions } from '../sim/simulate.ts';
 import { type Observer, observers } from '../sim/world/observer.ts';
 import { upgradeObserver } from '../record/format/deprecated-observer.ts';
-import { withSentences } from '../record/format/deprecated-reason.ts';
+import { withSentences } from '../record/recorder/deprecated-reason.ts';
 import type { Recorder } from './deprecated-recorder.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { scheduleOf } from '../sim/schedule/arguments.ts';

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import type { Peer } from '../contract/peer.ts';
 import type { RunResult } from '../sim/run.ts';
-import { withSentences } from '../record/format/deprecated-reason.ts';
+import { withSentences } from '../record/recorder/deprecated-reason.ts';
 import { readForAnyPeer, readSchedule } from '../project/files/read-schedule.ts';
 import { withStaleness } from '../project/files/stale-schedule.ts';
 import { resolvePeer } from '../scenarios/resolve-subject.ts';

@@ -12,7 +12,7 @@ import type { Inapplicable } from '../sim/world/scheduler.ts';
 import { withNonZeroLatency, withDecisions } from '../sim/to-decisions.ts';
 import { runToEnd } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
-import { withSentences } from '../record/format/deprecated-reason.ts';
+import { withSentences } from '../record/recorder/deprecated-reason.ts';
 import type { Recording } from '../record/recording.ts';
 import { countBelow } from '../lib/arrays.ts';
 import type { RunMessage } from '../record/recorder/run-event.ts';

@@ -19,7 +19,7 @@ import {
   type RecorderSource,
 } from '../sim/scheduler/decisions/decision-recorder.ts';
 import { simulate } from '../sim/simulate.ts';
-import { withSentences } from './format/deprecated-reason.ts';
+import { withSentences } from './recorder/deprecated-reason.ts';
 import type { RunEvent, Touch, RunMessage, Aside } from './recorder/run-event.ts';
 import { FullRecorder } from './recorder/run-recorder.ts';
 import { TimeTravel } from './recorder/time-travel.ts';

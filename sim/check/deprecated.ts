@@ -4,7 +4,6 @@ import { peerContract } from './contract.ts';
 import { peerName } from './explain.ts';
 import type { Breaches, Finding } from './finding.ts';
 import type { Invariant } from './invariant.ts';
-import { allInvariants } from './invariants/index.ts';
 import { violationOf, type Violation } from './violation.ts';
 import type { Envelope } from '../node/envelope.ts';
 
@@ -38,11 +37,15 @@ export function blamedFor(peer: PeerId, what: string): Violation {
 /** Checkers cache their hooks by the identity of the list. */
 const upgraded = new WeakMap<readonly Invariant[], readonly Invariant[]>();
 
-/** Returns the list itself unless an invariant in it needs the adapter. */
-export function upgradeInvariants(invariants: readonly Invariant[]): readonly Invariant[] {
-  if (invariants.some(({ breaches }) => breaches === undefined)) return invariants.map(upgrade);
+/** Returns the list itself unless an invariant in it needs the adapter. `known` has the built-in ones. */
+export function upgradeInvariants(
+  invariants: readonly Invariant[],
+  known: readonly Invariant[],
+): readonly Invariant[] {
+  const upgradeAll = (): Invariant[] => invariants.map((each) => upgrade(each, known));
+  if (invariants.some(({ breaches }) => breaches === undefined)) return upgradeAll();
   if (!upgraded.has(invariants)) {
-    const list = invariants.map(upgrade);
+    const list = upgradeAll();
     upgraded.set(invariants, list.every((each, at) => each === invariants[at]) ? invariants : list);
   }
   return upgraded.get(invariants)!;
@@ -52,22 +55,22 @@ export function upgradeInvariants(invariants: readonly Invariant[]): readonly In
  * An old invariant declares no `breaches`, unless it is a spread copy of a built-in one. It may also
  * borrow a built-in hook, or return what one has found.
  */
-function upgrade(invariant: Invariant): Invariant {
+function upgrade(invariant: Invariant, known: readonly Invariant[]): Invariant {
   const isCopy = invariant.breaches !== undefined;
-  const original = allInvariants.find(({ breaches }) => breaches === invariant.breaches);
+  const original = known.find(({ breaches }) => breaches === invariant.breaches);
   if (isCopy && (original === undefined || original === invariant)) return invariant;
   const hooks: Record<string, Hook> = {};
   for (const name of HOOKS) {
     const hook = invariant[name] as Hook | undefined;
     if (hook === undefined || (isCopy && hook === original![name])) continue;
-    const lender = allInvariants.find((each) => each.breaches && each[name] === hook);
+    const lender = known.find((each) => each.breaches && each[name] === hook);
     hooks[name] = (...args): unknown => {
       const isCurrent = isCopy || lender !== undefined;
       const result = hook.apply(invariant, isCurrent ? [...args] : formerArguments(name, args));
       if (typeof result === 'string') return sentence(result);
       if (isCopy || result == null) return result;
       const { code, facts } = result as Finding;
-      const finder = lender ?? allInvariants.find((each) => each[name] && each.breaches?.[code]);
+      const finder = lender ?? known.find((each) => each[name] && each.breaches?.[code]);
       return finder === undefined ? result : sentence(finder.breaches[code]!.words(facts));
     };
   }

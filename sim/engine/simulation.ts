@@ -21,6 +21,7 @@ import { Calls } from '../check/calls.ts';
 import { History } from '../check/history.ts';
 import { StoreHistory } from '../check/store-history.ts';
 import { predatesThirdChecks, type Invariant } from '../check/invariant.ts';
+import { allInvariants } from '../check/invariants/index.ts';
 import { reportsAcknowledgements, rulesFor } from '../check/invariants/rules.ts';
 import { Ledger } from '../check/ledger.ts';
 import type { LivenessReport } from '../check/liveness/liveness.ts';
@@ -228,7 +229,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     this.arrivals = new Arrivals(config.peers);
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
     const { invariants, unwatched } = rulesFor(config, complete);
-    const chosen = options.invariants && upgradeInvariants(options.invariants);
+    const chosen = options.invariants && upgradeInvariants(options.invariants, allInvariants);
     this.checker = new Checker(this, chosen ?? invariants, unwatched, () => this.leasesAreUnsafe());
     this.host = new Host(this, code, supplies);
     this.workload = new Workload(this);

@@ -1,6 +1,6 @@
 /** The reason why a decision does not apply was first a sentence, and is now an object. */
 import type { Inapplicable, Reason } from '../../sim/world/scheduler.ts';
-import { describeReason } from './notes.ts';
+import { describeReason } from './reason.ts';
 
 /** It is not enumerable, so it does not appear when a reason is compared or serialised. */
 const TO_STRING: PropertyDescriptor = {
