@@ -107,7 +107,7 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
     expect(decodeURIComponent(url.pathname)).toBe(resolve('/', peer));
   });
 
-  test('an exception names its line', async () => {
+  nightlyTest('an exception names its line', async () => {
     writeFileSync(join(cwd, file), raft.replace(mark, `if (1) throw new Error('bug'); ${mark}`));
     const { out } = await fuzz('console', 'github');
     expect(out).toContain(`at ${file}:${line}`);

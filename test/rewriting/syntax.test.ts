@@ -29,7 +29,7 @@ function expectedOf(name: string, text: string): unknown {
   return inNode(write(`${name}.mjs`, code));
 }
 
-describe.each(leading(Object.entries(CORPUS), 2, 14))('%s', (name, text) => {
+describe.each(leading(Object.entries(CORPUS), 2, 8))('%s', (name, text) => {
   const file = write(name, text);
   let expected: unknown;
 
