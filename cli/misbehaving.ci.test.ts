@@ -145,3 +145,21 @@ nightlyTest('a peer that is slow is not interrupted', async () => {
   const { code: ended } = await runProgramAlone(args, { cwd: directory });
   expect(ended).toBe(0);
 });
+
+test.each([
+  ['as it starts', 'true', ['replay', '1']],
+  ['after a restart', 'io.storage.term > 0', ['fuzz', '--seeds', '1..20', '--jobs', '2']],
+])('a class that hides its use of a missing global %s', async (_, condition, command) => {
+  const glue = `import boot from ${JSON.stringify(resolve('examples/class/adapter.ts'))};
+export default (io) => { if (${condition}) try { new Intl.Locale('en'); } catch {} return boot(io); };`;
+  writeFileSync(join(directory, 'lacking.js'), glue);
+  const peer = `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft({ entry: 'lacking.js' });\n`;
+  writeFileSync(join(directory, 'lacking.ts'), peer);
+  const { code, out, err } = await runProgramAlone([...command, '--peer', 'lacking.ts'], {
+    cwd: directory,
+  });
+  expect((out + err).trim().split('\n').slice(0, 5).join(' ')).toMatch(
+    /E_USAGE: lacking\.js:2: .*`Intl`/,
+  );
+  expect(code).toBe(2);
+});

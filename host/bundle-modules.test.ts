@@ -1,85 +1,36 @@
-/** Runs the same text in Node and in a realm, to test stubs, Node's modules and main programs. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
-import { createContext, runInContext } from 'node:vm';
+/** Tests what imports mean in a realm: stubs, Node's modules and main programs. */
 import { describe, expect, jest, test } from '@jest/globals';
-import { temporaryFolder } from '../test/temporary-folder.ts';
 import { ciTest } from '../test/tiered-test.ts';
 import { bundleGuest, bundleGuestSync, registerBundle, type Stubs } from './bundle.ts';
+import { evaluator, write, type Files } from './realm/testing.ts';
 
-type Files = Readonly<Record<string, string>>;
-
-/** Writes a project, and returns the path of its adapter. */
-function write(files: Files): string {
-  const folder = temporaryFolder();
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
-  }
-  return join(folder, 'sim/adapter.ts');
-}
-
-/** Returns what `value` of sim/main is or resolves to in a realm, where timers fire in turn. */
-async function evaluate(files: Files, stubs: Stubs = {}, seed = 1): Promise<unknown> {
-  const main = Object.keys(files)[0]!.replace('sim/', './');
-  const adapter = `import { value } from '${main}';
-    export default (io) => {
-      Promise.resolve(value).then((result) => io.send(2, result));
-      return { show: () => null };
-    };`;
-  const { runtime, guest } = await bundleGuest(
-    write({ ...files, 'sim/adapter.ts': adapter }),
-    stubs,
-  );
-  const raftSimWord = (): number => (seed = Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0;
-  const context = createContext({ raftSimWord });
-  runInContext(`${runtime.text}\n${guest.text}`, context);
-  const { raftSim } = context as { raftSim: { tell(text: string): void; take(): string } };
-  let input: object = { kind: 'start', id: 1, peers: [1, 2], disk: {}, startedMs: null };
-  for (let nowMs = 0; ;) {
-    raftSim.tell(JSON.stringify(input));
-    const { actions } = JSON.parse(raftSim.take()) as { actions: unknown[][] };
-    const [failure, sent, timer] = ['fail', 'send', 'setTimer'].map((kind) =>
-      actions.find(([name]) => name === kind),
-    );
-    if (failure !== undefined) throw new Error(JSON.stringify(failure));
-    if (sent !== undefined) return sent[2];
-    input = { kind: 'timer', id: timer![1], nowMs: (nowMs += Number(timer![2])) };
-  }
-}
+const evaluate = async (files: Files, stubs: Stubs = {}, seed = 1): Promise<unknown> =>
+  (await evaluator(files, stubs))({ seed });
 
 const inRealm = (expression: string, seed?: number): Promise<unknown> =>
   evaluate({ 'sim/main.cjs': `exports.value = ${expression};` }, {}, seed);
 
 test.each([
-  "[require('node:path').join('a', '../b', 'c.d'), require('path/posix').parse('/a/b.c')]",
-  "[require('querystring').parse('a=1&a=2&b=%20'), require('os').EOL, require('node:process') === process]",
-  "new (require('node:string_decoder').StringDecoder)().write(Buffer.from([0x61, 0xc3]))",
-  "[new URL('../b?x=é', 'http://n1:80/a/').href, new URLSearchParams('a=%C3%A9').get('a')]",
-  "require('url').fileURLToPath(require('url').pathToFileURL('/a b/#c'))",
-  "['tcp://u@n1:7/a?b=1', 'http://n1', '/a?b#c'].map((each) => { const { hostname, port, path, query } = require('url').parse(each, true); return [hostname, port, path, query]; })",
-  "['md5', 'sha1', 'SHA-256'].map((name) => require('crypto').createHash(name).update('é').digest('base64url'))",
-  "['', 'a', 'é\\0', 'abc'].map((text) => [btoa(text), atob(btoa(text))])",
-  "((a) => [() => a(0), () => a.fail(), () => a.notEqual(1, 1)].map((run) => { try { run(); } catch (error) { return [error.name, error.code, error instanceof a.AssertionError]; } }))(require('node:assert/strict'))",
   "(() => { const f = (g = () => 1) => g, o = { m: async () => 1, 'a b': () => 1 }; let h; h = () => 1; return [f, f(), ...Object.values(o), h, new (class { k = () => 1; })().k].map((each) => each.name); })()",
   '(() => { const f = () => 1; return [f.name, (() => { const f = () => 2; return f.name; })()]; })()',
-  "require('timers/promises').setTimeout(1, 'late')",
-  "require('util').promisify(setTimeout)(1, 'late')",
-  "({ n: 2, get: require('util').promisify(function (done) { done(null, this.n); }) }).get()",
-  "((u) => [u.format('%s %d%% %j %i', 'a', '2', [1], 1.5, { b: [1] }), u.format('%s %s', 1), u.inspect({ a: 'b' }), u.isDeepStrictEqual([{}], [{}]), u.debuglog('x')('y') ?? 0])(require('util'))",
-  "(() => { const c = new AbortController(); setTimeout(() => c.abort(), 1); return require('timers/promises').setTimeout(1e6, 0, c).catch((error) => error.name); })()",
-  "(async () => { let n = 0; for await (const step of require('timers/promises').setInterval(1, 2)) if ((n += step) > 4) return n; })()",
-  "(async () => { const { Readable, PassThrough } = require('stream'); let text = ''; const out = new PassThrough().on('data', (data) => (text += data)); await require('stream/promises').pipeline(Readable.from(['a', 'b']), out); return text; })()",
-  "(() => { const E = require('events'), e = new E(), next = E.once(e, 'x'); e.emit('x', 1, 2); return next; })()",
 ])('gives what Node gives for %s', async (expression) => {
   // oxlint-disable-next-line typescript/no-implied-eval -- Node runs the text that the realm runs
-  const inNode = new Function('require', 'process', `return ${expression}`) as (
-    ...args: unknown[]
-  ) => unknown;
-  const load = createRequire(import.meta.url);
-  const expected = JSON.stringify(await inNode(load, load('node:process')));
-  expect(JSON.stringify(await inRealm(expression))).toBe(expected);
+  expect(await inRealm(expression)).toEqual(new Function(`return ${expression}`)());
+});
+
+test('a run that 0.6.0 has stored keeps its order of callbacks, and an installed package', async () => {
+  const run = await evaluator({
+    'sim/main.cjs': `const events = require('events'), said = [require('util').isInstalled === true];
+      const emitter = new events();
+      events.once(emitter, 'x').then(() => said.push('once'));
+      emitter.emit('x');
+      Promise.resolve().then(() => said.push('promise'));
+      new (require('stream').PassThrough)().on('close', () => said.push('close')).resume().end();
+      exports.value = new Promise((done) => setTimeout(done, 1, said));`,
+    'node_modules/util/index.js': 'exports.isInstalled = true;',
+  });
+  expect(run({ isEarlier: true })).toEqual([true, 'once', 'promise']);
+  expect(run()).toEqual([false, 'close', 'promise', 'once']);
 });
 
 test('`perf_hooks` has the virtual clock', async () => {

@@ -1,6 +1,7 @@
 /** Decides what an import means in a realm: one of the user's stubs, our substitute, or the module. */
+import { readFile } from 'node:fs/promises';
 import { isBuiltin } from 'node:module';
-import { isAbsolute, resolve } from 'node:path';
+import { isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { OnResolveArgs, Plugin, PluginBuild, ResolveResult } from 'esbuild';
 import { EXPLAINED } from './bundle-errors.ts';
@@ -25,7 +26,13 @@ const fromValue = (expression: string): string => `module.exports = ${expression
 /** The texts of substitutes for Node's modules, by name. */
 type Substitutes = Readonly<Record<string, string>>;
 
-export const BASIC_MODULES: Substitutes = fromFiles('assert', 'events', 'timers', 'util');
+/**
+ * The packages of these names lag behind Node, so ours are used even if a project has them installed.
+ * Runs that were stored by 0.6.0 or earlier keep the installed ones.
+ */
+const PREFERRED = fromFiles('assert', 'events', 'util');
+
+export const BASIC_MODULES: Substitutes = { ...PREFERRED, ...fromFiles('timers') };
 
 /**
  * Only a guest that cannot be bundled with the basic modules gets these. A package that merely tries
@@ -35,18 +42,26 @@ export const ALL_MODULES: Substitutes = {
   ...BASIC_MODULES,
   ...fromFiles('crypto', 'os', 'path', 'querystring', 'stream', 'string_decoder', 'url'),
   ...fromFiles('timers/promises'),
-  'assert/strict': fromValue("require('assert')"),
+  'assert/strict': fromValue("require('assert').strict"),
   console: fromValue('console'),
   'path/posix': fromValue("require('path')"),
   perf_hooks: fromValue('{ performance }'),
   process: fromValue('process'),
   'stream/promises': fromValue("require('stream').promises"),
+  'util/types': fromValue("require('util').types"),
 };
 
 /** Importing this provides the global `Buffer`. */
 export const BUFFER_GLOBAL = 'raft-sim:buffer';
 /** Importing this provides the globals `URL` and `URLSearchParams`. */
 export const URL_GLOBALS = 'raft-sim:url';
+
+/** The packages that a checkout needs to build the substitutes are not the project's. */
+const OWN_PACKAGES = fileURLToPath(new URL('../node_modules/', import.meta.url));
+
+/** Makes a module report the use of a member that only Node's has. */
+const watched = (text: string, name: string): string =>
+  `${text} raftSim.watchModule(module.exports, ${JSON.stringify(name)});`;
 
 /** Marks the plugin's own requests, which it must not handle again. */
 const OWN = Symbol('own');
@@ -59,6 +74,9 @@ async function resolveBuffer(build: PluginBuild, resolveDir: string): Promise<Re
     ? own
     : build.resolve('buffer/', { ...options, resolveDir: DIRECTORY });
 }
+
+const adaptedBuffer = (path: string): string =>
+  `require('./buffer.${EXTENSION}').adapt(require(${JSON.stringify(path)}))`;
 
 const withoutScheme = (name: string): string => name.replace(/^node:/, '');
 
@@ -114,11 +132,20 @@ export const substituteModules = (substitutes: Substitutes, directory: string): 
     build.onResolve({ filter: /^[^./]/ }, async ({ path, pluginData, ...from }) => {
       if (pluginData === OWN || !(isBuiltin(path) || path.startsWith('node:'))) return undefined;
       const name = withoutScheme(path);
-      if (name === 'buffer') return resolveBuffer(build, from.resolveDir);
+      const ours = Object.hasOwn(substitutes, name) ? { path: name, namespace: 'ours' } : undefined;
+      if (name === 'buffer') {
+        const found = await resolveBuffer(build, from.resolveDir);
+        return found.namespace === 'file' ? { path: found.path, namespace: 'adapted' } : found;
+      }
+      if (from.namespace === 'chosen') return ours;
       // Prefer an installed browser package of the same name.
       const found = await build.resolve(name, { ...from, pluginData: OWN });
-      if (found.errors.length === 0) return name === path ? undefined : found;
-      return Object.hasOwn(substitutes, name) ? { path: name, namespace: 'ours' } : undefined;
+      if (found.errors.length > 0) return ours;
+      // The `browser` field of a package may also map a module to a file of its own, or to nothing.
+      const isPackage = found.path.includes(`node_modules${sep}${name}${sep}`);
+      if (!isPackage || !Object.hasOwn(PREFERRED, name)) return name === path ? undefined : found;
+      if (found.path.startsWith(OWN_PACKAGES)) return ours;
+      return { path: found.path, namespace: 'chosen', pluginData: name };
     });
     build.onResolve({ filter: new RegExp(`^${BUFFER_GLOBAL}$`) }, async () => {
       const { path, errors } = await resolveBuffer(build, directory);
@@ -131,16 +158,30 @@ export const substituteModules = (substitutes: Substitutes, directory: string): 
       namespace: 'url',
     }));
     build.onLoad({ filter: /./, namespace: 'buffer' }, ({ path }) => ({
-      contents: `raftSim.provideBuffer(() => require(${JSON.stringify(path)}).Buffer);`,
-      resolveDir: directory,
+      contents: `raftSim.provideBuffer(() => ${adaptedBuffer(path)}.Buffer);`,
+      resolveDir: DIRECTORY,
+    }));
+    build.onLoad({ filter: /./, namespace: 'adapted' }, ({ path }) => ({
+      contents: watched(fromValue(adaptedBuffer(path)), 'buffer'),
+      resolveDir: DIRECTORY,
+    }));
+    build.onLoad({ filter: /./, namespace: 'chosen' }, ({ path, pluginData }) => ({
+      contents: `'use strict'; module.exports = raftSim.isEarlier() ? require(${JSON.stringify(path)}) : require('${pluginData as string}');`,
+      resolveDir: DIRECTORY,
     }));
     build.onLoad({ filter: /./, namespace: 'url' }, () => ({
       contents: `import { URL, URLSearchParams } from 'whatwg-url-minimum'; Object.assign(globalThis, { URL, URLSearchParams });`,
       resolveDir: DIRECTORY,
     }));
-    build.onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
+    // In this package's build for browsers, errors have no codes.
+    build.onLoad({ filter: /readable-stream[/\\]errors-browser\.js$/ }, async ({ path }) => ({
+      contents: await readFile(resolve(path, '../errors.js'), 'utf8'),
+    }));
+    build.onLoad({ filter: /./, namespace: 'empty' }, ({ path }) => ({
+      contents: isBuiltin(path) ? watched('', path) : '',
+    }));
     build.onLoad({ filter: /./, namespace: 'ours' }, ({ path }) => ({
-      contents: substitutes[path]!,
+      contents: watched(substitutes[path]!, path),
       resolveDir: DIRECTORY,
     }));
   },

@@ -24,10 +24,11 @@ import {
   URL_GLOBALS,
   type Stubs,
 } from './bundle-modules.ts';
+import { libraryFor } from './bundle-library.ts';
 import { withoutNeedlessNaming } from './bundle-names.ts';
 import { replaceInCode } from './counters/syntax.ts';
 import { loadedGuests } from './realm/loaded-guests.ts';
-import { mentionedGlobals } from './realm/missing-globals.ts';
+import { mentionedGlobals, watchedGlobals } from './realm/missing-globals.ts';
 import { BUILT_IN, READ_GLOBALS, type GuestScripts, type Script } from './realm/realm.ts';
 import { withDefinitions } from './realm/stateless.ts';
 
@@ -40,6 +41,8 @@ const INSIDE = fileURLToPath(new URL(`realm/inside.${EXTENSION}`, import.meta.ur
 export const PACKAGE_ROOT = resolve(INSIDE, RUNS_SOURCES ? '../../..' : '../../../..');
 /** Appended to the entry's name in stack traces, whose line numbers refer to the bundle. */
 export const IN_REALM = '.realm';
+
+const MAP_COMMENT = '//# sourceMappingURL=';
 
 /** Registers a script's source map, so that errors name the original files and lines. */
 export function registerInlineMap({ path, text }: Script): void {
@@ -83,6 +86,7 @@ const OPTIONS = {
 /** Replacements for esbuild's helpers. None moves a line, so the source map stays valid. */
 const HELPERS = [
   ['var __async = (', 'var __async = raftSim.runAsync, __unusedAsync = ('],
+  [`throw Error('Dynamic require of "' + x + '" is not supported');`, 'return raftSim.require(x);'],
   // A module without a parent takes itself for the main program.
   ['(mod = { exports: {} })', '(mod = { exports: {}, parent: {} })'],
 ] as const;
@@ -97,8 +101,6 @@ const OWN_MODULE = 'raftSimModule';
 const DEFINITIONS = {
   global: 'globalThis',
   module: OWN_MODULE,
-  // Our substitutes use this name, because the build of this package would rewrite `require`.
-  raftSimRequire: 'require',
   __dirname: '"/"',
   __filename: '"/guest.js"',
   'import.meta.dirname': '"/"',
@@ -186,12 +188,18 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
       withOwnModule(inStrictMode(guest.outputFiles[0]!.text)),
     );
     const stateless = await withDefinitions(text, transform);
+    const code = text.slice(0, text.lastIndexOf(MAP_COMMENT));
+    const watch = `raftSim.watchGlobals(${JSON.stringify(watchedGlobals(code))});\n`;
+    const additions = watch + (await libraryFor(code, build));
     return {
       inputs: Object.keys(guest.metafile.inputs).map((source) => resolve(source)),
       imports: importsOfUser(guest.metafile),
       stubFiles: [...usedStubs.values()].filter((file) => file !== null),
       unusedStubs: Object.keys(stubs).filter((key) => !usedStubs.has(key)),
-      runtime: { path: `${entry}.runtime`, text: runtime.outputFiles[0]!.text },
+      runtime: {
+        path: `${entry}.runtime`,
+        text: runtime.outputFiles[0]!.text.replace(MAP_COMMENT, (found) => additions + found),
+      },
       guest: { path: `${entry}${IN_REALM}`, text: withoutNeedlessNaming(stateless ?? text) },
       isStateless: stateless !== null,
     };

@@ -19,12 +19,11 @@ import { DESIGN_CHOICES } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { bundleGuest, bundleGuestSync, registerBundle, type Bundle, type Stubs } from './bundle.ts';
 import { countedGuest } from './bundle-counters.ts';
-import { calibrate } from './class/calibration.ts';
-import { defaultsOf, learn, type Learned } from './class/learn.ts';
+import { learn, type Learned } from './class/learn.ts';
 import type { HostedMessage } from './class/opaque-server.ts';
 import { CLASS_DESIGNS, hostedPeer } from './class/peers.ts';
 import type { EntryContent } from './class/storage.ts';
-import { mentionedGlobals, watchGlobals } from './realm/missing-globals.ts';
+import { missingNames } from './missing-names.ts';
 import { nodeRealms } from './realm/node-realm.ts';
 import { quickJsRealms } from './realm/quickjs-realm.ts';
 import type { Realms } from './realm/realm.ts';
@@ -103,7 +102,8 @@ export type HostedPeer = Peer<Hosted, HostedMessage>;
 /**
  * Creates a peer from an adapter module. It runs three servers once without faults, to learn how to
  * read their messages, timers and entries. Throws RaftSimError E_SYNTAX if the adapter or its imports
- * cannot be bundled, and E_USAGE if an option is invalid or the engine is not installed.
+ * cannot be bundled, and E_USAGE if an option is invalid, the engine is not installed, or the class
+ * uses a global or a member of Node's that a realm lacks. A simulation throws that error too.
  *
  * @example
  * // peer.ts, for `raft-sim fuzz --peer peer.ts`
@@ -115,8 +115,11 @@ export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
   const scripts = await bundleGuest(entry, options.stubs ?? {});
   registerBundle(entry, scripts);
   if (options.engine !== 'quickjs') return hostInNode(scripts, options);
-  const realms = await quickJsRealms(scripts);
-  return createPeer(realms, learn(realms, options, withTimeout), options);
+  const missing = missingNames(scripts.guest);
+  const realms = await quickJsRealms(scripts, missing.hook);
+  const learned = learn(realms, options, withTimeout);
+  missing.requireNone();
+  return createPeer(realms, learned, options);
 }
 
 /**
@@ -194,38 +197,16 @@ function entryOf(options: HostOptions): string {
 }
 
 function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
+  const missing = missingNames(scripts.guest);
   const realms = nodeRealms(scripts, options.isolate !== true, {
+    missing: missing.hook,
     count: countedGuest(entryOf(options), scripts),
   });
   const learned = learn(realms, options, withTimeout);
-  const { calibration } = learned;
-  if (realms.findChange() !== null) return hostInNode(scripts, { ...options, isolate: true });
-  const missing = findMissingGlobals(scripts, options);
-  if (missing.length === 0) return createPeer(realms, learned, options);
-  const names = missing.map((name) => `\`${name}\``).join(', ');
-  const note = `the class reads ${names}, which a realm lacks and the adapter must define on \`globalThis\``;
-  const notes = [note, ...calibration.notes];
-  const stalledBecause = calibration.stalledBecause && `${calibration.stalledBecause}: ${note}`;
-  return createPeer(
-    realms,
-    { ...learned, calibration: { ...calibration, notes, stalledBecause } },
-    options,
-  );
-}
-
-/** Repeats the run without faults, if the class mentions a global that it may lack. */
-function findMissingGlobals(scripts: Bundle, options: HostOptions): string[] {
-  const { text } = scripts.guest;
-  const names = mentionedGlobals(text.slice(0, text.lastIndexOf('//# sourceMappingURL')));
-  if (names.length === 0) return [];
-  const read = new Set<string>();
-  calibrate(
-    nodeRealms(scripts, false, { prepare: (global) => watchGlobals(global, names, read) }),
-    options,
-    { options: defaultsOf(options), sharesClock: false },
-    withTimeout,
-  );
-  return [...read];
+  const hasChanged = realms.findChange() !== null;
+  missing.requireNone();
+  if (hasChanged) return hostInNode(scripts, { ...options, isolate: true });
+  return createPeer(realms, learned, options);
 }
 
 function createPeer(realms: Realms, learned: Learned, options: HostOptions): HostedPeer {

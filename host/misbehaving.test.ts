@@ -47,8 +47,7 @@ const BOTH: readonly (readonly [name: string, code: string, words: string])[] = 
     'process.exit was called',
   ],
   ['kills', 'process.kill(1);', 'process.kill was called'],
-  ['holds weakly', 'new WeakRef({});', 'ReferenceError: WeakRef is not defined'],
-  ['fetches', "fetch('http://localhost');", 'ReferenceError: fetch is not defined'],
+  ['misspells a name', 'fetsh();', 'ReferenceError: fetsh is not defined'],
 ];
 
 describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
@@ -56,6 +55,21 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
     const told = await outcome(engine, name.replaceAll(' ', '-'), code);
     expect(told).toContain(words);
     if (!name.includes('text')) expect(told).toMatch(/, at .*\.js:3:\d+$/);
+  });
+
+  ciTest.each(['new WeakRef({});', "try { fetch('/'); } catch {}", 'process.memoryUsage();'])(
+    'runs %s causes a usage error',
+    async (code) => {
+      await expect(outcome(engine, 'lacks', code)).rejects.toMatchObject({
+        code: 'E_USAGE',
+        source: expect.stringMatching(/lacks\.js:3$/),
+      });
+    },
+  );
+
+  ciTest.each(['strictEqual({}, 1)', 'rejects(async () => 1)'])('fails assert.%s', async (call) => {
+    const told = await outcome(engine, 'asserts', `require('node:assert').${call};`);
+    expect(told).toMatch(/AssertionError: [^]*, at .*asserts\.js:3:\d+$/);
   });
 
   ciTest('reads the clock gets virtual time in UTC', async () => {

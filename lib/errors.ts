@@ -72,6 +72,13 @@ export class RaftSimError extends Error {
   }
 }
 
+/** A usage error that names its own place in the user's code, whichever module was loading. */
+export class SetUpError extends RaftSimError {
+  constructor(details: ErrorDetails) {
+    super('E_USAGE', details);
+  }
+}
+
 /**
  * Makes text safe to print on one line. Control characters (terminal escapes, line breaks),
  * invisible marks and lone surrogates become `\u{..}`. Text beyond `limit` characters is cut.

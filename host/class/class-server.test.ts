@@ -235,10 +235,8 @@ describe('calibration', () => {
   ];
 
   ciTest('names a missing global whose error the class catches', async () => {
-    const peer = await hostEdited(folder, ASYNC_CLASS, callingWith('new Headers()'));
-    expect(run(peer, 5).violation?.message).toMatch(
-      /^even without faults, three servers sent no message: the class reads `Headers`, which/,
-    );
+    const hosting = hostEdited(folder, ASYNC_CLASS, callingWith('new Headers()'));
+    await expect(hosting).rejects.toMatchObject({ code: 'E_USAGE', path: 'Headers' });
   });
 
   ciTest.each(['AbortSignal.timeout(1000)', '(globalThis.fetch ??= () => 0), fetch()'])(

@@ -79,6 +79,7 @@ export abstract class HostedServer<M extends PeerMessage> {
       options,
       awaitsCalls,
       startedMs,
+      isEarlier: this.config.hasEarlierModules,
     });
     return this.finish();
   }

@@ -38,3 +38,10 @@ export function messageOf(error: unknown): string {
     return '';
   }
 }
+
+/** Throws what Node throws if a callback is not a function. */
+export function requireCallback(value: unknown): void {
+  if (typeof value === 'function') return;
+  const error = new TypeError('The "callback" argument must be of type function');
+  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
+}

@@ -1,4 +1,6 @@
 /** The timers, immediates and ticks of one server. The host decides when a timer fires. */
+import { reportIfMissing } from './missing.ts';
+import { requireCallback } from './errors.ts';
 import { enqueue, reportUnhandled, runJobs } from './promises.ts';
 import type { Port } from './realm.ts';
 
@@ -7,12 +9,32 @@ export type Callback = (...args: unknown[]) => unknown;
 /** Node runs a timer with a longer delay after 1 ms. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
+/** What `setImmediate` returns. Nothing in a realm depends on whether it keeps the process alive. */
+class Handle {
+  #hasRef = true;
+
+  ref(): this {
+    this.#hasRef = true;
+    return this;
+  }
+
+  unref(): this {
+    this.#hasRef = false;
+    return this;
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+}
+
 /** Node's `Timeout`. It converts to a number that no other timer of the server ever has. */
-class Timeout {
+class Timeout extends Handle {
   readonly #id: number;
   readonly #restart: () => void;
 
   constructor(id: number, restart: () => void) {
+    super();
     this.#id = id;
     this.#restart = restart;
   }
@@ -22,16 +44,9 @@ class Timeout {
     return handle instanceof Timeout && #id in handle ? handle.#id : Number(handle ?? 0);
   }
 
-  ref(): this {
+  close(): this {
+    clearTimeout(this.#id);
     return this;
-  }
-
-  unref(): this {
-    return this;
-  }
-
-  hasRef(): boolean {
-    return true;
   }
 
   refresh(): this {
@@ -82,11 +97,16 @@ export class EventLoop {
 
   /** Ends the run with `error`. `hint` is appended to its message. */
   readonly fail = (error: unknown, hint = ''): void => {
+    reportIfMissing(error);
     const { name, message, stack = '' } = error instanceof Error ? error : new Error(String(error));
-    this.port.fail({ name, message: message + hint, stack });
+    // Reports print a message on one line. That of an assertion has a diff, and a caret below it.
+    const text =
+      name === 'AssertionError' ? message.replaceAll(/\s*\n[\s^]*/g, ' ').trim() : message;
+    this.port.fail({ name, message: text + hint, stack });
   };
 
   setTimer(run: Callback, delay: unknown, kind: TimerKind, args: readonly unknown[]): object {
+    requireCallback(run);
     const wanted = Math.max(1, Math.floor(Number(delay) || 0));
     const ms = this.followsNode && wanted > MAX_DELAY_MS ? 1 : wanted;
     const id = ++this.lastId;
@@ -120,7 +140,7 @@ export class EventLoop {
   }
 
   setImmediate(run: () => unknown): object {
-    const handle = {};
+    const handle = new Handle();
     this.immediates.set(handle, run);
     return handle;
   }
@@ -143,6 +163,7 @@ export class EventLoop {
   }
 
   queueMicrotask(run: () => unknown): void {
+    requireCallback(run);
     enqueue(() => this.attempt(run));
   }
 

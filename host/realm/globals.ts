@@ -1,4 +1,5 @@
 /** Deterministic replacements for the globals `crypto`, `Date` and `process` in a realm. */
+import { requireCallback } from './errors.ts';
 
 interface Ids {
   getRandomValues<T extends ArrayBufferView | null>(array: T): T;
@@ -45,10 +46,12 @@ export function createDate(nowMs: () => number): DateConstructor {
   for (const text of TEXTS) members[`to${text}`] = members['toUTCString'];
   members['getTimezoneOffset'] = () => 0;
   return new Proxy(Native, {
-    construct(target, args: number[]) {
+    construct(target, args: number[], Subclass) {
       const [year, month, ...rest] = args;
-      if (month !== undefined) return new target(Native.UTC(year!, month, ...rest));
-      return new target(args.length === 0 ? nowMs() : year!);
+      const given = month === undefined ? year : Native.UTC(year!, month, ...rest);
+      const time = args.length === 0 ? nowMs() : given!;
+      if (Subclass.prototype === members) return new target(time);
+      return Reflect.construct(target, [time], Subclass) as Date;
     },
     apply: () => new Native(nowMs()).toString(),
     get: (target, key) => (key === 'now' ? nowMs : (Reflect.get(target, key) as unknown)),
@@ -66,28 +69,37 @@ const unsupported = (name: string) => (): never => {
  * microtask.
  */
 export function createProcess(nowMs: () => number, soon: (run: () => unknown) => void): object {
-  const hrtime = (): [number, number] => [
-    Math.floor(nowMs() / 1_000),
-    Math.round((nowMs() % 1_000) * 1e6),
-  ];
+  const hrtime = ([seconds, nanoseconds] = [0, 0]): [number, number] => {
+    const rest = Math.round((nowMs() % 1_000) * 1e6) - nanoseconds;
+    const whole = Math.floor(nowMs() / 1_000) - seconds;
+    return rest < 0 ? [whole - 1, rest + 1e9] : [whole, rest];
+  };
   // A simulated server never receives signals or exit events.
   const listen = (): object => process;
   const process: object = {
     env: {},
     // The main program is none of the guest's modules.
     argv: ['/node', '/raft-sim'],
+    execArgv: [],
     pid: 1,
+    arch: 'x64',
+    title: 'node',
     platform: '',
     version: '',
     versions: {},
     cwd: () => '/',
     uptime: () => nowMs() / 1_000,
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(Math.round(nowMs() * 1e6)) }),
-    nextTick: (run: Callback, ...args: unknown[]) => soon(() => run(...args)),
+    nextTick: (run: Callback, ...args: unknown[]) => {
+      requireCallback(run);
+      soon(() => run(...args));
+    },
     on: listen,
     once: listen,
     off: listen,
+    addListener: listen,
     removeListener: listen,
+    removeAllListeners: listen,
     exit: unsupported('exit'),
     abort: unsupported('abort'),
     kill: unsupported('kill'),

@@ -40,7 +40,7 @@ export class Incarnation {
   guest: AnyGuest | undefined;
   /** The global `Buffer`, or a function that loads it. */
   buffer: { value?: unknown; load?: () => unknown } = {};
-  private readonly start: Start;
+  readonly start: Start;
   private readonly load: () => ClassBoot;
   private readonly calls: Calls;
   private readonly pending: PendingWrite[] = [];

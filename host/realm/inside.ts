@@ -6,6 +6,8 @@
 import type { Callback } from './event-loop.ts';
 import { createCrypto, createDate, createProcess } from './globals.ts';
 import { Incarnation } from './incarnation.ts';
+import { Missing } from './missing.ts';
+import { requireCallback } from './errors.ts';
 import { discardJobs, JobPromise, runAsync } from './promises.ts';
 import type { Actions, GuestInput, Port, Start } from './realm.ts';
 import type { ClassBoot, ClassShown } from './runtime.ts';
@@ -20,10 +22,19 @@ interface Exports {
   readonly definitions: Readonly<Record<string, object>>;
 }
 
+/** The part of library/index.ts that the globals need. */
+interface Library {
+  readonly encoding: () => Readonly<Record<'TextDecoder' | 'TextEncoder', unknown>>;
+}
+
 let current: Incarnation;
 let isInTurn = false;
 let evaluate: (exports: Partial<Exports>) => void;
 let loaded: Exports | null = null;
+let library: Library | undefined;
+
+// No server is current while stateless modules are evaluated for all of them.
+const missing = new Missing((error) => (current as Incarnation | undefined)?.loop.fail(error));
 
 const nowMs = (): number => current.uptimeMs;
 const word = (): number => current.port.word();
@@ -44,6 +55,7 @@ const simulated = {
   ...createWebGlobals({
     setDeadline: (run, ms) => current.loop.setTimer(run, ms, 'call', []),
     attempt: (run) => current.loop.attempt(run),
+    unsupported: missing.unsupported,
   }),
   Promise: JobPromise,
   setTimeout: (run: Callback, ms?: unknown, ...args: unknown[]) =>
@@ -52,8 +64,10 @@ const simulated = {
     current.loop.setTimer(run, ms, 'interval', args),
   clearTimeout: clearTimer,
   clearInterval: clearTimer,
-  setImmediate: (run: Callback, ...args: unknown[]) =>
-    current.loop.setImmediate(() => run(...args)),
+  setImmediate: (run: Callback, ...args: unknown[]) => {
+    requireCallback(run);
+    return current.loop.setImmediate(() => run(...args));
+  },
   clearImmediate: (handle: object) => current.loop.clearImmediate(handle),
   queueMicrotask: (run: Callback) => current.loop.queueMicrotask(run),
   process: createProcess(nowMs, (run) => current.loop.nextTick(run)),
@@ -68,6 +82,19 @@ const simulated = {
   Date: createDate(() => current.epochMs + nowMs()),
 };
 Object.assign(globalThis, simulated);
+for (const name of ['console', 'crypto', 'performance', 'process'] as const) {
+  missing.watch(simulated[name], `globalThis.${name}`);
+}
+missing.watch(Event.prototype, 'globalThis.Event.prototype');
+for (const name of ['TextDecoder', 'TextEncoder'] as const) {
+  Object.defineProperty(globalThis, name, {
+    configurable: true,
+    get: () => library?.encoding()[name],
+    set(value: unknown) {
+      Object.defineProperty(globalThis, name, { value, writable: true });
+    },
+  });
+}
 // oxlint-disable-next-line unicorn/no-math-random -- this installs the simulated source
 Math.random = () => word() / 4_294_967_296;
 // These expose garbage collection and the machine's locale and time. Packages can do without them.
@@ -85,7 +112,7 @@ Object.defineProperty(globalThis, 'Buffer', {
 
 function load(): Exports {
   const exports = {};
-  evaluate(exports);
+  missing.whileLoading(() => evaluate(exports));
   return exports as Exports;
 }
 
@@ -128,6 +155,15 @@ function recordingPort(): Port {
 const raftSim = {
   define: (factory: typeof evaluate): void => void (evaluate = factory),
   provideBuffer: (loadBuffer: () => unknown): void => void (current.buffer = { load: loadBuffer }),
+  provideLibrary: (given: Library): void => void (library = given),
+  library: (): Library => library!,
+  /** Whether the run was stored by 0.6.0 or earlier, and must keep its order of callbacks. */
+  isEarlier: (): boolean => current.start.isEarlier === true,
+  watch: missing.watch.bind(missing),
+  watchModule: missing.watchModule.bind(missing),
+  watchGlobals: missing.watchGlobals.bind(missing),
+  unsupported: missing.unsupported,
+  require: missing.require,
   runAsync,
   create: (port: Port, start: Start): Incarnation => new Incarnation(port, start, loadBoot),
   loadOnce: (): Exports['definitions'] => (loaded = load()).definitions,

@@ -1,9 +1,12 @@
-/** Notices that a guest reads one of Node's globals that a realm lacks, even if it catches the error. */
+/** Finds the globals that a script mentions, and that Node has and a realm lacks. */
 
-const MISSING = `Blob BroadcastChannel CompressionStream CustomEvent DecompressionStream File
-  FinalizationRegistry FormData Headers Intl MessageChannel MessageEvent MessagePort
-  PerformanceObserver ReadableStream Request Response TransformStream URL URLSearchParams WeakRef
-  WebSocket WritableStream fetch navigator`.split(/\s+/);
+const MISSING = `Blob BroadcastChannel ByteLengthQueuingStrategy CloseEvent CompressionStream
+  CountQueuingStrategy Crypto CryptoKey CustomEvent DecompressionStream File FinalizationRegistry
+  FormData Headers Intl MessageChannel MessageEvent MessagePort Navigator Performance
+  PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver ReadableStream
+  ReadableStreamBYOBReader ReadableStreamDefaultReader Request Response SubtleCrypto
+  TextDecoderStream TextEncoderStream TransformStream URL URLPattern URLSearchParams WeakRef WebSocket
+  WritableStream WritableStreamDefaultWriter fetch navigator`.split(/\s+/);
 
 /** The missing globals that a script mentions and never tests for with `typeof`. */
 export function mentionedGlobals(script: string): string[] {
@@ -13,20 +16,8 @@ export function mentionedGlobals(script: string): string[] {
   return [...new Set(found.map(([, , name]) => name!))].filter((name) => !tested.has(name));
 }
 
-/** Makes a global object add each of `names` to `read` while the guest has not defined it. */
-export function watchGlobals(global: object, names: readonly string[], read: Set<string>): void {
-  for (const name of names) {
-    let own: unknown;
-    Object.defineProperty(global, name, {
-      configurable: true,
-      get() {
-        if (own === undefined) read.add(name);
-        return own;
-      },
-      set(value: unknown) {
-        own = value;
-        read.delete(name);
-      },
-    });
-  }
+/** The missing globals that a script mentions. A getter would mislead a test with `in`. */
+export function watchedGlobals(script: string): string[] {
+  const found = script.match(new RegExp(`\\b(?:${MISSING.join('|')})\\b`, 'g'));
+  return [...new Set(found)].filter((name) => !script.includes(`"${name}" in `));
 }

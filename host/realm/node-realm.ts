@@ -21,9 +21,11 @@ import type { Incarnation } from './incarnation.ts';
 import type { Inside } from './inside.ts';
 import { PROBE_GLOBAL, probePort } from './instrument.ts';
 import {
+  MISSING_GLOBAL,
   READ_GLOBALS,
   type GuestInput,
   type GuestScripts,
+  type MissingHook,
   type Port,
   type Realm,
   type Realms,
@@ -78,14 +80,14 @@ class Context {
   /** Each names a change of the shared objects. There are none unless the context is shared. */
   private readonly watches: (() => string | null)[] = [];
 
-  constructor(scripts: Scripts, isShared: boolean, prepare?: (global: object) => void) {
+  constructor(scripts: Scripts, isShared: boolean, missing: MissingHook | undefined) {
     const { sandbox } = this;
+    sandbox[MISSING_GLOBAL] = missing;
     // Jobs of native promises then never run outside a step.
     createContext(sandbox, { microtaskMode: 'afterEvaluate' });
     this.global = GLOBAL.runInContext(sandbox) as Fields;
     scripts.runtime.runInContext(sandbox);
     this.inside = sandbox['raftSim'] as Inside;
-    prepare?.(sandbox);
     const result: unknown = scripts.guest.runInContext(sandbox);
     if (scripts.counters !== undefined)
       (result as (counters: Uint8Array) => void)(scripts.counters);
@@ -94,7 +96,9 @@ class Context {
     // V8 gives a prototype a fixed shape, which makes the loop in `takeGlobals` nearly free.
     for (const key in Object.create(sandbox)) void key;
     const isSkipped = (member: unknown, owner: object): boolean =>
-      owner === this.global ? member === held || member === this.probe : isMethod(member);
+      owner === this.global
+        ? member === held || member === this.probe || member === missing
+        : isMethod(member);
     const builtIns = BUILT_INS.runInContext(sandbox) as Record<string, object>;
     this.watches.push(watchObjects(builtIns, isSkipped));
   }
@@ -204,8 +208,7 @@ function withProbes(runtime: Script, text: string, filename: string): Scripts | 
 }
 
 interface RealmHooks {
-  /** Receives the global object of each context that is not shared. */
-  readonly prepare?: (global: object) => void;
+  readonly missing?: MissingHook;
   /** Returns the guest with counters, or null if it cannot have any. */
   readonly count?: () => CountedGuest | null;
 }
@@ -214,7 +217,7 @@ interface RealmHooks {
 export function nodeRealms(
   { runtime, guest, isStateless }: GuestScripts,
   isShared: boolean,
-  { prepare, count }: RealmHooks = {},
+  { missing, count }: RealmHooks = {},
 ): NodeRealms {
   const textOf = ({ text }: ScriptText): string =>
     isShared ? text : text.replace(READ_GLOBALS, '');
@@ -225,7 +228,7 @@ export function nodeRealms(
     guest: compile(guest),
   };
   // An editor binds its breakpoints in a pause before a script first runs. A learning run has no pauses.
-  if (isDebugged()) void new Context(plain, false);
+  if (isDebugged()) void new Context(plain, false, missing);
   const withCounters = (): Scripts => {
     const script = count?.();
     return script == null ? plain : { ...plain, guest: compile(script), counters: script.counters };
@@ -242,13 +245,14 @@ export function nodeRealms(
         probed = withProbes(plain.runtime, textOf(guest), guest.path);
       if (probes !== undefined && probed != null) {
         probes.isConnected = true;
-        if (sharedProbed === null || !isShared) sharedProbed = new Context(probed, isShared);
+        if (sharedProbed === null || !isShared)
+          sharedProbed = new Context(probed, isShared, missing);
         return new NodeRealm(sharedProbed, port, { path: guest.path, probes });
       }
       const scripts = counting.isOn ? (counted ??= withCounters()) : plain;
-      if (!isShared) return new NodeRealm(new Context(scripts, false, prepare), port);
+      if (!isShared) return new NodeRealm(new Context(scripts, false, missing), port);
       if (!shared.has(scripts)) {
-        const context = new Context(scripts, true);
+        const context = new Context(scripts, true, missing);
         shared.set(scripts, isStateless ? context.shareModules() : context);
       }
       return new NodeRealm(shared.get(scripts)!, port);

@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import type * as QuickJsWasi from 'quickjs-wasi';
 import type { JSValueHandle, QuickJS } from 'quickjs-wasi';
 import { RaftSimError } from '../../lib/errors.ts';
+import { MISSING_GLOBAL, type MissingHook } from './realm.ts';
 
 export interface Engine {
   readonly library: Pick<typeof QuickJsWasi, 'Intrinsics' | 'QuickJS'>;
@@ -35,7 +36,7 @@ export class Machine {
   private takeHandle!: JSValueHandle;
   private nothing!: JSValueHandle;
 
-  static async create({ library, binary }: Engine): Promise<Machine> {
+  static async create({ library, binary }: Engine, missing?: MissingHook): Promise<Machine> {
     const machine = new Machine();
     const { ALL, WEAK_REF } = library.Intrinsics;
     const vm = await library.QuickJS.create({
@@ -53,6 +54,12 @@ export class Machine {
     machine.nothing = vm.undefined;
     const word = vm.newFunction('raftSimWord', () => vm.newNumber(machine.word()));
     vm.setProp(vm.global, 'raftSimWord', word);
+    if (missing !== undefined) {
+      const hook = vm.newFunction(MISSING_GLOBAL, (...args) =>
+        vm.newString(missing(...(args.map((each) => each.toString()) as Parameters<MissingHook>))),
+      );
+      vm.setProp(vm.global, MISSING_GLOBAL, hook);
+    }
     machine.tellHandle = vm.evalCode('(text) => raftSim.tell(text)');
     machine.takeHandle = vm.evalCode('() => raftSim.take()');
     return machine;

@@ -3,7 +3,15 @@
  * are interrupted.
  */
 import { loadEngine, Machine, type Engine } from './quickjs-machine.ts';
-import type { Actions, GuestInput, GuestScripts, Port, Realm, Realms } from './realm.ts';
+import type {
+  Actions,
+  GuestInput,
+  GuestScripts,
+  MissingHook,
+  Port,
+  Realm,
+  Realms,
+} from './realm.ts';
 import type { Shown } from './runtime.ts';
 
 interface Turn {
@@ -45,8 +53,8 @@ class QuickJsRealm implements Realm, Tenant {
 }
 
 /** Creates the realm factory. Throws RaftSimError E_USAGE if quickjs-wasi is not installed. */
-export async function quickJsRealms(scripts: GuestScripts): Promise<Realms> {
-  const machines = await MachinePool.create(await loadEngine(), scripts);
+export async function quickJsRealms(scripts: GuestScripts, missing?: MissingHook): Promise<Realms> {
+  const machines = await MachinePool.create(await loadEngine(), scripts, missing);
   return {
     create: (port) => new QuickJsRealm(machines, port),
     images: {
@@ -83,9 +91,13 @@ class MachinePool {
     this.slots = machines.map((machine) => ({ machine, tenant: null }));
   }
 
-  static async create(engine: Engine, { runtime, guest }: GuestScripts): Promise<MachinePool> {
+  static async create(
+    engine: Engine,
+    { runtime, guest }: GuestScripts,
+    missing?: MissingHook,
+  ): Promise<MachinePool> {
     const machines: Machine[] = [];
-    while (machines.length < MACHINES) machines.push(await Machine.create(engine));
+    while (machines.length < MACHINES) machines.push(await Machine.create(engine, missing));
     const first = machines[0]!;
     for (const { text, path } of [runtime, guest]) first.run(text, path);
     return new MachinePool(machines, first.bytes.slice());

@@ -40,6 +40,23 @@ export interface GuestScripts {
   readonly isStateless: boolean;
 }
 
+/** The global through which a realm asks the host about names that it lacks. */
+export const MISSING_GLOBAL = 'raftSimMissing';
+
+/**
+ * `path` is a name such as `util.parseArgs` or `globalThis.Intl`, and `stack` shows where it is read.
+ * `exists` returns '' unless Node has it, `read` returns a {@link Reading}, `origin` returns '' unless
+ * a package reads it, and `report` makes the simulation throw a usage error.
+ */
+export type MissingHook = (
+  question: 'exists' | 'read' | 'origin' | 'report',
+  path: string,
+  stack: string,
+) => string;
+
+/** Code tests for a name, needs it at once, or takes a value that it may use later. */
+export type Reading = 'tested' | 'needed' | 'taken';
+
 /** One incarnation of a server. */
 export interface Realm {
   /** Handles one input and its microtasks. Returns whether immediate callbacks are pending. */
@@ -75,6 +92,8 @@ export interface Start {
   readonly awaitsCalls: boolean;
   /** What {@link Port.nowMs} reads now, or null if the clock advances only with the server's timers. */
   readonly startedMs: number | null;
+  /** See `PeerConfig.hasEarlierModules`. */
+  readonly isEarlier?: boolean | undefined;
 }
 
 /** An input to the guest. */

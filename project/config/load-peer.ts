@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { thrownAt } from '../../sim/peer/thrown.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { checkPeer } from '../../sim/peer/check-peer.ts';
-import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import { describeValue, RaftSimError, SetUpError } from '../../lib/errors.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { COUNTERS_GLOBAL, countersOf } from '../../lib/code-counters.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
@@ -172,6 +172,7 @@ export async function loadModule({
     if ([...hostedCode.values()].some((code) => !hosted.has(code))) hostingModules.add(url);
     return exports;
   } catch (error) {
+    if (error instanceof SetUpError) throw error;
     throw new RaftSimError('E_SYNTAX', {
       source: path,
       found: describeThrown(error),

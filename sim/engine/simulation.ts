@@ -264,6 +264,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     if (Object.keys(peerOptions).length > 0) Object.assign(extras, { options: peerOptions });
     if (peer.isAudited === true) Object.assign(extras, { disabledChecks: config.without });
     if (supplies !== null) Object.assign(extras, supplies.members);
+    if (this.peer.adapterTraits !== undefined && (this.config.checksVersion ?? Infinity) < 4)
+      Object.assign(extras, { hasEarlierModules: true });
     if (this.observer?.wantsDiagnostics === true) Object.assign(extras, { diagnostics: true });
     const timerKeys = streamKeys(seed, 'timer', config.peers);
     const meaningOf = (name: string): TimerMeaning | null => peer.timer(name);

@@ -12,8 +12,11 @@ import { build, type OutputChunk, type Plugin } from 'rolldown';
 import { Visitor } from 'rolldown/utils';
 import { startUpChunks } from './start-up-chunks.ts';
 
-/** ES modules on the start-up path, which take long to load file by file. */
-export const BUNDLED_PACKAGES: readonly string[] = ['pure-rand', 'zod'];
+/**
+ * ES modules on the start-up path, which take long to load file by file, and `events`, which would
+ * replace Node's module in the bundles of a project if it were installed.
+ */
+export const BUNDLED_PACKAGES: readonly string[] = ['events', 'pure-rand', 'zod'];
 
 /** The modules that threads start with. */
 const THREAD_ENTRIES = ['campaign/kinds/worker.ts', 'campaign/watchdog/monitor.ts'];

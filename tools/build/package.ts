@@ -1,22 +1,39 @@
 /** Builds the JavaScript of the package. `tsc` adds the type declarations. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { build } from 'esbuild';
 import { APP_SCRIPT, APP_STYLE, bundleApp } from '../../explorer/bundle.ts';
+import { buildLibrary, LIBRARY_SCRIPT } from '../../host/bundle-library.ts';
 import { bundle, BUNDLED_PACKAGES } from './bundle.ts';
 
 /** Replaces `directory` with a build of the checkout at `root`. Both paths are absolute. */
 export async function buildPackage(root: string, directory: string): Promise<void> {
   rmSync(directory, { recursive: true, force: true });
-  const [{ script, style }] = await Promise.all([
+  const [{ script, style }, library] = await Promise.all([
     bundleApp(),
+    buildLibrary(build),
     bundle({ root, directory, form: 'package', entries: embeddedEntries(root) }),
   ]);
   writeFileSync(join(directory, 'explorer', APP_SCRIPT), script);
   writeFileSync(join(directory, 'explorer', APP_STYLE), style);
-  const licenses = BUNDLED_PACKAGES.map(
-    (name) => `${name}\n\n${readFileSync(join(root, 'node_modules', name, 'LICENSE'), 'utf8')}`,
-  );
+  writeFileSync(join(directory, 'host', LIBRARY_SCRIPT), library.text);
+  const folders = new Set([
+    ...BUNDLED_PACKAGES.map((name) => join(root, 'node_modules', name)),
+    ...library.inputs.flatMap((file) => PACKAGE_FOLDER.exec(resolve(file))?.[0] ?? []),
+  ]);
+  const licenses = Array.from(folders, (folder) => licenseIn(folder));
   writeFileSync(join(directory, 'THIRD-PARTY-LICENSES.txt'), licenses.join('\n\n'));
+}
+
+const PACKAGE_FOLDER = /^.*node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
+
+/** The name of a package and the text of its licence. Throws Error if it has none. */
+function licenseIn(folder: string): string {
+  const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
+  const { name } = JSON.parse(read('package.json')) as { readonly name: string };
+  const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
+  if (file === undefined) throw new Error(`the package ${name} has no licence file`);
+  return `${name}\n\n${read(file)}`;
 }
 
 /** Modules that other programs load, or that are bundled at run time for a page or a realm. */

@@ -132,10 +132,15 @@ export async function conductFuzz(
   const speed = runs > 0 ? [speedRow(outcome, campaign.work, { runs, events }, simulatedUs)] : [];
   // The only failure has just been explained, and the few runs before it say little.
   const isShort = isOnly && summary.isBrief && explained.length === 1;
-  printRows(terminal, [
-    ...titleRows(title),
+  // An error in the set-up is all that the user needs to read.
+  const isMisused = outcome.error?.code === 'E_USAGE' && reports.length === 0;
+  const body = (): Row[] => [
     ...(isShort ? summary.subject : [...rows, ...speed]),
     ...(runs > 0 && !summary.isBrief ? detailRows(outcome, summary, campaign) : []),
+  ];
+  printRows(terminal, [
+    ...titleRows(title),
+    ...(isMisused ? [] : body()),
     ...nextRows(campaign, end),
     ['Note', verdict.verdict === 'passed' && recommendScenario(scenario.name)],
     ...(isShort ? summary.shortEnding : summary.ending),

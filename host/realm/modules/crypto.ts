@@ -1,6 +1,10 @@
 /** Node's `crypto` for guests: common hashes, and random values that come from the run's seed. */
 import { md5, sha1 } from '@noble/hashes/legacy.js';
-import { sha256, sha512 } from '@noble/hashes/sha2.js';
+import { sha224, sha256, sha384, sha512 } from '@noble/hashes/sha2.js';
+import type { Inside } from '../inside.ts';
+import { invalidType, withCode } from './errors.ts';
+
+declare const raftSim: Inside;
 
 type Callback<T> = (error: null, value: T) => void;
 
@@ -30,8 +34,12 @@ export function randomBytes(size: number, callback?: Callback<Buffer>): Buffer |
 export function randomInt(...args: (number | Callback<number>)[]): number | undefined {
   const bounds = args.filter((each) => typeof each === 'number');
   const [min = 0, max = NaN] = bounds.length === 1 ? [0, ...bounds] : bounds;
-  if (!Number.isSafeInteger(min) || !Number.isSafeInteger(max) || max <= min) {
-    throw new RangeError(`randomInt needs integers with min < max, but got ${min} and ${max}`);
+  if (![min, max].every(Number.isSafeInteger)) throw invalidType('max', 'a safe integer');
+  if (max <= min) {
+    throw withCode(
+      new RangeError(`randomInt needs min < max, but got ${min} and ${max}`),
+      'ERR_OUT_OF_RANGE',
+    );
   }
   const [high, low] = getRandomValues(new Uint32Array(2));
   const value = min + (((high! >>> 11) * 2 ** 32 + low!) % (max - min));
@@ -41,27 +49,47 @@ export function randomInt(...args: (number | Callback<number>)[]): number | unde
   );
 }
 
-interface Hash {
-  update(data: string | Uint8Array, encoding?: BufferEncoding): Hash;
-  digest(encoding?: BufferEncoding): Buffer | string;
+const HASHES = new Map(Object.entries({ md5, sha1, sha224, sha256, sha384, sha512 }));
+
+interface State {
+  update(data: Uint8Array): unknown;
+  digest(): Uint8Array;
+  clone(): State;
 }
 
-export function createHash(algorithm: string): Hash {
-  const name = algorithm.toLowerCase().replace('-', '');
-  const state = new Map(Object.entries({ md5, sha1, sha256, sha512 })).get(name)?.create();
-  if (state === undefined) {
-    throw new RangeError(`a realm has no hash ${algorithm}; replace \`crypto\` through \`stubs\``);
+class Hash {
+  /** It is null once the digest has been taken. */
+  #state: State | null;
+
+  constructor(state: State) {
+    this.#state = state;
   }
-  return {
-    update(data, encoding) {
-      state.update(typeof data === 'string' ? Buffer.from(data, encoding) : data);
-      return this;
-    },
-    digest(encoding) {
-      const bytes = Buffer.from(state.digest());
-      if (encoding !== 'base64url') return encoding ? bytes.toString(encoding) : bytes;
-      // The package `buffer` lacks this encoding.
-      return bytes.toString('base64').replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-    },
-  };
+
+  get #open(): State {
+    if (this.#state !== null) return this.#state;
+    throw withCode(new Error('Digest already called'), 'ERR_CRYPTO_HASH_FINALIZED');
+  }
+
+  update(data: string | ArrayBufferView, encoding?: BufferEncoding): this {
+    if (typeof data === 'string') return this.update(Buffer.from(data, encoding));
+    if (!ArrayBuffer.isView(data)) throw invalidType('data', 'a string or a view of bytes');
+    this.#open.update(new Uint8Array(data.buffer, data.byteOffset, data.byteLength));
+    return this;
+  }
+
+  copy(): Hash {
+    return new Hash(this.#open.clone());
+  }
+
+  digest(encoding?: BufferEncoding): Buffer | string {
+    const bytes = Buffer.from(this.#open.digest());
+    this.#state = null;
+    return encoding ? bytes.toString(encoding) : bytes;
+  }
+}
+raftSim.watch(Hash.prototype, 'crypto.Hash.prototype');
+
+export function createHash(algorithm: string): Hash {
+  const hash = HASHES.get(algorithm.toLowerCase().replace('-', ''));
+  return new Hash(hash?.create() ?? raftSim.unsupported(`crypto.createHash('${algorithm}')`));
 }

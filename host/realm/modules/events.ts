@@ -1,100 +1,158 @@
-/** Node's `events` for guests: emitters, and `once` of their static helpers. */
-type Listener = (...args: unknown[]) => unknown;
-type Name = string | symbol;
+/** Node's `events` for guests: the package of that name, and what Node has added since. */
+import Base from 'events/events.js';
+import { abortError, requireFunction, withCode } from './errors.ts';
+import type { WithLibrary } from '../library/index.ts';
 
-interface Entry {
-  readonly run: Listener;
-  readonly once: boolean;
+declare const raftSim: WithLibrary;
+
+type Listener = (...args: unknown[]) => void;
+type Source = Base | EventTarget;
+
+interface Options {
+  readonly signal?: AbortSignal;
+  /** The events that end an iteration. */
+  readonly close?: readonly string[];
 }
-
-/** Listeners are stored outside the emitter, because a subclass may not call its constructor. */
-const all = new WeakMap<object, Map<Name, readonly Entry[]>>();
 
 /** This is a function rather than a class, because older packages use `EventEmitter.call(this)`. */
-export function EventEmitter(): void {}
-
-function entriesOf(emitter: object, name: Name): readonly Entry[] {
-  return all.get(emitter)?.get(name) ?? [];
+function EventEmitter(this: Base, options?: { readonly captureRejections?: boolean }): void {
+  if (options?.captureRejections) raftSim.unsupported('events.EventEmitter({ captureRejections })');
+  Reflect.apply(Base, this, []);
 }
 
-function change<T extends object>(emitter: T, name: Name, entries: readonly Entry[]): T {
-  const own = all.get(emitter) ?? new Map<Name, readonly Entry[]>();
-  if (entries.length > 0) own.set(name, entries);
-  else own.delete(name);
-  all.set(emitter, own);
-  return emitter;
-}
+const errorMonitor = Symbol('events.errorMonitor');
 
-function remove(this: object, name: Name, run: Listener): object {
-  const entries = entriesOf(this, name);
-  const at = entries.findLastIndex((entry) => entry.run === run);
-  return at < 0 ? this : change(this, name, entries.toSpliced(at, 1));
-}
-
-const adds = (once: boolean, isFirst: boolean) =>
-  function add(this: object, name: Name, run: Listener): object {
-    const [entries, entry] = [entriesOf(this, name), { run, once }];
-    return change(this, name, isFirst ? [entry, ...entries] : [...entries, entry]);
+const methods = Base.prototype as unknown as Record<string, (...args: unknown[]) => unknown>;
+const { emit, listenerCount, setMaxListeners } = methods;
+// The errors of the package have no codes.
+for (const name of ['on', 'once', 'off', 'prependListener', 'prependOnceListener']) {
+  const method = methods[name]!;
+  methods[name] = function (this: Base, event, listener) {
+    requireFunction('listener', listener);
+    return method.call(this, event, listener);
   };
-
-Object.assign(EventEmitter.prototype, {
-  on: adds(false, false),
-  addListener: adds(false, false),
-  once: adds(true, false),
-  prependListener: adds(false, true),
-  prependOnceListener: adds(true, true),
-  off: remove,
-  removeListener: remove,
-  removeAllListeners(this: object, name?: Name) {
-    if (name === undefined) all.delete(this);
-    else change(this, name, []);
-    return this;
-  },
-  emit(this: object, name: Name, ...args: unknown[]) {
-    const entries = entriesOf(this, name);
-    if (entries.length === 0 && name === 'error') {
-      throw args[0] instanceof Error ? args[0] : new Error(`Unhandled error. (${String(args[0])})`);
+}
+EventEmitter.prototype = Object.assign(methods, {
+  constructor: EventEmitter,
+  addListener: methods['on'],
+  removeListener: methods['off'],
+  emit(this: Base, ...args: unknown[]) {
+    const [name, context] = args;
+    if (name === 'error') emit!.call(this, errorMonitor, ...args.slice(1));
+    if (name === 'error' && !(context instanceof Error) && listenerCount!.call(this, name) === 0) {
+      const text = raftSim.library().inspection().inspect(context);
+      const error = withCode(new Error(`Unhandled error. (${text})`), 'ERR_UNHANDLED_ERROR');
+      throw Object.assign(error, { context });
     }
-    for (const entry of entries) {
-      const others = entriesOf(this, name).filter((each) => each !== entry);
-      if (entry.once) change(this, name, others);
-      entry.run.apply(this, args);
+    return emit!.apply(this, args);
+  },
+  listenerCount(this: Base, name: string, listener?: Listener) {
+    if (listener == null) return listenerCount!.call(this, name);
+    return this.listeners(name).filter((each) => each === listener).length;
+  },
+  setMaxListeners(this: Base, count: unknown) {
+    try {
+      return setMaxListeners!.call(this, count);
+    } catch (error) {
+      if (typeof count === 'number') throw withCode(error as Error, 'ERR_OUT_OF_RANGE');
+      throw withCode(new TypeError((error as Error).message), 'ERR_INVALID_ARG_TYPE');
     }
-    return entries.length > 0;
-  },
-  listeners(this: object, name: Name) {
-    return entriesOf(this, name).map(({ run }) => run);
-  },
-  listenerCount(this: object, name: Name) {
-    return entriesOf(this, name).length;
-  },
-  eventNames(this: object) {
-    return [...(all.get(this)?.keys() ?? [])];
-  },
-  setMaxListeners(this: object) {
-    return this;
   },
 });
 
-interface Emitter {
-  once(name: Name, run: Listener): unknown;
-  off(name: Name, run: Listener): unknown;
+/** Passes each event `name` to `hear`, and an error or an abort to `fail`. Returns what stops that. */
+function subscribe(
+  source: Source,
+  name: string,
+  { signal, close = [] }: Options,
+  [hear, fail, end]: readonly [hear: Listener, fail: Listener, end?: Listener],
+): () => void {
+  const all: [Source, string, Listener][] = [[source, name, hear]];
+  if (name !== 'error' && 'on' in source) all.push([source, 'error', fail]);
+  if (end !== undefined) for (const event of close) all.push([source, event, end]);
+  if (signal !== undefined) all.push([signal, 'abort', () => fail(abortError(signal))]);
+  for (const [from, event, run] of all) {
+    if ('on' in from) from.on(event, run);
+    else from.addEventListener(event, run);
+  }
+  return () => {
+    for (const [from, event, run] of all) {
+      if ('on' in from) from.removeListener(event, run);
+      else from.removeEventListener(event, run);
+    }
+  };
 }
 
-/** Resolves with the arguments of the next event `name`, or rejects with an earlier `error`. */
-function nextEvent(emitter: Emitter, name: Name): Promise<unknown[]> {
+function nextEvent(source: Source, name: string, options: Options = {}): Promise<unknown[]> {
   return new Promise((done, fail) => {
-    const succeed: Listener = (...args) => {
-      emitter.off('error', abandon);
-      done(args);
-    };
-    const abandon: Listener = (error) => {
-      emitter.off(name, succeed);
-      fail(error);
-    };
-    emitter.once(name, succeed);
-    if (name !== 'error') emitter.once('error', abandon);
+    if (options.signal?.aborted) throw abortError(options.signal);
+    const stop = subscribe(source, name, options, [
+      (...args) => (stop(), done(args)),
+      (error) => (stop(), fail(error)),
+    ]);
   });
 }
 
-export { EventEmitter as default, nextEvent as once };
+/** Node's is an async function, which resolves two microtasks later than the promise that it returns. */
+const once: typeof nextEvent = raftSim.isEarlier()
+  ? nextEvent
+  : async (source, name, options) => {
+      if (options?.signal?.aborted) throw abortError(options.signal);
+      return nextEvent(source, name, options);
+    };
+
+function on(source: Source, name: string, options: Options = {}): AsyncIterableIterator<unknown[]> {
+  type Result = IteratorResult<unknown[], undefined>;
+  if (options.signal?.aborted) throw abortError(options.signal);
+  const events: unknown[][] = [];
+  const errors: unknown[] = [];
+  const waiting: (readonly [done: (result: Result) => void, fail: Listener])[] = [];
+  let hasEnded = false;
+  const end = (): Promise<Result> => {
+    stop();
+    hasEnded = true;
+    for (const [done] of waiting.splice(0)) done({ value: undefined, done: true });
+    return Promise.resolve({ value: undefined, done: true });
+  };
+  const hear: Listener = (...value) => {
+    if (waiting.length === 0) events.push(value);
+    else waiting.shift()![0]({ value, done: false });
+  };
+  const fail: Listener = (error) => {
+    if (waiting.length === 0) errors.push(error);
+    else waiting.shift()![1](error);
+    void end();
+  };
+  const stop = subscribe(source, name, options, [hear, fail, () => void end()]);
+  return {
+    next() {
+      if (events.length > 0) return Promise.resolve({ value: events.shift()!, done: false });
+      if (errors.length > 0) return Promise.reject(errors.shift());
+      return hasEnded ? end() : new Promise((...settlers) => waiting.push(settlers));
+    },
+    return: end,
+    throw: (error) => (fail(error), end()),
+    [Symbol.asyncIterator]() {
+      return this;
+    },
+  };
+}
+
+Object.defineProperty(
+  EventEmitter,
+  'defaultMaxListeners',
+  Object.getOwnPropertyDescriptor(Base, 'defaultMaxListeners')!,
+);
+
+export default Object.assign(EventEmitter, {
+  EventEmitter,
+  errorMonitor,
+  listenerCount: (emitter: Base, name: string): number => emitter.listenerCount(name),
+  on,
+  once,
+  /** The limit only causes a warning, and an `EventTarget` of a realm has none. */
+  setMaxListeners(count: number, ...sources: Source[]): void {
+    if (sources.length === 0) Base.defaultMaxListeners = count;
+    for (const source of sources) if ('on' in source) source.setMaxListeners(count);
+  },
+});

@@ -1,4 +1,6 @@
 /** Node's `timers/promises` for guests, on the realm's timers. */
+import { abortError } from './errors.ts';
+
 interface Options {
   readonly signal?: AbortSignal;
 }
@@ -7,10 +9,7 @@ interface Options {
 function wait<T>(start: (run: () => void) => () => void, value: T, options?: Options): Promise<T> {
   const signal = options?.signal;
   return new Promise((done, fail) => {
-    const reject = (): void => {
-      const error = new Error('The operation was aborted', { cause: signal?.reason });
-      fail(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }));
-    };
+    const reject = (): void => fail(abortError(signal));
     if (signal?.aborted === true) return reject();
     const cancel = start(() => {
       signal?.removeEventListener('abort', abort);

@@ -2,12 +2,14 @@
 import path from 'path-browserify';
 import querystring from 'querystring-es3';
 import { URL, URLSearchParams } from 'whatwg-url-minimum';
+import { withCode } from './errors.ts';
 
 export { URL, URLSearchParams };
 
 export function fileURLToPath(url: string | URL): string {
   const { protocol, pathname } = new URL(String(url));
-  if (protocol !== 'file:') throw new TypeError('The URL must be of scheme file');
+  if (protocol !== 'file:')
+    throw withCode(new TypeError('The URL must be of scheme file'), 'ERR_INVALID_URL_SCHEME');
   return decodeURIComponent(pathname);
 }
 
@@ -26,6 +28,6 @@ export function parse(href: string, parsesQuery = false): object {
   const text = search?.slice(1) ?? null;
   const query = parsesQuery ? querystring.parse(text ?? '') : text;
   const target = (pathname ?? '') + (search ?? '') || null;
-  const authority = { protocol, auth, host, hostname, port };
+  const authority = { protocol, slashes: host === null ? null : true, auth, host, hostname, port };
   return { ...authority, pathname, search, query, hash, path: target, href };
 }

@@ -1,69 +1,90 @@
-/** The parts of Node's `util` that guests commonly need. */
-import { isAlike } from './assert.ts';
+/** Node's `util` for guests. A member that needs a package loads it when it is first used. */
+import type { InspectOptions } from 'node:util';
+import { invalidType, requireFunction } from './errors.ts';
+import type { WithLibrary } from '../library/index.ts';
+import * as timers from './timers-promises.ts';
 
-type Constructor = (this: unknown, ...args: never[]) => unknown;
-type Callback = (error: Error | null, value?: unknown) => void;
-
-export function inherits(child: Constructor, parent: Constructor): void {
-  Object.assign(child, { super_: parent });
-  Object.setPrototypeOf(child.prototype, parent.prototype);
-}
+declare const raftSim: WithLibrary;
 
 type Callable = (this: unknown, ...args: unknown[]) => unknown;
+
+/** The package `util` replaces the child's prototype, where Node keeps its methods. */
+function inherits(child: Callable, parent: Callable): void {
+  if (child == null || parent?.prototype === undefined) throw invalidType('superCtor', 'a class');
+  Object.defineProperty(child, 'super_', { value: parent, writable: true, configurable: true });
+  Object.setPrototypeOf(child.prototype, parent.prototype);
+}
 
 const CUSTOM = Symbol.for('nodejs.util.promisify.custom');
 
 /** A function may provide its own promise form. Timers need one, because their callback comes first. */
 export function promisify(run: Callable): Callable {
+  requireFunction('original', run);
   const own = Reflect.get(run, CUSTOM) as Callable | undefined;
-  if (own !== undefined) return own;
-  if (run === (setTimeout as unknown))
-    return (ms, value) => new Promise((done) => run(done, ms, value));
-  if (run === (setImmediate as unknown)) return (value) => new Promise((done) => run(done, value));
-  return function (...args) {
+  if (own !== undefined) {
+    requireFunction('util.promisify.custom', own);
+    return own;
+  }
+  if (run === (setTimeout as unknown)) return timers.setTimeout as Callable;
+  if (run === (setImmediate as unknown)) return timers.setImmediate as Callable;
+  function promised(this: unknown, ...args: unknown[]): Promise<unknown> {
     return new Promise((done, fail) => {
-      const finish: Callback = (error, value) => {
-        if (error) fail(error);
-        else done(value);
-      };
-      run.call(this, ...args, finish);
+      run.call(this, ...args, (error: unknown, value: unknown) =>
+        error ? fail(error) : done(value),
+      );
     });
-  };
+  }
+  Object.defineProperty(promised, CUSTOM, { value: promised, configurable: true });
+  return Object.defineProperties(promised, Object.getOwnPropertyDescriptors(run));
 }
 promisify.custom = CUSTOM;
 
-type Inspect = (value: unknown, options?: { readonly depth: number }) => string;
+const inspection = () => raftSim.library().inspection();
 
-/** Most guests never print an object, so the package is loaded on demand. See bundle.ts. */
-declare const raftSimRequire: (name: 'object-inspect') => Inspect;
-
-/** Prints a value on one line. The text resembles Node's, and is not the same. */
-export const inspect = Object.assign(
-  (value: unknown): string => raftSimRequire('object-inspect')(value, { depth: 3 }),
-  { custom: Symbol.for('nodejs.util.inspect.custom') },
+/** The package is shared, so each server keeps its own default options. */
+const inspect = Object.assign(
+  (value: unknown, options?: InspectOptions | boolean, depth?: number | null): string =>
+    inspection().inspect(value, {
+      ...inspect.defaultOptions,
+      ...(typeof options === 'object' ? options : { showHidden: options === true }),
+      ...(depth !== undefined && { depth }),
+    }),
+  { custom: Symbol.for('nodejs.util.inspect.custom'), defaultOptions: {} },
 );
 
-const asText = (value: unknown): string => (typeof value === 'string' ? value : inspect(value));
-
-/** Fills placeholders such as `%s` in the first argument, and appends the remaining arguments. */
-export function format(...values: unknown[]): string {
-  if (typeof values[0] !== 'string') return values.map(asText).join(' ');
-  const text = (values.shift() as string).replaceAll(/%([%cdfijoOs])/g, (all, letter: string) => {
-    if (letter === '%') return '%';
-    if (values.length === 0) return all;
-    const value = values.shift();
-    if (letter === 'c') return '';
-    if (letter === 'j') return JSON.stringify(value);
-    if (letter === 'i') return String(Math.trunc(Number(value)));
-    return letter === 'd' || letter === 'f' ? String(Number(value)) : asText(value);
-  });
-  return [text, ...values.map(asText)].join(' ');
-}
+const formatWithOptions = (options: InspectOptions, ...values: unknown[]): string =>
+  inspection().formatWithOptions({ ...inspect.defaultOptions, ...options }, ...values);
 
 /** No section is enabled, as without `NODE_DEBUG`. */
-export const debuglog = (): (() => void) => Object.assign(() => undefined, { enabled: false });
+const debuglog = (): (() => void) => Object.assign(() => undefined, { enabled: false });
 
-export const isDeepStrictEqual = isAlike;
+let types: object | undefined;
 
-/** Omits the warning, which every start of a server would repeat. */
-export const deprecate = <T>(run: T): T => run;
+export default {
+  callbackify(run: () => Promise<unknown>): unknown {
+    requireFunction('original', run);
+    return raftSim.library().utilities().callbackify(run);
+  },
+  debug: debuglog,
+  debuglog,
+  /** Omits the warning, which every start of a server would repeat. */
+  deprecate: <T>(run: T): T => run,
+  format: (...values: unknown[]): string => formatWithOptions({}, ...values),
+  formatWithOptions,
+  inherits,
+  inspect,
+  isArray: Array.isArray,
+  isDeepStrictEqual: (a: unknown, b: unknown): boolean =>
+    raftSim.library().assertions().isDeepStrictEqual(a, b),
+  promisify,
+  stripVTControlCharacters: (text: string): string => inspection().stripVTControlCharacters(text),
+  get TextDecoder(): unknown {
+    return raftSim.library().encoding().TextDecoder;
+  },
+  get TextEncoder(): unknown {
+    return raftSim.library().encoding().TextEncoder;
+  },
+  get types(): object {
+    return (types ??= raftSim.watch({ ...raftSim.library().utilities().types }, 'util.types'));
+  },
+};

@@ -1,0 +1,156 @@
+/**
+ * Answers the questions of realm/missing.ts, and turns the use of a name that a realm lacks into a
+ * usage error. It says nothing about the Raft, so it must not become a violation.
+ */
+import { createRequire, isBuiltin } from 'node:module';
+import { isAbsolute, relative } from 'node:path';
+import { deferredChecks } from '../lib/deferred-checks.ts';
+import { SetUpError } from '../lib/errors.ts';
+import { originalLocation } from '../lib/source-locations.ts';
+import { IN_REALM, isGuestFile } from './bundle.ts';
+import { readingOf } from './feature-tests.ts';
+import type { MissingHook, Reading, Script } from './realm/realm.ts';
+
+export interface MissingNames {
+  readonly hook: MissingHook;
+  /** Throws RaftSimError E_USAGE if the guest has used a missing name since the last call. */
+  readonly requireNone: () => void;
+}
+
+type Member = 'none' | 'function' | 'other';
+
+const members = new Map<string, Member>();
+
+/** What Node has at `path`, which begins with a module or `globalThis`. It calls no getter there. */
+function memberInNode(path: string): Member {
+  if (!members.has(path)) {
+    const [root = '', ...names] = path.split('.');
+    const last = names.pop()!;
+    const start: unknown = isBuiltin(root) ? createRequire(import.meta.url)(root) : globalThis;
+    const owner = Object(
+      names.reduce((each, name) => Reflect.get(Object(each), name) as unknown, start),
+    ) as object;
+    const isFunction = typeof Object.getOwnPropertyDescriptor(owner, last)?.value === 'function';
+    const exists = !last.startsWith('_') && last in owner;
+    members.set(path, exists ? (isFunction ? 'function' : 'other') : 'none');
+  }
+  return members.get(path)!;
+}
+
+interface Place {
+  readonly file: string;
+  readonly line: string;
+  /** Absent in a file of the user's. */
+  readonly packageName: string | undefined;
+}
+
+/** Returns null for a place in our own code. */
+function placeOf(location: string): Place | null {
+  const [, file = '', line = ''] = /^(.*):(\d+):\d+$/.exec(originalLocation(location)) ?? [];
+  if (!isGuestFile(file)) return null;
+  const packageName = /.*node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(file)?.[1];
+  return { file, line, packageName: packageName?.replace('\\', '/') };
+}
+
+function describePlace({ file, line }: Place): string {
+  const short = relative(process.cwd(), file);
+  return `${short.startsWith('..') || isAbsolute(short) ? file : short}:${line}`;
+}
+
+/** `path` may also be a call, such as `crypto.createHash('sm3')`. */
+function remedyFor(path: string): string {
+  const [name = ''] = path.split('(');
+  if (name === 'require') return 'Import the module by a literal name, or give it a stub';
+  const action = name === path ? 'Define' : 'Replace';
+  return `${action} \`${name}\` in a module that the adapter imports first`;
+}
+
+/** `places` lead outwards from the one that reads `path`. */
+function usageError(entry: string, path: string, places: readonly Place[]): SetUpError {
+  const name = path.replace(/^globalThis\./, '');
+  const [first] = places;
+  const own = places.find(({ packageName }) => packageName === undefined);
+  const shown = own ?? first;
+  const source = shown === undefined ? entry : describePlace(shown);
+  const { packageName } = first ?? {};
+  const within = own === undefined || own === first ? '' : ` (${describePlace(first!)})`;
+  const user = packageName === undefined ? 'the class' : `the package ${packageName}${within}`;
+  const alternative =
+    packageName === undefined
+      ? 'avoid it'
+      : `replace the package through \`stubs: { '${packageName}': ... }\``;
+  return new SetUpError({
+    source,
+    path: name,
+    found: `a use of ${name} by ${user}`,
+    expected: 'only the globals and members that a realm has',
+    // The remedy is part of the message, because test runners print nothing else.
+    message: `${source}: ${user} uses \`${name}\`, which Node has and a realm lacks. ${remedyFor(path)}, or ${alternative}.`,
+  });
+}
+
+/** The bundler begins each module with a comment that names it. */
+const isHead = (line: string): boolean => line.startsWith('  // ');
+
+/** The source map of `guest` must be registered. */
+export function missingNames(guest: Script): MissingNames {
+  const entry = guest.path.slice(0, -IN_REALM.length);
+  const readings = new Map<string, Reading>();
+  let lines: readonly string[] | undefined;
+  let error: SetUpError | null = null;
+
+  /** The line of the guest's script in each frame, or null. Counters and probes move no line. */
+  const framesOf = (stack: string): ({ readonly line: number; readonly at: string } | null)[] =>
+    (stack.match(/^ +at .*/gm) ?? []).map((frame) => {
+      const rest = frame.slice(frame.indexOf(entry) + entry.length);
+      const [found, line] = /^(?:\.counted)?\.realm:(\d+):\d+/.exec(rest) ?? [];
+      return found === undefined ? null : { line: Number(line), at: entry + found };
+    });
+  const placesOf = (stack: string): Place[] =>
+    framesOf(stack).flatMap((frame) => (frame && placeOf(frame.at)) ?? []);
+
+  function moduleAround(at: number): string {
+    const start = lines!.slice(0, at).findLastIndex(isHead);
+    const end = lines!.findIndex((text, index) => index > at && isHead(text));
+    return lines!.slice(Math.max(0, start), end).join('\n');
+  }
+
+  function read(path: string, stack: string): Reading {
+    const [frame] = framesOf(stack);
+    // The realm's own packages and the host test for what they need.
+    if (frame == null) return 'tested';
+    const key = `${path} ${frame.line}`;
+    if (!readings.has(key)) {
+      lines ??= guest.text.split('\n');
+      const place = placeOf(frame.at);
+      const names = path.split('.');
+      const reading = readingOf({
+        name: names.at(-1)!,
+        isGlobal: names[0] === 'globalThis' && names.length === 2,
+        isFunction: memberInNode(path) === 'function',
+        isInPackage: place === null || place.packageName !== undefined,
+        line: lines[frame.line - 1] ?? '',
+        module: () => moduleAround(frame.line - 1),
+      });
+      readings.set(key, reading);
+    }
+    return readings.get(key)!;
+  }
+
+  function requireNone(): void {
+    const found = error;
+    error = null;
+    deferredChecks.delete(requireNone);
+    if (found !== null) throw found;
+  }
+
+  const hook: MissingHook = (question, path, stack) => {
+    if (question === 'exists') return memberInNode(path) === 'none' ? '' : 'yes';
+    if (question === 'read') return read(path, stack);
+    if (question === 'origin') return placesOf(stack)[0]?.packageName ?? '';
+    error ??= usageError(entry, path, placesOf(stack));
+    deferredChecks.add(requireNone);
+    return '';
+  };
+  return { hook, requireNone };
+}

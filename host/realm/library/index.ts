@@ -1,0 +1,40 @@
+/**
+ * The packages behind the substitutes for Node's modules and globals. They keep no state of a server,
+ * so a context evaluates each of them once, when a guest first calls it.
+ */
+import type { Inside } from '../inside.ts';
+import type * as Assertions from './assertions.ts';
+import type * as Encoding from './encoding.ts';
+import type * as Inspection from './inspection.ts';
+import type * as Utilities from './utilities.ts';
+
+declare const raftSim: Inside;
+
+export interface Library {
+  readonly assertions: () => typeof Assertions;
+  readonly encoding: () => typeof Encoding;
+  readonly inspection: () => typeof Inspection;
+  readonly utilities: () => typeof Utilities;
+}
+
+/** The global `raftSim` as a substitute sees it. */
+export type WithLibrary = Omit<Inside, 'library'> & { readonly library: () => Library };
+
+function once<T>(load: () => T): () => T {
+  let loaded: T | undefined;
+  return () => (loaded ??= load());
+}
+
+const utilities: Library['utilities'] = once(() => require('./utilities.ts'));
+
+const library: Library = {
+  assertions: once(() => {
+    // This gives the package `assert` its `inspect`.
+    utilities();
+    return require('./assertions.ts');
+  }),
+  encoding: once(() => require('./encoding.ts')),
+  inspection: once(() => require('./inspection.ts')),
+  utilities,
+};
+raftSim.provideLibrary(library);

@@ -1,0 +1,133 @@
+/**
+ * Notices, inside a realm, that a guest uses a global or a member that Node has and the realm lacks.
+ * The host hears of it at once, so a `catch` cannot hide it. Code that only tests for such a name
+ * finds it undefined.
+ */
+import type { MissingHook, Reading } from './realm.ts';
+
+/** An explorer page does not define it. It repeats runs that have used nothing missing. */
+declare const raftSimMissing: MissingHook | undefined;
+
+type Caller = (...args: never[]) => unknown;
+
+/** Enough to reach the user's code from inside a package. */
+const MAX_FRAMES = 30;
+
+/** The frames outside `caller`, whatever the guest has done to the format of stack traces. */
+function stackAround(caller: Caller): string {
+  const { stackTraceLimit } = Error;
+  const format = Object.getOwnPropertyDescriptor(Error, 'prepareStackTrace');
+  const holder = { stack: '' };
+  Error.stackTraceLimit = MAX_FRAMES;
+  if (format !== undefined) Reflect.set(Error, 'prepareStackTrace', undefined);
+  Error.captureStackTrace(holder, caller);
+  const { stack } = holder;
+  if (format !== undefined) Object.defineProperty(Error, 'prepareStackTrace', format);
+  Error.stackTraceLimit = stackTraceLimit;
+  return stack;
+}
+
+/** What reports each error that a guest may catch. */
+const reports = new WeakMap<object, () => void>();
+
+/** Reports the missing name behind an error that has ended a server, if there is one. */
+export function reportIfMissing(error: unknown): void {
+  if (error instanceof Error) (reports.get(error) ?? reports.get(error.cause as object))?.();
+}
+
+export class Missing {
+  readonly #ask = typeof raftSimMissing === 'function' ? raftSimMissing : undefined;
+  readonly #fail: (error: Error) => void;
+  /** The prototypes that {@link watch} has inserted. */
+  readonly #watchers = new WeakSet<object>();
+  #isLoading = false;
+
+  /** `fail` ends the run of the current server. */
+  constructor(fail: (error: Error) => void) {
+    this.#fail = fail;
+  }
+
+  /** While it loads, a package may try a feature and catch the error. */
+  whileLoading(load: () => void): void {
+    this.#isLoading = true;
+    try {
+      load();
+    } finally {
+      this.#isLoading = false;
+    }
+  }
+
+  /**
+   * Watches the members that `object` lacks, and that Node has at `path`. The trap is in a prototype,
+   * so that it costs nothing for the others, and `in` gives the true answer.
+   */
+  watch<T extends object>(object: T, path: string): T {
+    const parent = Reflect.getPrototypeOf(object);
+    if (this.#ask === undefined || (parent !== null && this.#watchers.has(parent))) return object;
+    const get = (target: object, name: string | symbol, receiver: unknown): unknown => {
+      if (typeof name === 'symbol' || name in target) return Reflect.get(target, name, receiver);
+      const member = `${path}.${name}`;
+      return this.#ask!('exists', member, '') === '' ? undefined : this.#read(member, get);
+    };
+    const watcher = new Proxy(Object.create(parent) as object, { get });
+    this.#watchers.add(watcher);
+    return Object.setPrototypeOf(object, watcher) as T;
+  }
+
+  /** Also marks `exports` as an ES module, which TypeScript's and Babel's helpers do not copy. */
+  watchModule(exports: object, name: string): void {
+    const parent = Reflect.getPrototypeOf(exports);
+    if (parent !== null && this.#watchers.has(parent)) return;
+    const own = { writable: true, configurable: true };
+    Object.defineProperty(exports, '__esModule', { ...own, value: true });
+    Object.defineProperty(exports, 'default', { ...own, value: exports, enumerable: false });
+    this.watch(exports, name);
+  }
+
+  /** The getters are in a prototype, so that a guest defines such a global like any other. */
+  watchGlobals(names: readonly string[]): void {
+    if (this.#ask === undefined || names.length === 0) return;
+    const getters = Object.create(Reflect.getPrototypeOf(globalThis)) as object;
+    for (const name of names) {
+      const get = (): unknown => this.#read(`globalThis.${name}`, get);
+      const own = { writable: true, enumerable: true, configurable: true };
+      const set = (value: unknown): unknown =>
+        Object.defineProperty(globalThis, name, { ...own, value });
+      Object.defineProperty(getters, name, { get, set });
+    }
+    Object.setPrototypeOf(globalThis, getters);
+  }
+
+  /** Reports a call that Node supports and a substitute does not, such as `createHash('sm3')`. */
+  readonly unsupported = (what: string): never => this.#use(what, stackAround(this.unsupported));
+
+  /** Stands for a `require` that was not bundled, because it is optional or its argument is computed. */
+  readonly require = (name: string): never => {
+    const error = new Error(`Cannot find module '${name}'`);
+    // Such a call is nearly always the test for an optional module, so it counts only if it is uncaught.
+    const stack = stackAround(this.require);
+    reports.set(error, () => this.#ask?.('report', `require('${name}')`, stack));
+    throw Object.assign(error, { code: 'MODULE_NOT_FOUND' });
+  };
+
+  #read(path: string, getter: Caller): unknown {
+    const stack = stackAround(getter);
+    const reading = this.#ask!('read', path, stack) as Reading;
+    if (reading === 'tested') return undefined;
+    if (reading === 'needed') return this.#use(path, stack);
+    // Taking a member is harmless. This value reports whatever is done with it.
+    const use = (): never => this.#use(path, `${stack}\n${stackAround(use)}`);
+    return new Proxy(function () {}, { apply: use, construct: use, get: use, set: use });
+  }
+
+  #use(path: string, stack: string): never {
+    const error = new ReferenceError(`${path.replace(/^globalThis\./, '')} is not defined`);
+    const report = (): unknown => this.#ask?.('report', path, stack);
+    if (this.#isLoading && this.#ask?.('origin', path, stack)) reports.set(error, report);
+    else {
+      report();
+      this.#fail(error);
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,39 @@
+/** Adds what Node's `Buffer` has gained since the package `buffer` was last released. */
+import type { Inside } from '../inside.ts';
+
+declare const raftSim: Inside;
+
+type Method = (this: unknown, ...args: unknown[]) => unknown;
+
+const isUrlSafe = (value: unknown): boolean => value === 'base64url';
+
+/** Changes the exports of the package in place, once. */
+export function adapt<T extends { readonly Buffer: BufferConstructor }>(exports: T): T {
+  const { Buffer: Bytes } = exports;
+  if (Bytes.isEncoding('base64url')) return exports;
+  const statics = Bytes as unknown as Record<string, Method>;
+  const methods = Bytes.prototype as Record<string, Method>;
+  // The package reads both alphabets as `base64`. The first argument is never an encoding.
+  for (const [owner, name] of [
+    [statics, 'byteLength'],
+    [statics, 'from'],
+    [methods, 'write'],
+  ] as const) {
+    const method = owner[name]!;
+    owner[name] = function (value, ...rest) {
+      return method.call(this, value, ...rest.map((each) => (isUrlSafe(each) ? 'base64' : each)));
+    };
+  }
+  const { isEncoding } = statics;
+  const toString: Method = Reflect.get(methods, 'toString');
+  statics['isEncoding'] = (name) => isUrlSafe(name) || isEncoding!(name);
+  methods['toString'] = function (...args: unknown[]) {
+    if (!isUrlSafe(args[0])) return toString.apply(this, args);
+    const text = toString.call(this, 'base64', args[1], args[2]) as string;
+    return text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  };
+  // Node has each of these in two spellings.
+  for (const name of Object.keys(methods)) methods[name.replace('UInt', 'Uint')] ??= methods[name]!;
+  raftSim.watch(Bytes, 'globalThis.Buffer');
+  return exports;
+}

@@ -1,0 +1,80 @@
+/** Test helpers that run a bundled guest in a realm of its own, without the simulator. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createContext, Script } from 'node:vm';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { bundleGuest, registerBundle, type Stubs } from '../bundle.ts';
+import { missingNames } from '../missing-names.ts';
+import { MISSING_GLOBAL } from './realm.ts';
+
+export type Files = Readonly<Record<string, string>>;
+
+/** Writes a project, and returns the path of its adapter. */
+export function write(files: Files): string {
+  const folder = temporaryFolder();
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  return join(folder, 'sim/adapter.ts');
+}
+
+export interface Settings {
+  readonly seed?: number;
+  /** Whether the run stands for one that 0.6.0 has stored. */
+  readonly isEarlier?: boolean;
+  /** If the value is a function, it is called with this. */
+  readonly argument?: number;
+}
+
+/**
+ * Bundles a project whose first file exports `value`. The result starts a server, fires its timers in
+ * turn, and returns what `value` is or resolves to. It throws the server's failure or usage error.
+ */
+export async function evaluator(
+  files: Files,
+  stubs: Stubs = {},
+): Promise<(settings?: Settings) => unknown> {
+  const main = Object.keys(files)[0]!.replace('sim/', './');
+  const adapter = `import { value } from '${main}';
+    export default (io) => {
+      const given = typeof value === 'function' ? value(io.options.argument) : value;
+      Promise.resolve(given).then((result) => io.send(2, result));
+      return { show: () => null };
+    };`;
+  const entry = write({ ...files, 'sim/adapter.ts': adapter });
+  const bundle = await bundleGuest(entry, stubs);
+  registerBundle(entry, bundle);
+  const missing = missingNames(bundle.guest);
+  let state = 0;
+  const raftSimWord = (): number => (state = Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+  const context = createContext({ raftSimWord, [MISSING_GLOBAL]: missing.hook });
+  for (const { text, path } of [bundle.runtime, bundle.guest]) {
+    new Script(text, { filename: path }).runInContext(context);
+  }
+  const { raftSim } = context as { raftSim: { tell(text: string): void; take(): string } };
+  return ({ seed = 1, isEarlier, argument } = {}) => {
+    state = seed;
+    const start = { id: 1, peers: [1, 2], disk: {}, startedMs: null, isTyped: true, isEarlier };
+    let input: object = { kind: 'start', ...start, options: { argument } };
+    const timers = new Map<unknown, number>();
+    for (let nowMs = 0; ;) {
+      raftSim.tell(JSON.stringify(input));
+      const turn = JSON.parse(raftSim.take()) as { actions: unknown[][]; hasImmediates: boolean };
+      missing.requireNone();
+      for (const [name, first, second] of turn.actions) {
+        if (name === 'fail') throw Object.assign(new Error('failed'), first);
+        if (name === 'send') return second;
+        if (name === 'setTimer') timers.set(first, nowMs + Number(second));
+        if (name === 'clearTimer') timers.delete(first);
+      }
+      const [next] = [...timers].sort((a, b) => a[1] - b[1]);
+      if (turn.hasImmediates) input = { kind: 'immediates' };
+      else if (next === undefined) throw new Error('the value never resolves');
+      else {
+        timers.delete(next[0]);
+        input = { kind: 'timer', id: next[0], nowMs: (nowMs = next[1]) };
+      }
+    }
+  };
+}
