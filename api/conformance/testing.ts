@@ -56,17 +56,21 @@ const starving: Modern = {
 function rankingOnce(): Modern {
   let ranked = 0;
   const inner = createModernRaftPeer({
-    quorumMatchIndex: (ascending) => Math.max(ranked, ascending[(ascending.length - 1) >> 1]),
+    quorumMatchIndex: (ascending) => Math.max(ranked, ascending[(ascending.length - 1) >> 1]!),
   });
   return {
     ...inner,
-    step(config, before, input) {
+    step(config, before: RaftState & { ranks?: number[] }, input) {
       const { progress, commitIndex, ranks = [] } = before;
-      const matchOf = (id) => progress?.[id]?.matchIndex ?? 0;
+      const matchOf = (id: number): number => progress?.[id]?.matchIndex ?? 0;
       const ahead = config.peers.filter((id) => matchOf(id) > commitIndex);
       const kept = [...new Set([...ranks.filter((id) => ahead.includes(id)), ...ahead])];
-      const isThird = kept.length === 2 && input.message?.success && !kept.includes(input.from);
-      ranked = isThird ? Math.min(matchOf(kept[1]), input.message.matchIndex) : 0;
+      ranked = 0;
+      if (input.type === 'message' && kept.length === 2 && !kept.includes(input.from)) {
+        const { message } = input;
+        if (message.type === 'AppendEntriesReply' && message.success)
+          ranked = Math.min(matchOf(kept[1]!), message.matchIndex);
+      }
       const { state, effects } = inner.step(config, before, input);
       return { state: { ...state, ranks: kept }, effects };
     },
