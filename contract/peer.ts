@@ -216,6 +216,11 @@ export interface Peer<
    */
   readonly clockLease?: boolean | undefined;
   /**
+   * The fewest voters that the peer supports; at least 1. Generated runs start with no fewer, unless the
+   * cluster is smaller, and the peer may refuse a change that would leave fewer. Default: 1.
+   */
+  readonly minVoters?: number | undefined;
+  /**
    * Promises that a leader with a healthy, connected quorum stays in office whatever the other
    * servers do, as PreVote with CheckQuorum ensures (dissertation §9.6, §4.2.3). An object gives the
    * option values under which the promise holds. A leader without a quorum must step down. Enables

@@ -152,6 +152,7 @@ const OPTION_NAMES: OptionNames<HostOptions> = {
   design: true,
   commitQuorum: true,
   clockLease: true,
+  minVoters: true,
   rules: true,
 };
 

@@ -149,7 +149,8 @@ function drawCalm(peer: Peer, seed: Seed, peers: number): GeneratedSchedule | nu
   };
   if (hasPast) return { ...drawn, config: calm };
   const size = peer.inputs?.includes('reconfigure') ? draw.pick([1, draw.int(1, peers)]) : peers;
-  const fresh = withBootstrap(calm, { voters: serverIds(size), learners: [] });
+  const least = Math.min(peer.minVoters ?? 1, peers);
+  const fresh = withBootstrap(calm, { voters: serverIds(Math.max(size, least)), learners: [] });
   const durationUs = STEP_US + config.durationUs - config.healAtUs;
   return { config: { ...fresh, healAtUs: STEP_US, durationUs }, faults: [] };
 }

@@ -8,6 +8,7 @@ import type {
   PeerView,
 } from '../../contract/index.ts';
 import { originalLocation } from '../../lib/source-locations.ts';
+import { timerOriginLine } from '../../lib/timer-origin.ts';
 import { framesOf } from '../../sim/peer/thrown.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
 import type { Actions, GuestInput, Realm, Returned, Start } from '../realm/realm.ts';
@@ -155,7 +156,7 @@ export abstract class HostedServer<M extends PeerMessage> {
     const { timers } = this;
     if (this.origins.size > 0 && UNEXPLAINED.test(queue?.name ?? '')) {
       const line = guestLineIn(this.origins.get(id)?.stack ?? '');
-      if (line !== undefined) this.effects.push({ type: 'log', text: `timer set at ${line}` });
+      if (line !== undefined) this.effects.push({ type: 'log', text: timerOriginLine(line) });
     }
     timers.nowMs = Math.max(timers.nowMs, atMs);
     // A timer without a delay fires within the instant in which it was set.

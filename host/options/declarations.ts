@@ -1,7 +1,13 @@
 /** The members with which a Raft declares its design. Every adapter takes them as options. */
 import type { Peer } from '../../contract/index.ts';
 
-export const DESIGN_MEMBERS = ['design', 'commitQuorum', 'clockLease', 'rules'] as const;
+export const DESIGN_MEMBERS = [
+  'design',
+  'commitQuorum',
+  'clockLease',
+  'minVoters',
+  'rules',
+] as const;
 
 export type DesignDeclarations = Pick<Peer, (typeof DESIGN_MEMBERS)[number]>;
 

@@ -17,6 +17,7 @@ import {
   type ServerStep,
   type Steps,
 } from './steps.ts';
+import { timerOriginIn } from '../../lib/timer-origin.ts';
 
 /** The steps of one server that handle one kind of input, since the server last made progress. */
 type Repetition = readonly ServerStep[];
@@ -132,6 +133,7 @@ export function describeRepeatedLine(steps: Steps, node: PeerId = NONE): string 
   const healed = steps.recording.events.findIndex(({ name }) => name === 'heal');
   const groups = new Map<string, { readonly text: string; readonly count: number }>();
   for (const { text } of steps.of(node, Math.max(0, healed)).flatMap(({ event }) => event.logs)) {
+    if (timerOriginIn(text) !== undefined) continue;
     const key = text.replaceAll(/[0-9]+/g, '');
     groups.set(key, { text, count: (groups.get(key)?.count ?? 0) + 1 });
   }

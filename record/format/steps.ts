@@ -24,6 +24,7 @@ import {
 } from './events.ts';
 import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
 import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, STARTS, STARTS_EMPTY } from './notes.ts';
+import { timerOriginIn } from '../../lib/timer-origin.ts';
 
 /** A message that was sent. */
 export interface SentMessage extends Omit<Required<MessageName>, 'says'> {
@@ -131,10 +132,9 @@ function describeTrigger(step: RecordedStep): string {
   }
 }
 
-/** A host logs where a timer was set, if the timer's name says nothing. */
 function describeOrigin(effects: readonly Effect[]): string {
   const lines = effects.flatMap((effect) =>
-    effect.type === 'log' ? (/^timer set at (.+)$/.exec(effect.text)?.[1] ?? []) : [],
+    effect.type === 'log' ? (timerOriginIn(effect.text) ?? []) : [],
   );
   return lines.length === 0 ? '' : ` (set at ${[...new Set(lines)].join(', ')})`;
 }

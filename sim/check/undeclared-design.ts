@@ -14,3 +14,8 @@ export function smallerCommitQuorum(holders: number, voters: number): string {
   const example = 2 * holders === voters ? '(voters) => Math.ceil(voters / 2)' : `(voters) => …`;
   return `If ${holders} of ${voters} voters may commit because ${voters - holders + 1} must elect, declare \`commitQuorum: ${example}\`.`;
 }
+
+/** For a cluster of `voters` that does not remove one of them. */
+export function fewestVoters(voters: number): string {
+  return `If it keeps at least ${voters} voters on purpose, declare \`minVoters: ${voters}\`.`;
+}

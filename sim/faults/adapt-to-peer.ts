@@ -23,6 +23,7 @@ interface PeerCapabilities {
   readonly inputs?: readonly OptionalInput[];
   readonly options?: OptionSpecs;
   readonly design?: readonly DesignChoice[] | undefined;
+  readonly minVoters?: number | undefined;
   /** @internal */
   readonly adapterTraits?: Peer['adapterTraits'];
 }
@@ -80,7 +81,7 @@ function drawMidChange(seed: Seed): AdversaryConfig[] {
 }
 
 function adaptConfig(
-  { inputs = [], options, design, adapterTraits }: PeerCapabilities,
+  { inputs = [], options, design, minVoters = 1, adapterTraits }: PeerCapabilities,
   seed: Seed,
   config: SimulationConfig,
 ): SimulationConfig {
@@ -92,10 +93,12 @@ function adaptConfig(
     ...(design?.includes('unique-ids') === true && { uniqueIds: true as const }),
     ...(options && { options: { ...drawOptions({ options }, seed), ...config.options } }),
   };
-  if (adapterTraits?.initialMembers === 'everyone') return { ...tuned, bootstrap: undefined };
+  const hasTooFew = (config.bootstrap?.voters.length ?? minVoters) < minVoters;
+  if (adapterTraits?.initialMembers === 'everyone' || hasTooFew)
+    return { ...tuned, bootstrap: undefined };
   if (!inputs.includes('reconfigure') || config.bootstrap !== undefined) return tuned;
   const bootstrap = drawBootstrap(seed, config.peers);
-  if (bootstrap === null) return tuned;
+  if (bootstrap === null || bootstrap.voters.length < minVoters) return tuned;
   const learners = adapterTraits?.initialMembers === 'voters' ? [] : bootstrap.learners;
   const smaller = { ...tuned, bootstrap: { ...bootstrap, learners } };
   return lostProblem(smaller) === null ? smaller : withLost(smaller, []);

@@ -128,7 +128,10 @@ export function drawEpisode<S, M extends PeerMessage>(
       kind: 'change',
       voters: withRole('voter', voters),
       learners: withRole('learner', learners),
-      isOptional: roles.size > 1 || [...roles.values()].includes('learner'),
+      isOptional:
+        withRole('voter', voters).length < (peer.minVoters ?? 1) ||
+        roles.size > 1 ||
+        [...roles.values()].includes('learner'),
     };
     const staying = members.filter((id) => !roles.has(id));
     // Operators often announce a server first and then start it.

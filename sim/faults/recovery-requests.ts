@@ -7,6 +7,7 @@ import { NONE, type PeerRequest } from '../../contract/index.ts';
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import { findLeader, longestRoundUs, type Missing } from '../check/liveness/liveness.ts';
 import { electorateOf, hasVote, isQuorum, membersOf } from '../check/quorum.ts';
+import { fewestVoters } from '../check/undeclared-design.ts';
 import { commandOf, OPERATOR_CLIENT, requestOf } from '../node/clients.ts';
 import { interventionEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
@@ -173,7 +174,7 @@ function chooseAddition<S, M extends PeerMessage>(
   return { kind: 'reconfigure', voters: [...voters, id].toSorted((a, b) => a - b) };
 }
 
-/** Removes a voter, preferably a failed one. If there is only one voter, adds another instead. */
+/** Removes a voter, preferably a failed one. If there are too few for that, adds another instead. */
 function chooseRemoval<S, M extends PeerMessage>(
   world: World<S, M>,
   leader: Node<S, M>,
@@ -189,7 +190,7 @@ function chooseRemoval<S, M extends PeerMessage>(
     }
   }
   const leaving = others.find((id) => !nodes[id]!.up) ?? others.at(-1);
-  if (leaving !== undefined && voters.length > 1) {
+  if (leaving !== undefined && voters.length > (world.peer.minVoters ?? 1)) {
     return { kind: 'reconfigure', voters: voters.filter((id) => id !== leaving) };
   }
   if (leader.design['unique-ids']) return null;
@@ -372,8 +373,12 @@ export function unmetRequest<S, M extends PeerMessage>(
       return { code: 'not-read', facts: { afterMs } };
     case 'transfer':
       return { code: 'not-handed-over', facts: { afterMs, to: request.to } };
-    case 'reconfigure':
-      return { code: 'not-reconfigured', facts: { afterMs, voters: request.voters } };
+    case 'reconfigure': {
+      const { voters } = request;
+      const present = world.nodes[findLeader(world)]!.configuration.voters.length;
+      const advice = present <= 3 && voters.length < present ? fewestVoters(present) : undefined;
+      return { code: 'not-reconfigured', facts: { afterMs, voters }, advice };
+    }
     case 'members':
       return { code: 'not-answered', facts: { afterMs, ...findUnanswered(world, request)! } };
     case 'catch-up': {

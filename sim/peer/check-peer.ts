@@ -98,7 +98,10 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   if (options !== undefined) checkOptions(options, fail);
   checkStableLeader(members, fail);
   if (members['commitQuorum'] !== undefined) checkCommitQuorum(value as Peer, fail);
-  const { clockLease = true } = members;
+  const { clockLease = true, minVoters = 1 } = members;
+  if (!Number.isSafeInteger(minVoters) || (minVoters as number) < 1) {
+    fail('minVoters', describeValue(minVoters), 'an integer of at least 1, or nothing');
+  }
   if (typeof clockLease !== 'boolean')
     fail('clockLease', describeValue(clockLease), 'true or false');
   const { acknowledges = 'committed' } = members;

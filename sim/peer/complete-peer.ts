@@ -97,6 +97,8 @@ export class Traits extends DeprecatedTraits {
   readonly commitQuorum?: Peer['commitQuorum'];
   /** See `Peer.clockLease`. */
   readonly clockLease?: boolean | undefined;
+  /** See `Peer.minVoters`. */
+  readonly minVoters?: number | undefined;
   /** See `Peer.firstServerNumber`. */
   readonly firstServerNumber?: number | undefined;
 
@@ -124,6 +126,7 @@ export class Traits extends DeprecatedTraits {
     this.acknowledges = traits.acknowledges;
     this.commitQuorum = traits.commitQuorum;
     this.clockLease = traits.clockLease;
+    this.minVoters = traits.minVoters;
     this.firstServerNumber = traits.firstServerNumber;
   }
 }
@@ -155,6 +158,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     acknowledges: peer.acknowledges,
     commitQuorum: peer.commitQuorum?.bind(peer),
     clockLease: peer.clockLease,
+    minVoters: peer.minVoters,
     firstServerNumber: peer.firstServerNumber,
   };
 }

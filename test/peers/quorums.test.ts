@@ -1,8 +1,8 @@
-/** Rafts whose commit quorum is no majority pass if they declare it, and only if it is safe. */
+/** Rafts with other quorums, or a least number of voters, pass if they declare it, and only if it is safe. */
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { conformanceCases } from '../../api/conformance/index.ts';
-import { createRaftPeer } from '../../raft/index.ts';
+import { createRaftPeer, modernRaft } from '../../raft/index.ts';
 import { resolveSubject } from '../../scenarios/resolve-subject.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -86,4 +86,26 @@ test('conformance skips only the cases whose cluster has other quorums', () => {
   const peer = { ...withQuorum(half), commitQuorum: half };
   expect(caseOf(peer, 'half of an even cluster commits nothing').expected).toBe('missing');
   expect(caseOf(peer, 'less than a majority commits nothing').expected).toBe('passes');
+});
+
+test('a Raft that keeps two voters passes if it says so, and is told to if not', () => {
+  const keepsTwo = {
+    ...modernRaft,
+    step: (config, state, input) =>
+      input.type === 'reconfigure' && input.voters.length < 2
+        ? { state, effects: [{ type: 'requestDropped', id: input.id, leader: 0 }] }
+        : modernRaft.step(config, state, input),
+  };
+  const seeds = sized({ check: 25, nightly: 2_000 });
+  expect(firstViolation(keepsTwo, 2, seeds)).toMatchObject({
+    code: 'not-reconfigured',
+    message: expect.stringContaining('minVoters: 2'),
+  });
+  expect(firstViolation({ ...keepsTwo, minVoters: 2 }, 2, seeds)).toBeNull();
+  const { draw } = resolveSubject({ source: 'test', peer: { ...modernRaft, minVoters: 3 } });
+  const sizes = Array.from(
+    { length: 60 },
+    (_, low) => draw({ high: 0, low }, 5).config.bootstrap?.voters.length ?? 5,
+  );
+  expect(Math.min(...sizes)).toBe(3);
 });
