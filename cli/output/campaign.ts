@@ -21,6 +21,7 @@ import { lacking, type CheckResult } from '../../sim/check/invariants/catalogue.
 import { formatDuration, perSecond, plural } from './format.ts';
 import { factsOf, ITEM, printRows, type Row } from './report.ts';
 import type { Terminal } from './terminal.ts';
+import { isCustom } from '../../sim/check/invariants/index.ts';
 
 /** The suffix of the headline, by how the campaign ended. */
 export const ENDINGS: Readonly<Record<Ending, string>> = {
@@ -80,6 +81,10 @@ export function untriggeredRow(checks: readonly CheckResult[]): Row {
   const parts = [
     ...(names.length > 0 ? [`no run triggered ${names.join(', ')}`] : []),
     ...checks.flatMap(({ name, reason }) => (reason === leased ? `for ${name}, ${reason}` : [])),
+    // The user has asked for these, so their absence must not be only a number.
+    ...checks.flatMap(({ name, status, reason }) =>
+      status === 'not applicable' && isCustom(name) ? `for ${name}, ${reason}` : [],
+    ),
   ];
   return ['Unchecked', parts.length > 0 && parts.join('; ')];
 }

@@ -193,7 +193,8 @@ export function calibrate(
 
 const MEMBER_NOTES = {
   voters: 'the class sends nothing to the learners of `bootstrap`, so no run starts with any',
-  everyone: 'the class does not follow `bootstrap`, so every run starts with all servers as voters',
+  everyone:
+    'the class replicates to servers outside `bootstrap`, so every run starts with all servers as voters',
 } as const;
 
 /** Finds out what a leader makes of a learner and of a server outside the initial configuration. */

@@ -28,6 +28,7 @@ import { withoutProbes } from '../realm/instrument.ts';
 import type { GuestInput, Port, RequestMethod, Returned, TypedPort } from '../realm/realm.ts';
 import type { ClassShown, Json } from '../realm/runtime.ts';
 import { isObject, serverNamed, valueAt } from './fields.ts';
+import { FreshRandomness } from './fresh-randomness.ts';
 import type { ClassMessage, Outgoing, Vocabulary } from './messages.ts';
 import { HostedServer } from './server.ts';
 import { StateMachine, type Applier } from './state-machine.ts';
@@ -99,6 +100,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   private readonly operations = new Map<number, unknown>();
   /** The servers from which this incarnation has received a snapshot. */
   private readonly snapshotSenders = new Set<PeerId>();
+  private readonly randomness = new FreshRandomness();
   private changes: { readonly id: RequestId; readonly wanted: Configuration }[] = [];
   // What follows is resolved at the end of the step.
   private unnamed: Timer[] = [];
@@ -140,6 +142,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   }
 
   protected handle(input: AnyInput<ClassMessage>): void {
+    this.randomness.begin(input.type !== 'message');
     if (input.type === 'applied') this.serviceIndex = input.index;
     this.followService();
     if (input.type === 'timer') return this.timeOut(input.timer);
@@ -444,6 +447,11 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   }
 
   unawaited(): void {}
+
+  override word(isSecure = false): number {
+    const word = super.word();
+    return this.config.hasEarlierModules === true ? word : this.randomness.next(word, isSecure);
+  }
 
   apply(index: number | null, command: unknown): void {
     if (this.conventions.executes) return this.follower.applied(index, undefined);

@@ -78,7 +78,7 @@ const simulated = {
     dir: (value: unknown) => print(value),
     assert,
   },
-  crypto: createCrypto(word),
+  crypto: createCrypto(() => current.port.word(true)),
   Date: createDate(() => current.epochMs + nowMs()),
 };
 Object.assign(globalThis, simulated);

@@ -171,7 +171,8 @@ export interface Actions {
 
 export interface Port extends Actions {
   /** Returns a random integer from 0 to 2^32 - 1. */
-  word(): number;
+  /** `isSecure` is set for the values of `crypto`. */
+  word(isSecure?: boolean): number;
   /** Reads the clock that all servers share. It is absent in an engine that has none. */
   nowMs?(): number;
   /** Takes the arguments of a call of `console`. It is absent in an engine that shares no objects. */

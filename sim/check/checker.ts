@@ -170,13 +170,14 @@ export class Checker {
     isStored = true,
   ): void {
     const leads = before.role === 'leader' || after.role === 'leader';
-    if (
-      leads &&
-      snapshot.index > this.world.ledger.committedIndex &&
-      !node.design['unstable-log']
-    ) {
-      // A leader may commit, apply and compact in one step.
-      this.advanceCommit(node, before.commitIndex, after.commitIndex, commitTerm(before, after));
+    // A leader may commit, apply and compact in one step. If commit indices are hidden, a follower's
+    // snapshot may also be the first sign of a commit, because nobody applies a no-op.
+    const mayBeFirst =
+      leads || this.world.peer?.adapterTraits?.hidden?.['commit index'] !== undefined;
+    if (mayBeFirst && snapshot.index > this.world.ledger.committedIndex) {
+      if (node.design['unstable-log']) this.advanceUnstableCommit(node, before, after);
+      else
+        this.advanceCommit(node, before.commitIndex, after.commitIndex, commitTerm(before, after));
     }
     this.calls[HOOK_NUMBERS.onSnapshot]!++;
     for (const hook of this.hooks.onSnapshot) {
@@ -233,8 +234,10 @@ export class Checker {
   led<S, M extends PeerMessage>(step: Step<M, Node<S, M>>): void {
     if (this.hooks.onCommitWait.length === 0) return;
     const { node, before, after } = step;
-    const wait = trackCommitWait(this.world.ledger, step);
+    const { ledger } = this.world;
+    const wait = trackCommitWait(ledger, step);
     if (wait === null && after.commitIndex === before.commitIndex) return;
+    if (ledger.commitsOn !== 'acknowledgement') return;
     this.calls[HOOK_NUMBERS.onCommitWait]!++;
     for (const hook of this.hooks.onCommitWait) {
       this.note(hook.at, node.id, hook.run(this.world, node, wait));
@@ -377,14 +380,17 @@ export class Checker {
   }
 
   /** Checks a new incarnation before its first effects, while `node.memory` equals its disk. */
-  restarted({ node, after }: Step): void {
+  restarted({ node, after, effects }: Step): void {
     this.shows.configuration ||= after.configuration !== undefined;
     // The server may have begun an election as it started.
     if (after.votedFor === node.id)
       this.world.ledger.recordTermEnd(node.id, after.term - 1, after.log);
+    const compacts = effects.some(
+      (each) => each?.type === 'saveSnapshot' && each.snapshot?.index === after.log.snapshotIndex,
+    );
     this.calls[HOOK_NUMBERS.onRestart]!++;
     for (const hook of this.hooks.onRestart) {
-      this.note(hook.at, node.id, hook.run(this.world, node, after));
+      this.note(hook.at, node.id, hook.run(this.world, node, after, compacts));
     }
   }
 

@@ -1,8 +1,9 @@
 /**
  * Follows a leader that could commit and does not, for Commit Keeps Up.
  *
- * A correct leader may leave a commit to a timer, to the end of a write, or until its other calls have
- * timed out. So the wait is counted in rounds. A round ends when a timer makes the leader send, every
+ * A leader that commits on a timer may take any number of heartbeats, so only a peer that has committed
+ * on an acknowledgement, and never on a timer, is followed. Even that may wait for the end of a write, or
+ * until its other calls have timed out. So the wait is counted in rounds. A round ends when a timer makes the leader send, every
  * timer that ran at the start of the round has fired or stopped, and its disk and service are idle.
  */
 import type { PeerId, PeerMessage } from '../../contract/index.ts';
@@ -20,6 +21,11 @@ export function trackCommitWait<S, M extends PeerMessage>(
   step: Step<M, Node<S, M>>,
 ): CommitWait | null {
   const { node, input, before, after } = step;
+  if (after.commitIndex > before.commitIndex && ledger.commitsOn !== 'timer') {
+    if (input?.type === 'timer') ledger.commitsOn = 'timer';
+    else if (input?.type === 'message') ledger.commitsOn = 'acknowledgement';
+  }
+  if (ledger.commitsOn !== 'acknowledgement') return null;
   const { commitWaits } = ledger;
   const old =
     commitWaits.length === 0 ? undefined : commitWaits.find(({ server }) => server === node.id);

@@ -221,8 +221,16 @@ export interface Hooks<F extends Finding> {
     node: NodeFacts,
     answer: ChangeAnswer,
   ) => F | null;
-  /** Called when a new incarnation has loaded its disk. `view` is its first view. */
-  readonly onRestart?: (world: InvariantContext, node: NodeFacts, view: PeerView) => F | null;
+  /**
+   * Called when a new incarnation has loaded its disk. `view` is its first view. `compacts` is true
+   * if it has taken the snapshot of that view while starting, and is about to store it.
+   */
+  readonly onRestart?: (
+    world: InvariantContext,
+    node: NodeFacts,
+    view: PeerView,
+    compacts?: boolean,
+  ) => F | null;
   /** Called when a server shuts down with the effect `stop`. */
   readonly onStop?: (world: InvariantContext, node: NodeFacts) => F | null;
 }

@@ -172,6 +172,8 @@ export class Ledger {
   unheeded: readonly Unheeded[] = [];
   /** At most one for each server. @internal */
   commitWaits: readonly CommitWait[] = [];
+  /** What has made leaders commit so far. A timer outranks an acknowledgement. @internal */
+  commitsOn: 'acknowledgement' | 'timer' | null = null;
   /** The highest index whose effect a client has seen, through an answered command or a read. */
   answeredIndex = 0;
   /** For each read that no server has served yet, `answeredIndex` at its first attempt. */
@@ -370,6 +372,7 @@ export class Ledger {
     copy.termEnds = this.termEnds;
     copy.unheeded = this.unheeded;
     copy.commitWaits = this.commitWaits;
+    copy.commitsOn = this.commitsOn;
     copy.answeredIndex = this.answeredIndex;
     copy.openReads = new Map(this.openReads);
     copy.retriableReads = this.retriableReads && new Map(this.retriableReads);

@@ -9,6 +9,9 @@ export const APPLIED_CONFIGURATIONS =
 export const UNSTABLE_LOG =
   "If a leader counts its own entries before they are durable, and applies them only afterwards, declare `design: ['unstable-log']`.";
 
+export const LARGER_COMMIT_QUORUM =
+  'If a commit needs more than a majority on purpose, declare `commitQuorum`.';
+
 /** For a commit by `holders` of `voters`, who are no majority. */
 export function smallerCommitQuorum(holders: number, voters: number): string {
   const example = 2 * holders === voters ? '(voters) => Math.ceil(voters / 2)' : `(voters) => …`;

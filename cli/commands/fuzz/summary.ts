@@ -16,7 +16,11 @@ import { describeSkipped } from '../../../record/format/checks.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Subject } from '../../../scenarios/resolve-subject.ts';
 import { acknowledgedMeansCommitted } from '../../../sim/check/invariants/acknowledgements.ts';
-import { CHECK_STATUSES, type CheckResult } from '../../../sim/check/invariants/catalogue.ts';
+import {
+  CHECK_STATUSES,
+  skippedFor,
+  type CheckResult,
+} from '../../../sim/check/invariants/catalogue.ts';
 import { linearizability } from '../../../sim/check/invariants/clients.ts';
 import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
 import { countCells } from '../../../sim/coverage/matrix.ts';
@@ -42,6 +46,8 @@ import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { formatDuration, grouped, isTimed, plural } from '../../output/format.ts';
 import { ITEM, LINE, verdictRows, type Row } from '../../output/report.ts';
 import { applyBaseline, type BaselineFindings } from './baseline.ts';
+import { commitProgress } from '../../../sim/check/invariants/bookkeeping.ts';
+import { commitKeepsUp } from '../../../sim/check/invariants/commit-keeps-up.ts';
 
 export interface SummaryOptions extends Omit<Circumstances, 'work'> {
   readonly scenario: Subject;
@@ -105,6 +111,10 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
       : [
           ...codeRows(code, totals.runs, options.verbose === true ? 'complete' : detail),
           untriggeredRow(checks),
+          [
+            'Stricter',
+            verdict.verdict === 'passed' && recommendCommitProgress(scenario, checks),
+          ] as Row,
         ]),
   ];
   const files: Row[] = [
@@ -175,6 +185,19 @@ function describeUncheckedReplies(
   return checked.length === 0
     ? `not checked: ${cause}`
     : `${checked.join(' and ')} are checked, but not whether every call returns: ${cause}`;
+}
+
+/** Commit Progress finds more commits that starve, but only the user knows whether it suits the peer. */
+function recommendCommitProgress(
+  { peer }: Scenario,
+  checks: readonly CheckResult[],
+): string | null {
+  const resultOf = ({ name }: { readonly name: string }): CheckResult | undefined =>
+    checks.find((check) => check.name === name);
+  const isOffered = resultOf(commitProgress)?.reason === skippedFor('not-asked-for')[1];
+  if (!isOffered || resultOf(commitKeepsUp)?.status !== 'evaluated') return null;
+  if (fileOfPeer(peer) === undefined || peer.adapterTraits?.recogniser !== undefined) return null;
+  return `if a leader commits as soon as a majority has acknowledged, add \`rules: ['${commitProgress.name}']\` to the peer; it finds commits that starve under load`;
 }
 
 /** The most frequent come first. No row names a check, because one bug may violate several. */

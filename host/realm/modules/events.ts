@@ -14,9 +14,29 @@ interface Options {
   readonly close?: readonly string[];
 }
 
+/** The emitters that turn the rejection of a listener into an `error` event. */
+const capturing = new WeakSet<Base>();
+const captureRejectionSymbol = Symbol.for('nodejs.rejection');
+
+function emitCapturing(emitter: Base, name: string, args: readonly unknown[]): boolean {
+  const report = (error: unknown): void => {
+    const own: unknown = Reflect.get(emitter, captureRejectionSymbol);
+    if (typeof own === 'function') own.call(emitter, error, name, ...args);
+    else emitter.emit('error', error);
+  };
+  const listeners = emitter.rawListeners(name);
+  for (const listener of listeners) {
+    const result = Reflect.apply(listener, emitter, args) as Partial<Promise<unknown>> | undefined;
+    if (typeof result?.then === 'function') {
+      void result.then(undefined, (error: unknown) => process.nextTick(report, error));
+    }
+  }
+  return listeners.length > 0;
+}
+
 /** This is a function rather than a class, because older packages use `EventEmitter.call(this)`. */
 function EventEmitter(this: Base, options?: { readonly captureRejections?: boolean }): void {
-  if (options?.captureRejections) raftSim.unsupported('events.EventEmitter({ captureRejections })');
+  if (options?.captureRejections && !raftSim.isEarlier()) capturing.add(this);
   Reflect.apply(Base, this, []);
 }
 
@@ -44,7 +64,8 @@ EventEmitter.prototype = Object.assign(methods, {
       const error = withCode(new Error(`Unhandled error. (${text})`), 'ERR_UNHANDLED_ERROR');
       throw Object.assign(error, { context });
     }
-    return emit!.apply(this, args);
+    const captures = name !== 'error' && capturing.has(this);
+    return captures ? emitCapturing(this, name as string, args.slice(1)) : emit!.apply(this, args);
   },
   listenerCount(this: Base, name: string, listener?: Listener) {
     if (listener == null) return listenerCount!.call(this, name);
@@ -146,6 +167,7 @@ Object.defineProperty(
 
 export default Object.assign(EventEmitter, {
   EventEmitter,
+  captureRejectionSymbol,
   errorMonitor,
   listenerCount: (emitter: Base, name: string): number => emitter.listenerCount(name),
   on,

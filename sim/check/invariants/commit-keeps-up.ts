@@ -3,8 +3,9 @@ import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { invariant } from '../invariant.ts';
 import type { CommitWait } from '../ledger.ts';
+import { LARGER_COMMIT_QUORUM } from '../undeclared-design.ts';
 
-/** A commit that is left to a timer takes one round, and two if that timer must first be set. */
+/** A commit that waits for a call to time out takes one round, and two if that call is yet to be made. */
 const MAX_ROUNDS = 2;
 
 /**
@@ -37,9 +38,11 @@ export const commitKeepsUp = invariant({
     }),
   },
   compares: 'own',
-  onCommitWait: (_world, _node, wait) => {
+  onCommitWait: (_world, { design, configuration }, wait) => {
     if (wait === null || wait.rounds <= MAX_ROUNDS) return null;
     const { server, term, index, follower, matchIndex, rounds } = wait;
-    return { code: 'starved', facts: { server, term, index, follower, matchIndex, rounds } };
+    const mayNeedMore = design.quorums === undefined && configuration.voters.length > 2;
+    const facts = { server, term, index, follower, matchIndex, rounds };
+    return { code: 'starved', facts, advice: mayNeedMore ? LARGER_COMMIT_QUORUM : undefined };
   },
 });

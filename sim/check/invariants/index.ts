@@ -95,7 +95,8 @@ export let localInvariants: readonly Invariant[] = [
 ];
 
 export let allInvariants: readonly Invariant[] = [...endToEndInvariants, ...localInvariants];
-trust(allInvariants);
+const BUILT_IN = allInvariants;
+trust(BUILT_IN);
 
 const registry = new Registry<Invariant>('invariant');
 for (const each of allInvariants) registry.add(each.name, each);
@@ -103,6 +104,12 @@ for (const each of allInvariants) registry.add(each.name, each);
 /** Returns the built-in or registered invariant that `violation` reports, if it is one. */
 export function invariantOf({ property }: Pick<Violation, 'property'>): Invariant | undefined {
   return allInvariants.find(({ name }) => name === property);
+}
+
+/** Whether the user has registered an invariant of this name. */
+export function isCustom(name: string): boolean {
+  const found = invariantOf({ property: name });
+  return found !== undefined && !BUILT_IN.includes(found);
 }
 
 /** Whether the violated check declares `concern`. */

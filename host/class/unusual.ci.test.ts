@@ -1,0 +1,64 @@
+/** Correct classes that once raised false alarms. Each seed is one at which that happened. */
+import { expect, test } from '@jest/globals';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ASYNC_CLASS, evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
+
+const host = (edits, options) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits, options);
+
+async function passing(edits, options, first, last = first) {
+  const results = runSeeds(await host(edits, options), first, last, 'adaptive-2');
+  expect(outcomeOf(results)).toBeNull();
+  return results;
+}
+
+test('a leader with an unstable log may commit and compact in one step', async () => {
+  const results = await passing([], { design: ['unstable-log'] }, 8);
+  expect(evaluationsOf(results, 'Snapshot Truth')).toBeGreaterThan(0);
+});
+
+test('a class that shows no commit index may end a snapshot at a no-op', async () => {
+  const results = await passing([['leader, commitIndex, matchIndex };', 'leader };']], {}, 35);
+  expect(evaluationsOf(results, 'Snapshot Truth')).toBeGreaterThan(0);
+});
+
+test('a server may compact its log as it starts', async () => {
+  const edits = [
+    [
+      '    others,\n',
+      '    others,\nknown: runtime.disk.known,\nkeep: (index) => runtime.store("known", index),\n',
+    ],
+    [
+      '    if (this.commitIndex - this.snapshot.index <',
+      'if (this.timer) await this.options.keep(this.commitIndex);\nif (this.commitIndex - this.snapshot.index <',
+    ],
+    ['< SNAPSHOT_EVERY) return;', '< (this.timer ? SNAPSHOT_EVERY : 1)) return;'],
+    [
+      'if (snapshot !== null) this.restore(snapshot);',
+      'if (snapshot !== null) this.restore(snapshot);\nawait this.commit(this.options.known ?? 0);',
+    ],
+  ];
+  await passing(edits, {}, 1, 4);
+});
+
+test('a leader may commit on every fifth heartbeat', async () => {
+  const edits = [
+    ['    await this.advanceCommit();\n', ''],
+    ['      if (success) await this.advanceCommit();\n', ''],
+    [
+      '      this.awaitHeartbeat();\n',
+      `      this.awaitHeartbeat();
+      this.beats = (this.beats ?? 0) + 1;
+      if (this.beats % 5 === 0) void this.locked(async () => this.role === 'leader' && this.advanceCommit());`,
+    ],
+  ];
+  const results = await passing(edits, {}, 7);
+  expect(results[0].committed).toBeGreaterThan(0);
+});
+
+test.each([
+  ['a retried request', 'Math.random()', '    return new Promise((resolve, reject) => {\n'],
+  ['a duplicated message', 'crypto.randomUUID()', '    return this.locked(async () => {\n'],
+])('%s gets a new value from %s', async (_, draw, place) => {
+  const unique = `const id = ${draw}; this.ids ??= new Set(); console.assert(!this.ids.has(id)); this.ids.add(id);\n`;
+  await passing([[place, unique + place]], {}, 1, 6);
+});
