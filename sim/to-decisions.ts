@@ -37,6 +37,25 @@ export function toDecisions<S, M extends PeerMessage>(
   givenSchedule: ScheduleLike,
 ): WrittenDown {
   const schedule = scheduleOf(givenSchedule, 'toDecisions');
+  const { candidates, plain, violation, events } = conversionsOf(peer, schedule);
+  if (violation === null || candidates.length === 1) return { schedule: plain, violation, events };
+  const failing = candidates.find((each) => failsAlike(peer, each, violation));
+  return { schedule: failing ?? plain, violation, events };
+}
+
+/** The ways to write a run as decisions. */
+export interface Conversions extends Omit<WrittenDown, 'schedule'> {
+  /** The schedules that may fail like the original, simplest first. None of them has been run. */
+  readonly candidates: readonly Schedule[];
+  /** The one of them that is closest to the original. */
+  readonly plain: Schedule;
+}
+
+/** Runs `schedule` once. Unlike {@link toDecisions}, it leaves the choice to the caller. */
+export function conversionsOf<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: Schedule,
+): Conversions {
   const complete = completePeer(peer);
   const needsTimes = complete.needs.includes('clock');
   const recorder =
@@ -53,7 +72,7 @@ export function toDecisions<S, M extends PeerMessage>(
   if (run !== null && !brokeHealing) {
     // The recorder also has the immediate writes and applies, so use the scheduler's list.
     const applied = withDecisions(schedule, run.applied, heals);
-    return { schedule: applied, violation, events };
+    return { candidates: [applied], plain: applied, violation, events };
   }
   const world = { ...schedule, config: withNonZeroLatency(schedule.config) };
   const candidatesOf = (decisions: readonly Decision[]): Schedule[] => {
@@ -67,11 +86,7 @@ export function toDecisions<S, M extends PeerMessage>(
   const hadTimes = schedule.walk === undefined || brokeHealing;
   const keepsTimes = needsTimes || (simulation.host.isClockRead && hadTimes);
   const timed = keepsTimes ? candidatesOf(recorder.decisions) : [];
-  const plain = timed[0] ?? untimed[0]!;
-  const candidates = [...untimed, ...timed];
-  if (violation === null || candidates.length === 1) return { schedule: plain, violation, events };
-  const failing = candidates.find((each) => failsAlike(peer, each, violation));
-  return { schedule: failing ?? plain, violation, events };
+  return { candidates: [...untimed, ...timed], plain: timed[0] ?? untimed[0]!, violation, events };
 }
 
 /** Also records when each decision happens. */

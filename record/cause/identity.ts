@@ -15,12 +15,14 @@ import { commitDurability } from '../../sim/check/invariants/commit.ts';
 import { readQuorum } from '../../sim/check/invariants/reads.ts';
 
 /** A recording holds every state, so longer runs are not diagnosed. */
-const MAX_EVENTS = 200_000;
+export const MAX_DIAGNOSED_EVENTS = 200_000;
 
 /** How a run failed. */
 export interface FailedRun {
   readonly violation: Violation;
   readonly events: number;
+  /** Returns its recording, for a caller that has other uses for it. Default: a new one is made. */
+  readonly record?: () => Recording;
 }
 
 /**
@@ -48,10 +50,13 @@ export function identify(peer: Peer, schedule: Schedule, run: FailedRun): Identi
   const hasThrown = kind === 'contract';
   const anywhere = { ...run.violation, facts: { ...facts, during: undefined } };
   const plain = { identity: hasThrown && place ? symptomOf(anywhere) : symptom };
-  if (run.events > MAX_EVENTS || (hasThrown && peer.adapterTraits?.recogniser === undefined))
+  if (
+    run.events > MAX_DIAGNOSED_EVENTS ||
+    (hasThrown && peer.adapterTraits?.recogniser === undefined)
+  )
     return plain;
   try {
-    const recording = new Recording(peer, schedule, { strict: false });
+    const recording = run.record?.() ?? new Recording(peer, schedule, { strict: false });
     if (recording.violation === null || symptomOf(recording.violation) !== symptom) return plain;
     const steps = new Steps(recording);
     const defect = recognise(steps);

@@ -162,7 +162,15 @@ export function buildCounterexample<S, M extends PeerMessage>(
       `found necessity of ${necessity.decisions.length} decisions, expected the ${count} of this schedule`,
     );
   }
-  const record = recordSteps(peer, settled);
+  return counterexampleOf(recordSteps(peer, settled), { necessity, locate });
+}
+
+/** Like {@link buildCounterexample}, for a run that is already recorded. */
+export function counterexampleOf(
+  record: RunRecord,
+  { necessity, locate }: CounterexampleOptions,
+): CounterexampleTrace {
+  const { settled } = record;
   const found = findWitnesses(record);
   const past = pastOfViolation(record, found);
   const arrivals = arrivalsByStep(record);

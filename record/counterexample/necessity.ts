@@ -76,8 +76,17 @@ export function findNecessity<S, M extends PeerMessage>(
   maxRuns: number,
   stops: () => boolean = () => false,
 ): Necessity {
-  const settled = normalise(peer, schedule);
-  const record = recordSteps(peer, settled);
+  return necessityOf(peer, recordSteps(peer, normalise(peer, schedule)), maxRuns, stops);
+}
+
+/** Like {@link findNecessity}, for a run that is already recorded. */
+export function necessityOf<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  record: RunRecord,
+  maxRuns: number,
+  stops: () => boolean,
+): Necessity {
+  const { settled } = record;
   const decisions: NecessityVerdict[] = settled.decisions.map(() => 'unknown');
   const losses = new Map<number, NecessityVerdict>();
   const lostWrites = new Map<number, NecessityVerdict>();

@@ -45,7 +45,14 @@ export function recordSteps<S, M extends PeerMessage>(
   given: Peer<S, M>,
   settled: NormalisedRun,
 ): RunRecord {
-  const recording = new Recording(given, settled.schedule, { strict: false });
+  return stepsOf(new Recording(given, settled.schedule, { strict: false }), settled);
+}
+
+/** Like {@link recordSteps}, for a run that is already recorded. */
+export function stepsOf<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  settled: NormalisedRun,
+): RunRecord {
   const { peer } = recording;
   const events = decidedEvents(recording.events);
   const isHealed = events.length < recording.length;
