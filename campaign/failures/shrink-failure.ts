@@ -10,8 +10,13 @@ import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/reco
 import { locateEvents } from '../../project/source/locate.ts';
 import type { Locator } from '../../record/source.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { isShorter, shrinkWithin, type Shrunk } from '../../search/shrink/driver.ts';
-import { shrink, type ShrinkProgress } from '../../search/shrink/shrink.ts';
+import {
+  isShorter,
+  shrinkWithin,
+  type SearchProgress,
+  type Shrunk,
+} from '../../search/shrink/driver.ts';
+import { shrink } from '../../search/shrink/shrink.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -21,6 +26,10 @@ import { beginRun } from '../watchdog/status.ts';
 
 /** How often the smallest schedule so far is written. */
 const WRITE_EVERY_MS = 2_000;
+/** Without a file it is only confirmed, so that a search which is cut off has something to show. */
+const CONFIRM_EVERY_MS = 10_000;
+/** Both take whole runs, so a slow peer gets them less often: for this share of the time at most. */
+const MAX_KEEPING_SHARE = 0.2;
 
 export interface ShrinkRequest {
   readonly schedule: Schedule;
@@ -70,12 +79,17 @@ export function shrinkToFile(
     return { recorded, text: printScheduleFile(fileOfRun(peer, best.schedule, recorded)) };
   };
   let written: Failing | null = null;
-  let wroteMs = -Infinity;
-  const onProgress = ({ best }: ShrinkProgress): void => {
-    counters[COUNTERS.decisions] = best.decisions.length;
-    if (file === null || best === written || nowMs() - wroteMs < WRITE_EVERY_MS) return;
-    [written, wroteMs] = [best, nowMs()];
-    if (!isShorter(earlier, best)) writeArtefactTo(file, record(best).text, '--output');
+  let dueMs = -Infinity;
+  const onProgress = (progress: SearchProgress): void => {
+    counters[COUNTERS.decisions] = progress.decisions;
+    const startMs = nowMs();
+    if (startMs < dueMs) return;
+    const sure = progress.confirm();
+    if (file !== null && sure !== written && !isShorter(earlier, sure))
+      writeArtefactTo(file, record(sure).text, '--output');
+    written = sure;
+    const everyMs = file === null ? CONFIRM_EVERY_MS : WRITE_EVERY_MS;
+    dueMs = startMs + Math.max(everyMs, (nowMs() - startMs) / MAX_KEEPING_SHARE);
   };
   const stops = (): boolean => {
     const done = ++counters[COUNTERS.runs]!;

@@ -1,14 +1,17 @@
 /** Turns a failing schedule into a counterexample: shrinks it within a budget, and explains it. */
 import type { Peer } from '../../contract/peer.ts';
+import { conflictOf } from '../../record/cause/conflict.ts';
 import {
-  buildCounterexample,
+  counterexampleOf,
   type CounterexampleTrace,
 } from '../../record/counterexample/counterexample.ts';
-import { findNecessity } from '../../record/counterexample/necessity.ts';
+import { necessityOf } from '../../record/counterexample/necessity.ts';
+import { stepsOf } from '../../record/counterexample/record.ts';
 import type { Locator } from '../../record/source.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { shrinkSteps, type ShrinkProgress, type ShrinkResult } from './shrink.ts';
+import { searchOf, type ShrinkProgress, type ShrinkResult } from './shrink.ts';
+import { searchAdaptively } from './strategies.ts';
 import type { Failing } from './trial.ts';
 
 /** The search ends at the first limit that it reaches, or earlier if it stalls. */
@@ -38,10 +41,18 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly locate?: Locator;
   /** The result of an earlier shrink. It is kept if it is the same failure, and shorter. */
   readonly earlier?: Failing | null;
-  /** Called between runs. Once it returns true, only the runs that record the result remain. */
+  /** Called between runs. Once it returns true, only the runs that confirm the result remain. */
   readonly stops?: () => boolean;
   /** Called after each run of the search. */
-  readonly onProgress?: (progress: ShrinkProgress) => void;
+  readonly onProgress?: (progress: SearchProgress) => void;
+}
+
+/** Its `best` is confirmed, and so safe to show. The search of a liveness failure may be far ahead of it. */
+export interface SearchProgress extends ShrinkProgress {
+  /** The length of the result that the search is working on. */
+  readonly decisions: number;
+  /** Brings `best` up to date for later calls, and returns it. That may take a few whole runs. */
+  readonly confirm: () => Failing;
 }
 
 /** Plain data. */
@@ -72,34 +83,35 @@ export function shrinkWithin(
   const { events = 'events' in budget ? budget.events : Infinity } = options;
   const startMs = time?.nowMs() ?? 0;
   const spentShare = (): number => (time === undefined ? 0 : (time.nowMs() - startMs) / time.ms);
-  const steps = shrinkSteps(peer, schedule, { runs: budget.runs, events, isAdaptive: true });
-  let found: ShrinkResult | null;
+  const search = searchOf(peer, schedule, { runs: budget.runs, events, isAdaptive: true });
+  if (search === null) return null;
+  const confirm = (): Failing => search.confirmed();
   let timeIsUp = false;
-  for (;;) {
-    const { done, value } = steps.next();
-    if (done === true) {
-      found = value;
-      break;
-    }
-    options.onProgress?.(value);
-    const { first, eventsGiven, best, runs } = value;
+  let isCutShort = false;
+  for (const progress of searchAdaptively(search, schedule.seed)) {
+    options.onProgress?.({ ...progress, decisions: search.length, confirm });
     const spent = spentShare();
-    const reserved = (ANALYSIS_RUNS_PER_STEP * analysedSteps(best, options) * spent) / runs;
+    const steps = analysedSteps(search.best, options);
+    const reserved = (ANALYSIS_RUNS_PER_STEP * steps * spent) / progress.runs;
     timeIsUp = spent + Math.min(ANALYSIS_SHARE, reserved) >= 1;
-    found = { first, eventsGiven, best, runs, isMinimal: false };
-    if (stops() || timeIsUp) break;
+    isCutShort = stops() || timeIsUp;
+    if (isCutShort) break;
   }
-  if (found === null) return null;
-  const isEarlier = isShorter(earlier, found.best);
-  const result = isEarlier ? { ...found, best: earlier, isMinimal: false } : found;
-  const { best } = result;
+  const { first, eventsGiven } = search;
+  const found = confirm();
+  const isEarlier = isShorter(earlier, found);
+  const best = isEarlier ? earlier : found;
+  const isMinimal = search.isMinimal && !isCutShort && !isEarlier;
+  const result = { first, eventsGiven, best, runs: search.runs, isMinimal };
+  const recording = search.recordingOf(best);
+  // This reads the end of the run, and is kept. After `stepsOf` has rewound it, that would take a run.
+  conflictOf(recording);
+  const record = stepsOf(recording, { ...best, heals: best.violation.kind === 'liveness' });
   const runs = Math.min(ANALYSIS_RUNS, Math.floor((ANALYSIS_SHARE * events) / best.events));
   const isOver = (): boolean => stops() || spentShare() >= 1;
-  const analysis =
-    analysedSteps(best, options) === 0
-      ? {}
-      : { necessity: findNecessity(peer, best.schedule, runs, isOver) };
-  const story = buildCounterexample(peer, best.schedule, { ...analysis, locate: options.locate });
+  const necessity =
+    analysedSteps(best, options) === 0 ? undefined : necessityOf(peer, record, runs, isOver);
+  const story = counterexampleOf(record, { necessity, locate: options.locate });
   return { result, story, timeIsUp, isEarlier };
 }
 

@@ -24,7 +24,7 @@ test('a failure that needs many commands keeps about those, and skips the expens
   const { before, after, passes } = shrinkOverflow(250, 20_000);
   expect(before).toBeGreaterThanOrEqual(1_100);
   expect(after).toBeLessThan(275);
-  expect([...passes][0]).toBe('remove commands');
+  expect([...passes].slice(0, 2)).toEqual(['begin', 'remove commands']);
   expect(passes).not.toContain('remove kinds');
 });
 

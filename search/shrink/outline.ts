@@ -5,7 +5,6 @@
  */
 import {
   NONE,
-  type Peer,
   type PeerId,
   type PeerMessage,
   type PeerView,
@@ -21,10 +20,9 @@ import {
   type ServerStep,
 } from '../../record/cause/steps.ts';
 import { stepEvents } from '../../record/counterexample/settle.ts';
-import { Recording } from '../../record/recording.ts';
+import type { Recording } from '../../record/recording.ts';
 import { serverIds } from '../../sim/schedule/bootstrap.ts';
 import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { renameOne } from './rename.ts';
 
 type GoalKind =
@@ -52,17 +50,15 @@ export type Goal = GoalKind & {
 const LAST_READS = 3;
 
 /**
- * Runs a schedule of decisions that all apply, and returns its outline. With `inRounds`, it lists
+ * Returns the outline of a recorded schedule of decisions that all apply. With `inRounds`, it lists
  * the leader's requests instead of what they achieve, which needs no view of the logs, and also the
  * snapshots that are taken in the heal phase.
  */
 export function outlineOf<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
-  schedule: Schedule,
+  recording: Recording<S, M>,
   inRounds = false,
 ): Goal[] {
-  const recording = new Recording(peer, schedule, { strict: false });
-  const { events, size } = recording;
+  const { events, size, schedule } = recording;
   const steps = new Steps(recording);
   const starts = stepEvents(recording);
   const heal = events.findIndex(({ name }) => name === 'heal');

@@ -55,13 +55,9 @@ describe('an enactment', () => {
 
   test('has the outline that it enacts', () => {
     const schedule = decided(enact(raft, decided([]), GOALS).decisions);
-    expect(outlineOf(raft, schedule).map((goal) => `${goal.do} ${goal.node}`)).toEqual([
-      'elect 1',
-      'replicate 1',
-      'commit 1',
-      'elect 2',
-      'replicate 2',
-    ]);
+    expect(
+      outlineOf(new Recording(raft, schedule)).map((goal) => `${goal.do} ${goal.node}`),
+    ).toEqual(['elect 1', 'replicate 1', 'commit 1', 'elect 2', 'replicate 2']);
   });
 });
 

@@ -23,7 +23,7 @@ const CASTINGS = 100;
 /** The highest probability that a sample keeps a goal. */
 const MAX_KEPT_PPM = 800_000;
 
-/** How many random outlines to offer. */
+/** How many random outlines to offer. Each is read again before every try, so it may shrink with the run. */
 export interface Tries {
   /** Selections of a few goals. */
   readonly samples: number;
@@ -42,7 +42,7 @@ export function* replot(
   goals: readonly Goal[],
   plainOptions: OptionValues,
   seed: Seed,
-  { samples, blind, patience }: Tries,
+  limits: Tries,
 ): Offers {
   const draw = new Sequence(seed, 'replot');
   const openings = openingsOf(goals, start.schedule.config, plainOptions);
@@ -65,11 +65,11 @@ export function* replot(
     return true;
   }
   for (const opening of openings) if (yield* attempt(opening)) break;
-  for (let tries = 0; tries < samples && goals.length > 0; tries++) {
+  for (let tries = 0; tries < limits.samples && goals.length > 0; tries++) {
     yield* attempt(sample(draw, draw.pick(openings), plainOptions));
   }
   for (let tries = 0; plot === undefined; tries++) {
-    if (tries === blind) return;
+    if (tries === limits.blind) return;
     yield* attempt(mutant(draw, draw.pick(openings), plainOptions));
   }
   const current = (): Plot => plot!;
@@ -88,7 +88,7 @@ export function* replot(
   for (let before = Infinity; length() !== before;) {
     before = length();
     yield* reduce();
-    for (let idle = 0; idle < patience && length() === before; idle++) {
+    for (let idle = 0; idle < limits.patience && length() === before; idle++) {
       yield* attempt(mutant(draw, current(), plainOptions));
     }
   }

@@ -1,5 +1,6 @@
 /** The state of a search for a shorter run: the best result so far, and the effort spent on it. */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { Recording } from '../../record/recording.ts';
 import type { Failing, Offers, Pass, Trials } from './trial.ts';
 
 export interface ShrinkProgress {
@@ -27,8 +28,8 @@ export interface ShrinkEffort {
 /** A part of a search. It yields after every run. */
 export type Stage<Result = void> = Generator<ShrinkProgress, Result>;
 
-/** The original is run this often to replay, outline and diagnose it. That is free of charge. */
-const ORIGINAL_RUNS = 4;
+/** The original is run about this often to record and preview it. That is free of charge. */
+const ORIGINAL_RUNS = 2;
 
 export class Search {
   readonly peer: Peer;
@@ -37,12 +38,22 @@ export class Search {
   best: Failing;
   isMinimal = false;
   private readonly trials: Trials<unknown, PeerMessage>;
-  private readonly eventsGiven: number;
+  readonly eventsGiven: number;
   private readonly maxEvents: number;
-  /** The last `best` that is known to be the same failure; null if results are not verified. */
+  /** The last `best` that appears to be the same failure; null if results are not verified. */
   private verified: Failing | null;
+  /** The last result that is known to be the same failure, even when run to its end. */
+  private certain: Failing;
   /** Whether each gain is verified at once, because an earlier one led to another failure. */
   private isWary = false;
+  /** Whether results are verified with their whole heal phase, because a preview has misled. */
+  private distrustsPreviews = false;
+  /** The verified results since the original, oldest first. */
+  private history: Failing[] = [];
+  /** What became of the results that were run to their end. */
+  private readonly outcomes = new WeakMap<Failing, Failing | null>();
+  /** The runs before the best result last became shorter. */
+  private runsAtGain = 0;
 
   constructor(
     peer: Peer,
@@ -53,13 +64,12 @@ export class Search {
   ) {
     this.peer = peer;
     this.trials = trials;
-    this.best = first;
+    this.best = this.certain = first;
     this.first = first;
     this.eventsGiven = eventsGiven;
     this.maxRuns = runs;
     this.maxEvents = events + ORIGINAL_RUNS * first.events;
     this.verified = isAdaptive ? first : null;
-    trials.guesses = isAdaptive;
   }
 
   /** The number of decisions of the best result. */
@@ -79,9 +89,39 @@ export class Search {
     return runs * this.best.events <= share * this.maxEvents;
   }
 
-  /** Counts the events of a run that is not a candidate. */
-  charge(events: number): void {
-    this.trials.events += events;
+  get runs(): number {
+    return this.trials.runs;
+  }
+
+  /** The runs since the best result last became shorter. */
+  get idleRuns(): number {
+    return this.runs - this.runsAtGain;
+  }
+
+  /** Reports the original, and prepares the early cut of its candidates. */
+  *begin(): Stage {
+    yield this.progress('begin');
+    const previews = this.trials.shortenHealing(this.first);
+    while (this.spent < this.maxRuns && previews.next().done !== true) yield this.progress('begin');
+  }
+
+  /** Records a result for a pass. Its heal phase may be a preview. */
+  *record(pass: string, source: Failing): Stage<Recording> {
+    if (source !== this.first) this.trials.events += source.events;
+    const recording = this.trials.record(source, true);
+    yield this.progress(pass);
+    return recording;
+  }
+
+  /** The whole recording of a result that {@link confirmed} has returned. */
+  recordingOf(result: Failing): Recording {
+    return this.trials.record(result);
+  }
+
+  private progress(pass: string): ShrinkProgress {
+    const { first, eventsGiven, trials } = this;
+    const best = this.verified === null ? this.best : this.certain;
+    return { first, eventsGiven, runs: trials.runs, events: trials.events, pass, best };
   }
 
   /**
@@ -89,7 +129,7 @@ export class Search {
    * tried every one.
    */
   *try(pass: string, offers: Offers, limit: number, stops = (): boolean => false): Stage<boolean> {
-    const { first, eventsGiven, trials, isWary } = this;
+    const { trials, isWary } = this;
     let found: Failing | null = null;
     while (this.spent < limit && !stops() && this.isWary === isWary) {
       const { done, value: candidate } = offers.next(found);
@@ -98,8 +138,7 @@ export class Search {
       if (!trials.allows(candidate)) continue;
       found = trials.run(candidate);
       if (found !== null && isNotWorse(found, this.best) && !this.accept(found)) found = null;
-      const best = this.verified ?? this.best;
-      yield { first, eventsGiven, runs: trials.runs, events: trials.events, pass, best };
+      yield this.progress(pass);
     }
     return false;
   }
@@ -117,8 +156,49 @@ export class Search {
   *verifying(stage: () => Stage<unknown>): Stage {
     const { isWary } = this;
     yield* stage();
-    this.verify();
+    if (this.best !== this.verified) {
+      this.verify();
+      yield this.progress('verify');
+    }
     if (this.isWary !== isWary) yield* this.verifying(stage);
+  }
+
+  /**
+   * Returns the shortest result so far that is the original failure when run to its end. That
+   * usually takes one run. It does not affect the search, so it may be called at any time.
+   */
+  confirmed(): Failing {
+    const results = [...new Set([...this.history, this.best])];
+    let confirmed = this.first;
+    // Once a search has slipped to another failure it rarely returns, so bisection finds the slip.
+    let [good, bad] = [-1, results.length];
+    for (let at = bad - 1; at > good; at = (good + bad) >> 1) {
+      const whole = this.confirm(results[at]!);
+      if (whole === null) bad = at;
+      else [good, confirmed] = [at, whole];
+    }
+    return (this.certain = confirmed);
+  }
+
+  /** Confirms the best result. If that fails, goes back to one that holds, and returns false. */
+  settle(): boolean {
+    const { schedule } = this.best;
+    this.best = this.verified = this.confirmed();
+    if (this.best.schedule === schedule) return true;
+    this.history = [this.best];
+    [this.distrustsPreviews, this.isWary, this.isMinimal] = [true, true, false];
+    this.runsAtGain = this.runs;
+    return false;
+  }
+
+  private confirm(found: Failing): Failing | null {
+    const { outcomes } = this;
+    if (!outcomes.has(found)) {
+      const whole = this.trials.confirm(found, this.first);
+      outcomes.set(found, whole);
+      if (whole !== null) outcomes.set(whole, whole);
+    }
+    return outcomes.get(found)!;
   }
 
   /** Takes a result that is not worse than the best. Returns false if it is another failure. */
@@ -126,20 +206,27 @@ export class Search {
     const { best, verified, isWary } = this;
     // Verifying a long run, or a heal phase, is too expensive for a step that gains nothing.
     if (isWary && isNotWorse(best, found) && !isCheap(found)) return true;
+    if (found.decisions.length < this.length) this.runsAtGain = this.runs;
     this.best = found;
-    // An interrupted search keeps only what is verified, so do not fall far behind.
+    // A search that has slipped goes back to what is verified, so do not fall far behind.
     const isDue = verified !== null && (isWary || 2 * this.length < verified.decisions.length);
     return !isDue || this.verify();
   }
 
   /** Returns false, and goes back to the last verified result, if the best is another failure. */
   private verify(): boolean {
-    const { best, verified } = this;
+    const { best, verified, first, trials } = this;
     if (verified === null || best === verified) return true;
-    const whole = this.trials.verify(best, this.first);
-    this.best = this.verified = whole ?? verified;
-    if (whole === null) [this.isWary, this.isMinimal] = [true, false];
-    return whole !== null;
+    trials.events += best.events;
+    // A preview may lack the evidence for the diagnosis, so only the whole run can reject a result.
+    const isAlike = trials.guesses && !this.distrustsPreviews && trials.resembles(best, first);
+    const same = isAlike ? best : this.confirm(best);
+    if (trials.guesses && !isAlike) trials.events += (same ?? first).events;
+    this.best = this.verified = same ?? verified;
+    if (same === null) [this.isWary, this.isMinimal] = [true, false];
+    else this.history.push(same);
+    if (same !== null && !isAlike) this.certain = same;
+    return same !== null;
   }
 }
 

@@ -10,9 +10,9 @@ import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { toDecisions } from '../../sim/to-decisions.ts';
+import { conversionsOf } from '../../sim/to-decisions.ts';
 import { Search, type ShrinkEffort, type ShrinkProgress } from './search.ts';
-import { searchAdaptively, searchInRounds } from './strategies.ts';
+import { searchInRounds } from './strategies.ts';
 import { Trials, type Failing } from './trial.ts';
 
 export type { ShrinkProgress };
@@ -43,7 +43,7 @@ export function shrink<S, M extends PeerMessage>(
 ): ShrinkResult | null {
   argumentsOf('shrink').number('maxRuns', maxRuns);
   const schedule = scheduleOf(givenSchedule, 'shrink');
-  const steps = shrinkSteps(peer, schedule, { runs: maxRuns });
+  const steps = shrinkSteps(peer, schedule, maxRuns);
   for (;;) {
     const { done, value } = steps.next();
     if (done === true) return value;
@@ -60,24 +60,31 @@ export function shrinking<S, M extends PeerMessage>(
   maxRuns: number,
 ): Generator<ShrinkProgress, ShrinkResult | null> {
   argumentsOf('shrinking').number('maxRuns', maxRuns);
-  return shrinkSteps(peer, scheduleOf(schedule, 'shrinking'), { runs: maxRuns });
+  return shrinkSteps(peer, scheduleOf(schedule, 'shrinking'), maxRuns);
 }
 
-/** Like {@link shrinking}, with any effort. */
-export function* shrinkSteps<S, M extends PeerMessage>(
+function* shrinkSteps<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
-  effort: ShrinkEffort,
+  runs: number,
 ): Generator<ShrinkProgress, ShrinkResult | null> {
-  const written = toDecisions(peer, schedule);
-  if (written.violation === null) return null;
-  const trials = new Trials(peer, written.violation);
-  const first = trials.first(written.schedule);
-  if (first === null) throw timingError();
-  const search = new Search(peer, trials, first, written.events, effort);
-  yield* (effort.isAdaptive === true ? searchAdaptively : searchInRounds)(search, schedule.seed);
-  const { best, isMinimal } = search;
-  return { first, eventsGiven: written.events, best, runs: trials.runs, isMinimal };
+  const search = searchOf(peer, schedule, { runs });
+  if (search === null) return null;
+  yield* searchInRounds(search, schedule.seed);
+  const { first, eventsGiven, best, isMinimal } = search;
+  return { first, eventsGiven, best, runs: search.runs, isMinimal };
+}
+
+/** Converts a schedule to decisions, and prepares a search. Returns and throws like {@link shrink}. */
+export function searchOf(peer: Peer, schedule: Schedule, effort: ShrinkEffort): Search | null {
+  const { candidates, violation, events } = conversionsOf(peer, schedule);
+  if (violation === null) return null;
+  const trials = new Trials(peer, violation);
+  for (const candidate of candidates) {
+    const first = trials.first(candidate, events, effort.isAdaptive === true);
+    if (first !== null) return new Search(peer, trials, first, events, effort);
+  }
+  throw timingError();
 }
 
 function timingError(): RaftSimError {

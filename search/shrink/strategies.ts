@@ -1,12 +1,13 @@
 /** The orders in which a search uses the removal passes, outlines and local search. */
 import type { OptionValues, Peer } from '../../contract/peer.ts';
+import { Recording } from '../../record/recording.ts';
 import type { Seed } from '../../sim/random/choose.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 import { burstPlaces, fewerCommands, shorterEnding } from './long-log.ts';
 import { searchNeighbors } from './neighbors.ts';
 import { outlineOf } from './outline.ts';
 import { BEGINNING, FINISHING, PASSES } from './passes.ts';
-import { replot } from './replot.ts';
+import { replot, type Tries } from './replot.ts';
 import { isNotWorse, type Search, type Stage } from './search.ts';
 import type { Failing } from './trial.ts';
 
@@ -14,6 +15,9 @@ import type { Failing } from './trial.ts';
 
 /** For a run of more decisions the outline comes first, because its trials are much shorter. */
 const OUTLINE_FIRST = 60;
+/** Random outlines wait for the removal passes, unless the run has more decisions and is too slow for those. */
+const SAMPLES_FIRST = 1_000;
+const NO_TRIES: Tries = { samples: 0, blind: 0, patience: 0 };
 /** A run of fewer decisions has no outline worth shrinking. */
 const MIN_OUTLINED = 6;
 /** The selections of goals to try: per decision of the best run, and at most. */
@@ -25,30 +29,46 @@ const MAX_MUTANTS = 1_000;
 /** The search ends after this many rounds in a row without a gain, or more if the run is long. */
 const IDLE_ROUNDS = 2;
 const DECISIONS_PER_IDLE_ROUND = 8;
+/**
+ * A result of at most this many decisions rarely gets shorter. Its search ends once the runs since
+ * the last gain outnumber both those before it and this many per decision.
+ */
+const SHORT = 8;
+const IDLE_RUNS_PER_DECISION = 10;
 /** If a failure needs bursts of more commands, only two stages follow, each with a share of the budget. */
 const MAX_SHRUNK_COMMANDS = 100;
 const LONG_LOG_SHARE = 1 / 20;
 /** Recording such a run and trying its outline takes as long as about this many runs of it. */
 const OUTLINE_COST_RUNS = 10;
 
-/** Alternates outlines, removal passes and local search for as long as they gain something. */
+/** Searches with previews of the heal phase. If they have misled it, it goes on more carefully. */
 export function* searchAdaptively(search: Search, seed: Seed): Stage {
+  yield* search.begin();
+  do yield* alternate(search, seed);
+  while (!search.settle());
+}
+
+/** Alternates outlines, removal passes and local search for as long as they gain something. */
+function* alternate(search: Search, seed: Seed): Stage {
   const { peer, maxRuns } = search;
   let { first } = search;
   let draws = 0;
   const nextSeed = (): Seed => otherSeed(seed, draws++);
   /** No stage may use more than a third of what is left. */
   const limit = (): number => search.spent + Math.ceil((maxRuns - search.spent) / 3);
-  const outline = (source: Failing, inRounds: boolean, until = limit): Stage =>
+  const isPolished = (): boolean => {
+    const { length, runs, idleRuns } = search;
+    return length <= SHORT && idleRuns > Math.max(runs - idleRuns, IDLE_RUNS_PER_DECISION * length);
+  };
+  const outline = (source: Failing, inRounds: boolean, tries: Tries, until = limit): Stage =>
     search.verifying(function* () {
       if (search.spent >= maxRuns || search.length < MIN_OUTLINED) return;
-      search.charge(source.events);
-      const goals = outlineOf(peer, source.schedule, inRounds);
-      const samples = Math.min(MAX_SAMPLES, SAMPLES_PER_DECISION * search.length);
-      const tries = { samples, blind: 0, patience: samples >> 1 };
+      const pass = 'shorten the outline';
+      const goals = outlineOf(yield* search.record(pass, source), inRounds);
       const offers = replot(source, goals, plainOptionsOf(peer), nextSeed(), tries);
-      yield* search.try('shorten the outline', offers, until());
+      yield* search.try(pass, offers, until(), tries === random ? isPolished : undefined);
     });
+  const random = randomTries(search);
   const prefersRounds = peer.storage === 'hidden' || first.violation.kind === 'liveness';
 
   if (burstPlaces(first).length > 0) {
@@ -57,12 +77,15 @@ export function* searchAdaptively(search: Search, seed: Seed): Stage {
     yield* search.verifying(() => search.tryAll([fewerCommands], limit()));
     // The failure may not need the long log at all, although the bisection has lost it.
     if (isLong() && search.affords(OUTLINE_COST_RUNS, LONG_LOG_SHARE))
-      yield* outline(search.best, prefersRounds, brief);
+      yield* outline(search.best, prefersRounds, random, brief);
     if (isLong()) return yield* search.verifying(() => search.tryAll([shorterEnding], brief()));
     first = search.best;
   }
   for (const inRounds of [prefersRounds, !prefersRounds]) {
-    if (search.length > OUTLINE_FIRST) yield* outline(first, inRounds);
+    if (search.length > OUTLINE_FIRST) yield* outline(first, inRounds, NO_TRIES);
+  }
+  for (const inRounds of [prefersRounds, !prefersRounds]) {
+    if (search.length > SAMPLES_FIRST) yield* outline(first, inRounds, random);
   }
   yield* search.verifying(() => search.tryAll(BEGINNING, limit()));
   let exhausted: Failing | null = null;
@@ -74,11 +97,21 @@ export function* searchAdaptively(search: Search, seed: Seed): Stage {
     if (search.best === before) exhausted = before;
     if (earliest === null || !isNotWorse(earliest, search.best)) earliest = search.best;
     // Starting again from the original can find what the best run has no trace of.
-    yield* outline(round % 3 === 2 ? first : search.best, prefersRounds === (round % 2 === 0));
+    yield* outline(
+      round % 3 === 2 ? first : search.best,
+      prefersRounds === (round % 2 === 0),
+      random,
+    );
     yield* search.verifying(() => {
       const mutants = Math.min(MUTANTS_PER_PAIR * search.length * search.length, MAX_MUTANTS);
-      return search.try('local search', searchNeighbors(search.best, nextSeed(), mutants), limit());
+      return search.try(
+        'local search',
+        searchNeighbors(search.best, nextSeed(), mutants),
+        limit(),
+        isPolished,
+      );
     });
+    if (isPolished() && search.length === before.decisions.length) break;
     idle = search.length < before.decisions.length ? 0 : idle + 1;
     if (idle >= IDLE_ROUNDS + Math.floor(search.length / DECISIONS_PER_IDLE_ROUND)) break;
   }
@@ -86,6 +119,19 @@ export function* searchAdaptively(search: Search, seed: Seed): Stage {
   yield* search.verifying(function* () {
     search.isMinimal = yield* search.tryAll(FINISHING, maxRuns);
   });
+}
+
+/** The numbers of random outlines, which fall as soon as the best run gets shorter. */
+function randomTries(search: Search): Tries {
+  return {
+    blind: 0,
+    get samples(): number {
+      return Math.min(MAX_SAMPLES, SAMPLES_PER_DECISION * search.length);
+    },
+    get patience(): number {
+      return this.samples >> 1;
+    },
+  };
 }
 
 // --- The search in fixed rounds. Its results for a number of runs must not change. ---
@@ -110,7 +156,7 @@ export function* searchInRounds(search: Search, seed: Seed): Stage {
     // Mutants rarely repair a very long outline, or the exact state in which a cluster is stuck.
     const blind = search.length > VERY_LONG || isLiveness ? 0 : BLIND_TRIES;
     const tries = { samples: 0, blind, patience: PATIENCE };
-    const goals = outlineOf(peer, best.schedule);
+    const goals = outlineOf(new Recording(peer, best.schedule, { strict: false }));
     const offers = replot(best, goals, plainOptionsOf(peer), otherSeed(seed, round), tries);
     yield* search.try('shorten the outline', offers, limit);
   }

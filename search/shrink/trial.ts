@@ -1,8 +1,11 @@
 /** Runs candidate schedules and checks whether they still fail in the same way. */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import { identityOf } from '../../record/cause/identity.ts';
+import { identityOf, MAX_DIAGNOSED_EVENTS } from '../../record/cause/identity.ts';
+import { Recording } from '../../record/recording.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import type { Simulation } from '../../sim/engine/simulation.ts';
+import { runSchedule } from '../../sim/run.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -13,7 +16,7 @@ import { withDecisions } from '../../sim/to-decisions.ts';
 import { enact } from './enactment.ts';
 import type { Goal } from './outline.ts';
 import { Punctuality } from './punctuality.ts';
-import { probeFor, type Probe } from './recovery-probe.ts';
+import { exactCut, previewsOf, runWithin, withCut, WHOLE, type Cut } from './early-cut.ts';
 
 /** A schedule of decisions that fails. */
 export interface Failing {
@@ -48,19 +51,25 @@ export interface Candidate {
   readonly goals?: readonly Goal[];
 }
 
+interface Recorded {
+  readonly schedule: Schedule;
+  readonly recording: Recording;
+}
+
 /** Runs candidates of one failure with one peer. */
 export class Trials<S, M extends PeerMessage> {
   runs = 0;
   /** The number of events in all runs so far. */
   events = 0;
-  /** Whether a heal phase may be cut short, so that a result needs {@link verify}. */
-  guesses = false;
   private readonly peer: Peer<S, M>;
   private readonly heals: boolean;
   private readonly symptom: string;
-  /** Null unless the heal phase of a candidate may be cut short. */
-  private readonly probe: Probe | null;
+  /** How the heal phase of a candidate is cut short. */
+  private cut: Cut;
+  /** The identity of the original. */
   private identity: string | undefined;
+  /** The whole recordings of the original and of one later result, and the last one of a preview. */
+  private readonly recordings: Partial<Record<'first' | 'whole' | 'preview', Recorded>> = {};
   /** The schedule that is being shrunk. */
   private original: Schedule | null = null;
   /** For each cluster size, whether the liveness failure occurs without any decisions. */
@@ -71,33 +80,104 @@ export class Trials<S, M extends PeerMessage> {
     this.peer = peer;
     this.heals = violation.kind === 'liveness';
     this.symptom = symptomOf(violation);
-    this.probe = probeFor(violation);
+    this.cut = exactCut(violation);
   }
 
-  /** Runs the original schedule. Returns null if it passes or fails in another way. */
-  first(schedule: Schedule): Failing | null {
-    this.original = schedule;
-    return this.attempt(schedule, undefined);
+  /** Whether the violations of candidates are only guesses, so that a result needs {@link confirm}. */
+  get guesses(): boolean {
+    return this.cut.preview !== undefined;
   }
 
   /**
-   * Runs a result to its end. Returns null unless it has the identity of `first`: the same diagnosis
-   * as well as the same symptom. That costs several runs, so candidates are not held to it.
+   * Runs a conversion of the original, which had `events` events, and starts the counts anew. Returns
+   * null if it passes or fails in another way. With `records`, the run is kept for later use.
    */
-  verify(found: Failing, first: Failing): Failing | null {
-    const whole =
-      this.probe !== null ? this.attempt(found.schedule, found.lineage, false, false) : found;
-    if (whole === null) return null;
-    this.identity ??= this.identityOf(first);
-    // The original may be too long to diagnose.
-    return this.identity === this.symptom || this.identityOf(whole) === this.identity
-      ? whole
-      : null;
+  first(schedule: Schedule, events: number, records: boolean): Failing | null {
+    [this.original, this.runs, this.events] = [schedule, 0, 0];
+    if (records) this.cut = WHOLE;
+    if (!records || events > MAX_DIAGNOSED_EVENTS) return this.attempt(schedule, undefined);
+    const recording = new Recording(this.peer, schedule, { strict: false });
+    [this.runs, this.events] = [1, recording.length];
+    const first = this.failingOf(schedule, recording.worldAt(recording.length));
+    if (first === null) return null;
+    this.original = first.schedule;
+    // The recording fits the result only if no decision was skipped.
+    if (first.decisions.length === schedule.decisions!.length)
+      this.recordings.first = { schedule: first.schedule, recording };
+    return first;
   }
 
-  private identityOf(failing: Failing): string {
-    this.events += failing.events;
-    return identityOf(this.peer, failing.schedule, failing);
+  /**
+   * Selects the shortest preview that shows the liveness failure of `first`, for all later
+   * candidates. Yields after every run.
+   */
+  *shortenHealing({ schedule, violation }: Failing): Generator<void> {
+    if (!this.heals) return;
+    for (const preview of previewsOf(this.peer, schedule, violation)) {
+      const cut = { ...WHOLE, preview };
+      const simulation = simulate<S, M>({ peer: this.peer, ...withCut(schedule, cut) });
+      const last = runWithin(simulation, cut);
+      this.runs++;
+      this.events += simulation.position;
+      const fails = this.failingOf(schedule, simulation) !== null;
+      if (fails) this.cut = { preview, last };
+      yield;
+      if (fails) return;
+    }
+  }
+
+  /** Whether the preview of a result has the identity of `first`. */
+  resembles(found: Failing, first: Failing): boolean {
+    return this.hasIdentity(found, first, () => this.record(found, true));
+  }
+
+  /**
+   * Returns a result as it is when run to its end, or null unless it then has the identity of
+   * `first`: the same diagnosis as well as the same symptom. That takes a recording, so candidates
+   * are not held to it.
+   */
+  confirm(found: Failing, first: Failing): Failing | null {
+    if (found.schedule === first.schedule) return first;
+    const record = (): Recording => this.record(found);
+    let whole = found;
+    if (this.guesses) {
+      // A run that is too long for a diagnosis is too long to record.
+      const isLong = first.events > MAX_DIAGNOSED_EVENTS;
+      const { violation, events } = isLong
+        ? runSchedule(this.peer, found.schedule)
+        : record().result;
+      if (violation === null || symptomOf(violation) !== this.symptom) return null;
+      whole = { ...found, violation, events };
+    }
+    return this.hasIdentity(whole, first, record) ? whole : null;
+  }
+
+  private hasIdentity(found: Failing, first: Failing, record: () => Recording): boolean {
+    const { peer } = this;
+    this.identity ??= identityOf(peer, first.schedule, {
+      ...first,
+      record: () => this.record(first),
+    });
+    // The original may be too long to diagnose.
+    if (this.identity === this.symptom) return true;
+    return identityOf(peer, found.schedule, { ...found, record }) === this.identity;
+  }
+
+  /**
+   * Records a result, unless that was just done. With `mayGuess`, it records a preview. The caller
+   * counts the events, so that the budget does not depend on which recordings are kept.
+   */
+  record({ schedule }: Failing, mayGuess = false): Recording {
+    const { recordings } = this;
+    const isFirst = schedule === this.original;
+    const isPreview = mayGuess && this.guesses && !isFirst;
+    const slot = isFirst ? 'first' : isPreview ? 'preview' : 'whole';
+    if (recordings[slot]?.schedule !== schedule) {
+      const run = isPreview ? withCut(schedule, this.cut) : schedule;
+      const recording = new Recording(this.peer, run, { strict: false });
+      recordings[slot] = { schedule, recording };
+    }
+    return recordings[slot].recording;
   }
 
   /** Whether the peer may be run with the candidate's number of servers. */
@@ -146,7 +226,6 @@ export class Trials<S, M extends PeerMessage> {
     tried: Schedule,
     lineage: Lineage | undefined,
     replacesLost?: boolean,
-    guesses = this.guesses,
   ): Failing | null {
     this.runs++;
     const { peer } = this;
@@ -156,12 +235,18 @@ export class Trials<S, M extends PeerMessage> {
       return null;
     }
     const observer = readsClock ? new Punctuality<M>(peer, tried.config) : undefined;
-    const simulation = simulate<S, M>({ peer, ...tried, lineage, replacesLost, observer });
-    if (this.probe === null) simulation.run();
-    const violation = this.probe !== null ? this.probe(simulation, guesses) : simulation.violation;
+    const schedule = withCut(tried, this.cut);
+    const simulation = simulate<S, M>({ peer, ...schedule, lineage, replacesLost, observer });
+    runWithin(simulation, this.cut);
     this.events += simulation.position;
     // The original is real, even where its conversion to decisions has moved it by microseconds.
     if (observer?.isBroken === true && tried !== this.original) return null;
+    return this.failingOf(tried, simulation);
+  }
+
+  /** The result of a run that has ended, or null if it passed or failed in another way. */
+  private failingOf(tried: Schedule, simulation: Simulation<S, M>): Failing | null {
+    const { violation } = simulation;
     const decided = decisionsOf(simulation);
     if (violation === null || decided === null) return null;
     if (symptomOf(violation) !== this.symptom) return null;

@@ -9,7 +9,7 @@ import {
   hangingCall,
   PATIENCE_ELECTIONS,
 } from '../check/liveness/calls-return.ts';
-import { findLeader, longestElectionUs } from '../check/liveness/liveness.ts';
+import { findLeader, longestElectionUs, patienceUs } from '../check/liveness/liveness.ts';
 import type { Violation } from '../check/violation.ts';
 import type { World } from '../world/world.ts';
 import { intervene } from './recovery-requests.ts';
@@ -109,19 +109,15 @@ function readBack<S, M extends PeerMessage>(world: World<S, M>): void {
   }
 }
 
-/**
- * Returns null if all calls have returned, and the violation if one has had `elections` election
- * timeouts to do so.
- */
+/** Returns null if all calls have returned, and the violation if one has had its time to do so. */
 export function pollLastCalls<S, M extends PeerMessage>(
   world: World<S, M>,
   { sinceUs }: LastCalls,
-  elections = PATIENCE_ELECTIONS,
 ): Violation | 'waiting' | null {
   const { nowUs } = world;
   const call = awaitsReturns(world) ? findOpenCall(world, sinceUs) : undefined;
   if (call === undefined) return null;
-  return nowUs - sinceUs < elections * longestElectionUs(world)
+  return nowUs - sinceUs < patienceUs(world.config, PATIENCE_ELECTIONS * longestElectionUs(world))
     ? 'waiting'
     : hangingCall(call, nowUs - sinceUs);
 }

@@ -19,7 +19,7 @@ import {
   type Outage,
 } from '../check/liveness/availability.ts';
 import { electionObstacles } from '../check/liveness/electability.ts';
-import { longestRoundUs, whyRecoveryIsImpossible } from '../check/liveness/liveness.ts';
+import { longestRoundUs, patienceUs, whyRecoveryIsImpossible } from '../check/liveness/liveness.ts';
 import { electorateOf, isQuorum } from '../check/quorum.ts';
 import { violationOf } from '../check/violation.ts';
 import { commandOf, OPERATOR_CLIENT, requestOf } from '../node/clients.ts';
@@ -194,7 +194,7 @@ function pollElecting<S, M extends PeerMessage>(
   aftermathUs: Us,
 ): Electing | Serving | Outage | null {
   const { nowUs, config, network, queue } = world;
-  const phaseUs = config.durationUs - config.healAtUs;
+  const phaseUs = patienceUs(config);
   const cutOff = heal.cutOff.filter(({ leader, term }) => leadsUnheard(world, leader, term));
   if (
     cutOff[0] !== undefined &&

@@ -16,6 +16,7 @@ import {
   describeExchange,
   findLeader,
   longestElectionUs,
+  patienceUs,
   recoveryProgress,
   whyRecoveryIsImpossible,
   type Missing,
@@ -130,8 +131,6 @@ export class Recovery<S, M extends PeerMessage> {
   hasAwaitedCalls = false;
   /** The wait for open calls with which the run ends, once it has begun. @internal */
   lastCalls: LastCalls | null = null;
-  /** The last sign of a livelock, which has not lasted long enough to count. Checkpoints omit it. @internal */
-  suspectedLivelock: Missing | null = null;
   private livelocks: LivelockDetector | null;
   /** The partial heal in progress, or null. */
   private partial: PartialHeal | null = null;
@@ -175,6 +174,13 @@ export class Recovery<S, M extends PeerMessage> {
     this.livelocks = predatesThirdChecks(world) ? null : new LivelockDetector();
   }
 
+  /** The part of the recovery that is under way. @internal */
+  get stage(): 'faults' | 'probe' | 'requests' | 'last calls' {
+    if (this.lastCalls !== null) return 'last calls';
+    if (this.request !== null || this.calm !== null) return 'requests';
+    return this.healed && this.partial === null ? 'probe' : 'faults';
+  }
+
   /** Ends the chaos phase, and starts a partial heal or the heal phase. */
   heal(): void {
     const { adversaries, injector, network, host, nodes, workload, size } = this.world;
@@ -199,7 +205,7 @@ export class Recovery<S, M extends PeerMessage> {
   private restartClock(): void {
     const { nowUs, config } = this.world;
     this.healedUs = nowUs;
-    this.endUs = nowUs + config.durationUs - config.healAtUs;
+    this.endUs = nowUs + patienceUs(config);
   }
 
   /** Waits for the next poll of the partial heal or the idle stage, or else starts the probe. */
@@ -277,9 +283,9 @@ export class Recovery<S, M extends PeerMessage> {
     if (isDue) {
       const undisturbedUs = world.nowUs - Math.max(sinceUs, this.healedUs, this.aftermathUs);
       const isLong = undisturbedUs > LIVELOCK.elections * longestElectionUs(world);
-      this.suspectedLivelock = { code: 'livelock', facts };
-      if ((isLong && count >= LIVELOCK.messages) || count > LIVELOCK.anyway)
-        this.fail(this.suspectedLivelock);
+      const isExpected = world.config.preview?.code === 'livelock';
+      if (isExpected || (isLong && count >= LIVELOCK.messages) || count > LIVELOCK.anyway)
+        this.fail({ code: 'livelock', facts });
     } else if (count > LIVELOCK.anyway) world.cutShort(describeExchange(facts));
   }
 
@@ -312,7 +318,6 @@ export class Recovery<S, M extends PeerMessage> {
   /** Checks at `endUs` whether the cluster recovered, and either finishes or extends the run. */
   timeIsUp(): void {
     const { world } = this;
-    const { healAtUs, durationUs } = world.config;
     if (this.lastCalls !== null) return this.pollCalls(this.lastCalls);
     if (this.calm !== null) return this.pollCalm(this.calm);
     if (this.partial !== null) {
@@ -341,14 +346,14 @@ export class Recovery<S, M extends PeerMessage> {
       }
       this.deadlineUs = null;
       this.liveness = liveness;
-      const phaseUs = durationUs - healAtUs;
-      const settledUs = this.aftermathUs + phaseUs;
+      const phaseUs = patienceUs(world.config);
+      const settledUs = world.config.preview === undefined ? this.aftermathUs + phaseUs : 0;
+      const electionsUs = MIN_ELECTIONS * (world.peer.adapterTraits?.longestElectionUs ?? 0);
       const mayRecover =
         liveness.closing || (liveness.verdict !== 'recovered' && settledUs > this.endUs);
       const isEarly =
         liveness.verdict !== 'recovered' &&
-        this.endUs <
-          this.healedUs + MIN_ELECTIONS * (world.peer.adapterTraits?.longestElectionUs ?? 0);
+        this.endUs < this.healedUs + patienceUs(world.config, electionsUs);
       if (isEarly || (mayRecover && this.endUs < this.healedUs + (1 + MAX_EXTENSIONS) * phaseUs)) {
         this.progress = recoveryProgress(world, earlier);
         this.meter = null;
@@ -381,8 +386,8 @@ export class Recovery<S, M extends PeerMessage> {
   private pollIdle(idle: IdleStage): void {
     const { world } = this;
     const { healAtUs, durationUs } = world.config;
-    const patienceUs = Math.max(durationUs - healAtUs, MIN_ELECTIONS * longestElectionUs(world));
-    const result = pollIdleStage(world, idle, this.aftermathUs, patienceUs);
+    const fullUs = Math.max(durationUs - healAtUs, MIN_ELECTIONS * longestElectionUs(world));
+    const result = pollIdleStage(world, idle, this.aftermathUs, patienceUs(world.config, fullUs));
     if (result !== null && 'code' in result) [this.idle, this.idleFinding] = [null, result];
     else this.idle = result;
     this.continueHealing();
@@ -433,14 +438,14 @@ export class Recovery<S, M extends PeerMessage> {
 
   private continueRequest(request: RecoveryRequest): void {
     const { world } = this;
-    const { healAtUs, durationUs } = world.config;
+    const phaseUs = patienceUs(world.config);
     const failure = failedTransfer(world, request);
     if (failure !== null) this.fail(failure);
     else if (isDone(world, request)) this.beginRequest(requestAfter(world, request));
-    else if (world.nowUs - request.sinceUs < durationUs - healAtUs) this.submitRequest(request);
+    else if (world.nowUs - request.sinceUs < phaseUs) this.submitRequest(request);
     else if (
       isDisrupted(world, request) &&
-      world.nowUs - request.sinceUs < MAX_EXTENSIONS * (durationUs - healAtUs)
+      world.nowUs - request.sinceUs < MAX_EXTENSIONS * phaseUs
     )
       this.submitRequest(request);
     else if (this.isCatchingUp()) {

@@ -155,6 +155,13 @@ export interface SimulationConfig extends RuleChoice {
    * With `compacted`, every server first takes a snapshot. Default: a client writes at once.
    */
   readonly idle?: 'plain' | 'compacted' | undefined;
+  /**
+   * Makes the run a preview, in which no check of the recovery waits for longer than `waitUs`, and the
+   * first sign of the violation `code` counts. Its verdict is only a guess, so no file holds this.
+   *
+   * @internal
+   */
+  readonly preview?: { readonly waitUs: Us; readonly code: string } | undefined;
 }
 
 export const DEFAULT_LIMITS: LimitConfig = { maxEvents: 10_000_000, maxEventsPerInstant: 10_000 };
@@ -302,6 +309,7 @@ export function uniformConfig(config: SimulationConfig): SimulationConfig {
     uniqueIds: config.uniqueIds,
     recovery: config.recovery,
     idle: config.idle,
+    preview: config.preview,
     checks: config.checks,
     without: config.without,
     with: config.with,

@@ -222,7 +222,7 @@ export function whyRecoveryIsImpossible(world: RecoveringWorld, aftermathUs: Us)
   if (phaseUs < 4 * service.applyMaxUs) {
     return `a heal phase of ${phaseUs} us is shorter than four times the ${service.applyMaxUs} us for which a service may apply`;
   }
-  if (aftermathUs + phaseUs > nowUs) {
+  if (aftermathUs + phaseUs > nowUs && world.config.preview === undefined) {
     return `events delayed by faults arrive as late as ${aftermathUs} us`;
   }
   return null;
@@ -236,6 +236,14 @@ export function longestRoundUs({ network, disk }: SimulationConfig): Us {
 /** The longest election timeout: that of the configuration, or the peer's own. */
 export function longestElectionUs({ config, peer }: RecoveringWorld): Us {
   return Math.max(config.raft.electionTimeoutMaxUs, peer?.adapterTraits?.longestElectionUs ?? 0);
+}
+
+/** How long a check waits: for `fullUs`, by default one heal phase, or less in a preview. */
+export function patienceUs(
+  { preview, durationUs, healAtUs }: SimulationConfig,
+  fullUs: Us = durationUs - healAtUs,
+): Us {
+  return Math.min(fullUs, preview?.waitUs ?? Infinity);
 }
 
 /** The servers that are expected to recover. */
