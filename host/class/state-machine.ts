@@ -91,7 +91,7 @@ export class StateMachine {
       // A class may pass on its no-ops too.
       if (given === null && (command ?? null) === null) continue;
       const index = given ?? this.indexOf(command);
-      const entry = this.entryAt(index);
+      const entry = this.applicableAt(index);
       const agrees =
         entry !== undefined &&
         (entry.kind !== undefined || applier.isCommand(command, entry.command));
@@ -164,13 +164,19 @@ export class StateMachine {
     return restored.skipped[index - restored.history.length - 1];
   }
 
+  /** A class may go on applying from its memory while it stores a leader's snapshot of those entries. */
+  private applicableAt(index: number): LogEntry | undefined {
+    const isPending = index > this.index && index <= this.log.snapshotIndex;
+    return this.entryAt(index) ?? (isPending ? this.restored.history[index - 1] : undefined);
+  }
+
   private maySkip({ command }: LogEntry): boolean {
     return ownerOf(command) < 0 || this.applied.has(command);
   }
 
   private indexOf(command: unknown): number {
     let index = this.index + 1;
-    for (let entry; (entry = this.entryAt(index)) && this.maySkip(entry); index++) {
+    for (let entry; (entry = this.applicableAt(index)) && this.maySkip(entry); index++) {
       if (entry.kind === undefined && this.applier.isCommand(command, entry.command)) break;
     }
     return index;
@@ -178,7 +184,7 @@ export class StateMachine {
 
   private advanceTo(index: number, entry: LogEntry): void {
     for (let next; this.index + 1 < index;) {
-      if ((next = this.entryAt(this.index + 1)) === undefined || !this.maySkip(next)) break;
+      if ((next = this.applicableAt(this.index + 1)) === undefined || !this.maySkip(next)) break;
       this.accept(this.index + 1, next);
     }
     if (index === this.index + 1) return this.accept(index, entry);

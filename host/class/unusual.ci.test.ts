@@ -62,3 +62,22 @@ test.each([
   const unique = `const id = ${draw}; this.ids ??= new Set(); console.assert(!this.ids.has(id)); this.ids.add(id);\n`;
   await passing([[place, unique + place]], {}, 1, 6);
 });
+
+test("a follower may apply its committed entries while it stores a leader's snapshot", async () => {
+  const edits = [
+    ['SNAPSHOT_EVERY = 20', 'SNAPSHOT_EVERY = 3'],
+    // It leaves the last committed entry for later.
+    [
+      'await this.commit(Math.min(leaderCommit, prevLogIndex + entries.length));',
+      'this.due = Math.max(this.due ?? 0, Math.min(leaderCommit, prevLogIndex + entries.length));\nawait this.commit(entries.length > 0 ? this.due - 1 : this.due);',
+    ],
+    [
+      '      await this.compact(snapshot);\n',
+      `const stored = this.compact(snapshot);
+      const { command = null } = this.log[this.commitIndex - this.snapshot.index] ?? {};
+      if (this.due > this.commitIndex && command !== null) this.options.machine.apply(this.commitIndex + 1, command);
+      await stored;\n`,
+    ],
+  ];
+  await passing(edits, {}, 1, 12);
+});
