@@ -49,6 +49,26 @@ export class PlacedError extends Error {
   }
 }
 
+/** An error of a host that has more to say than may enter the identity of its failure. */
+export class AdvisedError extends Error {
+  /** A clause that the violation's message ends with. */
+  readonly advice: string | undefined;
+
+  constructor(message: string, advice: string | undefined) {
+    super(message);
+    this.advice = advice;
+  }
+}
+
+/** The {@link AdvisedError.advice} of any thrown value. Never throws. */
+export function adviceIn(error: unknown): string | undefined {
+  try {
+    return error instanceof AdvisedError ? error.advice : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /** The {@link PlacedError.misapplied} of any thrown value. Never throws. */
 export function misapplicationIn(error: unknown): Misapplication | undefined {
   try {

@@ -20,8 +20,10 @@ import {
   type WriteToken,
 } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
+import { AdvisedError } from '../../lib/source-locations.ts';
 import { isSameConfiguration } from '../../sim/check/quorum.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
+import { partText } from '../../sim/node/values.ts';
 import { copyJson } from '../realm/copy.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
 import { withoutProbes } from '../realm/instrument.ts';
@@ -30,7 +32,7 @@ import type { ClassShown, Json } from '../realm/runtime.ts';
 import { isObject, serverNamed, valueAt } from './fields.ts';
 import { FreshRandomness } from './fresh-randomness.ts';
 import type { ClassMessage, Outgoing, Vocabulary } from './messages.ts';
-import { HostedServer } from './server.ts';
+import { captureStack, guestLinesIn, HostedServer, nameOf } from './server.ts';
 import { StateMachine, type Applier } from './state-machine.ts';
 import { StoreFollower } from './store-follower.ts';
 import { decode, Storage, type EntryFormat, type Writer } from './storage.ts';
@@ -66,6 +68,8 @@ const TIMER_NAMES: Readonly<Record<TimerMeaning | 'other' | 'call', readonly str
 const MAX_FLUSHES = 16;
 /** More messages than this from a server to itself in one step count as an endless loop. */
 const MAX_LOOPBACKS = 10_000;
+/** The senders of the last of them are recorded, because they are the ones that repeat. */
+const TRACED_LOOPBACKS = 50;
 
 const ROLES = new Map<unknown, Role>();
 
@@ -108,6 +112,8 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   private answers: { readonly id: RequestId; readonly isRefused: boolean }[] = [];
   private returns: Returned[] = [];
   private readonly loopbacks: GuestInput[] = [];
+  /** Set near the end of an endless loop, with the last request or message of the loop. */
+  private loop: { body?: unknown; stack?: Error } | null = null;
   private hasRun = false;
   private flushes = 0;
 
@@ -226,9 +232,11 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   protected afterStep(): void {
     if (!this.hasRun) return this.arm();
     for (let count = 0; this.loopbacks.length > 0; count++) {
-      if (count === MAX_LOOPBACKS) throw new Error('it keeps sending messages to itself');
+      if (count === MAX_LOOPBACKS) throw this.loopError();
+      if (count === MAX_LOOPBACKS - TRACED_LOOPBACKS) this.loop = {};
       this.run(this.loopbacks.shift()!);
     }
+    this.loop = null;
     this.hasRun = false;
     const { effects, storage } = this;
     this.shown = this.realm.show();
@@ -254,6 +262,17 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
       for (const each of this.returns.splice(0)) this.report(each);
     }
     this.arm();
+  }
+
+  private loopError(): Error {
+    const stack = guestLinesIn(this.loop?.stack);
+    const text = `sends ${partText(this.loop?.body, 120)} to itself`;
+    const advice =
+      stack[0] && `where ${stack.slice(0, 2).map(nameOf).join(', called from ')} ${text}`;
+    const sources = [{ action: 'send', to: this.config.id, text, stack }];
+    return Object.assign(new AdvisedError('it keeps sending messages to itself', advice), {
+      sources,
+    });
   }
 
   private readMessage(sent: Outgoing): ClassMessage {
@@ -420,6 +439,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     if (to === NONE) throw new TypeError(`the receiver of a message is ${describeValue(name)}`);
     const body = copyJson(given ?? null);
     if (to === id) {
+      if (this.loop !== null && request === null) this.loop = { body, stack: captureStack() };
       this.loopbacks.push(toInput(id, { type: 'Other', body, call, claims: null }));
       return;
     }

@@ -6,6 +6,7 @@ import type {
   PeerConfig,
   PeerMessage,
   PeerView,
+  SourceLocation,
 } from '../../contract/index.ts';
 import { originalLocation } from '../../lib/source-locations.ts';
 import { timerOriginLine } from '../../lib/timer-origin.ts';
@@ -26,7 +27,7 @@ import {
 /** More event loop turns than this in one step count as an endless loop. */
 const MAX_TURNS = 10_000;
 
-/** The guest's frame is at most this deep in the stack when it sets a timer. */
+/** The guest's frame is at most this deep in the stack when it calls its host. */
 const MAX_FRAMES = 16;
 /** The timers whose names say nothing about their purpose. */
 const UNEXPLAINED = /^(?:\d|timeout|call)/;
@@ -116,10 +117,7 @@ export abstract class HostedServer<M extends PeerMessage> {
   /** Must be called while the guest sets the timer. An interval keeps its first origin. */
   protected noteOrigin(id: number): void {
     if (this.config.diagnostics !== true || this.origins.has(id)) return;
-    const { stackTraceLimit } = Error;
-    Error.stackTraceLimit = MAX_FRAMES;
-    this.origins.set(id, new Error('set here'));
-    Error.stackTraceLimit = stackTraceLimit;
+    this.origins.set(id, captureStack());
   }
 
   private get sharedUs(): number {
@@ -155,8 +153,9 @@ export abstract class HostedServer<M extends PeerMessage> {
   protected fire({ id, kind, atMs, dueUs, queue }: Timer): void {
     const { timers } = this;
     if (this.origins.size > 0 && UNEXPLAINED.test(queue?.name ?? '')) {
-      const line = guestLineIn(this.origins.get(id)?.stack ?? '');
-      if (line !== undefined) this.effects.push({ type: 'log', text: timerOriginLine(line) });
+      const [line] = guestLinesIn(this.origins.get(id));
+      if (line !== undefined)
+        this.effects.push({ type: 'log', text: timerOriginLine(nameOf(line)) });
     }
     timers.nowMs = Math.max(timers.nowMs, atMs);
     // A timer without a delay fires within the instant in which it was set.
@@ -182,11 +181,28 @@ export abstract class HostedServer<M extends PeerMessage> {
   }
 }
 
-/** The innermost `file:line` of the guest in a stack trace, other than in a substitute for a module. */
-function guestLineIn(stack: string): string | undefined {
-  return framesOf(stack)
+/** Must be called while the guest calls its host. The stack is only formatted when it is read. */
+export function captureStack(): Error {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = MAX_FRAMES;
+  const error = new Error('called here');
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
+}
+
+/** The guest's lines in a stack trace, innermost first, other than those in a substitute for a module. */
+export function guestLinesIn(error: Error | undefined): SourceLocation[] {
+  return framesOf(error?.stack ?? '')
     .filter((place) => /\.realm:\d+:\d+$/.test(place))
     .map((place) => originalLocation(place))
-    .filter((place) => !/realm[/\\]modules[/\\]|\.realm:/.test(place))[0]
-    ?.replaceAll(/^.*[/\\]|:\d+$/g, '');
+    .filter((place) => !/realm[/\\]modules[/\\]|\.realm:/.test(place))
+    .map((place) => {
+      const [, file = place, line] = /^(.*):(\d+):\d+$/.exec(place) ?? [];
+      return { file, line: Number(line) };
+    });
+}
+
+/** `raft.ts:12`. */
+export function nameOf({ file, line }: SourceLocation): string {
+  return `${file.replace(/^.*[/\\]/, '')}:${line}`;
 }

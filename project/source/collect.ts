@@ -96,9 +96,7 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
       if (isWatched) this.notes.push(...(result.sources ?? []));
       return result;
     } catch (error) {
-      // A step that throws has no result, so its error carries the notes.
-      const { sources } = (error ?? {}) as Pick<StepResult<unknown>, 'sources'>;
-      if (isWatched && Array.isArray(sources)) this.notes.push(...(sources as TracedNote[]));
+      if (isWatched) this.notes.push(...(sourcesIn(error) ?? []));
       throw error;
     }
   }
@@ -108,13 +106,23 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     budget: number | ProbeChannel,
   ): StepResult<unknown> {
     const trace = new StepTrace(this.text, budget);
+    let reported: TracedNote[] | null = null;
     try {
       return trace.run(step);
+    } catch (error) {
+      reported = sourcesIn(error);
+      throw error;
     } finally {
-      this.notes.push(...trace.notes());
+      this.notes.push(...(reported ?? trace.notes()));
       this.pausesLeft -= trace.pauses;
     }
   }
+}
+
+/** A step that throws has no result, so its error may carry the notes. */
+function sourcesIn(error: unknown): TracedNote[] | null {
+  const { sources } = (error ?? {}) as Pick<StepResult<unknown>, 'sources'>;
+  return Array.isArray(sources) ? (sources as TracedNote[]) : null;
 }
 
 /**

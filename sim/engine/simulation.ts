@@ -97,7 +97,7 @@ import { checkNeeds, Supplies } from './supplies.ts';
 import { fireTicks } from './ticks.ts';
 import { TraceHash, highWord } from './trace-hash.ts';
 import { unboxed } from '../../lib/numbers.ts';
-import { misapplicationIn } from '../../lib/source-locations.ts';
+import { adviceIn, misapplicationIn } from '../../lib/source-locations.ts';
 
 /** Creates the scheduler of a run. It is called after the nodes exist, before the first event. */
 export type SchedulerFactory<S, M extends PeerMessage> = (world: World<S, M>) => Scheduler;
@@ -678,7 +678,7 @@ function reportThrown<S, M extends PeerMessage>(
   } else if (shapeError === null) {
     const facts = { error: describeThrown(error), during };
     const [place = '', caller] = thrownThrough(error);
-    const threw = contractViolation(peer, { code: 'threw', facts }, place);
+    const threw = contractViolation(peer, { code: 'threw', facts, advice: adviceIn(error) }, place);
     const misapplied = misapplicationIn(error);
     checker.report({ ...threw, ...(caller && { caller }), ...(misapplied && { misapplied }) });
     observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
