@@ -8,10 +8,19 @@ export interface Focus {
   readonly actions: readonly SourceAction[];
   /** The receiver, if a message to one server is meant. */
   readonly to?: PeerId | undefined;
+  /** @internal The type of the message, if one is meant. */
+  readonly type?: string | undefined;
   /** The id of the request, if the answer to one is meant. */
   readonly request?: string | undefined;
   /** @internal Whether the match index is meant, and not the next index that usually changes with it. */
   readonly isMatch?: boolean | undefined;
+  /**
+   * @internal Set if something is missing after the last of the actions, which is right in itself. With
+   * `unsaved`, that is so only if the step does not go on to write to the disk.
+   */
+  readonly write?: 'incomplete' | 'unsaved' | undefined;
+  /** @internal Whether no line is wanted unless the step took one of the actions. */
+  readonly isExact?: boolean | undefined;
   /** The function whose line is wanted. If no action passed through it, no line is named. */
   readonly within?: string | undefined;
 }

@@ -2,7 +2,7 @@
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
-import { diagnosisRows, type Conflict } from '../../record/cause/conflict.ts';
+import { describeLines, diagnosisRows, type Conflict } from '../../record/cause/conflict.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
@@ -28,10 +28,12 @@ export function conflictLines(conflict: Conflict | null): string[] {
 /** The rows of the cause or the suspects, with their lines of code. */
 export function diagnosisLines(conflict: Conflict): string[] {
   const indent = label('');
-  return diagnosisRows(conflict).flatMap((row) => [
+  const [verb, places = ''] = describeLines(conflict) ?? [];
+  const rows = diagnosisRows(conflict).flatMap((row) => [
     ...wrapRow(label(row.label), row.text),
     ...row.below(COLUMNS - indent.length).map((line) => indent + line),
   ]);
+  return verb === 'Look at' ? [...wrapRow(label(verb), places), ...rows] : rows;
 }
 
 /** Prints the disabled checks, unless there are none worth naming. */

@@ -12,7 +12,7 @@ import { Recording } from '../../record/recording.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { suspectRequests } from '../../record/cause/conflict.ts';
+import { listedSuspects, suspectRequests } from '../../record/cause/conflict.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
@@ -160,7 +160,10 @@ describe('a class', () => {
     expect(text).toBe('n3 voted for n1 in term 1, and answered without storing it');
     expect(source).toMatchObject({ function: 'receive', text: 'sets vote from 0 to 1' });
     expect(textOf(source!)).toBe('this.vote = from;');
-    const files = suspects!.flatMap((each) => [each.source!, ...each.source!.callers]);
+    const files = listedSuspects(suspects).flatMap((each) => [
+      each.source!,
+      ...each.source!.callers,
+    ]);
     expect(new Set(files.map(({ file }) => basename(file)))).toEqual(new Set(['timed-raft.ts']));
   });
 

@@ -5,6 +5,7 @@ import { withSources, type Conflict } from '../../record/cause/conflict.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Focus, SourceExcerpt, SourceRequest } from '../../record/source.ts';
 import { collectNotes } from './collect.ts';
+import { decidingFrame, isUnawaited } from './deciding-frame.ts';
 import { SourceText } from './source-text.ts';
 import type { TracedNote } from './traced-notes.ts';
 
@@ -40,8 +41,8 @@ export function locateEvents(
     const notes = recording.sources?.(events) ?? collectNotes(recording, events, text);
     return requests.map(({ event, focus }, at) => {
       const own = notes[at] ?? [];
-      const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus);
-      return note && excerptOf(note, text);
+      const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus, text);
+      return note && excerptOf(note, focus, text);
     });
   } catch {
     // Some runtimes have no inspector, and the violation must be reported anyway.
@@ -75,11 +76,18 @@ function thrownIn(
   };
 }
 
-function chooseNote(notes: readonly TracedNote[], focus: Focus | undefined): TracedNote | null {
+function chooseNote(
+  notes: readonly TracedNote[],
+  focus: Focus | undefined,
+  text: SourceText,
+): TracedNote | null {
   const located = notes
     .map((note) => cutAt(note, focus?.within))
     .filter(({ stack }) => stack.length > 0);
-  const actions = [...(focus?.actions ?? []), ...BY_IMPORTANCE];
+  const { actions: wanted = [], write, isExact = false } = focus ?? {};
+  const incomplete = write && incompleteNote(located, focus!, text);
+  if (incomplete || (write && isExact)) return incomplete ?? null;
+  const actions = isExact ? wanted : [...wanted, ...BY_IMPORTANCE];
   // The action that is wanted may come after the end of a partial trace.
   for (const action of notes.some(({ isPartial }) => isPartial) ? actions.slice(0, 1) : actions) {
     const alike = located.filter((note) => note.action === action);
@@ -90,12 +98,34 @@ function chooseNote(notes: readonly TracedNote[], focus: Focus | undefined): Tra
       (request !== undefined && request === focus?.request);
     // The text of a note has the program's own name for the field.
     const match = alike.findLast(
-      ({ text = '' }) => focus?.isMatch === true && /match|acked/i.test(text),
+      (each) => focus?.isMatch === true && /match|acked/i.test(each.text ?? ''),
     );
-    const note = alike.find(isMeant) ?? match ?? other;
+    const note =
+      alike.find((each) => isMeant(each) && each.type === focus?.type) ??
+      alike.find(isMeant) ??
+      match ??
+      other;
     if (note !== undefined) return note;
   }
   return null;
+}
+
+/** The last change, next to which something is missing, or a write of it for which nobody waits. */
+function incompleteNote(
+  notes: readonly TracedNote[],
+  { actions, write }: Focus,
+  text: SourceText,
+): TracedNote | null {
+  const at = notes.findLastIndex(({ action }) => action !== 'write' && actions.includes(action));
+  const change = notes[at] ?? null;
+  const writes = notes.filter(
+    ({ action }, i) =>
+      action === 'write' && (i > at || notes[i]!.stack[0]!.function === change?.stack[0]!.function),
+  );
+  if (write === 'unsaved') return writes.some((each) => notes.indexOf(each) > at) ? null : change;
+  if (!actions.includes('write')) return change;
+  const unawaited = writes.findLast(({ stack }) => stack.some((each) => isUnawaited(each, text)));
+  return unawaited ?? change ?? writes.at(-1) ?? null;
 }
 
 /** Drops the frames inside the function `name`, or all of them if it is not on the stack. */
@@ -106,19 +136,13 @@ function cutAt(note: TracedNote, name: string | undefined): TracedNote {
   return { ...note, text: undefined, stack: at < 0 ? [] : note.stack.slice(at) };
 }
 
-function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {
+function excerptOf(note: TracedNote, focus: Focus | undefined, text: SourceText): SourceExcerpt {
   // A callback adds nothing to the function that contains it.
   const stack = note.stack.filter(
     (each, at, all) =>
       at === 0 || each.file !== all[at - 1]!.file || each.function !== all[at - 1]!.function,
   );
-  const isOwnLine = note.action === 'handle' || note.request !== undefined;
-  const deciding = stack.findIndex(
-    (each, at) =>
-      note.text === 'throws' ||
-      !(isPlumbing(each, stack[at + 1], text) || (!isOwnLine && isHelper(each, text))),
-  );
-  const at = Math.max(0, deciding);
+  const at = decidingFrame(note, stack, focus, text);
   const own = stack[at]!;
   const isOwnCondition = stack
     .slice(0, at + 1)
@@ -137,34 +161,6 @@ function excerptOf(note: TracedNote, text: SourceText): SourceExcerpt {
         ? null
         : { first, lines: lines.slice(first - 1, own.line + CONTEXT_LINES) },
   };
-}
-
-const MIN_PLUMBING_CALLS = 4;
-const MAX_PLUMBING_LINES = 20;
-
-/** Whether a function is short, is called from many places, and tests nothing of Raft's. */
-function isPlumbing(
-  location: SourceLocation,
-  caller: SourceLocation | undefined,
-  text: SourceText,
-): boolean {
-  const own = text.functionAt(location);
-  if (own === null || caller === undefined || own.body.length > MAX_PLUMBING_LINES) return false;
-  const decides = own.body.some((line) =>
-    /\b(?:if|switch|for|while)\b.*(?:term|vote|index|log|commit|role|state)/i.test(line),
-  );
-  const calls = text.linesOf(caller.file).filter((line) => line.includes(`${own.name}(`));
-  return !decides && calls.length > MIN_PLUMBING_CALLS;
-}
-
-/** Whether a function only does what its caller has decided. */
-function isHelper(location: SourceLocation, text: SourceText): boolean {
-  const { name = location.function ?? '', body } = text.functionAt(location) ?? {};
-  if (/(?:^|[._#])persist\w*$/i.test(name)) return true;
-  if (body === undefined) return false;
-  const isPort = /^[_#]*(?:save|store|send|call|reply|emit|write|set|commit)/i.test(name);
-  if (body.length <= (isPort ? 6 : 3)) return true;
-  return body.length <= 8 && !/\b(?:if|switch)\b/.test(body.join('\n'));
 }
 
 function shorten<T extends SourceLocation>(location: T): T {

@@ -36,6 +36,8 @@ export class ProbeTracer implements ProbeListener {
   private readonly watcher: Watcher;
   private readonly places = new Map<number, Place | null>();
   private readonly isState = new WeakMap<object, boolean>();
+  /** For a line, the last `return` of the functions that its own function had called. */
+  private readonly results = new Map<TracedLine, TracedLine>();
   private findState: () => object | null = () => null;
   private count = 0;
   /** The latest line of each active call, outermost first. */
@@ -43,6 +45,15 @@ export class ProbeTracer implements ProbeListener {
     [];
   /** The line that has begun and not ended, if the last probe was before one. */
   private running: TracedLine | null = null;
+
+  /** The last line that ended, or the one whose result it has only returned. */
+  private ended: TracedLine | undefined;
+  /** The last `return`, unless it returned a promise. */
+  private returned: {
+    readonly line: TracedLine;
+    readonly value: unknown;
+    readonly origin: TracedLine;
+  } | null = null;
 
   private readonly channel: ProbeChannel;
 
@@ -82,13 +93,14 @@ export class ProbeTracer implements ProbeListener {
       const place = this.placeOf(line, column);
       if (place === null) return;
       const self = receiverOf(getSelf);
-      if (isPackage(place.file) && !this.watcher.owners.has(place.file) && !this.holdsState(self))
-        return;
+      const isOwn = !isPackage(place.file) || this.text.isAboutRaft(place.file);
+      if (!isOwn && !this.watcher.owners.has(place.file) && !this.holdsState(self)) return;
       this.count++;
       const { running } = this;
       const own = this.note(kind, place);
       const isDone = kind === 'after' || kind === 'return';
       this.running = isDone ? null : own;
+      if (isDone) this.noteEnd(own, kind === 'return', values[0]);
       if (kind === 'return' && Object(values[0]) !== values[0] && values[0] !== undefined)
         own.call.returned = partText(values[0], 40);
       // A state in a closure or in private fields is copied, which takes a millisecond.
@@ -109,7 +121,7 @@ export class ProbeTracer implements ProbeListener {
   locate(mayHaveEnded: boolean): TracedLine | undefined {
     let line: TracedLine | undefined;
     this.guarded(() => {
-      line = mayHaveEnded ? this.lines.at(-1) : this.unwind().open.at(-1)?.line;
+      line = mayHaveEnded ? (this.running ?? this.ended) : this.unwind().open.at(-1)?.line;
     });
     return line;
   }
@@ -119,7 +131,12 @@ export class ProbeTracer implements ProbeListener {
       const { id, origin: line } = values[0] as { id: string; origin: TracedLine | undefined };
       // A promise may have been settled in an earlier step, whose lines are not in this trace.
       if (line === undefined || !this.lines.includes(line)) return;
-      this.watcher.observations.push({ action: 'answer', line, request: id });
+      this.watcher.observations.push({
+        action: 'answer',
+        line,
+        request: id,
+        result: this.results.get(line),
+      });
     }
     const action = PORT_ACTIONS.find(([pattern]) => pattern.test(method))?.[1];
     if (action === undefined) return;
@@ -129,6 +146,19 @@ export class ProbeTracer implements ProbeListener {
       if (action !== null) this.watcher.observations.push({ action, line: actor });
       this.watcher.scan(values, actor);
     });
+  }
+
+  private noteEnd(line: TracedLine, isReturn: boolean, value: unknown): void {
+    const inner = this.returned?.line.call.caller?.call === line.call ? this.returned : null;
+    const passesOn =
+      isReturn && inner !== null && value !== undefined && Object.is(value, inner.value);
+    this.ended = passesOn ? inner.origin : line;
+    if (!passesOn && inner !== null) this.results.set(line, inner.origin);
+    if (isReturn)
+      this.returned =
+        typeof value === 'object' && value !== null && 'then' in value
+          ? null
+          : { line, value, origin: this.ended };
   }
 
   /** The purity guard is meant for the peer, and an error here must not reach the peer. */

@@ -16,9 +16,12 @@ const HEADERS = [
 /** The first line of a method or an arrow function whose parameters take several lines. */
 const LONG_HEADER = /^\s*(?:[a-z]+ )*(?!(?:if|for|while)\b)([\w$#]+)(?: = (?:async )?)?\(\{?$/;
 
+const RAFT_NAMES = /votedFor|currentTerm|commit(?:ted)?Index|(?:last|prev)Log(?:Index|Term)/i;
+
 /** The files of one request. They are not kept, because the user may edit them. */
 export class SourceText {
   private readonly files = new Map<string, readonly string[]>();
+  private readonly aboutRaft = new Map<string, boolean>();
 
   /** The lines of a file; none if it cannot be read, as when a program was built elsewhere. */
   linesOf(file: string): readonly string[] {
@@ -26,8 +29,21 @@ export class SourceText {
     return this.files.get(file)!;
   }
 
-  /** The innermost named function that contains a line, or null if none is recognised. */
-  functionAt({ file, line }: SourceLocation): { name: string; body: readonly string[] } | null {
+  /** Whether a file names Raft's variables, which tells a Raft's package from those that it uses. */
+  isAboutRaft(file: string): boolean {
+    if (!this.aboutRaft.has(file))
+      this.aboutRaft.set(
+        file,
+        this.linesOf(file).some((line) => RAFT_NAMES.test(line)),
+      );
+    return this.aboutRaft.get(file)!;
+  }
+
+  /** The innermost named function that contains a line, from line `first` on, or null if none is recognised. */
+  functionAt({
+    file,
+    line,
+  }: SourceLocation): { name: string; first: number; body: readonly string[] } | null {
     const lines = this.linesOf(file);
     let depth = Infinity;
     let isInSignature = false;
@@ -43,7 +59,7 @@ export class SourceText {
         (each, i) =>
           i > at && each.trim() !== '' && indentOf(each) <= depth && !/^\s*[)}].*\{$/.test(each),
       );
-      return { name, body: lines.slice(at, end < 0 ? lines.length : end) };
+      return { name, first: at + 1, body: lines.slice(at, end < 0 ? lines.length : end) };
     }
     return null;
   }

@@ -23,6 +23,8 @@ import { Watcher, type Observation } from './watcher.ts';
 export interface TracedNote extends SourceNote {
   /** The request that an `answer` ends, if that is known. */
   readonly request?: string;
+  /** The type of the message that a `send` sends. */
+  readonly type?: string;
   readonly condition?: Condition | undefined;
   /** The line that called the condition. */
   readonly tested?: SourceLocation | undefined;
@@ -119,7 +121,10 @@ export class StepTrace {
     const stackOf = (line: TracedLine): SourceLocation[] =>
       callStack(line).flatMap((each) => (files.has(each.file) ? this.locate(each) : []));
     const ran = this.result === null ? own.slice(-MAX_LAST_LINES).map(stackOf) : undefined;
-    return observations.map(({ line, ...rest }) => {
+    return observations.map(({ line: acting, result, ...rest }) => {
+      // An adapter is named only if it has answered without a result from the Raft.
+      const line = result !== undefined && stackOf(acting).length === 0 ? result : acting;
+      const isAdapters = rest.request !== undefined && stackOf(line).length === 0;
       const stack = callStack(line).filter(({ file }) => files.has(file));
       const calls = new Set(stack.map(({ call }) => call));
       const test = own.findLast(
@@ -133,7 +138,7 @@ export class StepTrace {
       const condition = test && { ...this.locate(test), returned: test.call.returned! };
       return {
         ...rest,
-        stack: stackOf(line),
+        stack: isAdapters ? callStack(line).map((each) => this.locate(each)) : stackOf(line),
         isPartial,
         condition,
         tested: test && this.locate(test.call.caller!),
@@ -173,7 +178,9 @@ export class StepTrace {
     const files = ran.filter(
       (file) => !this.generated.has(file) && !(hasAdapter && isGlue(file) && !isOwner(file)),
     );
-    const preferred = files.filter((file) => !isPackage(file) || isOwner(file));
+    const preferred = files.filter(
+      (file) => !isPackage(file) || isOwner(file) || this.text.isAboutRaft(file),
+    );
     return new Set(preferred.length > 0 ? preferred : files);
   }
 
@@ -181,7 +188,7 @@ export class StepTrace {
    * The line that created an effect. A host copies and wraps the messages of a class, so those are
    * recognised by their content.
    */
-  private originOf(effect: Effect): (Observation & Pick<SourceNote, 'to'>) | null {
+  private originOf(effect: Effect): (Observation & Pick<TracedNote, 'to' | 'type'>) | null {
     const action = ACTIONS[effect.type];
     const { origins } = this.watcher;
     if (action === undefined) return null;
@@ -191,7 +198,7 @@ export class StepTrace {
     }
     const { message, to } = effect;
     const line = origins.get(message) ?? origins.get(effect) ?? this.originOfCopy(message);
-    return line === undefined ? null : { action, line, to };
+    return line === undefined ? null : { action, line, to, type: message.type };
   }
 
   private originOfCopy(message: object): TracedLine | undefined {

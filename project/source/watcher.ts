@@ -15,6 +15,8 @@ export interface Observation {
   readonly text?: string | undefined;
   /** The request that an `answer` ends, if that is known. */
   readonly request?: string;
+  /** For an `answer`, the `return` from which its line has taken the result. */
+  readonly result?: TracedLine | undefined;
 }
 
 /** The values that a line can see. */
@@ -123,7 +125,9 @@ export class Watcher {
     const update = (state: object, before: RaftFields | undefined, now: RaftFields): void => {
       this.states.set(state, now);
       for (const [path, { action, name, value }] of now) {
-        const old = before?.get(path)?.value ?? value;
+        // A follower's index may be set for the first time.
+        const initial = before !== undefined && action === 'progress' ? '' : value;
+        const old = before?.get(path)?.value ?? initial;
         if (old !== value) changes.set(describeChange(name, old, value), action);
       }
     };

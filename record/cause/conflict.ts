@@ -3,24 +3,25 @@
  * that contradict each other, and the step that went wrong or the suspects. The explorer, the stepper,
  * reports, counterexamples and editors all open with this.
  */
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type SourceLocation } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { printable } from '../../lib/errors.ts';
 import { wrap } from '../../lib/wrap.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Recording } from '../recording.ts';
-import { printSource } from '../format/source.ts';
-import type { Locator, SourceRequest } from '../source.ts';
+import { onlyDispatches, printSource } from '../format/source.ts';
+import type { Locator, SourceExcerpt, SourceRequest } from '../source.ts';
 import { isOutOfTurn, isWronglyAllowedRead, traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
 import { focusOf } from './focus.ts';
 import { findIrregularities } from './irregularities.ts';
 import { hasEvidence } from './kinds.ts';
+import { findLastWrites } from './last-write.ts';
 import { findOwnIrregularities } from './own-state.ts';
 import { resolveReference, type Side } from './references.ts';
 import { describeRepeatedLine, describeRepetition } from './repetition.ts';
 import { isAboutReplies } from './replies.ts';
-import { traceStall } from './stalls.ts';
+import { describeConfigurations, traceStall } from './stalls.ts';
 import { inputOf, lead, Steps, takesOffice } from './steps.ts';
 import type { Lead, Recogniser, ServerStep } from './steps.ts';
 import { findWaits } from './waits.ts';
@@ -43,6 +44,11 @@ export interface Conflict {
    */
   readonly suspects?: readonly Side[];
   /**
+   * The last write of the state that the violation is about, at the server that made it wrong. It is
+   * present only if lines have been looked for, and its line was found.
+   */
+  readonly lastWrite?: Side;
+  /**
    * The event to look at first: the first suspect. If a liveness violation has none, the end of the
    * faults.
    */
@@ -55,6 +61,8 @@ export interface Conflict {
   readonly repeats?: string;
   /** For a liveness violation, where the goroutines of hosted servers wait. */
   readonly waits?: readonly string[];
+  /** For a liveness violation of a peer that changes its members, the configuration of each running server. */
+  readonly configurations?: string;
   /** `Peer.firstServerNumber`, unless it is 1. */
   readonly firstServerNumber?: number;
 }
@@ -90,15 +98,69 @@ export function suspectRequests(recording: Recording): SourceRequest[] {
   }));
 }
 
-/** Like {@link conflictOf}, with the user's line for the cause or for each suspect. */
+/** Like {@link conflictOf}, with the user's line for the last write, and for the cause or each listed suspect. */
 export function withSources(recording: Recording, locate: Locator): Conflict | null {
   const conflict = conflictOf(recording);
   if (conflict?.suspects === undefined) return conflict;
-  const sources = locate(recording, suspectRequests(recording));
+  const { violation } = recording;
+  const offence = findOffence(recording, violation!, conflict.detection);
+  const writes = findLastWrites(new Steps(recording), conflict, offence).slice(0, MAX_WRITES);
+  const listed = listedSuspects(conflict.suspects);
+  const sides = [
+    ...writes.map((side) => ({ ...side, focus: { ...side.focus!, isExact: true } })),
+    ...listed.map((side) => ({ ...side, focus: focusOf(side, violation!) })),
+  ];
+  const sources = locate(
+    recording,
+    sides.map(({ event, focus }) => ({ event, focus })),
+  );
   const located = <T extends Side>(side: T, at: number): T =>
     sources[at] == null ? side : { ...side, source: sources[at] };
-  const misstep = conflict.misstep && located(conflict.misstep, 0);
-  return { ...conflict, misstep, suspects: conflict.suspects.map(located) };
+  const lastWrite = writes.map(located).find(({ source }) => source !== undefined);
+  const suspects = conflict.suspects.map((side) => {
+    if (!listed.includes(side)) return side;
+    // Of a step that only shows the violation, no line says more than the last write.
+    if (lastWrite !== undefined && conflict.misstep === null && !hasEvidence(side.kind))
+      return side.event === lastWrite.event ? { ...side, source: lastWrite.source } : side;
+    return located(side, writes.length + listed.indexOf(side));
+  });
+  const misstep = conflict.misstep && located(conflict.misstep, writes.length);
+  return { ...conflict, misstep, suspects, ...(lastWrite && { lastWrite }) };
+}
+
+/** Each may take a traced step. */
+const MAX_WRITES = 3;
+
+/** The lines that a report names, best first. A line that only sends or receives comes after the others. */
+export function linesToLookAt({
+  lastWrite,
+  suspects,
+}: Pick<Conflict, 'lastWrite' | 'suspects'>): SourceExcerpt[] {
+  const others = listedSuspects(suspects).toSorted((a, b) => comesSecond(a) - comesSecond(b));
+  return [lastWrite, ...others].flatMap((side) => side?.source ?? []);
+}
+
+function comesSecond({ kind, source }: Side): number {
+  return Number(hasEvidence(kind) && (source?.action === 'send' || source?.action === 'handle'));
+}
+
+/** Returns the lines as a list, `raft.ts:12 in vote, then raft.ts:40 in save`, with its label. Null if there is none. */
+export function describeLines(
+  conflict: Pick<Conflict, 'misstep' | 'suspects' | 'lastWrite' | 'waits'>,
+): readonly [label: 'Look at' | 'Noticed in', text: string] | null {
+  const sources = linesToLookAt(conflict);
+  const places = sources.map(placeOf);
+  // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
+  const locked = conflict.waits?.find(isLock);
+  const isDeadlock = locked !== undefined && conflict.misstep === null;
+  if (isDeadlock) places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
+  if (places.length === 0) return null;
+  const label = !isDeadlock && sources.every(onlyDispatches) ? 'Noticed in' : 'Look at';
+  return [label, printable([...new Set(places)].slice(0, MAX_SUSPECTS).join(', then '))];
+}
+
+function placeOf({ file, line, function: name }: SourceLocation): string {
+  return `${file.replace(/^.*[/\\]/, '')}:${line}${name ? ` in ${name}` : ''}`;
 }
 
 function explain(recording: Recording, violation: Violation): Conflict {
@@ -127,11 +189,13 @@ function explain(recording: Recording, violation: Violation): Conflict {
         ? null
         : parts.filter((each) => each !== null).join('; ') || null;
     const waits = findWaits(recording).toSorted((a, b) => Number(isLock(b)) - Number(isLock(a)));
+    const configurations = describeConfigurations(steps);
     const conflict = { earlier, later, misstep, suspects, cause, detection, index };
     return {
       ...conflict,
       ...(repeats !== null && { repeats }),
       ...(waits.length > 0 && { waits }),
+      ...(configurations !== null && { configurations }),
     };
   }
   const other = violation.refersTo
@@ -194,7 +258,7 @@ function explain(recording: Recording, violation: Violation): Conflict {
 }
 
 /** Whether a line of `Conflict.waits` names a lock of Go's. At the end of a stall, that is a deadlock. */
-export function isLock(wait: string): boolean {
+function isLock(wait: string): boolean {
   return /\bsync\.\w*Mutex\./.test(wait);
 }
 
@@ -378,27 +442,50 @@ const MAX_WAITS = 12;
 
 /** A labelled row of a report. `below` returns its further lines for a width. */
 export interface DiagnosisRow {
-  readonly label: 'Repeats' | 'Cause' | 'Suspect' | 'Noticed' | 'Waiting' | 'Servers';
+  readonly label:
+    | 'Repeats'
+    | 'Cause'
+    | 'Suspect'
+    | 'Noticed'
+    | 'Origin'
+    | 'Waiting'
+    | 'Members'
+    | 'Servers';
   readonly text: string;
   readonly below: (width: number) => string[];
 }
 
 /** Returns what repeats, the cause or each suspect with its line, and the peer's numbering. */
 export function diagnosisRows(
-  conflict: Pick<Conflict, 'misstep' | 'suspects' | 'repeats' | 'waits' | 'firstServerNumber'>,
+  conflict: Pick<
+    Conflict,
+    | 'misstep'
+    | 'suspects'
+    | 'lastWrite'
+    | 'repeats'
+    | 'waits'
+    | 'configurations'
+    | 'firstServerNumber'
+  >,
   name = NUMBERED,
 ): DiagnosisRow[] {
   const plain = (label: DiagnosisRow['label'], text: string | null | undefined): DiagnosisRow[] =>
     text == null ? [] : [{ label, text: withoutLongLists(printable(text)), below: () => [] }];
-  const sides = conflict.misstep === null ? listedSuspects(conflict.suspects) : [conflict.misstep];
-  const framed = sides.findIndex(({ source }) => source !== undefined);
+  const listed = conflict.misstep === null ? listedSuspects(conflict.suspects) : [conflict.misstep];
+  const { lastWrite } = conflict;
+  const origins = lastWrite === undefined || listed.some(isAt(lastWrite.source)) ? [] : [lastWrite];
+  const sides = [...origins, ...listed];
+  const [first] = linesToLookAt(conflict);
+  const framed = first === undefined ? -1 : sides.findIndex(isAt(first));
+  const rows = [
+    ...origins.map(({ event, text }) => ['Origin', printable(`${name(event)}: ${text}`)] as const),
+    ...describeSuspects(conflict, name),
+  ];
   return [
     ...plain('Repeats', conflict.misstep === null ? conflict.repeats : null),
-    ...describeSuspects(conflict, name).map(([label, text], at): DiagnosisRow => {
+    ...rows.map(([label, text], at): DiagnosisRow => {
       const own = sides[at]!.source;
-      const isSame = ({ source: each }: Side): boolean =>
-        each?.file === own?.file && each?.line === own?.line;
-      const source = sides.findIndex(isSame) === at ? own : undefined;
+      const source = sides.findIndex(isAt(own)) === at ? own : undefined;
       return {
         label,
         text: withoutLongLists(text),
@@ -412,8 +499,13 @@ export function diagnosisRows(
     }),
     ...plain('Repeats', conflict.misstep === null ? null : conflict.repeats),
     ...(conflict.waits ?? []).slice(0, MAX_WAITS).flatMap((text) => plain('Waiting', text)),
+    ...plain('Members', conflict.configurations),
     ...plain('Servers', describeNumbering(conflict.firstServerNumber)),
   ];
+}
+
+function isAt(own: Side['source']): (side: Side) => boolean {
+  return ({ source }) => source?.file === own?.file && source?.line === own?.line;
 }
 
 /** The entries of a message would push the next suspect off the screen. */

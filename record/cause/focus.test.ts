@@ -30,7 +30,7 @@ test.each<[FindingKind, string[]]>([
   ['obeyed-older-term', ['log', 'write', 'votedFor']],
   ['unsaved-vote', ['votedFor', 'term']],
 ])('the finding %s is about %j, whichever check has failed', (kind, actions) => {
-  expect(focus(kind, 'Match Truth')).toStrictEqual({ actions });
+  expect(focus(kind, 'Match Truth').actions).toEqual(actions);
 });
 
 test.each([

@@ -143,7 +143,7 @@ test('with only end-to-end checks, the local rule that would have failed tells b
 
 test.each([
   ['commit-to-end-of-log', 'commitIndex'],
-  ['early-vote', 'send'],
+  ['early-vote', 'term'],
   ['match-from-own-log', 'progress'],
   ['double-vote', 'votedFor'],
 ])('the line of %s is one that acts on %s', (bug, action) => {

@@ -52,8 +52,22 @@ const RULES: readonly (readonly [
 
 /** Returns the first step of each suspicious kind among `candidates`, which are in order. */
 export function findOwnIrregularities(steps: Steps, candidates: readonly ServerStep[]): Lead[] {
+  return steps.showsLog ? [] : findIn(new OwnRun(steps), candidates);
+}
+
+/**
+ * Like {@link findOwnIrregularities}, heaviest first, but it follows logs through their compaction.
+ * Identities do not depend on these leads.
+ */
+export function findAfterCompaction(steps: Steps): Lead[] {
   if (steps.showsLog) return [];
-  const run = new OwnRun(steps);
+  // Goroutines act in steps that an old message has only woken.
+  return findIn(new OwnRun(steps, true), steps.all)
+    .filter(({ kind }) => kind !== 'obeyed-older-term')
+    .toSorted((a, b) => b.weight - a.weight);
+}
+
+function findIn(run: OwnRun, candidates: readonly ServerStep[]): Lead[] {
   const found = RULES.flatMap(([weight, kind, check, actions]) => {
     const step = candidates.find((each) => check(each, run) !== false);
     if (step === undefined) return [];
@@ -75,7 +89,7 @@ class OwnRun {
   /** The first event after which positions in a log may no longer be its indices. */
   private readonly compactedAt: number;
 
-  constructor(steps: Steps) {
+  constructor(steps: Steps, followsCompaction = false) {
     this.steps = steps;
     // In a lab run, a server starts in an event.
     const { state } =
@@ -87,7 +101,8 @@ class OwnRun {
     const compacts = ({ event, before, after }: ServerStep): boolean =>
       after.log.snapshotIndex > 0 ||
       (event.name === 'snapshot' && this.of(after).log?.length !== this.of(before).log?.length);
-    this.compactedAt = steps.all.find(compacts)?.number ?? Infinity;
+    if (followsCompaction) this.restoreCompacted();
+    this.compactedAt = (followsCompaction ? null : steps.all.find(compacts)?.number) ?? Infinity;
   }
 
   of(view: PeerView): OwnState {
@@ -123,6 +138,42 @@ class OwnRun {
     return 2 * length > this.steps.ids.length;
   }
 
+  /** Puts the committed entries back before each log. An entry has the position at which it was first seen. */
+  private restoreCompacted(): void {
+    const committed: OwnEntry[] = [];
+    const positions = new Map<string, Set<number>>();
+    const last = new Map<PeerId, readonly [offset: number, length: number]>();
+    const snapshots = new Set([0]);
+    for (const { name, what, touches } of this.steps.recording.events) {
+      if (name === 'snapshot') snapshots.add(Number(what));
+      for (const { node, view } of touches.filter((each) => !this.known.has(each.view))) {
+        const state = this.of(view);
+        const own = state.log;
+        if (own === null) continue;
+        const [old, length] = last.get(node) ?? [0, 0];
+        // A client may have sent the same command twice in a term.
+        const starts = [...(positions.get(own[0]?.key ?? '') ?? [])].filter(
+          (at) => at >= old && snapshots.has(at),
+        );
+        const fitting = starts.filter((start) =>
+          own.every(({ key }, at) => positions.get(key)?.has(start + at)),
+        );
+        const start = (own.length < length ? fitting.at(-1) : fitting[0]) ?? starts[0] ?? old;
+        const offset =
+          own.length === 0
+            ? Math.max(old, Math.min(state.committed ?? 0, committed.length))
+            : start;
+        last.set(node, [offset, own.length]);
+        own.forEach(({ key }, at) =>
+          positions.set(key, (positions.get(key) ?? new Set<number>()).add(offset + at)),
+        );
+        const log = offset > committed.length ? null : [...committed.slice(0, offset), ...own];
+        committed.push(...(log?.slice(committed.length, Math.max(0, state.committed ?? 0)) ?? []));
+        this.known.set(view, { ...state, log });
+      }
+    }
+  }
+
   private read({ state, votedFor }: PeerView): OwnState {
     const commit = variableIn(state, 'commitIndex');
     const progress = fieldsIn(state).filter(({ action }) => action === 'progress');
@@ -137,7 +188,8 @@ class OwnRun {
 
 const readings = new WeakMap<object, ReturnType<typeof readRaftFields>>();
 
-function fieldsIn(state: unknown): RaftField[] {
+/** The variables of Raft among a program's own fields. */
+export function fieldsIn(state: unknown): RaftField[] {
   if (typeof state !== 'object' || state === null) return [];
   if (!readings.has(state)) readings.set(state, readRaftFields(state));
   return [...(readings.get(state)?.values() ?? [])];
@@ -438,7 +490,6 @@ function blameLoss(
       lead(start, isStored ? 95 : 84, 'lost-in-restart', `restarted without ${what}`),
       action,
       'term',
-      'log',
     ),
     ...(isUnstored
       ? []
@@ -461,7 +512,7 @@ function focused(each: Lead, ...actions: Focus['actions']): Lead {
 }
 
 /** Whether the program writes in a step. An adapter's own records do not count. */
-function stores({ event }: ServerStep): boolean {
+export function stores({ event }: ServerStep): boolean {
   return event.effects.some((each) => 'token' in each && !('says' in each && each.says === null));
 }
 

@@ -4,6 +4,7 @@
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import { describeConfiguration } from '../../sim/node/clients.ts';
 import { traceCalm } from './calm.ts';
 import { carriesVote } from './deviations.ts';
 import { traceDeposition, traceIsolatedLeader } from './leadership.ts';
@@ -14,6 +15,7 @@ import { REPEATS, traceReplication } from './stalled-replication.ts';
 import { finalLeader, traceRequests } from './stalled-requests.ts';
 import {
   leadAt,
+  namesOf,
   stepsDown,
   type Lead,
   type Request,
@@ -87,6 +89,24 @@ export function traceStall(steps: Steps, violation: Violation): Lead[] {
     ...(isUnstable ? traceRepeatedDeposition(steps, depositions) : []),
     ...traceRepetition(steps),
   ];
+}
+
+/** Lists the configuration that each running server uses in the end. Null if the members never change. */
+export function describeConfigurations(steps: Steps): string | null {
+  if (!steps.recording.peer.inputs.includes('reconfigure')) return null;
+  const users = new Map<string, PeerId[]>();
+  for (const id of steps.ids) {
+    const view = steps.finalView(id);
+    const used =
+      view && (view.configuration ?? steps.configurationAt(id, steps.end, view.log.lastIndex));
+    if (used === null) continue;
+    const name = describeConfiguration(used);
+    users.set(name, [...(users.get(name) ?? []), id]);
+  }
+  const parts = [...users].map(
+    ([name, ids]) => `${namesOf(ids)} ${ids.length === 1 ? 'uses' : 'use'} ${name}`,
+  );
+  return parts.join('; ') || null;
 }
 
 /** A server that enters a term with its old vote, and never changes it, may block elections. */

@@ -33,6 +33,10 @@ export interface Diagnosis {
   readonly cause: (Pointer & { readonly rule: string }) | null;
   /** At most three steps, most likely first. If there is a cause, it is the only one. */
   readonly suspects: readonly Pointer[];
+  /** The last write of the state that the violation is about, if its line has been looked for and found. */
+  readonly lastWrite?: Pointer;
+  /** For a liveness failure of a peer that changes its members, the configuration of each running server. */
+  readonly configurations?: string;
   /** For a liveness failure, a sentence on what repeats without progress, if anything does. */
   readonly repeats?: string;
   /** For a liveness failure, where the goroutines of hosted servers wait. */
@@ -55,7 +59,7 @@ export function diagnose<S, M extends PeerMessage>(
 export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis | null {
   const conflict = locate === undefined ? conflictOf(recording) : withSources(recording, locate);
   if (conflict === null) return null;
-  const { misstep, suspects = [], detection, repeats, waits } = conflict;
+  const { misstep, suspects = [], lastWrite, detection, repeats, waits, configurations } = conflict;
   const starts = stepEvents(recording);
   const heal = recording.events.findIndex(({ name }) => name === 'heal');
   const end = recording.violation!.kind === 'liveness' && heal >= 0 ? heal : Infinity;
@@ -68,6 +72,8 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     detection: placeOf(detection),
     cause: misstep && placed(misstep),
     suspects: suspects.map(placed),
+    ...(lastWrite !== undefined && { lastWrite: placed(lastWrite) }),
+    ...(configurations !== undefined && { configurations }),
     ...(repeats !== undefined && { repeats }),
     ...(waits !== undefined && { waits }),
   };

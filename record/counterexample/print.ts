@@ -1,9 +1,7 @@
 /** Renders a counterexample as text, one row per step in fixed-width columns, or as Markdown. */
-import type { SourceLocation } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { isLock, diagnosisRows, listedSuspects } from '../cause/conflict.ts';
-import { onlyDispatches } from '../format/source.ts';
+import { describeLines, diagnosisRows } from '../cause/conflict.ts';
 import { abridge } from './abridge.ts';
 import type {
   CounterexampleTrace,
@@ -106,30 +104,10 @@ function headLines(
   return [...title.map((line) => style('broken', line)), ...lines.map((line) => `  ${line}`), ''];
 }
 
-/** A function such as `becomeLeader`, whose caller has made the decision. */
-const TRANSITION = /(?:^|[._#])(?:become|convert|change|switch|trans|turn|update|set|init|to)\w*$/i;
-
-function placeOf({ file, line, function: name }: SourceLocation): string {
-  return `${file.replace(/^.*[/\\]/, '')}:${line}${name ? ` in ${name}` : ''}`;
-}
-
 /** Names the user's lines ahead of their explanations, which may not fit on the first screen. */
 function placeLines({ diagnosis }: CounterexampleTrace, width: number): string[] {
-  const sources = listedSuspects(diagnosis?.suspects).flatMap(({ source }) => source ?? []);
-  const places = sources.map((source) => {
-    const [caller] = source.callers;
-    const isObeying = source.action === 'role' && TRANSITION.test(source.function ?? '');
-    return isObeying && caller !== undefined
-      ? `${placeOf(source)}, called from ${placeOf(caller)}`
-      : placeOf(source);
-  });
-  // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
-  const locked = diagnosis?.waits?.find(isLock);
-  const isDeadlock = locked !== undefined && diagnosis?.cause === null;
-  if (isDeadlock) places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
-  if (places.length === 0) return [];
-  const verb = !isDeadlock && sources.every(onlyDispatches) ? 'Noticed in' : 'Look at';
-  return wrapBelow(printable(`${verb} ${[...new Set(places)].join(', then ')}`), 2, width);
+  const lines = diagnosis && describeLines({ ...diagnosis, misstep: diagnosis.cause });
+  return lines == null ? [] : wrapBelow(lines.join(' '), 2, width);
 }
 
 const stepName = (step: number): string => `step ${step}`;
@@ -145,7 +123,9 @@ function diagnosisLines(
 ): string[] {
   if (diagnosis == null) return [];
   const name = (event: number): string => {
-    const { step } = diagnosis.suspects.find((each) => each.event === event)!;
+    const { step } = [...diagnosis.suspects, diagnosis.lastWrite].find(
+      (each) => each?.event === event,
+    )!;
     return step === null ? `event #${event}, after the faults stop` : stepName(step);
   };
   return diagnosisRows({ ...header, ...diagnosis, misstep: diagnosis.cause }, name).flatMap(

@@ -3,7 +3,7 @@
  * cause analysis and diagrams use these. The human-readable message is derived from them, and no
  * code parses it.
  */
-import type { PeerId } from '../../contract/peer.ts';
+import type { PeerId, SourceAction } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /**
@@ -125,6 +125,10 @@ export interface Breach<F extends Facts = Facts> {
   offence?(facts: F): Offence;
   /** Returns the lines of a text diagram that illustrates the violation. Default: none. */
   drawing?(facts: F): readonly string[];
+  /** The actions that this kind of violation is about, in place of the `actions` of its check. */
+  readonly actions?: readonly SourceAction[];
+  /** Marks a violation in which the action is right, but the write to the disk after it is missing or late. */
+  readonly isUnsaved?: true;
 }
 
 /** An invariant's violation kinds by code, such as `second-leader`. */

@@ -10,6 +10,8 @@ type Sent = {
   readonly server: PeerId;
   readonly to: PeerId;
   readonly term: number;
+  /** An object, because a string would make each kind of message a failure of its own. */
+  readonly sent: { readonly type: string };
   /** The leader of `term`, or null if it has none yet. */
   readonly leader: PeerId | null;
 };
@@ -28,18 +30,27 @@ export const onlyLeadersReplicate = invariant({
   source: 'Raft §5.2, §5.3',
   since: 4,
   observes: ['claims', 'kinds'],
-  actions: ['send'],
+  actions: ['send', 'role'],
   breaches: {
     'sent-without-leading': breach<Sent>({
       words: (facts) =>
         `${describeSent(facts)}, ${facts.leader === null ? 'which it has not won' : `which ${peerName(facts.leader)} leads`}.`,
       refersTo: ({ leader, term }) =>
         leader === null ? [] : [{ kind: 'elected', server: leader, term }],
-      offence: (facts) => ({ words: describeSent(facts) }),
+      offence: (facts) => ({
+        words: describeSent(facts),
+        at: {
+          kind: 'last-send',
+          server: facts.server,
+          to: facts.to,
+          type: facts.sent.type,
+          term: facts.term,
+        },
+      }),
     }),
   },
   compares: 'references',
-  onLeaderMessage(world, node, term, { to }, before) {
+  onLeaderMessage(world, node, term, { to, message }, before) {
     const { id: server, view } = node;
     if (view.role === 'leader' && view.term === term) return null;
     const leader = world.ledger.leaders.get(term) ?? null;
@@ -50,7 +61,10 @@ export const onlyLeadersReplicate = invariant({
       votesIfTooFew(world, node, term, before) === null;
     return mayHaveWon
       ? null
-      : { code: 'sent-without-leading', facts: { server, to, term, leader } };
+      : {
+          code: 'sent-without-leading',
+          facts: { server, to, term, sent: { type: message.type }, leader },
+        };
   },
 });
 

@@ -1,0 +1,99 @@
+/** @isolated It traces source lines, and waits for Go. */
+// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
+import '../with-stepping.ts';
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { expect, test } from '@jest/globals';
+import type { Peer } from '../../contract/index.ts';
+import {
+  ASYNC_CLASS,
+  drawSeed,
+  hostEdited,
+  STORE_CLASS,
+  SYNC_CLASS,
+} from '../../host/class/testing.ts';
+import type { Edit } from '../../host/class/testing.ts';
+import { solutionOf } from '../../lab/api/guest.ts';
+import { calibrate } from '../../lab/bridge/calibration.ts';
+import { bridgedPeer } from '../../lab/bridge/peer.ts';
+import { goLab } from '../../lab/go/go-lab.ts';
+import { describeWithGo } from '../../lab/go/testing/go.ts';
+import { writeSolution } from '../../lab/go/testing/solution.ts';
+import { LAB_SCENARIOS } from '../../lab/project/scenarios.ts';
+import { locateConflict } from '../../project/source/locate.ts';
+import { linesToLookAt } from '../../record/cause/conflict.ts';
+import { Recording } from '../../record/recording.ts';
+import { resolvePeer } from '../../scenarios/resolve-subject.ts';
+import { withPeerUnderTest } from '../../scenarios/subject.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { leading } from '../tier.ts';
+import { nightlyTest } from '../tiered-test.ts';
+import { IN_CLASS, IN_GO, IN_STORE, IN_SYNC_CLASS } from './mistakes.ts';
+
+const MAX_DISTANCE = 3;
+const BUILD_MS = 900_000;
+
+/** Expects the first line of the report on an unshrunk run to be near the text that `edit` has replaced. */
+function expectNear(
+  { peer, schedule }: { peer: Peer; schedule: Schedule },
+  files: readonly string[],
+  [old, replacement]: Edit,
+): void {
+  const file = files.find((each) => readFileSync(each, 'utf8').includes(old))!;
+  const first = readFileSync(file, 'utf8').split(old)[0]!.split('\n').length;
+  const last = first + replacement.trimEnd().split('\n').length - 1;
+  const [source] = linesToLookAt(locateConflict(new Recording(peer, schedule, { strict: false }))!);
+  expect(basename(source!.file)).toBe(basename(file));
+  expect(source!.line).toBeGreaterThanOrEqual(first - MAX_DISTANCE);
+  expect(source!.line).toBeLessThanOrEqual(last + MAX_DISTANCE);
+}
+
+for (const [subject, files, mistakes, options] of [
+  ['a class', ASYNC_CLASS, leading(IN_CLASS, 0, 6), { acknowledges: 'committed' }],
+  ['a store', STORE_CLASS, leading(IN_STORE, 0, 2), { acknowledges: 'committed' }],
+  ['a class with blocking writes', SYNC_CLASS, leading(IN_SYNC_CLASS, 0, 1), {}],
+] as const) {
+  for (const [name, seed, ...edits] of mistakes) {
+    test(`${subject}: ${name}`, async () => {
+      const peer = await hostEdited(temporaryFolder(), files, edits, options);
+      expectNear(drawSeed(peer, seed, 'adaptive-2'), files, edits[0]!);
+    });
+  }
+}
+
+describeWithGo('a lab solution in Go', () => {
+  for (const [name, low, ...edits] of IN_GO) {
+    nightlyTest(
+      name,
+      async () => {
+        const solution = solutionOf(await goLab(writeSolution(temporaryFolder(), edits)))!;
+        const peer = resolvePeer(bridgedPeer(solution, calibrate(solution)), 'test');
+        const seed = { high: 0, low };
+        const drawn = withPeerUnderTest(peer, () => LAB_SCENARIOS[1]!.draw(seed, 3));
+        const schedule = { scenario: 'test', seed, ...drawn };
+        expectNear({ peer, schedule }, ['lab/go/testing/solution/raft.go'], edits[0]!);
+      },
+      BUILD_MS,
+    );
+  }
+});
+
+test('a server that keeps sending to itself is shown with the line and the message', async () => {
+  const edit: Edit = ['read: () => raft.read(),', "read: () => call(id, { forwarded: 'x' }),"];
+  const forwards: Edit = [
+    'raft.handle(from, request)',
+    "('forwarded' in request ? call(id, request) : raft.handle(from, request))",
+  ];
+  const hosted = await hostEdited(temporaryFolder(), ASYNC_CLASS, [edit, forwards]);
+  const run = drawSeed(hosted, 1, 'adaptive-2');
+  const { violation } = new Recording(run.peer, run.schedule, { strict: false });
+  // The identity of the failure has neither the line nor the message.
+  expect(violation).toMatchObject({
+    code: 'threw',
+    facts: { error: 'Error: it keeps sending messages to itself' },
+  });
+  expect(violation!.place).toBeUndefined();
+  expect(violation!.message).toMatch(/adapter\.ts:21 sends .*forwarded/);
+  expectNear(run, ASYNC_CLASS, forwards);
+});
