@@ -222,7 +222,7 @@ export function runAsync(
   }
   function rejected(reason: unknown): void {
     try {
-      proceed(task.throw(reason));
+      proceed(task.throw(reason), false);
     } catch (error) {
       settle(promise, REJECTED, error);
     }
@@ -233,7 +233,9 @@ export function runAsync(
       return subscribe(JobPromise.resolve(value), reaction);
     }
     resolve(promise, value);
-    const passesOn = awaits === 1 || (value === awaited && value !== undefined);
+    // A function that turns a refusal or an error into another result has decided that result.
+    const passesOn =
+      (awaits === 1 && awaited !== false) || (value === awaited && value !== undefined);
     if (origins.locate !== null && !passesOn) promise.origin = origins.locate(true);
   }
   fulfilled(undefined);
