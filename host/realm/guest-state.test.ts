@@ -1,4 +1,6 @@
-import { expect, test } from '@jest/globals';
+import { runInThisContext } from 'node:vm';
+import { afterAll, expect, test } from '@jest/globals';
+import { held, HELD_GLOBAL } from '../../lib/held.ts';
 import { GuestState } from './guest-state.ts';
 
 class Server {
@@ -19,4 +21,52 @@ test('copies share the entries that have not changed, and only those', () => {
   expect(after.log[0]).toBe(before.log[0]);
   expect(after.log).toEqual(server.log);
   expect(before.log).toEqual(new Server().log);
+});
+
+// The inspector sees the global object of the process, and not that of Jest's sandbox.
+const outer = runInThisContext('globalThis');
+Reflect.defineProperty(outer, HELD_GLOBAL, { value: held, configurable: true });
+afterAll(() => void Reflect.deleteProperty(outer, HELD_GLOBAL));
+
+const FIELDS = "{ term, votedFor: null, role: 'follower' }";
+
+test.each([
+  ['an object in a closure', `let state; const set = (term) => (state = ${FIELDS});`, 'state'],
+  ['a field', `const raft = {}; const set = (term) => (raft.state = ${FIELDS});`, 'raft'],
+  ['the owner of a field', `let raft; const set = (term) => (raft = { a: ${FIELDS} });`, 'raft'],
+  [
+    'a private field',
+    `const raft = new (class { #a; set(term) { this.#a = ${FIELDS}; } })();
+     const set = (term) => raft.set(term);`,
+    'raft',
+  ],
+  [
+    'a variable',
+    "let term, votedFor = null, role = 'follower'; const set = (next) => (term = next);",
+    '[term, votedFor, role]',
+  ],
+  [
+    'a state that moves',
+    `let raft; const set = (term) => (raft = { ['at' + term]: ${FIELDS} });`,
+    'raft',
+  ],
+])('follows the replacements of %s', (_, code, shown) => {
+  const guest = runInThisContext(`(() => { ${code} return { set, show: () => ${shown} }; })()`);
+  const state = new GuestState(() => guest);
+  for (const term of [1, 2, 3]) {
+    guest.set(term);
+    expect(state.copy()).toEqual({ term, votedFor: null, role: 'follower' });
+  }
+});
+
+test('searches only once while the state stays in its place', () => {
+  let visits = 0;
+  const bystander = new Proxy({}, { ownKeys: () => (visits++, []) });
+  const guest = { bystander, raft: { inner: { term: 1, votedFor: null, role: 'follower' } } };
+  const state = new GuestState(() => guest);
+  state.copy();
+  const first = visits;
+  guest.raft.inner = { ...guest.raft.inner, term: 2 };
+  expect(state.copy()).toMatchObject({ term: 2 });
+  expect([first > 0, visits]).toEqual([true, first]);
 });

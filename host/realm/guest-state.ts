@@ -15,10 +15,14 @@ const MAX_OBJECTS = 200;
 const MAX_VALUES = 4_000;
 const MAX_DEPTH = 6;
 
+/** Reads the current value at one place: a scope, an object's private fields, or a field of either. */
+type Route = () => unknown;
+
 export class GuestState {
   private readonly guest: () => object | undefined;
-  /** An instance of a class. Any other state may be replaced, and is searched for in each step. */
+  /** An instance of a class. Any other state may be replaced, so only the route to it is kept. */
   private instance: object | null = null;
+  private route: Route | null = null;
   private failures = 0;
 
   constructor(guest: () => object | undefined) {
@@ -29,7 +33,7 @@ export class GuestState {
   copy(): unknown {
     if (this.failures >= MAX_FAILED_SEARCHES) return undefined;
     try {
-      const state = this.instance ?? this.search();
+      const state = this.instance ?? this.current();
       if (state !== null) return copyData(state, [], { left: MAX_VALUES });
     } catch {
       // Some runtimes have no inspector.
@@ -41,32 +45,65 @@ export class GuestState {
   /** Returns the state, or its variables if they are private or in a closure; null if not found. */
   find(): object | null {
     if (this.instance !== null || this.failures >= MAX_FAILED_SEARCHES) return this.instance;
-    const state = this.search();
+    const state = this.current();
     if (state === null && this.guest() !== undefined) this.failures++;
     return state;
   }
 
+  private current(): object | null {
+    const known = this.route?.();
+    return isObject(known) && readRaftFields(known) !== null ? known : this.search();
+  }
+
   private search(): object | null {
+    this.route = null;
     const guest = this.guest();
     if (guest === undefined) return null;
-    const methods = fieldsOf(guest).filter(([name]) =>
-      ['show', 'propose', 'execute'].includes(name),
-    );
-    const queue = new Set([guest, ...methods.flatMap(([, method]) => closuresOf(method))]);
+    const queue = new Map<object, Route>([[guest, this.guest]]);
+    for (const [name, method] of fieldsOf(guest)) {
+      if (!['show', 'propose', 'execute'].includes(name)) continue;
+      for (const [at, scope] of closuresOf(method).entries()) {
+        queue.set(variablesOf(scope), () => variablesOf(closuresOf(method)[at]!));
+      }
+    }
     let visited = 0;
-    for (const object of queue) {
+    for (const [object, route] of queue) {
       if (visited++ > MAX_OBJECTS) break;
       const isInstance = Object.getPrototypeOf(Object.getPrototypeOf(object) ?? {}) !== null;
       const isClass = isInstance && Object.getPrototypeOf(object) !== null;
-      if (readRaftFields(object) !== null) return isClass ? (this.instance = object) : object;
+      if (readRaftFields(object) !== null) {
+        if (isClass) this.instance = object;
+        this.route = route;
+        return object;
+      }
       const hidden = isClass && !Array.isArray(object) ? privateFieldsOf(object) : {};
-      if (readRaftFields(hidden) !== null) return hidden;
-      for (const [, value] of [...fieldsOf(object), ...fieldsOf(hidden)]) {
-        if (typeof value === 'object' && value !== null) queue.add(value);
+      const toHidden = (): object | undefined => {
+        const owner = route();
+        return isObject(owner) ? privateFieldsOf(owner) : undefined;
+      };
+      if (readRaftFields(hidden) !== null) {
+        this.route = toHidden;
+        return hidden;
+      }
+      for (const [owner, toOwner] of [
+        [object, route],
+        [hidden, toHidden],
+      ] as const) {
+        for (const [name, value] of fieldsOf(owner)) {
+          if (isObject(value) && !queue.has(value)) queue.set(value, () => fieldOf(toOwner(), name));
+        }
       }
     }
     return null;
   }
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+function fieldOf(owner: unknown, name: string): unknown {
+  return isObject(owner) ? fieldsOf(owner).find(([each]) => each === name)?.[1] : undefined;
 }
 
 /** Copies data without functions, promises and references to enclosing objects. */
@@ -118,18 +155,40 @@ interface Properties extends Runtime.GetPropertiesReturnType {
   readonly privateProperties?: readonly Runtime.PropertyDescriptor[];
 }
 
-/** The variables of each closure around a function, innermost first. */
+/** An element of V8's list `[[Scopes]]`. */
+interface Scope {
+  readonly description: string;
+  readonly object: object;
+}
+
+/**
+ * The variables of each closure around a function, innermost first. The list is taken as a whole,
+ * because a description of each variable would cost far more than a step.
+ */
 function closuresOf(method: unknown): object[] {
   if (typeof method !== 'function') return [];
   return inspect(method, ({ internalProperties = [] }) => {
     const list = internalProperties.find(({ name }) => name === '[[Scopes]]')?.value;
-    const scopes = list === undefined ? [] : propertiesOf(list).result;
-    return scopes.flatMap(({ value }) =>
-      /^(?:Closure|Block)/.test(value?.description ?? '')
-        ? toObject(propertiesOf(value!).result)
-        : [],
-    );
+    if (list === undefined) return [];
+    const functionDeclaration = `function () { ${HELD_GLOBAL}.values = [this]; }`;
+    request('callFunctionOn', { objectId: list.objectId, functionDeclaration });
+    return Array.from(held.values[0] as ArrayLike<Scope>)
+      .filter(({ description }) => /^(?:Closure|Block)/.test(description))
+      .map(({ object }) => object);
   });
+}
+
+function variablesOf(scope: object): object {
+  const variables: Record<string, unknown> = {};
+  for (const name of Object.keys(scope)) {
+    try {
+      const value: unknown = Reflect.get(scope, name);
+      if (typeof value !== 'function') variables[name] = value;
+    } catch {
+      // Newer versions of V8 throw for a variable that is not initialised yet.
+    }
+  }
+  return variables;
 }
 
 function privateFieldsOf(object: object): object {
