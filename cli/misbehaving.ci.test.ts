@@ -1,5 +1,5 @@
 /** Peers that hang, exit or exhaust memory. Each must be reported, and must never pass. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { runProgramAlone } from '../test/program.ts';
@@ -100,21 +100,32 @@ test.each([
     'for (const all = []; ; ) all.push(Array(1e5).fill(all));',
     "out of memory with 'timer'",
   ],
-])('a campaign continues without the run of a peer that %s', async (_, patience, code, words) => {
+])('a campaign stops at the first run of a peer that %s', async (_, patience, code, words) => {
   // In one of these seeds a server gets that far.
   const text = `import { raft } from 'raft-sim/raft';\n${steps(`if (s.term === 13 && c.id === 5) ${code}`)}\n`;
   writeFileSync(join(directory, 'lost.mjs'), text);
   const which = ['--peer', 'lost.mjs', '--patience', patience];
   const args = ['fuzz', '--scenario', 'portfolio', '--seeds', '1..17', '--jobs', '1', ...which];
   const { code: ended, out } = await runProgramAlone(args, { cwd: directory });
-  expect(out).toContain(': 17 runs\n');
   expect(out).toContain('FAILED: the code under test hung or ran out of memory');
   const [, seed] = /seed (\d+): n\d /.exec(out) ?? [];
+  expect(out).toContain(`: ${4 * Math.ceil(Number(seed) / 4)} runs; stopped`);
   expect(out.replaceAll(/\s+/g, ' ')).toMatch(
     new RegExp(`seed ${seed}: n\\d ${words}.*, at .*lost\\.mjs:2:`),
   );
   expect(out).toMatch(new RegExp(`\n +npx .* replay ${seed} --scenario portfolio`));
   expect(ended).toBe(5);
+});
+
+test('a peer that hangs in every seed is waited for once', async () => {
+  const hangs = "if (s.term > 0) { appendFileSync('hangs', 'x'); for (;;); }";
+  const head = "import { appendFileSync } from 'node:fs'; import { raft } from 'raft-sim/raft';";
+  writeFileSync(join(directory, 'always.mjs'), `${head}\n${steps(hangs)}\n`);
+  const args = 'fuzz --scenario calm --seeds 1..40 --jobs 1 --peer always.mjs --patience 2s';
+  const { code, out } = await runProgramAlone(args.split(' '), { cwd: directory });
+  expect([code, out.match(/seed \d+:|always\.mjs:2/g)]).toEqual([5, ['seed 1:', 'always.mjs:2']]);
+  // The frozen repeat of the first seed runs at the same time.
+  expect(readFileSync(join(directory, 'hangs'), 'utf8').length).toBeLessThanOrEqual(2);
 });
 
 test('a hosted class that hangs is reported with its line', async () => {

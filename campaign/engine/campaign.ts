@@ -13,9 +13,6 @@ import { catchUserError } from './errors.ts';
 /** A shorter campaign starts all its workers at once. */
 const MIN_MS_TO_START_ALONE = 60_000;
 
-/** A campaign stops after this many runs hang or run out of memory, as each costs a timeout. */
-const MAX_LOST = 3;
-
 export interface CampaignOptions {
   readonly jobs: number;
   /** Stop after this many distinct failures. By default there is no limit. */
@@ -51,6 +48,8 @@ export interface CampaignHost<Report = never> {
   onProgress(progress: Progress): void;
   /** Called in job order. */
   onFailure?(report: Report): void;
+  /** Called after `onFailure`. The reruns that confirm the failure wait for it. */
+  beforeConfirming?(report: Report): Promise<void>;
   /** Called after `onFailure`, once the report has the details that a rerun gives. */
   onConfirmed?(report: Report): void;
 }
@@ -70,7 +69,7 @@ export interface Outcome<Report> {
   readonly elapsedMs: number;
 }
 
-/** What ended a campaign. */
+/** What ended a campaign. `failures` includes a run that hung or ran out of memory. */
 export type Ending = 'done' | 'time' | 'failures' | 'divergence' | 'interrupt' | 'error';
 
 /** Runs a campaign and then stops its workers. Rejects only on internal errors. */
@@ -102,6 +101,8 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   private readonly limits: LimitNote[];
   private readonly divergences: DivergentRun[] = [];
   private endedBy: Ending | null = null;
+  /** Whether a job was abandoned. Every later one would be too. */
+  private isCut = false;
   private progress: Progress = {
     done: 0,
     events: 0,
@@ -135,9 +136,13 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     return this.plan.jobAt(index);
   }
 
-  async run(jobs: readonly J[]): Promise<readonly (R | RaftSimError)[]> {
+  async run(jobs: readonly J[], first: number): Promise<readonly (R | RaftSimError)[]> {
     const { workers } = this;
-    return workers.runBatch?.(jobs) ?? [await catchUserError(workers.run(jobs[0]!))];
+    const results = (await workers.runBatch?.(jobs, first)) ?? [
+      await catchUserError(workers.run(jobs[0]!, first)),
+    ];
+    this.isCut ||= results.some((result) => result instanceof Abandoned);
+    return results;
   }
 
   isOver(): boolean {
@@ -145,8 +150,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     const { timeMs = null } = this.options;
     if (this.host.interrupt.aborted) this.endedBy = 'interrupt';
     else if (timeMs !== null && this.elapsedMs() >= timeMs) this.endedBy = 'time';
-    // Confirming the last failure may take seconds, and the results of further jobs would be discarded.
-    return this.endedBy !== null || this.failures.isFull;
+    return this.endedBy !== null || this.failures.isFull || this.isCut;
   }
 
   onArrival(result: R): void {
@@ -164,14 +168,17 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
 
   async process(result: R | RaftSimError): Promise<boolean> {
     if (result instanceof Abandoned) {
-      if (!this.isOver()) this.endedBy = 'interrupt';
+      this.endedBy ??= 'interrupt';
       return false;
     }
     if (result instanceof RaftSimError) this.failures.error ??= result;
     else await this.add(result);
     if (this.failures.error !== null) this.endedBy = 'error';
     // A finding stops at once. A timeout or an interrupt still waits for the jobs in flight.
-    return this.endedBy === null || this.endedBy === 'interrupt' || this.endedBy === 'time';
+    if (this.endedBy === null || this.endedBy === 'interrupt' || this.endedBy === 'time')
+      return true;
+    await this.workers.abandon?.();
+    return false;
   }
 
   private async add(result: R): Promise<void> {
@@ -180,13 +187,17 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     const { failures: found = [], further = 0, limits = [], divergences = [] } = plan.add(result);
     failures.further += further;
     this.limits.push(...limits);
-    if (this.limits.filter(({ isLost }) => isLost).length >= MAX_LOST) this.endedBy ??= 'failures';
+    // Each further run that hangs would cost a whole timeout.
+    if (limits.some(({ isLost }) => isLost)) this.endedBy ??= 'failures';
     if (divergences.length > 0) await this.addDivergences(divergences);
     for (const failure of found) {
       await failures.add(
         plan.signatureOf(failure),
         () => plan.triage(failure),
         async (report) => {
+          // The results of the jobs in flight would be discarded.
+          if (failures.isFull) await this.workers.abandon?.();
+          await this.host.beforeConfirming?.(report);
           await plan.confirm?.(report).finally(() => this.host.onConfirmed?.(report));
         },
       );

@@ -256,16 +256,14 @@ function withRepeats<S extends FirstSeed, I extends RunId, F extends RunId, T>(
 /** The placeholder for the hash of a lost run. */
 export const NO_HASH = 'dead'.repeat(4);
 
-/** Lets a chunk complete without the runs that were lost with a worker, and records those. */
+/** Lets a chunk complete up to a run that was lost with a worker. The later runs might hang too. */
 function chunkRecovery<I extends RunId, F extends RunId, T>({
   lose,
 }: Pick<ChunkedKind<FirstSeed, I, F, T>, 'lose'>): LostRunRecovery<Chunk<I>, ChunkResult<F, T>> {
   return {
     idAt: ({ runs }, place) => runs[place]!,
     omit: (chunk, place, isRepeat) =>
-      isRepeat
-        ? { ...chunk, skipsRepeats: true }
-        : { ...chunk, runs: chunk.runs.toSpliced(place, 1) },
+      isRepeat ? { ...chunk, skipsRepeats: true } : { ...chunk, runs: chunk.runs.slice(0, place) },
     merge({ runs }, result, lost, isMissing) {
       const hashes = [...result.hashes];
       const limits = [...result.limits];
@@ -274,10 +272,11 @@ function chunkRecovery<I extends RunId, F extends RunId, T>({
         const note = lost.find((each) => isSameRun(each, id));
         // A known failure or limit takes precedence over the loss.
         const isKnown = [...result.failures, ...result.limits].some((each) => isSameRun(each, id));
-        if (note === undefined || isKnown) return;
-        if (isMissing) hashes.splice(at, 0, NO_HASH);
+        const isCounted = isKnown || hashes[at] === NO_HASH;
+        if (isMissing ? at < result.hashes.length : note === undefined || isCounted) return;
+        if (isMissing) hashes.push(NO_HASH);
         totals = lose(totals, id, at, isMissing);
-        limits.push(note);
+        if (note !== undefined) limits.push(note);
       });
       const placeOf = (note: RunId): number => runs.findIndex((id) => isSameRun(id, note));
       limits.sort((a, b) => placeOf(a) - placeOf(b));

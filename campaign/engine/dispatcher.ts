@@ -25,8 +25,11 @@ export interface OrderedWork<T, R extends object> {
   readonly isBatched: boolean;
   /** Whether the other tasks wait for the first, which may end the work before more workers start. */
   readonly startsAlone?: boolean;
-  /** Runs consecutive tasks, and returns their results in order. A rejection aborts the work. */
-  run(tasks: readonly T[]): Promise<readonly (R | RaftSimError)[]>;
+  /**
+   * Runs consecutive tasks from index `first` on, and returns their results in order. A rejection
+   * aborts the work.
+   */
+  run(tasks: readonly T[], first: number): Promise<readonly (R | RaftSimError)[]>;
   /** Reads a monotonic clock. */
   elapsedMs(): number;
   /** Whether to stop starting tasks. Tasks in flight are still processed. */
@@ -66,11 +69,12 @@ class Dispatcher<T, R extends object> {
   async serve(batches = Infinity): Promise<void> {
     const { work } = this;
     for (let left = batches; left > 0 && !work.isOver(); left--) {
+      const first = this.nextTask;
       const tasks = this.takeBatch();
       if (tasks.length === 0) return;
       const batch = this.started++;
       const startMs = work.isBatched ? work.elapsedMs() : 0;
-      const results = await work.run(tasks);
+      const results = await work.run(tasks, first);
       if (work.isBatched) this.batchSize = nextBatchSize(tasks.length, work.elapsedMs() - startMs);
       this.waiting.set(batch, results);
       for (const result of results) if (!(result instanceof RaftSimError)) work.onArrival(result);

@@ -42,11 +42,11 @@ export interface Batches<S, J, R> {
 export interface LostRunRecovery<J, R> {
   /** Identifies the run at index `place` of the job. */
   idAt(job: J, place: number): RunId;
-  /** The job without that run or, if only a repeat of it was lost, without repeats. */
+  /** The part of the job before that run or, if only a repeat was lost, the job without repeats. */
   omit(job: J, place: number, isRepeat: boolean): J;
   /**
-   * Adds lost runs to a result. `isMissing` means that they were omitted from it; otherwise only
-   * their frozen repeats were lost.
+   * Adds lost runs to a result. `isMissing` means that they and all later runs were omitted from
+   * it, and count as limits; otherwise only their repeats were lost.
    */
   merge(job: J, result: R, lost: readonly LimitNote[], isMissing: boolean): R;
 }

@@ -20,9 +20,10 @@ export interface Threads<T> {
   /**
    * Performs a task on a free thread. `source` names the task in errors. Rejects with {@link
    * WorkerLost} if the task hangs or runs out of memory, which is not a violation, with {@link
-   * Abandoned} after an interrupt, and with any RaftSimError that the task throws.
+   * Abandoned} after an interrupt or once `unwanted` is aborted, and with any RaftSimError that the
+   * task throws.
    */
-  perform<R>(task: T, source: string, bounds?: RunBounds): Promise<R>;
+  perform<R>(task: T, source: string, bounds?: RunBounds, unwanted?: AbortSignal): Promise<R>;
   /** Terminates all threads immediately. */
   destroy(): Promise<void>;
 }
@@ -37,7 +38,7 @@ export function createThreads<T>(count: number): Threads<T> {
     resourceLimits: { maxOldGenerationSizeMb: WORKER_HEAP_MB },
   });
   return {
-    perform: (task, source, bounds) => perform(threads, task, source, bounds),
+    perform: (task, source, bounds, unwanted) => perform(threads, task, source, bounds, unwanted),
     destroy() {
       const ids = threads.threads.map(({ threadId }) => threadId);
       const destroyed = threads.destroy();
@@ -69,9 +70,11 @@ async function perform<T, R>(
   task: T,
   source: string,
   bounds: RunBounds | undefined,
+  unwanted: AbortSignal | undefined,
 ): Promise<R> {
-  const abandoned = abandonSignal(bounds);
-  if (abandoned.aborted) throw new Abandoned(source);
+  const signals = [abandonSignal(bounds), ...(unwanted === undefined ? [] : [unwanted])];
+  const isAbandoned = (): boolean => signals.some(({ aborted }) => aborted);
+  if (isAbandoned()) throw new Abandoned(source);
   const status = createStatus();
   const abort = new AbortController();
   const terminate = (): void => {
@@ -86,18 +89,18 @@ async function perform<T, R>(
     terminate();
   };
   const stopWatchdog = startWatchdog(status, onLost, bounds);
-  setMaxListeners(0, abandoned);
-  abandoned.addEventListener('abort', terminate);
+  setMaxListeners(0, ...signals);
+  for (const signal of signals) signal.addEventListener('abort', terminate);
   try {
     return unpack(await threads.run({ task, status }, { signal: abort.signal })) as R;
   } catch (error) {
-    if (abandoned.aborted) throw new Abandoned(source);
+    if (isAbandoned()) throw new Abandoned(source);
     if (isOutOfMemory(error)) loss ??= { stuckMs: null, location: null };
     const { run, isRepeat } = readStatus(status);
     if (loss !== null) throw new WorkerLost(source, run, { ...loss, isRepeat });
     throw strayError(error, source) ?? error;
   } finally {
-    abandoned.removeEventListener('abort', terminate);
+    for (const signal of signals) signal.removeEventListener('abort', terminate);
     stopWatchdog();
   }
 }

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { RaftSimError } from '../../lib/errors.ts';
-import { WorkerLost } from '../watchdog/watchdog.ts';
+import { Abandoned, WorkerLost } from '../watchdog/watchdog.ts';
+import { catchUserError } from './errors.ts';
 import type { JobKind } from './kind.ts';
 import { startThreads, type Task } from './workers.ts';
 
@@ -17,7 +18,7 @@ const kind: JobKind<null, number[], Result> = {
   batches: { runsPerJob: 2, run: (_, jobs) => Promise.resolve([{ done: jobs.flat() }]) },
   recovery: {
     idAt: (job, place) => ({ seed: BigInt(job[place]!) }),
-    omit: (job, place, isRepeat) => (isRepeat ? job : job.toSpliced(place, 1)),
+    omit: (job, place, isRepeat) => (isRepeat ? job : job.slice(0, place)),
     merge: (_, result, lost) => ({ ...result, lost: lost.map(({ seed }) => seed) }),
   },
 };
@@ -42,15 +43,39 @@ test('a batch gives one result', async () => {
   expect(await runBatch(() => undefined)).toEqual([{ done: [1, 2, 3, 4, 5, 6] }]);
 });
 
-test('a run that hangs in a batch is omitted, and is not waited for twice', async () => {
+test('a run that hangs in a batch is not waited for twice, and ends the batch', async () => {
   let hangs = 0;
   const results = await runBatch((seeds) => {
     if (!seeds.includes(4)) return;
     hangs++;
     throw new WorkerLost('x', seeds.indexOf(4), { stuckMs: 1, location: null });
   });
-  expect(results).toEqual([{ done: [1, 2] }, { done: [3], lost: [4n] }, { done: [5, 6] }]);
+  expect(results).toEqual([{ done: [1, 2] }, { done: [3], lost: [4n] }, expect.any(Abandoned)]);
   expect(hangs).toBe(1);
+});
+
+test('a run that hangs stops the later jobs, which could hang too, but no earlier one', async () => {
+  const tasks: number[][] = [];
+  const threads = {
+    perform: ({ job }: Task, source: string, _: unknown, unwanted: AbortSignal) =>
+      new Promise((resolve, reject) => {
+        const seeds = job as number[];
+        tasks.push(seeds);
+        unwanted.addEventListener('abort', () => reject(new Abandoned(source)));
+        if (seeds.includes(4)) reject(new WorkerLost('x', 1, { stuckMs: 1, location: null }));
+        else if (!seeds.includes(5)) setImmediate(() => resolve({ done: seeds }));
+      }),
+    destroy: () => Promise.resolve(),
+  };
+  const workers = startThreads(kind, null, 1, () => threads as never);
+  const run = (index: number) => catchUserError(workers.run([2 * index + 1, 2 * index + 2], index));
+  expect([...(await Promise.all([0, 1, 2].map(run))), await run(3)]).toEqual([
+    { done: [1, 2] },
+    { done: [3], lost: [4n] },
+    expect.any(Abandoned),
+    expect.any(Abandoned),
+  ]);
+  expect(tasks).toEqual([[1, 2], [3, 4], [5, 6], [3]]);
 });
 
 test('a run is kept if only its repeat hangs', async () => {

@@ -3,19 +3,27 @@ import { countedSetup } from '../../project/config/counted-module.ts';
 import { currentSetup, type Setup } from '../../project/config/under-test.ts';
 import { isSameRun, type JobKind, type LimitNote } from './kind.ts';
 import { describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
-import { sideThread, stopSideThread } from './side-thread.ts';
+import { OpenJobs } from './open-jobs.ts';
+import { sideThread } from './side-thread.ts';
 import { createThreads, type Threads } from './threads.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { catchUserError } from './errors.ts';
 
 export interface Workers<J, R> {
-  /** Runs a job on a free worker. Rejects with RaftSimError if the worker gives up. */
-  run(job: J): Promise<R>;
   /**
-   * Runs consecutive jobs, and returns their results or errors in order. One result may stand for
+   * Runs a job on a free worker. Rejects with RaftSimError if the worker gives up. `index` is the
+   * job's place in its campaign: once a run hangs, the jobs with a higher one are abandoned.
+   */
+  run(job: J, index?: number): Promise<R>;
+  /**
+   * Runs consecutive jobs from index `first` on, and returns their results or errors in order. One result may stand for
    * several jobs (see `Batches`). Absent if jobs are sent one by one.
    */
-  readonly runBatch?: ((jobs: readonly J[]) => Promise<readonly (R | RaftSimError)[]>) | undefined;
+  readonly runBatch?:
+    | ((jobs: readonly J[], first?: number) => Promise<readonly (R | RaftSimError)[]>)
+    | undefined;
+  /** Stops the jobs in flight, whose results are not wanted. Absent if they must run to their end. */
+  readonly abandon?: (() => Promise<void>) | undefined;
   /** Terminates all workers immediately. */
   destroy(): Promise<void>;
 }
@@ -41,26 +49,37 @@ export function startThreads<S, J, R extends object>(
   const setup = kind.measuresCode === true ? countedSetup() : null;
   const runners = create(count);
   const { name, frozen, batches } = kind;
-  let openRepeats = 0;
+  const open = new OpenJobs();
+  let destroyed: Promise<void> | undefined;
   const taskOf = (form: Task['form']): Omit<Task, 'job'> => {
     return { kind: name, setup: (form === 'frozen' ? null : setup) ?? currentSetup(), form, spec };
   };
   const isDue = (job: J): boolean => frozen?.isDue(spec, job) === true;
 
-  async function repeatFrozen(job: J): Promise<Completed<object>> {
-    openRepeats++;
-    try {
-      return await complete<J, object>(sideThread(), kind, taskOf('frozen'), job);
-    } finally {
-      openRepeats--;
-    }
+  function perform<T>(task: Task, job: J, index: number | undefined): Promise<T> {
+    return open.during(index, kind.sourceOf(job), async (unwanted) => {
+      const threads = task.form === 'frozen' ? sideThread<Task>() : runners;
+      try {
+        return await threads.perform<T>(task, kind.sourceOf(job), undefined, unwanted);
+      } catch (error) {
+        // The campaign ends with this job, and a later one that hangs too would hold up its retry.
+        const isFinal = error instanceof WorkerLost && !error.loss.isRepeat && threads === runners;
+        const size = task.form === 'batches' ? (task.job as readonly J[]).length : 1;
+        if (isFinal && index !== undefined) open.abandonFrom(index + size);
+        throw error;
+      }
+    });
   }
 
   /** `loss` is a run of this job that was already lost in a batch. */
-  async function run(job: J, loss?: LostRun): Promise<R> {
+  async function run(job: J, index?: number, loss?: LostRun): Promise<R> {
+    const attempt =
+      <T>(form: Task['form']) =>
+      (left: J): Promise<T> =>
+        perform({ ...taskOf(form), job: left }, job, index);
     const [first, again] = await Promise.all([
-      complete<J, R>(runners, kind, taskOf('job'), job, loss),
-      isDue(job) ? repeatFrozen(job) : null,
+      complete(kind, attempt<R>('job'), job, loss),
+      isDue(job) ? complete(kind, attempt<object>('frozen'), job) : null,
     ]);
     const whole = withLost(kind, job, first.result, first.lost, true);
     const result = withLost(kind, job, whole, first.lostRepeats, false);
@@ -71,32 +90,47 @@ export function startThreads<S, J, R extends object>(
   }
 
   /** If the batch fails, its jobs run one by one, so that only the job at fault has the error. */
-  async function runTogether(jobs: readonly J[]): Promise<readonly (R | RaftSimError)[]> {
-    if (jobs.length === 1) return [await catchUserError(run(jobs[0]!))];
+  async function runTogether(
+    jobs: readonly J[],
+    first: number,
+  ): Promise<readonly (R | RaftSimError)[]> {
+    if (jobs.length === 1) return [await catchUserError(run(jobs[0]!, first))];
     const task = { ...taskOf('batches'), job: jobs };
-    const results = await catchUserError(runners.perform<R[]>(task, kind.sourceOf(jobs[0]!)));
+    const results = await catchUserError(perform<R[]>(task, jobs[0]!, first));
     if (!(results instanceof RaftSimError)) return results;
     const { runsPerJob } = batches!;
     const lossIn = (index: number): LostRun | undefined =>
       results instanceof WorkerLost && Math.floor(results.run / runsPerJob) === index
         ? { run: results.run % runsPerJob, loss: results.loss }
         : undefined;
-    const singly = await Promise.all(jobs.map((job, i) => catchUserError(run(job, lossIn(i)))));
+    const hung = jobs.findIndex((_, i) => lossIn(i) !== undefined && !lossIn(i)!.loss.isRepeat);
+    if (hung >= 0) open.abandonFrom(first + hung + 1);
+    const singly = await Promise.all(
+      jobs.map((job, i) => catchUserError(run(job, first + i, lossIn(i)))),
+    );
     // An error that depends on earlier runs may not recur, and must still be reported.
     const isReported = singly.some((each, i) => each instanceof RaftSimError || lossIn(i));
     return isReported ? singly : [...singly, results];
   }
 
-  async function runBatch(jobs: readonly J[]): Promise<readonly (R | RaftSimError)[]> {
-    return (await Promise.all(isolate(jobs, isDue).map(runTogether))).flat();
+  async function runBatch(jobs: readonly J[], first = 0): Promise<readonly (R | RaftSimError)[]> {
+    const groups = isolate(jobs, isDue);
+    const done = groups.map((group) => runTogether(group, first + jobs.indexOf(group[0]!)));
+    return (await Promise.all(done)).flat();
+  }
+
+  function destroy(): Promise<void> {
+    // In this order, the pool starts no thread in place of one whose job is abandoned.
+    destroyed ??= runners.destroy();
+    open.abandonFrom(-Infinity);
+    return destroyed;
   }
 
   return {
-    run: (job) => run(job),
+    run: (job, index) => run(job, index),
     runBatch: batches && runBatch,
-    async destroy(): Promise<void> {
-      await Promise.all([runners.destroy(), openRepeats > 0 && stopSideThread()]);
-    },
+    abandon: destroy,
+    destroy,
   };
 }
 
@@ -120,15 +154,13 @@ interface Completed<T> {
   readonly lostRepeats: readonly LimitNote[];
 }
 
-/** Runs a job. Whenever the worker is lost, retries without the run that was in progress. */
+/** Runs a job. If the worker is lost, retries the part before the run that was in progress. */
 async function complete<J, T>(
-  threads: Threads<Task>,
-  kind: Pick<JobKind<unknown, J, object>, 'sourceOf' | 'recovery'>,
-  task: Omit<Task, 'job'>,
+  { recovery }: Pick<JobKind<unknown, J, object>, 'recovery'>,
+  attempt: (job: J) => Promise<T>,
   job: J,
   earlier?: LostRun,
 ): Promise<Completed<T>> {
-  const { recovery } = kind;
   const lost: LimitNote[] = [];
   const lostRepeats: LimitNote[] = [];
   let left = job;
@@ -146,8 +178,7 @@ async function complete<J, T>(
   if (earlier !== undefined && recovery !== undefined) omit(earlier);
   for (;;) {
     try {
-      const result = await threads.perform<T>({ ...task, job: left }, kind.sourceOf(job));
-      return { result, lost, lostRepeats };
+      return { result: await attempt(left), lost, lostRepeats };
     } catch (error) {
       if (!(error instanceof WorkerLost) || error.run < 0 || recovery === undefined) throw error;
       omit(error);

@@ -23,7 +23,6 @@ import { factsOf, ITEM, printRows, type Row } from './report.ts';
 import type { Terminal } from './terminal.ts';
 import { isCustom } from '../../sim/check/invariants/index.ts';
 
-/** The suffix of the headline, by how the campaign ended. */
 export const ENDINGS: Readonly<Record<Ending, string>> = {
   done: '',
   time: '',
@@ -34,6 +33,12 @@ export const ENDINGS: Readonly<Record<Ending, string>> = {
 };
 
 type Problems = Omit<Outcome<unknown>, 'failures'>;
+
+/** The suffix of the headline, by how the campaign ended. */
+export function describeEnding({ endedBy, limits }: Pick<Problems, 'endedBy' | 'limits'>): string {
+  const isLost = endedBy === 'failures' && limits.some((each) => each.isLost);
+  return isLost ? '; stopped by a run that did not end' : ENDINGS[endedBy];
+}
 
 /** How a campaign ended, apart from its runs. */
 export interface Circumstances {

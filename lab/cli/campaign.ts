@@ -17,7 +17,7 @@ import { nameUnderTest } from '../../project/config/under-test.ts';
 import {
   printUnwritten,
   determinismRows,
-  ENDINGS,
+  describeEnding,
   missingRow,
   problemRows,
   speedRow,
@@ -153,12 +153,13 @@ export function printLabFailure(terminal: Terminal, report: LabFailureReport): v
   printWarnings(terminal, run.report.warnings);
 }
 
-function headline({ spec, runs, endedBy }: LabOutcome): string {
+function headline(outcome: LabOutcome): string {
+  const { spec, runs } = outcome;
   const peerFile = nameUnderTest();
   const { tests, shard } = spec;
   const part = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
   const peer = peerFile === null ? '' : ` with peer ${printable(peerFile)}`;
-  return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${formatSeeds(spec)}${part}: ${plural(runs, 'run')}${ENDINGS[endedBy]}`;
+  return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${formatSeeds(spec)}${part}: ${plural(runs, 'run')}${describeEnding(outcome)}`;
 }
 
 /**

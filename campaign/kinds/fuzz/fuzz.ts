@@ -121,16 +121,20 @@ function diagnosing(workers: FuzzWorkers, { known }: FuzzSpec): FuzzWorkers {
     }
     return { ...result, failures: result.failures.map((each, i) => done.failures[i] ?? each) };
   }
-  async function runBatch(jobs: readonly FuzzJob[]): Promise<(FuzzResult | RaftSimError)[]> {
+  async function runBatch(
+    jobs: readonly FuzzJob[],
+    first?: number,
+  ): Promise<(FuzzResult | RaftSimError)[]> {
     const results = [];
-    for (const each of await workers.runBatch!(jobs)) {
+    for (const each of await workers.runBatch!(jobs, first)) {
       results.push(each instanceof RaftSimError ? each : await catchUserError(diagnose(each)));
     }
     return results;
   }
   return {
-    run: async (job) => diagnose(await workers.run(job)),
+    run: async (job, index) => diagnose(await workers.run(job, index)),
     runBatch: workers.runBatch && runBatch,
+    abandon: workers.abandon,
     destroy: () => workers.destroy(),
   };
 }

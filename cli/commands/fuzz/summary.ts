@@ -33,7 +33,7 @@ import {
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import {
   determinismRows,
-  ENDINGS,
+  describeEnding,
   engineEvidence,
   missingRow,
   problemRows,
@@ -269,7 +269,7 @@ function headline(outcome: FuzzOutcome, scenario: Scenario): string {
     scenario.size !== undefined || spec.peersMin === spec.peersMax
       ? plural(scenario.size ?? spec.peersMin, 'server')
       : `${spec.peersMin} to ${spec.peersMax} servers`;
-  return `Scenario ${scenario.name}, ${peers}, ${describeSeeds(outcome)}: ${plural(totals.runs, 'run')}${ENDINGS[endedBy]}`;
+  return `Scenario ${scenario.name}, ${peers}, ${describeSeeds(outcome)}: ${plural(totals.runs, 'run')}${describeEnding(outcome)}`;
 }
 
 /** `seeds 1..400` or `seeds 1..100 (shard 1 of 4)`. If shards are missing, counts the others. */
