@@ -24,6 +24,8 @@ export interface RegressionHost {
   /** Stops the round early. */
   readonly interrupt: AbortSignal;
   onFailure(report: FailureReport): void;
+  /** See `CampaignHost.beforeConfirming`. */
+  beforeConfirming?(report: FailureReport): Promise<void>;
 }
 
 export interface RegressionTotals {
@@ -86,7 +88,10 @@ export async function replayRegressions(
       await log.add(
         symptomOf(result.violation),
         () => ({ ...reportFailure(scenario, run, failuresDirectory), regression: name }),
-        (report) => confirmFailure(scenario, report),
+        async (report) => {
+          await host.beforeConfirming?.(report);
+          await confirmFailure(scenario, report);
+        },
       );
     } catch (error) {
       if (!(error instanceof RaftSimError)) throw error;

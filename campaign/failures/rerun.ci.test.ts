@@ -74,7 +74,9 @@ test('a signal ends a rerun that hangs, and all reports are written', async () =
   const outcome = ended(child);
   child.stdout.on('data', (text: string) => text.includes('stuck\n') && child.kill('SIGINT'));
   const { code, out } = await outcome;
-  expect(out).toContain('Not shrunk interrupted');
+  expect(out).toMatch(/^Counterexample .*^ +Stopped /ms);
+  // The line was known before shrinking began.
+  expect(out).toMatch(/^ +Look at .*^stuck$/ms);
   expectReports(cwd, out);
   expect(code).toBe(130);
 });

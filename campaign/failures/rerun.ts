@@ -3,17 +3,21 @@
  * and shrinking a violation take the peer where the campaign never did. If it hangs, leaks or exits
  * there, only the explanation is lost: the main thread still has the violation and reports it.
  */
+import { BroadcastChannel, threadId } from 'node:worker_threads';
 import { RaftSimError } from '../../lib/errors.ts';
-import { currentSetup } from '../../project/config/under-test.ts';
+import { currentSetup, originOf } from '../../project/config/under-test.ts';
+import { thisEngine } from '../../project/files/recorded-run.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { describeThrown } from '../../sim/peer/thrown.ts';
+import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { catchUserError } from '../engine/errors.ts';
 import { sideThread, stopSideThread } from '../engine/side-thread.ts';
 import type { Task } from '../engine/workers.ts';
 import { sharedCounters } from '../watchdog/status.ts';
 import { Abandoned, describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
 import type { RERUNS } from './reruns.ts';
-import { COUNTERS, type ShrinkReport, type ShrinkRequest } from './shrink-failure.ts';
+import { COUNTERS, type Posted, type ShrinkReport, type ShrinkRequest } from './shrink-failure.ts';
 
 type Reruns = typeof RERUNS;
 
@@ -35,19 +39,19 @@ const MS_PER_EVENT = 1;
 
 /**
  * Performs one of the functions of reruns.ts. Rejects only with RaftSimError: the function's own,
- * or E_WORKER_LIMIT if it did not finish.
+ * or E_WORKER_LIMIT if it did not finish. One that `isSaving` gets longer to finish after a signal.
  */
 export async function rerun<N extends keyof Reruns>(
   { scenario, source, events }: RerunSubject,
   name: N,
   input: Parameters<Reruns[N]>[1],
+  isSaving = name === 'decide',
 ): Promise<Awaited<ReturnType<Reruns[N]>>> {
   const job = { name, input };
   // A worker finds the peer by the scenario's name.
   if (scenarioNamed(scenario.name)?.peer !== scenario.peer) {
     return (await (await import('./reruns.ts')).RERUNS[name](scenario, input as never)) as never;
   }
-  const isSaving = name === 'decide';
   const done = inWorker<{ output: never }>('rerun', scenario.name, job, source, events, isSaving);
   return (await done).output;
 }
@@ -101,13 +105,34 @@ export interface ShrinkHost {
 }
 
 export interface ShrinkOutcome extends ShrinkReport {
-  /** Why shrinking stopped early, if the peer hung, leaked or exited in a candidate run. */
+  /** Why shrinking stopped early, if the peer hung, leaked or exited in a run, or a signal cut one short. */
   readonly obstacle: string | null;
 }
 
 const PROGRESS_EVERY_MS = 100;
 
-/** Shrinks in the worker. Rejects as {@link rerun} does, and as `shrinkToFile` throws. */
+/** E_WORKER_LIMIT: a shrink ended early, and its best schedule could not be run again to explain it. */
+export class Unexplained extends RaftSimError {
+  /** The length of that schedule, and the text of its file. */
+  readonly decisions: number;
+  readonly text: string;
+
+  constructor({ scenario, source }: RerunSubject, cause: RaftSimError, { best }: Posted) {
+    const found = describeRerunError(cause);
+    super('E_WORKER_LIMIT', { source, found, expected: 'a run that ends' });
+    const [engine, peer] = [thisEngine(), originOf(scenario.peer)];
+    this.decisions = best.decisions.length;
+    this.text = printScheduleFile({ engine, peer, schedule: best.schedule, expect: null });
+  }
+}
+
+let shrinks = 0;
+
+/**
+ * Shrinks in the worker. If that is lost or abandoned, a new one explains the best schedule so far.
+ * Rejects with {@link Unexplained} if that fails too, as {@link rerun} does if there is no such
+ * schedule, and as `shrinkToFile` throws.
+ */
 export async function shrinkFailure(
   subject: RerunSubject,
   request: Omit<ShrinkRequest, 'source'>,
@@ -115,29 +140,36 @@ export async function shrinkFailure(
 ): Promise<ShrinkOutcome> {
   const { interrupt } = host;
   const counters = sharedCounters(3);
+  const channel = new BroadcastChannel(`raft-sim: shrink ${threadId} ${shrinks++}`);
+  const input = { ...request, source: subject.source, counters, channel: channel.name };
   const read = (name: keyof typeof COUNTERS): number => Atomics.load(counters, COUNTERS[name]);
   const stop = (): number => Atomics.store(counters, COUNTERS.stopAt, 0);
-  const attempt = (stopAt: number): Promise<ShrinkReport> => {
-    counters[COUNTERS.runs] = 0;
-    counters[COUNTERS.stopAt] = interrupt.aborted ? 0 : stopAt;
-    return rerun(subject, 'shrink', { ...request, source: subject.source, counters });
-  };
-  const timer = setInterval(() => {
-    if (read('runs') > 0) host.onProgress?.({ runs: read('runs'), decisions: read('decisions') });
-  }, PROGRESS_EVERY_MS);
+  let latest: Posted | undefined;
+  channel.onmessage = (event): void => void (latest = (event as { data: Posted }).data);
+  const timer = setInterval(
+    () => host.onProgress?.({ runs: read('runs'), decisions: read('decisions') }),
+    PROGRESS_EVERY_MS,
+  );
+  counters[COUNTERS.stopAt] = interrupt.aborted ? 0 : 2 ** 31 - 1;
   interrupt.addEventListener('abort', stop);
   try {
-    return { ...(await attempt(2 ** 31 - 1)), obstacle: null };
+    return { ...(await rerun(subject, 'shrink', input)), obstacle: null };
   } catch (error) {
-    const runs = read('runs');
+    const posted = latest;
     const isLost = error instanceof RaftSimError && error.code === 'E_WORKER_LIMIT';
-    if (!isLost || error instanceof Abandoned || runs === 0) throw error;
-    // The search is deterministic, so repeating it up to the lost run recovers its best result.
-    const hasLeaked = error instanceof WorkerLost && error.loss.stuckMs === null;
-    const report = await attempt(hasLeaked ? runs >> 1 : runs);
-    return { ...report, obstacle: describeRerunError(error) };
+    if (!isLost || posted === undefined) throw error;
+    const { first, eventsGiven, best } = posted;
+    const runs = read('runs');
+    clearInterval(timer);
+    stop();
+    const rest = { ...input, schedule: best.schedule, resume: false };
+    const report = await catchUserError(rerun(subject, 'shrink', rest, true));
+    if (report instanceof RaftSimError) throw new Unexplained(subject, report, posted);
+    const result = { ...report.result, first, eventsGiven, runs, isMinimal: false };
+    return { ...report, result, obstacle: describeRerunError(error) };
   } finally {
     interrupt.removeEventListener('abort', stop);
     clearInterval(timer);
+    channel.close();
   }
 }

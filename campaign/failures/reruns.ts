@@ -1,5 +1,4 @@
 /** The worker side of rerun.ts: everything that runs the peer again after a violation. */
-import type { Peer } from '../../contract/peer.ts';
 import type { PageOptions } from '../../explorer/run-page.ts';
 import { subjectNamed } from '../../project/config/under-test.ts';
 import { decidedRun, recordRun, type DecidedRun } from '../../project/files/recorded-run.ts';
@@ -23,6 +22,9 @@ import { replay } from './replay.ts';
 import { shrinkToFile } from './shrink-failure.ts';
 
 const LINES_KEPT = 12;
+
+/** A recording holds every state, and a report must not run out of memory for it. */
+const MAX_RECORDED_EVENTS = 200_000;
 
 /** How far the end-to-end view looks beyond a local violation. */
 const MAX_FURTHER_EVENTS = 200_000;
@@ -90,8 +92,16 @@ export const RERUNS = {
 
   findDivergence: ({ peer }: Scenario, schedule: Schedule) => findDivergence(peer, schedule),
 
-  conflict: ({ peer }: Scenario, { schedule, result }: FailedRun) =>
-    conflictOfRun(peer, schedule, result),
+  /**
+   * Finds the conflicting events of the run that ended in `result`, and their lines. Null if the run
+   * is too long to record, or does not repeat.
+   */
+  conflict({ peer }: Scenario, { schedule, result }: FailedRun): Conflict | null {
+    if (result.events > MAX_RECORDED_EVENTS) return null;
+    const recording = new Recording(peer, schedule, { strict: false });
+    beginRun(1, true);
+    return recording.result.hash === result.hash ? locateConflict(recording) : null;
+  },
 
   /** The outcome of the same schedule when only end-to-end invariants are checked. */
   endToEnd({ peer }: Scenario, { schedule, result }: FailedRun): RunOutcome {
@@ -122,18 +132,3 @@ export const rerunJobs = {
     return { output: await RERUNS[name](subjectNamed(scenario), input as never) };
   },
 };
-
-/** A recording holds every state, and a report must not run out of memory for it. */
-const MAX_RECORDED_EVENTS = 200_000;
-
-/**
- * Records the run that ended in `result` and finds the conflicting events. Null if there are none,
- * or if the run cannot be recorded.
- */
-export function conflictOfRun(peer: Peer, schedule: Schedule, result: RunResult): Conflict | null {
-  if (result.violation === null || result.violation.kind === 'contract') return null;
-  if (result.events > MAX_RECORDED_EVENTS || peer.states === 'unrepeatable') return null;
-  const recording = new Recording(peer, schedule, { strict: false });
-  beginRun(1, true);
-  return locateConflict(recording);
-}

@@ -3,6 +3,7 @@
  * killed, that file is complete and fails.
  */
 import { existsSync } from 'node:fs';
+import { BroadcastChannel } from 'node:worker_threads';
 import { RaftSimError } from '../../lib/errors.ts';
 import { isReplaceable, writeArtefactTo } from '../../project/files/artefact.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
@@ -51,6 +52,15 @@ export interface ShrinkRequest {
  */
 export const COUNTERS = { runs: 0, decisions: 1, stopAt: 2 } as const;
 
+export type Posted = Pick<SearchProgress, 'first' | 'eventsGiven' | 'best'>;
+
+/** How a shrink communicates with the main thread. */
+interface Shared {
+  readonly counters: Int32Array;
+  /** The name of the channel on which it posts its progress whenever the best result changes. */
+  readonly channel: string;
+}
+
 /** Plain data. */
 export interface ShrinkReport extends Shrunk {
   /** A recording of the shrunk run. */
@@ -65,7 +75,7 @@ export interface ShrinkReport extends Shrunk {
  */
 export function shrinkToFile(
   scenario: Scenario,
-  { counters, ...request }: ShrinkRequest & { readonly counters: Int32Array },
+  { counters, channel, ...request }: ShrinkRequest & Shared,
 ): ShrinkReport {
   const { peer } = scenario;
   const { output, runs, timeMs, source } = request;
@@ -80,11 +90,18 @@ export function shrinkToFile(
   };
   let written: Failing | null = null;
   let dueMs = -Infinity;
+  let posted: Failing | null = null;
+  const publish = ({ first, eventsGiven }: SearchProgress, best: Failing): void => {
+    if (best !== posted) post(channel, { first, eventsGiven, best });
+    posted = best;
+  };
   const onProgress = (progress: SearchProgress): void => {
+    publish(progress, progress.best);
     counters[COUNTERS.decisions] = progress.decisions;
     const startMs = nowMs();
     if (startMs < dueMs) return;
     const sure = progress.confirm();
+    publish(progress, sure);
     if (file !== null && sure !== written && !isShorter(earlier, sure))
       writeArtefactTo(file, record(sure).text, '--output');
     written = sure;
@@ -107,6 +124,13 @@ export function shrinkToFile(
   const report = { ...shrunk, ...record(shrunk.result.best) };
   if (output !== null && !shrunk.isEarlier) writeArtefactTo(output, report.text, '--output');
   return report;
+}
+
+function post(name: string, progress: Posted): void {
+  const channel = new BroadcastChannel(name);
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is no window
+  channel.postMessage(progress);
+  channel.close();
 }
 
 function nowMs(): number {

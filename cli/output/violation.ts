@@ -1,12 +1,46 @@
 /** Rows that the reports of violations share: the conflict, its cause or suspects, and the disabled checks. */
+import { basename } from 'node:path';
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
-import { diagnosisRows, type Conflict } from '../../record/cause/conflict.ts';
+import {
+  diagnosisRows,
+  isLock,
+  listedSuspects,
+  type Conflict,
+} from '../../record/cause/conflict.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
+import { onlyDispatches } from '../../record/format/source.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
 import type { Terminal } from './terminal.ts';
+
+/** Prints the row with the user's lines of a conflict, and returns its words. Null: it has none. */
+export function printPlaces(terminal: Terminal, conflict: Conflict | null): string | null {
+  const sources = listedSuspects(conflict?.suspects).flatMap(({ source }) => source ?? []);
+  const places = sources.map(
+    ({ file, line, function: name }) => `${basename(file)}:${line}${name ? ` in ${name}` : ''}`,
+  );
+  // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
+  const locked = conflict?.misstep === null ? conflict.waits?.find(isLock) : undefined;
+  if (locked !== undefined) places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
+  if (places.length === 0) return null;
+  const verb = locked === undefined && sources.every(onlyDispatches) ? 'Noticed in' : 'Look at';
+  const text = printable([...new Set(places)].join(', then '));
+  for (const line of wrapRow(label(verb), text)) terminal.out(line);
+  return `${verb} ${text}`;
+}
+
+/** Drops the leading lines of a counterexample if they only repeat the words of {@link printPlaces}. */
+export function withoutRepeated(lines: readonly string[], words: string | null): readonly string[] {
+  let read = '';
+  for (const [at, line] of lines.entries()) {
+    read = `${read} ${line.trim()}`.trimStart();
+    if (read === words) return lines.slice(at + 1);
+    if (words?.startsWith(read) !== true) break;
+  }
+  return lines;
+}
 
 export function printConflict(terminal: Terminal, conflict: Conflict | null): void {
   for (const line of conflictLines(conflict)) terminal.out(line);

@@ -36,7 +36,7 @@ import { factsOf, printRows, titleRows, type Row } from '../../output/report.ts'
 import { wrapping } from '../../output/terminal.ts';
 import type { ProgressHost } from '../../output/watch.ts';
 import { applyBaseline, countsForBaseline } from './baseline.ts';
-import { printCounterexamples, printFailure } from './failure.ts';
+import { EarlyLines, MAX_SHRUNK, printCounterexamples, printFailure } from './failure.ts';
 import { writeFuzzReport } from './pages.ts';
 import { Shrinker } from './shrinker.ts';
 import {
@@ -71,7 +71,11 @@ export interface FuzzCampaign extends Circumstances {
   /** Whether running the same command again continues after these seeds (`--since`). */
   readonly continuesHistory?: boolean;
   /** Runs or merges the seeds, which may add up to `maxFailures` distinct failures. */
-  seeds(maxFailures: number, onFailure: (report: FailureReport) => void): Promise<SeedsEnd>;
+  seeds(
+    maxFailures: number,
+    onFailure: (report: FailureReport) => void,
+    beforeConfirming?: (report: FailureReport) => Promise<void>,
+  ): Promise<SeedsEnd>;
 }
 
 export interface SeedsEnd extends Pick<Circumstances, 'isUnwritten'> {
@@ -100,17 +104,24 @@ export async function conductFuzz(
     printFailure(terminal, report, isOnly);
     reports.push(report);
   };
-  const regressions = await replayRegressions(campaign, { ...watch, onFailure });
+  const shrinker = new Shrinker(scenario, { interrupt }, terminal);
+  const lines = new EarlyLines(terminal, shrinker);
+  const beforeConfirming = async (report: FailureReport): Promise<void> => {
+    // A baseline may still tolerate the failure of a seed.
+    const mayBeTolerated = spec.baseline !== undefined && report.regression === undefined;
+    if (!reporters.hasConsole || mayBeTolerated || reports.length > MAX_SHRUNK) return;
+    await lines.print(report, () => watch.pause());
+  };
+  const regressions = await replayRegressions(campaign, { ...watch, onFailure, beforeConfirming });
   const { error } = regressions;
   const left = campaign.maxFailures - regressions.failures.length;
   const unstarted = { ...EMPTY_STATE, spec, hash: '0'.repeat(16), failures: [], divergences: [] };
   const end: SeedsEnd =
     error === null && left > 0
-      ? await campaign.seeds(left, onFailure)
+      ? await campaign.seeds(left, onFailure, beforeConfirming)
       : { outcome: { ...unstarted, error, endedBy: error === null ? 'failures' : 'error' } };
   watch.pause();
 
-  const shrinker = new Shrinker(scenario, { interrupt }, terminal);
   const { outcome } = end;
   // The failures that a baseline tolerates have been announced and saved, and need no more time.
   const areTolerated = (applyBaseline(outcome)?.tolerated ?? 0) > 0;
@@ -118,8 +129,13 @@ export async function conductFuzz(
     areTolerated && regression === undefined;
   const explained = reports.filter((each) => !isTolerated(each));
   if (reporters.hasConsole && explained.length > 0) {
+    // The summary names the run too, but only after the shrinking.
+    for (const { seed, message } of outcome.limits.filter(({ isLost }) => isLost)) {
+      printRows(terminal, [['Stopped', printable(`seed ${seed}: ${message}`)]]);
+    }
     await printCounterexamples(terminal, explained, {
       shrinker,
+      lines,
       shrink: campaign.shrink,
       verbose,
       isOnly,

@@ -33,7 +33,11 @@ function wideLines(out: string): string[] {
 test('shows the shrunk counterexample, and its commands open that run', async () => {
   const { code, out } = await fuzz();
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(45);
-  expect(out.match(/after it had voted/g)).toHaveLength(1);
+  // Once for the original run, and once with the servers of the shrunk one.
+  expect(out.split('Counterexample').map((part) => part.match(/after it had voted/g))).toEqual([
+    [expect.any(String)],
+    [expect.any(String)],
+  ]);
   expect(code).toBe(1);
   expect(out).toMatch(/^Counterexample for seed 3, shrunk from \d+ events to 3 steps$/m);
   expect(out).not.toMatch(/^ {2}Events/m);

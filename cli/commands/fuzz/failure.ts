@@ -1,16 +1,22 @@
 /**
- * Prints the failures of a fuzz campaign. Each is announced as soon as it is found, so a campaign
- * that is killed later has still reported it. The shrunk counterexamples follow when the campaign
- * has ended, so shrinking takes nothing from its `--time`.
+ * Prints the failures of a fuzz campaign. Each is announced with its source line as soon as it is
+ * found, so a campaign that is killed later has still reported it. The shrunk counterexamples follow
+ * when the campaign has ended, so shrinking takes nothing from its `--time`.
  */
 import { basename } from 'node:path';
 import { catchUserError } from '../../../campaign/engine/errors.ts';
 import { isRunOfSeed, type FailureReport } from '../../../campaign/failures/failure.ts';
-import { describeRerunError, rerun, type RerunSubject } from '../../../campaign/failures/rerun.ts';
+import {
+  describeRerunError,
+  rerun,
+  type RerunSubject,
+  type Unexplained,
+} from '../../../campaign/failures/rerun.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
 import type { RunOutcome } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import type { Conflict } from '../../../record/cause/conflict.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { describeFault } from '../../../record/format/notes.ts';
@@ -22,12 +28,17 @@ import {
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { grouped, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
-import { printDisabled, printConflict } from '../../output/violation.ts';
+import {
+  printDisabled,
+  printConflict,
+  printPlaces,
+  withoutRepeated,
+} from '../../output/violation.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { ABRIDGED, type NotShrunk, type Shrinker, type Shrunk } from './shrinker.ts';
 
 /** Failures that get a counterexample. This bounds the effort when a campaign finds many. */
-const MAX_SHRUNK = 3;
+export const MAX_SHRUNK = 3;
 
 const KINDS: Readonly<Record<Violation['kind'], string>> = {
   'end-to-end': 'a guarantee that Raft gives its users',
@@ -38,7 +49,7 @@ const KINDS: Readonly<Record<Violation['kind'], string>> = {
 
 /**
  * Announces a failure: what was violated, and how to replay the original run. If it `isOnly`, it ends
- * the campaign, and the explanation that follows at once states the violation.
+ * the campaign, and its counterexample follows at once.
  */
 export function printFailure(output: Terminal, report: FailureReport, isOnly = false): void {
   const terminal = wrapping(output);
@@ -47,21 +58,48 @@ export function printFailure(output: Terminal, report: FailureReport, isOnly = f
   const origin = `${describeOrigin(report)}, scenario ${report.scenario}, ${plural(report.peers, 'server')}`;
   terminal.out('');
   terminal.out(`${title} (${violation.kind}) in ${origin}`);
-  if (!isOnly) printViolation(terminal, report);
+  terminal.out(`${label('Violation')}${terminal.style('bold', printable(violation.message))}`);
+  const when = describePosition(report.schedule, report.result, violation.kind);
+  if (!isOnly) terminal.out(`${label('When')}${when}`);
   originalTargets(report).forEach((target, i) => {
     terminal.out(`${label(i === 0 ? 'Original' : '')}${commandLine(`replay ${target}`)}`);
   });
 }
 
-function printViolation(terminal: Terminal, { violation, schedule, result }: FailureReport): void {
-  terminal.out(`${label('Violation')}${terminal.style('bold', printable(violation.message))}`);
-  terminal.out(`${label('When')}${describePosition(schedule, result, violation.kind)}`);
+/** Prints the source lines of original runs, once each, before anything slower is done with them. */
+export class EarlyLines {
+  private readonly terminal: Terminal;
+  private readonly shrinker: Shrinker;
+  /** The words that were printed, by the hash of the run. */
+  private readonly printed = new Map<string, string | null>();
+
+  constructor(terminal: Terminal, shrinker: Shrinker) {
+    this.terminal = terminal;
+    this.shrinker = shrinker;
+  }
+
+  /**
+   * Returns the words of the row, or null if no line is known. `prepare` is called once the row is
+   * ready to be printed.
+   */
+  async print(report: FailureReport, prepare: () => void): Promise<string | null> {
+    const { terminal, printed } = this;
+    const { hash } = report.result;
+    if (!printed.has(hash)) {
+      const conflict = await this.shrinker.conflictOf(report);
+      const known = conflict instanceof RaftSimError ? null : conflict;
+      prepare();
+      printed.set(hash, printPlaces(terminal, known));
+    }
+    return printed.get(hash) ?? null;
+  }
 }
 
 interface DetailOptions {
   /** See {@link printFailure}. */
   readonly isOnly: boolean;
   readonly shrinker: Shrinker;
+  readonly lines: EarlyLines;
   /** False: explain the original runs instead. */
   readonly shrink: boolean;
   /** Also print the conflict, the faults and the last events of each original run. */
@@ -72,7 +110,7 @@ interface DetailOptions {
 export async function printCounterexamples(
   terminal: Terminal,
   reports: readonly FailureReport[],
-  { shrinker, shrink, verbose, isOnly }: DetailOptions,
+  { shrinker, lines, shrink, verbose, isOnly }: DetailOptions,
 ): Promise<void> {
   for (const report of reports) {
     const { replaces, artefactError } = report;
@@ -88,19 +126,23 @@ export async function printCounterexamples(
   for (const [i, report] of (verbose ? reports : reports.slice(0, MAX_SHRUNK)).entries()) {
     const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
     const subject = shrinker.subjectOf(report);
-    const isEarly = shrink && i < MAX_SHRUNK && shrinker.isSlow(report);
-    const original = (): Promise<void> =>
-      printOriginal(terminal, report, subject, { verbose, isOnly });
-    if (isEarly) await original();
+    const heading = (): void => {
+      if (!isOnly) printHeading(terminal, report);
+    };
+    const places = shrink && i < MAX_SHRUNK ? await lines.print(report, heading) : null;
     const shrunk = !shrink
       ? { problem: '--no-shrink was given' }
       : i < MAX_SHRUNK
         ? await shrinker.shrinkForConsole(report)
         : { problem: `only the first ${MAX_SHRUNK} failures are shrunk` };
-    if (!isEarly && (verbose || 'problem' in shrunk)) await original();
-    if ('problem' in shrunk) row('Not shrunk', shrunk.problem);
-    else {
-      printShrunk(terminal, report, shrunk, isOnly);
+    if (verbose || 'problem' in shrunk) {
+      printOriginal(terminal, report, await shrinker.conflictOf(report), { verbose, isOnly });
+    }
+    if ('problem' in shrunk) {
+      row('Not shrunk', shrunk.problem);
+      if (shrunk.unexplained !== undefined) row('Best', describeBest(shrunk.unexplained));
+    } else {
+      printShrunk(terminal, report, shrunk, isOnly, places);
       if (shrunk.obstacle !== null) row('Stopped', `shrinking ended early: ${shrunk.obstacle}`);
     }
     if (report.unconfirmed !== null) row('Rerun', `not confirmed: ${report.unconfirmed}`);
@@ -125,20 +167,28 @@ export async function printCounterexamples(
   );
 }
 
-async function printOriginal(
-  terminal: Terminal,
-  report: FailureReport,
-  subject: RerunSubject,
-  { verbose, isOnly }: Pick<DetailOptions, 'verbose' | 'isOnly'>,
-): Promise<void> {
-  const { schedule, result, violation, faultsInEffect, conditions } = report;
-  const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
+function printHeading(terminal: Terminal, report: FailureReport): void {
   terminal.out('');
   terminal.out(terminal.style('bold', `Original run of ${describeOrigin(report)}`));
-  if (isOnly) printViolation(terminal, report);
+}
+
+/** The size of the best schedule of a shrink that ended without a counterexample. */
+export function describeBest({ decisions }: Unexplained): string {
+  return `the shortest failing schedule so far has ${plural(decisions, 'decision')}`;
+}
+
+function printOriginal(
+  terminal: Terminal,
+  report: FailureReport,
+  conflict: Conflict | null | RaftSimError,
+  { verbose, isOnly }: Pick<DetailOptions, 'verbose' | 'isOnly'>,
+): void {
+  const { schedule, result, violation, faultsInEffect, conditions } = report;
+  const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
+  printHeading(terminal, report);
+  if (isOnly) row('When', describePosition(schedule, result, violation.kind));
   row('Invariant', `${violation.statement} [${violation.source}]`);
   for (const line of violation.drawing ?? []) row('', line);
-  const conflict = await catchUserError(rerun(subject, 'conflict', { schedule, result }));
   if (conflict instanceof RaftSimError) row('Cause', `unknown: ${describeRerunError(conflict)}`);
   else printConflict(terminal, conflict);
   row('Kind', `${violation.kind}: ${KINDS[violation.kind]}`);
@@ -157,6 +207,7 @@ function printShrunk(
   report: FailureReport,
   { story }: Shrunk,
   isOnly: boolean,
+  places: string | null,
 ): void {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
   const lines = printCounterexample(
@@ -170,7 +221,7 @@ function printShrunk(
   terminal.out(
     terminal.style('bold', `Counterexample for ${describeOrigin(report)}, shrunk from ${sizes}`),
   );
-  for (const line of lines) terminal.out(line === '' ? '' : `  ${line}`);
+  for (const line of withoutRepeated(lines, places)) terminal.out(line === '' ? '' : `  ${line}`);
   terminal.out('');
 }
 
@@ -181,7 +232,7 @@ function printNextCommands(
   shrunk: Shrunk | NotShrunk,
 ): void {
   const isShrunk = !('problem' in shrunk);
-  const target = isShrunk ? shellQuote(shrunk.file) : originalTargets(report)[0];
+  const target = shrunk.file === undefined ? originalTargets(report)[0] : shellQuote(shrunk.file);
   if (target === undefined) return;
   const row = (name: string, words: string): void => terminal.out(label(name) + commandLine(words));
   terminal.out(`${label('Replay')}${terminal.style('cyan', commandLine(`replay ${target}`))}`);

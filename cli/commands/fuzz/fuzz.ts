@@ -133,10 +133,13 @@ export function withSeeds(
       kept === null
         ? undefined
         : new FuzzJournal({ ...options, ...kept, directory, nowMs: watch.nowMs, onError });
-    const seeds: FuzzCampaign['seeds'] = async (left, onFailure) => {
+    const seeds: FuzzCampaign['seeds'] = async (left, onFailure, beforeConfirming) => {
       const maxFailures = Math.min(left, request.maxFailures);
       const asked = { spec, scenario, jobs, timeMs, maxFailures, failuresDirectory: directory };
-      const outcome = await runFuzz({ ...asked, from, journal }, { ...watch, onFailure });
+      const outcome = await runFuzz(
+        { ...asked, from, journal },
+        { ...watch, onFailure, beforeConfirming },
+      );
       watch.pause();
       const path = journal?.conclude(outcome.endedBy) ?? null;
       return { outcome, journal: path, isUnwritten: journal?.isUnwritten === true };

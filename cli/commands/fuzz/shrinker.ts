@@ -8,7 +8,9 @@ import { catchUserError } from '../../../campaign/engine/errors.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import {
   describeRerunError,
+  rerun,
   shrinkFailure,
+  Unexplained,
   type RerunSubject,
   type ShrinkHost,
   type ShrinkOutcome,
@@ -17,6 +19,7 @@ import {
 import { RaftSimError } from '../../../lib/errors.ts';
 import type { ShrunkFailure } from '../../../project/config/reporter.ts';
 import { writeArtefact, writeArtefactTo } from '../../../project/files/artefact.ts';
+import type { Conflict } from '../../../record/cause/conflict.ts';
 import { printMermaid } from '../../../record/counterexample/mermaid.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
@@ -30,9 +33,6 @@ import type { Terminal } from '../../output/terminal.ts';
  */
 const SHRUNK_FOLDER = '.shrunk';
 
-/** A hosted peer's run of more events than this is slow to shrink. */
-const MAX_QUICK_EVENTS = 1_000;
-
 /** Reports of a campaign omit steps in the middle of a longer counterexample. */
 export const ABRIDGED = { maxSteps: 40 } as const;
 
@@ -45,6 +45,10 @@ export interface NotShrunk {
   readonly problem: string;
   /** Set if `raft-sim shrink` would not succeed either. */
   readonly isImpossible?: boolean;
+  /** Set if there is a shorter schedule, but no counterexample of it. */
+  readonly unexplained?: Unexplained;
+  /** The path of that schedule. */
+  readonly file?: string;
 }
 
 /** No method rejects because of the peer: the violation must be reported whatever happens here. */
@@ -54,6 +58,7 @@ export class Shrinker {
   private readonly terminal: Terminal | undefined;
   /** Results by the hash of the original run. */
   private readonly cache = new Map<string, ShrinkOutcome | RaftSimError>();
+  private readonly conflicts = new Map<string, Conflict | null | RaftSimError>();
 
   /** With a `terminal`, a shrink that takes long prints its progress on standard error. */
   constructor(scenario: Scenario, host: ShrinkHost, terminal?: Terminal) {
@@ -62,11 +67,15 @@ export class Shrinker {
     this.terminal = terminal;
   }
 
-  /** Whether shrinking may take minutes. It depends on the run alone, as the report must. */
-  isSlow({ violation, result }: FailureReport): boolean {
-    const { states = 'immutable' } = this.scenario.peer;
-    const isLong = violation.kind === 'liveness' || result.events > MAX_QUICK_EVENTS;
-    return isLong && states !== 'immutable';
+  /** The conflict of the original run with its lines, or the reason why it is unknown. */
+  async conflictOf(report: FailureReport): Promise<Conflict | null | RaftSimError> {
+    const { conflicts } = this;
+    const { schedule, result } = report;
+    if (!conflicts.has(result.hash)) {
+      const found = rerun(this.subjectOf(report), 'conflict', { schedule, result });
+      conflicts.set(result.hash, await catchUserError(found));
+    }
+    return conflicts.get(result.hash)!;
   }
 
   subjectOf({ source, result }: FailureReport): RerunSubject {
@@ -89,9 +98,12 @@ export class Shrinker {
     const { artefact } = report;
     if (artefact === null) return { problem: 'the failure file could not be written' };
     const folder = join(dirname(artefact), SHRUNK_FOLDER);
-    return this.attempt(report, (shrunk) => {
-      return { ...shrunk, file: writeArtefact(folder, basename(artefact), shrunk.text) };
-    });
+    const write = ({ text }: { readonly text: string }): string =>
+      writeArtefact(folder, basename(artefact), text);
+    const shrunk = await this.attempt(report, (found) => ({ ...found, file: write(found) }));
+    if (!('problem' in shrunk) || shrunk.unexplained === undefined) return shrunk;
+    const file = await catchUserError(Promise.resolve(shrunk.unexplained).then(write));
+    return file instanceof RaftSimError ? notShrunk(file) : { ...shrunk, file };
   }
 
   /** Shrinks into a file next to the failure's. Returns null if that is impossible. */
@@ -139,7 +151,9 @@ function progressOn(terminal: Terminal): (status: ShrinkStatus) => void {
     nowMs,
     share: () => 0,
     describe: ({ runs, decisions }) =>
-      `shrinking: ${plural(decisions, 'step')} left after ${plural(runs, 'run')}`,
+      runs === 0
+        ? 'shrinking: converting the run to steps'
+        : `shrinking: ${plural(decisions, 'step')} left after ${plural(runs, 'run')}`,
   });
   return (status) => progress.update(status);
 }
@@ -150,6 +164,7 @@ const IMPOSSIBLE: Readonly<Record<string, string>> = {
 };
 
 function notShrunk(error: RaftSimError): NotShrunk {
+  if (error instanceof Unexplained) return { problem: error.found, unexplained: error };
   const known = IMPOSSIBLE[error.code];
   return { problem: known ?? describeRerunError(error), isImpossible: known !== undefined };
 }

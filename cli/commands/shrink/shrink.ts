@@ -1,26 +1,40 @@
 /** `raft-sim shrink`: reduces a failing schedule and prints the resulting counterexample. */
 import type { Command } from 'commander';
+import { catchUserError } from '../../../campaign/engine/errors.ts';
 import {
+  rerun,
   shrinkFailure,
+  Unexplained,
+  type RerunSubject,
   type ShrinkOutcome,
   type ShrinkStatus,
 } from '../../../campaign/failures/rerun.ts';
-import { printable } from '../../../lib/errors.ts';
+import { Abandoned } from '../../../campaign/watchdog/watchdog.ts';
+import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { inlineCode, markdownText } from '../../../lib/markdown.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { describePeer } from '../../../project/config/under-test.ts';
-import { requireWritable, writeArtefactTo } from '../../../project/files/artefact.ts';
+import { readSchedule } from '../../../project/files/read-schedule.ts';
+import {
+  isReplaceable,
+  requireWritable,
+  writeArtefactTo,
+} from '../../../project/files/artefact.ts';
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
 import { describeContinuation, isStricterThanSafety } from '../../../record/format/checks.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
+import type { RunResult } from '../../../sim/run.ts';
+import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { printRows } from '../../output/report.ts';
+import { describeBest } from '../fuzz/failure.ts';
 import { fillHelp } from '../../output/help.ts';
 import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseDuration, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { printDisabled } from '../../output/violation.ts';
+import { printDisabled, printPlaces, withoutRepeated } from '../../output/violation.ts';
 import { nowMs } from '../../output/progress.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
@@ -112,22 +126,31 @@ async function shrinkTarget(
   const display: Display<ShrinkStatus> = {
     share: ({ runs }) => Math.min(1, runs / maxRuns),
     describe: ({ runs, decisions }) =>
-      `${plural(runs, 'run')}: ${plural(decisions, 'decision')} left`,
+      runs === 0
+        ? 'converting the run to decisions'
+        : `${plural(runs, 'run')}: ${plural(decisions, 'decision')} left`,
   };
   const startMs = nowMs();
   return withProgress(terminal, display, async (watch) => {
     const subject = { scenario, source, events: original.result.events };
     const request = { schedule, output, runs: maxRuns, timeMs, resume };
-    const report = await shrinkFailure(subject, request, watch);
+    const places = await announce(terminal, subject, schedule, original.result);
+    const report = await catchUserError(shrinkFailure(subject, request, watch));
     watch.pause();
-    print(
-      terminal,
-      report,
-      { source, peer: describePeer(scenario.peer) },
-      nowMs() - startMs,
-      watch.interrupt.aborted,
-    );
     const replay = commandLine(`replay ${output === '-' ? 'FILE' : shellQuote(output)}`);
+    if (report instanceof Abandoned) {
+      terminal.out(`${label('Not shrunk')}interrupted before any shorter schedule was found`);
+      return ExitCode.Limit;
+    }
+    if (report instanceof Unexplained) {
+      writeBest(output, report);
+      terminal.out(`${label('Stopped')}${printable(report.found)}`);
+      terminal.out(`${label('Best')}${describeBest(report)}`);
+      terminal.out(`${label('Replay')}${terminal.style('cyan', replay)}`);
+      return ExitCode.Limit;
+    }
+    if (report instanceof RaftSimError) throw report;
+    print(terminal, report, places, nowMs() - startMs, watch.interrupt.aborted);
     terminal.out(`${label('Replay')}${terminal.style('cyan', replay)}`);
     if (markdown !== undefined) {
       const text = toMarkdown(report.story, replay);
@@ -138,10 +161,45 @@ async function shrinkTarget(
   });
 }
 
+/** Prints the violation of the original run, and returns the words of {@link printPlaces}. */
+async function announce(
+  terminal: Terminal,
+  subject: RerunSubject,
+  schedule: Schedule,
+  result: RunResult,
+): Promise<string | null> {
+  const { violation } = result;
+  if (violation === null) return null;
+  const title = terminal.style('red', `VIOLATION of ${violation.property}`);
+  terminal.out('');
+  terminal.out(`${title} in ${printable(subject.source)}`);
+  printRows(terminal, [
+    ['Peer', describePeer(subject.scenario.peer)],
+    ['Violation', printable(violation.message)],
+  ]);
+  const conflict = await catchUserError(rerun(subject, 'conflict', { schedule, result }));
+  return conflict instanceof RaftSimError ? null : printPlaces(terminal, conflict);
+}
+
+/** Writes the schedule, unless the file holds one of an earlier shrink that is no longer. */
+function writeBest(output: string, { decisions, text }: Unexplained): void {
+  if (decisions < decisionsIn(output)) writeArtefactTo(output, text, '--output');
+}
+
+function decisionsIn(path: string): number {
+  try {
+    if (!isReplaceable(path)) return Infinity;
+    return readSchedule(path).file.schedule.decisions?.length ?? Infinity;
+  } catch (error) {
+    if (error instanceof RaftSimError) return Infinity;
+    throw error;
+  }
+}
+
 function print(
   terminal: Terminal,
   { result, recorded, story, obstacle, timeIsUp, isEarlier }: ShrinkOutcome,
-  { source, peer }: { readonly source: string; readonly peer: string },
+  places: string | null,
   elapsedMs: number,
   interrupted: boolean,
 ): void {
@@ -149,11 +207,6 @@ function print(
   const { violation } = recorded.result;
   const out = (text: string): void => terminal.out(text);
   const row = (name: string, text: string): void => wrapRow(label(name), text).forEach(out);
-  out('');
-  out(
-    `${terminal.style('red', `VIOLATION of ${violation?.property ?? '?'}`)}, shrunk from ${printable(source)}`,
-  );
-  row('Peer', peer);
   row('Before', `${plural(eventsGiven, 'event')}; as decisions: ${describeSize(first)}`);
   row('After', describeSize(best));
   if (isEarlier) {
@@ -170,7 +223,8 @@ function print(
     terminal.out(label('Continue') + describeContinuation(flag));
   }
   out('');
-  for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
+  for (const line of withoutRepeated(counterexampleLines(terminal, story), places))
+    out(line === '' ? '' : `  ${line}`);
   out('');
 }
 
@@ -192,7 +246,7 @@ function counterexampleLines(terminal: Terminal, story: CounterexampleTrace): st
     story,
     (part, text) => terminal.style(colours[part], text),
     terminal.columns,
-    { maxSteps: MAX_STEPS },
+    { maxSteps: MAX_STEPS, omitsTitle: true },
   );
 }
 
