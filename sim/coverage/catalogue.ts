@@ -149,15 +149,21 @@ function local(role: Role, event: string, declared: Declared): Cell {
   return cell({ role, event, term: null, log: null }, declared);
 }
 
-const known = new WeakMap<readonly string[], Catalogue>();
+const known = new WeakMap<Vocabulary, Catalogue>();
+/** By the text of a vocabulary. Each call of `run` wraps its peer anew. */
+const byContent = new Map<string, Catalogue>();
+const MAX_VOCABULARIES = 64;
 
 /** Returns the catalogue for a peer, from a cache if possible. */
 export function catalogueOf(peer: Vocabulary): Catalogue {
-  // Wrappers around a peer share its list of kinds.
-  let catalogue = known.get(peer.messageKinds);
-  if (catalogue === undefined || catalogue.inputs !== peer.inputs) {
-    catalogue = new Catalogue(peer);
-    known.set(peer.messageKinds, catalogue);
+  let catalogue = known.get(peer);
+  if (catalogue === undefined) {
+    const { messageKinds, meanings, declaresKinds, makesClaims, inputs } = peer;
+    const key = JSON.stringify([messageKinds, meanings, declaresKinds, makesClaims, inputs]);
+    catalogue = byContent.get(key) ?? new Catalogue(peer);
+    if (byContent.size === MAX_VOCABULARIES) byContent.clear();
+    byContent.set(key, catalogue);
+    known.set(peer, catalogue);
   }
   return catalogue;
 }
