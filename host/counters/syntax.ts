@@ -10,8 +10,17 @@ export function acorn(): typeof Acorn {
 
 /** The nodes directly below `node`. */
 export function childrenOf(node: Acorn.AnyNode): Acorn.AnyNode[] {
-  const values = Object.values(node).flat() as (Acorn.AnyNode | null)[];
-  return values.filter((child): child is Acorn.AnyNode => child?.type !== undefined);
+  const children: Acorn.AnyNode[] = [];
+  const add = (value: unknown): void => {
+    if (typeof value === 'object' && value !== null && 'type' in value)
+      children.push(value as Acorn.AnyNode);
+  };
+  // With `flat` and `filter`, a walk of a large bundle takes longer than parsing it.
+  for (const value of Object.values(node)) {
+    if (Array.isArray(value)) value.forEach(add);
+    else add(value);
+  }
+  return children;
 }
 
 /** Whether `node` calls the bundler's helper of this name. */

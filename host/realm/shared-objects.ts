@@ -9,8 +9,10 @@ interface Original {
   readonly owner: Fields;
   readonly parent: unknown;
   readonly isExtensible: boolean;
+  readonly allKeys: readonly PropertyKey[];
+  /** The keys whose members can change. */
   readonly keys: readonly PropertyKey[];
-  /** The value of each key, or its getter. */
+  /** The value of each of those, or its getter. */
   readonly values: readonly unknown[];
   readonly isAccessor: readonly boolean[];
 }
@@ -22,6 +24,13 @@ export function isMethod(member: unknown): boolean {
 
 function getterOf(owner: object, key: PropertyKey): unknown {
   return Reflect.getOwnPropertyDescriptor(owner, key)?.get;
+}
+
+/** The constant members include the `caller` of a function, which V8 looks for on the stack. */
+function canChange(owner: object, key: PropertyKey): boolean {
+  const { configurable = true, writable = false } =
+    Reflect.getOwnPropertyDescriptor(owner, key) ?? {};
+  return configurable || writable;
 }
 
 /**
@@ -40,14 +49,17 @@ export function watchObjects(
   for (const [path, value] of Object.entries(roots)) add(path, value);
   const originals: Original[] = [];
   for (const [owner, path] of paths as Map<Fields, string>) {
-    const keys = Reflect.ownKeys(owner);
+    const allKeys = Reflect.ownKeys(owner);
+    const memberOf = (key: PropertyKey): unknown => getterOf(owner, key) ?? owner[key];
+    for (const key of allKeys) {
+      const member = memberOf(key);
+      if (!isSkipped(member, owner)) add(path + String(key), member);
+    }
+    const keys = allKeys.filter((key) => canChange(owner, key));
     const isAccessor = keys.map((key) => getterOf(owner, key) !== undefined);
-    const values = keys.map((key, at) => (isAccessor[at] ? getterOf(owner, key) : owner[key]));
-    values.forEach((value, at) => {
-      if (!isSkipped(value, owner)) add(path + String(keys[at]), value);
-    });
+    const values = keys.map(memberOf);
     const [parent, isExtensible] = [Reflect.getPrototypeOf(owner), Object.isExtensible(owner)];
-    originals.push({ path, owner, parent, isExtensible, keys, values, isAccessor });
+    originals.push({ path, owner, parent, isExtensible, allKeys, keys, values, isAccessor });
   }
   return () => {
     for (const original of originals) {
@@ -62,6 +74,7 @@ function changedKey({
   owner,
   parent,
   isExtensible,
+  allKeys,
   keys,
   values,
   isAccessor,
@@ -73,5 +86,5 @@ function changedKey({
   if (Object.getPrototypeOf(owner) !== parent) return '__proto__';
   if (Object.isExtensible(owner) !== isExtensible) return '[[Extensible]]';
   const now = Reflect.ownKeys(owner);
-  return now.length > keys.length ? now.find((key) => !keys.includes(key)) : undefined;
+  return now.length > allKeys.length ? now.find((key) => !allKeys.includes(key)) : undefined;
 }
