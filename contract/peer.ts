@@ -145,6 +145,8 @@ export interface PeerConfig {
    * effects and `PeerView.state` cost. Nothing else may depend on it.
    */
   readonly diagnostics?: boolean;
+  /** With `diagnostics`: the costly ones that nobody will read. @internal */
+  readonly unread?: readonly CostlyDiagnostic[];
   /**
    * True if the run is repeated to find the lines that a report names. A peer whose code is not
    * JavaScript may then return `StepResult.sources`. Nothing else may depend on it.
@@ -153,6 +155,9 @@ export interface PeerConfig {
   /** Present with `sources`. A hosted class connects the probes in its code to it. @internal */
   readonly probes?: ProbeChannel;
 }
+
+/** `PeerView.state`, and the lines that set a hosted class's timers. @internal */
+export type CostlyDiagnostic = 'states' | 'origins';
 
 /**
  * A consensus protocol as pure functions.

@@ -2,7 +2,14 @@
  * A recorded run, which the debuggers navigate. At position k, events 0 to k-1 have been executed
  * and event k comes next. Positions range from 0 to `length`.
  */
-import type { Peer, PeerId, PeerMessage, PeerView, SourceNote } from '../contract/peer.ts';
+import type {
+  Peer,
+  PeerConfig,
+  PeerId,
+  PeerMessage,
+  PeerView,
+  SourceNote,
+} from '../contract/peer.ts';
 import { countBelow } from '../lib/arrays.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import type { Violation } from '../sim/check/violation.ts';
@@ -35,6 +42,8 @@ export interface RecordingOptions<S = unknown, M extends PeerMessage = PeerMessa
    * A finished run, for runs that the schedule alone does not determine. Default: run the schedule.
    */
   readonly run?: KeptRun<S, M>;
+  /** The diagnostics that the peer need not produce. @internal */
+  readonly unread?: PeerConfig['unread'];
 }
 
 /** The data of a finished run. */
@@ -74,11 +83,11 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   constructor(
     given: Peer<S, M>,
     givenSchedule: ScheduleLike,
-    { strict = true, run }: RecordingOptions<S, M> = {},
+    { strict = true, run, unread }: RecordingOptions<S, M> = {},
   ) {
     const schedule = scheduleOf(givenSchedule, 'Recording');
     const peer = completePeer(given);
-    const { keeper, result, travel } = run ?? executeAndRecord(peer, schedule, strict);
+    const { keeper, result, travel } = run ?? executeAndRecord(peer, schedule, strict, unread);
     this.peer = peer;
     this.schedule = schedule;
     this.size = keeper.beginning.length - 1;
@@ -219,8 +228,10 @@ function executeAndRecord<S, M extends PeerMessage>(
   peer: CompletePeer<S, M>,
   schedule: Schedule,
   strict: boolean,
+  unread: PeerConfig['unread'],
 ): KeptRun<S, M> {
   const keeper = new FullRecorder<S, M>(peer);
+  keeper.unread = unread;
   const simulation = simulate<S, M>({ peer, ...schedule, strict, observer: keeper });
   keeper.attach(simulation);
   const travel = new TimeTravel(simulation);

@@ -118,7 +118,7 @@ export function reportFailure(
 export async function confirmFailure(scenario: Scenario, report: FailureReport): Promise<void> {
   const { schedule, source, result: found } = report;
   const subject = { scenario, source, events: found.events };
-  const again = await catchUserError(rerun(subject, 'record', schedule));
+  const again = await catchUserError(rerun(subject, 'record', { schedule, result: found }));
   if (again instanceof RaftSimError) report.unconfirmed = describeRerunError(again);
   else {
     const { result } = again.recorded;

@@ -22,6 +22,8 @@ import { replay } from './replay.ts';
 import { shrinkToFile } from './shrink-failure.ts';
 
 const LINES_KEPT = 12;
+/** Many events have no line, or share one. */
+const EVENTS_TRACED = 500;
 
 /** A recording holds every state, and a report must not run out of memory for it. */
 const MAX_RECORDED_EVENTS = 200_000;
@@ -51,9 +53,15 @@ export interface PageRequest extends PageOptions {
 
 /** Each takes the scenario and plain data, and returns plain data. */
 export const RERUNS = {
-  record({ peer }: Scenario, schedule: Schedule): Recorded {
-    const trace = new TraceLines(completePeer(peer), { keep: LINES_KEPT });
+  record(scenario: Scenario, { schedule, result }: FailedRun): Recorded {
+    const { peer } = scenario;
+    const from = result.events - EVENTS_TRACED;
+    const trace = new TraceLines(completePeer(peer), { keep: LINES_KEPT, from });
     const recorded = recordRun(peer, schedule, { trace });
+    // With frozen values, a peer that changes them fails earlier.
+    if (from > 0 && recorded.result.events < result.events) {
+      return RERUNS.record(scenario, { schedule, result: recorded.result });
+    }
     const end = { lines: trace.lines(), faultsInEffect: trace.faultsInEffect() };
     return { schedule, recorded, end };
   },

@@ -429,10 +429,16 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   }
 
   setTimer(id: number, ms: number, kind: TimerKind, callback: unknown): void {
-    this.noteOrigin(id);
     const isKnown = kind !== 'call' && typeof callback === 'function';
     const site = isKnown ? withoutProbes(Function.prototype.toString.call(callback)) : '';
-    this.unnamed.push(this.addTimer(id, ms, kind, site));
+    const timer = this.addTimer(id, ms, kind, site);
+    this.unnamed.push(timer);
+    // Reports give the line only of a timer whose name says nothing.
+    if (
+      this.isRead('origins') &&
+      (kind === 'call' || this.conventions.timerMeaning(timer) === null)
+    )
+      this.noteOrigin(id);
   }
 
   clearTimer(id: number): void {

@@ -7,6 +7,7 @@ import type {
   PeerMessage,
   PeerView,
 } from '../../contract/index.ts';
+import type { CostlyDiagnostic } from '../../contract/peer.ts';
 import { originalLocation } from '../../lib/source-locations.ts';
 import { timerOriginLine } from '../../lib/timer-origin.ts';
 import { framesOf } from '../../sim/peer/thrown.ts';
@@ -94,7 +95,7 @@ export abstract class HostedServer<M extends PeerMessage> {
   private finish(): Effect<M>[] {
     this.afterStep();
     this.rethrow();
-    if (this.config.diagnostics === true) this.fields = this.realm.copyState?.();
+    if (this.isRead('states')) this.fields = this.realm.copyState?.();
     const { effects } = this;
     this.effects = [];
     return effects;
@@ -115,11 +116,16 @@ export abstract class HostedServer<M extends PeerMessage> {
 
   /** Must be called while the guest sets the timer. An interval keeps its first origin. */
   protected noteOrigin(id: number): void {
-    if (this.config.diagnostics !== true || this.origins.has(id)) return;
+    if (!this.isRead('origins') || this.origins.has(id)) return;
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = MAX_FRAMES;
     this.origins.set(id, new Error('set here'));
     Error.stackTraceLimit = stackTraceLimit;
+  }
+
+  protected isRead(diagnostic: CostlyDiagnostic): boolean {
+    const { diagnostics, unread } = this.config;
+    return diagnostics === true && unread?.includes(diagnostic) !== true;
   }
 
   private get sharedUs(): number {

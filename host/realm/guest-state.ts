@@ -90,7 +90,8 @@ export class GuestState {
         [hidden, toHidden],
       ] as const) {
         for (const [name, value] of fieldsOf(owner)) {
-          if (isObject(value) && !queue.has(value)) queue.set(value, () => fieldOf(toOwner(), name));
+          if (isObject(value) && !queue.has(value))
+            queue.set(value, () => fieldOf(toOwner(), name));
         }
       }
     }
@@ -106,32 +107,57 @@ function fieldOf(owner: unknown, name: string): unknown {
   return isObject(owner) ? fieldsOf(owner).find(([each]) => each === name)?.[1] : undefined;
 }
 
-/** Copies data without functions, promises and references to enclosing objects. */
-function copyData(value: unknown, parents: readonly object[], budget: { left: number }): unknown {
+/**
+ * Copies data without functions, promises and references to enclosing objects. `parents` holds those,
+ * and is as before when the call returns.
+ */
+function copyData(value: unknown, parents: object[], budget: { left: number }): unknown {
   if (budget.left-- < 0) throw new RangeError('the state is too large');
   if (typeof value === 'function' || typeof value === 'symbol') return undefined;
   if (typeof value !== 'object' || value === null) return value;
-  const known = parents.length > MAX_DEPTH ? undefined : flatCopies.get(value);
+  if (parents.length > MAX_DEPTH) return undefined;
+  const known = flatCopies.get(value);
   if (known !== undefined && isUnchanged(value, known)) {
     budget.left -= known.names.length;
     return known.copy;
   }
-  if (parents.length > MAX_DEPTH || parents.includes(value) || 'then' in value) return undefined;
-  const path = [...parents, value];
-  if (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Set]') {
-    return Array.from(value as Iterable<unknown>, (item) => copyData(item, path, budget) ?? null);
-  }
+  if (parents.includes(value) || 'then' in value) return undefined;
+  parents.push(value);
+  const isList = Array.isArray(value) || Object.prototype.toString.call(value) === '[object Set]';
+  const copy = isList
+    ? copyItems(value as Iterable<unknown>, parents, budget)
+    : copyFields(value, parents, budget);
+  parents.pop();
+  return copy;
+}
+
+function copyItems(
+  items: Iterable<unknown>,
+  parents: object[],
+  budget: { left: number },
+): unknown[] {
+  const copy: unknown[] = [];
+  const list: readonly unknown[] = Array.isArray(items) ? items : [...items];
+  // V8 has no fast iterator for an array of another realm.
+  for (let at = 0; at < list.length; at++) copy.push(copyData(list[at], parents, budget) ?? null);
+  return copy;
+}
+
+function copyFields(value: object, parents: object[], budget: { left: number }): unknown {
   const all = fieldsOf(value, Infinity);
-  const data = all
-    .map(([name, item]) => [name, copyData(item, path, budget)] as const)
-    .filter(([, item]) => item !== undefined);
-  if (all.length > 0 && data.length === 0) return undefined;
-  const copy = Object.fromEntries(data);
-  const names = Object.keys(value);
-  const isFlat =
-    names.length === all.length &&
-    all.every(([name, item]) => item !== undefined && copy[name] === item);
-  if (isFlat && names.length > 0) flatCopies.set(value, { names, copy });
+  const copy: Record<string, unknown> = {};
+  let [isEmpty, isFlat] = [true, true];
+  for (const [name, item] of all) {
+    const data = copyData(item, parents, budget);
+    isFlat &&= item !== undefined && data === item;
+    if (data === undefined) continue;
+    isEmpty = false;
+    if (name === '__proto__') Object.defineProperty(copy, name, { value: data, enumerable: true });
+    else copy[name] = data;
+  }
+  if (isEmpty) return all.length > 0 ? undefined : copy;
+  const names = isFlat ? Object.keys(value) : [];
+  if (names.length === all.length) flatCopies.set(value, { names, copy });
   return copy;
 }
 

@@ -39,6 +39,8 @@ export interface TraceSource extends RecordedWorld {
 export interface TraceOptions {
   /** Keep this many events' lines; 0 (for a sink) keeps none. */
   readonly keep: number;
+  /** The first event whose lines are wanted. Default: 0. @internal */
+  readonly from?: number;
   /** Receives the lines of each event. */
   readonly sink?: (number: number, lines: readonly string[]) => void;
 }
@@ -78,6 +80,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   constructor(peer: MessageNamer<M>, options: TraceOptions) {
     super(peer);
     this.options = options;
+    this.unread = ['states'];
   }
 
   override attach(source: TraceSource): void {
@@ -105,6 +108,11 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   protected override take(event: RunEvent<unknown, M>): void {
     // A waiting test wakes up constantly, and whatever it then does is a separate event.
     if (event.happened.kind === EventKind.Wake) return;
+    if (event.number < (this.options.from ?? 0)) {
+      // Later lines depend on what this remembers.
+      for (const node of this.source.nodes) this.describeLifecycle(node, event);
+      return;
+    }
     if (event.logs.length === 0 && this.linkChanges.add(event.notes[0], event)) return;
     this.linkChanges.flush();
     this.print(event.number, this.linesOf(event));

@@ -51,6 +51,8 @@ export abstract class RunRecorder<
   W extends RecordedWorld<S> = RecordedWorld<S>,
 > implements Observer<M> {
   readonly wantsDiagnostics = true;
+  /** @internal */
+  unread: Observer['unread'];
   protected source!: W;
   /** Messages and asides since the last event. */
   protected readonly sent: RunMessage<M>[] = [];

@@ -267,6 +267,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     if (this.peer.adapterTraits !== undefined && (this.config.checksVersion ?? Infinity) < 4)
       Object.assign(extras, { hasEarlierModules: true });
     if (this.observer?.wantsDiagnostics === true) Object.assign(extras, { diagnostics: true });
+    if (this.observer?.unread !== undefined)
+      Object.assign(extras, { unread: this.observer.unread });
     const timerKeys = streamKeys(seed, 'timer', config.peers);
     const meaningOf = (name: string): TimerMeaning | null => peer.timer(name);
     const { ratePpm } = config.clocks;

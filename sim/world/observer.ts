@@ -5,6 +5,7 @@
 import type {
   Command,
   Effect,
+  PeerConfig,
   PeerId,
   PeerMessage,
   PeerRequest,
@@ -36,6 +37,8 @@ export interface Happening<M extends PeerMessage = PeerMessage> {
 export interface Observer<M extends PeerMessage = PeerMessage> {
   /** Whether peers should produce log lines and free-form states (`PeerConfig.diagnostics`). */
   readonly wantsDiagnostics?: boolean;
+  /** See `PeerConfig.unread`. @internal */
+  readonly unread?: PeerConfig['unread'];
   onEvent(happening: Happening<M>): void;
   /** A peer started or took a step, and its effects have been executed. */
   onStep?(step: Step<M>): void;
