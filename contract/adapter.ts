@@ -19,6 +19,8 @@ import type { Storage } from './peer.ts';
 export interface AdapterTraits {
   /** What the adapter has found out about the code, as sentences for reports. */
   readonly notes?: readonly string[] | undefined;
+  /** The size of the code that each start of a server evaluates, in bytes. */
+  readonly startBytes?: number | undefined;
   /** What the adapter cannot show. The checks that observe any of it do not run. */
   readonly hidden?: Hidden | undefined;
   /** Returns the user's line that made the peer, such as `/home/me/peer.ts:12:7`, or '' if unknown. */

@@ -48,7 +48,7 @@ let script: Promise<string> | undefined;
 
 /** Returns the script, or nothing if `guest` cannot need it. */
 export async function libraryFor(guest: string, build: typeof esbuild.build): Promise<string> {
-  if (!/raftSim\.library\b|Text(?:En|De)coder/.test(guest)) return '';
+  if (!/raftSim\.(?:library|provideUrl)\b|Text(?:En|De)coder/.test(guest)) return '';
   script ??= import.meta.url.endsWith('.ts')
     ? buildLibrary(build).then(({ text }) => text)
     : readFile(pathOf(LIBRARY_SCRIPT), 'utf8');

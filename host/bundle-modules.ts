@@ -53,8 +53,6 @@ export const ALL_MODULES: Substitutes = {
 
 /** Importing this provides the global `Buffer`. */
 export const BUFFER_GLOBAL = 'raft-sim:buffer';
-/** Importing this provides the globals `URL` and `URLSearchParams`. */
-export const URL_GLOBALS = 'raft-sim:url';
 
 /** The packages that a checkout needs to build the substitutes are not the project's. */
 const OWN_PACKAGES = fileURLToPath(new URL('../node_modules/', import.meta.url));
@@ -153,10 +151,6 @@ export const substituteModules = (substitutes: Substitutes, directory: string): 
         ? { path: 'buffer', namespace: 'empty' }
         : { path, namespace: 'buffer' };
     });
-    build.onResolve({ filter: new RegExp(`^${URL_GLOBALS}$`) }, () => ({
-      path: 'url',
-      namespace: 'url',
-    }));
     build.onLoad({ filter: /./, namespace: 'buffer' }, ({ path }) => ({
       contents: `raftSim.provideBuffer(() => ${adaptedBuffer(path)}.Buffer);`,
       resolveDir: DIRECTORY,
@@ -167,10 +161,6 @@ export const substituteModules = (substitutes: Substitutes, directory: string): 
     }));
     build.onLoad({ filter: /./, namespace: 'chosen' }, ({ path, pluginData }) => ({
       contents: `'use strict'; module.exports = raftSim.isEarlier() ? require(${JSON.stringify(path)}) : require('${pluginData as string}');`,
-      resolveDir: DIRECTORY,
-    }));
-    build.onLoad({ filter: /./, namespace: 'url' }, () => ({
-      contents: `import { URL, URLSearchParams } from 'whatwg-url-minimum'; Object.assign(globalThis, { URL, URLSearchParams });`,
       resolveDir: DIRECTORY,
     }));
     // In this package's build for browsers, errors have no codes.

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { createRequire, isBuiltin, SourceMap, type SourceMapPayload } from 'node:module';
 import { basename, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isMainThread } from 'node:worker_threads';
+import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
 import type * as esbuild from 'esbuild';
 import type { BuildOptions, Message } from 'esbuild';
 import { requireCompiler } from '../lib/compiler.ts';
@@ -21,11 +21,11 @@ import {
   BASIC_MODULES,
   BUFFER_GLOBAL,
   substituteModules,
-  URL_GLOBALS,
   type Stubs,
 } from './bundle-modules.ts';
 import { libraryFor } from './bundle-library.ts';
 import { withoutNeedlessNaming } from './bundle-names.ts';
+import { weigh, type Weight } from './bundle-weight.ts';
 import { replaceInCode } from './counters/syntax.ts';
 import { loadedGuests } from './realm/loaded-guests.ts';
 import { mentionedGlobals, watchedGlobals } from './realm/missing-globals.ts';
@@ -70,6 +70,7 @@ export interface Bundle extends GuestScripts {
   readonly stubFiles: readonly string[];
   /** The keys of `stubs` that no import matches. */
   readonly unusedStubs: readonly string[];
+  readonly weight: Weight;
 }
 
 const OPTIONS = {
@@ -119,13 +120,13 @@ function withOwnModule(script: string): string {
   return hidden.replace('\n', ` const ${OWN_MODULE} = { exports: {}, parent: {} };\n`);
 }
 
-/** Returns the imports that provide the globals which `script` uses and a realm lacks. */
-function importsOfGlobals(script: string): string {
-  const usesUrl =
+/** Returns the statement that provides `URL`, if `script` uses the global or Node's module. */
+function provisionOfUrl(script: string): string {
+  const isGlobal =
     /\bnew URL(?:SearchParams)?\(|\bURL\.(?:canParse|parse)\(/.test(script) &&
     mentionedGlobals(script).some((name) => name === 'URL' || name === 'URLSearchParams');
-  const names = [/\bBuffer\b/.test(script) && BUFFER_GLOBAL, usesUrl && URL_GLOBALS];
-  return names.map((name) => (name === false ? '' : `import '${name}';\n`)).join('');
+  const isUsed = isGlobal || script.includes('raftSim.library().addresses()');
+  return isUsed ? `raftSim.provideUrl(${isGlobal});\n` : '';
 }
 
 /** Matches a bundled CommonJS file that does not ask for strict mode. */
@@ -139,11 +140,28 @@ function inStrictMode(script: string): string {
   return SLOPPY_MODULE.test(script) ? script : script.replace('\n', ' "use strict";\n');
 }
 
+const keyOf = (entry: string, stubs: Stubs): string =>
+  `raft-sim bundle ${JSON.stringify([entry, stubs])}`;
+
+/** In a worker, the bundle that the main thread had made when it started that worker. */
+function inherited(entry: string, stubs: Stubs): Bundle | undefined {
+  return isMainThread ? undefined : (getEnvironmentData(keyOf(entry, stubs)) as Bundle | undefined);
+}
+
+function passOn(entry: string, stubs: Stubs, bundle: Bundle): Bundle {
+  if (isMainThread) setEnvironmentData(keyOf(entry, stubs), bundle);
+  return bundle;
+}
+
 /**
  * `stubs` replace modules that a realm lacks, such as `fs` and `net`. Throws RaftSimError E_SYNTAX
  * if a module is missing or does not parse.
  */
 export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> {
+  return inherited(entry, stubs) ?? passOn(entry, stubs, await buildBundle(entry, stubs));
+}
+
+async function buildBundle(entry: string, stubs: Stubs): Promise<Bundle> {
   // An import would scan the whole module for its exports, in each thread.
   const { build, transform } = createRequire(import.meta.url)('esbuild') as typeof esbuild;
   await requireCompiler(transform);
@@ -181,8 +199,8 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
         return buildGuest('');
       }),
     ]);
-    const prelude = importsOfGlobals(plain.outputFiles[0]!.text);
-    const guest = prelude === '' ? plain : await buildGuest(prelude);
+    const usesBuffer = /\bBuffer\b/.test(plain.outputFiles[0]!.text);
+    const guest = usesBuffer ? await buildGuest(`import '${BUFFER_GLOBAL}';\n`) : plain;
     const text = HELPERS.reduce(
       (all, [old, replacement]) => replaceInCode(all, old, replacement),
       withOwnModule(inStrictMode(guest.outputFiles[0]!.text)),
@@ -190,7 +208,8 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
     const stateless = await withDefinitions(text, transform);
     const code = text.slice(0, text.lastIndexOf(MAP_COMMENT));
     const watch = `raftSim.watchGlobals(${JSON.stringify(watchedGlobals(code))});\n`;
-    const additions = watch + (await libraryFor(code, build));
+    const url = provisionOfUrl(plain.outputFiles[0]!.text);
+    const additions = watch + url + (await libraryFor(url + code, build));
     return {
       inputs: Object.keys(guest.metafile.inputs).map((source) => resolve(source)),
       imports: importsOfUser(guest.metafile),
@@ -202,6 +221,7 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> 
       },
       guest: { path: `${entry}${IN_REALM}`, text: withoutNeedlessNaming(stateless ?? text) },
       isStateless: stateless !== null,
+      weight: weigh(entry, guest.metafile, isGuestFile),
     };
   } catch (error) {
     const errors =
@@ -227,13 +247,15 @@ export type BundleOutcome = Bundle | (ErrorDetails & Pick<RaftSimError, 'code'>)
 
 /** Like {@link bundleGuest}. It starts a process, because esbuild's plugins are asynchronous. */
 export function bundleGuestSync(entry: string, stubs: Stubs): Bundle {
+  const known = inherited(entry, stubs);
+  if (known !== undefined) return known;
   const program = fileURLToPath(new URL(`bundle-main.${EXTENSION}`, import.meta.url));
   const loader = RUNS_SOURCES ? ['--import', createRequire(import.meta.url).resolve('tsx')] : [];
   const args = [...loader, program, entry, JSON.stringify(stubs)];
   const text = execFileSync(process.execPath, args, { encoding: 'utf8', maxBuffer: Infinity });
   const outcome = JSON.parse(text) as BundleOutcome;
   if ('found' in outcome) throw new RaftSimError(outcome.code, outcome);
-  return outcome;
+  return passOn(entry, stubs, outcome);
 }
 
 /**
@@ -242,7 +264,7 @@ export function bundleGuestSync(entry: string, stubs: Stubs): Bundle {
  */
 export function registerBundle(entry: string, bundle: Bundle): void {
   const { runtime, guest, inputs, unusedStubs } = bundle;
-  // Each worker of a campaign bundles the adapter again.
+  // Each worker of a campaign loads the adapter again.
   for (const key of isMainThread ? unusedStubs : []) {
     const text = `the stub for "${key}" replaces nothing, because no import in or below ${entry} leads to it`;
     process.emitWarning(text, { type: 'RaftSimWarning', code: 'RAFT_SIM_UNUSED_STUB' });

@@ -6,6 +6,7 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
+import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
 import type {
   Claims,
   MessageMeaning,
@@ -119,7 +120,7 @@ export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
   const realms = await quickJsRealms(scripts, missing.hook);
   const learned = learn(realms, options, withTimeout);
   missing.requireNone();
-  return createPeer(realms, learned, options);
+  return createPeer(scripts, realms, learned, options);
 }
 
 /**
@@ -199,7 +200,12 @@ function entryOf(options: HostOptions): string {
 
 function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const missing = missingNames(scripts.guest);
-  const realms = nodeRealms(scripts, options.isolate !== true, {
+  // A worker need not repeat the trial run that showed the main thread a change of a built-in object.
+  const key = `raft-sim isolates ${entryOf(options)} as ${options.name ?? ''}`;
+  const isIsolated =
+    options.isolate === true || (!isMainThread && getEnvironmentData(key) === true);
+  if (isMainThread) setEnvironmentData(key, isIsolated);
+  const realms = nodeRealms(scripts, !isIsolated, {
     missing: missing.hook,
     count: countedGuest(entryOf(options), scripts),
   });
@@ -207,11 +213,22 @@ function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const hasChanged = realms.findChange() !== null;
   missing.requireNone();
   if (hasChanged) return hostInNode(scripts, { ...options, isolate: true });
-  return createPeer(realms, learned, options);
+  return createPeer(scripts, realms, learned, options);
 }
 
-function createPeer(realms: Realms, learned: Learned, options: HostOptions): HostedPeer {
-  return hostedPeer(entryOf(options), options, realms, learned);
+function createPeer(
+  { weight, isStateless }: Bundle,
+  realms: Realms,
+  learned: Learned,
+  options: HostOptions,
+): HostedPeer {
+  const peer = hostedPeer(entryOf(options), options, realms, learned);
+  if (isStateless) return peer;
+  const notes = [
+    ...(peer.adapterTraits?.notes ?? []),
+    ...(weight.note === null ? [] : [weight.note]),
+  ];
+  return { ...peer, adapterTraits: { ...peer.adapterTraits, notes, startBytes: weight.bytes } };
 }
 
 /** Only an endless loop takes this long. Under the watchdog, a real run then reports where it is. */

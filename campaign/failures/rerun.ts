@@ -101,6 +101,8 @@ export interface ShrinkStatus {
 export interface ShrinkHost {
   /** Requests an early stop. The smallest schedule so far is kept. */
   readonly interrupt: AbortSignal;
+  /** Stops as an interrupt does after this many runs, if the search has not ended by then. */
+  readonly maxRuns?: number | undefined;
   onProgress?(status: ShrinkStatus): void;
 }
 
@@ -150,7 +152,7 @@ export async function shrinkFailure(
     () => host.onProgress?.({ runs: read('runs'), decisions: read('decisions') }),
     PROGRESS_EVERY_MS,
   );
-  counters[COUNTERS.stopAt] = interrupt.aborted ? 0 : 2 ** 31 - 1;
+  counters[COUNTERS.stopAt] = interrupt.aborted ? 0 : (host.maxRuns ?? 2 ** 31 - 1);
   interrupt.addEventListener('abort', stop);
   try {
     return { ...(await rerun(subject, 'shrink', input)), obstacle: null };

@@ -24,6 +24,7 @@ interface Exports {
 
 /** The part of library/index.ts that the globals need. */
 interface Library {
+  readonly addresses: () => Readonly<Record<'URL' | 'URLSearchParams', object>>;
   readonly encoding: () => Readonly<Record<'TextDecoder' | 'TextEncoder', unknown>>;
 }
 
@@ -32,6 +33,7 @@ let isInTurn = false;
 let evaluate: (exports: Partial<Exports>) => void;
 let loaded: Exports | null = null;
 let library: Library | undefined;
+let usesUrl = false;
 
 // No server is current while stateless modules are evaluated for all of them.
 const missing = new Missing((error) => (current as Incarnation | undefined)?.loop.fail(error));
@@ -49,6 +51,16 @@ function assert(condition: unknown, ...data: unknown[]): void {
   if (condition) return;
   const words = data.filter((each) => typeof each !== 'object' && typeof each !== 'symbol');
   current.loop.fail(new Error(`console.assert failed: ${words.join(' ') || 'no message'}`));
+}
+
+function defineOnDemand(name: string, get: () => unknown): void {
+  Object.defineProperty(globalThis, name, {
+    configurable: true,
+    get,
+    set(value: unknown) {
+      Object.defineProperty(globalThis, name, { value, writable: true });
+    },
+  });
 }
 
 const simulated = {
@@ -87,13 +99,7 @@ for (const name of ['console', 'crypto', 'performance', 'process'] as const) {
 }
 missing.watch(Event.prototype, 'globalThis.Event.prototype');
 for (const name of ['TextDecoder', 'TextEncoder'] as const) {
-  Object.defineProperty(globalThis, name, {
-    configurable: true,
-    get: () => library?.encoding()[name],
-    set(value: unknown) {
-      Object.defineProperty(globalThis, name, { value, writable: true });
-    },
-  });
+  defineOnDemand(name, () => library?.encoding()[name]);
 }
 // oxlint-disable-next-line unicorn/no-math-random -- this installs the simulated source
 Math.random = () => word() / 4_294_967_296;
@@ -157,6 +163,14 @@ const raftSim = {
   provideBuffer: (loadBuffer: () => unknown): void => void (current.buffer = { load: loadBuffer }),
   provideLibrary: (given: Library): void => void (library = given),
   library: (): Library => library!,
+  provideUrl(isGlobal: boolean): void {
+    usesUrl = true;
+    for (const name of isGlobal ? (['URL', 'URLSearchParams'] as const) : []) {
+      defineOnDemand(name, () => library!.addresses()[name]);
+    }
+  },
+  /** The classes that the servers of a context share, besides the built-in ones. */
+  sharedClasses: (): Readonly<Record<string, object>> => (usesUrl ? library!.addresses() : {}),
   /** Whether the run was stored by 0.6.0 or earlier, and must keep its order of callbacks. */
   isEarlier: (): boolean => current.start.isEarlier === true,
   watch: missing.watch.bind(missing),

@@ -100,7 +100,7 @@ class Context {
         ? member === held || member === this.probe || member === missing
         : isMethod(member);
     const builtIns = BUILT_INS.runInContext(sandbox) as Record<string, object>;
-    this.watches.push(watchObjects(builtIns, isSkipped));
+    this.watches.push(watchObjects({ ...builtIns, ...this.inside.sharedClasses() }, isSkipped));
   }
 
   /** Evaluates stateless modules for all later starts. */

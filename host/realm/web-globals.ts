@@ -49,8 +49,15 @@ const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/
 /** Reads `digits` as numbers of `from` bits, and returns the same bits as whole numbers of `to` bits. */
 function regroup(digits: readonly number[], from: number, to: number): number[] {
   if (digits.some((digit) => digit >>> from !== 0)) throw invalidCharacter();
-  const bits = digits.map((digit) => digit.toString(2).padStart(from, '0')).join('');
-  return (bits.match(new RegExp(`.{${to}}`, 'g')) ?? []).map((group) => parseInt(group, 2));
+  const groups: number[] = [];
+  let [bits, count] = [0, 0];
+  for (const digit of digits) {
+    bits = (bits << from) | digit;
+    for (count += from; count >= to; count -= to) {
+      groups.push((bits >>> (count - to)) & ((1 << to) - 1));
+    }
+  }
+  return groups;
 }
 
 function atob(value: unknown): string {

@@ -33,6 +33,13 @@ import type { Terminal } from '../../output/terminal.ts';
  */
 const SHRUNK_FOLDER = '.shrunk';
 
+/**
+ * A run starts a few servers, and each start of a class evaluates its modules again. This is the
+ * code that one server may evaluate in all runs of a shrink, and the runs that it gets in any case.
+ */
+const MAX_STARTED_BYTES = 150_000_000;
+const MIN_RUNS = 200;
+
 /** Reports of a campaign omit steps in the middle of a longer counterexample. */
 export const ABRIDGED = { maxSteps: 40 } as const;
 
@@ -63,7 +70,7 @@ export class Shrinker {
   /** With a `terminal`, a shrink that takes long prints its progress on standard error. */
   constructor(scenario: Scenario, host: ShrinkHost, terminal?: Terminal) {
     this.scenario = scenario;
-    this.host = { interrupt: host.interrupt };
+    this.host = { interrupt: host.interrupt, maxRuns: affordableRuns(scenario) };
     this.terminal = terminal;
   }
 
@@ -141,6 +148,14 @@ export class Shrinker {
     const saved = await catchUserError(Promise.resolve(found).then(save));
     return saved instanceof RaftSimError ? notShrunk(saved) : saved;
   }
+}
+
+/** The shrinker's own budget counts events, which say nothing about the cost of a start. */
+function affordableRuns({ peer }: Scenario): number | undefined {
+  const { startBytes = 0 } = peer.adapterTraits ?? {};
+  return startBytes === 0
+    ? undefined
+    : Math.max(MIN_RUNS, Math.floor(MAX_STARTED_BYTES / startBytes));
 }
 
 /** Prints lines and no bar, because it is unknown how many runs a shrink will take. */

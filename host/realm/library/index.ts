@@ -3,6 +3,7 @@
  * so a context evaluates each of them once, when a guest first calls it.
  */
 import type { Inside } from '../inside.ts';
+import type * as Addresses from './addresses.ts';
 import type * as Assertions from './assertions.ts';
 import type * as Encoding from './encoding.ts';
 import type * as Inspection from './inspection.ts';
@@ -11,6 +12,7 @@ import type * as Utilities from './utilities.ts';
 declare const raftSim: Inside;
 
 export interface Library {
+  readonly addresses: () => typeof Addresses;
   readonly assertions: () => typeof Assertions;
   readonly encoding: () => typeof Encoding;
   readonly inspection: () => typeof Inspection;
@@ -28,6 +30,7 @@ function once<T>(load: () => T): () => T {
 const utilities: Library['utilities'] = once(() => require('./utilities.ts'));
 
 const library: Library = {
+  addresses: once(() => require('./addresses.ts')),
   assertions: once(() => {
     // This gives the package `assert` its `inspect`.
     utilities();

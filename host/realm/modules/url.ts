@@ -1,10 +1,13 @@
 /** Node's `url` for guests. File URLs hold POSIX paths. */
 import path from 'path-browserify';
 import querystring from 'querystring-es3';
-import { URL, URLSearchParams } from 'whatwg-url-minimum';
+import type { WithLibrary } from '../library/index.ts';
 import { withCode } from './errors.ts';
 
-export { URL, URLSearchParams };
+declare const raftSim: WithLibrary;
+
+export const { URL, URLSearchParams } = raftSim.library().addresses();
+export type URL = InstanceType<typeof URL>;
 
 export function fileURLToPath(url: string | URL): string {
   const { protocol, pathname } = new URL(String(url));
