@@ -123,7 +123,10 @@ row('bug', ['old line', 'new line', 'old end', 'new end', 'ratio']);
 let [product, slowestS] = [1, 0];
 for (const name of names) {
   const [old, now]: [Times[], Times[]] = [[], []];
-  const turns = [[base, old] as const, [changed!, now] as const];
+  const turns: [installed: string, all: Times[]][] = [
+    [base, old],
+    [changed!, now],
+  ];
   for (let round = 0; round < Number(rounds); round++, turns.reverse()) {
     for (const [installed, all] of turns) all.push(await measure(installed, BUGS[name]!));
   }

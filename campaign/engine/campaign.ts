@@ -49,7 +49,7 @@ export interface CampaignHost<Report = never> {
   /** Called in job order. */
   onFailure?(report: Report): void;
   /** Called after `onFailure`. The reruns that confirm the failure wait for it. */
-  beforeConfirming?(report: Report): Promise<void>;
+  readonly beforeConfirming?: ((report: Report) => Promise<void>) | undefined;
   /** Called after `onFailure`, once the report has the details that a rerun gives. */
   onConfirmed?(report: Report): void;
 }

@@ -130,3 +130,21 @@ nightlyTest.each([
   expect(out).toMatch(/still\s+busy/);
   expect(code).toBe(1);
 });
+
+nightlyTest.each([FUZZ, 'shrink 1 --peer peer.mjs --strategy macros --servers 3'])(
+  '%s keeps the best schedule if that cannot be run again',
+  async (command) => {
+    const cwd = project(`if (isSmall) writeFileSync('hangs', '');
+    if (existsSync('hangs')) for (;;);`);
+    const path = join(cwd, 'peer.mjs');
+    const text = `import { existsSync, writeFileSync } from 'node:fs';\n${readFileSync(path, 'utf8')}`;
+    writeFileSync(path, text);
+    const { out } = await runProgramAlone(`${command} --patience 2s`.split(' '), { cwd });
+    const [, file] = /^ +Look at .*^ +Best .*^ +Replay .*? replay (\S+shrunk\S+)/ms.exec(out) ?? [
+      out,
+    ];
+    writeFileSync(path, text.replace('for (;;);', ';'));
+    const replayed = await runProgramAlone(['replay', file!, '--peer', 'peer.mjs'], { cwd });
+    expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('Vote Once')]);
+  },
+);

@@ -21,6 +21,11 @@ import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const catalogue = catalogueOf(completePeer(raft));
 
+test('peers share a catalogue if and only if they have the same vocabulary', () => {
+  expect(catalogueOf(completePeer({ ...raft }))).toBe(catalogue);
+  expect(catalogueOf(completePeer({ ...raft, inputs: ['read'] }))).not.toBe(catalogue);
+});
+
 function simulated(low: number, peers = 5, observer?: Observer): Simulation<unknown, never> {
   const seed = { high: 0, low };
   const drawn = drawSwarm(seed, peers, EVERYTHING);
