@@ -9,6 +9,7 @@ import { currentSetup, originOf } from '../../project/config/under-test.ts';
 import { thisEngine } from '../../project/files/recorded-run.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { symptomOf } from '../../sim/check/signature.ts';
 import { describeThrown } from '../../sim/peer/thrown.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { catchUserError } from '../engine/errors.ts';
@@ -166,7 +167,11 @@ export async function shrinkFailure(
     stop();
     const rest = { ...input, schedule: best.schedule, resume: false };
     const report = await catchUserError(rerun(subject, 'shrink', rest, true));
-    if (report instanceof RaftSimError) throw new Unexplained(subject, report, posted);
+    if (report instanceof RaftSimError) {
+      // Any other error means that the schedule does not fail by itself.
+      throw report.code === 'E_WORKER_LIMIT' ? new Unexplained(subject, report, posted) : error;
+    }
+    if (symptomOf(report.result.best.violation) !== symptomOf(first.violation)) throw error;
     const result = { ...report.result, first, eventsGiven, runs, isMinimal: false };
     return { ...report, result, obstacle: describeRerunError(error) };
   } finally {

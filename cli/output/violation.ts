@@ -4,6 +4,7 @@ import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
 import {
+  describeSuspects,
   diagnosisRows,
   isLock,
   listedSuspects,
@@ -15,7 +16,10 @@ import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Prints the row with the user's lines of a conflict, and returns its words. Null: it has none. */
+/**
+ * Prints the row with the user's lines of a conflict, and returns its words. If no line is known, as
+ * for most programs, it prints the cause or the first suspect and returns null.
+ */
 export function printPlaces(terminal: Terminal, conflict: Conflict | null): string | null {
   const sources = listedSuspects(conflict?.suspects).flatMap(({ source }) => source ?? []);
   const places = sources.map(
@@ -24,7 +28,11 @@ export function printPlaces(terminal: Terminal, conflict: Conflict | null): stri
   // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
   const locked = conflict?.misstep === null ? conflict.waits?.find(isLock) : undefined;
   if (locked !== undefined) places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
-  if (places.length === 0) return null;
+  if (places.length === 0) {
+    const [first] = conflict === null ? [] : describeSuspects(conflict);
+    for (const line of first ? wrapRow(label(first[0]), first[1]) : []) terminal.out(line);
+    return null;
+  }
   const verb = locked === undefined && sources.every(onlyDispatches) ? 'Noticed in' : 'Look at';
   const text = printable([...new Set(places)].join(', then '));
   for (const line of wrapRow(label(verb), text)) terminal.out(line);

@@ -155,7 +155,7 @@ nightlyTest('the diagnosis of a stalled class comes before its shrink', async ()
   writeFileSync(join(folder, 'peer.ts'), readFileSync('examples/class/peer.ts'));
   const args = 'fuzz --peer peer.ts --seeds 1..40 --servers 3 --jobs 1'.split(' ');
   const { out } = await runProgramAlone(args, { cwd: folder });
-  expect(out).toMatch(/Original run of seed.*(?:Suspect|Cause).*Counterexample for seed/s);
+  expect(out).toMatch(/VIOLATION of.*raft\.ts:\d.*Counterexample for seed/s);
   // The runs before the failure say nothing about coverage.
   expect(out).not.toMatch(/Never ran|Unchecked|Not tested/);
 });
