@@ -127,8 +127,10 @@ for (const name of names) {
     [base, old],
     [changed!, now],
   ];
-  for (let round = 0; round < Number(rounds); round++, turns.reverse()) {
-    for (const [installed, all] of turns) all.push(await measure(installed, BUGS[name]!));
+  for (let round = 0; round < Number(rounds); round++) {
+    for (const [installed, all] of round % 2 === 0 ? turns : turns.toReversed()) {
+      all.push(await measure(installed, BUGS[name]!));
+    }
   }
   const lines = [old, now].map((all) => medianOf(all, 'lineS'));
   const ends = [old, now].map((all) => medianOf(all, 'endS'));

@@ -148,7 +148,7 @@ export async function shrinkFailure(
   const read = (name: keyof typeof COUNTERS): number => Atomics.load(counters, COUNTERS[name]);
   const stop = (): number => Atomics.store(counters, COUNTERS.stopAt, 0);
   let latest: Posted | undefined;
-  channel.onmessage = (event): void => void (latest = (event as { data: Posted }).data);
+  channel.addEventListener('message', (event) => (latest = Reflect.get(event, 'data') as Posted));
   const timer = setInterval(
     () => host.onProgress?.({ runs: read('runs'), decisions: read('decisions') }),
     PROGRESS_EVERY_MS,
