@@ -2,11 +2,39 @@
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
-import { describeLines, diagnosisRows, type Conflict } from '../../record/cause/conflict.ts';
+import {
+  describeLines,
+  describeSuspects,
+  diagnosisRows,
+  type Conflict,
+} from '../../record/cause/conflict.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
 import type { Terminal } from './terminal.ts';
+
+/**
+ * Prints the row with the user's lines of a conflict, and returns its words. If no line is known, as
+ * for most programs, it prints the cause or the first suspect and returns null.
+ */
+export function printPlaces(terminal: Terminal, conflict: Conflict | null): string | null {
+  if (conflict === null) return null;
+  const lines = describeLines(conflict);
+  const row = lines ?? describeSuspects(conflict)[0];
+  for (const line of row ? wrapRow(label(row[0]), row[1]) : []) terminal.out(line);
+  return lines?.join(' ') ?? null;
+}
+
+/** Drops the leading lines of a counterexample if they only repeat the words of {@link printPlaces}. */
+export function withoutRepeated(lines: readonly string[], words: string | null): readonly string[] {
+  let read = '';
+  for (const [at, line] of lines.entries()) {
+    read = `${read} ${line.trim()}`.trimStart();
+    if (read === words) return lines.slice(at + 1);
+    if (words?.startsWith(read) !== true) break;
+  }
+  return lines;
+}
 
 export function printConflict(terminal: Terminal, conflict: Conflict | null): void {
   for (const line of conflictLines(conflict)) terminal.out(line);

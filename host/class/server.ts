@@ -8,6 +8,7 @@ import type {
   PeerView,
   SourceLocation,
 } from '../../contract/index.ts';
+import type { CostlyDiagnostic } from '../../contract/peer.ts';
 import { originalLocation } from '../../lib/source-locations.ts';
 import { timerOriginLine } from '../../lib/timer-origin.ts';
 import { framesOf } from '../../sim/peer/thrown.ts';
@@ -95,7 +96,7 @@ export abstract class HostedServer<M extends PeerMessage> {
   private finish(): Effect<M>[] {
     this.afterStep();
     this.rethrow();
-    if (this.config.diagnostics === true) this.fields = this.realm.copyState?.();
+    if (this.isRead('states')) this.fields = this.realm.copyState?.();
     const { effects } = this;
     this.effects = [];
     return effects;
@@ -116,8 +117,13 @@ export abstract class HostedServer<M extends PeerMessage> {
 
   /** Must be called while the guest sets the timer. An interval keeps its first origin. */
   protected noteOrigin(id: number): void {
-    if (this.config.diagnostics !== true || this.origins.has(id)) return;
+    if (!this.isRead('origins') || this.origins.has(id)) return;
     this.origins.set(id, captureStack());
+  }
+
+  protected isRead(diagnostic: CostlyDiagnostic): boolean {
+    const { diagnostics, unread } = this.config;
+    return diagnostics === true && unread?.includes(diagnostic) !== true;
   }
 
   private get sharedUs(): number {
