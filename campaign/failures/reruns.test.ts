@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { ASYNC_CLASS, drawSeed, hostEdited } from '../../host/class/testing.ts';
 import { recordRun } from '../../project/files/recorded-run.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { RERUNS } from './reruns.ts';
 
-test('a repeat that formats only its end has the last lines of a full trace', () => {
+ciTest('a repeat that formats only its end has the last lines of a full trace', () => {
   const scenario = scenarioNamed('chaos')!;
   const seed = { high: 0, low: 2 };
   const drawn = scenario.draw(seed, 3);
