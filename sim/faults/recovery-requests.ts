@@ -362,6 +362,11 @@ export function isDisrupted<S, M extends PeerMessage>(
   });
 }
 
+/** Whether the cluster has committed a change to fewer than `count` voters, which shows that it allows one. */
+function hasHadFewer<S, M extends PeerMessage>({ ledger }: World<S, M>, count: number): boolean {
+  return ledger.configurations.some(({ configuration }) => configuration.voters.length < count);
+}
+
 /** Returns the finding for a request that is not done. */
 export function unmetRequest<S, M extends PeerMessage>(
   world: World<S, M>,
@@ -376,7 +381,8 @@ export function unmetRequest<S, M extends PeerMessage>(
     case 'reconfigure': {
       const { voters } = request;
       const present = world.nodes[findLeader(world)]!.configuration.voters.length;
-      const advice = present <= 3 && voters.length < present ? fewestVoters(present) : undefined;
+      const mayBeFewest = present <= 3 && voters.length < present && !hasHadFewer(world, present);
+      const advice = mayBeFewest ? fewestVoters(present) : undefined;
       return { code: 'not-reconfigured', facts: { afterMs, voters }, advice };
     }
     case 'members':

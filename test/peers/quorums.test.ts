@@ -109,3 +109,26 @@ test('a Raft that keeps two voters passes if it says so, and is told to if not',
   );
   expect(Math.min(...sizes)).toBe(3);
 });
+
+test('a cluster that has committed a change to two voters is not told that it keeps three', () => {
+  const messageOf = (low) => {
+    let hasShrunk = false;
+    const step = (config, state, input) => {
+      const { voters, outgoing } = modernRaft.view(state).configuration;
+      hasShrunk ||= voters.length < 3 && outgoing.length === 0;
+      return hasShrunk && input.type === 'reconfigure' && input.voters.length < voters.length
+        ? { state, effects: [{ type: 'requestDropped', id: input.id, leader: 0 }] }
+        : modernRaft.step(config, state, input);
+    };
+    const peer = { ...modernRaft, step };
+    const subject = resolveSubject({ source: 'test', peer, scenario: 'adaptive-2' });
+    const seed = { high: 0, low };
+    const schedule = { scenario: 'test', seed, ...subject.draw(seed, 3) };
+    const { violation } = runSchedule(subject.peer, schedule);
+    expect(violation).toMatchObject({ code: 'not-reconfigured' });
+    return violation.message;
+  };
+  expect(messageOf(33)).not.toContain('minVoters');
+  // In this run no such change commits.
+  expect(messageOf(26)).toContain('minVoters: 3');
+});
