@@ -5,19 +5,19 @@ import { ASYNC_CLASS, evaluationsOf, hostEdited, outcomeOf, runSeeds } from './t
 
 const host = (edits, options) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits, options);
 
-async function passing(edits, options, first, last = first) {
+async function expectPass(edits, options, first, last = first) {
   const results = runSeeds(await host(edits, options), first, last, 'adaptive-2');
   expect(outcomeOf(results)).toBeNull();
   return results;
 }
 
 test('a leader with an unstable log may commit and compact in one step', async () => {
-  const results = await passing([], { design: ['unstable-log'] }, 8);
+  const results = await expectPass([], { design: ['unstable-log'] }, 8);
   expect(evaluationsOf(results, 'Snapshot Truth')).toBeGreaterThan(0);
 });
 
 test('a class that shows no commit index may end a snapshot at a no-op', async () => {
-  const results = await passing([['leader, commitIndex, matchIndex };', 'leader };']], {}, 35);
+  const results = await expectPass([['leader, commitIndex, matchIndex };', 'leader };']], {}, 35);
   expect(evaluationsOf(results, 'Snapshot Truth')).toBeGreaterThan(0);
 });
 
@@ -37,7 +37,7 @@ test('a server may compact its log as it starts', async () => {
       'if (snapshot !== null) this.restore(snapshot);\nawait this.commit(this.options.known ?? 0);',
     ],
   ];
-  await passing(edits, {}, 1, 4);
+  await expectPass(edits, {}, 1, 4);
 });
 
 test('a leader may commit on every fifth heartbeat', async () => {
@@ -51,7 +51,7 @@ test('a leader may commit on every fifth heartbeat', async () => {
       if (this.beats % 5 === 0) void this.locked(async () => this.role === 'leader' && this.advanceCommit());`,
     ],
   ];
-  const results = await passing(edits, {}, 7);
+  const results = await expectPass(edits, {}, 7);
   expect(results[0].committed).toBeGreaterThan(0);
 });
 
@@ -60,7 +60,7 @@ test.each([
   ['a duplicated message', 'crypto.randomUUID()', '    return this.locked(async () => {\n'],
 ])('%s gets a new value from %s', async (_, draw, place) => {
   const unique = `const id = ${draw}; this.ids ??= new Set(); console.assert(!this.ids.has(id)); this.ids.add(id);\n`;
-  await passing([[place, unique + place]], {}, 1, 6);
+  await expectPass([[place, unique + place]], {}, 1, 6);
 });
 
 test("a follower may apply its committed entries while it stores a leader's snapshot", async () => {
@@ -79,5 +79,5 @@ test("a follower may apply its committed entries while it stores a leader's snap
       await stored;\n`,
     ],
   ];
-  await passing(edits, {}, 1, 12);
+  await expectPass(edits, {}, 1, 12);
 });
