@@ -40,6 +40,8 @@ export interface AdapterTraits {
    * at least 20 of them to recover.
    */
   readonly longestElectionUs?: Us | undefined;
+  /** The interval of heartbeats, if the code does not take it from its configuration. */
+  readonly heartbeatUs?: Us | undefined;
   /**
    * Restricts the initial configuration of generated runs, for code that has no learners (`voters`) or
    * that starts with all servers as voters (`everyone`).

@@ -23,6 +23,8 @@ export type Observation =
   | 'stable leader'
   /** A leader's match indices. */
   | 'progress'
+  /** A leader's own next indices, as opposed to ones that its adapter derives from the match indices. */
+  | 'next index'
   /** The configuration that a server uses. */
   | 'configuration'
   /** The leader that a follower knows. */

@@ -68,6 +68,8 @@ export interface Calibration {
   readonly showsConfiguration: boolean;
   /** The longest election timeout, on the clock of the class; 0 if it is unknown. */
   readonly longestElectionMs: number;
+  /** The shortest interval of the heartbeat timer, on the same clock, if it has one. */
+  readonly heartbeatMs: number | undefined;
   /** The default timeout of `call`, on the clock of the class. */
   readonly callTimeoutMs: number;
   /** See `AdapterTraits.stalledBecause`. */
@@ -185,6 +187,7 @@ export function calibrate(
     showsLeader: shows('leader'),
     showsConfiguration: shows('configuration'),
     longestElectionMs: timing.longestElectionMs,
+    heartbeatMs: timing.heartbeatMs,
     callTimeoutMs: timing.callTimeoutMs,
     stalledBecause,
     notes: notes.filter((each) => each !== false),
@@ -395,6 +398,7 @@ interface Timing {
   readonly usPerMs: number;
   readonly callTimeoutMs: number;
   readonly longestElectionMs: number;
+  readonly heartbeatMs: number | undefined;
   readonly learned: readonly string[];
   readonly unlearned: readonly string[];
 }
@@ -436,6 +440,7 @@ function learnTimers(run: LearningRun, override: Overrides['timer']): Timing {
     usPerMs,
     callTimeoutMs,
     longestElectionMs: Math.max(0, ...timeouts),
+    heartbeatMs: heartbeats.length > 0 ? Math.max(1, Math.min(...heartbeats)) : undefined,
     learned: [
       elections.length > 0 ? `election timeout ${describeRange(elections)}` : '',
       heartbeats.length > 0 ? `heartbeat ${describeRange(heartbeats)}` : '',

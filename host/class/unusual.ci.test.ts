@@ -81,3 +81,11 @@ test("a follower may apply its committed entries while it stores a leader's snap
   ];
   await expectPass(edits, {}, 1, 12);
 });
+
+test('a class has its own heartbeat, and no next indices to check', async () => {
+  const peer = await host([], { rules: ['Next Beyond Match'] });
+  expect(peer.adapterTraits.heartbeatUs).toBe(50_000);
+  const results = runSeeds(peer, 2);
+  expect(evaluationsOf(results, 'Monotone Match')).toBeGreaterThan(0);
+  expect(evaluationsOf(results, 'Next Beyond Match')).toBe(0);
+});

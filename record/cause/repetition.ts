@@ -123,7 +123,9 @@ export function describeRepetition(steps: Steps, suspect?: number): string | nul
     snapshotIndexOf(after) > 0
       ? `its snapshot is at ${log.snapshotIndex}`
       : describeOwnSnapshot(after),
-    next === undefined ? null : `its next index at n${arrived!.from} is ${next}`,
+    next === undefined || steps.recording.peer.adapterTraits?.hidden?.['next index'] !== undefined
+      ? null
+      : `its next index at n${arrived!.from} is ${next}`,
   ].filter((each) => each !== null);
   return `n${node} handles ${input} and ${outcome}; ${formatList(state)}`;
 }

@@ -40,6 +40,7 @@ export const OBSERVATIONS: Readonly<Record<Observation, string | null>> = {
   leader: '`leader` in the view',
   'entry terms': 'the terms of entries',
   'reads without a lease': 'reads without a lease',
+  'next index': null,
   'commit index': null,
   'applied index': null,
   'applied entries': null,

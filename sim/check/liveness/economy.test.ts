@@ -63,6 +63,14 @@ test('is enabled by the peer or the run, and is not an end-to-end check', () => 
   );
 });
 
+test('goes by the heartbeat that an adapter has learned', () => {
+  const outcomeAt = (learnedUs) =>
+    runSchedule({ ...hastyHeartbeats, adapterTraits: { heartbeatUs: learnedUs } }, calm());
+  const { heartbeatUs } = CALM_CONFIG.raft;
+  expect(outcomeAt(heartbeatUs).violation?.code).toBe('too-many-messages');
+  expect(outcomeAt(heartbeatUs / 5).verdict).toBe('pass');
+});
+
 test('a rewound run counts nothing twice', () => {
   const { violation, events } = runSchedule(hastyHeartbeats, calm());
   const simulation = simulate({ peer: hastyHeartbeats, ...calm() });

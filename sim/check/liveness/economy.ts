@@ -98,14 +98,15 @@ export class Meter {
   }
 
   /** Returns the first exceeded bound. Null if there is none, or if the leader has changed. */
-  waste({ nodes, nowUs, config }: MeteredWorld): Violation | null {
+  waste({ nodes, nowUs, config, peer }: MeteredWorld): Violation | null {
     const { atUs, leader, term, lastIndex } = this.start;
     const { view } = nodes[leader]!;
     if (view.role !== 'leader' || view.term !== term) return null;
     const entries = view.log.lastIndex - lastIndex;
-    const heartbeats = Math.ceil((nowUs - atUs) / config.raft.heartbeatUs);
+    const beatUs = Math.min(config.raft.heartbeatUs, peer?.adapterTraits?.heartbeatUs ?? Infinity);
+    const heartbeats = Math.ceil((nowUs - atUs) / beatUs);
     // An unacknowledged entry may be resent with each heartbeat.
-    const copies = 1 + Math.floor(longestRoundUs(config) / config.raft.heartbeatUs);
+    const copies = 1 + Math.floor(longestRoundUs(config) / beatUs);
     const followers = this.accounts.filter((each, id) => each !== null && id !== leader).length;
     for (const [server, account] of this.accounts.entries()) {
       if (account === null) continue;
