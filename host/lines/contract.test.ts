@@ -116,6 +116,9 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       chance: 'random',
       sharedClock: null,
       probes: null,
+      // These two concern only a class in a realm.
+      hasEarlierModules: null,
+      unread: null,
       isEarlier: null,
     },
   ],

@@ -1,5 +1,6 @@
 /** `raft-sim merge`: combines shard results into the report that one machine would have printed. */
 import type { Command } from 'commander';
+import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import { KIND_NAMES, type KindName, type Merged } from '../../../campaign/journal/campaign-kind.ts';
 import {
   findResults,
@@ -265,9 +266,18 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
     verbose: flags.verbose === true,
     shrink: flags.shrink !== false,
     pages: toPages(flags),
-    seeds: async (_, onFailure) => ({
-      outcome: await restore(request, fuzzKind, merged, onFailure),
-    }),
+    async seeds(_, onFailure, printLines) {
+      const reports: FailureReport[] = [];
+      try {
+        return { outcome: await restore(request, fuzzKind, merged, (each) => reports.push(each)) };
+      } finally {
+        // Each failure is followed by its lines, as in the campaign of a single machine.
+        for (const report of reports) {
+          onFailure(report);
+          await printLines?.(report);
+        }
+      }
+    },
   };
   return conductFuzz(campaign, new Reporters(terminal, flags.reporter), watch);
 }
