@@ -36,7 +36,8 @@ export function list<T>(item: z.ZodType<T>, min = 0, max = DEFAULT_MAX): z.ZodTy
           const [index, ...inside] = issue.path;
           context.addIssue({ ...issue, path: [start + Number(index), ...inside], continue: false });
         }
-        return z.NEVER;
+        // After an unknown field, zod still runs the transforms around this list, which expect a list.
+        return checked;
       }
       return checked;
     });
