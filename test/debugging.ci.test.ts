@@ -51,7 +51,7 @@ afterEach(() => {
 
 describe('printing', () => {
   test('a campaign shows a line only in its counterexample', () => {
-    expect([count(report, 'granting'), count(report, `> ${LINE}`)]).toEqual([1, 1]);
+    expect([count(report, 'granting 1'), count(report, `> ${LINE}`)]).toEqual([1, 1]);
   });
 
   test('replay shows it once, with its event', async () => {

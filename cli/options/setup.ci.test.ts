@@ -75,7 +75,7 @@ describe('the file of a failure', () => {
 
   test('loads no code by itself, and says what to add', async () => {
     const { err, code } = await run('replay', file);
-    expect(err).toContain('add --peer peer.ts#forgetful');
+    expect(err).toContain("add --peer 'peer.ts#forgetful'");
     expect(code).toBe(3);
   });
 });

@@ -48,7 +48,7 @@ const PURE: Readonly<Record<string, Row>> = {
   merge: ['failures', 1, /VIOLATION of Vote Once/],
   replay: ['FILE', 1, /reproduced: the same events/],
   lab: ['TestReElection2A --seeds 1..20', 1, /Vote Once/],
-  shrink: ['FILE --output small.json', 0, /VIOLATION of Vote Once, shrunk/],
+  shrink: ['FILE --output small.json', 0, /VIOLATION of Vote Once in [^]*After +3 decisions/],
   step: ['FILE --at-violation', 0, /VIOLATION of Vote Once/],
   blame: ['small.json', 0, /Blame +#\d/],
   diff: ['FILE small.json', 4, /The first difference/],
