@@ -31,7 +31,7 @@ export function decidingFrame(
     const at = stack.findIndex((each) => isUnawaited(each, text));
     if (at >= 0) return at;
   }
-  // What is missing belongs next to its companion, whoever has called that.
+  // A missing write belongs beside the related one, such as a vote beside its term, and not in a caller.
   if (isIncomplete && action !== 'write') return first((each) => !isAccessor(each, text));
   const plain = first((each, at) => !isPlumbingAt(at) && !isHelper(each, text));
   const written = action === 'write' ? focus?.actions[0] : action;
@@ -45,7 +45,7 @@ function isAccessor(location: SourceLocation, text: SourceText): boolean {
   return (text.functionAt(location)?.body.length ?? Infinity) <= MAX_ACCESSOR_LINES;
 }
 
-/** Whether a line starts a write and goes on, although it could have waited. */
+/** Whether a line starts an asynchronous write without awaiting it. */
 export function isUnawaited(location: SourceLocation, text: SourceText): boolean {
   const line = text.linesOf(location.file)[location.line - 1] ?? '';
   if (/\bvoid [\w(]/.test(line)) return true;

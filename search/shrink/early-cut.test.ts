@@ -113,7 +113,7 @@ describe('a preview that misleads', () => {
     return { ...shrinkWithin(peer, original, options)!.result, seen };
   }
 
-  ciTest('is corrected, and the search goes on', () => {
+  ciTest('is corrected, and the search continues', () => {
     const { first, best, seen } = shrinkUntil(() => false);
     expect(seen.map(({ decisions }) => decisions)).toContain(0);
     // Each server campaigns and crashes. The heal phase restarts it.

@@ -41,7 +41,7 @@ const LONG_LOG_SHARE = 1 / 20;
 /** Recording such a run and trying its outline takes as long as about this many runs of it. */
 const OUTLINE_COST_RUNS = 10;
 
-/** Searches with previews of the heal phase. If they have misled it, it goes on more carefully. */
+/** Searches with previews of the heal phase. If they have misled it, it continues more carefully. */
 export function* searchAdaptively(search: Search, seed: Seed): Stage {
   yield* search.begin();
   do yield* alternate(search, seed);
