@@ -24,6 +24,7 @@ import {
   type Progress,
 } from '../check/liveness/liveness.ts';
 import { predatesThirdChecks } from '../check/invariant.ts';
+import { describeSearch, followSearches, type Searches } from '../check/liveness/backtracking.ts';
 import { exchangeOf, holdsUpRecovery, LivelockDetector } from '../check/liveness/livelock.ts';
 import type { Node } from '../node/node.ts';
 import {
@@ -112,6 +113,8 @@ export interface RecoveryImage {
   readonly idle?: IdleStage | null;
   /** @internal */
   readonly idleFinding?: Missing | null;
+  /** @internal */
+  readonly searches?: Searches;
 }
 
 export class Recovery<S, M extends PeerMessage> {
@@ -132,6 +135,8 @@ export class Recovery<S, M extends PeerMessage> {
   /** The wait for open calls with which the run ends, once it has begun. @internal */
   lastCalls: LastCalls | null = null;
   private livelocks: LivelockDetector | null;
+  /** How far each leader has stepped back for a follower since the faults stopped. */
+  private searches: Searches = {};
   /** The partial heal in progress, or null. */
   private partial: PartialHeal | null = null;
   /** The idle stage in progress, or null. */
@@ -294,6 +299,7 @@ export class Recovery<S, M extends PeerMessage> {
     const { world } = this;
     this.livelocks?.sent(envelope);
     if (!this.healed) return;
+    this.searches = followSearches(world, this.searches, envelope);
     if (this.calm !== null) return this.calm.sent(envelope);
     if (world.config.recovery !== undefined) this.noteKind(envelope);
     if (world.nowUs < this.endUs - METERED_US || this.request !== null) return;
@@ -388,8 +394,10 @@ export class Recovery<S, M extends PeerMessage> {
     const { healAtUs, durationUs } = world.config;
     const fullUs = Math.max(durationUs - healAtUs, MIN_ELECTIONS * longestElectionUs(world));
     const result = pollIdleStage(world, idle, this.aftermathUs, patienceUs(world.config, fullUs));
-    if (result !== null && 'code' in result) [this.idle, this.idleFinding] = [null, result];
-    else this.idle = result;
+    if (result !== null && 'code' in result) {
+      this.idle = null;
+      if (describeSearch(world, this.searches) === null) this.idleFinding = result;
+    } else this.idle = result;
     this.continueHealing();
   }
 
@@ -472,7 +480,9 @@ export class Recovery<S, M extends PeerMessage> {
 
   /** Ends a stuck run without a violation if a correct Raft could be stuck too. Returns whether. */
   private endsExcused(reason: string): boolean {
-    const excuse = this.world.config.recovery === undefined ? null : this.findExcuse();
+    const { world, searches } = this;
+    const excuse =
+      world.config.recovery === undefined ? describeSearch(world, searches) : this.findExcuse();
     if (excuse === null) return false;
     const verdict = 'legitimately stuck';
     this.liveness = { verdict, reason: `${excuse}; ${reason}`, violation: null, closing: false };
@@ -491,7 +501,7 @@ export class Recovery<S, M extends PeerMessage> {
         return 'without CheckQuorum, a leader that has lost its quorum ignores the only possible successor';
       }
     }
-    return whyRecoveryIsImpossible(world, -Infinity);
+    return whyRecoveryIsImpossible(world, -Infinity) ?? describeSearch(world, this.searches);
   }
 
   /** Reports whether a lagging server, such as a new member, has closed part of its gap. */
@@ -545,6 +555,7 @@ export class Recovery<S, M extends PeerMessage> {
       hasAwaitedCalls: this.hasAwaitedCalls,
       idle: this.idle,
       idleFinding: this.idleFinding,
+      searches: this.searches,
     };
   }
 
