@@ -25,9 +25,13 @@ interface Queue {
   readonly name: string;
   /** By deadline. */
   readonly timers: Timer[];
+  /** The deadline by which `timers` is known to be sorted. The first read of the clock changes it. */
+  sortedBy: Deadline;
   /** The timer that runs in the simulator. */
   running: Timer | null;
 }
+
+type Deadline = 'atMs' | 'dueUs';
 
 /** Its timers are due at the end of the current instant. */
 export const FLUSH = 'flush';
@@ -90,17 +94,37 @@ export function nameTimer(timers: Timers, timer: Timer, names: readonly string[]
   let queue: Queue | undefined;
   for (const name of names) {
     queue = timers.queues.get(name);
-    if (queue === undefined) timers.queues.set(name, (queue = { name, timers: [], running: null }));
+    if (queue === undefined)
+      timers.queues.set(name, (queue = { name, timers: [], sortedBy: 'atMs', running: null }));
     if (queue.timers.length === 0) break;
   }
   const waiting = queue!.timers;
-  let place = waiting.length;
-  const deadline = timers.isClockRead ? 'dueUs' : 'atMs';
-  while (place > 0 && waiting[place - 1]![deadline] > timer[deadline]) place--;
+  const place = placeIn(queue!, timer, timers.isClockRead ? 'dueUs' : 'atMs');
   if (place === waiting.length) waiting.push(timer);
   else waiting.splice(place, 0, timer);
   timer.queue = queue!;
   timers.changed.push(queue!);
+}
+
+/**
+ * Returns the place after the last timer that is not due later than `timer`. A queue can hold
+ * thousands, such as the timeouts of requests in a walk, so it is bisected if it is sorted.
+ */
+function placeIn(queue: Queue, timer: Timer, deadline: Deadline): number {
+  const { timers } = queue;
+  const isLater = (place: number, than = timer): boolean =>
+    timers[place]![deadline] > than[deadline];
+  if (queue.sortedBy !== deadline && timers.some((each, at) => at > 0 && isLater(at - 1, each)))
+    return timers.findLastIndex((_, at) => !isLater(at)) + 1;
+  queue.sortedBy = deadline;
+  let low = 0;
+  let high = timers.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isLater(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }
 
 /** Returns the timer that has fired under this name. */
