@@ -27,10 +27,12 @@ const LIBRARY_SCRIPTS = {
 const SPECS = {
   class: {
     summary:
-      'a working Raft as a TypeScript class with timers, promises and a storage, a key/value store on it, and an adapter and a property test for each. Replace them with yours.',
-    borrows: ['raft', 'adapter', 'store', 'store-adapter', 'store-peer'].map(
-      (name) => `examples/class/${name}.ts`,
-    ),
+      'a working Raft as a TypeScript class with timers, promises and a storage, a key/value store on it and a write-ahead log under it, each with an adapter. Replace them with yours.',
+    borrows: [
+      'raft',
+      'adapter',
+      ...['store', 'wal'].flatMap((name) => [name, `${name}-adapter`, `${name}-peer`]),
+    ].map((name) => `examples/class/${name}.ts`),
     scripts: { simulate: 'raft-sim fuzz --seeds 1..1000' },
     devDependencies: { 'fast-check': '^4.0.0' },
     firstCommands: ['npm test', `${FUZZ} --seeds 1..100`],
