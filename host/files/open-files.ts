@@ -1,0 +1,224 @@
+/** The open files of one process. They turn system calls into results and changes, as Linux does. */
+import { OPEN } from './syscalls.ts';
+import type { Change, Errno, Result, Status, Syscall, Value } from './syscalls.ts';
+import type { Directory, Inode, Volume } from './volume.ts';
+
+interface Descriptor {
+  readonly inode: Inode;
+  readonly path: string;
+  readonly flags: number;
+  position: number;
+}
+
+/** Where a path leads. */
+interface Place {
+  /** Absolute and normalised. */
+  readonly path: string;
+  readonly inode: Inode | undefined;
+  /** The last part of the given path, which is empty for the root. */
+  readonly last: string;
+  readonly endsInSlash: boolean;
+}
+
+/** Descriptors 0 to 2 are the standard streams. */
+const FIRST_FD = 3;
+const MAX_FILE_BYTES = 0x100_0000_0000;
+const ACCESS_MODE = 3;
+
+class Failure {
+  readonly errno: Errno;
+  constructor(errno: Errno) {
+    this.errno = errno;
+  }
+}
+
+function fail(errno: Errno): never {
+  throw new Failure(errno);
+}
+
+/** Whether the path ends in the name of an entry, and not in `.`, `..` or the root. */
+const isEntry = ({ last }: Place): boolean => last !== '' && last !== '.' && last !== '..';
+
+function existing({ inode, endsInSlash }: Place): Inode {
+  if (inode === undefined) fail('ENOENT');
+  return endsInSlash && !inode.isDirectory ? fail('ENOTDIR') : inode;
+}
+
+const asDirectory = (inode: Inode): Directory => (inode.isDirectory ? inode : fail('ENOTDIR'));
+
+function statusOf(inode: Inode): Status {
+  const { number, isDirectory, createdMs, modifiedMs } = inode;
+  const size = inode.isDirectory ? 4096 : inode.current.size;
+  return { inode: number, isDirectory, size, createdMs, modifiedMs };
+}
+
+export class OpenFiles {
+  readonly volume: Volume;
+  private readonly descriptors: (Descriptor | undefined)[] = [];
+  private changes: Change[] = [];
+  private running!: Syscall;
+
+  constructor(volume: Volume) {
+    this.volume = volume;
+  }
+
+  /**
+   * Performs a call. Its changes are already applied to the volume, and belong at the end of its
+   * journal. Only a write with `O_SYNC` or `O_DSYNC` makes two: the write and a sync.
+   */
+  call(call: Syscall): { readonly result: Result; readonly changes: readonly Change[] } {
+    const changes = (this.changes = []);
+    this.running = call;
+    try {
+      return { result: { value: this.perform(call) ?? null }, changes };
+    } catch (error) {
+      if (error instanceof Failure) return { result: { errno: error.errno }, changes };
+      throw error;
+    }
+  }
+
+  private perform(call: Syscall): Value | void {
+    switch (call.op) {
+      case 'open':
+        return this.open(this.find(call.path), call.flags);
+      case 'close':
+        this.descriptor(call.fd);
+        return (this.descriptors[call.fd] = undefined);
+      case 'read':
+        return this.read(this.descriptor(call.fd), call.length, call.position);
+      case 'write':
+        return this.write(this.descriptor(call.fd), call.bytes, call.position);
+      case 'ftruncate': {
+        const { inode, path, flags } = this.descriptor(call.fd);
+        if ((flags & ACCESS_MODE) === OPEN.O_RDONLY) fail('EINVAL');
+        if (call.size > MAX_FILE_BYTES) fail('EFBIG');
+        return this.change({ op: 'truncate', path, inode: inode.number, size: call.size });
+      }
+      case 'fsync':
+      case 'fdatasync':
+        return this.sync(this.descriptor(call.fd));
+      case 'fstat':
+        return statusOf(this.descriptor(call.fd).inode);
+      case 'stat':
+      case 'lstat':
+        return statusOf(existing(this.find(call.path)));
+      case 'access':
+        // Everything may be read and written, and no file may be executed.
+        return existing(this.find(call.path)).isDirectory || call.mode % 2 === 0
+          ? null
+          : fail('EACCES');
+      case 'scandir':
+        return [...asDirectory(existing(this.find(call.path))).current]
+          .map(([name, { isDirectory }]) => ({ name, isDirectory }))
+          .sort((a, b) => (a.name < b.name ? -1 : 1));
+      case 'mkdir': {
+        const { path, inode } = this.find(call.path);
+        if (inode !== undefined) fail('EEXIST');
+        return this.change({ op: 'mkdir', path, inode: this.volume.nextInode });
+      }
+      case 'rmdir': {
+        const place = this.find(call.path);
+        if (!isEntry(place)) fail(place.last === '' ? 'EBUSY' : place.last === '.' ? 'EINVAL' : 'ENOTEMPTY');
+        if (asDirectory(existing(place)).current.size > 0) fail('ENOTEMPTY');
+        return this.change({ op: 'rmdir', path: place.path });
+      }
+      case 'unlink': {
+        const place = this.find(call.path);
+        if (existing(place).isDirectory) fail('EISDIR');
+        return this.change({ op: 'unlink', path: place.path });
+      }
+      case 'rename':
+        return this.rename(this.find(call.path), this.find(call.to));
+    }
+  }
+
+  private change(change: Exclude<Change, { op: 'power' }>): void {
+    const { tag, timeMs } = this.running;
+    if (timeMs !== undefined) Object.assign(change, { timeMs });
+    if (tag !== undefined) Object.assign(change, { tag });
+    this.volume.apply(change);
+    this.changes.push(change);
+  }
+
+  private descriptor(fd: number): Descriptor {
+    return this.descriptors[fd] ?? fail('EBADF');
+  }
+
+  /** Fails unless all parts but the last are directories. */
+  private find(given: string): Place {
+    if (given === '') fail('ENOENT');
+    const parts = given.split('/').filter((part) => part !== '');
+    const names: string[] = [];
+    const inodes: (Inode | undefined)[] = [this.volume.root];
+    for (const part of parts) {
+      const directory = asDirectory(inodes[names.length] ?? fail('ENOENT'));
+      if (part === '..') names.pop();
+      else if (part !== '.') inodes[names.push(part)] = directory.current.get(part);
+    }
+    const [path, inode] = [`/${names.join('/')}`, inodes[names.length]];
+    return { path, inode, last: parts.at(-1) ?? '', endsInSlash: given.endsWith('/') };
+  }
+
+  private open(place: Place, flags: number): number {
+    const { path } = place;
+    const creates = (flags & OPEN.O_CREAT) !== 0;
+    const truncates = (flags & OPEN.O_TRUNC) !== 0;
+    if (creates && place.endsInSlash && isEntry(place)) fail('EISDIR');
+    if (creates && place.inode !== undefined && flags & OPEN.O_EXCL) fail('EEXIST');
+    if (creates && place.inode === undefined) {
+      this.change({ op: 'create', path, inode: this.volume.nextInode });
+      place = this.find(path);
+    }
+    const inode = existing(place);
+    if (flags & OPEN.O_DIRECTORY) asDirectory(inode);
+    if (inode.isDirectory) {
+      if (creates || truncates || flags & ACCESS_MODE) fail('EISDIR');
+    } else if (truncates && inode.current.size > 0) {
+      this.change({ op: 'truncate', path, inode: inode.number, size: 0 });
+    }
+    // The lowest free number is reused, so a stale descriptor reaches another file, as in Node.
+    let fd = FIRST_FD;
+    while (this.descriptors[fd] !== undefined) fd++;
+    this.descriptors[fd] = { inode, path, flags, position: 0 };
+    return fd;
+  }
+
+  private read(open: Descriptor, length: number, position: number | null): string {
+    if ((open.flags & ACCESS_MODE) === OPEN.O_WRONLY) fail('EBADF');
+    if (open.inode.isDirectory) fail('EISDIR');
+    const bytes = open.inode.current.read(position ?? open.position, length);
+    if (position === null) open.position += bytes.length;
+    return bytes;
+  }
+
+  private write(open: Descriptor, bytes: string, position: number | null): number {
+    const { inode, path, flags } = open;
+    if ((flags & ACCESS_MODE) === OPEN.O_RDONLY) fail('EBADF');
+    if (bytes === '') return 0;
+    // Linux appends even if the call gives a position.
+    const at = flags & OPEN.O_APPEND ? inode.current.size : (position ?? open.position);
+    if (at + bytes.length > MAX_FILE_BYTES) fail('EFBIG');
+    if (position === null) open.position = at + bytes.length;
+    this.change({ op: 'write', path, inode: inode.number, at, bytes });
+    if (flags & OPEN.O_DSYNC) this.sync(open);
+    return bytes.length;
+  }
+
+  private sync({ path, inode }: Descriptor): void {
+    this.change({ op: 'sync', path, inode: inode.number });
+  }
+
+  private rename(from: Place, to: Place): void {
+    if (!isEntry(from) || !isEntry(to)) fail('EBUSY');
+    const inode = existing(from);
+    if (to.endsInSlash) asDirectory(inode);
+    if (to.path.startsWith(`${from.path}/`)) fail('EINVAL');
+    if (from.path.startsWith(`${to.path}/`)) fail('ENOTEMPTY');
+    if (to.inode === inode) return;
+    if (to.inode !== undefined) {
+      if (!inode.isDirectory && to.inode.isDirectory) fail('EISDIR');
+      if (inode.isDirectory && asDirectory(to.inode).current.size > 0) fail('ENOTEMPTY');
+    }
+    this.change({ op: 'rename', path: from.path, to: to.path });
+  }
+}

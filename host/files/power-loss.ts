@@ -1,0 +1,60 @@
+/** Draws the outcome of a power loss, applies it to a volume, and simplifies it for the shrinker. */
+import { another, below } from '../../sim/random/choose.ts';
+import type { FileLoss, PowerLoss } from './syscalls.ts';
+import type { Damage, Volume } from './volume.ts';
+
+/**
+ * Draws an outcome from a 32-bit word, without changing the volume. Any prefix of the names and of
+ * each file can survive, but the outcomes that most often break storage code are the most likely.
+ */
+export function drawPowerLoss(volume: Volume, word: number): PowerLoss {
+  const draw = (count: number): number => below((word = another(word)), count);
+  const style = (['everything', 'data', 'tear', 'any'] as const)[draw(4)]!;
+  const pending = volume.unsyncedNames.length;
+  const names = style === 'everything' ? pending : style === 'any' ? draw(pending + 1) : 0;
+  const files: FileLoss[] = [];
+  for (const [path, { unsynced }] of volume.files(names)) {
+    const count = unsynced.length;
+    const lost = style === 'any' ? draw(count + 1) : style === 'tear' ? Math.min(1, count) : count;
+    const first = unsynced[count - lost];
+    if (first === undefined) continue;
+    const tears = first.op === 'write' && (style === 'tear' || (style === 'any' && draw(2) === 0));
+    const keptBytes = tears ? draw(first.bytes.length) : 0;
+    const zeros = tears && draw(3) === 0;
+    files.push({ path, lost, ...(keptBytes > 0 && { keptBytes }), ...(zeros && { zeros }) });
+  }
+  return outcome(names, files);
+}
+
+function outcome(names: number, files: readonly FileLoss[]): PowerLoss {
+  return { ...(names > 0 && { names }), ...(files.length > 0 && { files }) };
+}
+
+/**
+ * Applies any outcome, and returns what it destroyed. Counts that are too large are clamped, and
+ * paths that do not exist are ignored. The journal's item for this is `{ op: 'power', loss }`.
+ */
+export function applyPowerLoss(volume: Volume, loss: PowerLoss): readonly Damage[] {
+  volume.apply({ op: 'power', loss });
+  return volume.damage;
+}
+
+/** Lists simpler outcomes, the simplest first. Taking one again and again always ends at `{}`. */
+export function simplerPowerLosses({ names = 0, files = [] }: PowerLoss): PowerLoss[] {
+  const fewer = (count: number): number[] =>
+    [...new Set([0, 1, count >> 1, count - 1])].filter((each) => each >= 0 && each < count);
+  const simpler = fewer(names).map((count) => outcome(count, files));
+  for (const file of files) {
+    const { path, lost, keptBytes = 0, zeros = false } = file;
+    const variants = [
+      ...fewer(lost).map((count) => (count === 0 ? [] : [{ ...file, lost: count }])),
+      ...(keptBytes > 0 ? [[{ path, lost, ...(zeros && { zeros }) }]] : []),
+      ...(zeros ? [[{ path, lost, ...(keptBytes > 0 && { keptBytes }) }]] : []),
+    ];
+    for (const variant of variants) {
+      const replaced = files.flatMap((each) => (each === file ? variant : [each]));
+      simpler.push(outcome(names, replaced));
+    }
+  }
+  return files.length + Math.min(1, names) > 1 ? [{}, ...simpler] : simpler;
+}
