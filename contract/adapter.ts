@@ -4,6 +4,7 @@
  * an instance of a class may have an unrelated field called `adapter`.
  */
 import type { Us } from './effects.ts';
+import type { FileTraits } from './files.ts';
 import type { StoreCall } from './inputs.ts';
 import type { Command } from './log.ts';
 import type { Hidden } from './observations.ts';
@@ -60,6 +61,11 @@ export interface AdapterTraits {
    * which it ends with `callReturned`.
    */
   readonly ownStore?: OwnStore | undefined;
+  /**
+   * Set if the code keeps its state in simulated files. The term, the vote and the log on its disk are
+   * then only a copy of its memory.
+   */
+  readonly files?: FileTraits | undefined;
   /** Set if a transfer is a call too, which ends with `callReturned` under the id `transfer to n2`. */
   readonly awaitsTransfers?: boolean | undefined;
 }

@@ -1,4 +1,5 @@
 /** Effects: the actions that a peer asks the simulator to perform. */
+import type { FileWrite } from './files.ts';
 import type { RequestId, WriteToken } from './inputs.ts';
 import type { LogEntry, PeerId, Snapshot } from './log.ts';
 import type { PeerMessage } from './messages.ts';
@@ -28,6 +29,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly token: WriteToken;
       /** @internal With the design `blocking-writes`, this write does not block. */
       readonly background?: boolean;
+      /** @internal With `AdapterTraits.files`, this write is stored at once and has the token 0. */
+      readonly isInstant?: boolean;
       readonly term: number;
       readonly votedFor: PeerId;
       /** Requires the design `stored-commit`. If omitted, the stored commit index is unchanged. */
@@ -42,6 +45,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly token: WriteToken;
       /** @internal With the design `blocking-writes`, this write does not block. */
       readonly background?: boolean;
+      /** @internal With `AdapterTraits.files`, this write is stored at once and has the token 0. */
+      readonly isInstant?: boolean;
       readonly after: number;
       readonly entries: readonly LogEntry[];
     }
@@ -55,6 +60,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly token: WriteToken;
       /** @internal With the design `blocking-writes`, this write does not block. */
       readonly background?: boolean;
+      /** @internal With `AdapterTraits.files`, this write is stored at once and has the token 0. */
+      readonly isInstant?: boolean;
       readonly snapshot: Snapshot;
       /**
        * The maximum number of covered entries that stay on disk, for `Durable.trailing`. None stay
@@ -71,10 +78,14 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly token: WriteToken;
       /** @internal With the design `blocking-writes`, this write does not block. */
       readonly background?: boolean;
+      /** @internal With `AdapterTraits.files`, this write is stored at once and has the token 0. */
+      readonly isInstant?: boolean;
       readonly key: string;
       /** Plain data or bytes. Do not modify the value afterwards. */
       readonly data: unknown;
       readonly append?: false;
+      /** @internal */
+      readonly file?: FileWrite;
       /**
        * What reports call the content, in place of its key and size. Null for an adapter's own
        * record, which reports omit.
@@ -90,9 +101,13 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly token: WriteToken;
       /** @internal With the design `blocking-writes`, this write does not block. */
       readonly background?: boolean;
+      /** @internal With `AdapterTraits.files`, this write is stored at once and has the token 0. */
+      readonly isInstant?: boolean;
       readonly key: string;
       readonly data: BlobPiece;
       readonly append: true;
+      /** @internal */
+      readonly file?: undefined;
     }
   /**
    * Sends `message` to another server once all writes up to `requires` are durable. `requires` is a

@@ -13,6 +13,7 @@ import type { ProbeChannel } from '../lib/probes.ts';
 import type { AdapterTraits } from './adapter.ts';
 import type { DesignChoice } from './design.ts';
 import type { StepResult, Us } from './effects.ts';
+import type { StoredFiles } from './files.ts';
 import type { Input, OptionalInput } from './inputs.ts';
 import type { Configuration, LogEntry, PeerId, Snapshot } from './log.ts';
 import type { MessageMeaning, TimerMeaning } from './meanings.ts';
@@ -23,6 +24,7 @@ import type { PeerView } from './view.ts';
 export type * from './adapter.ts';
 export * from './design.ts';
 export type * from './effects.ts';
+export type * from './files.ts';
 export * from './inputs.ts';
 export * from './log.ts';
 export type * from './messages.ts';
@@ -49,6 +51,8 @@ export interface Durable {
   readonly trailing?: readonly LogEntry[];
   /** The blobs saved with `saveBlob`, by key. Absent if there are none. */
   readonly blobs?: Readonly<Record<string, unknown>>;
+  /** @internal The files of a hosted class. Absent until it changes any. */
+  readonly files?: StoredFiles;
 }
 
 /** Where a peer may keep its term, vote and log (see `Peer.storage`). */

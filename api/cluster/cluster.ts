@@ -25,7 +25,7 @@ import { DecisionScheduler } from '../../sim/scheduler/decisions/decision-schedu
 import { enabled, pendingDecisions, timeoutOf } from '../../sim/scheduler/enabled.ts';
 import { blockedReason } from '../../sim/scheduler/preconditions.ts';
 import { summarise } from '../../sim/run.ts';
-import { decisionNode, type Decision, type Survival } from '../../sim/schedule/decision.ts';
+import { decisionNode, survivalOf, type Decision, type Survival } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Intervention } from '../../sim/world/interventions.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
@@ -205,8 +205,8 @@ export class Cluster<S, M extends PeerMessage> {
   /**
    * Crashes a server. `survival` says which of its unfinished writes reach the disk. Default: none.
    */
-  crash(server: PeerId, { writes, torn }: Survival = { writes: 0, torn: null }): void {
-    this.execute({ do: 'crash', node: server, writes, torn });
+  crash(server: PeerId, survival: Survival = { writes: 0, torn: null }): void {
+    this.execute({ do: 'crash', node: server, ...survivalOf(survival) });
   }
 
   restart(server: PeerId): void {

@@ -49,6 +49,8 @@ export interface Conventions {
   readonly service: Service;
   /** Whether the guest has `execute`. If that is not known yet, it is set when the guest has started. */
   executes: boolean;
+  /** Present if the class has files. `showsLog` is set when the guest first shows its state. */
+  readonly files?: { readonly losesPower: boolean; showsLog: boolean } | undefined;
 }
 
 const numbered = (name: string, count: number): string[] =>

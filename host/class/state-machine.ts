@@ -2,7 +2,7 @@
  * The state machine that a class applies its commands to. The simulator's service must receive every
  * entry, whereas a class passes on only commands, so the entries in between are taken from the log.
  */
-import type { Command, Effect, LogEntry, LogView } from '../../contract/index.ts';
+import type { Command, Effect, LogEntry, LogView, Snapshot } from '../../contract/index.ts';
 import { ownerOf } from '../../sim/node/clients.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { ServiceHistory } from '../../sim/node/service.ts';
@@ -15,6 +15,9 @@ export interface MachineState extends ServiceHistory {
 }
 
 const EMPTY: MachineState = { history: [], skipped: [] };
+
+/** Stands for an entry of a hidden log that the class has not applied. */
+export const UNSEEN: LogEntry = { term: 0, kind: 'noop' };
 
 /** Omits the class's own form of an entry. */
 function plain(entry: LogEntry): LogEntry {
@@ -51,6 +54,8 @@ export interface Applier {
   applying(index: number, entry: LogEntry): void;
   /** Whether `given`, which the class applied, stands for the logged `command`. */
   isCommand(given: unknown, command: Command): boolean;
+  /** Whether the class shows no log. What it applies is then taken for its log. */
+  readonly hidesLog: boolean;
 }
 
 export class StateMachine {
@@ -60,6 +65,8 @@ export class StateMachine {
   private history: LogEntry[] = [];
   /** The state in the newest snapshot, which holds the skipped entries that left the log. */
   private restored = EMPTY;
+  /** The state that the class has last taken for a snapshot. */
+  private taken = EMPTY;
   private applied = new Set<Command>();
   /** A class may apply an entry just before it stores it, so these wait for the end of the step. */
   private readonly waiting: { readonly index: number | null; readonly command: unknown }[] = [];
@@ -76,6 +83,13 @@ export class StateMachine {
     return this.history.length;
   }
 
+  /** The entries that the class has applied, as a log without terms. */
+  get appliedLog(): LogView {
+    const { history, index: lastIndex } = this;
+    const entryAt = (index: number): LogEntry | undefined => history[index - 1];
+    return { snapshotIndex: 0, snapshotTerm: 0, lastIndex, lastTerm: 0, entryAt };
+  }
+
   apply(index: number | null, command: unknown): void {
     this.waiting.push({ index, command });
   }
@@ -90,6 +104,11 @@ export class StateMachine {
       const { index: given, command } = waiting[0]!;
       // A class may pass on its no-ops too.
       if (given === null && (command ?? null) === null) continue;
+      if (applier.hidesLog) {
+        while (this.index + 1 < (given ?? 0)) this.accept(this.index + 1, UNSEEN);
+        this.advanceTo(given ?? this.index + 1, command === null ? UNSEEN : { term: 0, command });
+        continue;
+      }
       const index = given ?? this.indexOf(command);
       const entry = this.applicableAt(index);
       const agrees =
@@ -122,7 +141,7 @@ export class StateMachine {
     for (let next; (next = this.entryAt(index + skipped.length + 1)) && this.maySkip(next);) {
       skipped.push(plain(next));
     }
-    return { history: this.history, skipped };
+    return (this.taken = { history: this.history.slice(), skipped });
   }
 
   restore(data: unknown): void {
@@ -147,6 +166,26 @@ export class StateMachine {
     this.restored = state;
     const skipped = state.skipped.slice(0, Math.max(0, index - state.history.length));
     return { history: [...state.history, ...skipped] };
+  }
+
+  /**
+   * Like {@link compact}, for a snapshot whose data is in the class's files. Returns null unless the
+   * class has taken or restored a state that fits; the data is then checked when it is restored.
+   */
+  compactUnread(index: number): ServiceHistory | null {
+    this.flush(true);
+    const state = [this.taken, this.restored].find(
+      ({ history: { length }, skipped }) => length <= index && index <= length + skipped.length,
+    );
+    return state === undefined ? null : this.compact(state, index);
+  }
+
+  /** Returns the snapshot that the class has last taken or restored, if it ends after `index`. */
+  restoredBeyond(index: number): Omit<Snapshot, 'data'> | null {
+    const { history } = this.restored;
+    if (history.length <= index) return null;
+    const configuration = history.findLast((each) => each.kind === 'config')?.configuration;
+    return { index: history.length, term: history.at(-1)!.term, configuration };
   }
 
   /** Passes on the skipped entries that the stored snapshot covers, which only its data holds. */

@@ -1,14 +1,17 @@
 /** One server inside a realm, from its start to its crash: its runtime, and its guest's inputs. */
+import type { Result } from '../files/syscalls.ts';
 import { Calls } from './calls.ts';
 import { copyJson } from './copy.ts';
 import { isBug, messageOf } from './errors.ts';
 import { EventLoop } from './event-loop.ts';
+import type { FilePort } from './file-port.ts';
 import { JobPromise, origins } from './promises.ts';
 import { OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
 import type {
   ClassBoot,
   ClassGuest,
   ClassRuntime,
+  ClassShown,
   RaftStorage,
   StoreGuest,
   Unchecked,
@@ -45,6 +48,19 @@ export class Incarnation {
   private readonly calls: Calls;
   private readonly pending: PendingWrite[] = [];
   private stores = 0;
+  /** What resolves each asynchronous system call, by its number. */
+  private readonly syscalls = new Map<number, (result: Result) => void>();
+  private lastSyscall = 0;
+  private readonly show = (): ClassShown | undefined => this.guest?.show();
+  readonly files: FilePort = {
+    callSync: (call) => this.port.files!.call(call),
+    callAsync: (call) =>
+      new JobPromise((resolve) => {
+        this.syscalls.set(++this.lastSyscall, resolve);
+        this.port.files!.begin(this.lastSyscall, call);
+      }) as Promise<Result>,
+    site: () => this.port.files!.site(),
+  };
 
   /** `load` evaluates the adapter and its imports. */
   constructor(port: Port, start: Start, load: () => ClassBoot) {
@@ -99,6 +115,9 @@ export class Incarnation {
           this.pending.shift()!.done(undefined);
         }
         return;
+      case 'returned':
+        this.syscalls.get(input.id)!(input.result);
+        return void this.syscalls.delete(input.id);
       case 'immediates':
         return this.loop.runImmediates();
     }
@@ -207,11 +226,17 @@ export class Incarnation {
       send: (to, message) => port.send(to, message),
       call: (to, request, timeoutMs = callTimeoutMs) => calls.call(to, request, timeoutMs),
       store: (key, value) => this.whenDurable(port.store(key, value) ?? ++this.stores),
-      apply: (index, command) => port.apply(index, command),
-      applied: (index, state) => port.typed().applied(index, state),
-      snapshot: () => copyJson(port.typed().snapshot()),
+      apply: (index, command) => this.peeked(false).apply(index, command),
+      applied: (index, state) => this.peeked(false).typed().applied(index, state),
+      snapshot: () => copyJson(this.peeked(true).typed().snapshot()),
       restore: (state) => port.typed().restore(state),
     };
+  }
+
+  private peeked(isSnapshot: boolean): Port {
+    const { port } = this;
+    if (port.files !== undefined) port.peek!(this.show, isSnapshot);
+    return port;
   }
 
   private whenDurable(token: number): Promise<void> {

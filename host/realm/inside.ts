@@ -4,6 +4,7 @@
  * so that one realm can hold any number of servers.
  */
 import type { Callback } from './event-loop.ts';
+import type { FilePort } from './file-port.ts';
 import { createCrypto, createDate, createProcess } from './globals.ts';
 import { Incarnation } from './incarnation.ts';
 import { Missing } from './missing.ts';
@@ -179,6 +180,7 @@ const raftSim = {
   unsupported: missing.unsupported,
   require: missing.require,
   runAsync,
+  files: (): FilePort => current.files,
   create: (port: Port, start: Start): Incarnation => new Incarnation(port, start, loadBoot),
   loadOnce: (): Exports['definitions'] => (loaded = load()).definitions,
   act,

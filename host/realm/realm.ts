@@ -11,8 +11,9 @@ import type {
   PeerId,
   RequestId,
 } from '../../contract/index.ts';
+import type { Result, Syscall } from '../files/syscalls.ts';
 import type { TimerKind } from './event-loop.ts';
-import type { Json, RaftStorage, Shown } from './runtime.ts';
+import type { ClassShown, Json, RaftStorage, Shown } from './runtime.ts';
 
 /** In a node:vm context each read of a global calls into C++, so scripts read these only once. */
 export const BUILT_IN =
@@ -119,6 +120,8 @@ export type GuestInput =
   | { readonly kind: 'timer'; readonly id: number; readonly nowMs: number }
   /** All writes up to this one are durable. */
   | { readonly kind: 'durable'; readonly token: number }
+  /** An asynchronous system call has returned. */
+  | { readonly kind: 'returned'; readonly id: number; readonly result: Result }
   /** Runs the pending `setImmediate` callbacks. */
   | { readonly kind: 'immediates' };
 
@@ -181,6 +184,21 @@ export interface Port extends Actions {
   readonly locate?: (mayHaveEnded: boolean) => unknown;
   /** Throws if the server or its engine has no typed storage. */
   typed(): TypedPort;
+  /** Present if the server has files. */
+  readonly files?: FileCalls | undefined;
+  /**
+   * Precedes a use of the state machine, which reads the log. `show` returns what the guest shows now.
+   * `isSnapshot` is false if the guest only applies an entry.
+   */
+  peek?(show: () => ClassShown | undefined, isSnapshot: boolean): void;
+}
+
+/** The host's side of a `FilePort`. */
+export interface FileCalls {
+  call(call: Syscall): Result;
+  /** The result comes with the input `returned`. */
+  begin(id: number, call: Syscall): void;
+  site(): string | undefined;
 }
 
 export interface TypedPort {

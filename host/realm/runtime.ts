@@ -168,6 +168,15 @@ export interface ClassShown {
         readonly learners?: Iterable<ServerName> | undefined;
       }
     | undefined;
+  /**
+   * With the option `files`: the entries after the snapshot, as the server has them in memory. Only
+   * `length` and a few entries are read in a step, so return the array itself and not a copy.
+   */
+  readonly log?: { readonly length: number; at(offset: number): StoredEntry | undefined } | undefined;
+  /** The index of the first entry of `log`. Default: the one after the snapshot. */
+  readonly firstIndex?: number | undefined;
+  /** With `log`: where the newest snapshot ends, if there is one. */
+  readonly snapshot?: Omit<StoredSnapshot, 'data'> | null | undefined;
   /** True while the server measures a lease by counting ticks; see `PeerView.tickLease`. */
   readonly tickLease?: boolean | undefined;
 }

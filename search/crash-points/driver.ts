@@ -8,6 +8,8 @@ import type { Simulation } from '../../sim/engine/simulation.ts';
 
 /** The maximum number of message rounds in a takeover. One normally takes about five. */
 const MAX_ROUNDS = 12;
+/** The maximum number of system calls that a server finishes in one round. */
+const MAX_CALLS = 100;
 
 /** The messages of one kind on one link. */
 type Stream = readonly [from: PeerId, to: PeerId, kind: string];
@@ -72,7 +74,9 @@ export class Driver<S, M extends PeerMessage> {
     let quiet = true;
     for (const node of party) {
       const { pendingWrites } = this.simulation.nodes[node]!.disk;
-      for (let i = 0; i < pendingWrites; i++) this.offer({ do: 'persist', node });
+      // Each asynchronous system call may lead to another.
+      const most = this.simulation.nodes[node]!.disk.hasFiles ? MAX_CALLS : pendingWrites;
+      for (let i = 0; i < most; i++) if (!this.offer({ do: 'persist', node })) break;
       if (this.offer({ do: 'apply', node }) || pendingWrites > 0) quiet = false;
     }
     return quiet;

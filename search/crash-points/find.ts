@@ -14,7 +14,7 @@ import type { PeerId, Durable, Peer, PeerMessage, PeerView } from '../../contrac
 import { describeDecision } from '../../record/format/events.ts';
 import type { Disk } from '../../sim/node/disk.ts';
 import type { HeldSend, Node } from '../../sim/node/node.ts';
-import { decisionNode, type Decision, type Survival } from '../../sim/schedule/decision.ts';
+import { decisionNode, survivalOf, type Decision, type Survival } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { crashOutcomes, sameDurable } from '../../sim/scheduler/survivals.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -38,8 +38,8 @@ export interface CrashPoint {
 }
 
 /** Returns the crash decision of a crash point. */
-export function crashAt({ node, survival: { writes, torn } }: CrashPoint): Decision {
-  return { do: 'crash', node, writes, torn };
+export function crashAt({ node, survival }: CrashPoint): Decision {
+  return { do: 'crash', node, ...survivalOf(survival) };
 }
 
 /** Describes a crash point, for example as `after decision 12, n3 crashes`. */
@@ -161,6 +161,7 @@ function captureCrashState<S, M extends PeerMessage>({
 function hasChanged(before: CrashState, after: CrashState): boolean {
   return (
     before.disk.writes !== after.disk.writes ||
+    before.disk.files !== after.disk.files ||
     before.disk.pendingWrites !== after.disk.pendingWrites ||
     before.held.length !== after.held.length ||
     before.held.some((each, i) => each !== after.held[i])

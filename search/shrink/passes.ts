@@ -3,6 +3,7 @@
  * lists at the end of the file give their order.
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
+import { simplerPowerLosses } from '../../host/files/power-loss.ts';
 import { commandOf } from '../../sim/node/clients.ts';
 import { withBootstrap } from '../../sim/schedule/bootstrap.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
@@ -315,7 +316,7 @@ const CONFIG_SIMPLIFICATIONS: readonly ((config: SimulationConfig) => Simulation
   }),
 ];
 
-/** Simplifies crashes so that they lose all pending writes, or at least tear none. */
+/** Simplifies crashes so that they are kills, and lose all pending writes or at least tear none. */
 const simplifyCrashes: Pass = {
   name: 'simplify decisions',
   *offer(start) {
@@ -326,6 +327,8 @@ const simplifyCrashes: Pass = {
         const accepted = yield { base: current, decisions };
         if (accepted === null) continue;
         current = accepted;
+        // A power loss becomes simpler in several steps.
+        if ('power' in simpler) i--;
         break;
       }
     }
@@ -335,6 +338,10 @@ const simplifyCrashes: Pass = {
 function simplerThan(decision: Decision): Decision[] {
   if (decision.do !== 'crash') return [];
   const simpler: Decision[] = [];
+  const { power, ...kill } = decision;
+  if (power !== undefined) {
+    simpler.push(kill, ...simplerPowerLosses(power).map((each) => ({ ...kill, power: each })));
+  }
   if (decision.writes > 0) simpler.push({ ...decision, writes: 0, torn: null });
   if (decision.torn !== null) simpler.push({ ...decision, torn: null });
   return simpler;

@@ -37,6 +37,7 @@ import { indexHooks, type HooksByName, VIEW_CHANGES } from './hooks.ts';
 import { HOOK_NAMES, HOOK_NUMBERS, type Invariant, type InvariantContext } from './invariant.ts';
 import type { ProvisionalCommit } from './ledger.ts';
 import { observationsOf, type ShownInRuns } from './observations.ts';
+import { recordRecovery } from './promises.ts';
 import { violationOf, type Violation } from './violation.ts';
 import { witnessesOf } from './witnesses.ts';
 import { float64s } from '../../lib/typed-arrays.ts';
@@ -392,6 +393,9 @@ export class Checker {
     for (const hook of this.hooks.onRestart) {
       this.note(hook.at, node.id, hook.run(this.world, node, after, compacts));
     }
+    if (node.durable.previous == null) return;
+    this.dropUnstable(node, after.term);
+    recordRecovery(this.world.ledger, node);
   }
 
   /**
@@ -403,7 +407,8 @@ export class Checker {
       this.elected(node, after.term);
       this.compareMatch(node, null, after);
     }
-    if (node.design['unstable-log']) this.dropUnstable(node, after.term);
+    if (node.design['unstable-log'] && node.durable.hasFiles !== true)
+      this.dropUnstable(node, after.term);
     this.advanceCommit(node, 0, after.commitIndex, after.term);
   }
 

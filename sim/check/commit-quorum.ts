@@ -81,8 +81,11 @@ export function effectiveCommitIndex(
 
 function awaitsOwnWrite(world: InvariantContext, node: NodeFacts, index: number): boolean {
   const entry = heldEntry(node, index) ?? null;
-  if (entry === null || holdsDurably(node, index, entry)) return false;
-  const holds = (id: PeerId): boolean => holdsDurably(world.nodes[id]!, index, entry);
+  if (entry === null) return false;
+  // Nothing tells when the entry is in a leader's own files.
+  const holds = (id: PeerId): boolean =>
+    (id !== node.id || node.durable.hasFiles !== true) && holdsDurably(world.nodes[id]!, index, entry);
+  if (holds(node.id)) return false;
   const configurations = countingConfigurations(world, node, index);
   const size = node.design.quorums?.commit;
   return (

@@ -8,6 +8,7 @@
 import type { PeerId, RequestId } from '../../contract/index.ts';
 import type { Heard } from '../node/envelope.ts';
 import type { InvariantContext } from './invariant.ts';
+import { promisedTerm } from './promises.ts';
 
 /** The slot of a vector clock for steps that had a lease or read a clock. No server has this id. */
 const TIME = 0;
@@ -48,7 +49,7 @@ export class ReadStarts {
     this.starts.set(id, {
       number: ++this.count,
       terms: nodes.map(({ durable }, server) =>
-        durable.isOpaque ? ledger.revealed[server]!.term : durable.term,
+        durable.hasFiles === true ? promisedTerm(ledger, server) : durable.isOpaque ? ledger.revealed[server]!.term : durable.term,
       ),
       configurations: ledger.configurations.length,
     });

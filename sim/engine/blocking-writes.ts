@@ -37,7 +37,9 @@ export function block<S, M extends PeerMessage>(
 function hidesCommit<S, M extends PeerMessage>(node: Node<S, M>, before: PeerView | null): boolean {
   const { view, disk, id } = node;
   if (view.role !== 'leader') return false;
-  const { lastIndex, snapshotIndex } = disk.log;
+  const { snapshotIndex } = disk.log;
+  // Any entry in the memory of a class with files may be among those that it is writing.
+  const lastIndex = disk.hasFiles ? 0 : disk.log.lastIndex;
   const own = view.progress?.[id] ?? null;
   if (own !== null && own.matchIndex > lastIndex && !disk.isOpaque) {
     const progress = view.progress!.with(id, { ...own, matchIndex: lastIndex });
@@ -83,7 +85,8 @@ function isReply(effect: Effect): boolean {
 
 /**
  * Splits a step's effects at each send that follows a blocking write. Each part is one request to
- * the disk, so that a message leaves before the writes that follow it are durable.
+ * the disk, so that a message leaves before the writes that follow it are durable. Each
+ * asynchronous system call has a request of its own.
  */
 export function diskRequests<M extends PeerMessage>(
   effects: readonly Effect<M>[],
@@ -92,6 +95,7 @@ export function diskRequests<M extends PeerMessage>(
   for (const effect of effects) {
     const part = parts.at(-1)!;
     if (effect?.type === 'send' && part.some(blocks)) parts.push([]);
+    else if (effect?.type === 'saveBlob' && effect.file?.after === null) parts.push([effect], []);
     else if (effect?.type !== undefined && isWrite(effect)) part.push(effect);
   }
   return parts

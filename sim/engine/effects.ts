@@ -15,7 +15,7 @@ import { situation } from '../coverage/tally.ts';
 import { areEntries, checkConfiguration, checkEffect, isCount } from '../peer/shapes.ts';
 import type { Blame, ContractFinding } from '../check/contract.ts';
 import type { SaveBlob } from '../node/blobs.ts';
-import type { Disk } from '../node/disk.ts';
+import type { Disk, Write } from '../node/disk.ts';
 import { safeStringify } from '../node/commands.ts';
 import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
@@ -29,6 +29,8 @@ import type { EngineWorld } from './engine-world.ts';
 import { upgradeAnswer } from '../peer/deprecated.ts';
 
 const SNAPSHOT_INSTALLED = situation('snapshot-installed');
+/** A system call that only reaches the page cache is this many times faster than a sync. */
+const QUICK = 8;
 
 type NodeStep<S, M extends PeerMessage> = Step<M, Node<S, M>>;
 
@@ -78,12 +80,12 @@ export class Effects<S, M extends PeerMessage> {
           if (!isCount(effect.term) || !isCount(effect.votedFor)) checkEffect(effect, i);
           if (effect.commitIndex !== undefined)
             this.permits(step, i, 'stored-commit', 'commitIndex');
-          lastToken = this.issue(node, effect.token);
+          lastToken = this.issue(node, effect, lastToken);
           step.parts++;
           break;
         case 'appendEntries':
           if (!isCount(effect.after) || !areEntries(effect.entries)) checkEffect(effect, i);
-          lastToken = this.issue(node, effect.token);
+          lastToken = this.issue(node, effect, lastToken);
           step.parts += effect.entries.length;
           this.append(step, effect.after, effect.entries);
           break;
@@ -91,13 +93,13 @@ export class Effects<S, M extends PeerMessage> {
           if (!isValidSnapshot(effect.snapshot) || effect.keep !== undefined)
             checkEffect(effect, i);
           if ((effect.keep ?? 0) > 0) this.permits(step, i, 'trailing-entries', 'keep');
-          lastToken = this.issue(node, effect.token);
+          lastToken = this.issue(node, effect, lastToken);
           step.parts++;
           this.saveSnapshot(step, effect.snapshot);
           break;
         case 'saveBlob':
           if (typeof effect.key !== 'string') checkEffect(effect, i);
-          lastToken = this.issue(node, effect.token);
+          lastToken = this.issue(node, effect, lastToken);
           step.parts++;
           this.checkBlob(node, effects, i);
           break;
@@ -107,7 +109,8 @@ export class Effects<S, M extends PeerMessage> {
           break;
         case 'applySnapshot':
           if (!isValidSnapshot(effect.snapshot)) checkEffect(effect, i);
-          this.world.tally.reached(SNAPSHOT_INSTALLED);
+          // A class with files also restores its own snapshot, when it recovers.
+          if (node.disk.previous === null) this.world.tally.reached(SNAPSHOT_INSTALLED);
           this.world.checker.snapshot(
             step,
             effect.snapshot,
@@ -159,7 +162,7 @@ export class Effects<S, M extends PeerMessage> {
       }
     }
     if (lastToken === 0) return;
-    if (node.blockedOn !== 0) {
+    if (node.blockedOn !== 0 || node.disk.hasFiles) {
       for (const { writes, token } of diskRequests(effects)) this.write(node, writes, token);
       return;
     }
@@ -189,8 +192,16 @@ export class Effects<S, M extends PeerMessage> {
     return true;
   }
 
-  /** Checks that a write's token is higher than all earlier ones, and records it. */
-  private issue(node: Node<S, M>, token: WriteToken): WriteToken {
+  /**
+   * Checks that a write's token is higher than all earlier ones, and records it. Returns the step's
+   * newest token, which was `last`.
+   */
+  private issue(node: Node<S, M>, write: Write, last: WriteToken): WriteToken {
+    if (node.disk.hasFiles && write.isInstant === true) {
+      node.disk.store(write);
+      return last;
+    }
+    const { token } = write;
     if (!(isCount(token) && token > node.issuedToken)) {
       const facts = { write: describeValue(token), newest: node.issuedToken };
       this.blame(node.id, { code: 'numbered-write-out-of-order', facts });
@@ -243,7 +254,10 @@ export class Effects<S, M extends PeerMessage> {
     const { disk, id } = node;
     const { nowUs, config } = this.world;
     const word = draw(this.diskKeys[id]!, disk.writes);
-    const latencyUs = between(word, config.disk.writeMinUs, config.disk.writeMaxUs);
+    let latencyUs = between(word, config.disk.writeMinUs, config.disk.writeMaxUs);
+    if (disk.hasFiles && (effects[0] as SaveBlob).file?.isQuick === true) {
+      latencyUs = Math.ceil(latencyUs / QUICK);
+    }
     const doneUs = disk.submit(effects, token, nowUs, latencyUs);
     // All writes of a node share one tie-break, so that they complete in order.
     this.world.queue.push(nodeEvent(node, EventKind.Persisted, doneUs, token), id);

@@ -26,6 +26,7 @@ import { countInput, countMessage, countOther, RESTART } from '../coverage/count
 import { restarted, roleChanged, committed, messageHandled } from '../coverage/situations.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { Envelope } from '../node/envelope.ts';
+import { LogImage } from '../node/log-image.ts';
 import type { Node } from '../node/node.ts';
 import { Step } from '../node/step.ts';
 import type { CompletePeer } from '../peer/complete-peer.ts';
@@ -103,9 +104,12 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     node.incarnation++;
     node.up = true;
     node.snapshotMessage = -1;
-    node.memory.copyFrom(node.disk.log);
-    const durable = node.disk.load();
-    node.service.restart(durable.snapshot);
+    const { disk } = node;
+    // A class with files starts with nothing, and shows later what it has found in them.
+    disk.isRecovering = disk.hasFiles;
+    node.memory.copyFrom(disk.hasFiles ? new LogImage() : disk.log);
+    const durable = disk.load();
+    node.service.restart(disk.hasFiles ? null : durable.snapshot);
     node.issuedToken = 0;
     this.replies.restarted(node);
     node.open = [];
@@ -130,6 +134,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     trackUnheeded(this.world, step, this.peer.meanings);
     enterStep(node.id, 'init');
     this.effects.perform(step);
+    disk.previous = null;
     leaveStep();
     this.timekeeper.tickLeaseChanged(node);
     this.timekeeper.stepped(node);
@@ -257,7 +262,9 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   private finish(step: NodeStep<S, M>): NodeStep<S, M> {
     const { node, before, after } = step;
     node.steps++;
+    if (node.disk.previous !== null) this.world.checker.restarted(step);
     this.effects.perform(step);
+    node.disk.previous = null;
     this.checkView(node, before);
     leaveStep();
     if (after.tickLease !== before.tickLease) this.timekeeper.tickLeaseChanged(node);
@@ -359,7 +366,23 @@ function dueEffects<S, M extends PeerMessage>(
   before: PeerView | null,
   effects: readonly Effect<M>[],
 ): readonly Effect<M>[] {
-  return node.design['blocking-writes'] ? block(node, before, effects) : effects;
+  const rest = node.disk.isRecovering ? recover(node, effects) : effects;
+  return node.design['blocking-writes'] ? block(node, before, rest) : rest;
+}
+
+/**
+ * The first step in which a class with files shows a state writes all of it, instantly. This makes it
+ * the state with which the server has started, and returns the other effects.
+ */
+function recover<S, M extends PeerMessage>(
+  { disk, memory }: Node<S, M>,
+  effects: readonly Effect<M>[],
+): readonly Effect<M>[] {
+  const isState = (effect: Effect): boolean => 'token' in effect && effect.type !== 'saveBlob';
+  if (!effects.some(isState)) return effects;
+  disk.recover(effects.filter(isState));
+  memory.copyFrom(disk.log);
+  return effects.filter((effect) => !isState(effect));
 }
 
 /**

@@ -45,6 +45,7 @@ import { Recovery } from '../faults/recovery.ts';
 import { ConnectionNetwork } from '../network/connection-network.ts';
 import { Network } from '../network/network.ts';
 import { structuralDigest } from '../node/commands.ts';
+import { Disk } from '../node/disk.ts';
 import type { Envelope } from '../node/envelope.ts';
 import {
   ANY_INCARNATION,
@@ -279,6 +280,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       const service = new Service(machine);
       const node = new Node<S, M>(Object.assign(base, extras), timers, service, hidesLog);
       node.design = design;
+      if (peer.adapterTraits?.files !== undefined) node.disk = new Disk(hidesLog, true);
       if (id > NONE && id <= ratePpm.length) node.ratePpm = unboxed(ratePpm[id - 1] ?? 0);
       nodes.push(node);
     }

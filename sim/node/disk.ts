@@ -5,6 +5,8 @@
  * lose a suffix of the pending writes, and may tear the first lost one so that a prefix of it
  * survives. The disk never reorders writes or damages what it reported durable. When a write fails,
  * all later pending writes fail too, and the failure is always reported.
+ *
+ * A class with files stores only those. Its hard state and log here are a copy of its memory.
  */
 import {
   NONE,
@@ -14,6 +16,7 @@ import {
   type LogEntry,
   type PeerId,
   type Snapshot,
+  type StoredFiles,
   type Us,
   type WriteToken,
 } from '../../contract/peer.ts';
@@ -57,9 +60,27 @@ export class Disk {
   refusedToken: WriteToken = 0;
   /** Whether the peer keeps its log in blobs, which the simulator cannot interpret. */
   readonly isOpaque: boolean;
+  /** Whether the peer is a class with files. */
+  readonly hasFiles: boolean;
+  /** Its files, once it has changed any. */
+  files: StoredFiles | null = null;
+  /** Whether it has restarted, and has yet to show what it has recovered. */
+  isRecovering = false;
+  /** What it had in memory when it crashed. It is set only in the step in which it recovers. */
+  previous: { readonly term: number; readonly log: LogImage } | null = null;
 
-  constructor(isOpaque = false) {
+  constructor(isOpaque = false, hasFiles = false) {
     this.isOpaque = isOpaque;
+    this.hasFiles = hasFiles;
+  }
+
+  /** Replaces the hard state and the log by those that `effects` write to an empty disk. */
+  recover(effects: readonly Effect[]): void {
+    this.previous = { term: this.term, log: this.log.clone() };
+    this.isRecovering = false;
+    this.snapshot = null;
+    this.log.copyFrom(new LogImage());
+    for (const effect of effects) this.store(effect);
   }
 
   /**
@@ -103,6 +124,7 @@ export class Disk {
 
   /** Draws from `word` which pending writes would survive a crash now. */
   drawSurvival(mode: CrashMode, word: number): Survival {
+    if (this.hasFiles) return this.drawFileCrash(mode, word);
     const { pending } = this;
     const writes = mode === 'keep' ? pending.length : below(word, pending.length + 1);
     const victim = pending[writes];
@@ -110,16 +132,45 @@ export class Disk {
     return { writes, torn };
   }
 
+  private drawFileCrash(mode: CrashMode, word: number): Survival {
+    const kills = this.kills();
+    if (mode === 'keep') return kills.at(-1)!.survival;
+    const { survival, files } = kills[below(word, kills.length)]!;
+    const power = files?.drawLoss(another(word));
+    return power === undefined ? survival : { ...survival, power };
+  }
+
+  /** Lists a kill between each two pending changes of the files, with the files that it leaves. */
+  kills(): { readonly survival: Survival; readonly files: StoredFiles | null }[] {
+    const kills = [{ survival: { writes: 0, torn: null } as Survival, files: this.files }];
+    this.pending.forEach(({ effects }, writes) => {
+      effects.forEach((effect, at) => {
+        const files = effect.type === 'saveBlob' ? effect.file?.after : null;
+        if (files == null) return;
+        const survival =
+          at === effects.length - 1
+            ? { writes: writes + 1, torn: null }
+            : { writes, torn: { parts: at + 1, entries: -1 } };
+        kills.push({ survival, files });
+      });
+    });
+    return kills;
+  }
+
   /**
    * Applies a crash: only the pending writes that `survival` selects reach the disk. Returns the
    * number of writes lost, wholly or in part, and whether one was torn.
    */
-  crash({ writes, torn }: Survival): { readonly lost: number; readonly torn: boolean } {
+  crash({ writes, torn, power }: Survival): { readonly lost: number; readonly torn: boolean } {
     const { pending } = this;
     const kept = Math.min(writes, pending.length);
     for (let i = 0; i < kept; i++) for (const effect of pending[i]!.effects) this.store(effect);
     const victim = pending[kept];
     const tears = torn !== null && victim !== undefined && this.tear(victim, torn);
+    if (this.files !== null) {
+      const next = victim?.effects[Math.min(torn?.parts ?? 0, victim.effects.length - 1)];
+      this.files = this.files.crashed(power, (next as SaveBlob | undefined)?.file?.call);
+    }
     this.pending = [];
     this.durableToken = 0;
     this.refusedToken = 0;
@@ -140,8 +191,8 @@ export class Disk {
     return whole > 0 || begun;
   }
 
-  /** `units` is how much of a torn write is stored. By default it is all. */
-  private store(effect: Effect, units?: number): void {
+  /** Stores a write at once. `units` is how much of a torn one is stored. By default it is all. */
+  store(effect: Effect, units?: number): void {
     switch (effect.type) {
       case 'appendEntries': {
         const { length } = effect.entries;
@@ -161,7 +212,8 @@ export class Disk {
         break;
       }
       case 'saveBlob':
-        this.blobs = applyBlobWrite(this.blobs, effect, units ?? Infinity);
+        if (effect.file !== undefined) this.files = effect.file.after ?? this.files;
+        else this.blobs = applyBlobWrite(this.blobs, effect, units ?? Infinity);
         break;
       default:
         // The other effects are not writes.
@@ -182,6 +234,7 @@ export class Disk {
     let durable: Durable = { term, votedFor, snapshot, entries: this.log.entries.slice() };
     if (commitIndex !== undefined) durable = { ...durable, commitIndex };
     if (trailing.length > 0) durable = { ...durable, trailing: trailing.slice() };
+    if (this.files !== null) durable = { ...durable, files: this.files };
     return blobs.size === 0 ? durable : { ...durable, blobs: Object.fromEntries(blobs) };
   }
 
@@ -201,7 +254,7 @@ export class Disk {
 
   /** Returns an empty disk that is under the same faults and continues the same random draws. */
   replacement(): Disk {
-    const empty = new Disk(this.isOpaque);
+    const empty = new Disk(this.isOpaque, this.hasFiles);
     empty.writes = this.writes;
     empty.stallUs = this.stallUs;
     empty.refuses = this.refuses;
@@ -209,7 +262,7 @@ export class Disk {
   }
 
   clone(): Disk {
-    const copy = new Disk(this.isOpaque);
+    const copy = new Disk(this.isOpaque, this.hasFiles);
     copy.term = this.term;
     copy.votedFor = this.votedFor;
     copy.commitIndex = this.commitIndex;
@@ -217,6 +270,8 @@ export class Disk {
     copy.trailing = this.trailing;
     copy.log.copyFrom(this.log);
     copy.blobs = this.blobs;
+    copy.files = this.files;
+    copy.isRecovering = this.isRecovering;
     copy.durableToken = this.durableToken;
     copy.pending = this.pending.slice();
     copy.lastCompletionUs = this.lastCompletionUs;
@@ -249,11 +304,12 @@ function tearableUnits(write: Write): number | null {
 /** An effect that goes to the disk. */
 export type Write = Extract<Effect, { readonly token: WriteToken }>;
 
+/** An instant write is never pending, so it does not count. */
 export function isWrite(effect: Effect): effect is Write {
   return (
-    effect.type === 'appendEntries' ||
+    (effect.type === 'appendEntries' ||
     effect.type === 'saveHardState' ||
     effect.type === 'saveSnapshot' ||
-    effect.type === 'saveBlob'
+    effect.type === 'saveBlob') && effect.isInstant !== true
   );
 }

@@ -203,6 +203,10 @@ export interface NodeFacts {
     readonly trailing?: readonly LogEntry[];
     /** Whether the peer keeps all of this in blobs, which the simulator cannot interpret. */
     readonly isOpaque: boolean;
+    /** @internal Whether all of this is only a copy of the memory of a class with files. */
+    readonly hasFiles?: boolean;
+    /** @internal In the step in which such a class recovers, what it had in memory when it crashed. */
+    readonly previous?: { readonly term: number; readonly log: LogImage } | null;
   };
 }
 

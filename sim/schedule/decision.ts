@@ -7,7 +7,7 @@
  * the timer does not fire, the write does not complete. Every subsequence of decisions is therefore
  * a valid schedule, which shrinking relies on (after DEMi; Scott et al., NSDI 2016).
  */
-import type { Command, DiskError, PeerId, PeerRequest, Us } from '../../contract/peer.ts';
+import type { Command, DiskError, PeerId, PeerRequest, PowerLoss, Us } from '../../contract/peer.ts';
 
 /** Identifies a message within a run. */
 export interface MessageName {
@@ -93,4 +93,11 @@ export interface Survival {
   readonly writes: number;
   /** What survives of the next write; null if nothing does. */
   readonly torn: Tear | null;
+  /** For a class with files, what a power loss then undoes. Absent if only the process is killed. */
+  readonly power?: PowerLoss | undefined;
+}
+
+/** Copies only the fields of a {@link Survival}, because the caller's object may have more. */
+export function survivalOf({ writes, torn, power }: Survival): Survival {
+  return power === undefined ? { writes, torn } : { writes, torn, power };
 }

@@ -115,8 +115,8 @@ export function eventForChoice<S, M extends PeerMessage>(
       return toInterventionEvent({ kind: 'ask', node, request }, timeUs);
     }
     case 'crash': {
-      const { node, writes, torn } = choice;
-      return toInterventionEvent({ kind: 'crash', node, survival: { writes, torn } }, timeUs);
+      const { node } = choice;
+      return toInterventionEvent({ kind: 'crash', node, survival: survivalOf(choice) }, timeUs);
     }
     case 'restart': {
       const { node, empty } = choice;

@@ -26,6 +26,7 @@ export interface CrashOutcomes {
 
 /** Lists the outcomes of a crash: every prefix of the pending writes, and each tear of the next. */
 export function crashOutcomes(disk: Disk): CrashOutcomes {
+  if (disk.hasFiles) return fileOutcomes(disk);
   const all: CrashOutcome[] = [];
   for (let writes = 0; writes <= disk.pendingWrites; writes++) {
     all.push(tryCrash(disk, { writes, torn: null }));
@@ -39,6 +40,18 @@ export function crashOutcomes(disk: Disk): CrashOutcomes {
     }
   }
   return { different, ways: all.length };
+}
+
+/** A kill between each two system calls, and the typical power losses at each of those points. */
+function fileOutcomes(disk: Disk): CrashOutcomes {
+  const different = disk
+    .kills()
+    .flatMap(({ survival, files }) => [
+      survival,
+      ...(files?.typicalLosses() ?? []).map((power) => ({ ...survival, power })),
+    ])
+    .map((survival) => tryCrash(disk, survival));
+  return { different, ways: different.length };
 }
 
 /**
@@ -83,6 +96,7 @@ function tryCrash(disk: Disk, survival: Survival): CrashOutcome & { readonly tea
 
 /** Reports whether two durable states are equal. */
 export function sameDurable(a: Durable, b: Durable): boolean {
+  if (a.files !== undefined || b.files !== undefined) return a.files?.version === b.files?.version;
   return (
     a.term === b.term &&
     a.votedFor === b.votedFor &&

@@ -40,6 +40,7 @@ import { Registry } from '../../../lib/registry.ts';
 import { changeAnswerTruth } from './operator.ts';
 import { readQuorum } from './reads.ts';
 import { onlyLeadersReplicate } from './only-leaders-replicate.ts';
+import { recoveryTruth } from './recovery.ts';
 import { commitKeepsUp } from './commit-keeps-up.ts';
 import type { Hidden } from '../../../contract/index.ts';
 import { whyHidden } from '../observations.ts';
@@ -77,6 +78,7 @@ export let localInvariants: readonly Invariant[] = [
   acknowledgedKept,
   effectOrdering,
   restartTruth,
+  recoveryTruth,
   snapshotTruth,
   configurationTruth,
   oneChangeAtATime,
@@ -122,7 +124,7 @@ export function checksLostTo(hidden: Hidden): Record<string, string> {
   const lost: Record<string, string> = {};
   for (const each of allInvariants) {
     const reason = whyHidden(each, hidden);
-    if (reason !== undefined && each.bookkeeping !== true) lost[each.name] = reason;
+    if (reason !== undefined && each.bookkeeping !== true && each.files !== 'needed') lost[each.name] = reason;
   }
   return lost;
 }

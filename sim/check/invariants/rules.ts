@@ -57,11 +57,15 @@ export interface CheckedPeer {
   readonly adapterTraits?: Peer['adapterTraits'];
 }
 
+export const UNREADABLE =
+  'files are checked only at a restart, by Recovery Truth, so a missing `await` is found much later';
+
 /** Returns the reason why the peer's adapter cannot support `check`, if it cannot. */
 export function whyUnsupported(
-  check: Observing & Pick<Property, 'name'>,
+  check: Observing & Pick<Property, 'name' | 'files'>,
   peer: CheckedPeer,
 ): string | undefined {
+  if (check.files === 'unreadable' && peer.adapterTraits?.files !== undefined) return UNREADABLE;
   const hidden = peer.adapterTraits?.hidden;
   return hidden === undefined ? peer.unchecked?.[check.name] : whyHidden(check, hidden);
 }
@@ -145,6 +149,7 @@ function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
     serves,
     peer.acknowledges,
     peer.adapterTraits?.ownStore !== undefined,
+    peer.adapterTraits?.files !== undefined,
     peer.meanings?.some(isFromLeader),
     Object.keys(peer.adapterTraits?.hidden ?? peer.unchecked ?? {}),
   ]);
@@ -172,11 +177,12 @@ function choose(choice: RuleChoice, peer: CheckedPeer): RuleSet {
 /** Whether the peer has the input, the service or the design that a check is about. */
 function appliesTo(
   check: Property,
-  peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design' | 'acknowledges'>,
+  peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design' | 'acknowledges' | 'adapterTraits'>,
 ): boolean {
   const { inputs, service, design = [] } = peer;
   const { judges, needsDesign } = check;
   if (!reportsReplies(peer, check)) return false;
+  if (check.files === 'needed' && peer.adapterTraits?.files === undefined) return false;
   if (needsDesign !== undefined && !design.includes(needsDesign)) return false;
   if (observes(check, 'service') && service === undefined) return false;
   return judges === undefined || inputs.includes(judges);
@@ -206,7 +212,7 @@ function whyDisabled(
 /** Lists the checks that apply to `peer` but are disabled in `checker`, for any reason. */
 export function disabledChecks(
   { invariants, unwatched }: Checker,
-  peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design' | 'acknowledges'>,
+  peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design' | 'acknowledges' | 'adapterTraits'>,
 ): readonly DisabledCheck[] {
   const names = new Set([...invariants, ...unwatched].map(({ name }) => name));
   const others = allInvariants.filter((rule) => appliesTo(rule, peer) && !names.has(rule.name));

@@ -30,7 +30,7 @@ import { MAX_PEERS } from './fields.ts';
 export { ENGINE_SEMANTICS } from './semantics.ts';
 
 export const SCHEDULE_FORMAT = 'raft-sim/schedule';
-export const FORMAT_VERSION = 6;
+export const FORMAT_VERSION = 7;
 
 /** The trace hash after `position` events. */
 export type HashCheckpoint = readonly [position: number, hash: string];

@@ -244,6 +244,18 @@ const request = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('transfer'), to: node }),
 ]) satisfies z.ZodType<PeerRequest>;
 
+const powerLoss = z.strictObject({
+  names: count.exactOptional(),
+  files: list(
+    z.strictObject({
+      path: text(10_000),
+      lost: count,
+      keptBytes: count.exactOptional(),
+      zeros: z.boolean().exactOptional(),
+    }),
+  ).exactOptional(),
+});
+
 const onlyTrue = z.custom<true>((value) => value === true, { error: 'true' });
 
 /** The fields of every decision. `atUs` exists since version 4. */
@@ -278,6 +290,8 @@ export const decisionSchema = z.discriminatedUnion(
       node,
       writes: count,
       torn: z.strictObject({ parts: count, entries: int(-1, 1_000_000_000) }).nullable(),
+      /** Since version 7. */
+      power: powerLoss.optional(),
     }),
     /** `empty` since version 4. */
     timed({ do: z.literal('restart'), node, empty: z.literal(true).optional() }),

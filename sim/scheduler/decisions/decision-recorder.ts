@@ -10,7 +10,7 @@ import type {
   PeerMessage,
   PeerRequest,
 } from '../../../contract/peer.ts';
-import type { Survival, Decision, MessageName } from '../../schedule/decision.ts';
+import { survivalOf, type Survival, type Decision, type MessageName } from '../../schedule/decision.ts';
 import { disconnectEnds, EventKind } from '../../node/events.ts';
 import type { Happening, Observer, Note } from '../../world/observer.ts';
 import type { FaultName } from '../../coverage/tally.ts';
@@ -63,11 +63,12 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
     this.names[number] = name;
   }
 
-  onCrash(node: PeerId, { writes, torn }: Survival, cause: FaultName): void {
+  onCrash(node: PeerId, survival: Survival, cause: FaultName): void {
     const before = cause === 'crash-before-send';
     if (before) this.diedBeforeSending = node;
     // The write that had just become durable counts as a survivor of the crash.
-    this.sideEffects.push({ do: 'crash', node, writes: before ? writes + 1 : writes, torn });
+    const writes = survival.writes + Number(before);
+    this.sideEffects.push({ do: 'crash', node, ...survivalOf(survival), writes });
   }
 
   onRestart(node: PeerId, isEmpty = false): void {

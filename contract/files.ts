@@ -1,0 +1,47 @@
+/** What the simulator needs to know about a class that keeps its state in files of its own. */
+
+/** What a power loss undoes. It fits any files: excessive counts and unknown paths do no harm. */
+export interface PowerLoss {
+  /** How many of the latest unsynced changes to directories are lost. Default: 0. */
+  readonly names?: number;
+  readonly files?: readonly {
+    /** The file's path after the power loss. */
+    readonly path: string;
+    /** How many of its latest unsynced changes are lost. */
+    readonly lost: number;
+    /** How many bytes remain of the first lost change, if that is a write. Default: 0. */
+    readonly keptBytes?: number;
+    /** Whether the rest of that write reads as zeros, if it is an append. */
+    readonly zeros?: boolean;
+  }[];
+}
+
+/** A server's files at one moment. It is immutable, and only its host can read the files. @internal */
+export interface StoredFiles {
+  /** Equal for two crashes of a server at one point of a run only if they leave the same files. */
+  readonly version: string;
+  /** Draws the outcome of a crash from a 32-bit word. Undefined stands for a kill. */
+  drawLoss(word: number): PowerLoss | undefined;
+  /** The power losses that a systematic search tries. */
+  typicalLosses(): readonly PowerLoss[];
+  /** The files after a crash. `interrupted` is the first {@link FileWrite.call} that is lost, if any. */
+  crashed(loss: PowerLoss | undefined, interrupted: unknown): StoredFiles;
+}
+
+/** Makes a `saveBlob` stand for a system call. @internal */
+export interface FileWrite {
+  /** The files once the write is done. Null if it is only the wait of an asynchronous call. */
+  readonly after: StoredFiles | null;
+  /** The host's description of the call. */
+  readonly call: unknown;
+  /** Whether it takes a fraction of the disk's latency. */
+  readonly isQuick: boolean;
+}
+
+/** The type of `AdapterTraits.files`. @internal */
+export interface FileTraits {
+  /** Whether the view has the server's vote. */
+  readonly showsVote: boolean;
+  /** Set if power losses are left out without the user having asked for that. It says why. */
+  readonly untested?: string | undefined;
+}

@@ -1,0 +1,144 @@
+/**
+ * The system calls of one incarnation of a class with files, as writes to the simulator's disk.
+ *
+ * A synchronous call acts at once, and each of its changes is a blocking write that a crash may still
+ * undo. An asynchronous call first waits for an empty write, and then acts and returns in one step.
+ */
+import type { Effect, WriteToken } from '../../contract/index.ts';
+import { OpenFiles } from '../files/open-files.ts';
+import type { Result, Syscall } from '../files/syscalls.ts';
+import type { FileCalls } from '../realm/realm.ts';
+import { describeChange, type Begun, type Done, type Journal, type Site } from './journal.ts';
+import { captureStack } from './server.ts';
+
+/** The server that owns the files. */
+export interface Process {
+  emit(effect: Effect<never>): void;
+  /** Returns a random integer from 0 to 2^32 - 1. */
+  word(): number;
+  /** The date. `isRead` tells whether the class may come to see it. */
+  dateMs(isRead: boolean): number;
+  /** Passes the result of an asynchronous call to the class. */
+  returned(id: number, result: Result): void;
+}
+
+interface Waiting {
+  readonly id: number;
+  readonly call: Syscall;
+  readonly begun: Begun;
+}
+
+/** A class that makes more asynchronous calls than this as it starts is taken to have started. */
+const MAX_STARTING_CALLS = 100_000;
+
+export class FileSystem implements FileCalls {
+  private readonly open: OpenFiles;
+  private journal: Journal;
+  private readonly process: Process;
+  private token: WriteToken = 0;
+  /** The asynchronous calls that have not acted yet. The first ones each have one of `tokens`. */
+  private readonly waiting: Waiting[] = [];
+  private readonly tokens: WriteToken[] = [];
+  /** By tag. Null unless the run is recorded. */
+  private readonly sites: Site[] | null;
+  /** The site of the call whose result the class is handling. */
+  private resumed: Site | undefined;
+
+  constructor(journal: Journal, process: Process, notesSites: boolean) {
+    this.open = new OpenFiles(journal.volume());
+    this.journal = journal;
+    this.process = process;
+    this.sites = notesSites ? [] : null;
+  }
+
+  /** Whether the class has made anything durable. */
+  get hasSynced(): boolean {
+    return this.journal.items().some(({ item }) => item.op === 'sync');
+  }
+
+  get isBusy(): boolean {
+    return this.waiting.length > 0;
+  }
+
+  site(): string | undefined {
+    return this.sites?.push({ stack: captureStack(), follows: this.resumed }).toString();
+  }
+
+  call(call: Syscall): Result {
+    return this.perform(call, this.describe(call), true);
+  }
+
+  begin(id: number, call: Syscall): void {
+    this.waiting.push({ id, call, begun: this.describe(call) });
+  }
+
+  /** Ends a step. Only a sync waits for the device, so any other call is quick. */
+  submit(): void {
+    const { waiting, tokens } = this;
+    while (tokens.length < waiting.length) {
+      const { call, begun } = waiting[tokens.length]!;
+      const token = ++this.token;
+      tokens.push(token);
+      const file = { after: null, call: begun, isQuick: !call.op.endsWith('sync') };
+      const write = { type: 'saveBlob', token, key: begun.path, data: '', file } as const;
+      this.process.emit({ ...write, says: `${call.op} ${begun.path}`, background: true });
+    }
+  }
+
+  /** Finishes one asynchronous call for each of their writes up to `token`. */
+  persisted(token: WriteToken): void {
+    const finished: (readonly [Waiting, Result])[] = [];
+    for (; this.tokens.length > 0 && this.tokens[0]! <= token; this.tokens.shift()) {
+      const next = this.take();
+      finished.push([next, this.perform(next.call, next.begun, false)]);
+    }
+    // All have acted before the class goes on, so that none follows a write that is still pending.
+    for (const [each, result] of finished) this.resume(each, result);
+  }
+
+  /**
+   * Finishes the asynchronous calls of a start as if they blocked, and the calls that they lead to. A
+   * class that loads its state in the background has then done so when it is first checked.
+   */
+  finishStart(): void {
+    for (let count = 0; this.isBusy && count < MAX_STARTING_CALLS; count++) {
+      const next = this.take();
+      this.resume(next, this.perform(next.call, next.begun, true));
+    }
+  }
+
+  /** Node's threads finish concurrent calls in any order. */
+  private take(): Waiting {
+    const { waiting } = this;
+    return waiting.splice(waiting.length > 1 ? this.process.word() % waiting.length : 0, 1)[0]!;
+  }
+
+  private resume({ id, begun }: Waiting, result: Result): void {
+    this.resumed = begun.site;
+    this.process.returned(id, result);
+    this.resumed = undefined;
+  }
+
+  private describe(call: Syscall): Begun {
+    const path = 'path' in call ? call.path : this.open.pathOf(call.fd);
+    return { op: call.op, path, site: this.sites?.[Number(call.tag) - 1] };
+  }
+
+  private perform(call: Syscall, begun: Begun, blocks: boolean): Result {
+    const timeMs = this.process.dateMs(call.op.endsWith('stat'));
+    const { result, changes } = this.open.call(Object.assign(call, { timeMs }));
+    for (const change of changes as readonly Done[]) {
+      this.journal = this.journal.with(change, begun);
+      this.process.emit({
+        type: 'saveBlob',
+        token: blocks ? ++this.token : 0,
+        key: change.path,
+        data: change.op === 'write' ? change.bytes : '',
+        says: describeChange(change),
+        file: { after: this.journal, call: begun, isQuick: false },
+        isInstant: !blocks,
+      });
+    }
+    return result;
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * The history of a server's files. It is an immutable linked list, so that disks, checkpoints and
+ * pending writes share it, and a system call adds to it in constant time.
+ */
+import type { PowerLoss, StoredFiles } from '../../contract/index.ts';
+import { plural } from '../../record/format/format.ts';
+import { another } from '../../sim/random/choose.ts';
+import { drawPowerLoss } from '../files/power-loss.ts';
+import type { Change, Syscall } from '../files/syscalls.ts';
+import { Volume } from '../files/volume.ts';
+
+/** A system call that has changed the files. */
+export type Done = Exclude<Change, { readonly op: 'power' }>;
+
+/** A crash: a power loss if it has a `loss`, and otherwise a kill. */
+export interface Crash {
+  readonly op: 'crash';
+  readonly loss: PowerLoss | undefined;
+  /** The first call that had begun and took no effect, if any. */
+  readonly interrupted: Begun | undefined;
+}
+
+/** A system call as the class has made it. */
+export interface Begun {
+  readonly op: Syscall['op'];
+  readonly path: string;
+  readonly site: Site | undefined;
+}
+
+/** Where the class called a function of `fs`. Only recorded runs have sites. */
+export interface Site {
+  readonly stack: Error;
+  /** The call whose completion has resumed the caller. */
+  readonly follows: Site | undefined;
+}
+
+/** The number of random outcomes among {@link Journal.typicalLosses}. */
+const SAMPLES = 12;
+
+export class Journal implements StoredFiles {
+  readonly version: string;
+  // The rest is private, so that freezing or comparing a journal does not walk the whole list.
+  readonly #item: Done | Crash | null;
+  readonly #call: Begun | undefined;
+  readonly #before: Journal | null;
+  readonly #changes: number;
+  readonly #losesPower: boolean;
+
+  /** Pass only the first argument for empty files. `call` is the call that has made the change. */
+  constructor(
+    losesPower: boolean,
+    before: Journal | null = null,
+    item: Done | Crash | null = null,
+    call?: Begun,
+  ) {
+    this.#losesPower = losesPower;
+    this.#before = before;
+    this.#item = item;
+    this.#call = call;
+    const isCrash = item?.op === 'crash';
+    this.#changes = before === null ? 0 : before.#changes + Number(!isCrash);
+    this.version = `${this.#changes}${isCrash && item.loss ? JSON.stringify(item.loss) : ''}`;
+  }
+
+  with(item: Done | Crash, call?: Begun): Journal {
+    return new Journal(this.#losesPower, this, item, call);
+  }
+
+  /** Lists the changes and the crashes, oldest first. */
+  items(): { readonly item: Done | Crash; readonly call: Begun | undefined }[] {
+    const items = [];
+    // oxlint-disable-next-line typescript/no-this-alias -- it is the head of the list
+    for (let at: Journal = this; at.#before !== null; at = at.#before) {
+      items.push({ item: at.#item!, call: at.#call });
+    }
+    return items.reverse();
+  }
+
+  /** Builds a new volume, in time proportional to the length of the journal. */
+  volume(): Volume {
+    const volume = new Volume();
+    for (const { item } of this.items()) replay(volume, item);
+    return volume;
+  }
+
+  /** One crash in four is a kill, which leaves unsynced data for a later power loss. */
+  drawLoss(word: number): PowerLoss | undefined {
+    if (!this.#losesPower || word % 4 === 0) return undefined;
+    const loss = drawPowerLoss(this.volume(), another(word));
+    return isHarmless(loss) ? undefined : loss;
+  }
+
+  typicalLosses(): PowerLoss[] {
+    if (!this.#losesPower) return [];
+    const volume = this.volume();
+    const losses = Array.from({ length: SAMPLES }, (_, word) => drawPowerLoss(volume, word));
+    // Of the many places at which a write can tear, one stands for all.
+    const shapeOf = (loss: PowerLoss): string =>
+      JSON.stringify(loss, (key, value: unknown) => (key === 'keptBytes' ? true : value));
+    const distinct = new Map(losses.map((each) => [shapeOf(each), each]));
+    return [...distinct.values()].filter((each) => !isHarmless(each));
+  }
+
+  crashed(loss: PowerLoss | undefined, interrupted: Begun | undefined): Journal {
+    return this.with({ op: 'crash', loss, interrupted });
+  }
+}
+
+export function replay(volume: Volume, item: Done | Crash): void {
+  if (item.op !== 'crash') volume.apply(item);
+  else if (item.loss !== undefined) volume.apply({ op: 'power', loss: item.loss });
+}
+
+/** For example `write 40 bytes to /data/wal`. */
+export function describeChange(change: Done): string {
+  const { op, path } = change;
+  if (op === 'write') return `write ${plural(change.bytes.length, 'byte')} to ${path}`;
+  if (op === 'truncate') return `truncate ${path} to ${plural(change.size, 'byte')}`;
+  return op === 'rename' ? `rename ${path} to ${change.to}` : `${op} ${path}`;
+}
+
+function isHarmless({ names = 0, files = [] }: PowerLoss): boolean {
+  return names === 0 && files.length === 0;
+}

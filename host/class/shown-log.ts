@@ -1,0 +1,99 @@
+/**
+ * Follows the term, the vote, the log and the snapshot that a class with files shows. Their changes
+ * become instant writes, so the simulator's disk is a copy of the class's memory, which the checks read.
+ */
+import { describeValue } from '../../lib/errors.ts';
+import type { ClassShown, StoredEntry } from '../realm/runtime.ts';
+import type { StateMachine } from './state-machine.ts';
+import type { Storage } from './storage.ts';
+
+/** A class may replace an entry in place, so this many are compared below the last that agrees. */
+const WINDOW = 8;
+
+/** The shown log, by index. */
+interface Indexed {
+  readonly first: number;
+  readonly last: number;
+  readonly at: (index: number) => StoredEntry | undefined;
+}
+
+export class ShownLog {
+  private readonly storage: Storage;
+  private readonly machine: StateMachine;
+  /** The entries up to here were compared when they were committed. */
+  private compared = 0;
+
+  constructor(storage: Storage, machine: StateMachine) {
+    this.storage = storage;
+    this.machine = machine;
+  }
+
+  /**
+   * Copies the changes at the end of a step, in time that does not depend on the length of the log.
+   * Throws TypeError or RangeError if the log or the snapshot is malformed.
+   */
+  follow(shown: ClassShown): void {
+    const { storage } = this;
+    const log = indexed(shown);
+    const { index, term, configuration } = shown.snapshot ?? { index: 0, term: 0 };
+    // A class may restore a leader's snapshot before it stores and shows it.
+    const restored = this.machine.restoredBeyond(Math.max(index, storage.log.snapshotIndex));
+    if (restored !== null) storage.saveSnapshot(restored, true);
+    else if (!(index <= storage.log.snapshotIndex)) {
+      storage.saveSnapshot({ index, term, configuration }, true);
+    }
+    if (log.first > storage.log.snapshotIndex + 1) {
+      throw new RangeError(
+        `show().firstIndex is ${log.first}, but the snapshot ends at ${storage.log.snapshotIndex}`,
+      );
+    }
+    this.copy(log, shown.commitIndex ?? this.machine.handed);
+  }
+
+  /**
+   * Copies new entries in the middle of a step, before the class applies or compacts them. It may be
+   * halfway through a compaction, and what it shows is then ignored.
+   */
+  peek(shown: ClassShown): void {
+    const log = indexed(shown);
+    const { commitIndex = this.machine.handed, snapshot } = shown;
+    const { snapshotIndex } = this.storage.log;
+    const isWhole = (snapshot?.index ?? 0) <= snapshotIndex && log.first <= snapshotIndex + 1;
+    if (isWhole && log.last >= commitIndex) this.copy(log, commitIndex);
+  }
+
+  private copy({ first, last: end, at }: Indexed, commitIndex: number): void {
+    const { log } = this.storage;
+    const start = log.snapshotIndex;
+    // The entries after a snapshot count only if the log agrees with it (Raft figure 13).
+    const agrees = start === 0 || start < first || at(start)?.term === log.snapshotTerm;
+    const last = agrees ? Math.max(start, end) : start;
+    const differs = (index: number): boolean => at(index)?.term !== log.termAt(index);
+    let same = Math.min(last, log.lastIndex);
+    while (same > start && differs(same)) same--;
+    same = Math.max(start, same - WINDOW);
+    for (let index = Math.max(start, this.compared); index < Math.min(commitIndex, same); index++) {
+      if (differs(index + 1)) same = index;
+    }
+    this.compared = Math.max(this.compared, Math.min(commitIndex, last));
+    const entries = [];
+    for (let index = same + 1; index <= last; index++) entries.push(at(index));
+    this.storage.append(entries, same + 1, true);
+  }
+}
+
+function indexed({ log, snapshot, firstIndex }: ClassShown): Indexed {
+  if (typeof log?.at !== 'function' || !Number.isSafeInteger(log.length)) {
+    throw new TypeError(`show().log is ${describeValue(log)}; expected an array of entries`);
+  }
+  if (snapshot != null && !Number.isSafeInteger(snapshot.index)) {
+    throw new TypeError(
+      `show().snapshot is ${describeValue(snapshot)}; expected { index, term } or null`,
+    );
+  }
+  const first = firstIndex ?? (snapshot?.index ?? 0) + 1;
+  if (!Number.isSafeInteger(first) || first < 0) {
+    throw new TypeError(`show().firstIndex is ${describeValue(first)}; expected an index`);
+  }
+  return { first, last: first + log.length - 1, at: (index) => log.at(index - first) };
+}
