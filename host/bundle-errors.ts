@@ -5,9 +5,10 @@ import type { ErrorDetails } from '../lib/errors.ts';
 
 /** What to use in place of each group of Node's modules. */
 const ADVICE = [
+  [/^fs\b/, "To give each server simulated files, pass `files: 'auto'` to hostRaft."],
   [
-    /^(?:fs|sqlite)\b/,
-    'Files are not simulated: give the class a storage that calls `runtime.storage` or `runtime.syncStorage`.',
+    /^sqlite\b/,
+    'Databases are not simulated: give the class a storage that calls `runtime.storage` or `runtime.syncStorage`.',
   ],
   [
     /^https?$/,

@@ -32,13 +32,9 @@ type Substitutes = Readonly<Record<string, string>>;
  */
 const PREFERRED = fromFiles('assert', 'events', 'util');
 
-export const BASIC_MODULES: Substitutes = { ...PREFERRED, ...fromFiles('timers') };
+const BASIC_MODULES: Substitutes = { ...PREFERRED, ...fromFiles('timers') };
 
-/**
- * Only a guest that cannot be bundled with the basic modules gets these. A package that merely tries
- * to load one, and has a fallback, thus keeps its runs.
- */
-export const ALL_MODULES: Substitutes = {
+const COMMON_MODULES: Substitutes = {
   ...BASIC_MODULES,
   ...fromFiles('crypto', 'os', 'path', 'querystring', 'stream', 'string_decoder', 'url'),
   ...fromFiles('timers/promises'),
@@ -50,6 +46,20 @@ export const ALL_MODULES: Substitutes = {
   'stream/promises': fromValue("require('stream').promises"),
   'util/types': fromValue("require('util').types"),
 };
+
+const ALL_MODULES: Substitutes = { ...COMMON_MODULES, ...fromFiles('zlib') };
+
+const FILE_MODULES: Substitutes = {
+  ...fromFiles('fs'),
+  'fs/promises': fromValue("require('fs').promises"),
+};
+
+/**
+ * The sets of substitutes to try. A guest gets the first with which it can be bundled. A package that
+ * merely tries to load a module of a later set, and has a fallback, thus keeps its runs.
+ */
+export const moduleSets = (hasFiles: boolean): readonly Substitutes[] =>
+  hasFiles ? [{ ...ALL_MODULES, ...FILE_MODULES }] : [BASIC_MODULES, COMMON_MODULES, ALL_MODULES];
 
 /** Importing this provides the global `Buffer`. */
 export const BUFFER_GLOBAL = 'raft-sim:buffer';
@@ -136,6 +146,8 @@ export const substituteModules = (substitutes: Substitutes, directory: string): 
         return found.namespace === 'file' ? { path: found.path, namespace: 'adapted' } : found;
       }
       if (from.namespace === 'chosen') return ours;
+      // No package for browsers can reach the simulated volume.
+      if (ours !== undefined && Object.hasOwn(FILE_MODULES, name)) return ours;
       // Prefer an installed browser package of the same name.
       const found = await build.resolve(name, { ...from, pluginData: OWN });
       if (found.errors.length > 0) return ours;

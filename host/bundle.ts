@@ -16,10 +16,9 @@ import { hostedCode } from '../lib/hosted-code.ts';
 import { decodeSource, registerSourceMap } from '../lib/source-locations.ts';
 import { describeBundleErrors, ENTRY_SCRIPT } from './bundle-errors.ts';
 import {
-  ALL_MODULES,
   applyStubs,
-  BASIC_MODULES,
   BUFFER_GLOBAL,
+  moduleSets,
   substituteModules,
   type Stubs,
 } from './bundle-modules.ts';
@@ -140,34 +139,44 @@ function inStrictMode(script: string): string {
   return SLOPPY_MODULE.test(script) ? script : script.replace('\n', ' "use strict";\n');
 }
 
-const keyOf = (entry: string, stubs: Stubs): string =>
-  `raft-sim bundle ${JSON.stringify([entry, stubs])}`;
-
-/** In a worker, the bundle that the main thread had made when it started that worker. */
-function inherited(entry: string, stubs: Stubs): Bundle | undefined {
-  return isMainThread ? undefined : (getEnvironmentData(keyOf(entry, stubs)) as Bundle | undefined);
+export interface BundleOptions {
+  /** Whether the guest gets `node:fs`, on a simulated volume. */
+  readonly files?: boolean;
 }
 
-function passOn(entry: string, stubs: Stubs, bundle: Bundle): Bundle {
-  if (isMainThread) setEnvironmentData(keyOf(entry, stubs), bundle);
+const keyOf = (entry: string, stubs: Stubs, { files = false }: BundleOptions): string =>
+  `raft-sim bundle ${JSON.stringify([entry, stubs, files])}`;
+
+/** In a worker, the bundle that the main thread had made when it started that worker. */
+function inherited(key: string): Bundle | undefined {
+  return isMainThread ? undefined : (getEnvironmentData(key) as Bundle | undefined);
+}
+
+function passOn(key: string, bundle: Bundle): Bundle {
+  if (isMainThread) setEnvironmentData(key, bundle);
   return bundle;
 }
 
 /**
- * `stubs` replace modules that a realm lacks, such as `fs` and `net`. Throws RaftSimError E_SYNTAX
- * if a module is missing or does not parse.
+ * `stubs` replace modules that a realm lacks, such as `net`. Throws RaftSimError E_SYNTAX if a module
+ * is missing or does not parse.
  */
-export async function bundleGuest(entry: string, stubs: Stubs): Promise<Bundle> {
-  return inherited(entry, stubs) ?? passOn(entry, stubs, await buildBundle(entry, stubs));
+export async function bundleGuest(
+  entry: string,
+  stubs: Stubs,
+  options: BundleOptions = {},
+): Promise<Bundle> {
+  const key = keyOf(entry, stubs, options);
+  return inherited(key) ?? passOn(key, await buildBundle(entry, stubs, options));
 }
 
-async function buildBundle(entry: string, stubs: Stubs): Promise<Bundle> {
+async function buildBundle(entry: string, stubs: Stubs, options: BundleOptions): Promise<Bundle> {
   // An import would scan the whole module for its exports, in each thread.
   const { build, transform } = createRequire(import.meta.url)('esbuild') as typeof esbuild;
   await requireCompiler(transform);
   const directory = resolve(entry, '..');
   const usedStubs = new Map<string, string | null>();
-  let modules = BASIC_MODULES;
+  const sets = [...moduleSets(options.files === true)];
   const buildGuest = (prelude: string) =>
     build({
       ...OPTIONS,
@@ -177,7 +186,7 @@ async function buildBundle(entry: string, stubs: Stubs): Promise<Bundle> {
         resolveDir: directory,
         sourcefile: ENTRY_SCRIPT,
       },
-      plugins: [applyStubs(stubs, directory, usedStubs), substituteModules(modules, directory)],
+      plugins: [applyStubs(stubs, directory, usedStubs), substituteModules(sets[0]!, directory)],
       // Transpile async functions, so that they use the promises of realm/promises.ts.
       supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
       keepNames: true,
@@ -185,6 +194,12 @@ async function buildBundle(entry: string, stubs: Stubs): Promise<Bundle> {
       define: DEFINITIONS,
       banner: { js: `{ ${READ_GLOBALS} raftSim.define((raftSimExports) => {` },
       footer: { js: '}); }' },
+    });
+  const buildWithFirstFit = (): ReturnType<typeof buildGuest> =>
+    buildGuest('').catch((error: unknown) => {
+      sets.shift();
+      if (sets.length === 0) throw error;
+      return buildWithFirstFit();
     });
   try {
     const [runtime, plain] = await Promise.all([
@@ -194,10 +209,7 @@ async function buildBundle(entry: string, stubs: Stubs): Promise<Bundle> {
         banner: { js: `{ const { ${BUILT_IN} } = globalThis;` },
         footer: { js: '}' },
       }),
-      buildGuest('').catch(() => {
-        modules = ALL_MODULES;
-        return buildGuest('');
-      }),
+      buildWithFirstFit(),
     ]);
     const usesBuffer = /\bBuffer\b/.test(plain.outputFiles[0]!.text);
     const guest = usesBuffer ? await buildGuest(`import '${BUFFER_GLOBAL}';\n`) : plain;
@@ -246,16 +258,17 @@ function importsOfUser({ inputs }: esbuild.Metafile): string[] {
 export type BundleOutcome = Bundle | (ErrorDetails & Pick<RaftSimError, 'code'>);
 
 /** Like {@link bundleGuest}. It starts a process, because esbuild's plugins are asynchronous. */
-export function bundleGuestSync(entry: string, stubs: Stubs): Bundle {
-  const known = inherited(entry, stubs);
+export function bundleGuestSync(entry: string, stubs: Stubs, options: BundleOptions = {}): Bundle {
+  const key = keyOf(entry, stubs, options);
+  const known = inherited(key);
   if (known !== undefined) return known;
   const program = fileURLToPath(new URL(`bundle-main.${EXTENSION}`, import.meta.url));
   const loader = RUNS_SOURCES ? ['--import', createRequire(import.meta.url).resolve('tsx')] : [];
-  const args = [...loader, program, entry, JSON.stringify(stubs)];
+  const args = [...loader, program, entry, JSON.stringify([stubs, options])];
   const text = execFileSync(process.execPath, args, { encoding: 'utf8', maxBuffer: Infinity });
   const outcome = JSON.parse(text) as BundleOutcome;
   if ('found' in outcome) throw new RaftSimError(outcome.code, outcome);
-  return passOn(entry, stubs, outcome);
+  return passOn(key, outcome);
 }
 
 /**

@@ -33,7 +33,7 @@ export class Contents {
   }
 
   write(at: number, bytes: Bytes): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const offset = (at + done) % SECTOR;
       const index = (at + done - offset) / SECTOR;
       const part = bytes.slice(done, done + SECTOR - offset);

@@ -118,7 +118,8 @@ export class OpenFiles {
       }
       case 'rmdir': {
         const place = this.find(call.path);
-        if (!isEntry(place)) fail(place.last === '' ? 'EBUSY' : place.last === '.' ? 'EINVAL' : 'ENOTEMPTY');
+        if (!isEntry(place))
+          fail(place.last === '' ? 'EBUSY' : place.last === '.' ? 'EINVAL' : 'ENOTEMPTY');
         if (asDirectory(existing(place)).current.size > 0) fail('ENOTEMPTY');
         return this.change({ op: 'rmdir', path: place.path });
       }

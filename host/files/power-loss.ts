@@ -39,10 +39,11 @@ export function applyPowerLoss(volume: Volume, loss: PowerLoss): readonly Damage
   return volume.damage;
 }
 
+const fewer = (count: number): number[] =>
+  [...new Set([0, 1, count >> 1, count - 1])].filter((each) => each >= 0 && each < count);
+
 /** Lists simpler outcomes, the simplest first. Taking one again and again always ends at `{}`. */
 export function simplerPowerLosses({ names = 0, files = [] }: PowerLoss): PowerLoss[] {
-  const fewer = (count: number): number[] =>
-    [...new Set([0, 1, count >> 1, count - 1])].filter((each) => each >= 0 && each < count);
   const simpler = fewer(names).map((count) => outcome(count, files));
   for (const file of files) {
     const { path, lost, keptBytes = 0, zeros = false } = file;

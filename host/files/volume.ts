@@ -84,7 +84,7 @@ export class Volume {
       file.current.apply(change);
       file.unsynced.push(change);
       file.modifiedMs = change.timeMs ?? 0;
-    } else this.changeName(change as NameChange);
+    } else this.changeName(change);
   }
 
   /** Lists the files in the order of their paths. */

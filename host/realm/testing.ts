@@ -3,8 +3,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createContext, Script } from 'node:vm';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { bundleGuest, registerBundle, type Stubs } from '../bundle.ts';
+import { bundleGuest, registerBundle, type BundleOptions, type Stubs } from '../bundle.ts';
+import type { OpenFiles } from '../files/open-files.ts';
 import { missingNames } from '../missing-names.ts';
+import type { FilePort } from './file-port.ts';
 import { MISSING_GLOBAL } from './realm.ts';
 
 export type Files = Readonly<Record<string, string>>;
@@ -24,7 +26,9 @@ export interface Settings {
   /** Whether the run stands for one that 0.6.0 has stored. */
   readonly isEarlier?: boolean;
   /** If the value is a function, it is called with this. */
-  readonly argument?: number;
+  readonly argument?: unknown;
+  /** Performs the system calls of `fs`. */
+  readonly process?: Pick<OpenFiles, 'call'>;
 }
 
 /**
@@ -34,6 +38,7 @@ export interface Settings {
 export async function evaluator(
   files: Files,
   stubs: Stubs = {},
+  options: BundleOptions = {},
 ): Promise<(settings?: Settings) => unknown> {
   const main = Object.keys(files)[0]!.replace('sim/', './');
   const adapter = `import { value } from '${main}';
@@ -43,7 +48,7 @@ export async function evaluator(
       return { show: () => null };
     };`;
   const entry = write({ ...files, 'sim/adapter.ts': adapter });
-  const bundle = await bundleGuest(entry, stubs);
+  const bundle = await bundleGuest(entry, stubs, options);
   registerBundle(entry, bundle);
   const missing = missingNames(bundle.guest);
   let state = 0;
@@ -53,7 +58,15 @@ export async function evaluator(
     new Script(text, { filename: path }).runInContext(context);
   }
   const { raftSim } = context as { raftSim: { tell(text: string): void; take(): string } };
-  return ({ seed = 1, isEarlier, argument } = {}) => {
+  return ({ seed = 1, isEarlier, argument, process } = {}) => {
+    const realm = context as Pick<typeof globalThis, 'Promise' | 'setImmediate'>;
+    let sites = 0;
+    const port: FilePort = {
+      callSync: (call) => process!.call(call).result,
+      callAsync: (call) => new realm.Promise((done) => realm.setImmediate(() => done(port.callSync(call)))),
+      site: () => `call ${++sites}`,
+    };
+    Object.assign(raftSim, { files: () => port });
     state = seed;
     const start = { id: 1, peers: [1, 2], disk: {}, startedMs: null, isTyped: true, isEarlier };
     let input: object = { kind: 'start', ...start, options: { argument } };
