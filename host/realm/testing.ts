@@ -63,7 +63,8 @@ export async function evaluator(
     let sites = 0;
     const port: FilePort = {
       callSync: (call) => process!.call(call).result,
-      callAsync: (call) => new realm.Promise((done) => realm.setImmediate(() => done(port.callSync(call)))),
+      callAsync: (call) =>
+        new realm.Promise((done) => realm.setImmediate(() => done(port.callSync(call)))),
       site: () => `call ${++sites}`,
     };
     Object.assign(raftSim, { files: () => port });

@@ -36,6 +36,9 @@ const DRIVER = `async (fs, Buffer, { root, form, calls }) => {
     if ('isFile' in value) return [plain(value.name), plain(value.parentPath).replace(/\\/$/, ''), value.isFile()];
     return Object.entries(value).map(([key, each]) => key + ': ' + plain(each));
   };
+  const isReadable = (fd) => {
+    try { return fs.readSync(fd, Buffer.alloc(1), 0, 1, 0) >= 0; } catch { return false; }
+  };
   const invoke = (name, args, isOnOpen) => {
     if (form === 'sync' || (form === 'promise' && name === 'exists')) return [fs[name + 'Sync'](...args)];
     if (form === 'callback') {
@@ -51,9 +54,11 @@ const DRIVER = `async (fs, Buffer, { root, form, calls }) => {
   fs.writeFileSync(root + '/a', 'some text');
   for (const [name, ...given] of [['open', { path: 'a' }, 'r+'], ...calls]) {
     const args = given.map(build), slot = given[0]?.slot;
-    // Node 20 mishandles these two: it reports a wrong type, and it ignores the position.
-    if (form === 'callback' && name === 'readFile' && args[0] === NEVER_OPEN) continue;
+    // Node 20 mishandles these two: it loses the error, and it ignores the position.
+    if (form === 'callback' && name === 'readFile' && slot !== undefined && !isReadable(args[0])) continue;
     if (form === 'promise' && typeof args[4] === 'bigint') continue;
+    // A handle in Node skips an empty write, even if it is not open for writing.
+    if (form === 'promise' && name === 'write' && args[1].byteLength === 0) continue;
     try {
       const values = await invoke(name, args, slot !== undefined);
       if (name === 'open') open.push(values.pop());
@@ -62,6 +67,8 @@ const DRIVER = `async (fs, Buffer, { root, form, calls }) => {
       if (name === 'readdir') shown[0].sort();
       results.push([name, shown, name === 'read' && plain(args.slice(1))]);
     } catch ({ code, errno, syscall, path, dest, message }) {
+      // The system call at which rm fails differs between its forms in Node.
+      if (name === 'rm' && code === 'ENOTDIR') syscall = undefined;
       results.push([name, plain({ code, errno, syscall, path, dest, message: syscall && message })]);
     }
   }
@@ -81,7 +88,12 @@ const path = fc.oneof(
 /** Node's recursive functions treat these in ways that depend on its version. */
 const anyPath = fc.oneof(
   { weight: 4, arbitrary: path },
-  { weight: 1, arbitrary: fc.record({ path: of('a/', 'b/', 'd/', 'd//a', './a', 'd/.', 'd/../b', 'a/../b', 'd/e/..') }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      path: of('a/', 'b/', 'd/', 'd//a', './a', 'd/.', 'd/../b', 'a/../b', 'd/e/..'),
+    }),
+  },
 );
 const textPath = fc.record({ path: name });
 const slot = fc.record({ slot: fc.nat(3) });
@@ -96,11 +108,13 @@ const flags = fc.oneof(
   of('r', 'r+', 'rs+', 'w', 'w+', 'wx', 'wx+', 'a', 'a+', 'ax', 'as', 'as+'),
   of(0o102, 0o1001, 0o2002, 0o302, 0o10101, 0o200000),
 );
-const some = (fields: Record<string, fc.Arbitrary<unknown>>) => fc.record(fields, { requiredKeys: [] });
+const some = (fields: Record<string, fc.Arbitrary<unknown>>) =>
+  fc.record(fields, { requiredKeys: [] });
 const yes = fc.boolean();
 const buffer = of({ bytes: 600 }, { words: 300 });
 const range = { offset: of(0, 2, 500), length: of(0, 1, 100), position };
-const call = (names: string, ...args: fc.Arbitrary<unknown>[]) => fc.tuple(of(...names.split(' ')), ...args);
+const call = (names: string, ...args: fc.Arbitrary<unknown>[]) =>
+  fc.tuple(of(...names.split(' ')), ...args);
 
 const calls = fc.oneof(
   call('open', anyPath, flags),
@@ -118,7 +132,12 @@ const calls = fc.oneof(
   call('writev', slot, fc.array(view, { minLength: 1, maxLength: 3 }), position),
   call('readFile', file, fc.oneof(encoding, some({ encoding, flag: flags }))),
   call('writeFile appendFile', file, data),
-  call('writeFile appendFile', file, of('4142'), fc.oneof(encoding, some({ encoding, flag: flags, flush: yes }))),
+  call(
+    'writeFile appendFile',
+    file,
+    of('4142'),
+    fc.oneof(encoding, some({ encoding, flag: flags, flush: yes })),
+  ),
   call('stat lstat exists access unlink mkdir rmdir readdir readFile', anyPath),
   call('stat', anyPath, some({ bigint: yes })),
   call('access', anyPath, of(0, 1, 2, 4, 6)),
@@ -152,29 +171,32 @@ const INVALID = [
 ];
 
 // The simulated system calls are those of Linux, whose errors differ from those of other systems.
-(process.platform === 'linux' ? describe : describe.skip).each(['sync', 'callback', 'promise'])('the %s form', (form) => {
-  const inNode = (0, eval)(DRIVER) as (...args: unknown[]) => Promise<string>;
+(process.platform === 'linux' ? describe : describe.skip).each(['sync', 'callback', 'promise'])(
+  'the %s form',
+  (form) => {
+    const inNode = (0, eval)(DRIVER) as (...args: unknown[]) => Promise<string>;
 
-  async function compare(folder: string, sequence: readonly unknown[]) {
-    const root = fs.mkdtempSync(join(folder, 'run'));
-    const argument = { root, form, calls: sequence };
-    const expected = JSON.parse(await inNode(fs, Buffer, argument)) as unknown[];
-    const found = inRealm({ argument, process: new OpenFiles(new Volume()) }) as string;
-    fs.rmSync(root, { recursive: true });
-    expect(JSON.parse(found)).toEqual(expected);
-  }
+    async function compare(folder: string, sequence: readonly unknown[]) {
+      const root = fs.mkdtempSync(join(folder, 'run'));
+      const argument = { root, form, calls: sequence };
+      const expected = JSON.parse(await inNode(fs, Buffer, argument)) as unknown[];
+      const found = inRealm({ argument, process: new OpenFiles(new Volume()) }) as string;
+      fs.rmSync(root, { recursive: true });
+      expect(JSON.parse(found)).toEqual(expected);
+    }
 
-  test('returns what Node returns for random calls', async () => {
-    const folder = temporaryFolder();
-    const sequences = fc.array(calls, { maxLength: 40, size: 'max' });
-    await fc.assert(
-      fc.asyncProperty(sequences, (sequence) => compare(folder, sequence)),
-      { seed: 1, numRuns: sized({ check: 25, ci: 200, nightly: 5_000 }) },
-    );
-  }, 600_000);
+    test('returns what Node returns for random calls', async () => {
+      const folder = temporaryFolder();
+      const sequences = fc.array(calls, { maxLength: 40, size: 'max' });
+      await fc.assert(
+        fc.asyncProperty(sequences, (sequence) => compare(folder, sequence)),
+        { seed: 1, numRuns: sized({ check: 25, ci: 200, nightly: 5_000 }) },
+      );
+    }, 600_000);
 
-  test('rejects the arguments that Node rejects', () => compare(temporaryFolder(), INVALID));
-});
+    test('rejects the arguments that Node rejects', () => compare(temporaryFolder(), INVALID));
+  },
+);
 
 let inRealm: (settings: Settings) => unknown;
 

@@ -3,13 +3,12 @@
  * callback, the promise and the method of a file handle from each function of fs-functions.ts.
  */
 import { ERRORS, OPEN, type Result, type Syscall } from '../../files/syscalls.ts';
-import type { FilePort } from '../file-port.ts';
 import type { Inside } from '../inside.ts';
 import { requireFunction } from './errors.ts';
 import { FUNCTIONS, Pieces, type Steps, type Transfer } from './fs-functions.ts';
 import { Dirent, FILE_TYPES, Stats } from './fs-stats.ts';
 
-declare const raftSim: Inside & { readonly files: () => FilePort };
+declare const raftSim: Inside;
 
 type Name = keyof typeof FUNCTIONS;
 type Callback = (...args: unknown[]) => void;

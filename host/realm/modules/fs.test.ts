@@ -1,0 +1,139 @@
+/** What the comparison with Node cannot show: imports, system calls, and what a realm refuses. */
+import { crc32 } from 'node:zlib';
+import { beforeAll, expect, test } from '@jest/globals';
+import { ciTest } from '../../../test/tiered-test.ts';
+import { OpenFiles } from '../../files/open-files.ts';
+import type { Syscall } from '../../files/syscalls.ts';
+import { Volume } from '../../files/volume.ts';
+import { evaluator, type Settings } from '../testing.ts';
+
+const VALUES: readonly (readonly [string, unknown])[] = [
+  [
+    "[fs.promises === promises, require('fs') === fs, require('fs/promises').open === open, readFileSync === fs.readFileSync]",
+    [true, true, true, true],
+  ],
+  [
+    "fs.writeFileSync('a', 'x'), readFileSync(new URL('./a', import.meta.url), 'utf8') + readFileSync(process.cwd() + 'a')",
+    'xx',
+  ],
+  [
+    "fs.readdirSync(await promises.mkdtemp(tmpdir() + '/raft-')).concat(fs.readdirSync('/tmp')[0].length)",
+    [11],
+  ],
+  [
+    "await promisify(fs.writeFile)('a', 'x'), [await promisify(fs.exists)('a'), await promisify(fs.readFile)('a', 'hex')]",
+    [true, '78'],
+  ],
+  ["await promisify(fs.write)(fs.openSync('a', 'w'), 'é')", { bytesWritten: 2, buffer: 'é' }],
+  ["fs.writeFileSync('a', 'xy'), (await promisify(fs.read)(fs.openSync('a'))).bytesRead", 2],
+  [
+    "fs.writeFileSync('a', 'xy'), String((await (await open('a')).read({ buffer: Buffer.alloc(1), position: 1n })).buffer)",
+    'y',
+  ],
+  [
+    "await promises.writeFile('a', ['x', Buffer.from('y')]), promises.readFile(await open('a'), 'utf8')",
+    'xy',
+  ],
+  ["fs.statSync('a', { throwIfNoEntry: false }) ?? fs.statSync('/') instanceof fs.Stats", true],
+  [
+    "await new Promise((done) => setTimeout(done, 7)), fs.writeFileSync('a', 'x'), Date.now() - fs.statSync('a').mtime",
+    0,
+  ],
+  [
+    "fs.mkdirSync('d/e', { recursive: true }), fs.rmdirSync('d', { recursive: true }), fs.readdirSync('.')",
+    ['tmp'],
+  ],
+  [
+    "promises.readFile('a', { signal: AbortSignal.abort() }).catch(({ code }) => code)",
+    'ABORT_ERR',
+  ],
+  ["fs.writeSync(1, 'printed')", 7],
+  ['typeof promisify(fs.link)', 'function'],
+  [
+    "[crc32('123456789'), crc32('é'), crc32(Uint16Array.of(258), 7), crc32('')]",
+    [0xcbf43926, crc32('é'), crc32(Uint16Array.of(258), 7), 0],
+  ],
+];
+
+const CALLS = [
+  ["fs.writeFileSync('a', 'x')", 'open write close'],
+  ["promises.appendFile('a', 'x', { flush: true })", 'open write fsync close'],
+  ["(await open('a', 'w')).writeFile('x', { flush: true })", 'open write'],
+  [
+    "open('a', 'w').then((file) => (file.writeFile(['x', 'y']), file.close()))",
+    'open write write close',
+  ],
+  [
+    "(async () => { await using file = await open('/'); await file.sync(); })()",
+    'open fsync close',
+  ],
+  [
+    "Promise.all(['a', 'b'].map((name) => promises.writeFile(name, 'x')))",
+    'open open write write close close',
+  ],
+] as const;
+
+const REFUSED = [
+  ["fs.createWriteStream('a')", 'fs.createWriteStream'],
+  ["fs.symlinkSync('a', 'b')", 'fs.symlinkSync'],
+  ["promises.copyFile('a', 'b')", 'fs.promises.copyFile'],
+  ["(await open('/')).readLines()", 'FileHandle.readLines'],
+  ["new fs.ReadStream('a')", 'fs.ReadStream'],
+  ["fs.openSync('a', fs.constants.O_DIRECT | 1)", 'fs.constants.O_DIRECT'],
+  ["gzipSync('a')", 'zlib.gzipSync'],
+] as const;
+
+const EXPRESSIONS = [...VALUES, ...CALLS, ...REFUSED].map(([each]) => each);
+let inRealm: (settings: Settings) => unknown;
+
+beforeAll(async () => {
+  const main = `import fs, { readFileSync } from 'node:fs'; import promises, { open } from 'fs/promises';
+    import { tmpdir } from 'node:os'; import { promisify } from 'node:util'; import { crc32, gzipSync } from 'node:zlib';
+    const all = [${EXPRESSIONS.map((each) => `async () => (${each})`).join(',\n')}];
+    export const value = (at) => all[at]().catch((error) => 'caught ' + error);`;
+  inRealm = await evaluator({ 'sim/main.ts': main }, {}, { files: true });
+}, 60_000);
+
+function run(expression: string, calls: Syscall[] = []): unknown {
+  const files = new OpenFiles(new Volume());
+  const call = (each: Syscall) => (calls.push(each), files.call(each));
+  return inRealm({ argument: EXPRESSIONS.indexOf(expression), process: { call } });
+}
+
+test.each(VALUES)('%s', (expression, expected) => {
+  expect(run(expression)).toEqual(expected);
+});
+
+test.each(CALLS)('%s makes the calls %s', (expression, expected) => {
+  const calls: Syscall[] = [];
+  run(expression, calls);
+  expect(calls.map(({ op }) => op).join(' ')).toBe(expected);
+});
+
+test('the system calls of a function have the tag of its call', () => {
+  const calls: Syscall[] = [];
+  run(CALLS[5][0], calls);
+  expect(calls.map(({ tag }) => tag!.at(-1)).join('')).toBe('121212');
+});
+
+test.each(REFUSED)('%s is a usage error although the class catches it', (expression, path) => {
+  expect(() => run(expression)).toThrow(expect.objectContaining({ code: 'E_USAGE', path }));
+});
+
+ciTest('a package that only tries to load fs or zlib gets them only with the option', async () => {
+  const files = {
+    'sim/main.js': "import 'node:path'; export { value } from 'optional';",
+    'node_modules/optional/index.js': `exports.value = [];
+      try { require('fs'); exports.value.push('fs'); } catch {}
+      try { require('zlib'); exports.value.push('zlib'); } catch {}`,
+  };
+  expect((await evaluator(files))()).toEqual([]);
+  expect((await evaluator(files, {}, { files: true }))()).toEqual(['fs', 'zlib']);
+});
+
+ciTest('without the option, zlib is offered and the refusal of fs names the option', async () => {
+  const checksum = "import { crc32 } from 'zlib'; export const value = crc32('a');";
+  expect((await evaluator({ 'sim/main.js': checksum }))()).toBe(crc32('a'));
+  const main = "import fs from 'node:fs/promises'; export const value = fs;";
+  await expect(evaluator({ 'sim/main.js': main })).rejects.toThrow("files: 'auto'");
+});
