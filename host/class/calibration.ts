@@ -9,6 +9,7 @@ import type {
   Service,
   TimerMeaning,
 } from '../../contract/index.ts';
+import { unboxed, withPrimitives } from '../realm/copy.ts';
 import type { Realms, RequestMethod } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
 import {
@@ -81,13 +82,22 @@ export interface Calibration {
 /** How long `call` waits by default, on the clock of the class. */
 export const CALL_TIMEOUT_MS = 1_000;
 
+/** The user's functions get bytes and bigints as the class has them. */
+function withUnboxedArguments(options: Overrides): Overrides {
+  const wrap = <F extends (...args: never[]) => unknown>(read: F | undefined): F | undefined =>
+    read && (((...args) => withPrimitives(read(...(args.map(unboxed) as never[])))) as F);
+  const { kind, claims, content } = options;
+  return { ...options, kind: wrap(kind), claims: wrap(claims), content: wrap(content) };
+}
+
 /** `bounded` calls its argument, and may abandon it after a while. */
 export function calibrate(
   realms: Realms,
-  overrides: Overrides,
+  options: Overrides,
   settings: LearningSettings,
   bounded: (run: () => void) => void,
 ): Calibration {
+  const overrides = withUnboxedArguments(options);
   const vocabulary = new Vocabulary(overrides);
   const entries: EntryFormat = { path: ['command'], isText: false, override: overrides.content };
   const { service = ownStore() } = overrides;

@@ -24,7 +24,7 @@ import { AdvisedError } from '../../lib/source-locations.ts';
 import { isSameConfiguration } from '../../sim/check/quorum.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import { partText } from '../../sim/node/values.ts';
-import { copyJson } from '../realm/copy.ts';
+import { copyJson, copyOut } from '../realm/copy.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
 import { withoutProbes } from '../realm/instrument.ts';
 import type { GuestInput, Port, RequestMethod, Returned, TypedPort } from '../realm/realm.ts';
@@ -135,7 +135,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.typedPort = {
       disk: this.storage,
       snapshot: () => machine.snapshot() as unknown as Json,
-      restore: (state) => machine.restore(copyJson(state ?? null)),
+      restore: (state) => machine.restore(copyOut(state ?? null)),
       applied: (index, state) => this.follower.applied(index, state),
     };
     this.term = durable.term;
@@ -439,7 +439,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const { id, peers } = this.config;
     const to = serverNamed(name, peers, 'the receiver of a message');
     if (to === NONE) throw new TypeError(`the receiver of a message is ${describeValue(name)}`);
-    const body = copyJson(given ?? null);
+    const body = copyOut(given ?? null);
     if (to === id) {
       if (this.loop !== null && request === null) this.loop = { body, stack: captureStack() };
       this.loopbacks.push(toInput(id, { type: 'Other', body, call, claims: null }));
@@ -470,7 +470,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   store(key: string, value: unknown): WriteToken {
     const token = ++this.storage.token;
     this.storage.hasBackgroundWrites = true;
-    this.emit({ type: 'saveBlob', token, key, data: copyJson(value ?? null), background: true });
+    this.emit({ type: 'saveBlob', token, key, data: copyOut(value ?? null), background: true });
     return token;
   }
 
@@ -488,7 +488,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
         `the index to apply is ${describeValue(index)}; expected an integer of at least 1, or null`,
       );
     }
-    this.machine.apply(index, copyJson(command ?? null));
+    this.machine.apply(index, copyOut(command ?? null));
   }
 
   answer(returned: Returned): void {

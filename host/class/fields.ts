@@ -1,6 +1,7 @@
 /** Finds and reads fields in the messages and entries of a class, whose format is unknown. */
 import { NONE, type PeerId } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
+import { primitiveOf } from '../realm/boxes.ts';
 
 /** Field names, outermost first. */
 export type Path = readonly string[];
@@ -20,20 +21,22 @@ export function isObject(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null;
 }
 
+/** Bytes are read as text, and bigints as numbers. */
 export function valueAt(root: unknown, path: Path): unknown {
   let value = root;
   for (let i = 0; i < path.length; i++) value = isObject(value) ? value[path[i]!] : undefined;
-  return value;
+  return primitiveOf(value);
 }
 
 /** Lists the fields that are not objects, or are arrays. An array as the root counts as an object. */
 export function leavesOf(root: unknown, path: Path = []): Leaf[] {
   if (!isObject(root) || path.length > MAX_DEPTH) return [];
-  const leaves = Object.entries(root).flatMap(([name, value]) =>
-    isObject(value) && !Array.isArray(value)
+  const leaves = Object.entries(root).flatMap(([name, field]) => {
+    const value = primitiveOf(field);
+    return isObject(value) && !Array.isArray(value)
       ? leavesOf(value, [...path, name])
-      : [{ path: [...path, name], name, value }],
-  );
+      : [{ path: [...path, name], name, value }];
+  });
   return leaves.sort((a, b) => a.path.length - b.path.length);
 }
 

@@ -10,6 +10,8 @@ import { isTimeoutNow } from '../../sim/check/leader-messages.ts';
 import { structuralDigest } from '../../sim/node/commands.ts';
 import { partText } from '../../sim/node/values.ts';
 import { mix32 } from '../../sim/random/mix.ts';
+import { primitiveOf } from '../realm/boxes.ts';
+import { withPrimitives } from '../realm/copy.ts';
 import { isObject, leavesOf, valueAt, type Fields, type Path } from './fields.ts';
 
 export const KINDS = {
@@ -119,7 +121,7 @@ export class Form {
 
   private scan(fields: Fields, depth: number): void {
     for (const name in fields) {
-      const value = fields[name];
+      const value = primitiveOf(fields[name]);
       const named = shapeNamed(name);
       let shape = UNKNOWN;
       if (typeof value === 'boolean') {
@@ -300,7 +302,8 @@ export function digestMessage({ body, call }: ClassMessage): number {
 const MAX_VALUE_LENGTH = 60;
 
 /** The kind, followed by the class's own fields. */
-export function describeMessage({ type, body }: ClassMessage): string {
+export function describeMessage({ type, body: boxed }: ClassMessage): string {
+  const body = withPrimitives(boxed);
   const { tag } = new Form(body);
   const partsOf = (value: unknown, depth: number): string[] =>
     Object.entries(value as Fields).flatMap(([name, field]) => {

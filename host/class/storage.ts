@@ -13,7 +13,8 @@ import {
 import { describeValue, printable } from '../../lib/errors.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
-import { copyJson } from '../realm/copy.ts';
+import { primitiveOf } from '../realm/boxes.ts';
+import { copyOut, withPrimitives } from '../realm/copy.ts';
 import type { Disk } from '../realm/realm.ts';
 import type { StoredEntry, StoredSnapshot } from '../realm/runtime.ts';
 import { isObject, serverNamed, valueAt, type Fields, type Path } from './fields.ts';
@@ -38,7 +39,7 @@ type Entry = WithOriginal<LogEntry, StoredEntry>;
 
 /** Reads a stored command. */
 export function decode({ isText }: EntryFormat, stored: unknown): Command {
-  if (!isText || typeof stored !== 'string') return stored;
+  if (!isText || typeof stored !== 'string') return withPrimitives(stored);
   try {
     return JSON.parse(stored);
   } catch {
@@ -145,7 +146,7 @@ export class Storage implements Disk {
         message,
         stack = '',
       } = error instanceof Error ? error : new Error(String(error));
-      const entry = printable(JSON.stringify(original), 120);
+      const entry = printable(JSON.stringify(copyOut(original)), 120);
       this.writer.fail({
         name,
         message: `the option \`content\` threw for ${entry}: ${message}`,
@@ -203,7 +204,7 @@ export class Storage implements Disk {
     let same = Math.max(0, log.snapshotIndex + 1 - first);
     for (; same < objects.length && first + same <= log.lastIndex; same++) {
       const [object, old] = [objects[same]!, log.entryAt(first + same)!];
-      if (object?.term !== old.term) break;
+      if (primitiveOf(object?.term) !== old.term) break;
       if (object === sources[first + same]) continue;
       if (!sameContent(this.toEntry(object, false), old)) break;
       sources[first + same] = object;
@@ -222,9 +223,9 @@ export class Storage implements Disk {
   }
 
   private toEntry(object: unknown, isKept: boolean): Entry {
-    const original = (isKept ? copyJson(object ?? null) : object) as StoredEntry & Fields;
-    requireInteger('the `term` of an entry to store', original?.term, 1, Infinity);
-    const { term } = original;
+    const original = (isKept ? copyOut(object ?? null) : object) as StoredEntry & Fields;
+    const term = primitiveOf(original?.term);
+    requireInteger('the `term` of an entry to store', term, 1, Infinity);
     const content = this.readContent(original);
     if (content === null) return { term, kind: 'noop', original };
     if ('command' in content) return { term, command: content.command, original };
@@ -246,10 +247,10 @@ export class Storage implements Disk {
   }
 
   saveSnapshot(given: unknown, isBlocking: boolean): WriteToken {
-    const original = copyJson(given ?? null) as unknown as StoredSnapshot;
-    requireInteger('the `index` of a snapshot to store', original?.index, 0, Infinity);
-    requireInteger('the `term` of a snapshot to store', original.term, 0, Infinity);
-    const { index, term } = original;
+    const original = copyOut(given ?? null) as unknown as StoredSnapshot;
+    const [index, term] = [primitiveOf(original?.index), primitiveOf(original?.term)];
+    requireInteger('the `index` of a snapshot to store', index, 0, Infinity);
+    requireInteger('the `term` of a snapshot to store', term, 0, Infinity);
     const { log } = this;
     const configuration =
       original.configuration === undefined

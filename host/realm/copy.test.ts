@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { copyJson } from './copy.ts';
+import { copyIn, copyJson, copyOut, withPrimitives } from './copy.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
@@ -63,4 +64,38 @@ test('rejects a circular value', () => {
   const ring: Record<string, unknown> = {};
   ring['next'] = { ring };
   expect(() => copyJson(ring)).toThrow(/circular/i);
+});
+
+class Frame {
+  readonly payload = Buffer.from([0, 255, 34]);
+}
+
+test.each([
+  ['a Buffer', Buffer.from('xé').subarray(1)],
+  ['a long Uint8Array', Uint8Array.from({ length: 200_000 }, (_, i) => i % 251)],
+  ['bigints', { small: [-1n], large: 1n << 70n }],
+  [
+    'what only resembles a box',
+    [{ '<bigint>': '1', more: 2 }, { '<Buffer>': 1 }, { type: 'Buffer', data: [1] }],
+  ],
+])('%s crosses the boundary twice unchanged', (_, value) => {
+  const stored = roundTrip(copyOut(value));
+  expect(Object.getPrototypeOf(copyIn(stored))).toBe(Object.getPrototypeOf(value));
+  expect(isDeepStrictEqual(copyIn(stored), value)).toBe(true);
+});
+
+test('bytes are found in objects of a class and behind toJSON', () => {
+  const { payload } = new Frame();
+  const value = [new Frame(), { toJSON: () => ({ payload, id: 1n }) }];
+  expect(copyIn(copyOut(value))).toEqual([{ payload }, { payload, id: 1n }]);
+  expect(copyIn(JSON.parse('{"__proto__":0,"a":{"<bigint>":"1"}}'))).toHaveProperty('a', 1n);
+});
+
+test('equal bytes compare as equal, whatever holds them', () => {
+  const forms = [Buffer.from('ab'), Uint8Array.of(97, 98)].flatMap((bytes) => [
+    { bytes, id: 2n },
+    copyOut({ bytes, id: 2n }),
+  ]);
+  for (const form of forms) expect(withPrimitives(form)).toEqual({ bytes: 'ab', id: 2 });
+  expect(withPrimitives([(1n << 60n) + 1n])).toEqual(['1152921504606846977']);
 });

@@ -1,7 +1,7 @@
 /** One server inside a realm, from its start to its crash: its runtime, and its guest's inputs. */
 import type { Result } from '../files/syscalls.ts';
 import { Calls } from './calls.ts';
-import { copyJson } from './copy.ts';
+import { copyIn, copyJson } from './copy.ts';
 import { isBug, messageOf } from './errors.ts';
 import { EventLoop } from './event-loop.ts';
 import type { FilePort } from './file-port.ts';
@@ -105,7 +105,7 @@ export class Incarnation {
       case 'call':
         return this.serve(input);
       case 'reply':
-        return this.calls.settle(input.call, copyJson(input.body ?? null));
+        return this.calls.settle(input.call, copyIn(input.body ?? null));
       case 'request':
         return this.request(input);
       case 'timer':
@@ -145,7 +145,7 @@ export class Incarnation {
     const { guest } = this;
     if (guest === undefined) return;
     if (guest.receive === undefined) throw new TypeError('the adapter has no `receive`');
-    guest.receive(from, copyJson(message ?? null));
+    guest.receive(from, copyIn(message ?? null));
   }
 
   private serve({ from, body, envelope }: Input<'call'>): void {
@@ -155,7 +155,7 @@ export class Incarnation {
     const method = guest.answer === undefined ? 'receive' : 'answer';
     if (guest[method] === undefined) throw new TypeError('the adapter has no `receive`');
     // A throw or rejection is reported as a failure of this server, like any other.
-    void JobPromise.resolve(guest[method](from, copyJson(body ?? null))).then(
+    void JobPromise.resolve(guest[method](from, copyIn(body ?? null))).then(
       (reply: unknown) => this.port.reply(from, reply ?? null, envelope),
       (error: unknown) => this.loop.fail(error, isBug(error) ? '' : REJECTION_HINT),
     );
@@ -207,7 +207,7 @@ export class Incarnation {
   private createRuntime(): ClassRuntime {
     const { port, calls } = this;
     const { id, peers, bootstrap, disk, callTimeoutMs, options } = this.start;
-    const copies = copyJson({ peers, bootstrap, disk, options }) as unknown as ClassRuntime;
+    const copies = copyIn({ peers, bootstrap, disk, options }) as unknown as ClassRuntime;
     return {
       id,
       peers: copies.peers,
@@ -256,7 +256,7 @@ function isThenable(value: unknown): boolean {
 }
 
 function copy<T>(value: T): T {
-  return value === undefined ? value : (copyJson(value) as T);
+  return value === undefined ? value : (copyIn(value) as T);
 }
 
 const PORT = Symbol('port');

@@ -98,7 +98,8 @@ export interface Runtime {
 
 /**
  * The runtime of an adapter that keeps the term, the vote and the log in `storage` or `syncStorage`,
- * where the checks can read them. Messages may be any value that survives `JSON.stringify`.
+ * where the checks can read them. Messages, entries and snapshots are copied as JSON, except that a
+ * Buffer, a Uint8Array or a bigint keeps its type.
  */
 export interface ClassRuntime<Entry extends StoredEntry = Unchecked> extends Runtime {
   /** All servers but this one. */
@@ -172,7 +173,9 @@ export interface ClassShown {
    * With the option `files`: the entries after the snapshot, as the server has them in memory. Only
    * `length` and a few entries are read in a step, so return the array itself and not a copy.
    */
-  readonly log?: { readonly length: number; at(offset: number): StoredEntry | undefined } | undefined;
+  readonly log?:
+    | { readonly length: number; at(offset: number): StoredEntry | undefined }
+    | undefined;
   /** The index of the first entry of `log`. Default: the one after the snapshot. */
   readonly firstIndex?: number | undefined;
   /** With `log`: where the newest snapshot ends, if there is one. */
