@@ -64,7 +64,13 @@ export interface HostOptions extends DesignDeclarations {
    */
   readonly options?: OptionSpecs;
   /**
-   * Substitutes for modules that a realm lacks, such as `fs`, by module name. Each is a file or
+   * Gives each server simulated files under `node:fs`, in place of the runtime's `storage`. A crash
+   * kills the process between any two system calls. With `power` it may also drop or tear what was not
+   * synced. `auto` is `power` if the class syncs in a run without faults, and otherwise `kill`.
+   */
+  readonly files?: 'auto' | 'kill' | 'power';
+  /**
+   * Substitutes for modules that a realm lacks, such as `net`, by module name. Each is a file or
    * package resolved from the entry, or false for an empty module.
    */
   readonly stubs?: Stubs;
@@ -113,7 +119,7 @@ export type HostedPeer = Peer<Hosted, HostedMessage>;
 export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
   const entry = entryOf(options);
   warnOfIgnored(options);
-  const scripts = await bundleGuest(entry, options.stubs ?? {});
+  const scripts = await bundleGuest(entry, options.stubs ?? {}, { files: options.files !== undefined });
   registerBundle(entry, scripts);
   if (options.engine !== 'quickjs') return hostInNode(scripts, options);
   const missing = missingNames(scripts.guest);
@@ -132,7 +138,7 @@ hostRaft.sync = (options: HostOptions): HostedPeer => {
   warnOfIgnored(options);
   const { engine = 'node', stubs = {} } = options;
   argumentsOf('hostRaft.sync').that('engine', engine, engine === 'node', "'node'");
-  const scripts = bundleGuestSync(entry, stubs);
+  const scripts = bundleGuestSync(entry, stubs, { files: options.files !== undefined });
   registerBundle(entry, scripts);
   return hostInNode(scripts, options);
 };
@@ -143,6 +149,7 @@ const OPTION_NAMES: OptionNames<HostOptions> = {
   acknowledges: true,
   service: true,
   options: true,
+  files: true,
   stubs: true,
   engine: true,
   isolate: true,
@@ -173,6 +180,11 @@ function entryOf(options: HostOptions): string {
   const check = argumentsOf('hostRaft').object('options', options);
   const { entry, engine = 'node' } = options;
   check.that('engine', engine, engine === 'node' || engine === 'quickjs', "'node' or 'quickjs'");
+  const { files } = options;
+  if (files !== undefined) {
+    check.that('files', files, ['auto', 'kill', 'power'].includes(files), "'auto', 'kill' or 'power'");
+    check.that('engine', engine, engine === 'node', "'node', which the option `files` needs");
+  }
   for (const name of ['kind', 'claims', 'timer', 'content'] as const) {
     if (options[name] !== undefined) check.function(name, options[name]);
   }

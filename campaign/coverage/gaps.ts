@@ -34,6 +34,8 @@ export interface Gaps {
   readonly invariants: readonly string[];
   /** Features of the scenario that cannot be exercised on this peer. */
   readonly features: readonly ScenarioFeature[];
+  /** A kind of crash that was left out for this peer, with the reason. */
+  readonly crashes?: string | undefined;
   /** The number of runs in which some answers to clients were not checked. */
   readonly undecided: number;
   /** Whether the scenario carries a planted bug that was not found. */
@@ -126,6 +128,7 @@ export function findGaps(
         : [];
     }),
     features: missingFeatures(scenario, totals),
+    crashes: peer.adapterTraits?.files?.untested,
     undecided,
     plantedBugMissed: planted && totals.violations === 0,
     blindRegressions: blind,
@@ -156,7 +159,8 @@ export function listGaps(gaps: Gaps, scenario: string): readonly Gap[] {
     const text = `${what}: ${printable(abridge(names, max))}`;
     if (names.length > 0) list.push({ count: plural(names.length, unit), text });
   };
-  const { features, undecided } = gaps;
+  const { features, crashes, undecided } = gaps;
+  if (crashes !== undefined) list.push({ count: 'power loss', text: crashes, isOfPeer: true });
   if (features.length > 0) {
     const inputs = features.filter((feature) => feature !== 'snapshots');
     const lacks = [

@@ -22,6 +22,7 @@ import {
 import type { Conventions } from './class-server.ts';
 import { learnCommands, learnWrites } from './entries.ts';
 import { leavesOf, valueAt, type Leaf, type Path } from './fields.ts';
+import { FileServer } from './file-server.ts';
 import {
   Form,
   KINDS,
@@ -38,12 +39,15 @@ import type { Timer } from './timers.ts';
 
 export interface Overrides extends MessageOverrides {
   readonly service?: Service | undefined;
+  readonly files?: 'auto' | 'kill' | 'power' | undefined;
   readonly content?: EntryFormat['override'];
   readonly timer?: ((delayMs: number) => TimerMeaning | null | undefined) | undefined;
 }
 
 export interface Calibration {
   readonly usesStorage: boolean;
+  /** Whether a class with files has used the runtime's storage too. */
+  readonly usesBoth: boolean;
   readonly conventions: Conventions;
   /** The optional methods of the guest. */
   readonly methods: readonly RequestMethod[];
@@ -63,6 +67,7 @@ export interface Calibration {
   /** Whether the adapter has returned a guest. */
   readonly hasStarted: boolean;
   readonly showsCommit: boolean;
+  readonly showsVote: boolean;
   readonly showsMatch: boolean;
   readonly showsLeader: boolean;
   readonly showsConfiguration: boolean;
@@ -91,13 +96,14 @@ export function calibrate(
   const vocabulary = new Vocabulary(overrides);
   const entries: EntryFormat = { path: ['command'], isText: false, override: overrides.content };
   const { service = ownStore() } = overrides;
-  const initial = {
+  const initial: Conventions = {
     vocabulary,
     entries,
     timerMeaning: () => null,
     usPerMs: 1_000,
     service,
     executes: false,
+    files: overrides.files && { losesPower: false },
   };
   const run = new LearningRun(realms, initial, settings);
   let hasEnded = false;
@@ -112,10 +118,17 @@ export function calibrate(
   const entryNote = store === undefined ? learnCommands(run, entries) : store.note;
   const readings = learnMessages(run, vocabulary);
   const timing = learnTimers(run, overrides.timer);
-  const conventions = { ...initial, timerMeaning: timing.meaningOf, usPerMs: timing.usPerMs };
+  const withFiles = servers.filter((each) => each instanceof FileServer);
+  const losesPower =
+    overrides.files === 'auto'
+      ? withFiles.some(({ files }) => files.hasSynced)
+      : overrides.files === 'power';
+  const files = initial.files && { ...initial.files, losesPower };
+  const conventions = { ...initial, timerMeaning: timing.meaningOf, usPerMs: timing.usPerMs, files };
+  const hasLog = files?.showsLog !== false;
   const methods = servers[0]?.methods ?? [];
   const initialMembers =
-    usesStorage && problem === null && methods.includes('reconfigure')
+    usesStorage && problem === null && hasLog && methods.includes('reconfigure')
       ? learnMembers(new LearningRun(realms, run.conventions, settings), bounded)
       : undefined;
   const find = (kind: Kind, has: (reading: Reading) => unknown): Reading | undefined =>
@@ -142,9 +155,9 @@ export function calibrate(
       kinds.has(kind as Kind) ? [] : `which message is ${kind} (option \`kind\`)`,
     ),
     !readsVotes && 'which replies grant a vote (option `claims`)',
-    !readsAcknowledgements && 'what a reply acknowledges (option `claims`)',
+    !readsAcknowledgements && hasLog && 'what a reply acknowledges (option `claims`)',
     ...timing.unlearned,
-    entryNote === null && 'where an entry holds its command (option `content`)',
+    entryNote === null && hasLog && 'where an entry holds its command (option `content`)',
   ].filter((each) => each !== false);
   const learned = [
     [...kinds].filter((kind) => KINDS[kind] !== null).join(', '),
@@ -168,6 +181,7 @@ export function calibrate(
   ];
   return {
     usesStorage,
+    usesBoth: withFiles.some(({ usesBoth }) => usesBoth),
     conventions,
     methods,
     initialMembers,
@@ -183,6 +197,7 @@ export function calibrate(
     hasStarted: servers.some(({ shown }) => shown !== null),
     hasFailed: hasEnded && problem !== null,
     showsCommit: shows('commitIndex'),
+    showsVote: shows('votedFor'),
     showsMatch: shows('matchIndex'),
     showsLeader: shows('leader'),
     showsConfiguration: shows('configuration'),

@@ -50,7 +50,7 @@ export interface Conventions {
   /** Whether the guest has `execute`. If that is not known yet, it is set when the guest has started. */
   executes: boolean;
   /** Present if the class has files. `showsLog` is set when the guest first shows its state. */
-  readonly files?: { readonly losesPower: boolean; showsLog: boolean } | undefined;
+  readonly files?: { readonly losesPower: boolean; showsLog?: boolean } | undefined;
 }
 
 const numbered = (name: string, count: number): string[] =>
@@ -73,6 +73,8 @@ const MAX_LOOPBACKS = 10_000;
 /** The senders of the last of them are recorded, because they are the ones that repeat. */
 const TRACED_LOOPBACKS = 50;
 
+export const EMPTY_DISK: Durable = { term: 0, votedFor: NONE, snapshot: null, entries: [] };
+
 const ROLES = new Map<unknown, Role>();
 
 export class ClassServer extends HostedServer<ClassMessage> implements Port, Writer, Applier {
@@ -83,8 +85,8 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   usesStorage = false;
   /** The last result of `show`. It is null until the guest has started. */
   shown: ClassShown | null = null;
-  private readonly conventions: Conventions;
-  private readonly machine: StateMachine;
+  protected readonly conventions: Conventions;
+  protected readonly machine: StateMachine;
   /** Takes the place of `machine` if the class runs its own store. */
   readonly follower: StoreFollower;
   private readonly typedPort: TypedPort;
@@ -240,11 +242,10 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     }
     this.loop = null;
     this.hasRun = false;
-    const { effects, storage } = this;
+    const { effects } = this;
     this.shown = this.realm.show();
     if (this.shown !== null) this.read(this.shown);
-    // A class that queues its writes may act on entries before it passes them to the storage.
-    const mayLag = storage.durableToken < storage.token;
+    const { mayLag } = this;
     const isShown = this.conventions.executes
       ? this.followStore(mayLag)
       : this.followMachine(mayLag);
@@ -266,6 +267,15 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.arm();
   }
 
+  /** A class that queues its writes may act on entries before it passes them to the storage. */
+  protected get mayLag(): boolean {
+    return this.storage.durableToken < this.storage.token;
+  }
+
+  get hidesLog(): boolean {
+    return false;
+  }
+
   private loopError(): Error {
     const stack = guestLinesIn(this.loop?.stack);
     const text = `sends ${partText(this.loop?.body, 120)} to itself`;
@@ -277,7 +287,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     });
   }
 
-  private readMessage(sent: Outgoing): ClassMessage {
+  protected readMessage(sent: Outgoing): ClassMessage {
     const { vocabulary } = this.conventions;
     const message = vocabulary.read(sent, this.config.id, this.storage);
     const { type, call, claims } = message;
@@ -320,7 +330,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.emit({ type: 'callReturned', id, outcome, reason, call, output });
   }
 
-  private read(shown: ClassShown): void {
+  protected read(shown: ClassShown): void {
     const { peers, storage } = this;
     const { term, votedFor, commitIndex = 0 } = shown;
     if (!Number.isSafeInteger(commitIndex) || commitIndex < 0) {

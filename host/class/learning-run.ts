@@ -4,10 +4,8 @@
  * it provokes refusals, which a cluster without faults never sends.
  */
 import {
-  NONE,
   type AnyInput,
   type Configuration,
-  type Durable,
   type Effect,
   type OptionValues,
   type PeerConfig,
@@ -17,10 +15,12 @@ import {
 } from '../../contract/index.ts';
 import { serviceInput } from '../../sim/clients/replicated.ts';
 import { commandOf, requestOf } from '../../sim/node/clients.ts';
+import { isWrite } from '../../sim/node/disk.ts';
 import { StepRandom, StepTime } from '../../sim/random/step-sources.ts';
 import type { Realms } from '../realm/realm.ts';
-import { ClassServer, type Conventions } from './class-server.ts';
+import { EMPTY_DISK, type ClassServer, type Conventions } from './class-server.ts';
 import { leavesOf, type Fields } from './fields.ts';
+import { createServer } from './file-server.ts';
 import { Form, REPLIES, type ClassMessage, type Kind } from './messages.ts';
 import { FLUSH, type Timer } from './timers.ts';
 
@@ -69,7 +69,6 @@ const ALL_VOTE: Members = {
   peers: PEERS,
   bootstrap: { voters: PEERS, outgoing: [], learners: [] },
 };
-const EMPTY_DISK: Durable = { term: 0, votedFor: NONE, snapshot: null, entries: [] };
 /** How many commands are proposed at once, at each heartbeat. */
 const BURSTS = [0, 1, 0, 2, 0, 0, 1, 0, 0, 0];
 export const COMMANDS = [1, 2, 3, 4].map((sequence) => commandOf(1, sequence));
@@ -225,7 +224,7 @@ export class LearningRun {
         options,
         sharedClock,
       } as unknown as PeerConfig;
-      const server = new ClassServer(this.configs[id], EMPTY_DISK, this.conventions);
+      const server = createServer(this.configs[id], EMPTY_DISK, this.conventions);
       server.realm = this.realms.create(server);
       this.servers[id] = server;
       this.act(id, null, null);
@@ -324,7 +323,7 @@ export class LearningRun {
         if (effect.type === 'send') sent.push(effect);
         else if (!this.isProvoking) this.note(effect);
       }
-      const token = effects.findLast((effect) => 'token' in effect)?.token;
+      const token = effects.findLast(isWrite)?.token;
       const flushes = (server.timers.queues.get(FLUSH)?.running ?? null) !== null;
       if (token !== undefined) next = { type: 'persisted', token };
       else next = flushes ? { type: 'timer', timer: FLUSH } : null;

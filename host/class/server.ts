@@ -130,7 +130,7 @@ export abstract class HostedServer<M extends PeerMessage> {
     return this.config.sharedClock?.nowUs ?? 0;
   }
 
-  private get sharedMs(): number {
+  protected get sharedMs(): number {
     return Math.floor(this.sharedUs / this.usPerMs);
   }
 

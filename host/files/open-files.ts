@@ -77,6 +77,11 @@ export class OpenFiles {
     }
   }
 
+  /** The path under which a descriptor was opened, for reports. */
+  pathOf(fd: number): string {
+    return this.descriptors[fd]?.path ?? `descriptor ${fd}`;
+  }
+
   private perform(call: Syscall): Value | void {
     switch (call.op) {
       case 'open':

@@ -6,7 +6,7 @@ import { isBug, messageOf } from './errors.ts';
 import { EventLoop } from './event-loop.ts';
 import type { FilePort } from './file-port.ts';
 import { JobPromise, origins } from './promises.ts';
-import { OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
+import { EPOCH_MS, OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
 import type {
   ClassBoot,
   ClassGuest,
@@ -26,9 +26,6 @@ interface PendingWrite {
   readonly promise: JobPromise;
   readonly done: (nothing: undefined) => void;
 }
-
-/** A clock that starts at 0 would make every time that a class initialises with 0 look recent. */
-const EPOCH_MS = 1_700_000_000_000;
 
 const REJECTION_HINT =
   '; if your transport sends such errors to the caller, catch them in `receive` and return a value';

@@ -26,6 +26,9 @@ const SIMULATED = 'Date, Promise, clearInterval, clearTimeout, console, setInter
  */
 export const READ_GLOBALS = `let { ${BUILT_IN}, ${SIMULATED} } = globalThis; () => [${BUILT_IN}, ${SIMULATED}];`;
 
+/** A clock that starts at 0 would make every time that a class initialises with 0 look recent. */
+export const EPOCH_MS = 1_700_000_000_000;
+
 export interface Script {
   /** Its name in stack traces. */
   readonly path: string;

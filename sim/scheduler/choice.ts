@@ -10,7 +10,7 @@ import {
   worldEvent,
   type SimEvent,
 } from '../node/events.ts';
-import type { Decision, MessageName } from '../schedule/decision.ts';
+import { survivalOf, type Decision, type MessageName } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import { snapshotEvent } from '../node/capture.ts';
 import {

@@ -19,7 +19,7 @@ const begin = (name: Name, args: readonly unknown[]): Steps =>
   (FUNCTIONS[name] as (...args: readonly unknown[]) => Steps)(...args);
 
 const stamped = (call: Syscall, tag: string | undefined): Syscall =>
-  Object.assign(call, { tag, timeMs: Date.now() });
+  Object.assign(call, { tag });
 
 function resume(steps: Steps, call: Syscall, result: Result): IteratorResult<Syscall, unknown> {
   if ('value' in result) return steps.next(result.value);
