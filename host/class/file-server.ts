@@ -1,0 +1,152 @@
+/** A server whose class keeps its state in files. The checks read what it shows in place of its disk. */
+import type {
+  AnyInput,
+  DesignChoice,
+  Durable,
+  Effect,
+  PeerConfig,
+  PeerView,
+} from '../../contract/index.ts';
+import { LogImage } from '../../sim/node/log-image.ts';
+import type { Result } from '../files/syscalls.ts';
+import { EPOCH_MS, type TypedPort } from '../realm/realm.ts';
+import type { ClassShown } from '../realm/runtime.ts';
+import { ClassServer, EMPTY_DISK, type Conventions } from './class-server.ts';
+import { FileSystem } from './file-system.ts';
+import { Journal } from './journal.ts';
+import type { ClassMessage, Outgoing } from './messages.ts';
+import { ShownLog } from './shown-log.ts';
+import { UNSEEN } from './state-machine.ts';
+import { Storage } from './storage.ts';
+
+export function createServer(
+  ...args: ConstructorParameters<typeof ClassServer>
+): ClassServer | FileServer {
+  return args[2].files === undefined ? new ClassServer(...args) : new FileServer(...args);
+}
+
+export class FileServer extends ClassServer {
+  readonly files: FileSystem;
+  /** Whether the class has also used `storage`, `syncStorage` or `store`. */
+  usesBoth = false;
+  override usesStorage = true;
+  private readonly shownLog = new ShownLog(this.storage, this.machine);
+  /** What the server had in memory before its crash. Null once it has shown what it recovered. */
+  private previous: Durable | null;
+  /** What it has applied until then. */
+  private readonly early: Effect<never>[] = [];
+  private isStarting = true;
+  private hasPeeked = false;
+  private readonly port: TypedPort = Object.defineProperty({ ...super.typed() }, 'disk', {
+    get: () => this.store(),
+  });
+
+  constructor(
+    config: PeerConfig,
+    durable: Durable,
+    conventions: Conventions,
+    design?: readonly DesignChoice[],
+  ) {
+    super(config, EMPTY_DISK, conventions, design);
+    this.previous = durable;
+    const journal = (durable.files as Journal) ?? new Journal(conventions.files!.losesPower);
+    this.files = new FileSystem(journal, this, this.isRead('origins'));
+  }
+
+  override get hidesLog(): boolean {
+    return this.conventions.files!.showsLog === false;
+  }
+
+  protected override get mayLag(): boolean {
+    return this.shown === null || (this.files.isBusy && !this.hidesLog);
+  }
+
+  protected override handle(input: AnyInput<ClassMessage>): void {
+    super.handle(input);
+    if (input.type === 'persisted') this.files.persisted(input.token);
+  }
+
+  protected override afterStep(): void {
+    if (this.isStarting) this.files.finishStart();
+    this.isStarting = false;
+    super.afterStep();
+    this.files.submit();
+    this.hasPeeked = false;
+  }
+
+  protected override read(shown: ClassShown): void {
+    const { storage, previous } = this;
+    const { log } = storage;
+    this.conventions.files!.showsLog ??= 'log' in shown;
+    super.read(shown);
+    this.previous = null;
+    if (previous !== null) {
+      // The simulator takes the first writes for the whole state, so even an empty one is written.
+      storage.term = -1;
+      log.copyFrom(new LogImage());
+    }
+    storage.saveState(shown.term, shown.votedFor, true);
+    if (!this.hidesLog) this.shownLog.follow(shown);
+    else if (this.conventions.executes) {
+      const { commitIndex = this.follower.appliedIndex } = shown;
+      while (log.lastIndex < commitIndex) log.append(log.lastIndex, [UNSEEN], 1);
+    }
+    if (previous !== null) for (const effect of this.early.splice(0)) this.emit(effect);
+  }
+
+  peek(show: () => ClassShown | undefined, isSnapshot: boolean): void {
+    if (this.hidesLog || (this.hasPeeked && !isSnapshot)) return;
+    if (this.previous === null) {
+      this.hasPeeked = true;
+      this.shownLog.peek(show()!);
+    } else if (isSnapshot) {
+      // It compacts while it recovers. What it has applied is committed, and so is in its former log.
+      this.storage.log.copyFrom(new Storage(this.previous, this.conventions.entries, this).log);
+    }
+  }
+
+  /** Whether a term or a vote is durable is unknown, so a message claims all that it says. */
+  protected override readMessage(sent: Outgoing): ClassMessage {
+    return super.readMessage({ ...sent, safe: this.storage.safe });
+  }
+
+  override view(): PeerView {
+    const view = super.view();
+    if (!this.hidesLog) return view;
+    if (this.conventions.executes) return { ...view, progress: null };
+    const { appliedLog: log, handed: commitIndex } = this.machine;
+    return { ...view, log, commitIndex, progress: null };
+  }
+
+  override emit(effect: Effect<never>): void {
+    if ('token' in effect && effect.type !== 'saveBlob') {
+      super.emit({ ...effect, token: 0, isInstant: true });
+    } else if (this.previous !== null && effect.type.startsWith('apply')) this.early.push(effect);
+    else super.emit(effect);
+  }
+
+  override compacting(data: unknown, index: number, term: number): unknown {
+    if (this.conventions.executes) return super.compacting(data, index, term);
+    return this.machine.compactUnread(index);
+  }
+
+  dateMs(isRead: boolean): number {
+    if (this.config.sharedClock === undefined) return EPOCH_MS;
+    return EPOCH_MS + (isRead ? this.nowMs() : this.sharedMs);
+  }
+
+  returned(id: number, result: Result): void {
+    this.run({ kind: 'returned', id, result });
+  }
+
+  override typed(): TypedPort {
+    return this.port;
+  }
+
+  override store(): never {
+    const error = new TypeError('with `files`, the runtime has no `storage`, `syncStorage` or `store`');
+    this.usesBoth = true;
+    this.fail({ name: error.name, message: error.message, stack: error.stack ?? '' });
+    throw error;
+  }
+}
