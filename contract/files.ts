@@ -1,4 +1,5 @@
 /** What the simulator needs to know about a class that keeps its state in files of its own. */
+import type { SourceLocation } from './source.ts';
 
 /** What a power loss undoes. It fits any files: excessive counts and unknown paths do no harm. */
 export interface PowerLoss {
@@ -26,6 +27,19 @@ export interface StoredFiles {
   typicalLosses(): readonly PowerLoss[];
   /** The files after a crash. `interrupted` is the first {@link FileWrite.call} that is lost, if any. */
   crashed(loss: PowerLoss | undefined, interrupted: unknown): StoredFiles;
+  /** For each crash so far, the calls since the previous one and any others that it has undone. */
+  crashes(): readonly (readonly FileCall[])[];
+}
+
+/** A system call before a crash. @internal */
+export interface FileCall {
+  readonly text: string;
+  /** What the crash did to it, such as `lost`. Absent if it survived. */
+  readonly fate?: string;
+  /** The higher, the more likely its fate explains a failure. 0 if it cannot. */
+  readonly harm: number;
+  /** Its stack, innermost first, then those of the calls that it has followed. Empty unless recorded. */
+  readonly stacks: () => SourceLocation[][];
 }
 
 /** Makes a `saveBlob` stand for a system call. @internal */
@@ -36,6 +50,8 @@ export interface FileWrite {
   readonly call: unknown;
   /** Whether it takes a fraction of the disk's latency. */
   readonly isQuick: boolean;
+  /** One in this many changes of the incarnation has been of its kind. */
+  readonly rarity: number;
 }
 
 /** The type of `AdapterTraits.files`. @internal */

@@ -49,6 +49,8 @@ export interface Condition extends SourceLocation {
 export interface SourceRequest {
   readonly event: number;
   readonly focus?: Focus | undefined;
+  /** @internal The stacks of a file call (see `FileCall`), which then is the line that is wanted. */
+  readonly stacks?: readonly (readonly SourceLocation[])[] | undefined;
 }
 
 /** Returns the line for each request, or null where it is unknown. It never throws. */

@@ -56,6 +56,9 @@ const TIMED: Mix = [
   [{ draw: drawBriefIsolations }, 1],
 ];
 
+/** A class with files needs crashes during its compactions, which few walks are long enough to reach. */
+const BUSY_FILES: Mix[number] = [{ draw: drawBusyFiles }, 30];
+
 /**
  * The relative frequency of clusters of 1, 2, 3, ... servers. Most bugs need only three, and a small
  * cluster reaches them in fewer events, because one vote or one acknowledgement makes a quorum.
@@ -81,7 +84,9 @@ export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSc
   const walks = peers <= 3 ? SMALL_CLUSTERS : LARGE_CLUSTERS;
   const calm = peer.design?.includes('fault-free-progress') ? drawCalm(peer, seed, peers) : null;
   if (calm !== null) return calm;
-  const generator = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : walks);
+  const mix = peer.needs?.includes('clock') === true ? TIMED : walks;
+  const hasFiles = peer.adapterTraits?.files !== undefined;
+  const generator = pickFrom(draw, hasFiles ? [...walks, BUSY_FILES] : mix);
   const adapted = adaptToPeer(peer, seed, generator.draw(seed, peers));
   const drawn =
     peer.adapterTraits?.isBlocking === true && generator !== traffic
@@ -205,6 +210,19 @@ function drawDeposedLeaders(seed: Seed, peers: number): GeneratedSchedule {
     adversaries: [{ name: 'isolate-committer', chancePpm: 300_000, forUs: 400 * MS }],
   };
   return shortened({ config, faults: [] }, 5_000 * MS, null);
+}
+
+/** Clients keep writing, and servers crash between their system calls and soon restart. */
+function drawBusyFiles(seed: Seed, peers: number): GeneratedSchedule {
+  const draw = new Sequence(seed, 'busy files');
+  const [chancePpm, forUs] = [draw.pick([1_000, 3_000]), draw.pick([5, 100]) * MS];
+  const config: SimulationConfig = {
+    ...CALM_CONFIG,
+    peers,
+    clients: { ...CALM_CONFIG.clients, count: 2, thinkMinUs: 5 * MS, thinkMaxUs: 30 * MS, timeoutUs: 100 * MS },
+    adversaries: [{ name: 'crash-mid-write', chancePpm, forUs }],
+  };
+  return shortened({ config, faults: [] }, 1_500 * MS, draw);
 }
 
 /** Leaders are cut off while clients read, on clocks that use all of their tolerance. */

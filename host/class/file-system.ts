@@ -8,7 +8,8 @@ import type { Effect, WriteToken } from '../../contract/index.ts';
 import { OpenFiles } from '../files/open-files.ts';
 import type { Result, Syscall } from '../files/syscalls.ts';
 import type { FileCalls } from '../realm/realm.ts';
-import { describeChange, type Begun, type Done, type Journal, type Site } from './journal.ts';
+import { describeChange } from './crash-records.ts';
+import type { Begun, Done, Journal, Site } from './journal.ts';
 import { captureStack } from './server.ts';
 
 /** The server that owns the files. */
@@ -30,6 +31,8 @@ interface Waiting {
 
 /** A class that makes more asynchronous calls than this as it starts is taken to have started. */
 const MAX_STARTING_CALLS = 100_000;
+/** Each of the class's asynchronous functions takes several frames. */
+const MAX_FRAMES = 48;
 
 export class FileSystem implements FileCalls {
   private readonly open: OpenFiles;
@@ -39,6 +42,9 @@ export class FileSystem implements FileCalls {
   /** The asynchronous calls that have not acted yet. The first ones each have one of `tokens`. */
   private readonly waiting: Waiting[] = [];
   private readonly tokens: WriteToken[] = [];
+  /** The number of changes so far, and that of each kind. */
+  private changes = 0;
+  private readonly counts = new Map<string, number>();
   /** By tag. Null unless the run is recorded. */
   private readonly sites: Site[] | null;
   /** The site of the call whose result the class is handling. */
@@ -61,7 +67,7 @@ export class FileSystem implements FileCalls {
   }
 
   site(): string | undefined {
-    return this.sites?.push({ stack: captureStack(), follows: this.resumed }).toString();
+    return this.sites?.push({ stack: captureStack(MAX_FRAMES), follows: this.resumed }).toString();
   }
 
   call(call: Syscall): Result {
@@ -79,7 +85,7 @@ export class FileSystem implements FileCalls {
       const { call, begun } = waiting[tokens.length]!;
       const token = ++this.token;
       tokens.push(token);
-      const file = { after: null, call: begun, isQuick: !call.op.endsWith('sync') };
+      const file = { after: null, call: begun, isQuick: !call.op.endsWith('sync'), rarity: 1 };
       const write = { type: 'saveBlob', token, key: begun.path, data: '', file } as const;
       this.process.emit({ ...write, says: `${call.op} ${begun.path}`, background: true });
     }
@@ -119,6 +125,14 @@ export class FileSystem implements FileCalls {
     this.resumed = undefined;
   }
 
+  /** Counts a change. Files whose names differ only in numbers are of one kind. */
+  private rarityOf({ op, path }: Done): number {
+    const kind = op + path.replace(/\d[^/]*/g, '');
+    const count = (this.counts.get(kind) ?? 0) + 1;
+    this.counts.set(kind, count);
+    return Math.floor(++this.changes / count);
+  }
+
   private describe(call: Syscall): Begun {
     const path = 'path' in call ? call.path : this.open.pathOf(call.fd);
     return { op: call.op, path, site: this.sites?.[Number(call.tag) - 1] };
@@ -135,7 +149,7 @@ export class FileSystem implements FileCalls {
         key: change.path,
         data: change.op === 'write' ? change.bytes : '',
         says: describeChange(change),
-        file: { after: this.journal, call: begun, isQuick: false },
+        file: { after: this.journal, call: begun, isQuick: false, rarity: this.rarityOf(change) },
         isInstant: !blocks,
       });
     }

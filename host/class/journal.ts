@@ -2,12 +2,12 @@
  * The history of a server's files. It is an immutable linked list, so that disks, checkpoints and
  * pending writes share it, and a system call adds to it in constant time.
  */
-import type { PowerLoss, StoredFiles } from '../../contract/index.ts';
-import { plural } from '../../record/format/format.ts';
+import type { FileCall, PowerLoss, StoredFiles } from '../../contract/index.ts';
 import { another } from '../../sim/random/choose.ts';
 import { drawPowerLoss } from '../files/power-loss.ts';
 import type { Change, Syscall } from '../files/syscalls.ts';
 import { Volume } from '../files/volume.ts';
+import { recordCrash } from './crash-records.ts';
 
 /** A system call that has changed the files. */
 export type Done = Exclude<Change, { readonly op: 'power' }>;
@@ -101,22 +101,31 @@ export class Journal implements StoredFiles {
     return [...distinct.values()].filter((each) => !isHarmless(each));
   }
 
+  crashes(): FileCall[][] {
+    const volume = new Volume();
+    const calls = new Map<Done, Begun | undefined>();
+    const recent: Done[] = [];
+    const records: FileCall[][] = [];
+    for (const { item, call } of this.items()) {
+      replay(volume, item);
+      if (item.op === 'crash') {
+        records.push(recordCrash(item, item.loss ? volume.damage : [], calls, recent.splice(0)));
+      } else {
+        calls.set(item, call);
+        recent.push(item);
+      }
+    }
+    return records;
+  }
+
   crashed(loss: PowerLoss | undefined, interrupted: Begun | undefined): Journal {
     return this.with({ op: 'crash', loss, interrupted });
   }
 }
 
-export function replay(volume: Volume, item: Done | Crash): void {
+function replay(volume: Volume, item: Done | Crash): void {
   if (item.op !== 'crash') volume.apply(item);
   else if (item.loss !== undefined) volume.apply({ op: 'power', loss: item.loss });
-}
-
-/** For example `write 40 bytes to /data/wal`. */
-export function describeChange(change: Done): string {
-  const { op, path } = change;
-  if (op === 'write') return `write ${plural(change.bytes.length, 'byte')} to ${path}`;
-  if (op === 'truncate') return `truncate ${path} to ${plural(change.size, 'byte')}`;
-  return op === 'rename' ? `rename ${path} to ${change.to}` : `${op} ${path}`;
 }
 
 function isHarmless({ names = 0, files = [] }: PowerLoss): boolean {

@@ -188,9 +188,9 @@ export abstract class HostedServer<M extends PeerMessage> {
 }
 
 /** Must be called while the guest calls its host. The stack is only formatted when it is read. */
-export function captureStack(): Error {
+export function captureStack(frames = MAX_FRAMES): Error {
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = MAX_FRAMES;
+  Error.stackTraceLimit = frames;
   const error = new Error('called here');
   Error.stackTraceLimit = stackTraceLimit;
   return error;

@@ -4,6 +4,7 @@ import type { SourceAction, SourceLocation } from '../../contract/index.ts';
 import { withSources, type Conflict } from '../../record/cause/conflict.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Focus, SourceExcerpt, SourceRequest } from '../../record/source.ts';
+import { callSiteOf } from './call-site.ts';
 import { collectNotes } from './collect.ts';
 import { decidingFrame, isUnawaited } from './deciding-frame.ts';
 import { SourceText } from './source-text.ts';
@@ -39,7 +40,11 @@ export function locateEvents(
     const text = new SourceText();
     const events = requests.map(({ event }) => event);
     const notes = recording.sources?.(events) ?? collectNotes(recording, events, text);
-    return requests.map(({ event, focus }, at) => {
+    return requests.map(({ event, focus, stacks }, at) => {
+      if (stacks !== undefined) {
+        const stack = callSiteOf(stacks, text);
+        return stack.length === 0 ? null : excerptAt({ action: 'write', stack }, stack, 0, text);
+      }
       const own = notes[at] ?? [];
       const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus, text);
       return note && excerptOf(note, focus, text);
@@ -142,7 +147,15 @@ function excerptOf(note: TracedNote, focus: Focus | undefined, text: SourceText)
     (each, at, all) =>
       at === 0 || each.file !== all[at - 1]!.file || each.function !== all[at - 1]!.function,
   );
-  const at = decidingFrame(note, stack, focus, text);
+  return excerptAt(note, stack, decidingFrame(note, stack, focus, text), text);
+}
+
+function excerptAt(
+  note: TracedNote,
+  stack: TracedNote['stack'],
+  at: number,
+  text: SourceText,
+): SourceExcerpt {
   const own = stack[at]!;
   const isOwnCondition = stack
     .slice(0, at + 1)

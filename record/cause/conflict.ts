@@ -13,6 +13,7 @@ import { onlyDispatches, printSource } from '../format/source.ts';
 import type { Locator, SourceExcerpt, SourceRequest } from '../source.ts';
 import { isOutOfTurn, isWronglyAllowedRead, traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
+import { findFileCrashes, printFileCalls, type FileCrashes } from './file-crashes.ts';
 import { focusOf } from './focus.ts';
 import { findIrregularities } from './irregularities.ts';
 import { hasEvidence } from './kinds.ts';
@@ -63,6 +64,8 @@ export interface Conflict {
   readonly waits?: readonly string[];
   /** For a liveness violation of a peer that changes its members, the configuration of each running server. */
   readonly configurations?: string;
+  /** For a class with files, what crashes did to them. It is present only if lines have been looked for. */
+  readonly files?: FileCrashes;
   /** `Peer.firstServerNumber`, unless it is 1. */
   readonly firstServerNumber?: number;
 }
@@ -104,7 +107,10 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   if (conflict?.suspects === undefined) return conflict;
   const { violation } = recording;
   const offence = findOffence(recording, violation!, conflict.detection);
-  const writes = findLastWrites(new Steps(recording), conflict, offence).slice(0, MAX_WRITES);
+  const { files, culprit } = findFileCrashes(recording, conflict.misstep) ?? {};
+  const writes = culprit
+    ? [culprit.side]
+    : findLastWrites(new Steps(recording), conflict, offence).slice(0, MAX_WRITES);
   const listed = listedSuspects(conflict.suspects);
   const sides = [
     ...writes.map((side) => ({ ...side, focus: { ...side.focus!, isExact: true } })),
@@ -112,7 +118,7 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   ];
   const sources = locate(
     recording,
-    sides.map(({ event, focus }) => ({ event, focus })),
+    sides.map(({ event, focus }, at) => ({ event, focus, ...(at === 0 && culprit && { stacks: culprit.stacks }) })),
   );
   const located = <T extends Side>(side: T, at: number): T =>
     sources[at] == null ? side : { ...side, source: sources[at] };
@@ -125,7 +131,7 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
     return located(side, writes.length + listed.indexOf(side));
   });
   const misstep = conflict.misstep && located(conflict.misstep, writes.length);
-  return { ...conflict, misstep, suspects, ...(lastWrite && { lastWrite }) };
+  return { ...conflict, misstep, suspects, ...(lastWrite && { lastWrite }), ...(files && { files }) };
 }
 
 /** Each may take a traced step. */
@@ -150,6 +156,9 @@ export function describeLines(
 ): readonly [label: 'Look at' | 'Noticed in', text: string] | null {
   const sources = linesToLookAt(conflict);
   const places = sources.map(placeOf);
+  // The call is often right, and its caller has omitted a sync or an `await`.
+  const [caller] = conflict.lastWrite?.kind === 'lost-file-call' ? sources[0]!.callers : [];
+  if (caller !== undefined) places[0] += `, called from ${placeOf(caller)}`;
   // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
   const locked = conflict.waits?.find(isLock);
   const isDeadlock = locked !== undefined && conflict.misstep === null;
@@ -448,6 +457,7 @@ export interface DiagnosisRow {
     | 'Suspect'
     | 'Noticed'
     | 'Origin'
+    | 'Files'
     | 'Waiting'
     | 'Members'
     | 'Servers';
@@ -464,6 +474,7 @@ export function diagnosisRows(
     | 'lastWrite'
     | 'repeats'
     | 'waits'
+    | 'files'
     | 'configurations'
     | 'firstServerNumber'
   >,
@@ -498,10 +509,20 @@ export function diagnosisRows(
       };
     }),
     ...plain('Repeats', conflict.misstep === null ? null : conflict.repeats),
+    ...(conflict.files === undefined ? [] : [filesRow(conflict.files, name)]),
     ...(conflict.waits ?? []).slice(0, MAX_WAITS).flatMap((text) => plain('Waiting', text)),
     ...plain('Members', conflict.configurations),
     ...plain('Servers', describeNumbering(conflict.firstServerNumber)),
   ];
+}
+
+function filesRow(files: FileCrashes, name: NameEvent): DiagnosisRow {
+  const needs = files.needs === 'kill' ? 'a kill is enough' : 'it takes a power loss, not only a kill';
+  return {
+    label: 'Files',
+    text: `${needs}; the last calls of n${files.node}:`,
+    below: (width) => printFileCalls(files, name).flatMap((line) => wrap(printable(line), width)),
+  };
 }
 
 function isAt(own: Side['source']): (side: Side) => boolean {

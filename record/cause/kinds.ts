@@ -73,6 +73,7 @@ const KINDS = {
   'forgot-promise': null,
   'forgot-vote': VOTE,
   'gave-up-after-failure': null,
+  'lost-file-call': WRITE,
   'handled-failed-write': null,
   'handled-input': null,
   'heeded-old-snapshot': null,

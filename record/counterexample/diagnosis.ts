@@ -3,6 +3,7 @@ import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
 import { countBelow } from '../../lib/arrays.ts';
 import type { ScheduleLike } from '../../sim/schedule/schedule.ts';
 import { conflictOf, withSources, type Side } from '../cause/conflict.ts';
+import type { FileCrashes } from '../cause/file-crashes.ts';
 import { Recording } from '../recording.ts';
 import type { Locator, SourceExcerpt } from '../source.ts';
 import { stepEvents } from './settle.ts';
@@ -41,6 +42,8 @@ export interface Diagnosis {
   readonly repeats?: string;
   /** For a liveness failure, where the goroutines of hosted servers wait. */
   readonly waits?: readonly string[];
+  /** For a class with files, what crashes did to them, if lines have been looked for. */
+  readonly files?: FileCrashes;
 }
 
 /**
@@ -76,5 +79,6 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     ...(configurations !== undefined && { configurations }),
     ...(repeats !== undefined && { repeats }),
     ...(waits !== undefined && { waits }),
+    ...(conflict.files !== undefined && { files: conflict.files }),
   };
 }

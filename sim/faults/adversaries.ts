@@ -98,7 +98,7 @@ export class Adversaries {
       strikes = this.tryStrike('isolate-committer', node.id, nowUs, strikes);
     }
     // Favour writes with several parts: only they can be torn, and they are rare.
-    const weight = parts > 1 ? 10 : 1;
+    const weight = node.durable.hasFiles === true ? rarityOf(step) : parts > 1 ? 10 : 1;
     if (parts > 0) strikes = this.tryStrike('crash-mid-write', node.id, nowUs, strikes, weight);
     if (this.awaitsChange && isChanging(step)) {
       strikes = this.tryStrike('isolate-mid-change', node.id, nowUs, strikes);
@@ -190,6 +190,15 @@ type When = Pick<Fault, 'atUs' | 'forUs'>;
 
 function crash(node: PeerId, when: When): Fault {
   return { kind: 'crash', ...when, node };
+}
+
+/** Gives each kind of system call an equal share of the crashes, so that a rare compaction gets many. */
+function rarityOf({ effects }: Step): number {
+  let most = 1;
+  for (const each of effects) {
+    if (each.type === 'saveBlob') most = Math.max(most, each.file?.rarity ?? 1);
+  }
+  return most;
 }
 
 /** Reports whether the step appended a configuration, began a transfer or installed a snapshot. */
