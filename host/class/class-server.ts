@@ -24,7 +24,7 @@ import { AdvisedError } from '../../lib/source-locations.ts';
 import { isSameConfiguration } from '../../sim/check/quorum.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import { partText } from '../../sim/node/values.ts';
-import { copyJson } from '../realm/copy.ts';
+import { copyJson, copyOut } from '../realm/copy.ts';
 import type { TimerKind } from '../realm/event-loop.ts';
 import { withoutProbes } from '../realm/instrument.ts';
 import type { GuestInput, Port, RequestMethod, Returned, TypedPort } from '../realm/realm.ts';
@@ -49,6 +49,8 @@ export interface Conventions {
   readonly service: Service;
   /** Whether the guest has `execute`. If that is not known yet, it is set when the guest has started. */
   executes: boolean;
+  /** Present if the class has files. `showsLog` is set when the guest first shows its state. */
+  readonly files?: { readonly losesPower: boolean; showsLog?: boolean } | undefined;
 }
 
 const numbered = (name: string, count: number): string[] =>
@@ -71,6 +73,8 @@ const MAX_LOOPBACKS = 10_000;
 /** The senders of the last of them are recorded, because they are the ones that repeat. */
 const TRACED_LOOPBACKS = 50;
 
+export const EMPTY_DISK: Durable = { term: 0, votedFor: NONE, snapshot: null, entries: [] };
+
 const ROLES = new Map<unknown, Role>();
 
 export class ClassServer extends HostedServer<ClassMessage> implements Port, Writer, Applier {
@@ -81,8 +85,8 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   usesStorage = false;
   /** The last result of `show`. It is null until the guest has started. */
   shown: ClassShown | null = null;
-  private readonly conventions: Conventions;
-  private readonly machine: StateMachine;
+  protected readonly conventions: Conventions;
+  protected readonly machine: StateMachine;
   /** Takes the place of `machine` if the class runs its own store. */
   readonly follower: StoreFollower;
   private readonly typedPort: TypedPort;
@@ -133,7 +137,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.typedPort = {
       disk: this.storage,
       snapshot: () => machine.snapshot() as unknown as Json,
-      restore: (state) => machine.restore(copyJson(state ?? null)),
+      restore: (state) => machine.restore(copyOut(state ?? null)),
       applied: (index, state) => this.follower.applied(index, state),
     };
     this.term = durable.term;
@@ -238,11 +242,10 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     }
     this.loop = null;
     this.hasRun = false;
-    const { effects, storage } = this;
+    const { effects } = this;
     this.shown = this.realm.show();
     if (this.shown !== null) this.read(this.shown);
-    // A class that queues its writes may act on entries before it passes them to the storage.
-    const mayLag = storage.durableToken < storage.token;
+    const { mayLag } = this;
     const isShown = this.conventions.executes
       ? this.followStore(mayLag)
       : this.followMachine(mayLag);
@@ -264,6 +267,15 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.arm();
   }
 
+  /** A class that queues its writes may act on entries before it passes them to the storage. */
+  protected get mayLag(): boolean {
+    return this.storage.durableToken < this.storage.token;
+  }
+
+  get hidesLog(): boolean {
+    return false;
+  }
+
   private loopError(): Error {
     const stack = guestLinesIn(this.loop?.stack);
     const text = `sends ${partText(this.loop?.body, 120)} to itself`;
@@ -275,7 +287,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     });
   }
 
-  private readMessage(sent: Outgoing): ClassMessage {
+  protected readMessage(sent: Outgoing): ClassMessage {
     const { vocabulary } = this.conventions;
     const message = vocabulary.read(sent, this.config.id, this.storage);
     const { type, call, claims } = message;
@@ -318,7 +330,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.emit({ type: 'callReturned', id, outcome, reason, call, output });
   }
 
-  private read(shown: ClassShown): void {
+  protected read(shown: ClassShown): void {
     const { peers, storage } = this;
     const { term, votedFor, commitIndex = 0 } = shown;
     if (!Number.isSafeInteger(commitIndex) || commitIndex < 0) {
@@ -437,7 +449,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const { id, peers } = this.config;
     const to = serverNamed(name, peers, 'the receiver of a message');
     if (to === NONE) throw new TypeError(`the receiver of a message is ${describeValue(name)}`);
-    const body = copyJson(given ?? null);
+    const body = copyOut(given ?? null);
     if (to === id) {
       if (this.loop !== null && request === null) this.loop = { body, stack: captureStack() };
       this.loopbacks.push(toInput(id, { type: 'Other', body, call, claims: null }));
@@ -468,7 +480,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   store(key: string, value: unknown): WriteToken {
     const token = ++this.storage.token;
     this.storage.hasBackgroundWrites = true;
-    this.emit({ type: 'saveBlob', token, key, data: copyJson(value ?? null), background: true });
+    this.emit({ type: 'saveBlob', token, key, data: copyOut(value ?? null), background: true });
     return token;
   }
 
@@ -486,7 +498,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
         `the index to apply is ${describeValue(index)}; expected an integer of at least 1, or null`,
       );
     }
-    this.machine.apply(index, copyJson(command ?? null));
+    this.machine.apply(index, copyOut(command ?? null));
   }
 
   answer(returned: Returned): void {
