@@ -82,6 +82,8 @@ export type Change =
       readonly appends: boolean;
       /** What the peer calls the content. */
       readonly says?: string;
+      /** @internal Set for a system call, which `says` describes. */
+      readonly call?: 'begins' | 'acts';
       readonly token: number;
     }
   | {
@@ -248,7 +250,8 @@ export function effectChanges<M extends PeerMessage>(
         const says = appends ? undefined : (effect as { readonly says?: string | null }).says;
         if (says === null) return [];
         const size = sizeOf(data);
-        return [{ code: 'writes-blob', node, key, size, appends, token, ...(says && { says }) }];
+        const call = effect.file && ({ call: effect.file.after === null ? 'begins' : 'acts' } as const);
+        return [{ code: 'writes-blob', node, key, size, appends, token, ...(says && { says }), ...call }];
       }
       case 'apply':
         return [

@@ -11,7 +11,7 @@ const MAX_FOLLOWED = 16;
 /** The calls that change no file. An interrupted one explains nothing. */
 const READS = /^(?:close|read|\w?stat|access|scandir|f\w*sync)$/;
 
-/** For example `write 40 bytes to /data/wal`. */
+/** For example `write 40 bytes to /data/wal`. The first word is a verb. */
 export function describeChange(change: Done): string {
   const { op, path } = change;
   if (op === 'write') return `write ${plural(change.bytes.length, 'byte')} to ${path}`;
@@ -46,7 +46,7 @@ export function recordCrash(
     return record;
   const { op, path, site } = interrupted;
   const harm = READS.test(op) ? 0 : 1;
-  return [...record, { text: `${op} ${path}`, fate: 'undone', harm, stacks: () => stacksOf(site) }];
+  return [...record, { text: `${op} ${path}`, fate: 'interrupted', harm, stacks: () => stacksOf(site) }];
 }
 
 function describeFate({ keptBytes, zeros }: Damage): string {

@@ -92,7 +92,7 @@ export function findFileCrashes(recording: Recording, misstep: Misstep | null): 
   const explains =
     isAtStart || misstep?.rule === recoveryTruth.name || (misstep === null && mayBeLoss);
   if (worst === undefined || !explains) return { files };
-  const text = `the ${crucial.isPower ? 'power loss' : 'kill'} of n${node} left "${worst.text}" ${worst.fate}`;
+  const text = `n${node} ${crucial.isPower ? 'lost power' : 'was killed'}, and "${worst.text}" was ${worst.fate}`;
   const side: Side = { event: crucial.event, node, kind: 'lost-file-call', text };
   return { files, culprit: { side, stacks: worst.stacks() } };
 }

@@ -43,7 +43,7 @@ export interface Diagnosis {
   /** For a liveness failure, where the goroutines of hosted servers wait. */
   readonly waits?: readonly string[];
   /** For a class with files, what crashes did to them, if lines have been looked for. */
-  readonly files?: FileCrashes;
+  readonly files?: FileCrashes & { readonly crashes: readonly RunPlace[] };
 }
 
 /**
@@ -70,7 +70,7 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     event,
     step: event < end ? countBelow(starts, event + 1) || null : null,
   });
-  const placed = <T extends Side>(side: T): T & RunPlace => ({ ...side, ...placeOf(side.event) });
+  const placed = <T extends Pick<Side, 'event'>>(side: T): T & RunPlace => ({ ...side, ...placeOf(side.event) });
   return {
     detection: placeOf(detection),
     cause: misstep && placed(misstep),
@@ -79,6 +79,7 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     ...(configurations !== undefined && { configurations }),
     ...(repeats !== undefined && { repeats }),
     ...(waits !== undefined && { waits }),
-    ...(conflict.files !== undefined && { files: conflict.files }),
+    ...(conflict.files !== undefined && {
+ files: { ...conflict.files, crashes: conflict.files.crashes.map(placed) } }),
   };
 }

@@ -14,7 +14,7 @@ import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import { recordSteps, type RunRecord } from './record.ts';
-import type { SentMessage } from '../format/steps.ts';
+import { isWait, type SentMessage } from '../format/steps.ts';
 import { normalise } from './settle.ts';
 
 /**
@@ -176,6 +176,7 @@ function lostWriteExperiments(
   return decisions.flatMap((decision, at): Experiment[] => {
     const unfinished = record.steps[at]?.ended.length ?? 0;
     if (decision.do !== 'crash' || decision.writes >= unfinished) return [];
+    if (record.steps[at]!.ended.slice(decision.writes).every(isWait)) return [];
     verdicts.set(at, 'unknown');
     const whole: Decision = { ...decision, writes: unfinished, torn: null };
     return [

@@ -11,6 +11,7 @@ import {
 } from '../../contract/peer.ts';
 import { describeLogLine } from '../format/events.ts';
 import { countBelow } from '../../lib/arrays.ts';
+import { diskRequests } from '../../sim/engine/blocking-writes.ts';
 import { isWrite } from '../../sim/node/disk.ts';
 import type { Node } from '../../sim/node/node.ts';
 import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
@@ -147,6 +148,10 @@ function decidedEvents<S, M extends PeerMessage>(
 /** The writes of an event become durable together, under the token of the last one. */
 function noteWrites(groups: Map<number, WriteGroup>, { effects }: RunEvent): void {
   const writes = effects.filter(isWrite);
+  if (writes.some((each) => each.type === 'saveBlob' && each.file !== undefined)) {
+    for (const { token, writes: part } of diskRequests(effects)) groups.set(token, { token, effects: part });
+    return;
+  }
   const newest = writes.at(-1);
   if (newest === undefined || !('token' in newest)) return;
   groups.set(newest.token, { token: newest.token, effects: writes });
@@ -161,7 +166,8 @@ function captureServer<S, M extends PeerMessage>(
   const { view, up, disk, held } = node;
   const { term, votedFor, log } = disk;
   if (!up) {
-    const down = { term, votedFor, log: compactLog(log) };
+    // What its own files hold is unknown until it restarts.
+    const down = disk.hasFiles ? { term: 0, votedFor: NONE, log: '?' } : { term, votedFor, log: compactLog(log) };
     return { view, down, held: [], waiting: [], writes: [] };
   }
   const waiting = held.map(({ to, message }) => summariseMessage(peer, node.id, to, message));

@@ -35,7 +35,7 @@ import {
   formatVotedFor,
   type TracedSend,
 } from './format.ts';
-import { CRASHES, STARTS, describeDiscarded, describeNote, DISK_ERROR_TEXT } from './notes.ts';
+import { CRASHES, IN_POWER_LOSS, STARTS, describeDiscarded, describeNote, DISK_ERROR_TEXT } from './notes.ts';
 
 export interface EventWords {
   /** `n2 <- n1`, `n3`, `world`. */
@@ -297,12 +297,14 @@ export function describeServerChange(change: Change): string {
     case 'cuts-log':
       return `DELETES its entries after ${change.after}`;
     case 'writes-state':
-      return `writes t${change.term} ${formatVotedFor(change.votedFor)}${change.commitIndex === undefined ? '' : ` commit ${change.commitIndex}`} (w${change.token})`;
+      return written(change, `t${change.term} ${formatVotedFor(change.votedFor)}${change.commitIndex === undefined ? '' : ` commit ${change.commitIndex}`}`);
     case 'writes-entries':
-      return `writes ${formatEntries(change.first, change.entries) || 'no entries'} (w${change.token})`;
+      return written(change, formatEntries(change.first, change.entries) || 'no entries');
     case 'writes-snapshot':
-      return `writes snapshot ${formatPosition(change.index, change.term)} (w${change.token})`;
+      return written(change, `snapshot ${formatPosition(change.index, change.term)}`);
     case 'writes-blob':
+      if (change.call === 'begins') return `calls ${change.says} (w${change.token})`;
+      if (change.call === 'acts') return change.says!.replace(' ', 's ');
       if (change.says !== undefined) return `writes ${change.says} (w${change.token})`;
       return `${change.appends ? 'appends' : 'writes'} ${formatBlob(change)} (w${change.token})`;
     case 'applies':
@@ -387,9 +389,15 @@ export function describeDecision(decision: Decision): string {
   }
 }
 
-function describeSurvival({ writes, torn }: Survival): string {
+/** A change without a token is only in the memory of a class with files. */
+function written({ token }: { readonly token: number }, what: string): string {
+  return token === 0 ? `holds ${what}` : `writes ${what} (w${token})`;
+}
+
+function describeSurvival({ writes, torn, power }: Survival): string {
   const words: string[] = [];
   if (writes > 0) words.push(plural(writes, 'unfinished write'));
   if (torn !== null) words.push('part of the next one');
-  return words.length === 0 ? '' : `; ${words.join(' and ')} reached the disk`;
+  const kind = power === undefined ? '' : IN_POWER_LOSS;
+  return words.length === 0 ? kind : `${kind}; ${words.join(' and ')} reached the disk`;
 }

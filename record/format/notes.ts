@@ -41,6 +41,7 @@ export function describeNote(note: Note): string {
 
 /** Phrases shared by all forms of the event formatter. */
 export const CRASHES = 'CRASHES';
+export const IN_POWER_LOSS = ' in a power loss';
 export const STARTS = 'STARTS from its disk';
 export const STARTS_EMPTY = 'STARTS with an empty disk';
 

@@ -5,7 +5,7 @@
  */
 import {
   type DiskError,
-  type Effect,
+  type Effect, FileWrite,
   type LogEntry,
   type PeerId,
   type PeerView,
@@ -23,7 +23,7 @@ import {
   eventPhrase,
 } from './events.ts';
 import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
-import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, STARTS, STARTS_EMPTY } from './notes.ts';
+import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, IN_POWER_LOSS, STARTS, STARTS_EMPTY } from './notes.ts';
 import { timerOriginIn } from '../../lib/timer-origin.ts';
 
 /** A message that was sent. */
@@ -112,6 +112,7 @@ function describeTrigger(step: RecordedStep): string {
     case 'timeout':
       return describeTimeout(decision) + describeOrigin(step.effects);
     case 'persist':
+      if (fileWriteIn(ended[0])) return isWait(ended[0]) ? 'a file call returns' : 'its file calls return';
       return eventPhrase('persisted', describeWrites(ended));
     case 'fail-write':
       return describeWriteFailure(step, decision.reason);
@@ -141,10 +142,10 @@ function describeOrigin(effects: readonly Effect[]): string {
 
 function describeCrash(
   { ended, unsent }: RecordedStep,
-  { writes, torn }: Extract<Decision, { do: 'crash' }>,
+  { writes, torn, power }: Extract<Decision, { do: 'crash' }>,
 ): string {
-  const words = [CRASHES];
-  const kept = ended.slice(0, writes);
+  const words = [power === undefined ? CRASHES : CRASHES + IN_POWER_LOSS];
+  const kept = ended.slice(0, writes).filter((each) => !isWait(each));
   const partly = torn === null ? [] : ended.slice(writes, writes + 1);
   const lost = ended.slice(writes + partly.length);
   const describe = (group: readonly WriteGroup[], what: string): void => {
@@ -156,6 +157,16 @@ function describeCrash(
   describe(partly, 'reached the disk in part');
   describe(lost, lost.length === 1 ? 'is lost' : 'are lost');
   return [...words, ...describeUnsent(unsent)].join('; ');
+}
+
+/** Whether a write is only the wait of an asynchronous file call, which acts when it returns. */
+export function isWait(group: WriteGroup | undefined): boolean {
+  return fileWriteIn(group)?.after === null;
+}
+
+function fileWriteIn(group: WriteGroup | undefined): FileWrite | undefined {
+  const effect = group?.effects[0];
+  return effect?.type === 'saveBlob' ? effect.file : undefined;
 }
 
 function describeUnsent({ length }: RecordedStep['unsent']): string[] {
@@ -197,15 +208,18 @@ function isCommit({ code }: Change): boolean {
  * its contents.
  */
 function describeLongChange(change: Change): string[] {
+  const verb = 'token' in change && change.token === 0 ? 'holds' : 'writes';
   switch (change.code) {
     case 'started':
       return [describeStart(change)];
     case 'writes-entries': {
       const words = describeEntries(change.first, change.entries);
-      return words === '' ? [] : [`writes ${words}`];
+      return words === '' ? [] : [`${verb} ${words}`];
     }
     case 'writes-snapshot':
-      return [`writes a snapshot up to ${change.index}`];
+      return [`${verb} a snapshot up to ${change.index}`];
+    case 'writes-blob':
+      return change.call === 'begins' ? [] : [describeServerChange(change)];
     case 'writes-state':
     case 'applies':
     case 'applies-snapshot':

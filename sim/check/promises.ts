@@ -46,7 +46,10 @@ export function keptIndex(ledger: Ledger, previous: LogImage, recovered: LogImag
   return index;
 }
 
-/** Releases a server from what it has said without a promise and has now forgotten. */
+/**
+ * Releases a server from what it has said without a promise and has now forgotten, and records what
+ * had reached its files before the simulator saw it.
+ */
 export function recordRecovery(ledger: Ledger, { id, durable }: NodeFacts): void {
   const { term, votedFor, log, previous } = durable;
   const revealed = ledger.revealed[id]!;
@@ -57,7 +60,13 @@ export function recordRecovery(ledger: Ledger, { id, durable }: NodeFacts): void
   revealed.term = Math.min(revealed.term, Math.max(term, promisedTerm(ledger, id)));
   const kept = keptIndex(ledger, previous!.log, log);
   revealed.recordCut(Infinity, kept);
-  // An entry may have reached the files before the memory.
+  // A leader's commit is hidden while it blocks, and may be in a snapshot by then.
+  if (previous!.log.termAt(log.snapshotIndex) === log.snapshotTerm) {
+    for (let index = ledger.committedIndex + 1; index <= log.snapshotIndex; index++) {
+      const entry = previous!.log.entryAt(index);
+      if (entry !== undefined) ledger.recordCommit(index, entry, previous!.term, id);
+    }
+  }
   for (let index = kept + 1; index <= log.lastIndex; index++) {
     ledger.recordAppend(index, log.entryAt(index)!, log.termAt(index - 1));
   }

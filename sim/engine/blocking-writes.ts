@@ -22,9 +22,13 @@ export function block<S, M extends PeerMessage>(
   const all = node.deferred.length === 0 ? given : [...node.deferred, ...given];
   if (all !== given) node.deferred = [];
   if (!all.some(blocks)) return all;
-  const effects = deferReplies(node, hidesCommit(node, before) ? deferAfterCommit(node, all) : all);
+  const isHidden = hidesCommit(node, before);
+  const effects = deferReplies(node, isHidden ? deferAfterCommit(node, all) : all);
+  // With files, the commit may not need the write, so even an earlier message may announce it.
+  const allWait = isHidden && node.disk.hasFiles;
+  if (allWait) node.blockedOn = effects.findLast(blocks)!.token;
   return effects.map((effect) => {
-    if (blocks(effect)) node.blockedOn = effect.token;
+    if (blocks(effect) && !allWait) node.blockedOn = effect.token;
     const waits = effect?.type === 'send' && effect.requires < node.blockedOn;
     return waits ? { ...effect, requires: node.blockedOn } : effect;
   });
