@@ -119,7 +119,11 @@ describe('stubs', () => {
 describe('an error names the place and the remedy', () => {
   test.each<[string, Stubs, RegExp]>([
     ["'é'; import 'node:http';", {}, /ts:1: a realm lacks Node's module "http"\. .*examples\/http/],
-    ["import 'path';\nimport 'fs';", {}, /ts:2: [^;]*"fs"\. Files .*`stubs: \{ 'fs': false \}`/],
+    [
+      "import 'path';\nimport 'fs';",
+      {},
+      /ts:2: [^;]*"fs"\. .*files: 'auto'.*`stubs: \{ 'fs': false \}`/,
+    ],
     ["import 'fs';", { fs: './none.ts' }, /ts:1: the stub "\.\/none\.ts" for "fs" was not found/],
     ["import './none.ts';", {}, /^cannot bundle \S+: \S+ts:1: Could not resolve "\.\/none\.ts"\.$/],
   ])('%s', async (text, stubs, message) => {

@@ -87,12 +87,9 @@ export interface Calibration {
 /** How long `call` waits by default, on the clock of the class. */
 export const CALL_TIMEOUT_MS = 1_000;
 
-/** The user's functions get bytes and bigints as the class has them. */
-function withUnboxedArguments(options: Overrides): Overrides {
-  const wrap = <F extends (...args: never[]) => unknown>(read: F | undefined): F | undefined =>
-    read && (((...args) => withPrimitives(read(...(args.map(unboxed) as never[])))) as F);
-  const { kind, claims, content } = options;
-  return { ...options, kind: wrap(kind), claims: wrap(claims), content: wrap(content) };
+/** Makes a function of the user's get bytes and bigints as the class has them. */
+function unboxing<F extends (...args: never[]) => unknown>(read: F | undefined): F | undefined {
+  return read && (((...args) => withPrimitives(read(...(args.map(unboxed) as never[])))) as F);
 }
 
 /** `bounded` calls its argument, and may abandon it after a while. */
@@ -102,9 +99,13 @@ export function calibrate(
   settings: LearningSettings,
   bounded: (run: () => void) => void,
 ): Calibration {
-  const overrides = withUnboxedArguments(options);
+  const overrides = { ...options, kind: unboxing(options.kind), claims: unboxing(options.claims) };
   const vocabulary = new Vocabulary(overrides);
-  const entries: EntryFormat = { path: ['command'], isText: false, override: overrides.content };
+  const entries: EntryFormat = {
+    path: ['command'],
+    isText: false,
+    override: unboxing(options.content),
+  };
   const { service = ownStore() } = overrides;
   const initial: Conventions = {
     vocabulary,
@@ -134,7 +135,12 @@ export function calibrate(
       ? withFiles.some(({ files }) => files.hasSynced)
       : overrides.files === 'power';
   const files = initial.files && { ...initial.files, losesPower };
-  const conventions = { ...initial, timerMeaning: timing.meaningOf, usPerMs: timing.usPerMs, files };
+  const conventions = {
+    ...initial,
+    timerMeaning: timing.meaningOf,
+    usPerMs: timing.usPerMs,
+    files,
+  };
   const hasLog = files?.showsLog !== false;
   const methods = servers[0]?.methods ?? [];
   const initialMembers =

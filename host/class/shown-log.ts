@@ -3,6 +3,7 @@
  * become instant writes, so the simulator's disk is a copy of the class's memory, which the checks read.
  */
 import { describeValue } from '../../lib/errors.ts';
+import { primitiveOf } from '../realm/boxes.ts';
 import type { ClassShown, StoredEntry } from '../realm/runtime.ts';
 import type { StateMachine } from './state-machine.ts';
 import type { Storage } from './storage.ts';
@@ -66,9 +67,10 @@ export class ShownLog {
     const { log } = this.storage;
     const start = log.snapshotIndex;
     // The entries after a snapshot count only if the log agrees with it (Raft figure 13).
-    const agrees = start === 0 || start < first || at(start)?.term === log.snapshotTerm;
+    const agrees =
+      start === 0 || start < first || primitiveOf(at(start)?.term) === log.snapshotTerm;
     const last = agrees ? Math.max(start, end) : start;
-    const differs = (index: number): boolean => at(index)?.term !== log.termAt(index);
+    const differs = (index: number): boolean => primitiveOf(at(index)?.term) !== log.termAt(index);
     let same = Math.min(last, log.lastIndex);
     while (same > start && differs(same)) same--;
     same = Math.max(start, same - WINDOW);

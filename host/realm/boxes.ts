@@ -44,7 +44,7 @@ export function primitiveOf(value: unknown): unknown {
   if (typeof value === 'bigint')
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   if (typeof value !== 'object') return value;
-  if (isBoxable(value)) return bytesIn(value as Uint8Array);
+  if (isBoxable(value)) return bytesIn(value);
   if (!isBox(value)) return value;
   return BIGINT in value ? primitiveOf(unbox(value)) : Object.values(value)[0];
 }

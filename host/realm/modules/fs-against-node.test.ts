@@ -1,6 +1,7 @@
 /** Runs random sequences of calls on the simulated `fs` and on Node's, and compares what they return. */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
@@ -174,7 +175,7 @@ const INVALID = [
 (process.platform === 'linux' ? describe : describe.skip).each(['sync', 'callback', 'promise'])(
   'the %s form',
   (form) => {
-    const inNode = (0, eval)(DRIVER) as (...args: unknown[]) => Promise<string>;
+    const inNode = runInThisContext(DRIVER) as (...args: unknown[]) => Promise<string>;
 
     async function compare(folder: string, sequence: readonly unknown[]) {
       const root = fs.mkdtempSync(join(folder, 'run'));
@@ -194,7 +195,10 @@ const INVALID = [
       );
     }, 600_000);
 
-    test('rejects the arguments that Node rejects', () => compare(temporaryFolder(), INVALID));
+    test('rejects the arguments that Node rejects', async () => {
+      expect.hasAssertions();
+      await compare(temporaryFolder(), INVALID);
+    });
   },
 );
 

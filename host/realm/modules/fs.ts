@@ -15,10 +15,9 @@ type Callback = (...args: unknown[]) => void;
 type Members = Record<string | symbol, unknown>;
 
 const begin = (name: Name, args: readonly unknown[]): Steps =>
-  (FUNCTIONS[name] as (...args: readonly unknown[]) => Steps)(...args);
+  Reflect.apply(FUNCTIONS[name], undefined, args) as Steps;
 
-const stamped = (call: Syscall, tag: string | undefined): Syscall =>
-  Object.assign(call, { tag });
+const stamped = (call: Syscall, tag: string | undefined): Syscall => Object.assign(call, { tag });
 
 function resume(steps: Steps, call: Syscall, result: Result): IteratorResult<Syscall, unknown> {
   if ('value' in result) return steps.next(result.value);
@@ -101,7 +100,7 @@ function withPromise(name: Name, args: unknown[], settled?: () => void): Promise
     };
     const failed = (error: unknown): void => {
       settled?.();
-      reject(error as Error);
+      reject(error);
     };
     try {
       const data = args[1];
