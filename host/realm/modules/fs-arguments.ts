@@ -47,7 +47,7 @@ export function optionsOf(given: unknown): Options {
   if (given == null || typeof given === 'function') return {};
   if (typeof given !== 'object') throw invalidType('options', 'of type string or object');
   const { encoding, signal } = given as Options;
-  if (encoding && !isUtf8(encoding) && encoding !== 'buffer' && !Buffer.isEncoding(encoding)) {
+  if (encoding && !/^(?:utf-?8|latin1|buffer)$/.test(encoding) && !Buffer.isEncoding(encoding)) {
     throw invalidValue('encoding', encoding);
   }
   if (signal?.aborted === true) throw abortError(signal);
@@ -62,7 +62,7 @@ export function viewOf(name: string, given: unknown): Uint8Array {
 /** `data` is a string or a view. */
 export function bytesOf(data: unknown, encoding?: string | null): Bytes {
   if (typeof data !== 'string') return bytesIn(viewOf('data', data));
-  if ((!encoding || isUtf8(encoding)) && !NOT_ASCII.test(data)) return data;
+  if ((!encoding || isUtf8(encoding) || encoding === 'latin1') && !NOT_ASCII.test(data)) return data;
   return bytesIn(Buffer.from(data, (encoding || 'utf8') as BufferEncoding));
 }
 
