@@ -54,11 +54,11 @@ function* withFile<T>(file: unknown, flags: unknown, use: (fd: number) => Steps<
   }
 }
 
-function* writeBytes(fd: number, bytes: Bytes, position: unknown): Steps<number> {
+function* writeBytes(fd: number, bytes: Bytes, position: unknown, data?: unknown): Steps<Transfer> {
   // Loggers write to the descriptors of the standard streams.
   if (fd === 1 || fd === 2) console.log(decode(bytes.replace(/\n$/, ''), 'utf8'));
   else yield { op: 'write', fd, bytes, position: positionOf(position) };
-  return bytes.length;
+  return [bytes.length, data];
 }
 
 function* writePieces(fd: number, pieces: readonly Bytes[], flush: boolean): Steps<void> {
@@ -149,17 +149,17 @@ export const FUNCTIONS = {
     fillWith(view, bytes);
     return [bytes.length, buffer];
   },
-  *write(fd: unknown, data: unknown, ...args: unknown[]): Steps<Transfer> {
+  write(fd: unknown, data: unknown, ...args: unknown[]): Steps<Transfer> {
     if (typeof data === 'string') {
-      return [yield* writeBytes(fdOf(fd), bytesOf(data, args[1] as string), args[0]), data];
+      return writeBytes(fdOf(fd), bytesOf(data, args[1] as string), args[0], data);
     }
     const [view, position] = rangeOf(data, args);
-    return [yield* writeBytes(fdOf(fd), bytesIn(view), position), data];
+    return writeBytes(fdOf(fd), bytesIn(view), position, data);
   },
-  *writev(fd: unknown, buffers: unknown, position?: unknown): Steps<Transfer> {
+  writev(fd: unknown, buffers: unknown, position?: unknown): Steps<Transfer> {
     if (!Array.isArray(buffers)) throw invalidType('buffers', 'an array of views');
     const bytes = buffers.map((each) => bytesIn(viewOf('buffers', each))).join('');
-    return [yield* writeBytes(fdOf(fd), bytes, position), buffers];
+    return writeBytes(fdOf(fd), bytes, position, buffers);
   },
   *readFile(file: unknown, options?: unknown): Steps {
     const { encoding, flag } = optionsOf(options);

@@ -36,8 +36,8 @@ const VALUES: readonly (readonly [string, unknown])[] = [
   ],
   ["fs.statSync('a', { throwIfNoEntry: false }) ?? fs.statSync('/') instanceof fs.Stats", true],
   [
-    "await new Promise((done) => setTimeout(done, 7)), fs.writeFileSync('a', 'x'), Date.now() - fs.statSync('a').mtime",
-    0,
+    "fs.writeFileSync('a', 'x'), [fs.statSync('a').birthtimeMs, fs.statSync('a').mtime.getTime()]",
+    [1, 2],
   ],
   [
     "fs.mkdirSync('d/e', { recursive: true }), fs.rmdirSync('d', { recursive: true }), fs.readdirSync('.')",
@@ -96,7 +96,7 @@ beforeAll(async () => {
 
 function run(expression: string, calls: Syscall[] = []): unknown {
   const files = new OpenFiles(new Volume());
-  const call = (each: Syscall) => (calls.push(each), files.call(each));
+  const call = (each: Syscall) => files.call({ ...each, timeMs: calls.push(each) });
   return inRealm({ argument: EXPRESSIONS.indexOf(expression), process: { call } });
 }
 
