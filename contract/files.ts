@@ -29,6 +29,18 @@ export interface StoredFiles {
   crashed(loss: PowerLoss | undefined, interrupted: unknown): StoredFiles;
   /** For each crash so far, the calls since the previous one and any others that it has undone. */
   crashes(): readonly (readonly FileCall[])[];
+  /** The files in the order of their paths. It is fast for the moments of a run in their order. */
+  list(): readonly ListedFile[];
+}
+
+/** A file as a debugger shows it. @internal */
+export interface ListedFile {
+  readonly path: string;
+  readonly size: number;
+  /** The number of bytes written since its last sync. */
+  readonly unsyncedBytes: number;
+  /** Returns its bytes, with one character for each. */
+  readonly contents: () => string;
 }
 
 /** A system call before a crash. @internal */

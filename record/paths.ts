@@ -87,6 +87,7 @@ const SERVER: Shape = {
     log: LOG,
     unfinishedWrites: 'number',
     blobs: { '*': 'number' },
+    files: 'open',
   },
   service: { appliedIndex: 'number', busy: 'boolean' },
   waiting: { '#': 'open' },

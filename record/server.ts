@@ -7,6 +7,7 @@ import { sizeOf } from '../sim/node/blobs.ts';
 import type { Node } from '../sim/node/node.ts';
 import { textDiff, type TextDifference } from './diff.ts';
 import { lacks, SURROUNDINGS, valueAt, type Path } from './paths.ts';
+import { describeFiles } from './format/files.ts';
 import type { Recording } from './recording.ts';
 import type { Touch } from './recorder/run-event.ts';
 import { argumentsOf } from '../lib/arguments.ts';
@@ -41,6 +42,11 @@ export interface Surroundings {
     readonly unfinishedWrites: number;
     /** The sizes of the peer's own files, by key; absent if it has none. */
     readonly blobs?: Readonly<Record<string, number>>;
+    /**
+     * The size of each file of a class with `files`, in words, by path. The term, the vote and the log
+     * above are then only what the class last had in memory.
+     */
+    readonly files?: Readonly<Record<string, string>>;
   };
   readonly service: { readonly appliedIndex: number; readonly busy: boolean };
   /** The messages that wait for a write: `n2 RequestVoteReply t3 granted (w7)`. */
@@ -194,6 +200,7 @@ function surroundingsOf<S, M extends PeerMessage>(
       log,
       unfinishedWrites: pendingWrites,
       ...(sizes.length === 0 ? {} : { blobs: Object.fromEntries(sizes) }),
+      ...(disk.hasFiles && { files: describeFiles(disk.files) }),
     },
     service: { appliedIndex: service.appliedIndex, busy: service.busy },
     waiting: held.map(({ to, message, requires }) => {

@@ -6,9 +6,10 @@ import { diagnosisRows, printSides, conflictOf } from '../../record/cause/confli
 import { plural } from '../../record/format/format.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import { describeLogLine, sentenceOf } from '../../record/format/events.ts';
+import { describeFiles } from '../../record/format/files.ts';
 import { fatesOf } from '../../record/message-fate.ts';
 import type { Path } from '../../record/paths.ts';
-import type { RunEvent } from '../../record/recorder/run-event.ts';
+import type { RunEvent, Touch } from '../../record/recorder/run-event.ts';
 import type { Recording } from '../../record/recording.ts';
 import { serverAt, placeAt, type Server } from '../../record/server.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
@@ -114,7 +115,7 @@ export const INSPECTING: readonly StepperCommand[] = [
   {
     names: ['p', 'print'],
     usage: 'n2[.FIELD...]',
-    help: 'a server or a field of it: n2.log, n2.log.6, n2.disk.votedFor, n2.state',
+    help: 'a server or a field of it: n2.log, n2.log.6, n2.disk.votedFor, n2.disk.files, n2.state',
     run: printField,
   },
   {
@@ -208,8 +209,10 @@ function describeMembership(view: PeerView | null, size: number): string[] {
 /** Describes a server's disk, waiting messages and timers; empty in a read-only run. */
 function describeSurroundings({ disk, timers = {}, waiting = [], paused }: Server): string[] {
   if (disk === undefined) return [];
+  const stored = `disk t${disk.term} vote ${formatServer(disk.votedFor)} last ${disk.log.lastIndex}/${disk.log.lastTerm}`;
+  const files = disk.files && Object.entries(disk.files).map(([path, size]) => `${path} (${size})`);
   return [
-    `disk t${disk.term} vote ${formatServer(disk.votedFor)} last ${disk.log.lastIndex}/${disk.log.lastTerm}`,
+    ...(files ?? [stored]),
     ...Object.entries(disk.blobs ?? {}).map(([key, size]) => `blob ${key} (${size})`),
     ...(disk.unfinishedWrites > 0 ? [plural(disk.unfinishedWrites, 'unfinished write')] : []),
     ...(waiting.length > 0
@@ -230,6 +233,8 @@ const LISTED = 30;
 const CHAIN = 12;
 /** The number of events printed from a causal past or future. */
 const REACH = 16;
+/** The number of bytes printed from the end of a file. */
+const TAIL_BYTES = 400;
 
 function printField<S, M extends PeerMessage>(
   { session, io }: Stepping<S, M>,
@@ -242,6 +247,7 @@ function printField<S, M extends PeerMessage>(
     const fields = Object.keys(serverAt(recording, node, position)).join(', ');
     rejectArgument('print', `'${args[0]}'`, `a field: ${fields} or one below`);
   }
+  if (path.join('.') === 'disk.files') return printFiles(io, recording.touchAt(node, position));
   if (isLog(value)) {
     io.out(`n${node}.${path.join('.')}: ${textOf(value)}`);
     const first = Math.max(value.snapshotIndex + 1, value.lastIndex - LISTED + 1);
@@ -256,6 +262,18 @@ function printField<S, M extends PeerMessage>(
   }
   for (const [key, child] of Object.entries(value)) {
     io.out(`n${node}.${[...path, key].join('.')}: ${textOf(child)}`);
+  }
+}
+
+/** Prints each file's size and its last bytes, which are what a crash tears. */
+function printFiles(io: Stepping['io'], { node, files }: Touch<unknown>): void {
+  const listed = files?.list() ?? [];
+  const sizes = describeFiles(files ?? null);
+  if (listed.length === 0) io.out(`n${node} has no files`);
+  for (const { path, size, contents } of listed) {
+    io.out(`${path}: ${sizes[path]}`);
+    const tail = JSON.stringify(contents().slice(-TAIL_BYTES));
+    io.out(`  ${size > TAIL_BYTES ? '...' : ''}${printable(tail)}`);
   }
 }
 

@@ -101,6 +101,8 @@ export interface ServerData {
   readonly preCandidate?: true;
   /** The free-form `state` of the peer's view as indented JSON, if it has one. */
   readonly state?: string;
+  /** The sizes of its files by path, as indented JSON, if it is a class that has any. */
+  readonly files?: string;
 }
 
 export interface LogData {

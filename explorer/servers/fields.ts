@@ -28,8 +28,10 @@ export const Field = {
   PreCandidate: 11,
   /** The number of the free-form state among those of this server, from 1; 0 for none. */
   State: 12,
+  /** The number of the list of its files, among the same texts; 0 for none. */
+  Files: 13,
   /** Whether the server tracks replication progress. */
-  HasProgress: 13,
+  HasProgress: 14,
 } as const;
 
 /** Number of tracks of a server in a cluster of `size`. */

@@ -54,6 +54,7 @@ export class ServerReader {
     const log = (): LogData => this.log.log(this.log.versionAt(moment));
     const progress = (): ServerData['progress'] => this.progressAt(moment);
     const state = this.valueAt(Field.State, moment);
+    const files = this.valueAt(Field.Files, moment);
     return {
       id: this.node,
       up: this.valueAt(Field.Up, moment) === 1,
@@ -67,6 +68,7 @@ export class ServerReader {
       configuration: this.configurationAt(moment),
       ...(this.valueAt(Field.PreCandidate, moment) === 1 ? { preCandidate: true } : {}),
       ...(state === 0 ? {} : { state: this.states.at(state - 1)! }),
+      ...(files === 0 ? {} : { files: this.states.at(files - 1)! }),
       get log(): LogData {
         return log();
       },

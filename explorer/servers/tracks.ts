@@ -6,6 +6,7 @@
  * event therefore costs space only for what it changed, and a binary search finds any value.
  */
 import { ROLES, type PeerMessage } from '../../contract/peer.ts';
+import { describeFiles } from '../../record/format/files.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Touch } from '../../record/recorder/run-event.ts';
 import type { Packer } from '../columns/pack.ts';
@@ -26,7 +27,7 @@ class ServerTracks<S> {
   /** The event before each moment, from moment 1 on. */
   readonly events: number[] = [];
   private readonly own = new PrivateChangeColumns();
-  /** The distinct free-form states as text, and their numbers. */
+  /** The distinct free-form states and lists of files as text, and their numbers. */
   private readonly states = new Map<string, number>();
   private readonly tracks: readonly Track[];
   private readonly log: LogTrack;
@@ -86,7 +87,7 @@ class ServerTracks<S> {
     return this.states.get(text)!;
   }
 
-  private note({ up, incarnation, state, view }: Touch<S>, moment: number): void {
+  private note({ up, incarnation, state, view, files }: Touch<S>, moment: number): void {
     const { size, tracks } = this;
     const { progress, configuration } = view;
     let place = 0;
@@ -110,6 +111,7 @@ class ServerTracks<S> {
     put(view.preCandidate === true ? 1 : 0);
     // A state that is its own view may have an unrelated member of that name.
     put(view === state || view.state === undefined ? 0 : this.numberOf(view.state));
+    put(files === undefined ? 0 : this.numberOf(describeFiles(files)));
     put(progress === null ? 0 : 1);
     if (progress !== null) {
       for (let id = 1; id <= size; id++) {

@@ -2,7 +2,7 @@
  * The history of a server's files. It is an immutable linked list, so that disks, checkpoints and
  * pending writes share it, and a system call adds to it in constant time.
  */
-import type { FileCall, PowerLoss, StoredFiles } from '../../contract/index.ts';
+import type { FileCall, ListedFile, PowerLoss, StoredFiles } from '../../contract/index.ts';
 import { another } from '../../sim/random/choose.ts';
 import { drawPowerLoss } from '../files/power-loss.ts';
 import type { Change, Syscall } from '../files/syscalls.ts';
@@ -45,6 +45,8 @@ export class Journal implements StoredFiles {
   readonly #before: Journal | null;
   readonly #changes: number;
   readonly #losesPower: boolean;
+  /** The journal of this server that was listed last, and its volume. The whole list shares it. */
+  readonly #listed: { journal?: Journal; volume?: Volume };
 
   /** Pass only the first argument for empty files. `call` is the call that has made the change. */
   constructor(
@@ -57,6 +59,7 @@ export class Journal implements StoredFiles {
     this.#before = before;
     this.#item = item;
     this.#call = call;
+    this.#listed = before === null ? {} : before.#listed;
     const isCrash = item?.op === 'crash';
     this.#changes = before === null ? 0 : before.#changes + Number(!isCrash);
     this.version = `${this.#changes}${isCrash && item.loss ? JSON.stringify(item.loss) : ''}`;
@@ -81,6 +84,18 @@ export class Journal implements StoredFiles {
     const volume = new Volume();
     for (const { item } of this.items()) replay(volume, item);
     return volume;
+  }
+
+  list(): ListedFile[] {
+    const listed = this.#listed;
+    const later: (Done | Crash)[] = [];
+    // oxlint-disable-next-line typescript/no-this-alias -- it is the head of the list
+    let at: Journal = this;
+    for (; at !== listed.journal && at.#before !== null; at = at.#before) later.push(at.#item!);
+    const volume = at === listed.journal ? listed.volume! : new Volume();
+    for (const item of later.reverse()) replay(volume, item);
+    Object.assign(listed, { journal: this, volume });
+    return volume.list();
   }
 
   /** One crash in four is a kill, which leaves unsynced data for a later power loss. */

@@ -3,8 +3,9 @@
  * sees, what is durable, and the unsynced changes that lead from the second to the first. The fault
  * model in the manual states the rules.
  */
+import type { ListedFile } from '../../contract/index.ts';
 import { Contents, SECTOR } from './contents.ts';
-import type { Bytes, Change, DataChange, FileLoss, NameChange, PowerLoss } from './syscalls.ts';
+import type { Change, DataChange, FileLoss, NameChange, PowerLoss } from './syscalls.ts';
 
 /** The state that a process sees, and the state that no power loss can undo. */
 type Layer = 'current' | 'durable';
@@ -27,15 +28,6 @@ export interface Directory extends Common<Map<string, Inode>> {
 }
 
 export type Inode = File | Directory;
-
-/** A file as a debugger shows it. */
-export interface ListedFile {
-  readonly path: string;
-  readonly size: number;
-  /** The number of bytes written since its last sync. */
-  readonly unsyncedBytes: number;
-  readonly contents: () => Bytes;
-}
 
 /** A change that a power loss has undone, wholly or in part. */
 export interface Damage {

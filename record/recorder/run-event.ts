@@ -12,6 +12,7 @@ import {
   type PeerRequest,
   type PeerView,
   type RequestId,
+  type StoredFiles,
   type Us,
 } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
@@ -55,6 +56,8 @@ export interface Touch<S> {
    * use `Recording.ownStateIn`.
    */
   readonly state: S;
+  /** @internal The files of a hosted class, once it has any. */
+  readonly files?: StoredFiles;
 }
 
 /** A crash of a server. */

@@ -10,6 +10,7 @@ import {
   type PeerMessage,
   type PeerRequest,
   type RequestId,
+  type StoredFiles,
   type Us,
 } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
@@ -41,6 +42,8 @@ export interface RecordedWorld<S = unknown> {
     readonly id: PeerId;
     readonly timers: { readonly names: readonly string[] };
     readonly service: { readonly appliedIndex: number };
+    /** @internal */
+    readonly disk?: { readonly files: StoredFiles | null };
   })[];
 }
 
@@ -189,8 +192,9 @@ export abstract class RunRecorder<
     let touches: Touch<S>[] | null = null;
     for (let id = 1; id < nodes.length; id++) {
       const node = nodes[id]!;
-      const { state, up, incarnation } = newest[id]!;
-      if (node.state === state && node.up === up && node.incarnation === incarnation) continue;
+      const { state, up, incarnation, files = null } = newest[id]!;
+      const isSame = node.state === state && node.up === up && node.incarnation === incarnation;
+      if (isSame && (node.disk?.files ?? null) === files) continue;
       const touch = (newest[id] = touchOf(node));
       if (touches === null) touches = [touch];
       else touches.push(touch);
@@ -229,8 +233,9 @@ function describeRequested(asked: Asked): string {
 }
 
 function touchOf<S>(node: RecordedWorld<S>['nodes'][number]): Touch<S> {
-  const { id, up, incarnation, view, state } = node;
-  return { node: id, up, incarnation, view, state };
+  const { id, up, incarnation, view, state, disk } = node;
+  const touch = { node: id, up, incarnation, view, state };
+  return disk?.files == null ? touch : { ...touch, files: disk.files };
 }
 
 /** Keeps all events and messages of a run, for a recording. */

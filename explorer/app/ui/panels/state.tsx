@@ -227,6 +227,14 @@ function ServerCard({ server, at }: { readonly server: ServerData; readonly at: 
           {server.state}
         </pre>
       )}
+      {server.files !== undefined && (
+        <>
+          <h2>Files of n{id}</h2>
+          <pre class="peer-output" tabIndex={0} aria-label={`Files of n${id}`}>
+            {server.files}
+          </pre>
+        </>
+      )}
       <Progress server={server} />
       <Tail server={server} />
     </>
