@@ -5,7 +5,8 @@ import type { Directory, Inode, Volume } from './volume.ts';
 
 interface Descriptor {
   readonly inode: Inode;
-  readonly path: string;
+  /** It follows a rename, so that a report names the file as a restart finds it. */
+  path: string;
   readonly flags: number;
   position: number;
 }
@@ -226,5 +227,9 @@ export class OpenFiles {
       if (inode.isDirectory && asDirectory(to.inode).current.size > 0) fail('ENOTEMPTY');
     }
     this.change({ op: 'rename', path: from.path, to: to.path });
+    for (const open of this.descriptors) {
+      if (open !== undefined && `${open.path}/`.startsWith(`${from.path}/`))
+        open.path = to.path + open.path.slice(from.path.length);
+    }
   }
 }

@@ -97,7 +97,7 @@ export type NameChange = Origin & { readonly path: string } & (
     | { readonly op: 'rename'; readonly to: string }
   );
 
-/** A change to the contents of a file. `path` is the name under which it was opened. */
+/** A change to the contents of a file. `path` is its name at that time. */
 export type DataChange = Origin & { readonly path: string; readonly inode: number } & (
     | { readonly op: 'write'; readonly at: number; readonly bytes: Bytes }
     | { readonly op: 'truncate'; readonly size: number }

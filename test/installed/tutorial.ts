@@ -7,7 +7,7 @@ import type { User } from './installed.ts';
 import { stripVTControlCharacters } from 'node:util';
 
 /** The exit code of each command after the installation. */
-const EXIT_CODES = [0, 0, 1, 0, 0, 1, 0, 0, 1, 0, 0];
+const EXIT_CODES = [0, 0, 1, 0, 0, 1, 0, 0, 1, 0, 0, 1];
 
 /** Follows the tutorial from `init` on, in a folder in which raft-sim is installed. */
 export function expectTutorialToWork(user: User): void {
@@ -30,9 +30,14 @@ export function expectTutorialToWork(user: User): void {
   };
   for (const [i, part] of parts.entries()) {
     if (i % 2 === 0) paste(part);
-    else applyDiff(join(user.folder, part.includes('NotLeader') ? 'store.ts' : 'raft.ts'), part);
+    else applyDiff(join(user.folder, fileOf(part)), part);
   }
   expect(codes).toEqual([]);
+}
+
+function fileOf(diff: string): string {
+  if (diff.includes('NotLeader')) return 'store.ts';
+  return diff.includes('sync()') ? 'wal.ts' : 'raft.ts';
 }
 
 /** Runs a command in a pseudo-terminal of 80 columns, which Node alone cannot create. */

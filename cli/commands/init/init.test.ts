@@ -100,7 +100,7 @@ test('the files of a class refer to each other, also in a CommonJS project', asy
   );
   expect(new Set(named)).toEqual(
     new Set(
-      ['adapter', 'peer', 'raft', 'store', 'store-adapter', 'store-peer'].map(
+      ['adapter', 'peer', 'raft', 'store', 'store-adapter', 'store-peer', 'wal', 'wal-adapter'].map(
         (name) => `${name}.mts`,
       ),
     ),
