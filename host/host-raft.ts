@@ -119,7 +119,9 @@ export type HostedPeer = Peer<Hosted, HostedMessage>;
 export async function hostRaft(options: HostOptions): Promise<HostedPeer> {
   const entry = entryOf(options);
   warnOfIgnored(options);
-  const scripts = await bundleGuest(entry, options.stubs ?? {}, { files: options.files !== undefined });
+  const scripts = await bundleGuest(entry, options.stubs ?? {}, {
+    files: options.files !== undefined,
+  });
   registerBundle(entry, scripts);
   if (options.engine !== 'quickjs') return hostInNode(scripts, options);
   const missing = missingNames(scripts.guest);
@@ -182,7 +184,12 @@ function entryOf(options: HostOptions): string {
   check.that('engine', engine, engine === 'node' || engine === 'quickjs', "'node' or 'quickjs'");
   const { files } = options;
   if (files !== undefined) {
-    check.that('files', files, ['auto', 'kill', 'power'].includes(files), "'auto', 'kill' or 'power'");
+    check.that(
+      'files',
+      files,
+      ['auto', 'kill', 'power'].includes(files),
+      "'auto', 'kill' or 'power'",
+    );
     check.that('engine', engine, engine === 'node', "'node', which the option `files` needs");
   }
   for (const name of ['kind', 'claims', 'timer', 'content'] as const) {

@@ -250,8 +250,11 @@ export function effectChanges<M extends PeerMessage>(
         const says = appends ? undefined : (effect as { readonly says?: string | null }).says;
         if (says === null) return [];
         const size = sizeOf(data);
-        const call = effect.file && ({ call: effect.file.after === null ? 'begins' : 'acts' } as const);
-        return [{ code: 'writes-blob', node, key, size, appends, token, ...(says && { says }), ...call }];
+        const call =
+          effect.file && ({ call: effect.file.after === null ? 'begins' : 'acts' } as const);
+        return [
+          { code: 'writes-blob', node, key, size, appends, token, ...(says && { says }), ...call },
+        ];
       }
       case 'apply':
         return [

@@ -219,7 +219,13 @@ function drawBusyFiles(seed: Seed, peers: number): GeneratedSchedule {
   const config: SimulationConfig = {
     ...CALM_CONFIG,
     peers,
-    clients: { ...CALM_CONFIG.clients, count: 2, thinkMinUs: 5 * MS, thinkMaxUs: 30 * MS, timeoutUs: 100 * MS },
+    clients: {
+      ...CALM_CONFIG.clients,
+      count: 2,
+      thinkMinUs: 5 * MS,
+      thinkMaxUs: 30 * MS,
+      timeoutUs: 100 * MS,
+    },
     adversaries: [{ name: 'crash-mid-write', chancePpm, forUs }],
   };
   return shortened({ config, faults: [] }, 1_500 * MS, draw);

@@ -25,7 +25,12 @@ import { DecisionScheduler } from '../../sim/scheduler/decisions/decision-schedu
 import { enabled, pendingDecisions, timeoutOf } from '../../sim/scheduler/enabled.ts';
 import { blockedReason } from '../../sim/scheduler/preconditions.ts';
 import { summarise } from '../../sim/run.ts';
-import { decisionNode, survivalOf, type Decision, type Survival } from '../../sim/schedule/decision.ts';
+import {
+  decisionNode,
+  survivalOf,
+  type Decision,
+  type Survival,
+} from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Intervention } from '../../sim/world/interventions.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';

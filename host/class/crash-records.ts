@@ -39,14 +39,18 @@ export function recordCrash(
       const text = describeChange(change);
       if (lost === undefined) return { text, harm: 0, stacks };
       // A file that was never synced loses its name too, and a lost rename hides what followed it.
-      const harm = 'inode' in change ? (change.op === 'write' || change.op === 'truncate' ? 3 : 2) : 4;
+      const harm =
+        'inode' in change ? (change.op === 'write' || change.op === 'truncate' ? 3 : 2) : 4;
       return { text, fate: describeFate(lost), harm, stacks };
     });
   if (interrupted === undefined || recent.some((each) => calls.get(each) === interrupted))
     return record;
   const { op, path, site } = interrupted;
   const harm = READS.test(op) ? 0 : 1;
-  return [...record, { text: `${op} ${path}`, fate: 'interrupted', harm, stacks: () => stacksOf(site) }];
+  return [
+    ...record,
+    { text: `${op} ${path}`, fate: 'interrupted', harm, stacks: () => stacksOf(site) },
+  ];
 }
 
 function describeFate({ keptBytes, zeros }: Damage): string {

@@ -144,7 +144,9 @@ export class FileServer extends ClassServer {
   }
 
   override store(): never {
-    const error = new TypeError('with `files`, the runtime has no `storage`, `syncStorage` or `store`');
+    const error = new TypeError(
+      'with `files`, the runtime has no `storage`, `syncStorage` or `store`',
+    );
     this.usesBoth = true;
     this.fail({ name: error.name, message: error.message, stack: error.stack ?? '' });
     throw error;

@@ -118,7 +118,11 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   ];
   const sources = locate(
     recording,
-    sides.map(({ event, focus }, at) => ({ event, focus, ...(at === 0 && culprit && { stacks: culprit.stacks }) })),
+    sides.map(({ event, focus }, at) => ({
+      event,
+      focus,
+      ...(at === 0 && culprit && { stacks: culprit.stacks }),
+    })),
   );
   const located = <T extends Side>(side: T, at: number): T =>
     sources[at] == null ? side : { ...side, source: sources[at] };
@@ -131,7 +135,13 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
     return located(side, writes.length + listed.indexOf(side));
   });
   const misstep = conflict.misstep && located(conflict.misstep, writes.length);
-  return { ...conflict, misstep, suspects, ...(lastWrite && { lastWrite }), ...(files && { files }) };
+  return {
+    ...conflict,
+    misstep,
+    suspects,
+    ...(lastWrite && { lastWrite }),
+    ...(files && { files }),
+  };
 }
 
 /** Each may take a traced step. */
@@ -517,7 +527,8 @@ export function diagnosisRows(
 }
 
 function filesRow(files: FileCrashes, name: NameEvent): DiagnosisRow {
-  const needs = files.needs === 'kill' ? 'a kill is enough' : 'it takes a power loss, not only a kill';
+  const needs =
+    files.needs === 'kill' ? 'a kill is enough' : 'it takes a power loss, not only a kill';
   return {
     label: 'Files',
     text: `${needs}; the last calls of n${files.node}:`,

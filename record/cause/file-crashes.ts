@@ -45,7 +45,10 @@ const MAX_CALLS = 5;
 const MAX_EXPERIMENTS = 8;
 
 /** Returns null unless the peer has files and a crash has to do with the violation. */
-export function findFileCrashes(recording: Recording, misstep: Misstep | null): FileFindings | null {
+export function findFileCrashes(
+  recording: Recording,
+  misstep: Misstep | null,
+): FileFindings | null {
   const { peer, events, canResume } = recording;
   const violation = recording.violation!;
   if (peer.adapterTraits?.files === undefined || !canResume) return null;
@@ -125,10 +128,14 @@ function findPowerLoss(
 }
 
 /** Returns the lines of a report that list the calls. `name` names an event. */
-export function printFileCalls({ crashes }: FileCrashes, name: (event: number) => string): string[] {
+export function printFileCalls(
+  { crashes }: FileCrashes,
+  name: (event: number) => string,
+): string[] {
   return crashes.flatMap(({ event, kind, calls }) => [
     ...calls.map(({ text, fate, place }) => {
-      const at = place === undefined ? '' : `, at ${place.file.replace(/^.*[/\\]/, '')}:${place.line}`;
+      const at =
+        place === undefined ? '' : `, at ${place.file.replace(/^.*[/\\]/, '')}:${place.line}`;
       return fate === undefined ? `  ${text}${at}` : `> ${text}${at}: ${fate}`;
     }),
     `  -- ${name(event)}: ${kind}`,

@@ -70,7 +70,10 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     event,
     step: event < end ? countBelow(starts, event + 1) || null : null,
   });
-  const placed = <T extends Pick<Side, 'event'>>(side: T): T & RunPlace => ({ ...side, ...placeOf(side.event) });
+  const placed = <T extends Pick<Side, 'event'>>(side: T): T & RunPlace => ({
+    ...side,
+    ...placeOf(side.event),
+  });
   return {
     detection: placeOf(detection),
     cause: misstep && placed(misstep),
@@ -80,6 +83,7 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     ...(repeats !== undefined && { repeats }),
     ...(waits !== undefined && { waits }),
     ...(conflict.files !== undefined && {
- files: { ...conflict.files, crashes: conflict.files.crashes.map(placed) } }),
+      files: { ...conflict.files, crashes: conflict.files.crashes.map(placed) },
+    }),
   };
 }

@@ -123,9 +123,11 @@ function diagnosisLines(
 ): string[] {
   if (diagnosis == null) return [];
   const name = (event: number): string => {
-    const { step } = [...diagnosis.suspects, diagnosis.lastWrite, ...(diagnosis.files?.crashes ?? [])].find(
-      (each) => each?.event === event,
-    )!;
+    const { step } = [
+      ...diagnosis.suspects,
+      diagnosis.lastWrite,
+      ...(diagnosis.files?.crashes ?? []),
+    ].find((each) => each?.event === event)!;
     return step === null ? `event #${event}, after the faults stop` : stepName(step);
   };
   return diagnosisRows({ ...header, ...diagnosis, misstep: diagnosis.cause }, name).flatMap(

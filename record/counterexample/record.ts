@@ -149,7 +149,8 @@ function decidedEvents<S, M extends PeerMessage>(
 function noteWrites(groups: Map<number, WriteGroup>, { effects }: RunEvent): void {
   const writes = effects.filter(isWrite);
   if (writes.some((each) => each.type === 'saveBlob' && each.file !== undefined)) {
-    for (const { token, writes: part } of diskRequests(effects)) groups.set(token, { token, effects: part });
+    for (const { token, writes: part } of diskRequests(effects))
+      groups.set(token, { token, effects: part });
     return;
   }
   const newest = writes.at(-1);
@@ -167,7 +168,9 @@ function captureServer<S, M extends PeerMessage>(
   const { term, votedFor, log } = disk;
   if (!up) {
     // What its own files hold is unknown until it restarts.
-    const down = disk.hasFiles ? { term: 0, votedFor: NONE, log: '?' } : { term, votedFor, log: compactLog(log) };
+    const down = disk.hasFiles
+      ? { term: 0, votedFor: NONE, log: '?' }
+      : { term, votedFor, log: compactLog(log) };
     return { view, down, held: [], waiting: [], writes: [] };
   }
   const waiting = held.map(({ to, message }) => summariseMessage(peer, node.id, to, message));

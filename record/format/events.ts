@@ -35,7 +35,14 @@ import {
   formatVotedFor,
   type TracedSend,
 } from './format.ts';
-import { CRASHES, IN_POWER_LOSS, STARTS, describeDiscarded, describeNote, DISK_ERROR_TEXT } from './notes.ts';
+import {
+  CRASHES,
+  IN_POWER_LOSS,
+  STARTS,
+  describeDiscarded,
+  describeNote,
+  DISK_ERROR_TEXT,
+} from './notes.ts';
 
 export interface EventWords {
   /** `n2 <- n1`, `n3`, `world`. */
@@ -297,7 +304,10 @@ export function describeServerChange(change: Change): string {
     case 'cuts-log':
       return `DELETES its entries after ${change.after}`;
     case 'writes-state':
-      return written(change, `t${change.term} ${formatVotedFor(change.votedFor)}${change.commitIndex === undefined ? '' : ` commit ${change.commitIndex}`}`);
+      return written(
+        change,
+        `t${change.term} ${formatVotedFor(change.votedFor)}${change.commitIndex === undefined ? '' : ` commit ${change.commitIndex}`}`,
+      );
     case 'writes-entries':
       return written(change, formatEntries(change.first, change.entries) || 'no entries');
     case 'writes-snapshot':

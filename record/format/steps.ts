@@ -5,7 +5,8 @@
  */
 import {
   type DiskError,
-  type Effect, FileWrite,
+  type Effect,
+  type FileWrite,
   type LogEntry,
   type PeerId,
   type PeerView,
@@ -23,7 +24,14 @@ import {
   eventPhrase,
 } from './events.ts';
 import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
-import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, IN_POWER_LOSS, STARTS, STARTS_EMPTY } from './notes.ts';
+import {
+  CRASHES,
+  describeDiscarded,
+  DISK_ERROR_TEXT,
+  IN_POWER_LOSS,
+  STARTS,
+  STARTS_EMPTY,
+} from './notes.ts';
 import { timerOriginIn } from '../../lib/timer-origin.ts';
 
 /** A message that was sent. */
@@ -112,7 +120,8 @@ function describeTrigger(step: RecordedStep): string {
     case 'timeout':
       return describeTimeout(decision) + describeOrigin(step.effects);
     case 'persist':
-      if (fileWriteIn(ended[0])) return isWait(ended[0]) ? 'a file call returns' : 'its file calls return';
+      if (fileWriteIn(ended[0]))
+        return isWait(ended[0]) ? 'a file call returns' : 'its file calls return';
       return eventPhrase('persisted', describeWrites(ended));
     case 'fail-write':
       return describeWriteFailure(step, decision.reason);

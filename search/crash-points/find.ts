@@ -14,7 +14,12 @@ import type { PeerId, Durable, Peer, PeerMessage, PeerView } from '../../contrac
 import { describeDecision } from '../../record/format/events.ts';
 import type { Disk } from '../../sim/node/disk.ts';
 import type { HeldSend, Node } from '../../sim/node/node.ts';
-import { decisionNode, survivalOf, type Decision, type Survival } from '../../sim/schedule/decision.ts';
+import {
+  decisionNode,
+  survivalOf,
+  type Decision,
+  type Survival,
+} from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { crashOutcomes, sameDurable } from '../../sim/scheduler/survivals.ts';
 import { simulate } from '../../sim/simulate.ts';

@@ -84,7 +84,8 @@ function awaitsOwnWrite(world: InvariantContext, node: NodeFacts, index: number)
   if (entry === null) return false;
   // Nothing tells when the entry is in a leader's own files.
   const holds = (id: PeerId): boolean =>
-    (id !== node.id || node.durable.hasFiles !== true) && holdsDurably(world.nodes[id]!, index, entry);
+    (id !== node.id || node.durable.hasFiles !== true) &&
+    holdsDurably(world.nodes[id]!, index, entry);
   if (holds(node.id)) return false;
   const configurations = countingConfigurations(world, node, index);
   const size = node.design.quorums?.commit;

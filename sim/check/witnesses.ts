@@ -49,7 +49,11 @@ export class ReadStarts {
     this.starts.set(id, {
       number: ++this.count,
       terms: nodes.map(({ durable }, server) =>
-        durable.hasFiles === true ? promisedTerm(ledger, server) : durable.isOpaque ? ledger.revealed[server]!.term : durable.term,
+        durable.hasFiles === true
+          ? promisedTerm(ledger, server)
+          : durable.isOpaque
+            ? ledger.revealed[server]!.term
+            : durable.term,
       ),
       configurations: ledger.configurations.length,
     });

@@ -308,8 +308,9 @@ export type Write = Extract<Effect, { readonly token: WriteToken }>;
 export function isWrite(effect: Effect): effect is Write {
   return (
     (effect.type === 'appendEntries' ||
-    effect.type === 'saveHardState' ||
-    effect.type === 'saveSnapshot' ||
-    effect.type === 'saveBlob') && effect.isInstant !== true
+      effect.type === 'saveHardState' ||
+      effect.type === 'saveSnapshot' ||
+      effect.type === 'saveBlob') &&
+    effect.isInstant !== true
   );
 }

@@ -7,7 +7,14 @@
  * the timer does not fire, the write does not complete. Every subsequence of decisions is therefore
  * a valid schedule, which shrinking relies on (after DEMi; Scott et al., NSDI 2016).
  */
-import type { Command, DiskError, PeerId, PeerRequest, PowerLoss, Us } from '../../contract/peer.ts';
+import type {
+  Command,
+  DiskError,
+  PeerId,
+  PeerRequest,
+  PowerLoss,
+  Us,
+} from '../../contract/peer.ts';
 
 /** Identifies a message within a run. */
 export interface MessageName {

@@ -89,7 +89,8 @@ export function timeoutOf<S, M extends PeerMessage>(
 
 /** Lists one crash of the server for each distinct resulting disk state. */
 export function crashesOf<S, M extends PeerMessage>({ id, disk }: Node<S, M>): LocalDecision[] {
-  if (disk.pendingWrites === 0 && !disk.hasFiles) return [{ do: 'crash', node: id, writes: 0, torn: null }];
+  if (disk.pendingWrites === 0 && !disk.hasFiles)
+    return [{ do: 'crash', node: id, writes: 0, torn: null }];
   return crashOutcomes(disk).different.map(({ survival }): LocalDecision => {
     return { do: 'crash', node: id, ...survival };
   });

@@ -62,7 +62,8 @@ export function viewOf(name: string, given: unknown): Uint8Array {
 /** `data` is a string or a view. */
 export function bytesOf(data: unknown, encoding?: string | null): Bytes {
   if (typeof data !== 'string') return bytesIn(viewOf('data', data));
-  if ((!encoding || isUtf8(encoding) || encoding === 'latin1') && !NOT_ASCII.test(data)) return data;
+  if ((!encoding || isUtf8(encoding) || encoding === 'latin1') && !NOT_ASCII.test(data))
+    return data;
   return bytesIn(Buffer.from(data, (encoding || 'utf8') as BufferEncoding));
 }
 

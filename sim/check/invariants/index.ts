@@ -124,7 +124,8 @@ export function checksLostTo(hidden: Hidden): Record<string, string> {
   const lost: Record<string, string> = {};
   for (const each of allInvariants) {
     const reason = whyHidden(each, hidden);
-    if (reason !== undefined && each.bookkeeping !== true && each.files !== 'needed') lost[each.name] = reason;
+    if (reason !== undefined && each.bookkeeping !== true && each.files !== 'needed')
+      lost[each.name] = reason;
   }
   return lost;
 }

@@ -119,7 +119,8 @@ function checkCommitted({ ledger, nodes }: InvariantContext, node: NodeFacts, pr
   if (entry == null || !holds(previous, index, entry)) return null;
   const lacks = (id: PeerId): boolean => !holds(nodes[id]!.durable.log, index, entry);
   const configuration = ledger.configurations.at(-1)?.configuration ?? node.bootstrap;
-  if (!lacks(node.id) || !isQuorum(configuration, lacks, node.design.quorums?.election)) return null;
+  if (!lacks(node.id) || !isQuorum(configuration, lacks, node.design.quorums?.election))
+    return null;
   const facts = { server: node.id, entry: entryFact(index, entry) };
   return { code: 'lost-committed', facts } as const;
 }

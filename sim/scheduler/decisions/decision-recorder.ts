@@ -10,7 +10,12 @@ import type {
   PeerMessage,
   PeerRequest,
 } from '../../../contract/peer.ts';
-import { survivalOf, type Survival, type Decision, type MessageName } from '../../schedule/decision.ts';
+import {
+  survivalOf,
+  type Survival,
+  type Decision,
+  type MessageName,
+} from '../../schedule/decision.ts';
 import { disconnectEnds, EventKind } from '../../node/events.ts';
 import type { Happening, Observer, Note } from '../../world/observer.ts';
 import type { FaultName } from '../../coverage/tally.ts';
