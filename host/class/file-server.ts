@@ -127,7 +127,7 @@ export class FileServer extends ClassServer {
 
   override compacting(data: unknown, index: number, term: number): unknown {
     if (this.conventions.executes) return super.compacting(data, index, term);
-    return this.machine.compactUnread(index);
+    return this.machine.compactUnread(index, term);
   }
 
   dateMs(isRead: boolean): number {

@@ -172,10 +172,11 @@ export class StateMachine {
    * Like {@link compact}, for a snapshot whose data is in the class's files. Returns null unless the
    * class has taken or restored a state that fits; the data is then checked when it is restored.
    */
-  compactUnread(index: number): ServiceHistory | null {
+  compactUnread(index: number, term: number): ServiceHistory | null {
     this.flush(true);
-    const state = [this.taken, this.restored].find(
-      ({ history: { length }, skipped }) => length <= index && index <= length + skipped.length,
+    // The skipped entries of a state were not committed yet, so another leader may have replaced them.
+    const state = [this.taken, this.restored].find(({ history, skipped }) =>
+      index === history.length || skipped[index - history.length - 1]?.term === term,
     );
     return state === undefined ? null : this.compact(state, index);
   }
