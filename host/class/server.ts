@@ -130,7 +130,7 @@ export abstract class HostedServer<M extends PeerMessage> {
     return this.config.sharedClock?.nowUs ?? 0;
   }
 
-  private get sharedMs(): number {
+  protected get sharedMs(): number {
     return Math.floor(this.sharedUs / this.usPerMs);
   }
 
@@ -188,9 +188,9 @@ export abstract class HostedServer<M extends PeerMessage> {
 }
 
 /** Must be called while the guest calls its host. The stack is only formatted when it is read. */
-export function captureStack(): Error {
+export function captureStack(frames = MAX_FRAMES): Error {
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = MAX_FRAMES;
+  Error.stackTraceLimit = frames;
   const error = new Error('called here');
   Error.stackTraceLimit = stackTraceLimit;
   return error;

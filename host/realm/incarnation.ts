@@ -1,14 +1,17 @@
 /** One server inside a realm, from its start to its crash: its runtime, and its guest's inputs. */
+import type { Result } from '../files/syscalls.ts';
 import { Calls } from './calls.ts';
-import { copyJson } from './copy.ts';
+import { copyIn, copyJson } from './copy.ts';
 import { isBug, messageOf } from './errors.ts';
 import { EventLoop } from './event-loop.ts';
+import type { FilePort } from './file-port.ts';
 import { JobPromise, origins } from './promises.ts';
-import { OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
+import { EPOCH_MS, OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
 import type {
   ClassBoot,
   ClassGuest,
   ClassRuntime,
+  ClassShown,
   RaftStorage,
   StoreGuest,
   Unchecked,
@@ -23,9 +26,6 @@ interface PendingWrite {
   readonly promise: JobPromise;
   readonly done: (nothing: undefined) => void;
 }
-
-/** A clock that starts at 0 would make every time that a class initialises with 0 look recent. */
-const EPOCH_MS = 1_700_000_000_000;
 
 const REJECTION_HINT =
   '; if your transport sends such errors to the caller, catch them in `receive` and return a value';
@@ -45,6 +45,19 @@ export class Incarnation {
   private readonly calls: Calls;
   private readonly pending: PendingWrite[] = [];
   private stores = 0;
+  /** What resolves each asynchronous system call, by its number. */
+  private readonly syscalls = new Map<number, (result: Result) => void>();
+  private lastSyscall = 0;
+  private readonly show = (): ClassShown | undefined => this.guest?.show();
+  readonly files: FilePort = {
+    callSync: (call) => this.port.files!.call(call),
+    callAsync: (call) =>
+      new JobPromise((resolve) => {
+        this.syscalls.set(++this.lastSyscall, resolve);
+        this.port.files!.begin(this.lastSyscall, call);
+      }) as Promise<Result>,
+    site: () => this.port.files!.site(),
+  };
 
   /** `load` evaluates the adapter and its imports. */
   constructor(port: Port, start: Start, load: () => ClassBoot) {
@@ -89,7 +102,7 @@ export class Incarnation {
       case 'call':
         return this.serve(input);
       case 'reply':
-        return this.calls.settle(input.call, copyJson(input.body ?? null));
+        return this.calls.settle(input.call, copyIn(input.body ?? null));
       case 'request':
         return this.request(input);
       case 'timer':
@@ -99,6 +112,9 @@ export class Incarnation {
           this.pending.shift()!.done(undefined);
         }
         return;
+      case 'returned':
+        this.syscalls.get(input.id)!(input.result);
+        return void this.syscalls.delete(input.id);
       case 'immediates':
         return this.loop.runImmediates();
     }
@@ -126,7 +142,7 @@ export class Incarnation {
     const { guest } = this;
     if (guest === undefined) return;
     if (guest.receive === undefined) throw new TypeError('the adapter has no `receive`');
-    guest.receive(from, copyJson(message ?? null));
+    guest.receive(from, copyIn(message ?? null));
   }
 
   private serve({ from, body, envelope }: Input<'call'>): void {
@@ -136,7 +152,7 @@ export class Incarnation {
     const method = guest.answer === undefined ? 'receive' : 'answer';
     if (guest[method] === undefined) throw new TypeError('the adapter has no `receive`');
     // A throw or rejection is reported as a failure of this server, like any other.
-    void JobPromise.resolve(guest[method](from, copyJson(body ?? null))).then(
+    void JobPromise.resolve(guest[method](from, copyIn(body ?? null))).then(
       (reply: unknown) => this.port.reply(from, reply ?? null, envelope),
       (error: unknown) => this.loop.fail(error, isBug(error) ? '' : REJECTION_HINT),
     );
@@ -188,7 +204,7 @@ export class Incarnation {
   private createRuntime(): ClassRuntime {
     const { port, calls } = this;
     const { id, peers, bootstrap, disk, callTimeoutMs, options } = this.start;
-    const copies = copyJson({ peers, bootstrap, disk, options }) as unknown as ClassRuntime;
+    const copies = copyIn({ peers, bootstrap, disk, options }) as unknown as ClassRuntime;
     return {
       id,
       peers: copies.peers,
@@ -207,11 +223,17 @@ export class Incarnation {
       send: (to, message) => port.send(to, message),
       call: (to, request, timeoutMs = callTimeoutMs) => calls.call(to, request, timeoutMs),
       store: (key, value) => this.whenDurable(port.store(key, value) ?? ++this.stores),
-      apply: (index, command) => port.apply(index, command),
-      applied: (index, state) => port.typed().applied(index, state),
-      snapshot: () => copyJson(port.typed().snapshot()),
+      apply: (index, command) => this.peeked(false).apply(index, command),
+      applied: (index, state) => this.peeked(false).typed().applied(index, state),
+      snapshot: () => copyJson(this.peeked(true).typed().snapshot()),
       restore: (state) => port.typed().restore(state),
     };
+  }
+
+  private peeked(isSnapshot: boolean): Port {
+    const { port } = this;
+    if (port.files !== undefined) port.peek!(this.show, isSnapshot);
+    return port;
   }
 
   private whenDurable(token: number): Promise<void> {
@@ -231,7 +253,7 @@ function isThenable(value: unknown): boolean {
 }
 
 function copy<T>(value: T): T {
-  return value === undefined ? value : (copyJson(value) as T);
+  return value === undefined ? value : (copyIn(value) as T);
 }
 
 const PORT = Symbol('port');

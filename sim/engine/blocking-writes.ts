@@ -22,9 +22,13 @@ export function block<S, M extends PeerMessage>(
   const all = node.deferred.length === 0 ? given : [...node.deferred, ...given];
   if (all !== given) node.deferred = [];
   if (!all.some(blocks)) return all;
-  const effects = deferReplies(node, hidesCommit(node, before) ? deferAfterCommit(node, all) : all);
+  const isHidden = hidesCommit(node, before);
+  const effects = deferReplies(node, isHidden ? deferAfterCommit(node, all) : all);
+  // With files, the commit may not need the write, so even an earlier message may announce it.
+  const allWait = isHidden && node.disk.hasFiles;
+  if (allWait) node.blockedOn = effects.findLast(blocks)!.token;
   return effects.map((effect) => {
-    if (blocks(effect)) node.blockedOn = effect.token;
+    if (blocks(effect) && !allWait) node.blockedOn = effect.token;
     const waits = effect?.type === 'send' && effect.requires < node.blockedOn;
     return waits ? { ...effect, requires: node.blockedOn } : effect;
   });
@@ -37,7 +41,9 @@ export function block<S, M extends PeerMessage>(
 function hidesCommit<S, M extends PeerMessage>(node: Node<S, M>, before: PeerView | null): boolean {
   const { view, disk, id } = node;
   if (view.role !== 'leader') return false;
-  const { lastIndex, snapshotIndex } = disk.log;
+  const { snapshotIndex } = disk.log;
+  // Any entry in the memory of a class with files may be among those that it is writing.
+  const lastIndex = disk.hasFiles ? 0 : disk.log.lastIndex;
   const own = view.progress?.[id] ?? null;
   if (own !== null && own.matchIndex > lastIndex && !disk.isOpaque) {
     const progress = view.progress!.with(id, { ...own, matchIndex: lastIndex });
@@ -83,7 +89,8 @@ function isReply(effect: Effect): boolean {
 
 /**
  * Splits a step's effects at each send that follows a blocking write. Each part is one request to
- * the disk, so that a message leaves before the writes that follow it are durable.
+ * the disk, so that a message leaves before the writes that follow it are durable. Each
+ * asynchronous system call has a request of its own.
  */
 export function diskRequests<M extends PeerMessage>(
   effects: readonly Effect<M>[],
@@ -92,6 +99,7 @@ export function diskRequests<M extends PeerMessage>(
   for (const effect of effects) {
     const part = parts.at(-1)!;
     if (effect?.type === 'send' && part.some(blocks)) parts.push([]);
+    else if (effect?.type === 'saveBlob' && effect.file?.after === null) parts.push([effect], []);
     else if (effect?.type !== undefined && isWrite(effect)) part.push(effect);
   }
   return parts

@@ -1,0 +1,75 @@
+/** What the simulator needs to know about a class that keeps its state in files of its own. */
+import type { SourceLocation } from './source.ts';
+
+/** What a power loss undoes. It fits any files: excessive counts and unknown paths do no harm. */
+export interface PowerLoss {
+  /** How many of the latest unsynced changes to directories are lost. Default: 0. */
+  readonly names?: number;
+  readonly files?: readonly {
+    /** The file's path after the power loss. */
+    readonly path: string;
+    /** How many of its latest unsynced changes are lost. */
+    readonly lost: number;
+    /** How many bytes remain of the first lost change, if that is a write. Default: 0. */
+    readonly keptBytes?: number;
+    /** Whether the rest of that write reads as zeros, if it is an append. */
+    readonly zeros?: boolean;
+  }[];
+}
+
+/** A server's files at one moment. It is immutable, and only its host can read the files. @internal */
+export interface StoredFiles {
+  /** Equal for two crashes of a server at one point of a run only if they leave the same files. */
+  readonly version: string;
+  /** Draws the outcome of a crash from a 32-bit word. Undefined stands for a kill. */
+  drawLoss(word: number): PowerLoss | undefined;
+  /** The power losses that a systematic search tries. */
+  typicalLosses(): readonly PowerLoss[];
+  /** The files after a crash. `interrupted` is the first {@link FileWrite.call} that is lost, if any. */
+  crashed(loss: PowerLoss | undefined, interrupted: unknown): StoredFiles;
+  /** For each crash so far, the calls since the previous one and any others that it has undone. */
+  crashes(): readonly (readonly FileCall[])[];
+  /** The files in the order of their paths. It is fast for the moments of a run in their order. */
+  list(): readonly ListedFile[];
+}
+
+/** A file as a debugger shows it. @internal */
+export interface ListedFile {
+  readonly path: string;
+  readonly size: number;
+  /** The number of bytes written since its last sync. */
+  readonly unsyncedBytes: number;
+  /** Returns its bytes, with one character for each. */
+  readonly contents: () => string;
+}
+
+/** A system call before a crash. @internal */
+export interface FileCall {
+  readonly text: string;
+  /** What the crash did to it, such as `lost`. Absent if it survived. */
+  readonly fate?: string;
+  /** The higher, the more likely its fate explains a failure. 0 if it cannot. */
+  readonly harm: number;
+  /** Its stack, innermost first, then those of the calls that it has followed. Empty unless recorded. */
+  readonly stacks: () => SourceLocation[][];
+}
+
+/** Makes a `saveBlob` stand for a system call. @internal */
+export interface FileWrite {
+  /** The files once the write is done. Null if it is only the wait of an asynchronous call. */
+  readonly after: StoredFiles | null;
+  /** The host's description of the call. */
+  readonly call: unknown;
+  /** Whether it takes a fraction of the disk's latency. */
+  readonly isQuick: boolean;
+  /** One in this many changes of the incarnation has been of its kind. */
+  readonly rarity: number;
+}
+
+/** The type of `AdapterTraits.files`. @internal */
+export interface FileTraits {
+  /** Whether the view has the server's vote. */
+  readonly showsVote: boolean;
+  /** Set if power losses are left out without the user having asked for that. It says why. */
+  readonly untested?: string | undefined;
+}

@@ -1,0 +1,148 @@
+/**
+ * The history of a server's files. It is an immutable linked list, so that disks, checkpoints and
+ * pending writes share it, and a system call adds to it in constant time.
+ */
+import type { FileCall, ListedFile, PowerLoss, StoredFiles } from '../../contract/index.ts';
+import { another } from '../../sim/random/choose.ts';
+import { drawPowerLoss } from '../files/power-loss.ts';
+import type { Change, Syscall } from '../files/syscalls.ts';
+import { Volume } from '../files/volume.ts';
+import { recordCrash } from './crash-records.ts';
+
+/** A system call that has changed the files. */
+export type Done = Exclude<Change, { readonly op: 'power' }>;
+
+/** A crash: a power loss if it has a `loss`, and otherwise a kill. */
+export interface Crash {
+  readonly op: 'crash';
+  readonly loss: PowerLoss | undefined;
+  /** The first call that had begun and took no effect, if any. */
+  readonly interrupted: Begun | undefined;
+}
+
+/** A system call as the class has made it. */
+export interface Begun {
+  readonly op: Syscall['op'];
+  readonly path: string;
+  readonly site: Site | undefined;
+}
+
+/** Where the class called a function of `fs`. Only recorded runs have sites. */
+export interface Site {
+  readonly stack: Error;
+  /** The call whose completion has resumed the caller. */
+  readonly follows: Site | undefined;
+}
+
+/** The number of random outcomes among {@link Journal.typicalLosses}. */
+const SAMPLES = 12;
+
+export class Journal implements StoredFiles {
+  readonly version: string;
+  // The rest is private, so that freezing or comparing a journal does not walk the whole list.
+  readonly #item: Done | Crash | null;
+  readonly #call: Begun | undefined;
+  readonly #before: Journal | null;
+  readonly #changes: number;
+  readonly #losesPower: boolean;
+  /** The journal of this server that was listed last, and its volume. The whole list shares it. */
+  readonly #listed: { journal?: Journal; volume?: Volume };
+
+  /** Pass only the first argument for empty files. `call` is the call that has made the change. */
+  constructor(
+    losesPower: boolean,
+    before: Journal | null = null,
+    item: Done | Crash | null = null,
+    call?: Begun,
+  ) {
+    this.#losesPower = losesPower;
+    this.#before = before;
+    this.#item = item;
+    this.#call = call;
+    this.#listed = before === null ? {} : before.#listed;
+    const isCrash = item?.op === 'crash';
+    this.#changes = before === null ? 0 : before.#changes + Number(!isCrash);
+    this.version = `${this.#changes}${isCrash && item.loss ? JSON.stringify(item.loss) : ''}`;
+  }
+
+  with(item: Done | Crash, call?: Begun): Journal {
+    return new Journal(this.#losesPower, this, item, call);
+  }
+
+  /** Lists the changes and the crashes, oldest first. */
+  items(): { readonly item: Done | Crash; readonly call: Begun | undefined }[] {
+    const items = [];
+    // oxlint-disable-next-line typescript/no-this-alias -- it is the head of the list
+    for (let at: Journal = this; at.#before !== null; at = at.#before) {
+      items.push({ item: at.#item!, call: at.#call });
+    }
+    return items.reverse();
+  }
+
+  /** Builds a new volume, in time proportional to the length of the journal. */
+  volume(): Volume {
+    const volume = new Volume();
+    for (const { item } of this.items()) replay(volume, item);
+    return volume;
+  }
+
+  list(): ListedFile[] {
+    const listed = this.#listed;
+    const later: (Done | Crash)[] = [];
+    // oxlint-disable-next-line typescript/no-this-alias -- it is the head of the list
+    let at: Journal = this;
+    for (; at !== listed.journal && at.#before !== null; at = at.#before) later.push(at.#item!);
+    const volume = at === listed.journal ? listed.volume! : new Volume();
+    for (const item of later.reverse()) replay(volume, item);
+    Object.assign(listed, { journal: this, volume });
+    return volume.list();
+  }
+
+  /** One crash in four is a kill, which leaves unsynced data for a later power loss. */
+  drawLoss(word: number): PowerLoss | undefined {
+    if (!this.#losesPower || word % 4 === 0) return undefined;
+    const loss = drawPowerLoss(this.volume(), another(word));
+    return isHarmless(loss) ? undefined : loss;
+  }
+
+  typicalLosses(): PowerLoss[] {
+    if (!this.#losesPower) return [];
+    const volume = this.volume();
+    const losses = Array.from({ length: SAMPLES }, (_, word) => drawPowerLoss(volume, word));
+    // Of the many places at which a write can tear, one stands for all.
+    const shapeOf = (loss: PowerLoss): string =>
+      JSON.stringify(loss, (key, value: unknown) => (key === 'keptBytes' ? true : value));
+    const distinct = new Map(losses.map((each) => [shapeOf(each), each]));
+    return [...distinct.values()].filter((each) => !isHarmless(each));
+  }
+
+  crashes(): FileCall[][] {
+    const volume = new Volume();
+    const calls = new Map<Done, Begun | undefined>();
+    const recent: Done[] = [];
+    const records: FileCall[][] = [];
+    for (const { item, call } of this.items()) {
+      replay(volume, item);
+      if (item.op === 'crash') {
+        records.push(recordCrash(item, item.loss ? volume.damage : [], calls, recent.splice(0)));
+      } else {
+        calls.set(item, call);
+        recent.push(item);
+      }
+    }
+    return records;
+  }
+
+  crashed(loss: PowerLoss | undefined, interrupted: Begun | undefined): Journal {
+    return this.with({ op: 'crash', loss, interrupted });
+  }
+}
+
+function replay(volume: Volume, item: Done | Crash): void {
+  if (item.op !== 'crash') volume.apply(item);
+  else if (item.loss !== undefined) volume.apply({ op: 'power', loss: item.loss });
+}
+
+function isHarmless({ names = 0, files = [] }: PowerLoss): boolean {
+  return names === 0 && files.length === 0;
+}
