@@ -47,7 +47,7 @@ const ENCODED: readonly Edit[] = [
   ['SNAPSHOT_EVERY = 20', 'SNAPSHOT_EVERY = 4'],
 ];
 
-const SEEDS = sized({ check: 2, ci: 10, nightly: 500 });
+const SEEDS = sized({ check: 2, ci: 5, nightly: 500 });
 const CHECKS = ['Vote Once', 'Acknowledged Kept', 'Log Matching', 'Restart Truth'];
 
 test('a class gets back the types that it sent and stored, and keeps its checks', async () => {

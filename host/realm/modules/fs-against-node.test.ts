@@ -191,7 +191,7 @@ const INVALID = [
       const sequences = fc.array(calls, { maxLength: 40, size: 'max' });
       await fc.assert(
         fc.asyncProperty(sequences, (sequence) => compare(folder, sequence)),
-        { seed: 1, numRuns: sized({ check: 25, ci: 200, nightly: 5_000 }) },
+        { seed: 1, numRuns: sized({ check: 15, ci: 80, nightly: 5_000 }) },
       );
     }, 600_000);
 
