@@ -2,6 +2,19 @@
 import type { PeerId, SourceAction, SourceLocation } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
 
+/** One of the tests with which Raft guards a change of state. */
+export type Guard =
+  | 'request-term'
+  | 'reply-term'
+  | 'one-vote'
+  | 'up-to-date'
+  | 'previous-entry'
+  | 'conflict'
+  | 'majority'
+  | 'own-term'
+  | 'bound'
+  | 'back-off';
+
 /** The actions of a step that a finding is about. */
 export interface Focus {
   /** Most relevant first. */
@@ -21,6 +34,10 @@ export interface Focus {
   readonly write?: 'incomplete' | 'unsaved' | undefined;
   /** @internal Whether no line is wanted unless the step took one of the actions. */
   readonly isExact?: boolean | undefined;
+  /** @internal The test that should have prevented the action. */
+  readonly guard?: Guard | undefined;
+  /** @internal Whether no line is wanted if the step only completes a change on which an earlier one decided. */
+  readonly isDeferred?: boolean | undefined;
   /** The function whose line is wanted. If no action passed through it, no line is named. */
   readonly within?: string | undefined;
 }
@@ -37,6 +54,10 @@ export interface SourceExcerpt extends SourceLocation {
   readonly callers: readonly SourceLocation[];
   /** The last function before it that returned true or false, at its `return`, if known. */
   readonly condition?: Condition | undefined;
+  /** A guess at the test that should have prevented the action, or at where it is missing, with that line's text. */
+  readonly guard?: (SourceLocation & { readonly kind: Guard; readonly code: string }) | undefined;
+  /** Whether the line is right in itself, and something is missing near it. */
+  readonly isIncomplete?: boolean | undefined;
   /** The text around the line, from line `first` on. Null if the file cannot be read. */
   readonly code: { readonly first: number; readonly lines: readonly string[] } | null;
 }

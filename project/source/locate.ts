@@ -6,6 +6,7 @@ import type { Recording } from '../../record/recording.ts';
 import type { Focus, SourceExcerpt, SourceRequest } from '../../record/source.ts';
 import { collectNotes } from './collect.ts';
 import { decidingFrame, isUnawaited } from './deciding-frame.ts';
+import { findGuard } from './guard-line.ts';
 import { SourceText } from './source-text.ts';
 import type { TracedNote } from './traced-notes.ts';
 
@@ -42,7 +43,9 @@ export function locateEvents(
     return requests.map(({ event, focus }, at) => {
       const own = notes[at] ?? [];
       const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus, text);
-      return note && excerptOf(note, focus, text);
+      // No test is at fault for an exception, or for clearing a vote to make room for another.
+      const isWrongItself = note?.isThrown === true || (note?.action === 'votedFor' && isRevote(own));
+      return note && excerptOf(note, isWrongItself ? focus && { ...focus, guard: undefined } : focus, text);
     });
   } catch {
     // Some runtimes have no inspector, and the violation must be reported anyway.
@@ -72,6 +75,7 @@ function thrownIn(
   return {
     action: 'handle',
     text: 'throws',
+    isThrown: true,
     stack: stack ?? [{ ...location, function: text.functionAt(location)?.name }],
   };
 }
@@ -92,7 +96,7 @@ function chooseNote(
   for (const action of notes.some(({ isPartial }) => isPartial) ? actions.slice(0, 1) : actions) {
     const alike = located.filter((note) => note.action === action);
     // A field has the value of its last change, but a log is cut before it is extended.
-    const other = action === 'send' || action === 'log' ? alike[0] : alike.at(-1);
+    const other = action === 'send' || action === 'log' || (action === 'votedFor' && isRevote(located)) ? alike[0] : alike.at(-1);
     const isMeant = ({ to, request }: TracedNote): boolean =>
       (to !== undefined && to === focus?.to) ||
       (request !== undefined && request === focus?.request);
@@ -108,6 +112,12 @@ function chooseNote(
     if (note !== undefined) return note;
   }
   return null;
+}
+
+/** Whether a step changes the vote more than once within a term. */
+function isRevote(notes: readonly TracedNote[]): boolean {
+  const count = (wanted: SourceAction): number => notes.filter(({ action }) => action === wanted).length;
+  return count('votedFor') > 1 && count('term') === 0;
 }
 
 /** The last change, next to which something is missing, or a write of it for which nobody waits. */
@@ -136,14 +146,19 @@ function cutAt(note: TracedNote, name: string | undefined): TracedNote {
   return { ...note, text: undefined, stack: at < 0 ? [] : note.stack.slice(at) };
 }
 
-function excerptOf(note: TracedNote, focus: Focus | undefined, text: SourceText): SourceExcerpt {
+function excerptOf(note: TracedNote, focus: Focus | undefined, text: SourceText): SourceExcerpt | null {
   // A callback adds nothing to the function that contains it.
   const stack = note.stack.filter(
     (each, at, all) =>
       at === 0 || each.file !== all[at - 1]!.file || each.function !== all[at - 1]!.function,
   );
-  const at = decidingFrame(note, stack, focus, text);
+  const deciding = decidingFrame(note, stack, focus, text);
+  const onlyCompletes = deciding < 0 && (stack.length === 1 || note.action === 'write');
+  if (onlyCompletes && focus?.isDeferred === true) return null;
+  const at = deciding < 0 ? Math.min(1, stack.length - 1) : deciding;
   const own = stack[at]!;
+  const kind = focus?.guard;
+  const guard = kind && findGuard(kind, stack.slice(at), text);
   const isOwnCondition = stack
     .slice(0, at + 1)
     .some((each) => each.file === note.tested?.file && each.function === note.tested.function);
@@ -156,6 +171,10 @@ function excerptOf(note: TracedNote, focus: Focus | undefined, text: SourceText)
     helpers: stack.slice(0, at).toReversed().map(shorten),
     callers: stack.slice(at + 1).map(shorten),
     condition: isOwnCondition ? shorten(note.condition!) : undefined,
+    ...(guard && {
+      guard: { ...shorten(guard), kind, code: text.linesOf(guard.file)[guard.line - 1]! },
+    }),
+    ...(focus?.write !== undefined && note.action !== 'write' && { isIncomplete: true }),
     code:
       own.line > lines.length
         ? null

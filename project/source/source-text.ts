@@ -1,5 +1,6 @@
 /** Reads the user's files, and finds the function around a line by its indentation. */
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { SourceLocation } from '../../contract/index.ts';
 
 /** A larger file is generated, or no source code. */
@@ -18,15 +19,42 @@ const LONG_HEADER = /^\s*(?:[a-z]+ )*(?!(?:if|for|while)\b)([\w$#]+)(?: = (?:asy
 
 const RAFT_NAMES = /votedFor|currentTerm|commit(?:ted)?Index|(?:last|prev)Log(?:Index|Term)/i;
 
+const COMMENT_OR_STRING =
+  /(?:\/\/|# ).*|\/\*[^]*?\*\/|`[^`]*`|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'/g;
+
 /** The files of one request. They are not kept, because the user may edit them. */
 export class SourceText {
   private readonly files = new Map<string, readonly string[]>();
+  private readonly code = new Map<string, readonly string[]>();
   private readonly aboutRaft = new Map<string, boolean>();
 
   /** The lines of a file; none if it cannot be read, as when a program was built elsewhere. */
   linesOf(file: string): readonly string[] {
     if (!this.files.has(file)) this.files.set(file, readLines(file));
     return this.files.get(file)!;
+  }
+
+  /** The lines of a file without comments and strings. */
+  codeOf(file: string): readonly string[] {
+    if (!this.code.has(file)) {
+      const text = this.linesOf(file).join('\n');
+      const code = text.replaceAll(COMMENT_OR_STRING, (each) => each.replaceAll(/./g, ''));
+      this.code.set(file, code.split('\n'));
+    }
+    return this.code.get(file)!;
+  }
+
+  /** Where the function `name` begins: in `near`, in the rest of its Go package, or in a file that a trace has read. */
+  definitionOf(name: string, near: string): SourceLocation | null {
+    const cwd = dirname(near);
+    const siblings = near.endsWith('.go') ? readdirSync(cwd).filter((each) => /(?<!_test)\.go$/.test(each)).toSorted() : [];
+    for (const file of [near, ...siblings.map((each) => join(cwd, each)), ...this.files.keys()]) {
+      const at = this.codeOf(file).findIndex(
+        (line) => line.includes(name) && /[{(]\s*$/.test(line) && nameIn(line, HEADERS) === name,
+      );
+      if (at >= 0) return { file, line: at + 1, function: name };
+    }
+    return null;
   }
 
   /** Whether a file names Raft's variables, which tells a Raft's package from those that it uses. */
@@ -53,7 +81,7 @@ export class SourceText {
       depth = indentOf(text) + (closes(text) ? 1 : 0);
       const headers = isInSignature ? [...HEADERS, LONG_HEADER] : HEADERS;
       isInSignature = closes(text) && /\).*\{$/.test(text);
-      const name = headers.map((header) => header.exec(text.slice(0, 200))?.[1]).find(Boolean);
+      const name = nameIn(text, headers);
       if (name === undefined || closes(text)) continue;
       const end = lines.findIndex(
         (each, i) =>
@@ -63,6 +91,10 @@ export class SourceText {
     }
     return null;
   }
+}
+
+function nameIn(line: string, headers: readonly RegExp[]): string | undefined {
+  return headers.map((header) => header.exec(line.slice(0, 200))?.[1]).find(Boolean);
 }
 
 function indentOf(text: string): number {

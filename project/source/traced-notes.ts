@@ -30,6 +30,8 @@ export interface TracedNote extends SourceNote {
   readonly tested?: SourceLocation | undefined;
   /** Whether the rest of the step is unknown, because its trace was cut off. */
   readonly isPartial?: boolean;
+  /** Whether the line threw an exception. */
+  readonly isThrown?: boolean;
   /** For a step that threw, the stacks of its last lines. */
   readonly ran?: readonly SourceNote['stack'][] | undefined;
 }
@@ -118,8 +120,20 @@ export class StepTrace {
     const isPartial = this.tracer.isCut;
     const handler = isPartial ? undefined : this.handlerAmong(own);
     if (handler !== undefined) observations.push({ action: 'handle', line: handler });
+    // After an `await`, the callers of a function are those that it had when it began.
+    const withWaiting = (line: TracedLine): TracedLine[] => {
+      const stack = callStack(line);
+      const outer = stack.at(-1)!;
+      const { first = 0, body = [] } = this.text.functionAt(outer) ?? {};
+      const isInside = (each: TracedLine): boolean =>
+        each.file === outer.file && each.line >= first && each.line < first + body.length;
+      const begun = lines
+        .slice(0, order.get(outer))
+        .findLast((each) => isInside(each) && each.call.caller && !isInside(each.call.caller));
+      return begun === undefined ? stack : [...stack, ...withWaiting(begun.call.caller!)];
+    };
     const stackOf = (line: TracedLine): SourceLocation[] =>
-      callStack(line).flatMap((each) => (files.has(each.file) ? this.locate(each) : []));
+      withWaiting(line).flatMap((each) => (files.has(each.file) ? this.locate(each) : []));
     const ran = this.result === null ? own.slice(-MAX_LAST_LINES).map(stackOf) : undefined;
     return observations.map(({ line: acting, result, ...rest }) => {
       // An adapter is named only if it has answered without a result from the Raft.

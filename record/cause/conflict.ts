@@ -14,6 +14,7 @@ import type { Locator, SourceExcerpt, SourceRequest } from '../source.ts';
 import { isOutOfTurn, isWronglyAllowedRead, traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
 import { focusOf } from './focus.ts';
+import { guardOf } from './guards.ts';
 import { findIrregularities } from './irregularities.ts';
 import { hasEvidence } from './kinds.ts';
 import { findLastWrites } from './last-write.ts';
@@ -104,11 +105,16 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   if (conflict?.suspects === undefined) return conflict;
   const { violation } = recording;
   const offence = findOffence(recording, violation!, conflict.detection);
-  const writes = findLastWrites(new Steps(recording), conflict, offence).slice(0, MAX_WRITES);
+  const steps = new Steps(recording);
+  const writes = findLastWrites(steps, conflict, offence).slice(0, MAX_WRITES);
   const listed = listedSuspects(conflict.suspects);
   const sides = [
     ...writes.map((side) => ({ ...side, focus: { ...side.focus!, isExact: true } })),
-    ...listed.map((side) => ({ ...side, focus: focusOf(side, violation!) })),
+    ...listed.map((side, at) => {
+      const focus = focusOf(side, violation!);
+      const guard = at === 0 ? guardOf(steps, { ...side, focus }) : undefined;
+      return { ...side, focus: guard === undefined ? focus : { ...focus!, guard } };
+    }),
   ];
   const sources = locate(
     recording,
@@ -128,8 +134,8 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   return { ...conflict, misstep, suspects, ...(lastWrite && { lastWrite }) };
 }
 
-/** Each may take a traced step. */
-const MAX_WRITES = 3;
+/** Each may take a traced step, but those of a resumed task share theirs. */
+const MAX_WRITES = 5;
 
 /** The lines that a report names, best first. A line that only sends or receives comes after the others. */
 export function linesToLookAt({
@@ -149,7 +155,14 @@ export function describeLines(
   conflict: Pick<Conflict, 'misstep' | 'suspects' | 'lastWrite' | 'waits'>,
 ): readonly [label: 'Look at' | 'Noticed in', text: string] | null {
   const sources = linesToLookAt(conflict);
-  const places = sources.map(placeOf);
+  // A guess is marked, and only the first line gets one.
+  const guard = sources[0]?.guard;
+  const guessed = guard === undefined ? [] : [guard];
+  const isGuess = (source: SourceLocation & Partial<SourceExcerpt>): boolean =>
+    source === guard || source.isIncomplete === true;
+  const places = [...guessed, ...sources]
+    .filter((each, at, all) => all.findIndex((other) => placeOf(other) === placeOf(each)) === at)
+    .map((each) => `${isGuess(each) ? 'near ' : ''}${placeOf(each)}`);
   // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
   const locked = conflict.waits?.find(isLock);
   const isDeadlock = locked !== undefined && conflict.misstep === null;

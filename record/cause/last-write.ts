@@ -8,6 +8,7 @@ import type { Violation } from '../../sim/check/violation.ts';
 import type { Focus } from '../source.ts';
 import type { Conflict } from './conflict.ts';
 import { focusOf } from './focus.ts';
+import { beginningOf, guardOf, issuerOf } from './guards.ts';
 import { hasEvidence } from './kinds.ts';
 import { fieldsIn, findAfterCompaction, stores } from './own-state.ts';
 import type { Side } from './references.ts';
@@ -25,7 +26,7 @@ const STATES: Partial<Record<SourceAction, string>> = {
 };
 
 /** Whether an action changes Raft's state, as opposed to passing something on. */
-export function isStateChange(action: SourceAction): boolean {
+function isStateChange(action: SourceAction): boolean {
   return action in STATES;
 }
 
@@ -34,6 +35,36 @@ export function isStateChange(action: SourceAction): boolean {
  * whether a step has such a line, so the first one that does is meant.
  */
 export function findLastWrites(steps: Steps, conflict: Conflict, offence: Side): Side[] {
+  return findSides(steps, conflict, offence).flatMap((side) => {
+    const focus = { ...side.focus!, guard: guardOf(steps, side) };
+    const earlier = focus.write === undefined ? earlierPartOf(steps, side) : undefined;
+    if (earlier === undefined) return { ...side, focus };
+    const deferred = { ...focus, isDeferred: true };
+    return [
+      { ...side, focus: deferred },
+      { ...side, event: earlier, focus: deferred },
+      { ...side, event: earlier, focus: { ...focus, actions: ['write'] } },
+    ];
+  });
+}
+
+/**
+ * A change may take two steps: one that decides on it, and one that stores it or continues after the
+ * write. If `side` may be the second, returns the number of the first.
+ */
+function earlierPartOf(steps: Steps, { event, node, focus }: Side): number | undefined {
+  const [step, action] = [steps.at(event), focus!.actions[0]];
+  if (step === undefined || action === undefined || !isStateChange(action)) return undefined;
+  const restart = steps.restartOf(node, event);
+  if (step.event.name === 'persisted') return (issuerOf(steps, step) ?? restart)?.number;
+  if (action !== 'log') return undefined;
+  const changed = steps
+    .of(node, restart?.number, event)
+    .findLast(({ before, after }) => fieldValues(before, action) !== fieldValues(after, action));
+  return changed === step ? undefined : changed?.number;
+}
+
+function findSides(steps: Steps, conflict: Conflict, offence: Side): Side[] {
   const violation = steps.recording.violation!;
   // The adapter that recognises a defect knows its line.
   if (conflict.misstep?.kind === 'known-defect') return [];
@@ -43,12 +74,16 @@ export function findLastWrites(steps: Steps, conflict: Conflict, offence: Side):
   const isStalled = violation.kind === 'liveness';
   const own = isStalled || !focus ? [] : traceOffence(steps, { ...offence, focus }, conflict);
   if (suspect === undefined) return own;
+  const isAboutLog = ['log', 'write', 'commitIndex', 'progress', 'send'].includes(suspect.focus!.actions[0]!);
+  // Only a proven mistake in the server's own log says more about an exception than the line that threw.
+  if (violation.code === 'threw' && !(conflict.misstep?.node === offence.node && isAboutLog))
+    return [{ ...offence, focus: { actions: ['handle'] } }];
   // The cause may be the violation of a check that the run had disabled.
   const offending = suspect.kind === 'offence' ? traceOffence(steps, suspect, conflict) : [];
   const found = [...offending, ...traceSuspect(steps, suspect, suspects)];
   // Another mistake does not explain a check that one server has violated all by itself.
   const isOwn =
-    violation.kind === 'local' && (violation.compares === 'own' || suspect.event === offence.event);
+    violation.kind === 'local' && (violation.compares === 'own' || suspect.event === offence.event || (suspect.node !== offence.node && !isAboutLog));
   const isSameState =
     conflict.misstep?.node === offence.node && suspect.focus!.actions[0] === focus?.actions[0];
   return isOwn && !isSameState ? [...own, ...found] : found;
@@ -94,6 +129,13 @@ function traceOffence(steps: Steps, offence: Side, { earlier, index }: Conflict)
   const step = steps.at(offence.event);
   if (step === undefined) return traceRestart(steps, offence);
   const last = (action: SourceAction): Side[] => lastChanges(steps, step, action, offence.focus!);
+  if (offence.focus!.write !== undefined && actions.includes('send')) {
+    // The handler that changed the state is waiting for its write, but another one has not waited.
+    const changed = steps.at(last(actions[0]!)[0]?.event ?? -1);
+    const isOvertaken = changed !== undefined && stores(changed) && beginningOf(steps, changed) !== beginningOf(steps, step);
+    const sent = sideOf(step, 'sent a message while its write was pending', { actions: ['send'], to, type });
+    if (isOvertaken && steps.sentBy(changed.number).length === 0) return [sent, ...last(actions[0]!)];
+  }
   switch (actions[0]) {
     case 'send': {
       const sent = sideOf(step, 'issued the message', { ...offence.focus, actions: ['send'] });
@@ -170,7 +212,9 @@ function lastChanges(
   // A visible log changes with the call to the storage, whose callers are still on the stack.
   const found = isStoredLog ? [inView, inFields] : [inFields, inView];
   const isStored = action === 'log' || (focus.write === 'incomplete' && action !== 'role');
-  const actions = isStored ? [action, 'write' as const] : [action];
+  // The term and the vote are stored together, after the later of their changes.
+  const changed = action === 'term' && focus.write !== undefined ? [action, 'votedFor' as const] : [action];
+  const actions = isStored ? [...changed, 'write' as const] : changed;
   return [...new Set(found)].flatMap((step) => {
     if (step === undefined) return [];
     // A task that resumes after its write only copies what it has stored.

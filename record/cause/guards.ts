@@ -1,0 +1,103 @@
+/**
+ * Works out which of Raft's tests should have prevented a wrong change of state, from the input of the
+ * step and the views around it. Nothing here enters the identity of a failure.
+ */
+import { fieldsOf } from '../../lib/raft-fields.ts';
+import type { Guard } from '../source.ts';
+import type { FindingKind } from './kinds.ts';
+import { stores } from './own-state.ts';
+import type { Side } from './references.ts';
+import { isFromLeader, isUpToDate, termAt, type ServerStep, type Steps } from './steps.ts';
+
+/** In these findings a step has failed to act, so there is no change to judge. */
+const OF_INACTION: Partial<Record<FindingKind, Guard>> = {
+  'asks-again': 'back-off',
+  'ignored-majority': 'majority',
+  'kept-next-index': 'back-off',
+  'never-commits': 'majority',
+};
+
+/** If `step` handles the completion of a write, returns the step that issued that write. */
+export function issuerOf(steps: Steps, step: ServerStep | undefined): ServerStep | undefined {
+  if (step?.event.name !== 'persisted') return undefined;
+  const { node, number } = step;
+  const earlier = steps.of(node, steps.restartOf(node, number)?.number, number - 1).filter(stores);
+  const issues = ({ event }: ServerStep): boolean =>
+    event.effects.some((each) => 'token' in each && `w${each.token}` === step.event.what);
+  return earlier.findLast(issues) ?? earlier.at(-1);
+}
+
+/** The step that began the work which `step` continues after any number of writes. */
+export function beginningOf(steps: Steps, step: ServerStep): ServerStep {
+  const issuer = issuerOf(steps, step);
+  return issuer === undefined ? step : beginningOf(steps, issuer);
+}
+
+/** Returns the test that let the action of `side` through, or undefined if the action is wrong in itself. */
+export function guardOf(steps: Steps, { event, kind, focus }: Side): Guard | undefined {
+  const step = steps.at(event);
+  if (step === undefined || focus === undefined || focus.write !== undefined) return undefined;
+  if (kind !== undefined && kind in OF_INACTION) return OF_INACTION[kind];
+  const start = beginningOf(steps, step);
+  const { arrived, meaning, before } = start;
+  const isRequest = meaning === 'vote request' || isFromLeader(meaning);
+  const stale = isStale(start) && (isRequest ? 'request-term' : 'reply-term');
+  const sender = steps.senderOf(arrived)?.after;
+  switch (focus.actions[0]) {
+    case 'votedFor': {
+      if (meaning !== 'vote request' || kind === 'forgot-vote') return undefined;
+      const isBehind = steps.showsLog && sender && !isUpToDate(sender.log, before.log);
+      const { code } = steps.recording.violation!;
+      if (stale) return stale;
+      if (kind === 'changed-vote') return 'one-vote';
+      return isBehind || [kind, code].includes('voted-for-older-log') ? 'up-to-date' : 'one-vote';
+    }
+    case 'role':
+      if (step.before.role === 'leader' || step.after.role !== 'leader') return undefined;
+      return (arrived !== null && before.role !== 'candidate') || stale || hasFalseVote(steps, step) ? 'reply-term' : 'majority';
+    case 'progress':
+      return stale || undefined;
+    case 'commitIndex':
+      if (step.after.commitIndex < step.before.commitIndex) return undefined;
+      if (isRequest) return stale || (skipsMatching(steps, start) ? 'previous-entry' : 'bound');
+      if (step.after.role !== 'leader') return undefined;
+      return kind === 'committed-by-counting' || steps.recording.violation!.code === 'counted-older-entry' ? 'own-term' : 'majority';
+    case 'log':
+      if (meaning !== 'append' && meaning !== 'heartbeat') return stale || undefined;
+      if (stale || skipsMatching(steps, start)) return stale || 'previous-entry';
+      return kind === 'stored-other-entries' || kind === 'differs-from-leader' ? 'conflict' : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function isStale({ arrived, before }: ServerStep): boolean {
+  return arrived !== null && arrived.term > 0 && arrived.term < before.term;
+}
+
+/** Whether a candidate has received a vote of an earlier term, or the same vote twice. */
+function hasFalseVote(steps: Steps, { node, number, after }: ServerStep): boolean {
+  return steps
+    .of(node, 0, number)
+    .filter(({ before, meaning }) => before.term === after.term && meaning === 'vote reply')
+    .some((each) => isStale(each) || each.arrived!.arrivals[0] !== each.number);
+}
+
+/** Whether a follower lacked the entry that precedes those of the leader's message. */
+function skipsMatching(steps: Steps, { arrived, before }: ServerStep): boolean {
+  const leader = steps.senderOf(arrived)?.after.log;
+  const index = previousIndexIn(arrived?.message, 3);
+  if (leader === undefined || index === undefined) return false;
+  const [own, wanted] = [termAt(before.log, index), termAt(leader, index)];
+  return wanted !== undefined && own !== 0 && index >= before.log.snapshotIndex && own !== wanted;
+}
+
+function previousIndexIn(value: unknown, depth: number): number | undefined {
+  if (typeof value !== 'object' || value === null || depth === 0) return undefined;
+  for (const [name, each] of fieldsOf(value)) {
+    const isIndex = /^prev\w*(?:index|idx)$/i.test(name) && typeof each === 'number';
+    const index = isIndex ? each : previousIndexIn(each, depth - 1);
+    if (index !== undefined) return index;
+  }
+  return undefined;
+}
