@@ -2,18 +2,21 @@
 import type { PeerId, SourceAction, SourceLocation } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
 
-/** One of the tests with which Raft guards a change of state. */
-export type Guard =
-  | 'request-term'
-  | 'reply-term'
-  | 'one-vote'
-  | 'up-to-date'
-  | 'previous-entry'
-  | 'conflict'
-  | 'majority'
-  | 'own-term'
-  | 'bound'
-  | 'back-off';
+/** @internal The tests with which Raft guards its changes of state, as reports call them. */
+export const GUARDS = {
+  'request-term': 'the rejection of a request of an older term',
+  'reply-term': 'the test for an outdated or repeated reply',
+  'one-vote': 'the test for an earlier vote',
+  'up-to-date': "the comparison with the candidate's log",
+  conflict: "the comparison with the leader's entries",
+  majority: 'the count of a majority',
+  'own-term': "the test that the entry is of the leader's term",
+  bound: 'the limit of the commit index to the entries that match',
+  'back-off': 'the lowering of the next index',
+};
+
+/** @internal */
+export type Guard = keyof typeof GUARDS;
 
 /** The actions of a step that a finding is about. */
 export interface Focus {
@@ -54,9 +57,9 @@ export interface SourceExcerpt extends SourceLocation {
   readonly callers: readonly SourceLocation[];
   /** The last function before it that returned true or false, at its `return`, if known. */
   readonly condition?: Condition | undefined;
-  /** A guess at the test that should have prevented the action, or at where it is missing, with that line's text. */
-  readonly guard?: (SourceLocation & { readonly kind: Guard; readonly code: string }) | undefined;
-  /** Whether the line is right in itself, and something is missing near it. */
+  /** A guess at the test that should have prevented the action, or at where it is missing. `test` says which in words. */
+  readonly guard?: (SourceLocation & { readonly test: string }) | undefined;
+  /** Whether the line may be right in itself, and something is missing near it. */
   readonly isIncomplete?: boolean | undefined;
   /** The text around the line, from line `first` on. Null if the file cannot be read. */
   readonly code: { readonly first: number; readonly lines: readonly string[] } | null;

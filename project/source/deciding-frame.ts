@@ -2,7 +2,7 @@
 import type { SourceLocation } from '../../contract/index.ts';
 import { variableNamed } from '../../lib/raft-fields.ts';
 import type { Focus } from '../../record/source.ts';
-import { comparisonsIn, testsOutcome } from './guard-line.ts';
+import { comparisonsIn } from './guard-line.ts';
 import type { SourceText } from './source-text.ts';
 import type { TracedNote } from './traced-notes.ts';
 
@@ -28,7 +28,7 @@ export function decidingFrame(
     const isAccessor = code.length <= MAX_ACCESSOR_LINES;
     // A getter that throws was given the wrong index, and a missing write belongs beside the related one.
     if (isThrown === true || (focus?.write !== undefined && action !== 'write')) return !isAccessor;
-    if (decides(code, own.name) || replacesEntries(code)) return true;
+    if (decides(code, own.name, location.line - own.first) || replacesEntries(code)) return true;
     if (action === 'send') return !isAccessor && code.slice(1).some((line) => /term/i.test(line));
     if (action !== 'handle' && action !== 'answer') return false;
     // A service need not mention Raft's state, so only a function with many callers is passed over.
@@ -51,15 +51,17 @@ export function isUnawaited(location: SourceLocation, text: SourceText): boolean
 
 /** Whether a function cuts a log and then extends it, and so chooses which entries stay. */
 function replacesEntries([, ...body]: readonly string[]): boolean {
-  const cut = body.findIndex((line) => /(?:splice|truncate\w*|delete\w+)\(|slice\(0|\[0?:/i.test(line));
+  const cut = body.findIndex((line) =>
+    /(?:splice|truncate\w*|delete\w+)\(|slice\(0|\[0?:/i.test(line),
+  );
   return cut >= 0 && body.slice(cut + 1).some((line) => /(?:push|concat|append\w*)\(/i.test(line));
 }
 
 /**
- * Whether a function tests Raft's state, or gives one of its variables a value that the caller has not
- * supplied. A comparison with a parameter only validates that parameter.
+ * Whether a function tests Raft's state up to its line `at`, handles the outcome of a request, or gives
+ * a variable a value that the caller has not supplied. A comparison with a parameter only validates it.
  */
-function decides(code: readonly string[], name: string): boolean {
+function decides(code: readonly string[], name: string, at: number): boolean {
   const start = code.findIndex((line) => /[{:]\s*$/.test(line)) + 1;
   const header = code.slice(0, start).join(' ');
   const parameters = new Set(header.slice(header.indexOf(name)).match(/[\w$]+/g));
@@ -76,7 +78,8 @@ function decides(code: readonly string[], name: string): boolean {
     const roots = value.match(/(?<![.\w$#])[A-Za-z_$][\w$]*/g) ?? [];
     return roots.length === 0 || !roots.every((each) => parameters.has(each));
   };
-  return code
-    .slice(start)
-    .some((line) => testsOutcome(line) || comparisonsIn(line).some(tests) || chooses(line));
+  return (
+    code.slice(start, at + 1).some((line) => comparisonsIn(line).some(tests)) ||
+    code.slice(start).some((line) => /granted|success\b/i.test(line) || chooses(line))
+  );
 }

@@ -33,16 +33,15 @@ const TERM = /term/i;
 const OWN_TERM = /cur\w*term|\b(?:this|self|rf|r|node|state)\.[_#]?term\b/i;
 const ENTRY_TERM = /(?:log|entr|\]).*term|term_?(?:at|of)/i;
 
-const isCondition = has(/\bif\b/);
+const isCondition = has(/\bif\b|&&/);
 const testsTerm = compares(OWN_TERM, TERM, ENTRY_TERM);
 const testsVote = compares(/vote?d?_?for|\.[_#]?voted?\b/i);
 const testsLastTerm = compares(/last.*term/i, TERM, /prev.*prev|includ|snap/i);
 const testsLastIndex = compares(/last_?(?:log)?_?(?:index|idx)/i);
-const testsPreviousTerm = compares(/prev\w*term/i, TERM);
 const testsPreviousIndex = compares(/prev\w*(?:index|idx)/i);
 const testsRequest: Pattern = (code) =>
   [testsTerm, testsVote, testsLastTerm, testsPreviousIndex].some((each) => each(code));
-export const testsOutcome = has(/(?:\bif\b|\bcase\b|&&|\|\|).*(?:granted|success|accepted|\.ok\b)/i);
+const testsOutcome = has(/(?:\bif\b|\bcase\b|&&|\|\|).*(?:granted|success|accepted|\.ok\b)/i);
 
 /** For each test, how it is written, and then the tests beside which it belongs if it is missing. */
 const PATTERNS: Record<Guard, readonly Pattern[]> = {
@@ -51,9 +50,11 @@ const PATTERNS: Record<Guard, readonly Pattern[]> = {
   'reply-term': [testsOutcome, testsTerm],
   'one-vote': [testsVote, isCondition],
   'up-to-date': [testsLastTerm, testsLastIndex, testsVote, isCondition],
-  'previous-entry': [testsPreviousTerm, testsPreviousIndex],
   conflict: [compares(TERM, TERM, /(?:prev|last)\w*term|cur\w*term|(?:this|rf)\.term\b/i)],
-  majority: [has(/\/ ?2\b|\b2 ?\*|\* ?2\b|>> ?1\b|(?:is|has)\w*(?:majority|quorum)\(/i), compares(/majority|quorum|votes|count/i)],
+  majority: [
+    has(/\/ ?2\b|\b2 ?\*|\* ?2\b|>> ?1\b|(?:is|has)\w*(?:majority|quorum)\(/i),
+    compares(/majority|quorum|votes|count/i),
+  ],
   'own-term': [compares(ENTRY_TERM, OWN_TERM)],
   bound: [has(/\bmin\w*\(.*commit/i)],
   'back-off': [has(/\.[_#]?next_?(?:index|idx)\S*(?: ?(?:-=|--|=[^=])|\.set\()/i)],
@@ -84,7 +85,9 @@ export function findGuard(
   };
   // The term of a request is the first thing that its handler tests.
   const isFirst = guard === 'request-term';
-  const above = stack.flatMap((frame) => (isFirst ? linesOf(frame, false) : linesOf(frame, false).toReversed()));
+  const above = stack.flatMap((frame) =>
+    isFirst ? linesOf(frame, false) : linesOf(frame, false).toReversed(),
+  );
   const withCalled = isFirst ? above : above.flatMap((each) => [each, ...calledAt(each)]);
   for (const [at, matches] of PATTERNS[guard].entries()) {
     const found = (at === 0 ? withCalled : above).find((each) => matches(codeAt(each)));

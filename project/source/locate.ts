@@ -3,7 +3,7 @@ import { basename, isAbsolute, relative, resolve } from 'node:path';
 import type { SourceAction, SourceLocation } from '../../contract/index.ts';
 import { withSources, type Conflict } from '../../record/cause/conflict.ts';
 import type { Recording } from '../../record/recording.ts';
-import type { Focus, SourceExcerpt, SourceRequest } from '../../record/source.ts';
+import { GUARDS, type Focus, type SourceExcerpt, type SourceRequest } from '../../record/source.ts';
 import { collectNotes } from './collect.ts';
 import { decidingFrame, isUnawaited } from './deciding-frame.ts';
 import { findGuard } from './guard-line.ts';
@@ -44,8 +44,12 @@ export function locateEvents(
       const own = notes[at] ?? [];
       const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus, text);
       // No test is at fault for an exception, or for clearing a vote to make room for another.
-      const isWrongItself = note?.isThrown === true || (note?.action === 'votedFor' && isRevote(own));
-      return note && excerptOf(note, isWrongItself ? focus && { ...focus, guard: undefined } : focus, text);
+      const isWrongItself =
+        note?.isThrown === true || (note?.action === 'votedFor' && isRevote(own));
+      return (
+        note &&
+        excerptOf(note, isWrongItself ? focus && { ...focus, guard: undefined } : focus, text)
+      );
     });
   } catch {
     // Some runtimes have no inspector, and the violation must be reported anyway.
@@ -96,7 +100,10 @@ function chooseNote(
   for (const action of notes.some(({ isPartial }) => isPartial) ? actions.slice(0, 1) : actions) {
     const alike = located.filter((note) => note.action === action);
     // A field has the value of its last change, but a log is cut before it is extended.
-    const other = action === 'send' || action === 'log' || (action === 'votedFor' && isRevote(located)) ? alike[0] : alike.at(-1);
+    const other =
+      action === 'send' || action === 'log' || (action === 'votedFor' && isRevote(located))
+        ? alike[0]
+        : alike.at(-1);
     const isMeant = ({ to, request }: TracedNote): boolean =>
       (to !== undefined && to === focus?.to) ||
       (request !== undefined && request === focus?.request);
@@ -116,7 +123,8 @@ function chooseNote(
 
 /** Whether a step changes the vote more than once within a term. */
 function isRevote(notes: readonly TracedNote[]): boolean {
-  const count = (wanted: SourceAction): number => notes.filter(({ action }) => action === wanted).length;
+  const count = (wanted: SourceAction): number =>
+    notes.filter(({ action }) => action === wanted).length;
   return count('votedFor') > 1 && count('term') === 0;
 }
 
@@ -146,7 +154,11 @@ function cutAt(note: TracedNote, name: string | undefined): TracedNote {
   return { ...note, text: undefined, stack: at < 0 ? [] : note.stack.slice(at) };
 }
 
-function excerptOf(note: TracedNote, focus: Focus | undefined, text: SourceText): SourceExcerpt | null {
+function excerptOf(
+  note: TracedNote,
+  focus: Focus | undefined,
+  text: SourceText,
+): SourceExcerpt | null {
   // A callback adds nothing to the function that contains it.
   const stack = note.stack.filter(
     (each, at, all) =>
@@ -172,9 +184,9 @@ function excerptOf(note: TracedNote, focus: Focus | undefined, text: SourceText)
     callers: stack.slice(at + 1).map(shorten),
     condition: isOwnCondition ? shorten(note.condition!) : undefined,
     ...(guard && {
-      guard: { ...shorten(guard), kind, code: text.linesOf(guard.file)[guard.line - 1]! },
+      guard: { ...shorten(guard), test: GUARDS[kind] },
     }),
-    ...(focus?.write !== undefined && note.action !== 'write' && { isIncomplete: true }),
+    ...(focus?.write !== undefined && { isIncomplete: true }),
     code:
       own.line > lines.length
         ? null

@@ -47,7 +47,11 @@ export class SourceText {
   /** Where the function `name` begins: in `near`, in the rest of its Go package, or in a file that a trace has read. */
   definitionOf(name: string, near: string): SourceLocation | null {
     const cwd = dirname(near);
-    const siblings = near.endsWith('.go') ? readdirSync(cwd).filter((each) => /(?<!_test)\.go$/.test(each)).toSorted() : [];
+    const siblings = near.endsWith('.go')
+      ? readdirSync(cwd)
+          .filter((each) => /(?<!_test)\.go$/.test(each))
+          .toSorted()
+      : [];
     for (const file of [near, ...siblings.map((each) => join(cwd, each)), ...this.files.keys()]) {
       const at = this.codeOf(file).findIndex(
         (line) => line.includes(name) && /[{(]\s*$/.test(line) && nameIn(line, HEADERS) === name,

@@ -150,26 +150,33 @@ function comesSecond({ kind, source }: Side): number {
   return Number(hasEvidence(kind) && (source?.action === 'send' || source?.action === 'handle'));
 }
 
-/** Returns the lines as a list, `raft.ts:12 in vote, then raft.ts:40 in save`, with its label. Null if there is none. */
+/** Returns the lines as a list, `raft.ts:12 in vote, then raft.ts:40 in save`, with its label. Null if there is none. The list begins with `near` if its first line is a guess. */
 export function describeLines(
   conflict: Pick<Conflict, 'misstep' | 'suspects' | 'lastWrite' | 'waits'>,
 ): readonly [label: 'Look at' | 'Noticed in', text: string] | null {
   const sources = linesToLookAt(conflict);
-  // A guess is marked, and only the first line gets one.
-  const guard = sources[0]?.guard;
-  const guessed = guard === undefined ? [] : [guard];
-  const isGuess = (source: SourceLocation & Partial<SourceExcerpt>): boolean =>
-    source === guard || source.isIncomplete === true;
-  const places = [...guessed, ...sources]
-    .filter((each, at, all) => all.findIndex((other) => placeOf(other) === placeOf(each)) === at)
-    .map((each) => `${isGuess(each) ? 'near ' : ''}${placeOf(each)}`);
+  const [first] = sources;
+  const places = [...(first?.guard ? [first.guard] : []), ...sources].map(placeOf);
   // A goroutine that still waits for a lock at the end of a stall says more than any suspect.
   const locked = conflict.waits?.find(isLock);
   const isDeadlock = locked !== undefined && conflict.misstep === null;
   if (isDeadlock) places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
   if (places.length === 0) return null;
   const label = !isDeadlock && sources.every(onlyDispatches) ? 'Noticed in' : 'Look at';
-  return [label, printable([...new Set(places)].slice(0, MAX_SUSPECTS).join(', then '))];
+  const text = printable([...new Set(places)].slice(0, MAX_SUSPECTS).join(', then '));
+  return [label, label === 'Look at' && !isDeadlock && isGuess(first!) ? `near ${text}` : text];
+}
+
+/** Whether a line only stands for the fault: it led to a guessed test, lacks something, or passes something on. */
+function isGuess(source: SourceExcerpt): boolean {
+  const { guard, isIncomplete = false, action } = source;
+  return (
+    guard !== undefined ||
+    isIncomplete ||
+    action === 'send' ||
+    action === 'write' ||
+    onlyDispatches(source)
+  );
 }
 
 function placeOf({ file, line, function: name }: SourceLocation): string {

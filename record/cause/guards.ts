@@ -2,12 +2,11 @@
  * Works out which of Raft's tests should have prevented a wrong change of state, from the input of the
  * step and the views around it. Nothing here enters the identity of a failure.
  */
-import { fieldsOf } from '../../lib/raft-fields.ts';
 import type { Guard } from '../source.ts';
 import type { FindingKind } from './kinds.ts';
 import { stores } from './own-state.ts';
 import type { Side } from './references.ts';
-import { isFromLeader, isUpToDate, termAt, type ServerStep, type Steps } from './steps.ts';
+import { isFromLeader, isUpToDate, type ServerStep, type Steps } from './steps.ts';
 
 /** In these findings a step has failed to act, so there is no change to judge. */
 const OF_INACTION: Partial<Record<FindingKind, Guard>> = {
@@ -54,18 +53,24 @@ export function guardOf(steps: Steps, { event, kind, focus }: Side): Guard | und
     }
     case 'role':
       if (step.before.role === 'leader' || step.after.role !== 'leader') return undefined;
-      return (arrived !== null && before.role !== 'candidate') || stale || hasFalseVote(steps, step) ? 'reply-term' : 'majority';
+      return (arrived !== null && before.role !== 'candidate') || stale || hasFalseVote(steps, step)
+        ? 'reply-term'
+        : 'majority';
     case 'progress':
       return stale || undefined;
     case 'commitIndex':
       if (step.after.commitIndex < step.before.commitIndex) return undefined;
-      if (isRequest) return stale || (skipsMatching(steps, start) ? 'previous-entry' : 'bound');
+      if (isRequest) return stale || 'bound';
       if (step.after.role !== 'leader') return undefined;
-      return kind === 'committed-by-counting' || steps.recording.violation!.code === 'counted-older-entry' ? 'own-term' : 'majority';
+      return kind === 'committed-by-counting' ||
+        steps.recording.violation!.code === 'counted-older-entry'
+        ? 'own-term'
+        : 'majority';
     case 'log':
-      if (meaning !== 'append' && meaning !== 'heartbeat') return stale || undefined;
-      if (stale || skipsMatching(steps, start)) return stale || 'previous-entry';
-      return kind === 'stored-other-entries' || kind === 'differs-from-leader' ? 'conflict' : undefined;
+      return (
+        stale ||
+        (kind === 'stored-other-entries' || kind === 'differs-from-leader' ? 'conflict' : undefined)
+      );
     default:
       return undefined;
   }
@@ -81,23 +86,4 @@ function hasFalseVote(steps: Steps, { node, number, after }: ServerStep): boolea
     .of(node, 0, number)
     .filter(({ before, meaning }) => before.term === after.term && meaning === 'vote reply')
     .some((each) => isStale(each) || each.arrived!.arrivals[0] !== each.number);
-}
-
-/** Whether a follower lacked the entry that precedes those of the leader's message. */
-function skipsMatching(steps: Steps, { arrived, before }: ServerStep): boolean {
-  const leader = steps.senderOf(arrived)?.after.log;
-  const index = previousIndexIn(arrived?.message, 3);
-  if (leader === undefined || index === undefined) return false;
-  const [own, wanted] = [termAt(before.log, index), termAt(leader, index)];
-  return wanted !== undefined && own !== 0 && index >= before.log.snapshotIndex && own !== wanted;
-}
-
-function previousIndexIn(value: unknown, depth: number): number | undefined {
-  if (typeof value !== 'object' || value === null || depth === 0) return undefined;
-  for (const [name, each] of fieldsOf(value)) {
-    const isIndex = /^prev\w*(?:index|idx)$/i.test(name) && typeof each === 'number';
-    const index = isIndex ? each : previousIndexIn(each, depth - 1);
-    if (index !== undefined) return index;
-  }
-  return undefined;
 }

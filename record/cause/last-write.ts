@@ -74,7 +74,9 @@ function findSides(steps: Steps, conflict: Conflict, offence: Side): Side[] {
   const isStalled = violation.kind === 'liveness';
   const own = isStalled || !focus ? [] : traceOffence(steps, { ...offence, focus }, conflict);
   if (suspect === undefined) return own;
-  const isAboutLog = ['log', 'write', 'commitIndex', 'progress', 'send'].includes(suspect.focus!.actions[0]!);
+  const isAboutLog = ['log', 'write', 'commitIndex', 'progress', 'send'].includes(
+    suspect.focus!.actions[0]!,
+  );
   // Only a proven mistake in the server's own log says more about an exception than the line that threw.
   if (violation.code === 'threw' && !(conflict.misstep?.node === offence.node && isAboutLog))
     return [{ ...offence, focus: { actions: ['handle'] } }];
@@ -83,7 +85,10 @@ function findSides(steps: Steps, conflict: Conflict, offence: Side): Side[] {
   const found = [...offending, ...traceSuspect(steps, suspect, suspects)];
   // Another mistake does not explain a check that one server has violated all by itself.
   const isOwn =
-    violation.kind === 'local' && (violation.compares === 'own' || suspect.event === offence.event || (suspect.node !== offence.node && !isAboutLog));
+    violation.kind === 'local' &&
+    (violation.compares === 'own' ||
+      suspect.event === offence.event ||
+      (suspect.node !== offence.node && !isAboutLog));
   const isSameState =
     conflict.misstep?.node === offence.node && suspect.focus!.actions[0] === focus?.actions[0];
   return isOwn && !isSameState ? [...own, ...found] : found;
@@ -132,9 +137,17 @@ function traceOffence(steps: Steps, offence: Side, { earlier, index }: Conflict)
   if (offence.focus!.write !== undefined && actions.includes('send')) {
     // The handler that changed the state is waiting for its write, but another one has not waited.
     const changed = steps.at(last(actions[0]!)[0]?.event ?? -1);
-    const isOvertaken = changed !== undefined && stores(changed) && beginningOf(steps, changed) !== beginningOf(steps, step);
-    const sent = sideOf(step, 'sent a message while its write was pending', { actions: ['send'], to, type });
-    if (isOvertaken && steps.sentBy(changed.number).length === 0) return [sent, ...last(actions[0]!)];
+    const isOvertaken =
+      changed !== undefined &&
+      stores(changed) &&
+      beginningOf(steps, changed) !== beginningOf(steps, step);
+    const sent = sideOf(step, 'sent a message while its write was pending', {
+      actions: ['send'],
+      to,
+      type,
+    });
+    if (isOvertaken && steps.sentBy(changed.number).length === 0)
+      return [sent, ...last(actions[0]!)];
   }
   switch (actions[0]) {
     case 'send': {
@@ -213,7 +226,8 @@ function lastChanges(
   const found = isStoredLog ? [inView, inFields] : [inFields, inView];
   const isStored = action === 'log' || (focus.write === 'incomplete' && action !== 'role');
   // The term and the vote are stored together, after the later of their changes.
-  const changed = action === 'term' && focus.write !== undefined ? [action, 'votedFor' as const] : [action];
+  const changed =
+    action === 'term' && focus.write !== undefined ? [action, 'votedFor' as const] : [action];
   const actions = isStored ? [...changed, 'write' as const] : changed;
   return [...new Set(found)].flatMap((step) => {
     if (step === undefined) return [];

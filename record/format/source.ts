@@ -2,7 +2,7 @@
 import type { SourceLocation } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { wrapBelow } from '../../lib/wrap.ts';
-import type { Guard, SourceExcerpt } from '../source.ts';
+import type { SourceExcerpt } from '../source.ts';
 
 /** The lines of a code frame before and after its own. */
 const BEFORE = 2;
@@ -10,19 +10,6 @@ const AFTER = 1;
 const MAX_CALLERS = 2;
 /** The callers of a line that throws. */
 const MAX_STACK = 12;
-
-const GUARDS: Record<Guard, string> = {
-  'request-term': 'the rejection of a request of an older term',
-  'reply-term': 'the test for an outdated or repeated reply',
-  'one-vote': 'the test for an earlier vote',
-  'up-to-date': "the comparison with the candidate's log",
-  'previous-entry': 'the test of the entry before the new ones',
-  conflict: 'the search for the first new or conflicting entry',
-  majority: 'the count of a majority',
-  'own-term': "the test that the entry is of the leader's term",
-  bound: 'the limit of the commit index to the entries that match',
-  'back-off': 'the lowering of the next index',
-};
 
 function describeLocation({ file, line, function: name }: SourceLocation): string {
   return `${file}:${line}${name === undefined || name === '' ? '' : ` in ${name}`}`;
@@ -55,15 +42,12 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
     ...wrapWords(head, width),
     ...frameLines(source, width, isFramed),
     ...(isFramed ? others : others.slice(0, 2)).flatMap((each) => wrapWords(each, width)),
-    ...(guard === undefined || !isFramed ? [] : guardLines(source, guard, width)),
-  ];
-}
-
-function guardLines(source: SourceExcerpt, guard: NonNullable<SourceExcerpt['guard']>, width: number): string[] {
-  const { line, kind, code } = guard;
-  return [
-    ...wrapWords(`guess: near ${describeLocation(guard)}, ${GUARDS[kind]} is wrong or missing`, width),
-    ...frameLines({ ...source, line, code: { first: line, lines: [code] } }, width, false),
+    ...(guard === undefined || !isFramed
+      ? []
+      : wrapWords(
+          `guess: near ${describeLocation(guard)}, ${guard.test} is wrong or missing`,
+          width,
+        )),
   ];
 }
 
