@@ -9,30 +9,24 @@ const FILLER = '  work();\n'.repeat(8);
 const CALLER = `function onReply(reply) {\n${FILLER}  if (reply.granted) helper(reply); // HERE\n}\n`;
 
 test.each([
-  [
-    'role',
-    'wrong',
-    'caller',
-    "if (this.role !== 'candidate') return;\n  this.role = 'leader'; // HERE",
-  ],
-  ['role', 'wrong', 'helper', "if (this.votes < quorum) return;\n  this.role = 'leader'; // HERE"],
-  [
-    'role',
-    'wrong',
-    'helper',
-    "if (\n    this.votes > quorum\n  ) {\n    this.role = 'leader'; // HERE\n  }",
-  ],
-  ['role', 'wrong', 'caller', "if (this.votes > quorum) work();\n  this.role = 'leader'; // HERE"],
+  ['term', 'wrong', 'caller', 'this.term = value; // HERE'],
+  ['term', 'wrong', 'helper', "this.role = 'follower';\n  this.term = value; // HERE"],
+  ['term', 'incomplete', 'helper', 'this.term = value; // HERE'],
+  ['votedFor', 'wrong', 'helper', 'this.votedFor = null; // HERE'],
+  ['votedFor', 'wrong', 'helper', 'this.votedFor = value; // HERE\n  return { granted: true };'],
   [
     'commitIndex',
     'wrong',
     'caller',
-    'if value > this.commitIndex {\n    this.commitIndex = value // HERE\n  }',
+    'if value > rf.commitIndex {\n    rf.commitIndex = value // HERE\n  }',
   ],
   ['commitIndex', 'wrong', 'helper', 'this.commitIndex = sorted[half]; // HERE'],
   ['progress', 'wrong', 'helper', 'this.matchIndex.set(value, match); // HERE'],
-  ['term', 'wrong', 'caller', 'this.term = value; // HERE'],
-  ['term', 'incomplete', 'helper', 'this.term = value; // HERE'],
+  ['log', 'wrong', 'caller', 'this.log.splice(value); // HERE'],
+  ['log', 'wrong', 'helper', 'if (old.term !== entry.term)\n    this.log.splice(value); // HERE'],
+  ['log', 'wrong', 'helper', 'this.log.splice(value); // HERE\n  this.log.push(...value);'],
+  ['send', 'wrong', 'caller', 'this.socket.send(value); // HERE'],
+  ['send', 'wrong', 'helper', 'send({ term: this.term }); // HERE'],
 ])('%s that is %s is decided by the %s in %j', (action, write, expected, code) => {
   const file = join(temporaryFolder(), 'raft.ts');
   const text = `function helper(value) {\n  ${code}\n${FILLER}}\n${CALLER}`;

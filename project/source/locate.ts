@@ -44,12 +44,8 @@ export function locateEvents(
       const own = notes[at] ?? [];
       const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus, text);
       // No test is at fault for an exception, or for clearing a vote to make room for another.
-      const isWrongItself =
-        note?.isThrown === true || (note?.action === 'votedFor' && isRevote(own));
-      return (
-        note &&
-        excerptOf(note, isWrongItself ? focus && { ...focus, guard: undefined } : focus, text)
-      );
+      const guard = note?.isThrown || isRevote(own, note?.action) ? undefined : focus?.guard;
+      return note && excerptOf(note, focus && { ...focus, guard }, text);
     });
   } catch {
     // Some runtimes have no inspector, and the violation must be reported anyway.
@@ -100,10 +96,8 @@ function chooseNote(
   for (const action of notes.some(({ isPartial }) => isPartial) ? actions.slice(0, 1) : actions) {
     const alike = located.filter((note) => note.action === action);
     // A field has the value of its last change, but a log is cut before it is extended.
-    const other =
-      action === 'send' || action === 'log' || (action === 'votedFor' && isRevote(located))
-        ? alike[0]
-        : alike.at(-1);
+    const isFirst = action === 'send' || action === 'log' || isRevote(located, action);
+    const other = isFirst ? alike[0] : alike.at(-1);
     const isMeant = ({ to, request }: TracedNote): boolean =>
       (to !== undefined && to === focus?.to) ||
       (request !== undefined && request === focus?.request);
@@ -121,11 +115,10 @@ function chooseNote(
   return null;
 }
 
-/** Whether a step changes the vote more than once within a term. */
-function isRevote(notes: readonly TracedNote[]): boolean {
-  const count = (wanted: SourceAction): number =>
-    notes.filter(({ action }) => action === wanted).length;
-  return count('votedFor') > 1 && count('term') === 0;
+/** Whether `wanted` is the vote, and a step changes it more than once within a term. */
+function isRevote(notes: readonly TracedNote[], wanted: SourceAction | undefined): boolean {
+  const votes = notes.filter(({ action }) => action === 'votedFor');
+  return wanted === 'votedFor' && votes.length > 1 && notes.every((each) => each.action !== 'term');
 }
 
 /** The last change, next to which something is missing, or a write of it for which nobody waits. */
@@ -183,9 +176,7 @@ function excerptOf(
     helpers: stack.slice(0, at).toReversed().map(shorten),
     callers: stack.slice(at + 1).map(shorten),
     condition: isOwnCondition ? shorten(note.condition!) : undefined,
-    ...(guard && {
-      guard: { ...shorten(guard), test: GUARDS[kind] },
-    }),
+    ...(guard && { guard: { ...shorten(guard), test: GUARDS[kind] } }),
     ...(focus?.write !== undefined && { isIncomplete: true }),
     code:
       own.line > lines.length

@@ -110,10 +110,9 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   const listed = listedSuspects(conflict.suspects);
   const sides = [
     ...writes.map((side) => ({ ...side, focus: { ...side.focus!, isExact: true } })),
-    ...listed.map((side, at) => {
+    ...listed.map((side) => {
       const focus = focusOf(side, violation!);
-      const guard = at === 0 ? guardOf(steps, { ...side, focus }) : undefined;
-      return { ...side, focus: guard === undefined ? focus : { ...focus!, guard } };
+      return { ...side, focus: focus && { ...focus, guard: guardOf(steps, { ...side, focus }) } };
     }),
   ];
   const sources = locate(
@@ -150,7 +149,10 @@ function comesSecond({ kind, source }: Side): number {
   return Number(hasEvidence(kind) && (source?.action === 'send' || source?.action === 'handle'));
 }
 
-/** Returns the lines as a list, `raft.ts:12 in vote, then raft.ts:40 in save`, with its label. Null if there is none. The list begins with `near` if its first line is a guess. */
+/**
+ * Returns the lines as a list, `raft.ts:12 in vote, then raft.ts:40 in save`, with its label, or null if
+ * there is none. The list begins with `near` if its first line is a guess.
+ */
 export function describeLines(
   conflict: Pick<Conflict, 'misstep' | 'suspects' | 'lastWrite' | 'waits'>,
 ): readonly [label: 'Look at' | 'Noticed in', text: string] | null {
@@ -169,14 +171,8 @@ export function describeLines(
 
 /** Whether a line only stands for the fault: it led to a guessed test, lacks something, or passes something on. */
 function isGuess(source: SourceExcerpt): boolean {
-  const { guard, isIncomplete = false, action } = source;
-  return (
-    guard !== undefined ||
-    isIncomplete ||
-    action === 'send' ||
-    action === 'write' ||
-    onlyDispatches(source)
-  );
+  const passesOn = source.action === 'send' || source.action === 'write' || onlyDispatches(source);
+  return source.guard !== undefined || source.isIncomplete === true || passesOn;
 }
 
 function placeOf({ file, line, function: name }: SourceLocation): string {

@@ -6,7 +6,7 @@ import type { Guard } from '../source.ts';
 import type { FindingKind } from './kinds.ts';
 import { stores } from './own-state.ts';
 import type { Side } from './references.ts';
-import { isFromLeader, isUpToDate, type ServerStep, type Steps } from './steps.ts';
+import { isFromLeader, type ServerStep, type Steps } from './steps.ts';
 
 /** In these findings a step has failed to act, so there is no change to judge. */
 const OF_INACTION: Partial<Record<FindingKind, Guard>> = {
@@ -17,8 +17,8 @@ const OF_INACTION: Partial<Record<FindingKind, Guard>> = {
 };
 
 /** If `step` handles the completion of a write, returns the step that issued that write. */
-export function issuerOf(steps: Steps, step: ServerStep | undefined): ServerStep | undefined {
-  if (step?.event.name !== 'persisted') return undefined;
+export function issuerOf(steps: Steps, step: ServerStep): ServerStep | undefined {
+  if (step.event.name !== 'persisted') return undefined;
   const { node, number } = step;
   const earlier = steps.of(node, steps.restartOf(node, number)?.number, number - 1).filter(stores);
   const issues = ({ event }: ServerStep): boolean =>
@@ -26,10 +26,10 @@ export function issuerOf(steps: Steps, step: ServerStep | undefined): ServerStep
   return earlier.findLast(issues) ?? earlier.at(-1);
 }
 
-/** The step that began the work which `step` continues after any number of writes. */
-export function beginningOf(steps: Steps, step: ServerStep): ServerStep {
-  const issuer = issuerOf(steps, step);
-  return issuer === undefined ? step : beginningOf(steps, issuer);
+/** The step that began the work which `step` continues after at most `writes` writes. */
+export function beginningOf(steps: Steps, step: ServerStep, writes = 8): ServerStep {
+  const issuer = writes === 0 ? undefined : issuerOf(steps, step);
+  return issuer === undefined ? step : beginningOf(steps, issuer, writes - 1);
 }
 
 /** Returns the test that let the action of `side` through, or undefined if the action is wrong in itself. */
@@ -40,37 +40,26 @@ export function guardOf(steps: Steps, { event, kind, focus }: Side): Guard | und
   const start = beginningOf(steps, step);
   const { arrived, meaning, before } = start;
   const isRequest = meaning === 'vote request' || isFromLeader(meaning);
-  const stale = isStale(start) && (isRequest ? 'request-term' : 'reply-term');
-  const sender = steps.senderOf(arrived)?.after;
+  const stale = isStale(start) ? (isRequest ? 'request-term' : 'reply-term') : undefined;
+  const is = (...names: string[]): boolean =>
+    names.some((name) => name === (kind ?? steps.recording.violation!.code));
   switch (focus.actions[0]) {
-    case 'votedFor': {
+    case 'votedFor':
       if (meaning !== 'vote request' || kind === 'forgot-vote') return undefined;
-      const isBehind = steps.showsLog && sender && !isUpToDate(sender.log, before.log);
-      const { code } = steps.recording.violation!;
-      if (stale) return stale;
-      if (kind === 'changed-vote') return 'one-vote';
-      return isBehind || [kind, code].includes('voted-for-older-log') ? 'up-to-date' : 'one-vote';
-    }
-    case 'role':
+      return stale ?? (is('voted-for-older-log') ? 'up-to-date' : 'one-vote');
+    case 'role': {
       if (step.before.role === 'leader' || step.after.role !== 'leader') return undefined;
-      return (arrived !== null && before.role !== 'candidate') || stale || hasFalseVote(steps, step)
-        ? 'reply-term'
-        : 'majority';
+      const isLate = arrived !== null && before.role !== 'candidate';
+      return isLate || hasFalseVote(steps, step) ? 'reply-term' : 'majority';
+    }
     case 'progress':
-      return stale || undefined;
+      return stale;
     case 'commitIndex':
       if (step.after.commitIndex < step.before.commitIndex) return undefined;
-      if (isRequest) return stale || 'bound';
-      if (step.after.role !== 'leader') return undefined;
-      return kind === 'committed-by-counting' ||
-        steps.recording.violation!.code === 'counted-older-entry'
-        ? 'own-term'
-        : 'majority';
+      if (step.after.role !== 'leader') return isRequest ? (stale ?? 'bound') : undefined;
+      return is('committed-by-counting', 'counted-older-entry') ? 'own-term' : 'majority';
     case 'log':
-      return (
-        stale ||
-        (kind === 'stored-other-entries' || kind === 'differs-from-leader' ? 'conflict' : undefined)
-      );
+      return stale ?? (is('stored-other-entries', 'differs-from-leader') ? 'conflict' : undefined);
     default:
       return undefined;
   }

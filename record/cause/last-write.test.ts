@@ -33,6 +33,24 @@ test.each([
   expect([focus.actions[0], focus.write]).toEqual([action, write]);
 });
 
+test.each([
+  ['double-vote', 'one-vote'],
+  ['upper-median', 'majority'],
+  ['match-from-own-log', undefined],
+])('the test that failed in %s is %s', (bug, guard) => {
+  expect(withSources(recordingOfBug(bug), everywhere).lastWrite.focus.guard).toBe(guard);
+});
+
+test('a guessed test comes before its write, and only a guess is marked', () => {
+  const [source] = everywhere(null, [{ event: 9, focus: { actions: ['role'] } }]);
+  const textOf = (own) =>
+    describeLines({ misstep: null, suspects: [], lastWrite: { source: own } })[1];
+  expect(textOf(source)).toBe('role.ts:9');
+  expect(textOf({ ...source, guard: { file: 'a.ts', line: 2 } })).toBe(
+    'near a.ts:2, then role.ts:9',
+  );
+});
+
 test('a false acknowledgement is named at its sender, ahead of the leader that believed it', () => {
   const peer = {
     ...modernRaft,
@@ -53,7 +71,7 @@ test('a false acknowledgement is named at its sender, ahead of the leader that b
   const { event, node } = conflict.lastWrite;
   expect(recording.violation).toMatchObject({ property: 'Match Truth', peer: 1 });
   expect(node).toBe(2);
-  expect(describeLines(conflict)[1]).toMatch(new RegExp(`^send.ts:${event}\\b`));
+  expect(describeLines(conflict)[1]).toMatch(new RegExp(`^near send.ts:${event}\\b`));
 });
 
 test('a message that waited for a write belongs to the step that issued it', () => {

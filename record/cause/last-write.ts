@@ -74,9 +74,7 @@ function findSides(steps: Steps, conflict: Conflict, offence: Side): Side[] {
   const isStalled = violation.kind === 'liveness';
   const own = isStalled || !focus ? [] : traceOffence(steps, { ...offence, focus }, conflict);
   if (suspect === undefined) return own;
-  const isAboutLog = ['log', 'write', 'commitIndex', 'progress', 'send'].includes(
-    suspect.focus!.actions[0]!,
-  );
+  const isAboutLog = !['term', 'votedFor', 'role'].includes(suspect.focus!.actions[0]!);
   // Only a proven mistake in the server's own log says more about an exception than the line that threw.
   if (violation.code === 'threw' && !(conflict.misstep?.node === offence.node && isAboutLog))
     return [{ ...offence, focus: { actions: ['handle'] } }];
@@ -141,11 +139,7 @@ function traceOffence(steps: Steps, offence: Side, { earlier, index }: Conflict)
       changed !== undefined &&
       stores(changed) &&
       beginningOf(steps, changed) !== beginningOf(steps, step);
-    const sent = sideOf(step, 'sent a message while its write was pending', {
-      actions: ['send'],
-      to,
-      type,
-    });
+    const sent = sideOf(step, 'did not wait for its write', { actions: ['send'], to, type });
     if (isOvertaken && steps.sentBy(changed.number).length === 0)
       return [sent, ...last(actions[0]!)];
   }

@@ -43,7 +43,8 @@ function expectNear(
   const file = files.find((each) => readFileSync(each, 'utf8').includes(old))!;
   const first = readFileSync(file, 'utf8').split(old)[0]!.split('\n').length;
   const last = first + replacement.trimEnd().split('\n').length - 1;
-  const [source] = linesToLookAt(locateConflict(new Recording(peer, schedule, { strict: false }))!);
+  const [write] = linesToLookAt(locateConflict(new Recording(peer, schedule, { strict: false }))!);
+  const source = write!.guard ?? write;
   expect(basename(source!.file)).toBe(basename(file));
   expect(source!.line).toBeGreaterThanOrEqual(first - MAX_DISTANCE);
   expect(source!.line).toBeLessThanOrEqual(last + MAX_DISTANCE);

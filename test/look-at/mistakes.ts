@@ -28,6 +28,7 @@ export const IN_CLASS: readonly Mistake[] = [
     ],
   ],
   ['heartbeats after stepping down', 1, ["if (this.role === 'leader') this.awaitLeader();", '']],
+  ['votes for any log', 1, ['request.lastLogTerm > lastTerm ||', 'request.lastLogTerm >= 0 ||']],
   ['votes twice', 1, [' || (this.votedFor ?? from) !== from', '']],
   [
     'vote not recorded',
