@@ -2,6 +2,22 @@
 import type { PeerId, SourceAction, SourceLocation } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
 
+/** @internal The tests with which Raft guards its changes of state, as reports call them. */
+export const GUARDS = {
+  'request-term': 'the rejection of a request of an older term',
+  'reply-term': 'the test for an outdated or repeated reply',
+  'one-vote': 'the test for an earlier vote',
+  'up-to-date': "the comparison with the candidate's log",
+  conflict: "the comparison with the leader's entries",
+  majority: 'the count of a majority',
+  'own-term': "the test that the entry is of the leader's term",
+  bound: 'the limit of the commit index to the entries that match',
+  'back-off': 'the lowering of the next index',
+};
+
+/** @internal */
+export type Guard = keyof typeof GUARDS;
+
 /** The actions of a step that a finding is about. */
 export interface Focus {
   /** Most relevant first. */
@@ -21,6 +37,10 @@ export interface Focus {
   readonly write?: 'incomplete' | 'unsaved' | undefined;
   /** @internal Whether no line is wanted unless the step took one of the actions. */
   readonly isExact?: boolean | undefined;
+  /** @internal The test that should have prevented the action. */
+  readonly guard?: Guard | undefined;
+  /** @internal Whether no line is wanted if the step only completes a change on which an earlier one decided. */
+  readonly isDeferred?: boolean | undefined;
   /** The function whose line is wanted. If no action passed through it, no line is named. */
   readonly within?: string | undefined;
 }
@@ -37,6 +57,10 @@ export interface SourceExcerpt extends SourceLocation {
   readonly callers: readonly SourceLocation[];
   /** The last function before it that returned true or false, at its `return`, if known. */
   readonly condition?: Condition | undefined;
+  /** A guess at the test that should have prevented the action, or at where it is missing. `test` says which in words. */
+  readonly guard?: (SourceLocation & { readonly test: string }) | undefined;
+  /** Whether the line may be right in itself, and something is missing near it. */
+  readonly isIncomplete?: boolean | undefined;
   /** The text around the line, from line `first` on. Null if the file cannot be read. */
   readonly code: { readonly first: number; readonly lines: readonly string[] } | null;
 }

@@ -175,8 +175,9 @@ export class StateMachine {
   compactUnread(index: number, term: number): ServiceHistory | null {
     this.flush(true);
     // The skipped entries of a state were not committed yet, so another leader may have replaced them.
-    const state = [this.taken, this.restored].find(({ history, skipped }) =>
-      index === history.length || skipped[index - history.length - 1]?.term === term,
+    const state = [this.taken, this.restored].find(
+      ({ history, skipped }) =>
+        index === history.length || skipped[index - history.length - 1]?.term === term,
     );
     return state === undefined ? null : this.compact(state, index);
   }

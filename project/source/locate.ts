@@ -3,10 +3,11 @@ import { basename, isAbsolute, relative, resolve } from 'node:path';
 import type { SourceAction, SourceLocation } from '../../contract/index.ts';
 import { withSources, type Conflict } from '../../record/cause/conflict.ts';
 import type { Recording } from '../../record/recording.ts';
-import type { Focus, SourceExcerpt, SourceRequest } from '../../record/source.ts';
+import { GUARDS, type Focus, type SourceExcerpt, type SourceRequest } from '../../record/source.ts';
 import { callSiteOf } from './call-site.ts';
 import { collectNotes } from './collect.ts';
 import { decidingFrame, isUnawaited } from './deciding-frame.ts';
+import { findGuard } from './guard-line.ts';
 import { SourceText } from './source-text.ts';
 import type { TracedNote } from './traced-notes.ts';
 
@@ -43,11 +44,15 @@ export function locateEvents(
     return requests.map(({ event, focus, stacks }, at) => {
       if (stacks !== undefined) {
         const stack = callSiteOf(stacks, text);
-        return stack.length === 0 ? null : excerptAt({ action: 'write', stack }, stack, 0, text);
+        return stack.length === 0
+          ? null
+          : excerptAt({ action: 'write', stack }, stack, 0, undefined, text);
       }
       const own = notes[at] ?? [];
       const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus, text);
-      return note && excerptOf(note, focus, text);
+      // No test is at fault for an exception, or for clearing a vote to make room for another.
+      const guard = note?.isThrown || isRevote(own, note?.action) ? undefined : focus?.guard;
+      return note && excerptOf(note, focus && { ...focus, guard }, text);
     });
   } catch {
     // Some runtimes have no inspector, and the violation must be reported anyway.
@@ -77,6 +82,7 @@ function thrownIn(
   return {
     action: 'handle',
     text: 'throws',
+    isThrown: true,
     stack: stack ?? [{ ...location, function: text.functionAt(location)?.name }],
   };
 }
@@ -97,7 +103,8 @@ function chooseNote(
   for (const action of notes.some(({ isPartial }) => isPartial) ? actions.slice(0, 1) : actions) {
     const alike = located.filter((note) => note.action === action);
     // A field has the value of its last change, but a log is cut before it is extended.
-    const other = action === 'send' || action === 'log' ? alike[0] : alike.at(-1);
+    const isFirst = action === 'send' || action === 'log' || isRevote(located, action);
+    const other = isFirst ? alike[0] : alike.at(-1);
     const isMeant = ({ to, request }: TracedNote): boolean =>
       (to !== undefined && to === focus?.to) ||
       (request !== undefined && request === focus?.request);
@@ -113,6 +120,12 @@ function chooseNote(
     if (note !== undefined) return note;
   }
   return null;
+}
+
+/** Whether `wanted` is the vote, and a step changes it more than once within a term. */
+function isRevote(notes: readonly TracedNote[], wanted: SourceAction | undefined): boolean {
+  const votes = notes.filter(({ action }) => action === 'votedFor');
+  return wanted === 'votedFor' && votes.length > 1 && notes.every((each) => each.action !== 'term');
 }
 
 /** The last change, next to which something is missing, or a write of it for which nobody waits. */
@@ -141,22 +154,33 @@ function cutAt(note: TracedNote, name: string | undefined): TracedNote {
   return { ...note, text: undefined, stack: at < 0 ? [] : note.stack.slice(at) };
 }
 
-function excerptOf(note: TracedNote, focus: Focus | undefined, text: SourceText): SourceExcerpt {
+function excerptOf(
+  note: TracedNote,
+  focus: Focus | undefined,
+  text: SourceText,
+): SourceExcerpt | null {
   // A callback adds nothing to the function that contains it.
   const stack = note.stack.filter(
     (each, at, all) =>
       at === 0 || each.file !== all[at - 1]!.file || each.function !== all[at - 1]!.function,
   );
-  return excerptAt(note, stack, decidingFrame(note, stack, focus, text), text);
+  const deciding = decidingFrame(note, stack, focus, text);
+  const onlyCompletes = deciding < 0 && (stack.length === 1 || note.action === 'write');
+  if (onlyCompletes && focus?.isDeferred === true) return null;
+  const at = deciding < 0 ? Math.min(1, stack.length - 1) : deciding;
+  return excerptAt(note, stack, at, focus, text);
 }
 
 function excerptAt(
   note: TracedNote,
   stack: TracedNote['stack'],
   at: number,
+  focus: Focus | undefined,
   text: SourceText,
 ): SourceExcerpt {
   const own = stack[at]!;
+  const kind = focus?.guard;
+  const guard = kind && findGuard(kind, stack.slice(at), text);
   const isOwnCondition = stack
     .slice(0, at + 1)
     .some((each) => each.file === note.tested?.file && each.function === note.tested.function);
@@ -169,6 +193,8 @@ function excerptAt(
     helpers: stack.slice(0, at).toReversed().map(shorten),
     callers: stack.slice(at + 1).map(shorten),
     condition: isOwnCondition ? shorten(note.condition!) : undefined,
+    ...(guard && { guard: { ...shorten(guard), test: GUARDS[kind] } }),
+    ...(focus?.write !== undefined && { isIncomplete: true }),
     code:
       own.line > lines.length
         ? null

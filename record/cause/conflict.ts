@@ -15,6 +15,7 @@ import { isOutOfTurn, isWronglyAllowedRead, traceOffence } from './data-flow.ts'
 import { findDeviation, type Misstep } from './deviations.ts';
 import { findFileCrashes, printFileCalls, type FileCrashes } from './file-crashes.ts';
 import { focusOf } from './focus.ts';
+import { guardOf } from './guards.ts';
 import { findIrregularities } from './irregularities.ts';
 import { hasEvidence } from './kinds.ts';
 import { findLastWrites } from './last-write.ts';
@@ -107,14 +108,18 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   if (conflict?.suspects === undefined) return conflict;
   const { violation } = recording;
   const offence = findOffence(recording, violation!, conflict.detection);
+  const steps = new Steps(recording);
   const { files, culprit } = findFileCrashes(recording, conflict.misstep) ?? {};
   const writes = culprit
     ? [culprit.side]
-    : findLastWrites(new Steps(recording), conflict, offence).slice(0, MAX_WRITES);
+    : findLastWrites(steps, conflict, offence).slice(0, MAX_WRITES);
   const listed = listedSuspects(conflict.suspects);
   const sides = [
     ...writes.map((side) => ({ ...side, focus: { ...side.focus!, isExact: true } })),
-    ...listed.map((side) => ({ ...side, focus: focusOf(side, violation!) })),
+    ...listed.map((side) => {
+      const focus = focusOf(side, violation!);
+      return { ...side, focus: focus && { ...focus, guard: guardOf(steps, { ...side, focus }) } };
+    }),
   ];
   const sources = locate(
     recording,
@@ -144,8 +149,8 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   };
 }
 
-/** Each may take a traced step. */
-const MAX_WRITES = 3;
+/** Each may take a traced step, but those of a resumed task share theirs. */
+const MAX_WRITES = 5;
 
 /** The lines that a report names, best first. A line that only sends or receives comes after the others. */
 export function linesToLookAt({
@@ -160,12 +165,16 @@ function comesSecond({ kind, source }: Side): number {
   return Number(hasEvidence(kind) && (source?.action === 'send' || source?.action === 'handle'));
 }
 
-/** Returns the lines as a list, `raft.ts:12 in vote, then raft.ts:40 in save`, with its label. Null if there is none. */
+/**
+ * Returns the lines as a list, `raft.ts:12 in vote, then raft.ts:40 in save`, with its label, or null if
+ * there is none. The list begins with `near` if its first line is a guess.
+ */
 export function describeLines(
   conflict: Pick<Conflict, 'misstep' | 'suspects' | 'lastWrite' | 'waits'>,
 ): readonly [label: 'Look at' | 'Noticed in', text: string] | null {
   const sources = linesToLookAt(conflict);
-  const places = sources.map(placeOf);
+  const [first] = sources;
+  const places = [...(first?.guard ? [first.guard] : []), ...sources].map(placeOf);
   // The call is often right, and its caller has omitted a sync or an `await`.
   const [caller] = conflict.lastWrite?.kind === 'lost-file-call' ? sources[0]!.callers : [];
   if (caller !== undefined) places[0] += `, called from ${placeOf(caller)}`;
@@ -175,7 +184,14 @@ export function describeLines(
   if (isDeadlock) places.unshift(locked.slice(locked.search(/\S+\.go:\d/)));
   if (places.length === 0) return null;
   const label = !isDeadlock && sources.every(onlyDispatches) ? 'Noticed in' : 'Look at';
-  return [label, printable([...new Set(places)].slice(0, MAX_SUSPECTS).join(', then '))];
+  const text = printable([...new Set(places)].slice(0, MAX_SUSPECTS).join(', then '));
+  return [label, label === 'Look at' && !isDeadlock && isGuess(first!) ? `near ${text}` : text];
+}
+
+/** Whether a line only stands for the fault: it led to a guessed test, lacks something, or passes something on. */
+function isGuess(source: SourceExcerpt): boolean {
+  const passesOn = source.action === 'send' || source.action === 'write' || onlyDispatches(source);
+  return source.guard !== undefined || source.isIncomplete === true || passesOn;
 }
 
 function placeOf({ file, line, function: name }: SourceLocation): string {

@@ -25,7 +25,7 @@ export function onlyDispatches({ action, text }: SourceExcerpt): boolean {
  * `isFramed` and otherwise the line alone, and the other functions that took part.
  */
 export function printSource(source: SourceExcerpt, width: number, isFramed: boolean): string[] {
-  const { text, helpers, callers, condition } = source;
+  const { text, helpers, callers, condition, guard } = source;
   const did = text === undefined ? '' : `: ${text}`;
   const others = [
     ...(helpers.length === 0 ? [] : [`through ${describeLocation(helpers.at(-1)!)}${did}`]),
@@ -42,6 +42,12 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
     ...wrapWords(head, width),
     ...frameLines(source, width, isFramed),
     ...(isFramed ? others : others.slice(0, 2)).flatMap((each) => wrapWords(each, width)),
+    ...(guard === undefined || !isFramed
+      ? []
+      : wrapWords(
+          `guess: near ${describeLocation(guard)}, ${guard.test} is wrong or missing`,
+          width,
+        )),
   ];
 }
 
