@@ -225,7 +225,7 @@ export interface RunData {
 }
 
 /** The version of the payload format. A page only reads payloads of its own version. */
-export const PAYLOAD_VERSION = 6;
+export const PAYLOAD_VERSION = 7;
 
 /** The JSON header of a payload. */
 export type RunHeader = Pick<

@@ -29,6 +29,9 @@ beforeAll(() => {
   cpSync('test/compatibility/stored/cd654d90/projects', root, { recursive: true });
   cpSync('test/compatibility/stored/57d5cfd6/projects', root, { recursive: true });
   cpSync('test/compatibility/stored/0.6.0/projects', root, { recursive: true });
+  cpSync('test/compatibility/stored/0.7.0/projects/files', join(root, 'files'), {
+    recursive: true,
+  });
   // Later files for the same sources go into a copy of the project.
   for (const name of ['clock', 'go', 'go-tests']) {
     const filter = (path: string) => !/\.jsonl?$|results$/.test(path);
@@ -101,6 +104,11 @@ test('a result of 0.6.0 keeps its refusals', async () => {
   const { hash, refusals } = JSON.parse(read('refusing', 'results.report.json'));
   expect(refusals).toHaveLength(2);
   expect(JSON.parse(out)).toMatchObject({ hash, refusals });
+});
+
+nightlyTest('a power loss is reproduced from its schedule and from its trace', async () => {
+  await expectReproduced('files', 'power.json', '--peer wal-peer.ts');
+  await expectRepeated('files', 'power.trace.jsonl', '--peer wal-peer.ts');
 });
 
 // The seeds of such a class may change with its clock, but its stored runs may not.

@@ -1,6 +1,7 @@
 /** Converts a recording to a trace. */
 import type { Effect, PeerMessage } from '../../../contract/peer.ts';
 import { sizeOf } from '../../../sim/node/blobs.ts';
+import { survivalOf } from '../../../sim/schedule/decision.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { TraceHash } from '../../../sim/engine/trace-hash.ts';
@@ -95,10 +96,9 @@ function eventOf<S, M extends PeerMessage>(
     body: event.arrived === null ? null : plainOf(event.arrived.message),
     note: discardReason(event),
     asides: notes.map((note) => truncate(encodeNote(note))),
-    crashes: event.crashes.map(({ node: who, survival: { writes, torn }, cause }) => ({
+    crashes: event.crashes.map(({ node: who, survival, cause }) => ({
       node: who,
-      writes,
-      torn,
+      ...survivalOf(survival),
       cause,
     })),
     answers: event.answers.map(({ node: server, command }) => [server, plainOf(command)]),

@@ -149,11 +149,12 @@ function eventOf(line: z.infer<typeof eventSchema>, fail: Failure): TraceEvent {
     body: body ?? null,
     note: note ?? null,
     asides,
-    crashes: crashes.map(([who, writes, torn, cause]) => ({
+    crashes: crashes.map(([who, writes, torn, cause, power]) => ({
       node: who,
       writes,
       torn: torn === null ? null : { parts: torn[0], entries: torn[1] },
       cause,
+      ...(power && { power }),
     })),
     answers,
     effects,

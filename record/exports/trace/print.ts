@@ -105,11 +105,12 @@ function eventLine(event: TraceEvent): object {
     ...(asides.length > 0 ? { asides } : {}),
     ...(crashes.length > 0
       ? {
-          crashes: crashes.map(({ node: who, writes, torn, cause }) => [
+          crashes: crashes.map(({ node: who, writes, torn, cause, power }) => [
             who,
             writes,
             torn === null ? null : [torn.parts, torn.entries],
             cause,
+            ...(power === undefined ? [] : [power]),
           ]),
         }
       : {}),

@@ -7,6 +7,7 @@ import { DISABLED_REASONS } from '../../../sim/check/disabled.ts';
 import { MAX_TIME_US } from '../../../sim/schedule/config.ts';
 import { int, MAX_PEERS, oneOf } from '../../../sim/schedule/file/fields.ts';
 import { longList } from '../../../sim/schedule/file/list.ts';
+import { powerLoss } from '../../../sim/schedule/file/schema.ts';
 import { EFFECTS } from './trace.ts';
 
 const MAX_EVENTS = 10_000_000;
@@ -131,7 +132,13 @@ export const eventSchema = z.strictObject({
   note: words.optional(),
   asides: longList(words).optional(),
   crashes: longList(
-    z.tuple([node, number, z.tuple([number, int(-1, 1_000_000_000)]).nullable(), words]),
+    z.tuple([
+      node,
+      number,
+      z.tuple([number, int(-1, 1_000_000_000)]).nullable(),
+      words,
+      powerLoss.optional(),
+    ]),
   ).optional(),
   answers: longList(z.tuple([node, plain])).optional(),
   effects: longList(effect).optional(),

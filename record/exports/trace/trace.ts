@@ -3,6 +3,7 @@
  * docs/reference/formats.md). Reading it needs no peer code, and every other export can be derived
  * from it.
  */
+import type { PowerLoss } from '../../../contract/peer.ts';
 import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
 import type { RunOutcome } from '../../../sim/run.ts';
@@ -12,7 +13,7 @@ import type { Plain } from '../format/plain.ts';
 import type { ServerState, StateChange } from './server-state.ts';
 
 export const TRACE_FORMAT = 'raft-sim/trace';
-export const TRACE_VERSION = 3;
+export const TRACE_VERSION = 4;
 /** The number of events between keyframes. */
 export const KEYFRAME_EVERY = 500;
 
@@ -86,6 +87,8 @@ export interface TraceCrash {
   readonly writes: number;
   readonly torn: { readonly parts: number; readonly entries: number } | null;
   readonly cause: string;
+  /** What a power loss undid in the files of a class. Absent for any other crash. */
+  readonly power?: PowerLoss | undefined;
 }
 
 export interface TraceEvent {

@@ -244,7 +244,7 @@ const request = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('transfer'), to: node }),
 ]) satisfies z.ZodType<PeerRequest>;
 
-const powerLoss = z.strictObject({
+export const powerLoss = z.strictObject({
   names: count.exactOptional(),
   files: list(
     z.strictObject({

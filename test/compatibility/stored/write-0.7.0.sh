@@ -19,7 +19,15 @@ sim() { node "$clone/dist/cli/main.js" "$@" || [ $? = 1 ]; }
 flags=(--jobs 1 --no-shrink --shard 1/1)
 sim fuzz --scenario canary --strategy macros --servers 3 --seeds 1..4 "${flags[@]}" --results shards/fuzz
 
-cd projects/go
+# The peer is the class template on its write-ahead log, without the sync after an append.
+mkdir projects/files
+cd projects/files
+cp "$clone"/examples/class/{raft,wal,wal-adapter,wal-peer}.ts .
+sed -i '/this.file!.sync()/d' wal.ts
+sim shrink 2 --scenario adaptive-2 --servers 3 --peer wal-peer.ts -o power.json
+sim export trace power.json --peer wal-peer.ts -o power.trace.jsonl
+
+cd ../go
 sim fuzz --peer etcd.ts#raft --seeds 1..4 "${flags[@]}" --results etcd-results \
   --reporter json=etcd-results.report.json
 rm etcd.ts go.mod go.sum
