@@ -3,6 +3,7 @@ import { isAbsolute, sep } from 'node:path';
 import type { SourceLocation } from '../contract/peer.ts';
 import { locateEvents } from '../project/source/locate.ts';
 import { conflictOf, suspectRequests } from '../record/cause/conflict.ts';
+import { findFileCrashes } from '../record/cause/file-crashes.ts';
 import type { Recording } from '../record/recording.ts';
 import type { SourceExcerpt, SourceRequest } from '../record/source.ts';
 import type { EventSource } from './data/run-data.ts';
@@ -37,7 +38,9 @@ function chooseEvents(recording: Recording): SourceRequest[] {
   const { cause } = conflict;
   const near = Array.from({ length: 2 * MAX_EVENTS }, (_, i) => [cause - i, cause + i]).flat();
   const others = [conflict.later.event, conflict.earlier?.event, ...near];
+  const { culprit } = findFileCrashes(recording, conflict.misstep) ?? {};
   const requests = [
+    ...(culprit ? [{ event: culprit.side.event, stacks: culprit.stacks }] : []),
     ...suspectRequests(recording),
     ...others.map((event = -1): SourceRequest => ({ event })),
   ];

@@ -104,8 +104,10 @@ export function findGaps(
       (thorough || rule.kind === 'end-to-end') && (isMeasured || !checksOnlySnapshots(rule)),
   );
   const { with: asked = [] } = scenario.draw({ high: 0, low: 1 }, 3).config;
+  // A kill tears no system call, and a power loss only some kinds of write.
+  const optional = peer.adapterTraits?.files && 'write-torn';
   return {
-    faults: scenario.faults.filter((name) => tally.faults[name].applied === 0),
+    faults: scenario.faults.filter((name) => name !== optional && tally.faults[name].applied === 0),
     situations:
       thorough && isMeasured
         ? SITUATION_NAMES.filter(

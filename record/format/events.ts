@@ -159,7 +159,8 @@ function describeEventOnly(event: RunEvent): string {
  * Returns what an event is about: a timer, a write, a command. For events without a subject, it is
  * the whole description.
  */
-export function eventSubject({ name, what, notes, touches, happened }: RunEvent): string {
+export function eventSubject(event: RunEvent): string {
+  const { name, what, notes, touches, happened } = event;
   switch (name) {
     case 'heal':
       return 'the faults stop, all servers run';
@@ -170,7 +171,7 @@ export function eventSubject({ name, what, notes, touches, happened }: RunEvent)
     case 'client':
     case 'note': {
       const words = notes.map(describeNote).join('; ');
-      if (words !== '') return words;
+      if (words !== '') return name === 'crash' ? words + powerOf(event, event.node) : words;
       return name === 'note'
         ? 'a pause ends'
         : `${name} of ${touches.map(({ node }) => `n${node}`).join(', ')}`;
@@ -217,12 +218,19 @@ export function describeReceipt(message: string, from: PeerId, again = false): s
 }
 
 /** Describes a change as a consequence of `event`, without repeating the event's own phrase. */
-export function describeOutcome(change: Change, { node, notes }: RunEvent): string[] {
-  if (change.node !== node) return [`n${change.node} ${describeServerChange(change)}`];
+export function describeOutcome(change: Change, event: RunEvent): string[] {
+  const { node, notes } = event;
+  const words = describeServerChange(change) + (change.code === 'crashed' ? powerOf(event, change.node) : '');
+  if (change.node !== node) return [`n${change.node} ${words}`];
   const actions = notes.map((note) => (note.kind === 'intervention' ? note.action.kind : null));
   if (change.code === 'crashed' && actions.includes('crash')) return [];
   if (change.code === 'started' && actions.includes('boot')) return [describeStart(change)];
-  return [describeServerChange(change)];
+  return [words];
+}
+
+/** The words to add if the crash of `server` in an event is a power loss. */
+function powerOf({ crashes }: RunEvent, server: PeerId): string {
+  return crashes.some(({ node, survival }) => node === server && survival.power) ? IN_POWER_LOSS : '';
 }
 
 /** The state in which a server starts: `follower t2 vote n1`. */

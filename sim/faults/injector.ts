@@ -191,8 +191,9 @@ export class FaultInjector<S, M extends PeerMessage> {
     crashed(world, node);
     const surviving = survival ?? this.drawSurvival(node);
     const { lost, torn } = node.disk.crash(surviving);
-    if (lost > 0) world.tally.struck(WRITE_LOST);
-    if (torn) world.tally.struck(WRITE_TORN);
+    const { power } = surviving;
+    if (lost > 0 || power !== undefined) world.tally.struck(WRITE_LOST);
+    if (torn || power?.files?.some((file) => file.keptBytes || file.zeros)) world.tally.struck(WRITE_TORN);
     this.takeDown(node);
     world.observer?.onCrash?.(node.id, surviving, name);
     return true;

@@ -62,7 +62,7 @@ export class Disk {
   readonly isOpaque: boolean;
   /** Whether the peer is a class with files. */
   readonly hasFiles: boolean;
-  /** Its files, once it has changed any. */
+  /** @internal Its files, once it has changed any. */
   files: StoredFiles | null = null;
   /** Whether it has restarted, and has yet to show what it has recovered. */
   isRecovering = false;
@@ -140,7 +140,7 @@ export class Disk {
     return power === undefined ? survival : { ...survival, power };
   }
 
-  /** Lists a kill between each two pending changes of the files, with the files that it leaves. */
+  /** @internal Lists a kill between each two pending changes of the files, with the files that it leaves. */
   kills(): { readonly survival: Survival; readonly files: StoredFiles | null }[] {
     const kills = [{ survival: { writes: 0, torn: null } as Survival, files: this.files }];
     this.pending.forEach(({ effects }, writes) => {

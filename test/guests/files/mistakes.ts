@@ -1,0 +1,33 @@
+/** Mistakes in storage code, as edits of the class template's write-ahead log. */
+import { hostEdited, type Edit } from '../../../host/class/testing.ts';
+import type { Peer } from '../../../contract/index.ts';
+import type { HostOptions } from '../../../host/host-raft.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+
+const CLASS = ['wal-adapter.ts', 'raft.ts', 'wal.ts'].map((file) => `examples/class/${file}`);
+
+const unsynced = (change: string): Edit => [
+  `this.append(${change})`,
+  `this.file!.appendFile(encode(${change}))`,
+];
+
+export const MISTAKES = {
+  entriesNotSynced: unsynced('{ first, entries }'),
+  voteNotSynced: unsynced('{ term, votedFor }'),
+  tornTailKept: [
+    'await this.rewrite(saved);',
+    "this.file = await open(this.path, 'a'); await this.file.sync();",
+  ],
+  directoryNotSynced: ['await directory.sync();', ''],
+  renamedUnsynced: ['await next.sync();', ''],
+  inPlace: ['${this.path}.new', '${this.path}'],
+  notAwaited: ['this.append({ first, entries })', 'void this.append({ first, entries })'],
+} satisfies Record<string, Edit>;
+
+/** Hosts the class on its write-ahead log, by default with `files: 'auto'`. */
+export function hostWal(
+  edits: readonly Edit[] = [],
+  options: Partial<HostOptions> = {},
+): Promise<Peer> {
+  return hostEdited(temporaryFolder(), CLASS, edits, { files: 'auto', ...options });
+}
