@@ -4,7 +4,7 @@
  *
  *     npm run bench                              runs all benchmarks (about an hour)
  *     npm run bench -- engine                    runs the named ones; see `benches` below
- *     npm run bench -- campaigns --against REV   alternates with a git revision; so can `full`, `classes`, `programs`
+ *     npm run bench -- campaigns --against REV   alternates with a git revision; so can `full`, `classes`, `files`, `programs`
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
@@ -15,6 +15,7 @@ import { CHAOS, chaosFaults, SEED } from './cases.ts';
 import { classesCost } from './classes.ts';
 import { codeCoverageCost } from './code-coverage.ts';
 import { coverageCost } from './coverage.ts';
+import { filesCost } from './files.ts';
 import { adapterCost, blameCost, debuggerCost } from './debugger.ts';
 import { explorerCost } from './explorer.ts';
 import { clientsCost, conformanceCost, extensionsCost } from './features.ts';
@@ -113,6 +114,7 @@ const comparisons: Record<string, (other: Build) => void> = {
   full: (other) => compare(FULL, other),
   campaigns: campaignsCost,
   classes: classesCost,
+  files: filesCost,
   'code-coverage': codeCoverageCost,
   programs: programsCost,
 };
@@ -133,6 +135,7 @@ const benches: Record<string, () => void | Promise<void>> = {
   explorer: explorerCost,
   hosts: hostsCost,
   classes: classesCost,
+  files: filesCost,
   programs: programsCost,
   extensions: extensionsCost,
   clients: clientsCost,

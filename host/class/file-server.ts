@@ -37,7 +37,8 @@ export class FileServer extends ClassServer {
   private readonly early: Effect<never>[] = [];
   private isStarting = true;
   private hasPeeked = false;
-  private readonly port: TypedPort = Object.defineProperty({ ...super.typed() }, 'disk', {
+  /** It is hidden from the debuggers, which read every property of a server that they copy. */
+  readonly #port: TypedPort = Object.defineProperty({ ...super.typed() }, 'disk', {
     get: () => this.store(),
   });
 
@@ -140,7 +141,7 @@ export class FileServer extends ClassServer {
   }
 
   override typed(): TypedPort {
-    return this.port;
+    return this.#port;
   }
 
   override store(): never {

@@ -220,7 +220,8 @@ export function describeReceipt(message: string, from: PeerId, again = false): s
 /** Describes a change as a consequence of `event`, without repeating the event's own phrase. */
 export function describeOutcome(change: Change, event: RunEvent): string[] {
   const { node, notes } = event;
-  const words = describeServerChange(change) + (change.code === 'crashed' ? powerOf(event, change.node) : '');
+  const words =
+    describeServerChange(change) + (change.code === 'crashed' ? powerOf(event, change.node) : '');
   if (change.node !== node) return [`n${change.node} ${words}`];
   const actions = notes.map((note) => (note.kind === 'intervention' ? note.action.kind : null));
   if (change.code === 'crashed' && actions.includes('crash')) return [];
@@ -230,7 +231,9 @@ export function describeOutcome(change: Change, event: RunEvent): string[] {
 
 /** The words to add if the crash of `server` in an event is a power loss. */
 function powerOf({ crashes }: RunEvent, server: PeerId): string {
-  return crashes.some(({ node, survival }) => node === server && survival.power) ? IN_POWER_LOSS : '';
+  return crashes.some(({ node, survival }) => node === server && survival.power)
+    ? IN_POWER_LOSS
+    : '';
 }
 
 /** The state in which a server starts: `follower t2 vote n1`. */

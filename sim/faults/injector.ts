@@ -193,7 +193,8 @@ export class FaultInjector<S, M extends PeerMessage> {
     const { lost, torn } = node.disk.crash(surviving);
     const { power } = surviving;
     if (lost > 0 || power !== undefined) world.tally.struck(WRITE_LOST);
-    if (torn || power?.files?.some((file) => file.keptBytes || file.zeros)) world.tally.struck(WRITE_TORN);
+    if (torn || power?.files?.some((file) => file.keptBytes || file.zeros))
+      world.tally.struck(WRITE_TORN);
     this.takeDown(node);
     world.observer?.onCrash?.(node.id, surviving, name);
     return true;

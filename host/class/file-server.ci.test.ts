@@ -1,0 +1,238 @@
+/** A class with files, from its set-up to the report of a crash. */
+import { describe, expect, test } from '@jest/globals';
+import { Cluster } from '../../api/cluster/index.ts';
+import { Session } from '../../debugger/session.ts';
+import { Stepper } from '../../debugger/stepper/stepper.ts';
+import { unpackRun } from '../../explorer/decode.ts';
+import { packRun } from '../../explorer/payload.ts';
+import { sourcesOf } from '../../explorer/sources.ts';
+import { locateConflict } from '../../project/source/locate.ts';
+import { linesToLookAt } from '../../record/cause/conflict.ts';
+import { traceOf } from '../../record/exports/trace/from-recording.ts';
+import { parseTrace } from '../../record/exports/trace/parse.ts';
+import { printTrace } from '../../record/exports/trace/print.ts';
+import { IN_POWER_LOSS } from '../../record/format/notes.ts';
+import { sentenceOf } from '../../record/format/events.ts';
+import { Recording } from '../../record/recording.ts';
+import { resolveSubject } from '../../scenarios/resolve-subject.ts';
+import { findGaps } from '../../campaign/coverage/gaps.ts';
+import { NO_RUNS } from '../../campaign/kinds/fuzz/totals.ts';
+import { crashAt, findCrashPoints } from '../../search/crash-points/find.ts';
+import { shrink } from '../../search/shrink/shrink.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { hostWal, MISTAKES } from '../../test/guests/files/mistakes.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { leading, sized } from '../../test/tier.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
+import { drawSeed, evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
+
+/** Runs a script on three servers that n1 leads, and returns the violation with its schedule. */
+function scripted(peer, script) {
+  const cluster = new Cluster(peer, { servers: 3 });
+  try {
+    cluster.elect(1);
+    script(cluster);
+  } catch (error) {
+    if (error.violation === undefined) throw error;
+    return { violation: error.violation, schedule: error.schedule };
+  }
+  return { violation: null, schedule: cluster.schedule() };
+}
+
+function commit(cluster, command) {
+  cluster.propose(1, command);
+  cluster.settle();
+}
+
+function reboot(cluster, server, file?) {
+  const power = file && { files: [{ path: '/raft.wal', ...file }] };
+  cluster.crash(server, { writes: 0, torn: null, power });
+  cluster.restart(server);
+  cluster.settle();
+}
+
+/** The violations after each crash point of a schedule, with a restart at once. */
+function crashEverywhere(peer, schedule, server) {
+  const points = findCrashPoints(peer, schedule).points.filter(({ node }) => node === server);
+  return points.map((point) => {
+    const restart = { do: 'restart', node: server };
+    const decisions = [...schedule.decisions.slice(0, point.position), crashAt(point), restart];
+    return { ...point, code: runSchedule(peer, { ...schedule, decisions }).violation?.code };
+  });
+}
+
+describe('a mistake in a write-ahead log', () => {
+  test.each(
+    leading(
+      [
+        ['inPlace', 35, 'forgot-term', 'kill', 'rewrite', 'interrupted'],
+        ['directoryNotSynced', 9, 'forgot-term', 'power loss', 'rewrite', 'lost'],
+        ['voteNotSynced', 11, 'forgot-term', 'power loss', 'saveVote', 'lost'],
+        ['renamedUnsynced', 17, 'forgot-term', 'power loss', 'rewrite', 'lost'],
+        ['entriesNotSynced', 1, 'lost-committed', 'power loss', 'saveEntries', 'lost'],
+        ['notAwaited', 9, 'forgot-entries', 'kill', 'append', 'interrupted'],
+      ],
+      2,
+      2,
+    ),
+  )('%s fails at seed %i', async (name, seed, code, needs, culprit, fate) => {
+    const { peer, schedule } = drawSeed(await hostWal([MISTAKES[name]]), seed, 'adaptive-2');
+    const recording = new Recording(peer, schedule);
+    expect(recording.violation).toMatchObject({ property: 'Recovery Truth', code });
+    const conflict = locateConflict(recording);
+    const fates = conflict.files.crashes.flatMap(({ calls }) => calls.map((call) => call.fate));
+    expect([conflict.files.needs, linesToLookAt(conflict)[0].function]).toEqual([needs, culprit]);
+    expect(fates).toContain(fate);
+  });
+
+  nightlyTest('a torn tail that is kept hides later entries', async () => {
+    const peer = await hostWal([MISTAKES.tornTailKept]);
+    expect(outcomeOf(runSeeds(peer, 1, 200, 'adaptive-2'))).toMatch(/^Recovery Truth: /);
+  });
+});
+
+describe('a power loss', () => {
+  let failure;
+  /** n2 loses two entries and tears the first, although losing one is enough. */
+  async function failed() {
+    if (failure !== undefined) return failure;
+    const peer = await hostWal([MISTAKES.entriesNotSynced]);
+    const { schedule, violation } = scripted(peer, (cluster) => {
+      commit(cluster, 1);
+      reboot(cluster, 2, { lost: 2, keptBytes: 5, zeros: true });
+    });
+    expect(violation.code).toBe('forgot-entries');
+    return (failure = { peer, schedule, recording: new Recording(peer, schedule) });
+  }
+
+  test('is stored in a schedule and in a trace, and counts as a torn write', async () => {
+    const { peer, schedule, recording } = await failed();
+    const engine = { name: 'raft-sim', version: '0', semantics: 4 };
+    const text = printScheduleFile({ engine, peer: { name: 'wal' }, schedule, expect: null });
+    const { hash, tally } = runSchedule(peer, parseScheduleFile(text, 'file').schedule);
+    expect([hash, tally.faults['write-torn'].applied]).toEqual([recording.result.hash, 1]);
+    const { events } = parseTrace(printTrace(traceOf(recording)), 'trace');
+    const [{ power }] = events.flatMap(({ crashes }) => crashes);
+    expect(power.files).toEqual([{ path: '/raft.wal', lost: 2, keptBytes: 5, zeros: true }]);
+  });
+
+  nightlyTest('shrinks to the loss of one write', async () => {
+    const { peer, schedule } = await failed();
+    const { decisions } = shrink(peer, schedule, 1_000).best.schedule;
+    expect(decisions.flatMap(({ power }) => power ?? [])).toEqual([
+      { files: [{ path: '/raft.wal', lost: 1 }] },
+    ]);
+  });
+
+  test('shows in the stepper and in the explorer, with the files before and after it', async () => {
+    const { peer, schedule, recording } = await failed();
+    const crash = recording.events.findIndex(({ name }) => name === 'crash');
+    expect(sentenceOf(recording, crash)).toContain(IN_POWER_LOSS);
+    const lines = [];
+    const stepper = new Stepper(new Session(peer, schedule), { out: (line) => lines.push(line) });
+    const page = unpackRun(packRun(recording, { story: [], commands: [] }));
+    const [before, after] = [crash, crash + 1].map((position) => {
+      stepper.execute(`goto ${position}`);
+      stepper.execute('print n2.disk.files');
+      const [size, tail] = lines.slice(-2);
+      expect(size).toBe(`/raft.wal: ${JSON.parse(page.serverAt(2, position).files)['/raft.wal']}`);
+      return { size, text: JSON.parse(tail) };
+    });
+    expect([before.size, before.text]).toEqual([
+      expect.stringContaining('unsynced'),
+      expect.stringContaining('"command":1'),
+    ]);
+    expect(after.text).toMatch(/\n\d{5}\0+$/);
+    expect(sourcesOf(recording).find(({ event }) => event === crash).function).toBe('saveEntries');
+  });
+});
+
+describe('a storage that keeps everything in one file', () => {
+  const FILES = ['adapter.js', 'raft.js', 'storages.js'].map((name) => `test/guests/files/${name}`);
+  const host = (edits, files = 'auto') =>
+    hostEdited(temporaryFolder(), FILES, edits, {
+      files,
+      options: { storage: { default: 'Renamed' } },
+    });
+  const RENAME = "fs.renameSync('/state.tmp', '/state');";
+  const IN_PLACE = [
+    [RENAME, ''],
+    ["'/state.tmp'", "'/state'"],
+  ];
+  const NO_LOG = ['matchIndex, log, snapshot };', 'matchIndex };'];
+
+  function codesOf(peer) {
+    const points = crashEverywhere(peer, scripted(peer, () => {}).schedule, 2);
+    const codes = (isPower) => [
+      ...new Set(
+        points.flatMap(({ survival, code }) => (!!survival.power === isPower && code) || []),
+      ),
+    ];
+    expect(points.length).toBeGreaterThan(5);
+    return { kill: codes(false), power: codes(true) };
+  }
+
+  test('crash points fall between two synchronous calls of one step', async () => {
+    const peer = await host([[RENAME, `fs.rmSync('/state', { force: true }); ${RENAME}`]], 'kill');
+    expect(codesOf(peer)).toEqual({ kill: ['forgot-term'], power: [] });
+  });
+
+  nightlyTest('crash points include power losses, which a correct storage survives', async () => {
+    expect(codesOf(await host([]))).toEqual({ kill: [], power: [] });
+    const { kill, power } = codesOf(await host([[', { flush: true }', '']]));
+    expect([kill, power]).toEqual([[], expect.arrayContaining(['threw'])]);
+  });
+
+  test('without a sync and a log, the rest is checked, and the summary says what is not', async () => {
+    const noSync = [
+      [', { flush: true }', ''],
+      ['fs.fsyncSync(this.directory);', ''],
+    ];
+    const peer = await host([...IN_PLACE, ...noSync, NO_LOG]);
+    // A kill after the truncation leaves an empty file, on which the server cannot start.
+    expect(codesOf(peer).kill).toEqual(['threw']);
+    const { notes } = peer.adapterTraits;
+    for (const lost of [/Effect Ordering.*`await`/, /Log Matching.*`log`/])
+      expect(notes).toContainEqual(expect.stringMatching(lost));
+    const subject = resolveSubject({ source: 'test', peer, scenario: 'adaptive-2' });
+    const { tally } = runSchedule(peer, scripted(peer, () => {}).schedule);
+    const gaps = findGaps(subject, { ...NO_RUNS, tally });
+    expect([gaps.crashes, gaps.faults]).toEqual([expect.any(String), ['crash', 'write-lost']]);
+  });
+
+  nightlyTest.each(['AppendLog', 'Renamed', 'Segments'])(
+    '%s passes under a Raft that saves in batches',
+    async (name) => {
+      const options = { files: 'power', options: { storage: { default: name } } };
+      const results = runSeeds(
+        await hostEdited(temporaryFolder(), FILES, [], options),
+        1,
+        sized({ check: 3, nightly: 300 }),
+        'adaptive-2',
+      );
+      expect(outcomeOf(results)).toBeNull();
+      expect(evaluationsOf(results, 'Recovery Truth')).toBeGreaterThan(0);
+    },
+  );
+
+  nightlyTest('replacing the file passes without a shown log', async () => {
+    expect(
+      outcomeOf(runSeeds(await host([NO_LOG]), 1, sized({ check: 3, nightly: 300 }), 'adaptive-2')),
+    ).toBeNull();
+  });
+});
+
+test.each([
+  [
+    'an unknown function',
+    [['const text = await', "(await import('node:fs')).watch('/'); const text = await"]],
+    'watch',
+  ],
+  ["the runtime's storage", [['await raft.start();', 'void runtime.storage.term;']], 'files'],
+])('%s is a usage error', async (_, edits, path) => {
+  await expect(hostWal(edits)).rejects.toMatchObject({
+    code: 'E_USAGE',
+    message: expect.stringContaining(path),
+  });
+});
