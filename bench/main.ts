@@ -110,7 +110,7 @@ function recording(): void {
 const FULL = ['idle', 'load', 'chaos'];
 
 /** The benchmarks that accept `--against`. */
-const comparisons: Record<string, (other: Build) => void> = {
+const comparisons: Record<string, (other: Build) => void | Promise<void>> = {
   full: (other) => compare(FULL, other),
   campaigns: campaignsCost,
   classes: classesCost,
@@ -164,6 +164,6 @@ for (const name of names) {
   if (wanted.length > 0 && !wanted.includes(name)) continue;
   console.log(`## ${name}\n`);
   if (other === null) await benches[name]!();
-  else comparisons[name]!(other);
+  else await comparisons[name]!(other);
   console.log();
 }
