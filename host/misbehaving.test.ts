@@ -85,7 +85,7 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
     const entry = join(folder, 'imports.js');
     writeFileSync(entry, `import * as all from '${name}';\nexport default () => all;\n`);
     await expect(hostRaft({ entry, engine })).rejects.toThrow(
-      /imports\.js:1: a realm lacks Node's module "(?:fs|net)"\. \w+ are not simulated: .*`stubs: /,
+      /imports\.js:1: a realm lacks Node's module (?:"fs"\. .*`files: |"net"\. Sockets are not simulated: ).*`stubs: /,
     );
   });
 });

@@ -19,6 +19,8 @@ import { ShownLog } from './shown-log.ts';
 import { UNSEEN } from './state-machine.ts';
 import { Storage } from './storage.ts';
 
+const INSTANT = { token: 0, isInstant: true };
+
 export function createServer(
   ...args: ConstructorParameters<typeof ClassServer>
 ): ClassServer | FileServer {
@@ -108,7 +110,7 @@ export class FileServer extends ClassServer {
 
   /** Whether a term or a vote is durable is unknown, so a message claims all that it says. */
   protected override readMessage(sent: Outgoing): ClassMessage {
-    return super.readMessage({ ...sent, safe: this.storage.safe });
+    return super.readMessage(Object.assign(sent, { safe: this.storage.safe }));
   }
 
   override view(): PeerView {
@@ -120,9 +122,11 @@ export class FileServer extends ClassServer {
   }
 
   override emit(effect: Effect<never>): void {
-    if ('token' in effect && effect.type !== 'saveBlob') {
-      super.emit({ ...effect, token: 0, isInstant: true });
-    } else if (this.previous !== null && effect.type.startsWith('apply')) this.early.push(effect);
+    const { type } = effect;
+    if (type === 'saveHardState' || type === 'appendEntries' || type === 'saveSnapshot') {
+      // The storage has just made this object, and a spread copy would have a shape of its own.
+      super.emit(Object.assign(effect, INSTANT));
+    } else if (this.previous !== null && type.startsWith('apply')) this.early.push(effect);
     else super.emit(effect);
   }
 

@@ -33,6 +33,7 @@ interface Waiting {
 const MAX_STARTING_CALLS = 100_000;
 /** Each of the class's asynchronous functions takes several frames. */
 const MAX_FRAMES = 48;
+const DIGIT = /\d/;
 
 export class FileSystem implements FileCalls {
   private readonly open: OpenFiles;
@@ -86,8 +87,8 @@ export class FileSystem implements FileCalls {
       const token = ++this.token;
       tokens.push(token);
       const file = { after: null, call: begun, isQuick: !call.op.endsWith('sync'), rarity: 1 };
-      const write = { type: 'saveBlob', token, key: begun.path, data: '', file } as const;
-      this.process.emit({ ...write, says: `${call.op} ${begun.path}`, background: true });
+      const [key, says] = [begun.path, `${call.op} ${begun.path}`];
+      this.process.emit({ type: 'saveBlob', token, key, data: '', says, file, background: true });
     }
   }
 
@@ -127,7 +128,7 @@ export class FileSystem implements FileCalls {
 
   /** Counts a change. Files whose names differ only in numbers are of one kind. */
   private rarityOf({ op, path }: Done): number {
-    const kind = op + path.replace(/\d[^/]*/g, '');
+    const kind = op + (DIGIT.test(path) ? path.replace(/\d[^/]*/g, '') : path);
     const count = (this.counts.get(kind) ?? 0) + 1;
     this.counts.set(kind, count);
     return Math.floor(++this.changes / count);

@@ -97,5 +97,8 @@ function indexed({ log, snapshot, firstIndex }: ClassShown): Indexed {
   if (!Number.isSafeInteger(first) || first < 0) {
     throw new TypeError(`show().firstIndex is ${describeValue(first)}; expected an index`);
   }
-  return { first, last: first + log.length - 1, at: (index) => log.at(index - first) };
+  const last = first + log.length - 1;
+  // Indexing is much faster than the method of another realm's array.
+  if (Array.isArray(log)) return { first, last, at: (index) => log[index - first] as StoredEntry };
+  return { first, last, at: (index) => log.at(index - first) };
 }

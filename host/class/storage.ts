@@ -266,9 +266,11 @@ export class Storage implements Disk {
   }
 
   private issue(write: Extract<Effect<never>, { readonly token: WriteToken }>): void {
+    // The writer owns the effect once it has it.
+    const { token, background } = write;
     this.writer.emit(write);
-    if (write.background === true) this.hasBackgroundWrites = true;
-    else this.persisted(write.token);
+    if (background === true) this.hasBackgroundWrites = true;
+    else this.persisted(token);
   }
 }
 

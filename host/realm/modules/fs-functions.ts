@@ -54,23 +54,33 @@ function* withFile<T>(file: unknown, flags: unknown, use: (fd: number) => Steps<
   }
 }
 
+/** Loggers write to the descriptors of the standard streams. */
+const isStream = (fd: number): boolean => fd === 1 || fd === 2;
+const print = (bytes: Bytes): void => console.log(decode(bytes.replace(/\n$/, ''), 'utf8'));
+
 function* writeBytes(fd: number, bytes: Bytes, position: unknown, data?: unknown): Steps<Transfer> {
-  // Loggers write to the descriptors of the standard streams.
-  if (fd === 1 || fd === 2) console.log(decode(bytes.replace(/\n$/, ''), 'utf8'));
+  if (isStream(fd)) print(bytes);
   else yield { op: 'write', fd, bytes, position: positionOf(position) };
   return [bytes.length, data];
 }
 
+/** Storage code spends most calls here, so it avoids `yield*`, which the bundler makes slow. */
 function* writePieces(fd: number, pieces: readonly Bytes[], flush: boolean): Steps<void> {
-  for (const bytes of pieces) if (bytes !== '') yield* writeBytes(fd, bytes, null);
+  for (const bytes of pieces) {
+    if (bytes === '') continue;
+    if (isStream(fd)) print(bytes);
+    else yield { op: 'write', fd, bytes, position: null };
+  }
   if (flush) yield { op: 'fsync', fd };
 }
 
 function put(file: unknown, data: unknown, options: Options, defaultFlag: string): Steps<void> {
   const { encoding, flag, flush = false } = options;
-  const pieces = Array.from(data instanceof Pieces ? data : [data], (each) =>
-    bytesOf(each, encoding),
-  );
+  const pieces =
+    data instanceof Pieces
+      ? Array.from(data, (each) => bytesOf(each, encoding))
+      : [bytesOf(data, encoding)];
+  if (typeof file === 'number') return writePieces(fdOf(file), pieces, flush);
   return withFile(file, flag || defaultFlag, (fd) => writePieces(fd, pieces, flush));
 }
 
