@@ -16,7 +16,7 @@ import { alternate, median, ratios } from './rounds.ts';
 
 const ROUNDS = 3;
 const SEEDS = 200;
-const ENTRIES = 1_000;
+const ENTRIES = 400;
 
 /** The template never compacts, and no longer copies its log for each entry. */
 const LONG_LOG: readonly Edit[] = [
