@@ -332,7 +332,7 @@ describe('payload', () => {
     const other = Uint8Array.from(text.replace('"version":6', '"version":2'), (c) =>
       c.charCodeAt(0),
     );
-    expect(() => unpackRun(other)).toThrow('found a run in format 2, expected format 6');
+    expect(() => unpackRun(other)).toThrow('found a run in format 2, expected format 7');
     const longer = new Uint8Array(bytes.length + 1);
     longer.set(bytes);
     expect(() => unpackRun(longer)).toThrow('damaged');

@@ -7,7 +7,7 @@ import { sizeOf } from '../sim/node/blobs.ts';
 import type { Node } from '../sim/node/node.ts';
 import { textDiff, type TextDifference } from './diff.ts';
 import { lacks, SURROUNDINGS, valueAt, type Path } from './paths.ts';
-import { describeFiles } from './format/files.ts';
+import { describeFiles } from './files.ts';
 import type { Recording } from './recording.ts';
 import type { Touch } from './recorder/run-event.ts';
 import { argumentsOf } from '../lib/arguments.ts';

@@ -6,7 +6,7 @@ import { diagnosisRows, printSides, conflictOf } from '../../record/cause/confli
 import { plural } from '../../record/format/format.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import { describeLogLine, sentenceOf } from '../../record/format/events.ts';
-import { describeFiles } from '../../record/format/files.ts';
+import { describeFiles } from '../../record/files.ts';
 import { fatesOf } from '../../record/message-fate.ts';
 import type { Path } from '../../record/paths.ts';
 import type { RunEvent, Touch } from '../../record/recorder/run-event.ts';

@@ -6,7 +6,7 @@
  * event therefore costs space only for what it changed, and a binary search finds any value.
  */
 import { ROLES, type PeerMessage } from '../../contract/peer.ts';
-import { describeFiles } from '../../record/format/files.ts';
+import { describeFiles } from '../../record/files.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Touch } from '../../record/recorder/run-event.ts';
 import type { Packer } from '../columns/pack.ts';
