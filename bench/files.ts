@@ -60,6 +60,8 @@ function usedBytes(): number {
 /** Commits `entries` entries on three servers, and returns the CPU time and the memory that stays. */
 function grow(peer: Peer, entries: number): { readonly ms: number; readonly kiB: number } {
   const config = { ...LOAD, peers: 3, durationUs: 1e11, healAtUs: 1e11 };
+  // The peer's realm holds on to its latest servers, so a tiny run displaces those of the last one.
+  simulate({ peer, seed: SEED, faults: [], config }).runTo(200);
   const [before, start] = [usedBytes(), process.cpuUsage()];
   const simulation = simulate({ peer, seed: SEED, faults: [], config });
   while (simulation.ledger.committedIndex < entries && !simulation.ended) {
