@@ -60,6 +60,7 @@ function needs(check: Check): string {
   return [
     check.bookkeeping && 'opt-in',
     check.judges && `the input \`${check.judges}\``,
+    check.files === 'needed' && 'the option `files`',
     check.needsDesign && `the design \`${check.needsDesign}\``,
     ...observationsOf(check).map((each) => OBSERVATIONS[each]),
   ]

@@ -77,6 +77,12 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'appendEntries.background': null,
       'saveSnapshot.background': null,
       'saveBlob.background': null,
+      // Internal: only a class has simulated files.
+      'saveHardState.isInstant': null,
+      'appendEntries.isInstant': null,
+      'saveSnapshot.isInstant': null,
+      'saveBlob.isInstant': null,
+      'saveBlob.file': null,
       // Internal: only hosts set these.
       'requestDropped.isPending': null,
       'requestDropped.isTimedOut': null,
@@ -124,7 +130,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
   ],
   ['StepResult', objectsOf('StepResult'), listFields($defs.reply), { state: null }],
   ['Clock', objectsOf('Clock'), listFields($defs.clock), {}],
-  ['Durable', objectsOf('Durable'), listFields($defs.durable), {}],
+  ['Durable', objectsOf('Durable'), listFields($defs.durable), { files: null }],
   [
     'PeerView',
     objectsOf('PeerView'),

@@ -21,6 +21,7 @@ import {
 import { preVoteKeepsTerm } from './invariants/election.ts';
 import { readQuorum } from './invariants/reads.ts';
 import { freshReads, linearizability } from './invariants/clients.ts';
+import { recoveryTruth } from './invariants/recovery.ts';
 import { allRules, rulesFor } from './invariants/rules.ts';
 import { changeAnswerTruth } from './invariants/operator.ts';
 
@@ -57,9 +58,15 @@ const reading = completePeer({
   acknowledges: 'committed',
 });
 
+/** A class with files has Recovery Truth in place of two other checks. */
+const withoutFiles = (checks) => checks.filter((each) => each !== recoveryTruth);
+
 describe('which checks are enabled', () => {
   test('all checks are enabled if the peer opts in to the bookkeeping checks', () => {
-    expect(rulesFor({}, reading)).toEqual({ invariants: allInvariants, unwatched: [] });
+    expect(rulesFor({}, reading)).toEqual({
+      invariants: withoutFiles(allInvariants),
+      unwatched: [],
+    });
     expect(run(raft, {}).unwatched).toEqual([]);
   });
 
@@ -70,6 +77,7 @@ describe('which checks are enabled', () => {
       freshReads,
       acknowledgedMeansCommitted,
       linearizability,
+      recoveryTruth,
       configurationTruth,
       oneChangeAtATime,
       onlyVotersLead,
@@ -115,10 +123,10 @@ describe('which checks are enabled', () => {
     expect(one.invariants.map(({ name }) => name)).toContain('Vote Once');
   });
 
-  test.each(allRules())('$name can be disabled', ({ name }) => {
+  test.each(withoutFiles(allRules()))('$name can be disabled', ({ name }) => {
     const { invariants, unwatched } = rulesFor({ without: [name] }, reading);
     expect(unwatched).toEqual([{ name, why: 'left-out' }]);
-    expect(invariants).toEqual(allInvariants.filter((each) => each.name !== name));
+    expect(invariants).toEqual(withoutFiles(allInvariants).filter((each) => each.name !== name));
   });
 
   test('an unknown name is an error that lists the valid names', () => {

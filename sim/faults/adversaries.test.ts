@@ -13,6 +13,11 @@ test.each([
 ])('when %s, crash-mid-change strikes %i times', (_, count, change) => {
   const always = { name: 'crash-mid-change', chancePpm: 1_000_000, forUs: 1 } as const;
   const adversaries = new Adversaries([always], 3, { high: 0, low: 1 });
-  const idle = { node: { id: 2 }, before: view('follower'), after: view('follower'), effects: [] };
+  const idle = {
+    node: { id: 2, durable: {} },
+    before: view('follower'),
+    after: view('follower'),
+    effects: [],
+  };
   expect(adversaries.after({ ...idle, ...change } as never, 0)).toHaveLength(count);
 });

@@ -172,6 +172,9 @@ export function checkResults(
     if (!reportsReplies(peer, check)) {
       return ['not applicable', "the peer must declare `acknowledges: 'committed'`"];
     }
+    if (check.files === 'needed' && peer.adapterTraits?.files === undefined) {
+      return ['not applicable', 'the peer must be a class with the option `files`'];
+    }
     const reason = whyUnsupported(check, peer);
     if (reason !== undefined) return ['not applicable', reason];
     if (judges !== undefined && !peer.inputs.includes(judges)) {

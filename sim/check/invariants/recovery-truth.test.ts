@@ -1,6 +1,9 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { Cluster } from '../../../api/cluster/index.ts';
+import { raft } from '../../../raft/index.ts';
 import { hostWal } from '../../../test/guests/files/mistakes.ts';
+import { completePeer } from '../../peer/complete-peer.ts';
+import { checkResults, NO_CHECK_COUNTS } from './catalogue.ts';
 
 /** The last command in the log tells the storage what to get wrong when it is loaded. */
 const DAMAGE = `
@@ -52,6 +55,14 @@ test.each([
   ['a follower', 'keep this', 2, [], null],
 ])('the restart of %s, after "%s"', (_, command, server, isolated, code) => {
   expect(restart(proposed(command, isolated), server)).toBe(code);
+});
+
+test('it does not apply to a peer without files, whose pass is therefore complete', () => {
+  const statusFor = (each) =>
+    checkResults(completePeer(each), NO_CHECK_COUNTS, []).find(
+      ({ name }) => name === 'Recovery Truth',
+    ).status;
+  expect([statusFor(raft), statusFor(peer)]).toEqual(['not applicable', 'never triggered']);
 });
 
 test('a candidate has not promised its own vote', () => {
