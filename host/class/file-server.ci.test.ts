@@ -208,7 +208,7 @@ describe('a storage that keeps everything in one file', () => {
       const results = runSeeds(
         await hostEdited(temporaryFolder(), FILES, [], options),
         1,
-        sized({ check: 3, nightly: 300 }),
+        sized({ check: 30, nightly: 300 }),
         'adaptive-2',
       );
       expect(outcomeOf(results)).toBeNull();
@@ -218,7 +218,9 @@ describe('a storage that keeps everything in one file', () => {
 
   nightlyTest('replacing the file passes without a shown log', async () => {
     expect(
-      outcomeOf(runSeeds(await host([NO_LOG]), 1, sized({ check: 3, nightly: 300 }), 'adaptive-2')),
+      outcomeOf(
+        runSeeds(await host([NO_LOG]), 1, sized({ check: 30, nightly: 300 }), 'adaptive-2'),
+      ),
     ).toBeNull();
   });
 });

@@ -25,13 +25,20 @@ export function block<S, M extends PeerMessage>(
   const isHidden = hidesCommit(node, before);
   const effects = deferReplies(node, isHidden ? deferAfterCommit(node, all) : all);
   // With files, the commit may not need the write, so even an earlier message may announce it.
-  const allWait = isHidden && node.disk.hasFiles;
-  if (allWait) node.blockedOn = effects.findLast(blocks)!.token;
-  return effects.map((effect) => {
-    if (blocks(effect) && !allWait) node.blockedOn = effect.token;
+  const ordered = isHidden && node.disk.hasFiles ? sendsAfterWrites(effects) : effects;
+  return ordered.map((effect) => {
+    if (blocks(effect)) node.blockedOn = effect.token;
     const waits = effect?.type === 'send' && effect.requires < node.blockedOn;
     return waits ? { ...effect, requires: node.blockedOn } : effect;
   });
+}
+
+/** Moves the sends that precede the last blocking write to just after it, so that they wait for it. */
+function sendsAfterWrites<M extends PeerMessage>(effects: readonly Effect<M>[]): Effect<M>[] {
+  const end = effects.findLastIndex(blocks) + 1;
+  const early = effects.slice(0, end);
+  const sends = early.filter(({ type }) => type === 'send');
+  return [...early.filter(({ type }) => type !== 'send'), ...sends, ...effects.slice(end)];
 }
 
 /**
