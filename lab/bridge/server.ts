@@ -72,7 +72,7 @@ interface Ballot {
 interface Request {
   readonly from: PeerId;
   readonly message: CallMessage;
-  /** The end of the receiver's log, if this is the first vote request of a new term. */
+  /** The end of the receiver's log, if this is the first vote request of a new term and no other request is open. */
   readonly logEnd: LogEnd | null;
 }
 
@@ -234,7 +234,8 @@ export class BridgedServer {
     if (claims !== null) this.#note(claims.term, { leader: from });
     const id = this.#nextRequest++;
     const isNewTerm = message.ballot > this.#guest.status.term;
-    const logEnd = isNewTerm ? this.#logEndBefore(message.ballot) : null;
+    const logEnd =
+      isNewTerm && this.#requests.size === 0 ? this.#logEndBefore(message.ballot) : null;
     this.#requests.set(id, { from, message, logEnd });
     this.#queue.push({ kind: 'request', id, method, body, from: from - 1 });
   }
@@ -415,7 +416,9 @@ export class BridgedServer {
     const isVote =
       term > 0 && from !== this.#config.id && !isElected && grantsVote(this.#solution.decode(body));
     const claims: Claims | null = isVote ? { term, vote: from } : null;
-    if (isVote && logEnd !== null && message.logEnd !== undefined) {
+    // Another request's handler may have changed the log since it was last read.
+    const wasAlone = request === this.#nextRequest - 1;
+    if (isVote && wasAlone && logEnd !== null && message.logEnd !== undefined) {
       // A handler that has paused may have compared a later log.
       const now = this.#logEndBefore(term);
       if (now?.lastIndex === logEnd.lastIndex && now.lastTerm === logEnd.lastTerm)
