@@ -136,3 +136,13 @@ describe('an error names the place and the remedy', () => {
     expect(() => bundleGuestSync(entry, {})).toThrow(/^cannot bundle .* Sockets are not simulated/);
   });
 });
+
+test('`using` and `await using` dispose of an object with the well-known symbols', async () => {
+  const main = `const log: string[] = [];
+    export async function value() {
+      { using a = { [Symbol.dispose]() { log.push('a'); } }; }
+      { await using b = { async [Symbol.asyncDispose]() { log.push('b'); } }; }
+      return log;
+    }`;
+  expect(await evaluate({ 'sim/main.ts': main })).toEqual(['a', 'b']);
+});

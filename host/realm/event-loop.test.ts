@@ -7,7 +7,7 @@ import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { hostScript } from '../class/testing.ts';
 import { hostRaft } from '../host-raft.ts';
@@ -99,7 +99,7 @@ describe.each([
     expect(outcome(peer)).toEqual([1]);
   });
 
-  ciTest('any number of calls and timers can be open', async () => {
+  nightlyTest('any number of calls and timers can be open', async () => {
     const peer = await host(`for (let i = 0; i < 600; i++) setTimeout(() => term++, 1500 - i);
       for (let i = 0; i < 600; i++) io.call(io.id, {}, 1).catch(() => {});`);
     expect(outcome(peer)).toEqual([600]);

@@ -104,6 +104,11 @@ for (const name of ['TextDecoder', 'TextEncoder'] as const) {
 }
 // oxlint-disable-next-line unicorn/no-math-random -- this installs the simulated source
 Math.random = () => word() / 4_294_967_296;
+// Node 20 and 22 add these symbols to their own realm only. The bundler's code for `using` takes them.
+for (const name of ['dispose', 'asyncDispose']) {
+  if (!(name in Symbol))
+    Object.defineProperty(Symbol, name, { value: Symbol.for(`Symbol.${name}`) });
+}
 // These expose garbage collection and the machine's locale and time. Packages can do without them.
 for (const name of ['WeakRef', 'FinalizationRegistry', 'Intl']) {
   Reflect.deleteProperty(globalThis, name);

@@ -7,7 +7,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../../test/tier.ts';
 import { hostRaft } from '../index.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 500 });
 
@@ -30,7 +30,7 @@ ciTest('runs take the same steps as in a Node realm', async () => {
   }
 });
 
-ciTest("a guest that imports Node's modules takes the same steps too", async () => {
+nightlyTest("a guest that imports Node's modules takes the same steps too", async () => {
   const node = await hosted('emitting-glue', 'node');
   const quickjs = await hosted('emitting-glue', 'quickjs');
   const schedule = drawn('portfolio', 2, 3);
@@ -40,7 +40,7 @@ ciTest("a guest that imports Node's modules takes the same steps too", async () 
   expect(runSchedule(quickjs, schedule).hash).toBe(result.hash);
 });
 
-ciTest('servers share machines when there are more servers than machines', async () => {
+nightlyTest('servers share machines when there are more servers than machines', async () => {
   const schedule = drawn('uniform', 2, 9);
   const [node, quickjs] = [await hosted('glue', 'node'), await hosted('glue', 'quickjs')];
   expect(runSchedule(quickjs, schedule).hash).toBe(runSchedule(node, schedule).hash);

@@ -205,8 +205,7 @@ for (const name of Object.keys(FUNCTIONS) as Name[]) {
     return FileHandle.run(this, name, args);
   };
 }
-// The bundler's code for `await using` takes the second symbol where the engine lacks the first.
-methods[Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')] = function (this: FileHandle) {
+methods[Symbol.asyncDispose] = function (this: FileHandle) {
   return this.close();
 };
 
