@@ -15,8 +15,6 @@ export function callSiteOf(
   const [site = [], ...earlier] = stacks.map((stack) =>
     stack.map((each) => ({ ...each, function: text.functionAt(each)?.name })),
   );
-  const isAlike = (a: SourceLocation, b: SourceLocation | undefined): boolean =>
-    a.file === b?.file && a.function === b.function;
   for (const stack of earlier) {
     const at = stack.findLastIndex((each) => isAlike(each, site.at(-1)));
     if (at >= 0) site.push(...stack.slice(at + 1));
@@ -24,4 +22,8 @@ export function callSiteOf(
   const distinct = site.filter((each, at) => !isAlike(each, site[at - 1]));
   const own = distinct.filter(({ file }) => !isPackage(file) || text.isAboutRaft(file));
   return own.length > 0 ? own : distinct;
+}
+
+function isAlike(a: SourceLocation, b: SourceLocation | undefined): boolean {
+  return a.file === b?.file && a.function === b.function;
 }

@@ -17,6 +17,8 @@ export function decidingFrame(
   focus: Focus | undefined,
   text: SourceText,
 ): number {
+  // The stack starts in the function that the finding has asked for.
+  if (focus?.within !== undefined) return 0;
   if (focus?.write !== undefined && action === 'write') {
     const at = stack.findIndex((each) => isUnawaited(each, text));
     if (at >= 0) return at;
