@@ -7,7 +7,7 @@ import { readSchedule } from '../project/files/read-schedule.ts';
 import { ended, runProgramAlone, startProgram, type Program } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { withoutSpeed } from '../test/timeless.ts';
-import { ciTest } from '../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 jest.setTimeout(300_000);
 
@@ -94,7 +94,7 @@ describe('raft-sim fuzz', () => {
     expect(err).toContain('expected the name of a directory');
   });
 
-  ciTest('prints the verdict although the default directory cannot be written', async () => {
+  nightlyTest('prints the verdict although the default directory cannot be written', async () => {
     writeFileSync(join(directory, 'failures'), 'a file');
     const args = ['fuzz', '--seeds', '2..2', '--scenario', 'canary'];
     const { code, out, err } = await runProgramAlone(args, { cwd: directory });

@@ -134,7 +134,7 @@ describeInBrowser('the explorer', () => {
     if (wrong.length > 0) throw new Error(wrong.join('\n'));
   });
 
-  test('opens at the cause, with both facts, each linked to its event', async () => {
+  nightlyTest('opens at the cause, with both facts, each linked to its event', async () => {
     const page = await open('bug.html');
     const length = await numberOf(page, 'window.__explorer.run.length');
     expect((await press(page)).at).toBe(185);
@@ -169,7 +169,7 @@ describeInBrowser('the explorer', () => {
     expect(await numberOf(page, loaded)).toBe(0);
   });
 
-  test('opens at the start if there is no violation', async () => {
+  nightlyTest('opens at the start if there is no violation', async () => {
     const page = await open('long.html');
     expect((await viewOf(page)).at).toBe(0);
     expect(await page.textContent('.status')).toContain('Start of the run');
@@ -204,7 +204,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, 'v')).tab).toBe('message');
   });
 
-  test('follows a message from its arrival to its send and back', async () => {
+  nightlyTest('follows a message from its arrival to its send and back', async () => {
     const page = await open('bug.html');
     const arrival = await numberOf(
       page,
@@ -219,7 +219,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, ']')).at).toBe(arrival + 1);
   });
 
-  test('shows one event number in the list, status line, go-to box and link', async () => {
+  nightlyTest('shows one event number in the list, status line, go-to box and link', async () => {
     const page = await open('bug.html', '#at=60');
     const list = page.locator('[role=listbox]');
     const active = await list.getAttribute('aria-activedescendant');
@@ -233,27 +233,30 @@ describeInBrowser('the explorer', () => {
     await until(page, "location.hash === '#event=59'");
   });
 
-  test('gives the diagram most of a desktop window, and the first screen of a phone', async () => {
-    const page = await open('bug.html');
-    const wide = (await page.locator('.diagram').boundingBox())!;
-    expect(wide.width / 1400).toBeGreaterThan(0.6);
-    expect(wide.height / 900).toBeGreaterThan(0.7);
-    const truncated = await numberOf(
-      page,
-      "[...document.querySelectorAll('.row .words')].filter((e) => e.scrollWidth > e.clientWidth).length",
-    );
-    expect(truncated / (await page.locator('.row').count())).toBeLessThan(0.25);
-    expect(await page.isVisible('#details')).toBe(false);
-    await press(page, 'p');
-    expect(await page.isVisible('#details')).toBe(true);
-    await page.setViewportSize({ width: 390, height: 844 });
-    await press(page);
-    const narrow = (await page.locator('.diagram').boundingBox())!;
-    expect(narrow.height).toBeGreaterThan(350);
-    expect(narrow.y + narrow.height).toBeLessThan(844);
-  });
+  nightlyTest(
+    'gives the diagram most of a desktop window, and the first screen of a phone',
+    async () => {
+      const page = await open('bug.html');
+      const wide = (await page.locator('.diagram').boundingBox())!;
+      expect(wide.width / 1400).toBeGreaterThan(0.6);
+      expect(wide.height / 900).toBeGreaterThan(0.7);
+      const truncated = await numberOf(
+        page,
+        "[...document.querySelectorAll('.row .words')].filter((e) => e.scrollWidth > e.clientWidth).length",
+      );
+      expect(truncated / (await page.locator('.row').count())).toBeLessThan(0.25);
+      expect(await page.isVisible('#details')).toBe(false);
+      await press(page, 'p');
+      expect(await page.isVisible('#details')).toBe(true);
+      await page.setViewportSize({ width: 390, height: 844 });
+      await press(page);
+      const narrow = (await page.locator('.diagram').boundingBox())!;
+      expect(narrow.height).toBeGreaterThan(350);
+      expect(narrow.y + narrow.height).toBeLessThan(844);
+    },
+  );
 
-  test('has a few words in a row, and the rest in the status line', async () => {
+  nightlyTest('has a few words in a row, and the rest in the status line', async () => {
     const page = await open('bug.html');
     expect(await page.textContent('.row.selected .words')).toBe('n4 ← n1 RequestVote');
     expect(await page.textContent('.status')).toContain(
@@ -386,15 +389,18 @@ describeInBrowser('the explorer', () => {
     expect(first).toBeLessThanOrEqual(2_000);
   });
 
-  test('the logs open at the disputed index, and keys go to the next disagreement', async () => {
-    const page = await open('logs.html');
-    expect(await page.textContent('.sought.disputed .index')).toBe('≠ 4');
-    await press(page);
-    await press(page, 'n');
-    expect(await page.textContent('.sought .index')).toBe('≠ 5');
-    await press(page, 'N');
-    expect(await page.textContent('.sought .index')).toBe('≠ 4');
-  });
+  nightlyTest(
+    'the logs open at the disputed index, and keys go to the next disagreement',
+    async () => {
+      const page = await open('logs.html');
+      expect(await page.textContent('.sought.disputed .index')).toBe('≠ 4');
+      await press(page);
+      await press(page, 'n');
+      expect(await page.textContent('.sought .index')).toBe('≠ 5');
+      await press(page, 'N');
+      expect(await page.textContent('.sought .index')).toBe('≠ 4');
+    },
+  );
 
   nightlyTest('zooms by keys and wheel around the focus, and to a dragged range', async () => {
     const page = await open('long.html', '#at=5000');
@@ -519,7 +525,7 @@ describeInBrowser('the explorer', () => {
     expect(dialogs).toEqual([]);
   });
 
-  test('displays a single-server cluster', async () => {
+  nightlyTest('displays a single-server cluster', async () => {
     const page = await open('one.html');
     await press(page, 'j', 'j', 'End');
     expect(await page.locator('.lane-head').count()).toBe(1);

@@ -112,7 +112,7 @@ describeInBrowser('what if', () => {
     if (wrong.length > 0) throw new Error(wrong.splice(0).join('\n'));
   });
 
-  test('each branch gives the same file as the stepper, byte for byte', async () => {
+  nightlyTest('each branch gives the same file as the stepper, byte for byte', async () => {
     const target = ['2', '--scenario', 'canary'];
     expect(await explore(target)).toBe('✓ replay verified');
     expect(read('page.html')).not.toContain('wasm-unsafe-eval');

@@ -22,7 +22,7 @@ import { releaseIdle } from './process/idle.ts';
 import { setProgramPatience } from '../lib/program-waits.ts';
 import { getSupervisor } from './process/supervisor.ts';
 import { processPeer } from './process-peer.ts';
-import { ciTest } from '../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 2_000 });
 
@@ -57,7 +57,7 @@ function drawn(strategy: string, low: number): Schedule {
     },
   );
 
-  ciTest('needs neither `requires` nor `persisted` if its writes block', () => {
+  nightlyTest('needs neither `requires` nor `persisted` if its writes block', () => {
     const directory = temporaryFolder();
     const source = readFileSync('examples/python/raft.py', 'utf8')
       .replace('self.do("send", dest=dest,', '$& requires=0,')
@@ -95,7 +95,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  ciTest('can be rewound while another run needs its processes', () => {
+  nightlyTest('can be rewound while another run needs its processes', () => {
     const peer = python();
     const simulation = simulate({ peer, ...drawn('timed', 1) });
     simulation.runTo(100);
@@ -234,7 +234,7 @@ describe('no process outlives its use', () => {
     expect(fire('tick')).toEqual([]);
   });
 
-  ciTest.each(['--jobs 1', '--jobs 2'])('when a campaign ends: %s', async (jobs) => {
+  nightlyTest.each(['--jobs 1', '--jobs 2'])('when a campaign ends: %s', async (jobs) => {
     const { script, survivors } = stubborn();
     const folder = temporaryFolder();
     const peer = join(folder, 'peer.ts');

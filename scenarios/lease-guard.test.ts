@@ -7,9 +7,9 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { LONG_LEASES } from './bugs/clocks.ts';
 import { withUnevenLeases } from './recipes/uneven-leases.ts';
-import { ciTest } from '../test/tiered-test.ts';
+import { nightlyTest } from '../test/tiered-test.ts';
 
-ciTest.each([
+nightlyTest.each([
   ['the same', guardedRaft],
   ['different', withUnevenLeases(guardedRaft)],
 ])('no read is stale when servers have %s leases', (_, peer) => {
@@ -24,7 +24,7 @@ ciTest.each([
   }
 });
 
-ciTest(
+nightlyTest(
   "a report gives the scenario's size and offers to shrink a run that must be timed",
   async () => {
     const args = [

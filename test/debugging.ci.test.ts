@@ -171,7 +171,7 @@ describe('a JavaScript debugger', () => {
     });
   }
 
-  test('may attach as soon as the port is open', async () => {
+  nightlyTest('may attach as soon as the port is open', async () => {
     const { url } = await start(
       '--inspect-port=0',
       MAIN,
@@ -228,7 +228,7 @@ describe('an editor', () => {
       .flatMap(({ event, body }) => (event === 'output' ? (body as { output: string }).output : []))
       .join('');
 
-  test('steps through async methods, across an await, and notices an edit', async () => {
+  nightlyTest('steps through async methods, across an await, and notices an edit', async () => {
     editor = new Editor([MAIN]);
     await editor.open({ run, cwd, at: 0, name: 'x', type: 'raft-sim', __sessionId: '1' });
     const awaiting = lineOf('await this.observe(request.term)');
@@ -253,7 +253,7 @@ describe('an editor', () => {
     expect([count(output(), LINE), count(output(), 'before you changed raft.ts')]).toEqual([1, 1]);
   });
 
-  test('takes servers, and rejects an unknown field', async () => {
+  nightlyTest('takes servers, and rejects an unknown field', async () => {
     editor = new Editor([MAIN]);
     const launch = editor.send('launch', { run: 1, server: 3 });
     await expect(launch).rejects.toThrow(/found "server".*Did you mean .servers/);
@@ -276,7 +276,7 @@ describe('an editor', () => {
   });
 });
 
-test('an agent is warned of changed code, and open loads it', async () => {
+nightlyTest('an agent is warned of changed code, and open loads it', async () => {
   const client = new Client({ name: 'script', version: '1' });
   await client.connect(
     new StdioClientTransport({ command: process.execPath, args: [MAIN, 'mcp'], cwd }),

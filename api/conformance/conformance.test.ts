@@ -132,7 +132,7 @@ nightlyTest.each(CORRECT)('a Raft with %s passes', (_, peer, atLeast, deviations
   expect(count(lines, 'deviates')).toBe(Object.keys(deviations).length);
 });
 
-ciTest('a WebAssembly module conforms, except for features that it lacks', async () => {
+nightlyTest('a WebAssembly module conforms, except for features that it lacks', async () => {
   const peer = await wasmPeer({ module: resolve('examples/wasm/raft.wasm') });
   const facts = conformanceCases(peer, { lacks: ['snapshots', 'pre-vote'] }).filter(
     ({ tier, expected }) => tier === 'facts' && expected === 'passes',

@@ -314,8 +314,8 @@ const facts = new Set(
   ),
 );
 
-/** CI runs a third of the facts, which take a few steps each, and every thirtieth scenario. */
-const sample = pairs.filter(({ title }, i) => i % (facts.has(title) ? 3 : 30) === 0);
+/** CI runs a sixth of the facts, which take a few steps each, and every sixtieth scenario. */
+const sample = pairs.filter(({ title }, i) => i % (facts.has(title) ? 6 : 60) === 0);
 const others = pairs.filter((pair) => !sample.includes(pair));
 
 test.each(leading([...sample, ...others], 4, sample.length))('$bug: "$title"', ({ bug, title }) => {

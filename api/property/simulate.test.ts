@@ -19,7 +19,7 @@ import { NothingProven, SafetyViolation } from './failure.ts';
 import { schedules } from './schedules/schedules.ts';
 import { simulate } from './simulate.ts';
 import { leading } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const CALM = emptySchedule({ peers: { min: 3 } });
 
@@ -195,7 +195,7 @@ describe('the file of a failure', () => {
     expect(message).toMatch(/^Peer Contract violated[^]+Not saved: /);
   });
 
-  ciTest.each([
+  nightlyTest.each([
     ['SafetyViolation', 'createRaftPeer({ mayVoteFor: () => true })', TWO_CANDIDATES],
     ['LivenessViolation', 'createRaftPeer({ mayVoteFor: () => false })', WITH_CLIENT],
   ])('of a %s replays with the printed --peer', async (name, code, schedule) => {

@@ -59,7 +59,7 @@ describe('the rates', () => {
 
 describe('the gate', () => {
   let totals = new RunningTotals().totals();
-  ciTest(
+  nightlyTest(
     'passes for unmodified runs',
     () => {
       totals = run(chaos, RUNS);

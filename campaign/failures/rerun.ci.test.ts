@@ -66,7 +66,7 @@ nightlyTest.each(leading(PEERS, 1, 1))('a peer that %s', async (_, peer, words) 
   expect(code).toBe(1);
 });
 
-test('a signal ends a rerun that hangs, and all reports are written', async () => {
+nightlyTest('a signal ends a rerun that hangs, and all reports are written', async () => {
   const cwd = project('if (isSmall) { writeSync(1, "stuck\\n"); for (;;); }');
   const path = join(cwd, 'peer.mjs');
   writeFileSync(path, `import { writeSync } from 'node:fs';\n${readFileSync(path, 'utf8')}`);

@@ -8,7 +8,7 @@ import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { fileOfBug } from '../../test/marked-bugs.ts';
 import { runProgramAlone, type Ended } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import { openNamedRun } from './open-run.ts';
 
 const directory = temporaryFolder();
@@ -93,7 +93,7 @@ describe('a trace', () => {
   });
 });
 
-ciTest(
+nightlyTest(
   'after a fix, a file opens with a note, and any other violation is reported',
   async () => {
     const cwd = temporaryFolder();

@@ -5,7 +5,7 @@ import { withRules } from '../../sim/schedule/config.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   drawSeed,
@@ -82,7 +82,7 @@ const SCENARIOS = [
   'partial',
 ];
 
-ciTest.each(leading(SCENARIOS, 0, 3))(
+nightlyTest.each(leading(SCENARIOS, 0, 3))(
   'a correct lease and deadline pass in %s',
   async (scenario) => {
     const peer = await hostEdited(folder, ASYNC_CLASS, [...lease(100), ...DEADLINE]);

@@ -7,7 +7,7 @@ import { sized } from '../../test/tier.ts';
 import { evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
 
 const CLASS = ['examples/class/wal-adapter.ts', 'examples/class/raft.ts'];
-const SEEDS = sized({ check: 12, nightly: 3_000 });
+const SEEDS = sized({ check: 8, nightly: 3_000 });
 
 test.each([
   ['an append log', 'examples/class/wal.ts'],

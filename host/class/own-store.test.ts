@@ -55,7 +55,7 @@ describe('a correct store passes', () => {
     expect(checks.filter((name) => evaluationsOf(results, name) === 0)).toEqual([]);
   });
 
-  ciTest('with sessions, whose last answer is all that it remembers', async () => {
+  nightlyTest('with sessions, whose last answer is all that it remembers', async () => {
     const peer = await hostEdited(folder, SESSION_STORE, [BESIDE, SNAPSHOTS], {
       ...SESSIONS,
       acknowledges: 'committed',
@@ -63,7 +63,7 @@ describe('a correct store passes', () => {
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
   });
 
-  ciTest('if it encodes its values, and is told which check it loses', async () => {
+  nightlyTest('if it encodes its values, and is told which check it loses', async () => {
     const peer = await hostEdited(folder, STORE_CLASS, ENCODED);
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
     expect(peer.adapterTraits?.notes).toContainEqual(
@@ -71,7 +71,7 @@ describe('a correct store passes', () => {
     );
   });
 
-  ciTest('if it encodes only some of its values', async () => {
+  nightlyTest('if it encodes only some of its values', async () => {
     const edits: Edit[] = [
       [
         'propose({ key, value })',
@@ -132,7 +132,7 @@ describe('a faulty store fails', () => {
     expect(outcomeOf(runSeeds(await hostEdited(folder, STORE_CLASS, edits), 1, 10))).toBe(outcome);
   });
 
-  ciTest('if its writes are committed and then fail, with their error', async () => {
+  nightlyTest('if its writes are committed and then fail, with their error', async () => {
     const peer = await hostEdited(folder, STORE_CLASS, [
       [
         'await store.set(operation.key, operation.value)',

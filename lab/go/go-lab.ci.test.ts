@@ -93,7 +93,7 @@ describeWithGo('a solution in Go', () => {
     },
   );
 
-  test(
+  nightlyTest(
     'the module as Go links it gives the same runs as the rewritten one',
     async () => {
       const context = { source: directory, directory, env: {} };
@@ -338,7 +338,7 @@ describeWithGo('a solution in Go', () => {
     BUILD_MS,
   );
 
-  test(
+  nightlyTest(
     'a waiting leader, a misspelt term and a cleared vote lose no check, except in stored runs',
     async () => {
       const peer = writeSolution(temporaryFolder(), [
@@ -422,7 +422,7 @@ describeWithGo('a solution in Go', () => {
     BUILD_MS,
   );
 
-  test(
+  nightlyTest(
     'the skeleton elects no leader, in a tree without go.mod and with a busy ticker',
     async () => {
       const folder = temporaryFolder();

@@ -93,7 +93,7 @@ describeWithGo("a directory's own tests", () => {
       expect(await withEnv(settings, () => hashesOf(build))).toEqual(hashes);
     });
 
-    test('in another directory, after a print of a value that takes a lock', async () => {
+    nightlyTest('in another directory, after a print of a value that takes a lock', async () => {
       const copy = temporaryFolder();
       cpSync(VERDICTS, copy, { recursive: true });
       edit(
@@ -106,7 +106,7 @@ describeWithGo("a directory's own tests", () => {
       expect(await hashesOf(printing)).toEqual(hashes);
     });
 
-    test('in a build for a debugger, which prints plain text', async () => {
+    nightlyTest('in a build for a debugger, which prints plain text', async () => {
       const debug = await buildTests(VERDICTS, { debug: true });
       expect(debug.code).toBe(build.code);
       expect(await hashesOf(debug)).toEqual(hashes);
@@ -254,7 +254,7 @@ describeWithGo("a directory's own tests", () => {
     });
   });
 
-  test('stalls find a rare bug, and do not fail correct code', async () => {
+  nightlyTest('stalls find a rare bug, and do not fail correct code', async () => {
     const service = await buildTests(SERVICE);
     expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
     // Raise SCHEDULER_VERSION if this changes, since stored failures then replay differently.
@@ -275,23 +275,26 @@ describeWithGo("a directory's own tests", () => {
     expect(sites).toEqual(new Set(['passed', lineOf(SERVICE, 'rare')]));
   });
 
-  test("a killed daemon's goroutines, timers and sockets stop", async () => {
+  nightlyTest("a killed daemon's goroutines, timers and sockets stop", async () => {
     const lines = await printsOf(await buildTests(COUNTER), 'TestRestart');
     const prints = lines.map(({ text }) => text).filter((text) => text.includes(' of '));
     expect(prints.toSorted()).toEqual(['goroutine of other', 'timer of other']);
   });
 
-  test.each(['../library', 'library'])('without a module, "%s" is imported', async (path) => {
-    const root = writeTree({
-      'src/library/library.go': 'package library\n\nfunc One() int { return 1 }\n',
-      'src/user/user_test.go': `package user\nimport ("testing"; "${path}")\nfunc TestOne(t *testing.T) { t.Log(library.One()) }\nfunc Example() {}\n`,
-    });
-    const warn = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-    await printsOf(await buildTests(join(root, 'src/user')), 'TestOne');
-    expect(warn).toHaveBeenCalledWith('warning: only go test runs Example\n');
-    warn.mockRestore();
-    expect(readdirSync(root, { recursive: true })).toHaveLength(5);
-  });
+  nightlyTest.each(['../library', 'library'])(
+    'without a module, "%s" is imported',
+    async (path) => {
+      const root = writeTree({
+        'src/library/library.go': 'package library\n\nfunc One() int { return 1 }\n',
+        'src/user/user_test.go': `package user\nimport ("testing"; "${path}")\nfunc TestOne(t *testing.T) { t.Log(library.One()) }\nfunc Example() {}\n`,
+      });
+      const warn = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+      await printsOf(await buildTests(join(root, 'src/user')), 'TestOne');
+      expect(warn).toHaveBeenCalledWith('warning: only go test runs Example\n');
+      warn.mockRestore();
+      expect(readdirSync(root, { recursive: true })).toHaveLength(5);
+    },
+  );
 
   test('errors name the cause', async () => {
     const root = writeTree({

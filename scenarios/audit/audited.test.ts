@@ -14,7 +14,7 @@ import { runSchedule, type RunResult } from '../../sim/run.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { scenarioNamed } from '../index.ts';
 import { AUDIT_RULES, audited } from './audited.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 function run(peer: Peer, scenario: string, low: number): RunResult {
   const seed = { high: 0, low };
@@ -103,7 +103,7 @@ test.each(leading(MISTAKES, 1))('%s detects: %s', (rule, code, mistaken) => {
   expect(found).toContain(`${rule}: ${code}`);
 });
 
-ciTest.each<readonly [string, RaftPeer, number]>([
+nightlyTest.each<readonly [string, RaftPeer, number]>([
   ['portfolio', raft, 10],
   ['modern', modernRaft, 20],
   ['modern-chaos', modernRaft, 2],

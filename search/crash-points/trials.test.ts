@@ -12,7 +12,7 @@ import { continuationsFor, describeContinuation } from './continuation.ts';
 import { findCrashPoints, sampleEvenly, type CrashPoint } from './find.ts';
 import { CrashTrials, type CrashFinding } from './trials.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 interface Tried {
   readonly base: Schedule;
@@ -71,7 +71,7 @@ describe('correct servers survive every crash', () => {
     ['figure-8', 7, 5, 200],
   ];
 
-  ciTest.each(leading(bases, 4, 4))(
+  nightlyTest.each(leading(bases, 4, 4))(
     '%s, seed %i, %i servers, %i decisions',
     (name, seed, peers, decisions) => {
       const { points, runs, findings, limits } = tryAll(name, seed, peers, decisions, {
@@ -125,7 +125,7 @@ describe("finds a bug that needs a precisely placed crash, using only Raft's gua
 describe('a finding', () => {
   const { peer } = scenarioNamed('bug-early-ack')!;
 
-  ciTest('is a schedule that fails in the same way, all of whose decisions apply', () => {
+  nightlyTest('is a schedule that fails in the same way, all of whose decisions apply', () => {
     const { findings } = tryAll('calm', 1, 3, 100, { peer, promises: true });
     const kinds = new Set<string>();
     for (const { schedule, violation, continuation } of findings) {
@@ -140,7 +140,7 @@ describe('a finding', () => {
     expect([...kinds]).toContain('restart liveness');
   });
 
-  ciTest('does not depend on which points are tried, or in which order', () => {
+  nightlyTest('does not depend on which points are tried, or in which order', () => {
     const source = promisesOnly(drawn(scenarioNamed('calm')!, 1, 3));
     const base = crashBase(peer, source, sized({ check: 25, nightly: 80 })).schedule;
     const { points } = findCrashPoints(peer, base);

@@ -14,7 +14,7 @@ import { plainConfig, type SearchOptions } from './options.ts';
 import { searchExhaustively, scheduleOf, type SearchResult } from './search.ts';
 import { keyOf, type State } from './state.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 /** The number of pairs of paths that lead to the same state. */
 const PAIRS = sized({ check: 20, nightly: 600 });
@@ -133,7 +133,7 @@ test('rejects a peer whose states cannot be compared', () => {
 describe('merged states', () => {
   const options: SearchOptions = { ...BOUNDS, depth: 9, crashes: 2, proposals: 2, timeouts: 4 };
 
-  ciTest.each([
+  nightlyTest.each([
     ['two leaders', { slow: true }, 'end-to-end', 0],
     ['two votes', {}, undefined, PAIRS / 3],
     ['two votes', { slow: true }, undefined, PAIRS / 12],

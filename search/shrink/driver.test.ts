@@ -71,7 +71,7 @@ test('a budget of events ends the search, always at the same result', () => {
   expect(again!.best.schedule).toEqual(once!.best.schedule);
 });
 
-ciTest('a liveness failure does not turn into a simpler one', () => {
+nightlyTest('a liveness failure does not turn into a simpler one', () => {
   // Long logs take no proposals, and a first election is never repeated.
   const peer = withMembers(raft, {
     step(config, state, input) {

@@ -45,7 +45,7 @@ const SHRUNK = leading(FAILING, 2, 2);
 const SEEDS = SHRUNK.map(([scenario, seed]): [string, string] => [scenario, seed]);
 
 describe('shrinking', () => {
-  ciTest.each(SHRUNK)(
+  nightlyTest.each(SHRUNK)(
     '%s, seed %s: at most %i decisions, and still the same failure',
     (scenario, seed, most) => {
       const { peer } = scenarioNamed(scenario)!;
@@ -112,7 +112,7 @@ describe('shrinking', () => {
     },
   );
 
-  ciTest(
+  nightlyTest(
     'every intermediate schedule fails, fits in a file and is no longer than the previous one',
     () => {
       const { peer } = scenarioNamed('bug-forgotten-vote')!;

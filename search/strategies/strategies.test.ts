@@ -63,7 +63,7 @@ describe('macros', () => {
     'vote-refused-given',
   ];
 
-  ciTest.each(meant)('cause %s more often than random choice does', (name) => {
+  nightlyTest.each(meant)('cause %s more often than random choice does', (name) => {
     walked ??= runs(macros, count);
     base ??= runs(uniform, count);
     expect(perEvent(walked, name)).toBeGreaterThan(perEvent(base, name));

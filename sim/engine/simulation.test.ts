@@ -12,7 +12,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import { allRules } from '../check/invariants/rules.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const seed = (low: number): { high: number; low: number } => ({ high: 0, low });
 
@@ -325,7 +325,7 @@ describe('the contract', () => {
 });
 
 describe('limits', () => {
-  ciTest('stop a message storm long before memory runs out', () => {
+  nightlyTest('stop a message storm long before memory runs out', () => {
     // Each received message triggers two more.
     const breeding: typeof raft = {
       ...raft,

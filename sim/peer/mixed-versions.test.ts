@@ -12,7 +12,7 @@ import { runSchedule } from '../run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import { mixedVersions } from './mixed-versions.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 40, nightly: 10_000 });
 
@@ -28,7 +28,7 @@ const patient = createRaftPeer({ resendsSnapshot: (heartbeats) => heartbeats >= 
 describe('a rolling upgrade', () => {
   const upgrade = mixedVersions([raft, patient], (_, start) => (start > 1 ? 1 : 0));
 
-  ciTest('to a compatible version causes no violation', () => {
+  nightlyTest('to a compatible version causes no violation', () => {
     for (let low = 1; low <= SEEDS; low++) {
       expect([low, runSchedule(upgrade, drawn(low)).violation?.message]).toEqual([low, undefined]);
     }

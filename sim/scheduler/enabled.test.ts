@@ -21,7 +21,7 @@ import { toDecisions } from '../to-decisions.ts';
 import { enabled } from './enabled.ts';
 import type { Scheduler } from '../world/scheduler.ts';
 import { blockedReason } from './preconditions.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 type AnyPeer = Peer;
 type World = Simulation<unknown, PeerMessage>;
@@ -234,7 +234,7 @@ function carryOut(run: Run, choice: Choice): number {
 }
 
 describe('the next event is always enabled, and every enabled event can happen', () => {
-  ciTest.each(leading(RUNS, RUNS.length - BY_CLOCK.length, RUNS.length - BY_CLOCK.length))(
+  nightlyTest.each(leading(RUNS, RUNS.length - BY_CLOCK.length, RUNS.length - BY_CLOCK.length))(
     'in runs of %s',
     (_name, schedule) => {
       const draw = new Sequence({ high: 0, low: 13 }, 'positions');

@@ -90,11 +90,11 @@ describe('the class template', () => {
 
   test('its shards merge', () => expectReport('class', 'results', 'merge results'));
 
-  test.each(['timed', 'walk'])('%s.trace.jsonl repeats', (name) =>
+  test.each(leading(['timed', 'walk'], 1, 1))('%s.trace.jsonl repeats', (name) =>
     expectRepeated('class', `${name}.trace.jsonl`),
   );
 
-  test.each(['forgetful', 'forgetful.short'])('%s.json is reproduced', (name) =>
+  test.each(leading(['forgetful', 'forgetful.short'], 1, 1))('%s.json is reproduced', (name) =>
     expectReproduced('class', `${name}.json`, '--peer forgetful.ts'),
   );
 });
@@ -113,19 +113,22 @@ nightlyTest('a power loss is reproduced from its schedule and from its trace', a
 
 // The seeds of such a class may change with its clock, but its stored runs may not.
 describe('a class that reads the clock', () => {
-  test('its failing shards merge', () => expectReport('clock', 'results', 'merge results'));
+  nightlyTest('its failing shards merge', () => expectReport('clock', 'results', 'merge results'));
 
-  test('beside a new shard, each failure is repeated with the checks that found it', async () => {
-    cpSync(join(root, 'clock/results'), join(root, 'clock/mixed'), { recursive: true });
-    const flags = '--strategy macros --servers 3 --seeds 1..2 --jobs 1 --no-shrink';
-    await cli('clock', `fuzz ${flags} --shard 2/2 --results mixed`);
-    const { out, err } = await cli('clock', 'merge mixed --no-shrink --reporter json');
-    expect(err).toContain('1 of 2 shards ran with raft-sim 0.5.0');
-    // The seed now gives another run, so the commands must name the file.
-    const [{ seed, file, commands }] = JSON.parse(out).failures;
-    expect([seed, commands.replay]).toEqual(['1', expect.stringContaining(file)]);
-    await expectReproduced('clock', file);
-  });
+  nightlyTest(
+    'beside a new shard, each failure is repeated with the checks that found it',
+    async () => {
+      cpSync(join(root, 'clock/results'), join(root, 'clock/mixed'), { recursive: true });
+      const flags = '--strategy macros --servers 3 --seeds 1..2 --jobs 1 --no-shrink';
+      await cli('clock', `fuzz ${flags} --shard 2/2 --results mixed`);
+      const { out, err } = await cli('clock', 'merge mixed --no-shrink --reporter json');
+      expect(err).toContain('1 of 2 shards ran with raft-sim 0.5.0');
+      // The seed now gives another run, so the commands must name the file.
+      const [{ seed, file, commands }] = JSON.parse(out).failures;
+      expect([seed, commands.replay]).toEqual(['1', expect.stringContaining(file)]);
+      await expectReproduced('clock', file);
+    },
+  );
 
   nightlyTest.each(['lab', 'crash'])('its failing %s-results merge', async (kind) => {
     const { code, out } = await cli('clock', `merge ${kind}-results`);
@@ -143,12 +146,13 @@ describe('a class that reads the clock', () => {
     expect(out).toMatch(/[1-4] runs? failed like walk\.short\.json/);
   });
 
-  test.each(['timed', 'walk', 'failing'])('%s.trace.jsonl repeats', (name) =>
+  test.each(leading(['walk', 'timed', 'failing'], 1, 1))('%s.trace.jsonl repeats', (name) =>
     expectRepeated('clock', `${name}.trace.jsonl`),
   );
 
-  test.each(['timed', 'timed.short', 'walk', 'walk.short'])('%s.json is reproduced', (name) =>
-    expectReproduced('clock', `${name}.json`),
+  test.each(leading(['timed.short', 'timed', 'walk', 'walk.short'], 1, 1))(
+    '%s.json is reproduced',
+    (name) => expectReproduced('clock', `${name}.json`),
   );
 });
 
@@ -168,11 +172,11 @@ describe('etcd/raft 3.7.0', () => {
     expect([code, hashes]).toEqual([6, ['2e02b787be7d2f30', '71fa6eba2422881d']]);
   });
 
-  etcdTest.each(['etcd-seed', 'etcd-failing'])('%s.trace.jsonl repeats', (name) =>
+  etcdTest.each(leading(['etcd-failing', 'etcd-seed'], 1, 1))('%s.trace.jsonl repeats', (name) =>
     expectRepeated('go', `${name}.trace.jsonl`, peer),
   );
 
-  etcdTest.each(['etcd', 'etcd.short'])('%s.json is reproduced', (name) =>
+  etcdTest.each(leading(['etcd', 'etcd.short'], 1, 1))('%s.json is reproduced', (name) =>
     expectReproduced('go', `${name}.json`, peer),
   );
 });

@@ -38,13 +38,19 @@ beforeAll(async () => {
   }
 });
 
-ciTest.each(programs)('$name', ({ name, shown }) => {
+/** These shrink a failure, which takes many seconds. */
+const SLOW = new Set(['testing-3', 'testing-4']);
+
+ciTest.each(programs.filter(({ name }) => !SLOW.has(name)))('$name', expectOutput);
+nightlyTest.each(programs.filter(({ name }) => SLOW.has(name)))('$name', expectOutput);
+
+function expectOutput({ name, shown }) {
   const path = join(PACKAGE, `${name}.js`);
   const env = { PATH: process.env['PATH'], NO_COLOR: '1' };
   expect(execFileSync(process.execPath, [path], { cwd: directory, env, encoding: 'utf8' })).toBe(
     shown,
   );
-});
+}
 
 test('the reference covers every entry', () => {
   const { entryPoints } = JSON.parse(readFileSync('typedoc.json', 'utf8')) as {

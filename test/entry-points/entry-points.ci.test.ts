@@ -110,7 +110,9 @@ const SUMMARIES = {
   vitest: new RegExp(`Tests +${ROWS.length} failed \\| 1 passed`),
 };
 
-test.each(Object.keys(RUNNERS))('a saved test passes under %s only after a fix', async (runner) => {
+const TRIED_RUNNERS = leading(Object.keys(RUNNERS), 2, 2);
+
+test.each(TRIED_RUNNERS)('a saved test passes under %s only after a fix', async (runner) => {
   const folder = join(root, runner);
   mkdirSync(folder);
   const devDependencies = runner === 'node' ? {} : { [runner]: '*' };

@@ -202,7 +202,7 @@ function fuzzKnown(library: string, lastSeed: number): ReturnType<typeof runProg
 }
 
 etcdTest('a campaign raises no other alarm, and names the known bugs that it meets', async () => {
-  const { code, out, err } = await fuzzKnown(directory, sized({ check: 60, nightly: 5_000 }));
+  const { code, out, err } = await fuzzKnown(directory, sized({ check: 30, nightly: 5_000 }));
   expect(out + err).toContain('Verdict    PASS');
   expect(out).toMatch(
     IS_DEBIAN ? /Known +[1-9].* auto-leave-twice/ : /Known +[1-9].* zero-message-size/,
@@ -215,7 +215,7 @@ etcdTest('deferring quiet inputs changes no run', () => {
     withClients(etcdPeer({ directory, deferInputs })),
   );
   const scenario = { ...scenarioNamed(DEFAULT_SCENARIO)!, peer: peers[0]! };
-  for (let seed = 1n; seed <= sized({ check: 20, nightly: 1_000 }); seed++) {
+  for (let seed = 1n; seed <= sized({ check: 6, nightly: 1_000 }); seed++) {
     const { schedule } = generateRun(scenario, defaultSizes(scenario), seed);
     const [deferred, direct] = peers.map((peer) => runSchedule(peer, schedule).hash);
     expect([seed, deferred]).toEqual([seed, direct]);

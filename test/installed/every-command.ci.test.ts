@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { nodeBinary } from '../node-binaries.ts';
-import { tierOf } from '../tier.ts';
+import { leading, tierOf } from '../tier.ts';
 import { newUser, type User } from './installed.ts';
 
 jest.setTimeout(600_000);
@@ -129,8 +129,8 @@ beforeAll(async () => {
 describe.each([
   ['22', 'voter.ts#forgetful', PURE],
   ['20', 'voter.ts#forgetful', ON_OTHERS],
-  ['24', 'voter.ts#forgetful', ON_OTHERS],
   ['22', 'student.ts', CLASS],
+  ...leading([['24', 'voter.ts#forgetful', ON_OTHERS]], 0, 0),
 ])('Node %s, %s', (major, peer, table) => {
   const node = nodeBinary(major);
   if (node === null) {

@@ -21,7 +21,7 @@ import { sized } from '../tier.ts';
 import { leasing } from './leasing.ts';
 import { lending, usedInTurn } from './lending.ts';
 import { lonelyWalk } from './lonely-walker.ts';
-import { ciTest } from '../tiered-test.ts';
+import { ciTest, nightlyTest } from '../tiered-test.ts';
 
 /** The same peer without declared lease timers, so the simulator may fire them late. */
 const careless = { ...leasing, name: 'careless', timer: () => null };
@@ -86,7 +86,7 @@ function beforeLeases(peer: typeof leasing, schedule: Schedule): number {
 const SEEDS = sized({ check: 8, nightly: 5_000 });
 
 describe('no answer is stale', () => {
-  ciTest('in timed runs, also after pauses', () => {
+  nightlyTest('in timed runs, also after pauses', () => {
     const count = (peer: typeof leasing, scheduleOf = byTheClock): number => {
       const seeds = Array.from({ length: SEEDS }, (_, i) => i + 1);
       return seeds.reduce((sum, low) => sum + beforeLeases(peer, scheduleOf(low)), 0);
@@ -168,16 +168,19 @@ ciTest('a walk and its decisions are the same run', () => {
   }
 });
 
-ciTest('timed runs replay as decisions, whether or not clocks stay within their bounds', () => {
-  for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
-    const seed = { high: 0, low };
-    const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
-    for (const schedule of [byTheClock(low), wild]) {
-      const { schedule: told } = toDecisions(leasing, schedule);
-      expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
+nightlyTest(
+  'timed runs replay as decisions, whether or not clocks stay within their bounds',
+  () => {
+    for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
+      const seed = { high: 0, low };
+      const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
+      for (const schedule of [byTheClock(low), wild]) {
+        const { schedule: told } = toDecisions(leasing, schedule);
+        expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
+      }
     }
-  }
-});
+  },
+);
 
 describe('every order of events', () => {
   const bounds = { depth: 20, maxStates: 10_000, crashes: 0, proposals: 2, timeouts: 0 };

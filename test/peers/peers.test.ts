@@ -54,7 +54,7 @@ describe('a peer with the four required members', () => {
   let report: TallyReport | undefined;
   const surveyTerse = () => (report ??= survey(terse));
 
-  ciTest('is checked by its view and its writes', () => {
+  nightlyTest('is checked by its view and its writes', () => {
     const found = surveyTerse();
     for (const name of ['leader-elected', 'suffix-truncated', 'older-term-committed'] as const) {
       expect(found.situations[name]).toBeGreaterThan(ours().situations[name] / 2);
@@ -69,7 +69,7 @@ describe('a peer with the four required members', () => {
 });
 
 describe('a peer that answers proposals three steps later', () => {
-  ciTest('serves its clients, and recovers', () => {
+  nightlyTest('serves its clients, and recovers', () => {
     const found = survey(lateAnswers);
     expect(found.situations['older-term-committed']).toBeGreaterThan(0);
     expect(found.situations['proposal-to-stale-leader']).toBeGreaterThan(0);
@@ -77,13 +77,13 @@ describe('a peer that answers proposals three steps later', () => {
 });
 
 describe('a peer that serves reads and hands its leadership over', () => {
-  ciTest('gives clients no stale reads', () => {
+  nightlyTest('gives clients no stale reads', () => {
     const { cells } = survey(operated);
     expect(cells['leader read']).toBeGreaterThan(SEEDS);
     expect(cells['leader transfer']).toBeGreaterThan(0);
   });
 
-  ciTest.each(['timed', 'portfolio', 'uniform'])(
+  nightlyTest.each(['timed', 'portfolio', 'uniform'])(
     'is caught if it serves stale reads, with the strategy %s',
     (name) => {
       const codes = Array.from({ length: 40 }, (_, i) => {
@@ -104,7 +104,7 @@ describe('a peer that serves reads and hands its leadership over', () => {
 });
 
 describe('a Raft whose pre-vote carries a term that no server has reached', () => {
-  ciTest('reaches the same coverage points as the built-in Raft', () => {
+  nightlyTest('reaches the same coverage points as the built-in Raft', () => {
     const found = reached(survey(preVoting));
     // Points that the built-in Raft reached only a few times may be missing by chance, and a
     // pre-vote makes elections rarer.

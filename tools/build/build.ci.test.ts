@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { MAIN } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 const root = join(fs.realpathSync(temporaryFolder()), 'checkout');
 const CACHED = join(root, 'tools/build/run-cached.js');
@@ -53,12 +54,12 @@ describe.each([
   ['the package', MAIN],
   ['the cached build', CACHED],
 ])('a peer in %s', (_, program) => {
-  test('may log, although Node then calls a forbidden function', () => {
+  nightlyTest('may log, although Node then calls a forbidden function', () => {
     writePeer(`if (input.type === 'timer') console.log('tick');`);
     expect(run(program, 'replay 5 --peer peer.ts')).toEqual(ended(0, 'tick'));
   });
 
-  test('may be a class that prints objects with `util`', () => {
+  nightlyTest('may be a class that prints objects with `util`', () => {
     const adapter = JSON.stringify(resolve('test/guests/glue.ts'));
     fs.writeFileSync(
       join(root, 'printing.ts'),
@@ -125,7 +126,7 @@ describe('the cached build', () => {
     expect(run(CACHED, 'fuzz --seeds 5 --jobs 1 --peer peer.ts')).toEqual(ended(0, 'PASS'));
   });
 
-  test('is reused until a source changes, even with the same size and time', () => {
+  nightlyTest('is reused until a source changes, even with the same size and time', () => {
     const file = join(root, 'cli/commands/replay/replay.ts');
     fs.utimesSync(file, 1, 1);
     expect(run(CACHED, 'replay 5')).toEqual(ended(0, 'Seed 5'));
@@ -136,7 +137,7 @@ describe('the cached build', () => {
     expect(builds()).toHaveLength(2);
   });
 
-  test('works without the lab, and says so where the lab is needed', () => {
+  nightlyTest('works without the lab, and says so where the lab is needed', () => {
     const noLab = ended(2, 'has no folder lab/');
     expect(
       run(CACHED, 'lab TestInitialElection2A --seeds 1..2 --shard 1/1 --results of-lab').status,

@@ -11,7 +11,7 @@ import {
 import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { compare, replay } from '../../failures/replay.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const failuresDirectory = temporaryFolder();
 
@@ -67,7 +67,7 @@ describe('a search of crash points', () => {
     expect(readdirSync(failuresDirectory)).toHaveLength(seen.length);
   });
 
-  ciTest('stops at the requested number of failures, and at the limit', async () => {
+  nightlyTest('stops at the requested number of failures, and at the limit', async () => {
     const first = await search('bug-wiped-disk', 1, { maxFailures: 1 });
     expect(first.failures).toHaveLength(1);
     expect(first.endedBy).toBe('failures');

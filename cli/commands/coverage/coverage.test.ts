@@ -17,7 +17,7 @@ import type { Terminal } from '../../output/terminal.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
 const RUNS = sized({ check: 4, nightly: 120 });
@@ -75,7 +75,7 @@ describe('raft-sim coverage', () => {
     expect(widest).toBeLessThanOrEqual(80);
   });
 
-  ciTest(
+  nightlyTest(
     'prints the same with workers as without',
     async () => {
       const args = ['coverage', '--scenario', 'chaos', '--seeds', SEEDS, '--jobs', '2'];

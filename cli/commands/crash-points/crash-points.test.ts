@@ -6,7 +6,7 @@ import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
 const POINTS = sized({ check: 15, nightly: 250 });
@@ -64,12 +64,12 @@ describe('raft-sim crash-points', () => {
     expect((await crash(join(directory, 'missing.json'))).code).toBe(3);
   });
 
-  ciTest('counts the points and runs of a correct peer', async () => {
+  nightlyTest('counts the points and runs of a correct peer', async () => {
     const { out } = await crash('1 --scenario chaos --servers 3 --decisions 200');
     expect(out).toMatch(/202 ways to crash, 139 .*961 with 136,266 events.*Failures +none/s);
   });
 
-  ciTest('gives the same result with several workers', async () => {
+  nightlyTest('gives the same result with several workers', async () => {
     const line = `2 --scenario chaos --servers 3 --decisions 200 --limit ${POINTS}`;
     const [one, two] = await Promise.all([
       crash(line),

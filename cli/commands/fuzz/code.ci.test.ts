@@ -125,20 +125,23 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
   // Each half of these seeds has a size of cluster that the other lacks.
   const FUZZ = 'fuzz --peer peer.ts --scenario adaptive-1 --seeds 9..16';
 
-  test('has the same coverage with any workers and shards, and next to that of V8', async () => {
-    const cwd = project();
-    const whole = await codeOf(cwd, `${FUZZ} --jobs 2`, { NODE_V8_COVERAGE: join(cwd, 'v8') });
-    expect(readdirSync(join(cwd, 'v8'))).not.toEqual([]);
-    expect(whole).toMatchObject({ runs: 8, files: [{ file: 'peer.ts' }, { file: 'raft.ts' }] });
-    const names = whole.unreached.map(({ name }) => name);
-    expect(names).toContain('describe');
-    expect(names).not.toContain('table');
-    for (const shard of [1, 2]) {
-      const part = await codeOf(cwd, `${FUZZ} --jobs 1 --shard ${shard}/2`);
-      expect(part.unreached.length).toBeGreaterThan(whole.unreached.length);
-    }
-    expect(await codeOf(cwd, 'merge results --peer peer.ts')).toEqual(whole);
-  });
+  nightlyTest(
+    'has the same coverage with any workers and shards, and next to that of V8',
+    async () => {
+      const cwd = project();
+      const whole = await codeOf(cwd, `${FUZZ} --jobs 2`, { NODE_V8_COVERAGE: join(cwd, 'v8') });
+      expect(readdirSync(join(cwd, 'v8'))).not.toEqual([]);
+      expect(whole).toMatchObject({ runs: 8, files: [{ file: 'peer.ts' }, { file: 'raft.ts' }] });
+      const names = whole.unreached.map(({ name }) => name);
+      expect(names).toContain('describe');
+      expect(names).not.toContain('table');
+      for (const shard of [1, 2]) {
+        const part = await codeOf(cwd, `${FUZZ} --jobs 1 --shard ${shard}/2`);
+        expect(part.unreached.length).toBeGreaterThan(whole.unreached.length);
+      }
+      expect(await codeOf(cwd, 'merge results --peer peer.ts')).toEqual(whole);
+    },
+  );
 
   nightlyTest('has the same coverage after a resume', async () => {
     const cwd = project();

@@ -10,7 +10,7 @@ import { scenarioNamed } from '../../../scenarios/index.ts';
 import { EMPTY_PROJECT, useProject } from '../../../scenarios/project.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 afterEach(() => useProject(EMPTY_PROJECT));
 
@@ -78,7 +78,7 @@ describe('a failure in the history of --since', () => {
   }
   const unfixed = { code: 1, out: expect.stringMatching(/of seed \d+ in an\s+earlier\s+campaign/) };
 
-  ciTest('fails later nights, until it is fixed', async () => {
+  nightlyTest('fails later nights, until it is fixed', async () => {
     use({ mayVoteFor: () => true });
     const [, night] = await fail('portfolio');
     expect(await night()).toMatchObject(unfixed);
@@ -86,7 +86,7 @@ describe('a failure in the history of --since', () => {
     expect((await night()).code).toBe(0);
   });
 
-  ciTest('fails later nights with other options, but not once it is known', async () => {
+  nightlyTest('fails later nights with other options, but not once it is known', async () => {
     use({ mayVoteFor: () => true });
     const [file, night] = await fail('portfolio');
     expect(await night('--time 50ms --scenario calm')).toMatchObject(unfixed);

@@ -129,11 +129,11 @@ describe('the row Replies', () => {
     const entry = new URL('${pathToFileURL(`examples/class/${adapter}.ts`).href}');
     export default await hostRaft({ name: 'mine', entry, ${options} });`;
 
-  ciTest("names the declaration that a user's peer lacks", async () => {
+  nightlyTest("names the declaration that a user's peer lacks", async () => {
     expect(await summaryOf(pure(''))).toContain(`Replies not checked: ${DECLARATION}`);
   });
 
-  ciTest('says what is checked for a store without the declaration', async () => {
+  nightlyTest('says what is checked for a store without the declaration', async () => {
     const rest = `are checked, but not whether every call returns: ${DECLARATION}`;
     const store = hosted('store-adapter');
     expect(await summaryOf(store)).toContain(`Replies acknowledgements and answers ${rest}`);
@@ -160,7 +160,7 @@ nightlyTest('the diagnosis of a stalled class comes before its shrink', async ()
   expect(out).not.toMatch(/Never ran|Unchecked|Not tested/);
 });
 
-ciTest.each([
+nightlyTest.each([
   ['a wrong acknowledgement by its line', EARLY, /> \d+ \| resolve\(true\)/],
   [
     'the flag that continues past a strict rule',

@@ -131,7 +131,7 @@ test.each<[what: string, files: Files, change: Files | null, named: string]>(
   expect(project.journals).toHaveLength(1);
 });
 
-test.each([
+nightlyTest.each([
   ['a peer that reads nothing', { 'peer.ts': PLAIN }, /resuming campaign-(?!.*unnoticed)/s],
   ['a program', PROGRAM, /resuming campaign-.*no change was found, but the peer runs python3/s],
 ])('a killed shard of %s resumes if it is unchanged', async (_, files, words) => {

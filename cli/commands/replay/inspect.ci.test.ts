@@ -128,7 +128,7 @@ describe('--inspect-at', () => {
 });
 
 describe('--break-at-violation', () => {
-  test('stops before the event that violates the invariant', async () => {
+  nightlyTest('stops before the event that violates the invariant', async () => {
     const { out } = await plainly(...DOUBLE_VOTE);
     const number = Number(/at event #([0-9]+)/.exec(out)![1]);
     const { url, ended } = await start(...DOUBLE_VOTE, '--break-at-violation');
@@ -163,7 +163,7 @@ nightlyTest('behaves the same from the sources, which are transpiled on load', a
 });
 
 describe('--break-on', () => {
-  test('stops before each matching event, and exits with 0 if the run passes', async () => {
+  nightlyTest('stops before each matching event, and exits with 0 if the run passes', async () => {
     const args = ['3', '--scenario', 'calm', '--servers', '3'];
     const expected = await traced(args, / election timer fires | RequestVote(Reply)? t\S+ [^|]*\|/);
     expect(expected.length).toBeGreaterThan(3);
@@ -288,7 +288,7 @@ describe('the user of the debugger', () => {
     });
   });
 
-  test('may cancel the wait with SIGINT', async () => {
+  nightlyTest('may cancel the wait with SIGINT', async () => {
     const { child, ended } = await start(...CANARY, '--inspect-at', '100');
     child.kill('SIGINT');
     expect(await ended).toMatchObject({ signal: 'SIGINT', out: '' });

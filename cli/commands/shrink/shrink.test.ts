@@ -7,7 +7,7 @@ import { createRaftPeer } from '../../../raft/index.ts';
 import { buildCounterexample } from '../../../record/counterexample/counterexample.ts';
 import { decided, TWO_VOTES } from '../../../record/counterexample/testing.ts';
 import { toMarkdown } from './shrink.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 function runLine(line: string): Promise<Outcome> {
   return run(...line.split(' '));
@@ -16,7 +16,7 @@ function runLine(line: string): Promise<Outcome> {
 const directory = temporaryFolder();
 
 describe('raft-sim shrink', () => {
-  ciTest('shrinks a failing seed and writes a file that replays', async () => {
+  nightlyTest('shrinks a failing seed and writes a file that replays', async () => {
     const file = join(directory, 'seed', 'small.json');
     const { code, out } = await run('shrink', '11', '--scenario', 'canary', '--output', file);
     expect(code).toBe(0);
@@ -99,7 +99,7 @@ describe('raft-sim shrink', () => {
     expect(code).toBe(2);
   });
 
-  ciTest('never replaces a smaller result of the same violation', async () => {
+  nightlyTest('never replaces a smaller result of the same violation', async () => {
     const file = join(directory, 'kept.json');
     const told = ['shrink', '2', '--scenario', 'canary', '--output', file];
     await run(...told);

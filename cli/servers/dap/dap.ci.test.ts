@@ -64,20 +64,23 @@ test('a session from its cause to its violation, as it goes over the wire', asyn
   expect(transcript()).toMatchSnapshot();
 });
 
-test('branches from step-in targets and from the console, as they go over the wire', async () => {
-  await editor.open({ run: fileOfBug('double-vote') });
-  const { targets } = (await editor.stepInTargetsRequest({ frameId: 0 })).body;
-  await editor.go('stepIn', { targetId: targets.find(({ label }) => label === 'drop m0')!.id });
-  await editor.frames();
-  await editor.completionsRequest({ text: 'cra', column: 4 });
-  await editor.go('evaluate', { expression: 'br 0', context: 'repl' });
-  await editor.go('evaluate', { expression: 'crash n2', context: 'repl' });
-  await editor.setExceptionBreakpointsRequest({ filters: ['divergence'] });
-  await editor.go('reverseContinue');
-  expect(transcript()).toMatchSnapshot();
-});
+nightlyTest(
+  'branches from step-in targets and from the console, as they go over the wire',
+  async () => {
+    await editor.open({ run: fileOfBug('double-vote') });
+    const { targets } = (await editor.stepInTargetsRequest({ frameId: 0 })).body;
+    await editor.go('stepIn', { targetId: targets.find(({ label }) => label === 'drop m0')!.id });
+    await editor.frames();
+    await editor.completionsRequest({ text: 'cra', column: 4 });
+    await editor.go('evaluate', { expression: 'br 0', context: 'repl' });
+    await editor.go('evaluate', { expression: 'crash n2', context: 'repl' });
+    await editor.setExceptionBreakpointsRequest({ filters: ['divergence'] });
+    await editor.go('reverseContinue');
+    expect(transcript()).toMatchSnapshot();
+  },
+);
 
-test('breakpoints and the end of the configuration may come before the run', async () => {
+nightlyTest('breakpoints and the end of the configuration may come before the run', async () => {
   const { exceptionBreakpointFilters } = (await editor.initializeRequest()).body!;
   expect(exceptionBreakpointFilters!.map(({ filter }) => filter)).toContain('Log Matching');
   const { body } = await editor.setFunctionBreakpointsRequest({ breakpoints: [{ name: '#170' }] });
@@ -90,7 +93,7 @@ test('breakpoints and the end of the configuration may come before the run', asy
   expect(await at('continue')).toBe(170);
 });
 
-test('steps by server, along a message, to a line, and never past an end', async () => {
+nightlyTest('steps by server, along a message, to a line, and never past an end', async () => {
   await editor.open(CANARY);
   expect((await editor.frames(3, 5)).map(({ name }) => name)).toEqual([
     '#184 n4 <- n1 RequestVote t3 last 4/1',
@@ -109,7 +112,7 @@ test('steps by server, along a message, to a line, and never past an end', async
   expect([await at('reverseContinue'), await at('stepBack')]).toEqual([0, 0]);
 });
 
-test('frames below the top show the past', async () => {
+nightlyTest('frames below the top show the past', async () => {
   await editor.open({ ...CANARY, at: 'violation' });
   expect([await value('n4.votedFor'), await value('n4.votedFor', 'hover', 2)]).toEqual(['1', '4']);
   expect(await editor.values(await editor.scope('State', 2))).toMatchObject({ votedFor: '4' });
@@ -167,7 +170,7 @@ test('each kind of breakpoint stops just before its event', async () => {
   expect(await at('continue')).toBe(186);
 });
 
-test('a run that continues can be paused', async () => {
+nightlyTest('a run that continues can be paused', async () => {
   await editor.open({ run: 1, scenario: 'chaos' });
   await editor.setFunctionBreakpointsRequest({ breakpoints: [{ name: 'n1.disk.term > 9999' }] });
   const [stop] = await Promise.all([editor.go('continue'), editor.pauseRequest({ threadId: 1 })]);
@@ -292,7 +295,7 @@ nightlyTest('steps into a hosted class, and stops at a breakpoint in it', async 
   expect(await stopAfter('reverseContinue')).toBe(first);
 });
 
-test('a run of the lab can be read, and offers no choices', async () => {
+nightlyTest('a run of the lab can be read, and offers no choices', async () => {
   const cwd = temporaryFolder();
   const text = readFileSync('lab/examples/figure-2-raft.ts', 'utf8');
   writeFileSync(join(cwd, 'raft.ts'), text.replace("'../api/api.ts'", "'raft-sim/lab'"));
@@ -326,35 +329,41 @@ test('errors are reported, and the session continues', async () => {
   expect(await at('next')).toBe(185);
 });
 
-test("follows the editor's conventions for paths and columns, and gives all frames for 0 levels", async () => {
-  await editor.initializeRequest({ adapterID: 'x', pathFormat: 'uri', columnsStartAt1: false });
-  await editor.send('launch', { run: 1, scenario: 'calm', peers: 1, at: 250 });
-  await editor.go('configurationDone');
-  const all = await editor.frames(0);
-  expect([all.length, all[0]!.column]).toEqual([251, 0]);
-  await editor.go('restart');
-  await editor.go('stepIn');
-  const { source: file, line, column } = (await editor.frames())[0]!;
-  expect([file!.path, column]).toEqual([expect.stringMatching(/^file:\/\/\//), 0]);
-  const { body } = await editor.setBreakpointsRequest({ source: file!, breakpoints: [{ line }] });
-  expect(body.breakpoints).toMatchObject([{ verified: true, line }]);
-  await expect(editor.send('modules')).rejects.toThrow('a request that this adapter supports');
-  expect(editor.messages.at(-1)).toMatchObject({ success: false, body: {} });
-});
+nightlyTest(
+  "follows the editor's conventions for paths and columns, and gives all frames for 0 levels",
+  async () => {
+    await editor.initializeRequest({ adapterID: 'x', pathFormat: 'uri', columnsStartAt1: false });
+    await editor.send('launch', { run: 1, scenario: 'calm', peers: 1, at: 250 });
+    await editor.go('configurationDone');
+    const all = await editor.frames(0);
+    expect([all.length, all[0]!.column]).toEqual([251, 0]);
+    await editor.go('restart');
+    await editor.go('stepIn');
+    const { source: file, line, column } = (await editor.frames())[0]!;
+    expect([file!.path, column]).toEqual([expect.stringMatching(/^file:\/\/\//), 0]);
+    const { body } = await editor.setBreakpointsRequest({ source: file!, breakpoints: [{ line }] });
+    expect(body.breakpoints).toMatchObject([{ verified: true, line }]);
+    await expect(editor.send('modules')).rejects.toThrow('a request that this adapter supports');
+    expect(editor.messages.at(-1)).toMatchObject({ success: false, body: {} });
+  },
+);
 
-test('without debugging, runs to the end; what the peer prints stays out of the stream', async () => {
-  const peer = join(temporaryFolder(), 'noisy peer.ts');
-  writeFileSync(peer, NOISY_PEER);
-  await editor.initializeRequest();
-  const configuration = { run: 1, scenario: 'calm', peers: 1, noDebug: true };
-  await editor.send('launch', { ...configuration, peer: pathToFileURL(peer).href });
-  await Promise.all([once(editor, 'terminated'), editor.configurationDoneRequest()]);
-  const events = editor.messages.filter(({ type }) => type === 'event');
-  expect(events.map(({ event }) => event)).toEqual([
-    'initialized',
-    'output',
-    'exited',
-    'terminated',
-  ]);
-  expect(events[2]!.body).toEqual({ exitCode: 0 });
-});
+nightlyTest(
+  'without debugging, runs to the end; what the peer prints stays out of the stream',
+  async () => {
+    const peer = join(temporaryFolder(), 'noisy peer.ts');
+    writeFileSync(peer, NOISY_PEER);
+    await editor.initializeRequest();
+    const configuration = { run: 1, scenario: 'calm', peers: 1, noDebug: true };
+    await editor.send('launch', { ...configuration, peer: pathToFileURL(peer).href });
+    await Promise.all([once(editor, 'terminated'), editor.configurationDoneRequest()]);
+    const events = editor.messages.filter(({ type }) => type === 'event');
+    expect(events.map(({ event }) => event)).toEqual([
+      'initialized',
+      'output',
+      'exited',
+      'terminated',
+    ]);
+    expect(events[2]!.body).toEqual({ exitCode: 0 });
+  },
+);

@@ -121,29 +121,37 @@ describeWithGo("a directory's own tests", () => {
     expect(readFileSync(join(cwd, 'out.xml'), 'utf8')).toContain('tests="2" failures="1"');
   });
 
-  test('shards merge to the same result, but only if they are complete and of this code', async () => {
-    await run(`${CAMPAIGN} --jobs 1 --shard 2/2`);
-    expect((await report('merge results --peer service')).reasons).toContain(
-      'shard 1 of 2: no finished result',
-    );
-    await run(`${CAMPAIGN} --jobs 1 --shard 1/2`);
-    const { hash, checks, counts } = whole;
-    expect(await report('merge results --peer service')).toMatchObject({ hash, checks, counts });
-    expect(await run('merge results')).toMatchObject({ code: 2, out: '' });
-    copy('other');
-    appendFileSync(join(cwd, 'other/service.go'), '// changed\n');
-    expect((await run('merge results --peer other')).err).toContain("a change in the peer's code");
-  });
+  nightlyTest(
+    'shards merge to the same result, but only if they are complete and of this code',
+    async () => {
+      await run(`${CAMPAIGN} --jobs 1 --shard 2/2`);
+      expect((await report('merge results --peer service')).reasons).toContain(
+        'shard 1 of 2: no finished result',
+      );
+      await run(`${CAMPAIGN} --jobs 1 --shard 1/2`);
+      const { hash, checks, counts } = whole;
+      expect(await report('merge results --peer service')).toMatchObject({ hash, checks, counts });
+      expect(await run('merge results')).toMatchObject({ code: 2, out: '' });
+      copy('other');
+      appendFileSync(join(cwd, 'other/service.go'), '// changed\n');
+      expect((await run('merge results --peer other')).err).toContain(
+        "a change in the peer's code",
+      );
+    },
+  );
 
-  test('merge notices changed test data, and says that it cannot notice everything', async () => {
-    const merged = await run('merge results --peer service');
-    expect(merged.out + merged.err).toContain('Go tests can read the environment');
-    copy('data');
-    mkdirSync(join(cwd, 'data/testdata/golden'), { recursive: true });
-    writeFileSync(join(cwd, 'data/testdata/golden/want.txt'), '4');
-    const err = expect.stringContaining('a change in the test data');
-    expect(await run('merge results --peer data')).toMatchObject({ code: 3, err });
-  });
+  nightlyTest(
+    'merge notices changed test data, and says that it cannot notice everything',
+    async () => {
+      const merged = await run('merge results --peer service');
+      expect(merged.out + merged.err).toContain('Go tests can read the environment');
+      copy('data');
+      mkdirSync(join(cwd, 'data/testdata/golden'), { recursive: true });
+      writeFileSync(join(cwd, 'data/testdata/golden/want.txt'), '4');
+      const err = expect.stringContaining('a change in the test data');
+      expect(await run('merge results --peer data')).toMatchObject({ code: 3, err });
+    },
+  );
 
   nightlyTest(
     'a killed campaign resumes with its options, unless the code has changed',
@@ -166,7 +174,7 @@ describeWithGo("a directory's own tests", () => {
     },
   );
 
-  test('replay shows an added print with its virtual time, in the same run', async () => {
+  nightlyTest('replay shows an added print with its virtual time, in the same run', async () => {
     copy('printing', 'clients.Wait()', 'clients.Wait()\n\tprintln("all clients are done")');
     const { code, out } = await run(`replay ${file} --peer printing --binary debug.test`);
     expect(out).toMatch(/^ +\d+\.\d{6}s {2}all clients are done$/m);
@@ -176,7 +184,7 @@ describeWithGo("a directory's own tests", () => {
     expect(code).toBe(1);
   });
 
-  test('the files that a traced run writes are kept, outside the sources', async () => {
+  nightlyTest('the files that a traced run writes are kept, outside the sources', async () => {
     const { out } = await run('lab TestLogs --peer service --trace');
     expect(readFileSync(/Wrote +(\S+)/.exec(out)![1]!, 'utf8')).toBe('logged');
     expect(existsSync(join(cwd, 'service/raft.log'))).toBe(false);
@@ -229,7 +237,7 @@ describeWithGo("a directory's own tests", () => {
     expect(result).toMatchObject({ code, out: '' });
   });
 
-  test.each([
+  nightlyTest.each([
     [{ formatVersion: 2 }, 'E_FORMAT_TOO_NEW'],
     [{ test: '../x' }, 'the name of a Go test'],
     [{ test: 'TestGone' }, 'a test of service'],
@@ -247,7 +255,7 @@ describeWithGo("a directory's own tests", () => {
     expect((await end).err).toContain('0 of 1 runs, 0 failed, running TestEndless with seed 7');
   });
 
-  test.each([
+  nightlyTest.each([
     ['SIGINT', '--seeds 1..9 --jobs 1', 130],
     ['SIGTERM', '--trace', 143],
   ] as const)('%s leaves no process behind (%s)', async (signal, options, code) => {

@@ -28,7 +28,7 @@ import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
 import { toDecisions } from '../../to-decisions.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 3_000 });
 const BOUNDS = { depth: 5, maxStates: 100_000, crashes: 1, proposals: 1, timeouts: 2 };
@@ -64,7 +64,7 @@ function seen(recording: Recording, node: number, position: number): unknown {
 describe.each(KINDS)('mutable states, %s', (_, saves) => {
   const changing = inPlace(raft, { saves }) as unknown as Peer;
 
-  ciTest.each<[string, Peer<never, never>]>([
+  nightlyTest.each<[string, Peer<never, never>]>([
     ['raft', raft as never],
     ['log shipping', logShipping as never],
     ['a peer that draws random numbers', dicing as never],
@@ -105,7 +105,7 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
     }
   });
 
-  ciTest('are shown with their historical values, forwards and backwards', () => {
+  nightlyTest('are shown with their historical values, forwards and backwards', () => {
     const { config, ...rest } = drawn('timed', 4);
     const schedule = {
       ...rest,

@@ -18,7 +18,7 @@ import { simulate } from '../../simulate.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
 import { sized } from '../../../test/tier.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const WALKS = allStrategies().filter(({ name }) => !['portfolio', 'timed'].includes(name));
 
@@ -63,22 +63,25 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
     );
   });
 
-  ciTest('replays as decisions with the same hash on connections that occasionally break', () => {
-    let breaks = 0;
-    fc.assert(
-      fc.property(seeds, fc.constantFrom<Peer>(raft, told, logStreaming), (seed, peer) => {
-        const walk = drawn(strategy, seed, 3);
-        const schedule = withoutHeal({ ...walk, ...onConnections(walk) });
-        const written = toDecisions(peer, schedule).schedule;
-        const [walked, decided] = [runSchedule(peer, schedule), runSchedule(peer, written)];
-        expect(decided.inapplicable).toEqual([]);
-        expect([decided.hash, decided.violation]).toEqual([walked.hash, walked.violation]);
-        breaks += written.decisions!.filter((each) => each.do === 'disconnect').length;
-      }),
-      { numRuns: RUNS },
-    );
-    expect(breaks).toBeGreaterThan(RUNS);
-  });
+  nightlyTest(
+    'replays as decisions with the same hash on connections that occasionally break',
+    () => {
+      let breaks = 0;
+      fc.assert(
+        fc.property(seeds, fc.constantFrom<Peer>(raft, told, logStreaming), (seed, peer) => {
+          const walk = drawn(strategy, seed, 3);
+          const schedule = withoutHeal({ ...walk, ...onConnections(walk) });
+          const written = toDecisions(peer, schedule).schedule;
+          const [walked, decided] = [runSchedule(peer, schedule), runSchedule(peer, written)];
+          expect(decided.inapplicable).toEqual([]);
+          expect([decided.hash, decided.violation]).toEqual([walked.hash, walked.violation]);
+          breaks += written.decisions!.filter((each) => each.do === 'disconnect').length;
+        }),
+        { numRuns: RUNS },
+      );
+      expect(breaks).toBeGreaterThan(RUNS);
+    },
+  );
 
   ciTest('resumes identically from any checkpoint', () => {
     fc.assert(

@@ -1,6 +1,6 @@
 /** Prints the outcome of each library entry point for the peer of one row, as JSON. */
 import { fuzz, run } from 'raft-sim';
-import { checkConformance } from 'raft-sim/conformance';
+import { conformanceCases } from 'raft-sim/conformance';
 import { expectSafe, schedulesFrom, simulate } from 'raft-sim/property';
 import { safetyMatchers } from 'raft-sim/property/jest';
 import { replayRegression } from 'raft-sim/regression';
@@ -22,9 +22,18 @@ const calls = {
   },
   'replayRegression()': () => replayRegression(file, peer).verdict,
   'replayRegression(config)': () => replayRegression(file, { peer }).verdict,
-  'checkConformance()': () =>
-    checkConformance(peer).some(({ outcome }) => outcome === 'fails') ? 'fails' : 'pass',
+  // This stops at the first case that fails, because explaining each takes about a second.
+  'conformanceCases()': () => (conformanceCases(peer).some(fails) ? 'fails' : 'pass'),
 };
+
+function fails(each) {
+  try {
+    each.check();
+    return false;
+  } catch {
+    return true;
+  }
+}
 
 function outcomeOf(call) {
   try {

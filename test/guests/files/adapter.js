@@ -3,7 +3,7 @@ import { Raft } from './raft.js';
 import * as storages from './storages.js';
 
 export default async function boot(io) {
-  const storage = new storages[io.options.storage]();
+  const storage = new (Reflect.get(storages, io.options.storage))();
   const raft = new Raft(io, storage, await storage.load());
   return {
     receive: (from, message) => raft.receive(from, message),

@@ -84,10 +84,11 @@ export class Renamed {
   }
 }
 
+const read = (path) => disk.readFile(path, 'utf8').then(JSON.parse, () => null);
+
 /** Files for the vote and the snapshot, and short segments that are named after their snapshot. */
 export class Segments {
   async load() {
-    const read = (path) => disk.readFile(path, 'utf8').then(JSON.parse, () => null);
     const [vote, snapshot] = await Promise.all([read('/vote'), read('/snapshot')]);
     const state = { ...EMPTY, ...vote, snapshot, log: [] };
     this.base = snapshot?.index ?? 0;
