@@ -96,7 +96,9 @@ function checkEntries(
   if (kept < matchIndex && mayHaveCut <= matchTerm) {
     return { code: 'forgot-entries', facts: { server, index: kept + 1, term: matchTerm } } as const;
   }
-  for (let index = kept + 1; index <= log.lastIndex; index++) {
+  // Entries that it has kept may now follow a snapshot that should have replaced them.
+  const isRebased = previous.log.termAt(log.snapshotIndex) !== log.snapshotTerm;
+  for (let index = (isRebased ? log.snapshotIndex : kept) + 1; index <= log.lastIndex; index++) {
     const entry = log.entryAt(index)!;
     const clash = ledger.clashingVariant(index, entry, log.termAt(index - 1));
     if (clash === null) continue;
