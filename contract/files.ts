@@ -23,6 +23,8 @@ export interface StoredFiles {
   readonly version: string;
   /** Draws the outcome of a crash from a 32-bit word. Undefined stands for a kill. */
   drawLoss(word: number): PowerLoss | undefined;
+  /** Whether a power loss is possible and could undo anything. It is as fast as {@link list}. */
+  isAtRisk(): boolean;
   /** The power losses that a systematic search tries. */
   typicalLosses(): readonly PowerLoss[];
   /** The files after a crash. `interrupted` is the first {@link FileWrite.call} that is lost, if any. */
@@ -64,6 +66,8 @@ export interface FileWrite {
   readonly isQuick: boolean;
   /** One in this many changes of the incarnation has been of its kind. */
   readonly rarity: number;
+  /** Whether it truncates, renames or removes a file. */
+  readonly destroys: boolean;
 }
 
 /** The type of `AdapterTraits.files`. @internal */

@@ -56,8 +56,12 @@ const TIMED: Mix = [
   [{ draw: drawBriefIsolations }, 1],
 ];
 
-/** A class with files needs crashes during its compactions, which few walks are long enough to reach. */
-const BUSY_FILES: Mix[number] = [{ draw: drawBusyFiles }, 30];
+/** A class with files needs crashes in its compactions, repairs and restarts, which few walks reach. */
+const FILES: Mix = [
+  [{ draw: drawBusyFiles }, 15],
+  [{ draw: drawRepairedFiles }, 25],
+  [{ draw: drawQuietFiles }, 20],
+];
 
 /**
  * The relative frequency of clusters of 1, 2, 3, ... servers. Most bugs need only three, and a small
@@ -86,7 +90,7 @@ export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSc
   if (calm !== null) return calm;
   const mix = peer.needs?.includes('clock') === true ? TIMED : walks;
   const hasFiles = peer.adapterTraits?.files !== undefined;
-  const generator = pickFrom(draw, hasFiles ? [...walks, BUSY_FILES] : mix);
+  const generator = pickFrom(draw, hasFiles ? [...walks, ...FILES] : mix);
   const adapted = adaptToPeer(peer, seed, generator.draw(seed, peers));
   const drawn =
     peer.adapterTraits?.isBlocking === true && generator !== traffic
@@ -216,18 +220,39 @@ function drawDeposedLeaders(seed: Seed, peers: number): GeneratedSchedule {
 function drawBusyFiles(seed: Seed, peers: number): GeneratedSchedule {
   const draw = new Sequence(seed, 'busy files');
   const [chancePpm, forUs] = [draw.pick([1_000, 3_000]), draw.pick([5, 100]) * MS];
-  const config: SimulationConfig = {
-    ...CALM_CONFIG,
-    peers,
-    clients: {
-      ...CALM_CONFIG.clients,
-      count: 2,
-      thinkMinUs: 5 * MS,
-      thinkMaxUs: 30 * MS,
-      timeoutUs: 100 * MS,
-    },
-    adversaries: [{ name: 'crash-mid-write', chancePpm, forUs }],
-  };
+  const clients = { count: 2, thinkMaxUs: 30 * MS };
+  return filesRun(draw, peers, clients, [{ name: 'crash-mid-write', chancePpm, forUs }]);
+}
+
+/** Leaders are cut off with entries that they must later drop, for other entries or for a snapshot. */
+function drawRepairedFiles(seed: Seed, peers: number): GeneratedSchedule {
+  if (peers < 3) return drawBusyFiles(seed, peers);
+  const draw = new Sequence(seed, 'repaired files');
+  // Each client leaves about one entry with a leader that is cut off.
+  const run = filesRun(draw, peers, { count: 20, thinkMaxUs: 400 * MS, timeoutUs: 200 * MS }, [
+    { name: 'crash-mid-write', chancePpm: 1_000, forUs: 5 * MS },
+    { name: 'isolate-committer', chancePpm: 50_000, forUs: 400 * MS },
+  ]);
+  // A power loss often undoes the very call at which the crash was aimed.
+  const disk = { ...run.config.disk, onCrash: draw.pick(['keep', 'lose'] as const) };
+  return { ...run, config: { ...run.config, disk } };
+}
+
+/** Writes are few and crashes many, so a server often answers from what it has read at its start. */
+function drawQuietFiles(seed: Seed, peers: number): GeneratedSchedule {
+  return filesRun(new Sequence(seed, 'quiet files'), peers, { count: 1, thinkMaxUs: 150 * MS }, [
+    { name: 'crash-mid-write', chancePpm: 30_000, forUs: 5 * MS },
+  ]);
+}
+
+function filesRun(
+  draw: Sequence,
+  peers: number,
+  load: Partial<SimulationConfig['clients']>,
+  adversaries: SimulationConfig['adversaries'],
+): GeneratedSchedule {
+  const clients = { ...CALM_CONFIG.clients, thinkMinUs: 5 * MS, timeoutUs: 100 * MS, ...load };
+  const config = { ...CALM_CONFIG, peers, clients, adversaries };
   return shortened({ config, faults: [] }, 1_500 * MS, draw);
 }
 

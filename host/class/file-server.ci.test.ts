@@ -66,12 +66,12 @@ describe('a mistake in a write-ahead log', () => {
   test.each(
     leading(
       [
-        ['inPlace', 35, 'forgot-term', 'kill', 'rewrite', 'interrupted'],
-        ['directoryNotSynced', 9, 'forgot-term', 'power loss', 'rewrite', 'lost'],
-        ['voteNotSynced', 11, 'forgot-term', 'power loss', 'saveVote', 'lost'],
-        ['renamedUnsynced', 17, 'forgot-term', 'power loss', 'rewrite', 'lost'],
-        ['entriesNotSynced', 1, 'lost-committed', 'power loss', 'saveEntries', 'lost'],
-        ['notAwaited', 9, 'forgot-entries', 'kill', 'append', 'interrupted'],
+        ['inPlace', 4, 'forgot-term', 'kill', 'rewrite', 'interrupted'],
+        ['directoryNotSynced', 3, 'forgot-term', 'power loss', 'rewrite', 'lost'],
+        ['voteNotSynced', 6, 'forgot-term', 'power loss', 'saveVote', 'lost'],
+        ['renamedUnsynced', 6, 'forgot-term', 'power loss', 'rewrite', 'lost'],
+        ['entriesNotSynced', 2, 'lost-committed', 'power loss', 'saveEntries', 'lost'],
+        ['notAwaited', 3, 'forgot-entries', 'kill', 'append', 'interrupted'],
       ],
       2,
       2,
@@ -86,9 +86,33 @@ describe('a mistake in a write-ahead log', () => {
     expect(fates).toContain(fate);
   });
 
-  nightlyTest('a torn tail that is kept hides later entries', async () => {
-    const peer = await hostWal([MISTAKES.tornTailKept]);
-    expect(outcomeOf(runSeeds(peer, 1, 200, 'adaptive-2'))).toMatch(/^Recovery Truth: /);
+  nightlyTest.each(['tornTailKept', 'notSyncedAtLoad', 'inPlaceOnConflict', 'staleTail'])(
+    '%s is found within 200 seeds',
+    async (name) => {
+      const peer = await hostWal([MISTAKES[name]]);
+      expect(outcomeOf(runSeeds(peer, 1, 200, 'adaptive-2'))).toMatch(/^Recovery Truth: /);
+    },
+    200_000,
+  );
+
+  test('entries that are kept behind a snapshot of another term are seen at the restart', async () => {
+    const HANG = [
+      'log: saved.log.slice(covered) });',
+      '$& if (!agrees) await new Promise(() => {});',
+    ];
+    const peer = await hostWal([MISTAKES.staleTail, HANG, ['EVERY = 20', 'EVERY = 3']]);
+    const { violation } = scripted(peer, (cluster) => {
+      cluster.isolate(1);
+      for (const command of [1, 2, 3]) commit(cluster, command);
+      cluster.elect(2);
+      cluster.propose(2, 4);
+      cluster.settle();
+      cluster.heal();
+      cluster.heartbeat(2);
+      cluster.settle();
+      reboot(cluster, 1);
+    });
+    expect(violation).toMatchObject({ code: 'changed-entry', facts: { entry: { index: 4 } } });
   });
 });
 

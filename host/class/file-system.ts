@@ -33,6 +33,7 @@ interface Waiting {
 const MAX_STARTING_CALLS = 100_000;
 /** Each of the class's asynchronous functions takes several frames. */
 const MAX_FRAMES = 48;
+const DESTRUCTIVE: readonly Done['op'][] = ['truncate', 'rename', 'unlink'];
 const DIGIT = /\d/;
 
 export class FileSystem implements FileCalls {
@@ -86,7 +87,13 @@ export class FileSystem implements FileCalls {
       const { call, begun } = waiting[tokens.length]!;
       const token = ++this.token;
       tokens.push(token);
-      const file = { after: null, call: begun, isQuick: !call.op.endsWith('sync'), rarity: 1 };
+      const file = {
+        after: null,
+        call: begun,
+        isQuick: !call.op.endsWith('sync'),
+        rarity: 1,
+        destroys: false,
+      };
       const [key, says] = [begun.path, `${call.op} ${begun.path}`];
       this.process.emit({ type: 'saveBlob', token, key, data: '', says, file, background: true });
     }
@@ -150,7 +157,13 @@ export class FileSystem implements FileCalls {
         key: change.path,
         data: change.op === 'write' ? change.bytes : '',
         says: describeChange(change),
-        file: { after: this.journal, call: begun, isQuick: false, rarity: this.rarityOf(change) },
+        file: {
+          after: this.journal,
+          call: begun,
+          isQuick: false,
+          rarity: this.rarityOf(change),
+          destroys: DESTRUCTIVE.includes(change.op),
+        },
         isInstant: !blocks,
       });
     }

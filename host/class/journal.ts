@@ -87,6 +87,19 @@ export class Journal implements StoredFiles {
   }
 
   list(): ListedFile[] {
+    return this.#shared().list();
+  }
+
+  isAtRisk(): boolean {
+    if (!this.#losesPower) return false;
+    const volume = this.#shared();
+    return (
+      volume.unsyncedNames.length > 0 || volume.files().some(([, file]) => file.unsynced.length > 0)
+    );
+  }
+
+  /** Brings the shared volume to this moment. The caller must neither change nor keep it. */
+  #shared(): Volume {
     const listed = this.#listed;
     const later: (Done | Crash)[] = [];
     // oxlint-disable-next-line typescript/no-this-alias -- it is the head of the list
@@ -95,7 +108,7 @@ export class Journal implements StoredFiles {
     const volume = at === listed.journal ? listed.volume! : new Volume();
     for (const item of later.reverse()) replay(volume, item);
     Object.assign(listed, { journal: this, volume });
-    return volume.list();
+    return volume;
   }
 
   /** One crash in four is a kill, which leaves unsynced data for a later power loss. */

@@ -307,7 +307,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     if (after.commitIndex > before.commitIndex) committed(world.tally, step);
     // A disconnect and its notifications are atomic, so no adversary strikes between them.
     if (world.adversaries.active && step.input?.type !== 'sendFailed') {
-      const strikes = world.adversaries.after(step, world.nowUs);
+      const strikes = world.adversaries.after(step, world.nowUs, world.ledger);
       for (const [fault, by] of strikes) world.injector.strike(fault, by);
     }
   }

@@ -12,10 +12,12 @@ import {
   type Seed,
   type StreamKey,
 } from '../random/choose.ts';
+import type { Ledger } from '../check/ledger.ts';
 import type { SimEvent } from '../node/events.ts';
 import type { Step } from '../node/step.ts';
 import type { Fault } from '../schedule/fault.ts';
 import type { AdversaryConfig, AdversaryName } from '../schedule/config.ts';
+import { FileTargets } from './file-targets.ts';
 import { linksOfServer } from './partition-shapes.ts';
 
 /** At most this many messages are held back at once. */
@@ -66,6 +68,7 @@ export class Adversaries {
   };
   private readonly size: number;
   private held: SimEvent[] = [];
+  private targets = new FileTargets();
   /** Fast-path flags: whether any adversary is active, holds messages, or aligns deadlines. */
   active: boolean;
   holds: boolean;
@@ -90,7 +93,7 @@ export class Adversaries {
   }
 
   /** Returns the faults to inject after a peer's step. */
-  after(step: Step, nowUs: Us): readonly Strike[] {
+  after(step: Step, nowUs: Us, ledger: Ledger): readonly Strike[] {
     const { node, before, after, parts } = step;
     let strikes = NO_STRIKES;
     // The leader has committed entries, and the followers do not know yet.
@@ -98,8 +101,11 @@ export class Adversaries {
       strikes = this.tryStrike('isolate-committer', node.id, nowUs, strikes);
     }
     // Favour writes with several parts: only they can be torn, and they are rare.
-    const weight = node.durable.hasFiles === true ? rarityOf(step) : parts > 1 ? 10 : 1;
-    if (parts > 0) strikes = this.tryStrike('crash-mid-write', node.id, nowUs, strikes, weight);
+    let weight = parts > 1 ? 10 : parts;
+    if (node.durable.hasFiles === true && this.triggers['crash-mid-write'] !== undefined) {
+      weight = this.targets.weigh(step, ledger);
+    }
+    if (weight > 0) strikes = this.tryStrike('crash-mid-write', node.id, nowUs, strikes, weight);
     if (this.awaitsChange && isChanging(step)) {
       strikes = this.tryStrike('isolate-mid-change', node.id, nowUs, strikes);
       strikes = this.tryStrike('crash-mid-change', node.id, nowUs, strikes);
@@ -179,6 +185,7 @@ export class Adversaries {
     copy.holds = this.holds;
     copy.aligns = this.aligns;
     copy.held = this.held.slice();
+    copy.targets = this.targets.clone();
     for (const { name } of this.configs) {
       copy.triggers[name]!.opportunities = this.triggers[name]!.opportunities.slice();
     }
@@ -190,15 +197,6 @@ type When = Pick<Fault, 'atUs' | 'forUs'>;
 
 function crash(node: PeerId, when: When): Fault {
   return { kind: 'crash', ...when, node };
-}
-
-/** Gives each kind of system call an equal share of the crashes, so that a rare compaction gets many. */
-function rarityOf({ effects }: Step): number {
-  let most = 1;
-  for (const each of effects) {
-    if (each.type === 'saveBlob') most = Math.max(most, each.file?.rarity ?? 1);
-  }
-  return most;
 }
 
 /** Reports whether the step appended a configuration, began a transfer or installed a snapshot. */

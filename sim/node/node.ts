@@ -14,6 +14,7 @@ import {
   type WriteToken,
   type Command,
   type RequestId,
+  type StoredFiles,
 } from '../../contract/peer.ts';
 import { PAPER_DESIGN, type Design } from './design.ts';
 import { Disk } from './disk.ts';
@@ -175,6 +176,8 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
 export interface NodeFacts {
   readonly id: PeerId;
   readonly up: boolean;
+  /** @internal The number of its starts. */
+  readonly incarnation?: number;
   /** The choices that the peer declares in `Peer.design`. */
   readonly design: Design;
   /** The last index that the current incarnation has passed to its service. */
@@ -205,6 +208,10 @@ export interface NodeFacts {
     readonly isOpaque: boolean;
     /** @internal Whether all of this is only a copy of the memory of a class with files. */
     readonly hasFiles?: boolean;
+    /** @internal Its files, once it has changed any. */
+    readonly files?: StoredFiles | null;
+    /** @internal */
+    readonly pendingWrites?: number;
     /** @internal In the step in which such a class recovers, what it had in memory when it crashed. */
     readonly previous?: { readonly term: number; readonly log: LogImage } | null;
   };

@@ -22,6 +22,27 @@ export const MISTAKES = {
   renamedUnsynced: ['await next.sync();', ''],
   inPlace: ['${this.path}.new', '${this.path}'],
   notAwaited: ['this.append({ first, entries })', 'void this.append({ first, entries })'],
+  notSyncedAtLoad: [
+    'await this.rewrite(saved);',
+    `if (!(await readFile(this.path, 'utf8')).endsWith('\\n')) await this.rewrite(saved);
+    else this.file = await open(this.path, 'a');`,
+  ],
+  inPlaceOnConflict: [
+    'return this.append({ first, entries });',
+    `return this.read().then(async (saved) => {
+      if (first <= (saved.snapshot?.index ?? 0) + saved.log.length) {
+        this.file = await open(this.path, 'w');
+        await this.append(saved);
+      }
+      await this.append({ first, entries });
+    });`,
+  ],
+  /** The entries that a snapshot replaces stay in the file until a second write. */
+  staleTail: [
+    'const agrees = saved.log[covered - 1]?.term === snapshot.term;',
+    `const agrees = saved.log[covered - 1]?.term === snapshot.term;
+    if (!agrees) await this.rewrite({ ...saved, snapshot, log: saved.log.slice(covered) });`,
+  ],
 } satisfies Record<string, Edit>;
 
 /** Hosts the class on its write-ahead log, by default with `files: 'auto'`. */
