@@ -47,11 +47,14 @@ const COMMON_MODULES: Substitutes = {
   'util/types': fromValue("require('util').types"),
 };
 
-const ALL_MODULES: Substitutes = { ...COMMON_MODULES, ...fromFiles('zlib') };
+/** What realm/modules/storage.ts provides. Each server copies the modules, so that it may patch them. */
+export const STORAGE = 'raftSim.storage';
+
+const ALL_MODULES: Substitutes = { ...COMMON_MODULES, zlib: fromValue(`{ ...${STORAGE}.zlib }`) };
 
 const FILE_MODULES: Substitutes = {
-  ...fromFiles('fs'),
-  'fs/promises': fromValue("require('fs').promises"),
+  fs: fromValue(`{ ...${STORAGE}.fs, promises: require('fs/promises') }`),
+  'fs/promises': fromValue(`{ ...${STORAGE}.fs.promises }`),
 };
 
 /**

@@ -19,6 +19,7 @@ import {
   applyStubs,
   BUFFER_GLOBAL,
   moduleSets,
+  STORAGE,
   substituteModules,
   type Stubs,
 } from './bundle-modules.ts';
@@ -89,6 +90,12 @@ const HELPERS = [
   [`throw Error('Dynamic require of "' + x + '" is not supported');`, 'return raftSim.require(x);'],
   // A module without a parent takes itself for the main program.
   ['(mod = { exports: {} })', '(mod = { exports: {}, parent: {} })'],
+] as const;
+
+/** A substitute is its own default export, so an import need not define a getter for each member. */
+const OWN_NAMESPACE = [
+  'var __toESM = (mod, isNodeMode, target) => (',
+  'var __toESM = (mod, isNodeMode, target) => typeof mod === "object" && mod?.__esModule && mod.default === mod ? mod : (',
 ] as const;
 
 /** Stands for `module` in an ES module, which has none, but may have been written for CommonJS. */
@@ -211,9 +218,10 @@ async function buildBundle(entry: string, stubs: Stubs, options: BundleOptions):
       }),
       buildWithFirstFit(),
     ]);
-    const usesBuffer = /\bBuffer\b/.test(plain.outputFiles[0]!.text);
+    const usesStorage = plain.outputFiles[0]!.text.includes(STORAGE);
+    const usesBuffer = usesStorage || /\bBuffer\b/.test(plain.outputFiles[0]!.text);
     const guest = usesBuffer ? await buildGuest(`import '${BUFFER_GLOBAL}';\n`) : plain;
-    const text = HELPERS.reduce(
+    const text = [...HELPERS, ...(usesStorage ? [OWN_NAMESPACE] : [])].reduce(
       (all, [old, replacement]) => replaceInCode(all, old, replacement),
       withOwnModule(inStrictMode(guest.outputFiles[0]!.text)),
     );
@@ -221,7 +229,8 @@ async function buildBundle(entry: string, stubs: Stubs, options: BundleOptions):
     const code = text.slice(0, text.lastIndexOf(MAP_COMMENT));
     const watch = `raftSim.watchGlobals(${JSON.stringify(watchedGlobals(code))});\n`;
     const url = provisionOfUrl(plain.outputFiles[0]!.text);
-    const additions = watch + url + (await libraryFor(url + code, build));
+    const storage = usesStorage ? await buildStorage(build) : '';
+    const additions = watch + url + (await libraryFor(url + code, build)) + storage;
     return {
       inputs: Object.keys(guest.metafile.inputs).map((source) => resolve(source)),
       imports: importsOfUser(guest.metafile),
@@ -243,6 +252,17 @@ async function buildBundle(entry: string, stubs: Stubs, options: BundleOptions):
     if (errors.length === 0) throw error;
     throw new RaftSimError('E_SYNTAX', describeBundleErrors(entry, errors));
   }
+}
+
+async function buildStorage(build: typeof esbuild.build): Promise<string> {
+  const { outputFiles } = await build({
+    ...OPTIONS,
+    entryPoints: [resolve(INSIDE, `../modules/storage.${EXTENSION}`)],
+    sourcemap: false,
+    banner: { js: `{ ${READ_GLOBALS}` },
+    footer: { js: '}' },
+  });
+  return outputFiles[0]!.text;
 }
 
 /** Leaves out Node's modules, for which the bundle has substitutes, and what packages import. */

@@ -64,7 +64,6 @@ function* writeBytes(fd: number, bytes: Bytes, position: unknown, data?: unknown
   return [bytes.length, data];
 }
 
-/** Storage code spends most calls here, so it avoids `yield*`, which the bundler makes slow. */
 function* writePieces(fd: number, pieces: readonly Bytes[], flush: boolean): Steps<void> {
   for (const bytes of pieces) {
     if (bytes === '') continue;

@@ -120,7 +120,7 @@ function withPromise(name: Name, args: unknown[], settled?: () => void): Promise
   });
 }
 
-class FileHandle {
+export class FileHandle {
   #fd: number;
   #running = 0;
   #closed: Promise<unknown> | undefined;
