@@ -39,7 +39,7 @@ export interface StoredFiles {
 export interface ListedFile {
   readonly path: string;
   readonly size: number;
-  /** The number of bytes written since its last sync. */
+  /** How many of its bytes were written since its last sync. */
   readonly unsyncedBytes: number;
   /** Returns its bytes, with one character for each. */
   readonly contents: () => string;

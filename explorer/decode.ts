@@ -112,6 +112,7 @@ class PackedRun implements RunData {
     const note = events.notes.at(number);
     const subject = message < 0 ? events.subjects.at(number)! : messages[message]!.says;
     const ticks = events.ticks[number]!;
+    const hasFiles = name === 'persisted' && this.serverAt(node, number + 1).files !== undefined;
     const firstSent = events.firstSent[number]!;
     const endSent = events.firstSent[number + 1]!;
     return {
@@ -123,7 +124,10 @@ class PackedRun implements RunData {
       from,
       message,
       who: describeActor({ name, node, from }),
-      what: withReason(eventPhrase(name, subject) + (ticks > 1 ? ` ${ticks} times` : ''), note),
+      what: withReason(
+        eventPhrase(name, subject, hasFiles) + (ticks > 1 ? ` ${ticks} times` : ''),
+        note,
+      ),
       subject,
       labels: events.labelsOf(number),
       outcome: [

@@ -2,7 +2,8 @@
  * Encodes a recorded run as the page's payload: columns (see columns/pack.ts) that decode.ts reads.
  * It must not use Node, because the page's engine encodes branches with it.
  */
-import { conflictOf } from '../record/cause/conflict.ts';
+import { conflictOf, type Conflict } from '../record/cause/conflict.ts';
+import { findFileCrashes } from '../record/cause/file-crashes.ts';
 import { joinEvents } from '../record/format/grouping.ts';
 import {
   describeConsequences,
@@ -57,6 +58,14 @@ export function packRun<S, M extends PeerMessage>(
   return packer.finish();
 }
 
+/** The file call that a crash has undone is the last write, as in a report, and the first suspect. */
+function conflictWithCall(recording: Recording): Conflict | null {
+  const conflict = conflictOf(recording);
+  const side = conflict && findFileCrashes(recording, conflict.misstep)?.culprit?.side;
+  if (conflict === null || side == null) return conflict;
+  return { ...conflict, lastWrite: side, ...(conflict.misstep === null && { cause: side.event }) };
+}
+
 function buildHeader<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   { story, commands, opensAt = 'cause', sources = null }: RunAnnotations,
@@ -72,7 +81,7 @@ function buildHeader<S, M extends PeerMessage>(
     hash: result.hash,
     verdict: result.verdict,
     violation: violationData(recording),
-    conflict: conflictOf(recording),
+    conflict: conflictWithCall(recording),
     opensAt,
     timedFrom: timedFrom(recording),
     invariants: invariantData(recording),

@@ -99,6 +99,9 @@ export const INSPECTING: readonly StepperCommand[] = [
         const parts = [shown, ...asking, ...config, ...describeSurroundings(server)];
         io.out(`n${id} ${roleMark(recording, id, position).padEnd(5)} ${parts.join('; ')}`);
       }
+      if (recording.peer.adapterTraits?.files !== undefined) {
+        io.out("'print n1.disk.files' shows the contents of a server's files", 'dim');
+      }
     },
   },
   {

@@ -168,6 +168,12 @@ describe('a power loss', () => {
       expect.stringContaining('"command":1'),
     ]);
     expect(after.text).toMatch(/\n\d{5}\0+$/);
+    expect(page.conflict.lastWrite).toMatchObject({ event: crash, kind: 'lost-file-call' });
+    const call = recording.events.findLastIndex(({ name }) => name === 'persisted');
+    for (const text of [sentenceOf(recording, call), page.event(call).what])
+      expect(text).toMatch(/file call w\d+ returns/);
+    stepper.execute('servers');
+    expect(lines.at(-1)).toContain('.disk.files');
     expect(sourcesOf(recording).find(({ event }) => event === crash).function).toBe('saveEntries');
   });
 });
@@ -261,4 +267,16 @@ test.each([
     code: 'E_USAGE',
     message: expect.stringContaining(path),
   });
+});
+
+test.each([
+  ['fs', 'fs'],
+  ['its promises', 'fs.promises'],
+  ['a class of fs', 'fs.Stats.prototype'],
+  ['the class of handles', "Object.getPrototypeOf(await open('/'))"],
+])('what a server adds to %s reaches no other', async (_, owner) => {
+  const mark = `const fs = (await import('node:fs')).default; const owner = ${owner};
+    if (owner.mark) throw new Error('shared'); owner.mark = true; await this.rewrite(saved);`;
+  const peer = await hostWal([['await this.rewrite(saved);', mark]]);
+  expect(scripted(peer, (cluster) => reboot(cluster, 2)).violation).toBeNull();
 });

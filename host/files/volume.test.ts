@@ -160,6 +160,13 @@ describe('a power loss', () => {
     expect(after(journal, { names: 9, files: [{ path: '/a', lost: 9 }] })).toBe('/a=x');
   });
 
+  test('can undo no more bytes than a file has', () => {
+    const volume = new Volume(
+      journalOf('write /a 123', 'write /a 456', 'write /a 78', 'append /a 9'),
+    );
+    expect(volume.list()).toMatchObject([{ size: 4, unsyncedBytes: 4 }]);
+  });
+
   test('reports the changes that it has lost or torn, with their tags', () => {
     const volume = new Volume(
       journalOf(...OLD, 'append /a 12', 'append /a 345', 'append /a 6', 'rename /a /b'),

@@ -83,8 +83,7 @@ export class Volume {
   list(): ListedFile[] {
     return this.files().map(([path, { current, unsynced }]) => {
       const copy = current.clone();
-      let unsyncedBytes = 0;
-      for (const each of unsynced) if (each.op === 'write') unsyncedBytes += each.bytes.length;
+      const unsyncedBytes = countWritten(unsynced);
       return { path, size: copy.size, unsyncedBytes, contents: () => copy.read() };
     });
   }
@@ -175,6 +174,22 @@ export class Volume {
     }
     this.damage = damage;
   }
+}
+
+/** Counts the bytes of a file that `changes` have written, each once, unless they were cut off since. */
+function countWritten(changes: readonly DataChange[]): number {
+  const ranges: (readonly [number, number])[] = [];
+  let limit = Infinity;
+  for (const each of changes.toReversed()) {
+    if (each.op === 'write') ranges.push([each.at, Math.min(limit, each.at + each.bytes.length)]);
+    else limit = Math.min(limit, each.size);
+  }
+  let [count, covered] = [0, 0];
+  for (const [start, end] of ranges.sort(([a], [b]) => a - b)) {
+    count += Math.max(0, end - Math.max(start, covered));
+    covered = Math.max(covered, end);
+  }
+  return count;
 }
 
 function loseData(file: File, loss: FileLoss | undefined): Damage[] {

@@ -78,7 +78,7 @@ export function describeConsequences<S, M extends PeerMessage>(
   const event = eventAt(recording, number);
   return [
     ...changesOf(recording, number).flatMap((change) => describeOutcome(change, event)),
-    ...formatSends(waitingIn(event).map((each) => waitingText(recording.peer, each))),
+    ...formatSends(waitingIn(event).map((each) => waitingText(recording.peer, each, event))),
   ];
 }
 
@@ -151,7 +151,7 @@ export function describeEventWithReason(event: RunEvent): string {
 
 /** Describes what happened, without the reason for a discard. */
 function describeEventOnly(event: RunEvent): string {
-  const phrase = eventPhrase(event.name, eventSubject(event));
+  const phrase = eventPhrase(event.name, eventSubject(event), touchesFiles(event));
   return event.ticks > 1 ? `${phrase} ${event.ticks} times` : phrase;
 }
 
@@ -187,14 +187,15 @@ export function eventSubject(event: RunEvent): string {
 
 /**
  * Returns the phrase for an event of kind `name`, without the server at which it happens. `subject`
- * is what the event is about (see {@link eventSubject}).
+ * is what the event is about (see {@link eventSubject}). `hasFiles` is true for a class with files.
  */
-export function eventPhrase(name: EventName, subject: string): string {
+export function eventPhrase(name: EventName, subject: string, hasFiles = false): string {
   switch (name) {
     case 'timer':
       return `${timerName(subject)} fires`;
     case 'persisted':
-      return `write ${subject} is durable`;
+      // A call that has returned may have left its data unsynced.
+      return hasFiles ? `file call ${subject} returns` : `write ${subject} is durable`;
     case 'refused':
       return `disk fails to write ${subject}`;
     case 'applied':
@@ -241,12 +242,18 @@ export function describeStart({ role, term, votedFor }: Change & { code: 'starte
   return `${role} t${term} ${formatVotedFor(votedFor)}`;
 }
 
-/** Describes a message that waits for a write. */
+function touchesFiles({ touches }: Pick<RunEvent, 'touches'>): boolean {
+  return touches.some(({ files }) => files !== undefined);
+}
+
+/** Describes a message that waits for a write of `event`. */
 export function waitingText<M extends PeerMessage>(
   peer: MessageNamer<M>,
   { to, message, requires }: ReturnType<typeof waitingIn<M>>[number],
+  event: Pick<RunEvent, 'touches'>,
 ): TracedSend {
-  return { to, text: `${peer.describe(message)} (once w${requires} is durable)` };
+  const done = touchesFiles(event) ? 'returns' : 'is durable';
+  return { to, text: `${peer.describe(message)} (once w${requires} ${done})` };
 }
 
 /** Describes a sent message, with its delivery outcome. */

@@ -160,7 +160,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     const left = event.sent.filter(({ from }) => from === subject || subject === NONE);
     const sends = [
       ...left.map(sentText),
-      ...waitingIn(event).map((each) => waitingText(this.peer, each)),
+      ...waitingIn(event).map((each) => waitingText(this.peer, each, event)),
     ];
     return [
       ...[...became, ...dropRedundant(became, did)].map(describeServerChange),

@@ -44,18 +44,21 @@ interface CauseProps extends Props {
 
 /** The cause or the suspects, each with its source line, and what a liveness failure repeats. */
 export function CauseLines({ scene: { run, pins }, conflict, isWhole, go, onSource }: CauseProps) {
-  const { misstep, suspects = [], repeats } = conflict;
-  const sides = misstep === null ? suspects.slice(0, isWhole ? undefined : 1) : [misstep];
+  const { misstep, suspects = [], lastWrite, repeats } = conflict;
+  const all = [...(lastWrite ? [lastWrite] : []), ...(misstep === null ? suspects : [misstep])];
+  const sides = all.slice(0, isWhole ? undefined : 1);
   if (sides.length === 0 && repeats === undefined) return null;
   return (
     <div class="cause">
-      {sides.map(({ event, text }) => {
+      {sides.map((side) => {
+        const { event, text } = side;
         const source = run.sources?.find((each) => each.event === event);
         return (
           <p key={`${event} ${text}`}>
-            <Pin sign={pins.get(event)} /> <b>{misstep === null ? 'Suspect' : 'Cause'}</b>{' '}
+            <Pin sign={pins.get(event)} />{' '}
+            <b>{side === lastWrite ? 'Crash' : misstep === null ? 'Suspect' : 'Cause'}</b>{' '}
             <EventLink event={event} go={go} /> {text}.{' '}
-            {misstep !== null && <span class="muted">[{misstep.rule}] </span>}
+            {side === misstep && <span class="muted">[{misstep.rule}] </span>}
             {source !== undefined && (
               <button type="button" class="link" onClick={() => onSource(event)}>
                 {locationText(source)}
