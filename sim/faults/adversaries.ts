@@ -92,8 +92,8 @@ export class Adversaries {
       triggers['isolate-mid-change'] !== undefined || triggers['crash-mid-change'] !== undefined;
   }
 
-  /** Returns the faults to inject after a peer's step. */
-  after(step: Step, nowUs: Us, ledger: Ledger): readonly Strike[] {
+  /** Returns the faults to inject after a peer's step. A class with files needs the `ledger`. */
+  after(step: Step, nowUs: Us, ledger?: Ledger): readonly Strike[] {
     const { node, before, after, parts } = step;
     let strikes = NO_STRIKES;
     // The leader has committed entries, and the followers do not know yet.
@@ -102,7 +102,7 @@ export class Adversaries {
     }
     // Favour writes with several parts: only they can be torn, and they are rare.
     let weight = parts > 1 ? 10 : parts;
-    if (node.durable.hasFiles === true && this.triggers['crash-mid-write'] !== undefined) {
+    if (ledger && node.durable.hasFiles === true && this.triggers['crash-mid-write']) {
       weight = this.targets.weigh(step, ledger);
     }
     if (weight > 0) strikes = this.tryStrike('crash-mid-write', node.id, nowUs, strikes, weight);
