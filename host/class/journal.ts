@@ -76,7 +76,7 @@ export class Journal implements StoredFiles {
     for (let at: Journal = this; at.#before !== null; at = at.#before) {
       items.push({ item: at.#item!, call: at.#call });
     }
-    return items.reverse();
+    return items.toReversed();
   }
 
   /** Builds a new volume, in time proportional to the length of the journal. */
@@ -106,7 +106,7 @@ export class Journal implements StoredFiles {
     let at: Journal = this;
     for (; at !== listed.journal && at.#before !== null; at = at.#before) later.push(at.#item!);
     const volume = at === listed.journal ? listed.volume! : new Volume();
-    for (const item of later.reverse()) replay(volume, item);
+    for (const item of later.toReversed()) replay(volume, item);
     Object.assign(listed, { journal: this, volume });
     return volume;
   }
@@ -122,9 +122,6 @@ export class Journal implements StoredFiles {
     if (!this.#losesPower) return [];
     const volume = this.volume();
     const losses = Array.from({ length: SAMPLES }, (_, word) => drawPowerLoss(volume, word));
-    // Of the many places at which a write can tear, one stands for all.
-    const shapeOf = (loss: PowerLoss): string =>
-      JSON.stringify(loss, (key, value: unknown) => (key === 'keptBytes' ? true : value));
     const distinct = new Map(losses.map((each) => [shapeOf(each), each]));
     return [...distinct.values()].filter((each) => !isHarmless(each));
   }
@@ -158,4 +155,9 @@ function replay(volume: Volume, item: Done | Crash): void {
 
 function isHarmless({ names = 0, files = [] }: PowerLoss): boolean {
   return names === 0 && files.length === 0;
+}
+
+/** Of the many places at which a write can tear, one stands for all. */
+function shapeOf(loss: PowerLoss): string {
+  return JSON.stringify(loss, (key, value: unknown) => (key === 'keptBytes' ? true : value));
 }

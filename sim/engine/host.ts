@@ -378,11 +378,14 @@ function recover<S, M extends PeerMessage>(
   { disk, memory }: Node<S, M>,
   effects: readonly Effect<M>[],
 ): readonly Effect<M>[] {
-  const isState = (effect: Effect): boolean => 'token' in effect && effect.type !== 'saveBlob';
   if (!effects.some(isState)) return effects;
   disk.recover(effects.filter(isState));
   memory.copyFrom(disk.log);
   return effects.filter((effect) => !isState(effect));
+}
+
+function isState(effect: Effect): boolean {
+  return 'token' in effect && effect.type !== 'saveBlob';
 }
 
 /**
