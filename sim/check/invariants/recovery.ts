@@ -55,7 +55,7 @@ export const recoveryTruth = invariant({
     }),
     'changed-entry': breach<{ server: PeerId; entry: EntryFact; written: EntryFact }>({
       words: ({ server, entry, written }) =>
-        `${peerName(server)} restarted with ${entryName(entry)}, but ${entryName(written)} was written there, ${entry.command === written.command ? 'after another entry' : 'in the same term'}.`,
+        `${peerName(server)} restarted with ${entryName(entry)}${entry.command === written.command ? ', but behind another entry or snapshot than the one after which it was written' : `, but ${entryName(written)} was written there in the same term`}.`,
       refersTo: ({ entry: { index, term } }) => [{ kind: 'first-write', index, term }],
       offence: ({ server, entry }) => ({
         words: `${peerName(server)} restarted with ${entryName(entry)}`,
