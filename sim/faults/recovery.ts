@@ -26,7 +26,7 @@ import {
 import { predatesThirdChecks } from '../check/invariant.ts';
 import { describeSearch, followSearches, type Searches } from '../check/liveness/backtracking.ts';
 import { exchangeOf, holdsUpRecovery, LivelockDetector } from '../check/liveness/livelock.ts';
-import type { Node } from '../node/node.ts';
+import type { Node, OpenRequest } from '../node/node.ts';
 import {
   awaitsReturns,
   beginLastCalls,
@@ -115,6 +115,8 @@ export interface RecoveryImage {
   readonly idleFinding?: Missing | null;
   /** @internal */
   readonly searches?: Searches;
+  /** @internal */
+  readonly earlierRequests?: readonly OpenRequest[];
 }
 
 export class Recovery<S, M extends PeerMessage> {
@@ -137,6 +139,8 @@ export class Recovery<S, M extends PeerMessage> {
   private livelocks: LivelockDetector | null;
   /** How far each leader has stepped back for a follower since the faults stopped. */
   private searches: Searches = {};
+  /** The requests that were open when the probe began. One of them may have the id of the probe's. */
+  private earlierRequests: readonly OpenRequest[] = [];
   /** The partial heal in progress, or null. */
   private partial: PartialHeal | null = null;
   /** The idle stage in progress, or null. */
@@ -223,6 +227,7 @@ export class Recovery<S, M extends PeerMessage> {
     this.restartClock();
     this.progress = recoveryProgress(this.world);
     const { isBrief } = this;
+    this.earlierRequests = this.world.nodes.flatMap(({ open }) => open);
     host.services.probeCommand = commandOf(workload.probe('commands', isBrief), 1);
     if (isBrief) this.pollUntil(this.endUs);
   }
@@ -523,7 +528,10 @@ export class Recovery<S, M extends PeerMessage> {
       ({ up, open, steps }) =>
         up &&
         open.some(
-          ({ id, sinceStep }) => id === request && steps - sinceStep > MAX_UNANSWERED_STEPS,
+          (each) =>
+            each.id === request &&
+            steps - each.sinceStep > MAX_UNANSWERED_STEPS &&
+            !this.earlierRequests.includes(each),
         ),
     );
     if (silent === undefined) return null;
@@ -556,6 +564,7 @@ export class Recovery<S, M extends PeerMessage> {
       idle: this.idle,
       idleFinding: this.idleFinding,
       searches: this.searches,
+      earlierRequests: this.earlierRequests,
     };
   }
 
