@@ -9,7 +9,7 @@ import { registerScenario, scenarioNamed } from '../scenarios/index.ts';
 import { peerUnderTest } from '../scenarios/subject.ts';
 import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
-import { ciTest } from '../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 // @isolated: registers a scenario.
 
@@ -19,7 +19,7 @@ describe('run', () => {
     expect(out).toContain(run(raft, { seed: 42, servers: 5 }).hash);
   });
 
-  ciTest('returns the same run as replay --peer, adapted to that peer', async () => {
+  nightlyTest('returns the same run as replay --peer, adapted to that peer', async () => {
     const module = join(temporaryFolder(), 'peer.ts');
     writeFileSync(module, `export { modernRaft as default } from 'raft-sim';`);
     for (const scenario of ['portfolio', 'chaos', 'chaos@macros']) {

@@ -10,7 +10,7 @@ import type { PeerMessage } from '../contract/peer.ts';
 import { Session, type Line } from './session.ts';
 import { drawn, SOME_RUNS } from '../record/testing.ts';
 import { leading, sized } from '../test/tier.ts';
-import { ciTest } from '../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 const sessions = leading(SOME_RUNS, 3, 3).map(([scenario, seed, peers, most]) => {
   const { peer, schedule } = drawn(scenario, seed, peers, most);
@@ -175,7 +175,7 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
     },
   );
 
-  ciTest('choosing the default next event changes only the time', () => {
+  nightlyTest('choosing the default next event changes only the time', () => {
     session.switchTo(0);
     const { recording } = session;
     fc.assert(
@@ -196,7 +196,7 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
     );
   });
 
-  ciTest('every listed choice can be chosen', () => {
+  nightlyTest('every listed choice can be chosen', () => {
     const { recording } = session;
     fc.assert(
       fc.property(fc.nat({ max: recording.length - 1 }), fc.nat(), (at, which) => {

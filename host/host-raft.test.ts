@@ -14,7 +14,7 @@ import { toDecisions } from '../sim/to-decisions.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { hostRaft } from './index.ts';
-import { ciTest } from '../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 3, nightly: 5_000 });
 
@@ -33,7 +33,7 @@ function runs(peer: Peer, strategy: string): RunResult[] {
 }
 
 describe('a class that uses timers and promises', () => {
-  ciTest.each(['timed', 'portfolio'])(
+  nightlyTest.each(['timed', 'portfolio'])(
     'elects, commits and recovers without a violation: %s',
     async (strategy) => {
       const results = runs(await hosted('glue'), strategy);

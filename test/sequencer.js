@@ -26,6 +26,15 @@ function isRegression({ path }) {
 }
 
 /**
+ * These files are short but take minutes. Jest would start them last, and leave a worker idle.
+ *
+ * @param {Test} test
+ */
+function isInstalling({ path }) {
+  return /[\\/]test[\\/]installed[\\/]/.test(path);
+}
+
+/**
  * Files of the higher tiers mostly wait for other processes, and even out the workers' load. A
  * snapshot file is found by the path of the test file, so a batch would write a new one and pass.
  *
@@ -77,6 +86,7 @@ export default class BatchingSequencer extends Base {
     const batches = Array.from({ length: count }, (_, batch) =>
       batchOf(shared.filter((_test, i) => i % count === batch)),
     );
-    return [...batches, ...(await super.sort(tests.filter((test) => !shared.includes(test))))];
+    const alone = await super.sort(tests.filter((test) => !shared.includes(test)));
+    return [...batches, ...alone.toSorted((a, b) => isInstalling(b) - isInstalling(a))];
   }
 }

@@ -218,7 +218,7 @@ describe('the file of a failure', () => {
 describe('a protocol with custom messages', () => {
   const calmish = schedules({ durationUs: { max: 3_000_000 }, clients: { min: 1, max: 3 } });
 
-  ciTest('is safe under generated schedules', () => {
+  nightlyTest('is safe under generated schedules', () => {
     fc.assert(
       fc.property(calmish, (schedule) => expectSafe(simulate(logShipping, schedule))),
       { numRuns: 40 },

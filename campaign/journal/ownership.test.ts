@@ -10,7 +10,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { claimJournal, thisProcess } from './ownership.ts';
 import { openJournal } from '../kinds/fuzz/journal.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 const DEAD = { pid: 2 ** 31, started: '' };
 
@@ -41,7 +41,7 @@ test('exactly one process takes over the claim of a dead owner', () => {
   expect(readdirSync(join(path, '..'))).toEqual([]);
 });
 
-ciTest('the process that opens a journal becomes its owner', async () => {
+nightlyTest('the process that opens a journal becomes its owner', async () => {
   const journal = cutOff(temporaryFolder(), await halfWay());
   expect(openJournal(journal).corpus).toBe(corpus);
   expect(errorOf(() => openJournal(journal)).message).toContain(`as process ${process.pid}`);

@@ -7,7 +7,7 @@ import { withClients } from '../../scenarios/subject.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import { startLine } from './input.ts';
 import type { LineOptions } from './line-peer.ts';
 import { CONFIG, EMPTY, thrownBy } from './testing/one-server.ts';
@@ -40,7 +40,7 @@ describe('the built-in Raft has the same run behind the lines', () => {
 
   test('in a walk', () => expectSameRuns('modern', modernRaft, 1));
 
-  ciTest('with reads, transfers, membership changes and snapshots', () => {
+  nightlyTest('with reads, transfers, membership changes and snapshots', () => {
     const types = new Set<string>();
     expectSameRuns('modern', modernRaft, sized({ check: 30, nightly: 1_000 }), (line) => {
       for (const [, type] of line.matchAll(/"(?:type|kind)":"(\w+)"/g)) types.add(type!);

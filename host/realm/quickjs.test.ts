@@ -7,7 +7,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../../test/tier.ts';
 import { hostRaft } from '../index.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 500 });
 
@@ -21,7 +21,7 @@ function drawn(strategy: string, low: number, peers: number): Schedule {
   return { scenario: 'hosted', seed, ...strategyNamed(strategy)!.draw(seed, peers) };
 }
 
-ciTest('runs take the same steps as in a Node realm', async () => {
+nightlyTest('runs take the same steps as in a Node realm', async () => {
   const node = await hosted('glue', 'node');
   const quickjs = await hosted('glue', 'quickjs');
   for (let low = 1; low <= SEEDS; low++) {
@@ -46,7 +46,7 @@ nightlyTest('servers share machines when there are more servers than machines', 
   expect(runSchedule(quickjs, schedule).hash).toBe(runSchedule(node, schedule).hash);
 });
 
-ciTest('a copied state continues like the original', async () => {
+nightlyTest('a copied state continues like the original', async () => {
   const peer = await hosted('glue', 'quickjs');
   const simulation = simulate({ peer, ...drawn('uniform', 2, 3) });
   simulation.runTo(400);
@@ -59,7 +59,7 @@ ciTest('a copied state continues like the original', async () => {
   expect(simulation.hash.digest()).toBe(hash);
 });
 
-ciTest('an infinite step is blamed on its server, at the same event each time', async () => {
+nightlyTest('an infinite step is blamed on its server, at the same event each time', async () => {
   const peer = await hosted('spinning-glue', 'quickjs');
   const schedule = drawn('timed', 1, 3);
   const { violation, hash } = runSchedule(peer, schedule);

@@ -5,7 +5,7 @@ import { labTestNamed } from '../suite/index.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { createRaftPeer, raft } from '../../raft/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 import { chunkAt, workersFor, chunkedKind, type Chunk } from '../../campaign/engine/chunk.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
@@ -105,7 +105,7 @@ describe('the runs of a campaign', () => {
 });
 
 describe('a lab campaign', () => {
-  ciTest(
+  nightlyTest(
     'gives the same result with any number of workers, in whatever order they answer',
     async () => {
       const outcomes: LabOutcome[] = [];
@@ -197,7 +197,7 @@ describe('a lab campaign', () => {
     expect(endedBy).toBe('error');
   });
 
-  ciTest('counts runs that reach a limit separately from failures', async () => {
+  nightlyTest('counts runs that reach a limit separately from failures', async () => {
     const zeno = meddling((config, state, input) => {
       const { state: next, effects } = (raft as Peer).step(config, state, input);
       return {

@@ -177,7 +177,7 @@ describe('a class', () => {
     });
   });
 
-  ciTest('keeps its script without probes for debuggers', async () => {
+  nightlyTest('keeps its script without probes for debuggers', async () => {
     const run = record(await mistaken(UNSTORED), [stand(1)]);
     inspectorSession();
     const file = realpathSync(locateEvents(run, [{ event: 0 }])[0]!.file);

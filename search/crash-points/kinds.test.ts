@@ -8,7 +8,7 @@ import { drawn } from '../../sim/scheduler/decisions/testing.ts';
 import { crashBase } from './base.ts';
 import { findCrashPoints } from './find.ts';
 import { CrashTrials } from './trials.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 const KINDS = ['AppendEntries', 'AppendEntriesReply', 'RequestVote', 'RequestVoteReply'] as const;
 
@@ -29,7 +29,7 @@ function tried(peer: Peer<RaftState, RaftMessage>) {
   return { schedule, points, trials: points.map((point) => trials.try(point)) };
 }
 
-ciTest(
+nightlyTest(
   'crash points and their continuations do not depend on the order in which kinds were seen',
   () => {
     const inOrder = tried(after(KINDS));

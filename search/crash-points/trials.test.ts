@@ -97,7 +97,7 @@ describe("finds a bug that needs a precisely placed crash, using only Raft's gua
     ['bug-wiped-disk', 3, 'Election Safety'],
   ];
 
-  ciTest.each(leading(bugs, 2, 2))('%s', (name, seed, property) => {
+  nightlyTest.each(leading(bugs, 2, 2))('%s', (name, seed, property) => {
     const { peer } = scenarioNamed(name)!;
     const { base, points, findings } = tryAll('calm', seed, 3, 100, {
       peer,

@@ -16,7 +16,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import { leading } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 import { shrinkWithin, type SearchProgress } from './driver.ts';
 import { previewsOf, runWithin, WHOLE, withCut, type Cut } from './early-cut.ts';
 import type { Failing } from './trial.ts';
@@ -113,7 +113,7 @@ describe('a preview that misleads', () => {
     return { ...shrinkWithin(peer, original, options)!.result, seen };
   }
 
-  ciTest('is corrected, and the search continues', () => {
+  nightlyTest('is corrected, and the search continues', () => {
     const { first, best, seen } = shrinkUntil(() => false);
     expect(seen.map(({ decisions }) => decisions)).toContain(0);
     // Each server campaigns and crashes. The heal phase restarts it.

@@ -86,7 +86,7 @@ describe('shrinking', () => {
     expect(best.decisions.length).toBeLessThan(30);
   });
 
-  ciTest('is deterministic', () => {
+  nightlyTest('is deterministic', () => {
     expect(shrinkAnew('bug-early-ack', '3', 500)).toEqual(shrinkAnew('bug-early-ack', '3', 500));
   });
 
@@ -137,7 +137,7 @@ describe('shrinking', () => {
     },
   );
 
-  ciTest('a shrunk schedule can be shrunk again', () => {
+  nightlyTest('a shrunk schedule can be shrunk again', () => {
     const { peer } = scenarioNamed('canary')!;
     const { best } = shrunk('canary', '11');
     const again = shrink(peer, best.schedule, 1_000)!;
@@ -158,10 +158,13 @@ describe('shrinking', () => {
   });
 });
 
-ciTest('a retried read stays a retry: clients that lose answers are not simplified away', () => {
-  const schedule = scheduleOf('canary', '11');
-  const clients = { ...schedule.config.clients, losesAnswers: true as const };
-  const lossy = { ...schedule, config: { ...schedule.config, clients } };
-  const result = shrink(scenarioNamed('canary')!.peer, lossy, 200);
-  expect(result!.best.schedule.config.clients).toMatchObject({ count: 0, losesAnswers: true });
-});
+nightlyTest(
+  'a retried read stays a retry: clients that lose answers are not simplified away',
+  () => {
+    const schedule = scheduleOf('canary', '11');
+    const clients = { ...schedule.config.clients, losesAnswers: true as const };
+    const lossy = { ...schedule, config: { ...schedule.config, clients } };
+    const result = shrink(scenarioNamed('canary')!.peer, lossy, 200);
+    expect(result!.best.schedule.config.clients).toMatchObject({ count: 0, losesAnswers: true });
+  },
+);

@@ -15,7 +15,7 @@ import type { GeneratedSchedule } from '../schedule/schedule.ts';
 import type { Seed } from '../random/choose.ts';
 import { History } from './history.ts';
 import { linearizability } from './invariants/clients.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 4, nightly: 5_000 });
 
@@ -45,7 +45,7 @@ describe.each([
   ['the same with reads', withClients(modernRaft)],
   ['a bank', { ...raft, service: accounts }],
 ])('%s', (_, peer) => {
-  ciTest.each([
+  nightlyTest.each([
     ['chaos', chaos],
     ['walks', (seed: Seed, peers: number) => portfolio.draw(seed, peers)],
   ])('client histories are linearizable: %s', (_name, draw) => {

@@ -10,7 +10,7 @@ import { sized } from '../../test/tier.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import type { Observer } from '../world/observer.ts';
 import { runSchedule, type RunOptions } from '../run.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 interface Seen {
   /** How often each command was applied; a client repeats a command until it is answered. */
@@ -36,7 +36,7 @@ function run(low: number, peer: typeof raft, options: RunOptions<never>) {
   return runSchedule(peer, { scenario: 'service', seed, ...drawn }, options as never);
 }
 
-ciTest.each([
+nightlyTest.each([
   ['at once', raft],
   ['late', lateAnswers as unknown as typeof raft],
 ])('a peer that answers %s: every answer has its reply, and replicas agree', (_, peer) => {

@@ -14,7 +14,7 @@ import { runSchedule } from '../run.ts';
 import { simulate } from '../simulate.ts';
 import type { Happening, Observer } from '../world/observer.ts';
 import { withDecisions } from '../to-decisions.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 10, nightly: 5_000 });
 
@@ -165,7 +165,7 @@ describe('a connection break', () => {
   });
 });
 
-ciTest('a run resumes identically from a checkpoint', () => {
+nightlyTest('a run resumes identically from a checkpoint', () => {
   for (let low = 1; low <= 5; low++) {
     const schedule = drawn('timed', low);
     const simulation = simulate({ peer: told, ...schedule });

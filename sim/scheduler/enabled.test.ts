@@ -21,7 +21,7 @@ import { toDecisions } from '../to-decisions.ts';
 import { enabled } from './enabled.ts';
 import type { Scheduler } from '../world/scheduler.ts';
 import { blockedReason } from './preconditions.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 type AnyPeer = Peer;
 type World = Simulation<unknown, PeerMessage>;
@@ -250,7 +250,7 @@ describe('the next event is always enabled, and every enabled event can happen',
   );
 });
 
-ciTest('also with disks that reject writes', () => {
+nightlyTest('also with disks that reject writes', () => {
   const draw = new Sequence({ high: 0, low: 13 }, 'positions');
   const peer = retrying as AnyPeer;
   const looked = [1, 2, 3, 4].map((low) => {

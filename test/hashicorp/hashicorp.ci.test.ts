@@ -35,7 +35,7 @@ import {
   writeFork,
 } from '../go-libraries/tools.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { sized } from '../tier.ts';
+import { leading, sized } from '../tier.ts';
 import { nightlyTest } from '../tiered-test.ts';
 
 jest.setTimeout(3_600_000);
@@ -116,7 +116,9 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
     peer = load();
   });
 
-  test.each(NAMES.filter((name) => !PASSING.includes(name)))('%s is recognised', (name) => {
+  const failing = NAMES.filter((name) => !PASSING.includes(name));
+
+  test.each(leading(failing, 4, 4))('%s is recognised', (name) => {
     expect(failureOf(peer, scheduleOf(name))).toBe(`Known defect: ${name}`);
   });
 

@@ -14,7 +14,7 @@ import { maxPermanentFailures, withLost } from '../../sim/schedule/lost-for-good
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../tier.ts';
-import { ciTest } from '../tiered-test.ts';
+import { nightlyTest } from '../tiered-test.ts';
 
 const SEEDS = sized({ check: 12, nightly: 40_000 });
 
@@ -39,7 +39,7 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 describe.each(['timed', 'macros', 'links', 'uniform'])('strategy %s', (name) => {
-  ciTest('raises no alarm, and a non-voter never leads', () => {
+  nightlyTest('raises no alarm, and a non-voter never leads', () => {
     const leaders = new Set<number>();
     for (let low = 1; low <= SEEDS; low++) {
       const simulation = simulate({ peer: raft, ...drawn(name, low) });

@@ -9,7 +9,7 @@ import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { dicing, type DicingState } from './dicing.ts';
-import { ciTest } from '../tiered-test.ts';
+import { nightlyTest } from '../tiered-test.ts';
 
 function drawnFrom(low: number, strategy: string): Schedule {
   const seed = { high: 0, low };
@@ -32,7 +32,7 @@ function draws(schedule: Schedule): ReadonlyMap<string, readonly number[]> {
   return found;
 }
 
-ciTest('runs are deterministic', () => {
+nightlyTest('runs are deterministic', () => {
   for (let low = 1; low <= sized({ check: 10, nightly: 2_000 }); low++) {
     const schedule = drawnFrom(low, low % 2 === 0 ? 'timed' : 'portfolio');
     const { hash, violation } = runSchedule(dicing, schedule);
@@ -41,7 +41,7 @@ ciTest('runs are deterministic', () => {
   }
 });
 
-ciTest('removing an event does not change the draws of another', () => {
+nightlyTest('removing an event does not change the draws of another', () => {
   const whole = toDecisions(dicing, drawnFrom(3, 'portfolio')).schedule;
   const decisions = whole.decisions!.slice(0, 150);
   const all = draws({ ...whole, decisions });

@@ -118,7 +118,7 @@ describe('no answer is stale', () => {
     expect(runSchedule(forgetful, { ...schedule, config }).verdict).toBe('pass');
   });
 
-  ciTest('in decisions, where those that skip the lease are rejected', () => {
+  nightlyTest('in decisions, where those that skip the lease are rejected', () => {
     const low = firstAlarm(careless, lonelyWalk, SEEDS)!;
     const { best } = shrink(careless, untilStale(lonelyWalk(low)), 400)!;
     expect(runSchedule(careless, best.schedule).violation?.property).toBe('Fresh Reads');

@@ -13,7 +13,7 @@ import { emptySchedule } from './empty.ts';
 import type { ScheduleOptions } from './options.ts';
 import { schedules } from './schedules.ts';
 import { leading, sized } from '../../../test/tier.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { nightlyTest } from '../../../test/tiered-test.ts';
 
 const OPTIONS: readonly ScheduleOptions[] = [
   {},
@@ -148,7 +148,7 @@ describe('the shrunk schedule', () => {
     }
   });
 
-  ciTest.each(OPTIONS)('is valid and plain at every step: %j', (options) => {
+  nightlyTest.each(OPTIONS)('is valid and plain at every step: %j', (options) => {
     const seen: Schedule[] = [];
     // Values fail at random, so shrinking takes many paths.
     let random = 1;

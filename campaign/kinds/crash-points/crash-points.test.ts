@@ -39,7 +39,7 @@ function search(
 }
 
 describe('a search of crash points', () => {
-  ciTest('finds nothing wrong with correct servers', async () => {
+  nightlyTest('finds nothing wrong with correct servers', async () => {
     const result = await search('crashes', 1);
     expect(result).toMatchObject({ failures: [], furtherFailures: 0, limited: 0, error: null });
     expect(result.endedBy).toBe('done');

@@ -22,7 +22,7 @@ import {
 } from './fuzz.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { fuzzRuns, runCount, createFuzzRunner, type FuzzSpec } from './runs.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 /** A scenario whose runs take three simulated seconds. */
 function short(name: string, peer?: Peer): Scenario {
@@ -129,7 +129,7 @@ describe('the seeds of a campaign', () => {
 });
 
 describe('a campaign', () => {
-  ciTest(
+  nightlyTest(
     'gives the same result with any number of workers, in whatever order they answer',
     async () => {
       const request = { scenario: short('chaos'), spec: spec(1n, 22n) };

@@ -44,7 +44,7 @@ function essence({ failures: _failures, elapsedMs: _time, ...rest }: FuzzOutcome
 }
 
 describe('an interrupted campaign', () => {
-  ciTest('gives the same result wherever it resumes, with all its files', async () => {
+  nightlyTest('gives the same result wherever it resumes, with all its files', async () => {
     const states: FuzzState[] = [];
     const whole = await campaign((state) => states.push(state), directory);
     expect(whole.found).toHaveLength(whole.failures.length);
@@ -143,7 +143,7 @@ describe('a journal', () => {
     expect(hint).toContain(two);
   });
 
-  ciTest('however damaged, is read or rejected with a reason', () => {
+  nightlyTest('however damaged, is read or rejected with a reason', () => {
     const path = cutOff(directory, state);
     const text = readFileSync(path, 'utf8');
     const pretty = JSON.stringify(JSON.parse(text), null, 1);

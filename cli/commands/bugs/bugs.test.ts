@@ -25,7 +25,7 @@ import type { Terminal } from '../../output/terminal.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 jest.setTimeout(120_000);
 
@@ -146,7 +146,7 @@ describe('raft-sim bugs', () => {
     expect(code).toBe(130);
   });
 
-  ciTest('writes its tables into the page, as the formatter would', async () => {
+  nightlyTest('writes its tables into the page, as the formatter would', async () => {
     mkdirSync(join(directory, 'docs'));
     const page = join(directory, 'docs', 'bug-finding.md');
     const text = readFileSync(PAGE, 'utf8');
@@ -165,7 +165,7 @@ describe('raft-sim bugs', () => {
     await promisify(execFile)(FORMATTER, ['--check', page]);
   });
 
-  ciTest('writes them from shards as well', async () => {
+  nightlyTest('writes them from shards as well', async () => {
     mkdirSync(join(directory, 'docs'));
     const page = join(directory, 'docs', 'bug-finding.md');
     const asked = ['--strategy', 'uniform', '--cap', '1', '--repeat', '1'];

@@ -16,7 +16,7 @@ function crash(line: string): Promise<Outcome> {
 }
 
 describe('raft-sim crash-points', () => {
-  ciTest('reports the number of crash points and passes for correct servers', async () => {
+  nightlyTest('reports the number of crash points and passes for correct servers', async () => {
     const { code, out } = await crash('1 --scenario calm --servers 3 --decisions 60');
     expect(out).toContain('Crash points of seed 1, scenario calm: 60 decisions, 3 servers');
     expect(out).toMatch(/Points +[0-9]+ ways to crash, [0-9]+ of them different; all tried/);
@@ -49,7 +49,7 @@ describe('raft-sim crash-points', () => {
     expect(twice.code).toBe(1);
   });
 
-  ciTest('truncates a long run, and reports that', async () => {
+  nightlyTest('truncates a long run, and reports that', async () => {
     const { code, out } = await crash('1 --scenario chaos --servers 3 --decisions 300 --limit 10');
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       'of them different; --limit leaves 10, spread evenly; 10 tried Runs',

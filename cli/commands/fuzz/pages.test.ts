@@ -7,7 +7,7 @@ import { decodeRun } from '../../../explorer/decode.ts';
 import { HOSTILE } from '../../../explorer/testing.ts';
 import { fuzzReportIndex } from './pages.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
 
@@ -21,7 +21,7 @@ function payloadIn(path: string): string {
 }
 
 describe('raft-sim fuzz --report', () => {
-  ciTest('writes the failure as found and shrunk, its schedules and an index', async () => {
+  nightlyTest('writes the failure as found and shrunk, its schedules and an index', async () => {
     const report = join(directory, 'found');
     const { code, out } = await fuzz(report, '--scenario', 'canary', '--seeds', '1..5');
     expect(code).toBe(1);
@@ -63,7 +63,7 @@ describe('raft-sim fuzz --report', () => {
     expect(replayed.out).toContain('VIOLATION of Vote Once');
   });
 
-  ciTest('gives reporters the same counterexample', async () => {
+  nightlyTest('gives reporters the same counterexample', async () => {
     const report = join(directory, 'both');
     const failures = join(directory, 'beside');
     const json = join(directory, 'report.json');

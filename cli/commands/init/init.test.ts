@@ -7,7 +7,7 @@ import { run } from '../../../test/command-line.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { hasPython } from '../../../test/python.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 import { TEMPLATES } from './templates.ts';
 
 const FILES = [
@@ -71,7 +71,7 @@ test.each([
 });
 
 describe.each(hasPython ? ['wasm', 'process'] : ['wasm'])('the %s project', (kind) => {
-  ciTest('passes a campaign as it is written', async () => {
+  nightlyTest('passes a campaign as it is written', async () => {
     const cwd = temporaryFolder();
     await run('init', kind, '--directory', cwd);
     const { code, out } = await runProgramAlone(['fuzz', '--seeds', '1..8', '--jobs', '1'], {

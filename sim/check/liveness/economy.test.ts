@@ -10,7 +10,7 @@ import { runSchedule } from '../../run.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../schedule/config.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 function calm(changes: Partial<SimulationConfig> = {}): Schedule {
   const config = {
@@ -83,7 +83,7 @@ test('a rewound run counts nothing twice', () => {
   }
 });
 
-ciTest('waste that needs no fault shrinks to an empty schedule', () => {
+nightlyTest('waste that needs no fault shrinks to an empty schedule', () => {
   expect(shrink(hastyHeartbeats, calm(), 40)?.best.decisions).toEqual([]);
 });
 

@@ -88,7 +88,7 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
     }
   });
 
-  ciTest('are restored from a checkpoint any number of times', () => {
+  nightlyTest('are restored from a checkpoint any number of times', () => {
     for (let low = 1; low <= SEEDS; low++) {
       const schedule = drawn(low % 2 === 0 ? 'timed' : 'portfolio', low);
       const straight = runSchedule(changing, schedule).hash;
@@ -131,7 +131,7 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
     }
   });
 
-  ciTest('appear on the page with their historical values', () => {
+  nightlyTest('appear on the page with their historical values', () => {
     const schedule = drawn('portfolio', 5);
     const [mine, theirs] = [new Recording(changing, schedule), new Recording(raft, schedule)].map(
       (recording) => {
@@ -147,7 +147,7 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
     expect(mine).toEqual(theirs);
   });
 
-  ciTest('can be searched and branched in the debugger', () => {
+  nightlyTest('can be searched and branched in the debugger', () => {
     const schedule = drawn('portfolio', 3);
     const [mine, theirs] = [new Session(changing, schedule), new Session(raft, schedule)];
     for (const session of [mine, theirs]) session.seek(session.recording.length - 10);

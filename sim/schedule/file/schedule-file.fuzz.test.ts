@@ -12,7 +12,7 @@ import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../schedule.ts';
 import { parseScheduleFile, printScheduleFile, type ScheduleFile } from './schedule-file.ts';
 import { sized } from '../../../test/tier.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { nightlyTest } from '../../../test/tiered-test.ts';
 
 const MUTANTS = Number(process.env['MUTANTS'] ?? sized({ check: 300, nightly: 20_000 }));
 /** Anything slower counts as a hang. */
@@ -62,7 +62,7 @@ describe('damaged schedule files', () => {
     expect(files.map(examine)).toEqual(files.map(() => 'run'));
   });
 
-  ciTest(`are rejected with a reason, or can be saved and run (${MUTANTS} of them)`, () => {
+  nightlyTest(`are rejected with a reason, or can be saved and run (${MUTANTS} of them)`, () => {
     const counts = { refused: 0, run: 0 };
     let slowestMs = 0;
     // Uses CPU time, not wall time, so that a busy machine is not mistaken for a hang.

@@ -37,7 +37,7 @@ function withoutHeal(schedule: Schedule): Schedule {
 }
 
 describe.each(WALKS)('a walk with strategy $name', (strategy) => {
-  ciTest('is deterministic, and the correct peer never fails in it', () => {
+  nightlyTest('is deterministic, and the correct peer never fails in it', () => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 1, max: 7 }), (seed, peers) => {
         const schedule = drawn(strategy, seed, peers);
@@ -49,7 +49,7 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
     );
   });
 
-  ciTest('replays as decisions with the same hash, whatever the peer', () => {
+  nightlyTest('replays as decisions with the same hash, whatever the peer', () => {
     const peers: Peer[] = [raft, ...PLANTED_BUGS.map(({ peer }) => peer)];
     fc.assert(
       fc.property(seeds, fc.constantFrom(...peers), (seed, peer) => {
@@ -83,7 +83,7 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
     },
   );
 
-  ciTest('resumes identically from any checkpoint', () => {
+  nightlyTest('resumes identically from any checkpoint', () => {
     fc.assert(
       fc.property(seeds, fc.nat(300), (seed, position) => {
         const schedule = drawn(strategy, seed, 3);
