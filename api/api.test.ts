@@ -50,7 +50,7 @@ describe('run', () => {
 });
 
 describe('fuzz', () => {
-  test('counts the runs of a pass, and lists what was not checked', () => {
+  ciTest('counts the runs of a pass, and lists what was not checked', () => {
     const result = fuzz(raft, { runs: 3, servers: 3, without: ['Vote Once'] });
     expect(result).toMatchObject({ verdict: 'pass', runs: 3, passed: 3, failures: [] });
     const disabled = expect.objectContaining({ name: 'Vote Once', status: 'disabled' });

@@ -15,7 +15,7 @@ const [ADAPTER, RAFT] = ASYNC_CLASS.map((file) => readFileSync(file, 'utf8')) as
 const filesOf = ({ code }: FuzzResult): string[] => code.files.map(({ file }) => basename(file));
 const unwrapped = ({ summary }: FuzzResult): string => summary.replaceAll(/\s+/g, ' ');
 
-test('measures a class without its adapter, and only in the runs of the campaign', async () => {
+ciTest('measures a class without its adapter, and only in the runs of the campaign', async () => {
   // Three servers have voted for each other while the simulator learned the class.
   const result = fuzz(await hostEdited(temporaryFolder(), ASYNC_CLASS), ONE_RUN);
   expect(filesOf(result)).toEqual(['raft.ts']);

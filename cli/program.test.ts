@@ -133,7 +133,7 @@ describe('replaying', () => {
     expect((await from('187')).out).toContain('--from 187 selects nothing: the run has 187 events');
   });
 
-  test('a file without an outcome is reported as such', async () => {
+  ciTest('a file without an outcome is reported as such', async () => {
     const { code, out } = await run('replay', write(printScheduleFile(file)));
     expect(out).toContain('records no outcome to compare with');
     expect(code).toBe(0);

@@ -18,20 +18,23 @@ test.each([
   expect(await inRealm(expression)).toEqual(new Function(`return ${expression}`)());
 });
 
-test('a run that 0.6.0 has stored keeps its order of callbacks, and an installed package', async () => {
-  const run = await evaluator({
-    'sim/main.cjs': `const events = require('events'), said = [require('util').isInstalled === true];
+ciTest(
+  'a run that 0.6.0 has stored keeps its order of callbacks, and an installed package',
+  async () => {
+    const run = await evaluator({
+      'sim/main.cjs': `const events = require('events'), said = [require('util').isInstalled === true];
       const emitter = new events();
       events.once(emitter, 'x').then(() => said.push('once'));
       emitter.emit('x');
       Promise.resolve().then(() => said.push('promise'));
       new (require('stream').PassThrough)().on('close', () => said.push('close')).resume().end();
       exports.value = new Promise((done) => setTimeout(done, 1, said));`,
-    'node_modules/util/index.js': 'exports.isInstalled = true;',
-  });
-  expect(run({ isEarlier: true })).toEqual([true, 'once', 'promise']);
-  expect(run()).toEqual([false, 'close', 'promise', 'once']);
-});
+      'node_modules/util/index.js': 'exports.isInstalled = true;',
+    });
+    expect(run({ isEarlier: true })).toEqual([true, 'once', 'promise']);
+    expect(run()).toEqual([false, 'close', 'promise', 'once']);
+  },
+);
 
 test('`perf_hooks` has the virtual clock', async () => {
   const now =

@@ -72,7 +72,7 @@ describe('a class that uses timers and promises', () => {
     expect(recording.length).toBeGreaterThan(40);
   });
 
-  test('draws different random numbers each time the same timer fires', async () => {
+  ciTest('draws different random numbers each time the same timer fires', async () => {
     const entry = join(temporaryFolder(), 'glue.ts');
     writeFileSync(
       entry,

@@ -51,7 +51,7 @@ const BOTH: readonly (readonly [name: string, code: string, words: string])[] = 
 ];
 
 describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
-  test.each(leading(BOTH, 2))('%s', async (name, code, words) => {
+  ciTest.each(leading(BOTH, 2))('%s', async (name, code, words) => {
     const told = await outcome(engine, name.replaceAll(' ', '-'), code);
     expect(told).toContain(words);
     if (!name.includes('text')) expect(told).toMatch(/, at .*\.js:3:\d+$/);

@@ -3,6 +3,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { hostRaft } from './host-raft.ts';
 import { processPeer } from './process-peer.ts';
 import { wasmPeer } from './wasm/wasm-peer.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 afterEach(() => void jest.restoreAllMocks());
 
@@ -14,7 +15,7 @@ async function warningsOf(create) {
   return emit.mock.calls.map(([text, { code }]) => ({ text, code }));
 }
 
-test.each([
+ciTest.each([
   ['desing', () => hostRaft({ entry, desing: [] })],
   ['stored-commit', () => hostRaft({ entry, design: ['stored-commit'] })],
   ['tracksRequest', () => processPeer({ command: ['cat'], tracksRequest: true })],

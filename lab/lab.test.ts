@@ -7,6 +7,7 @@ import { formatLabHeading, formatLabReport } from './report.ts';
 import { runLab, type LabRun } from './run.ts';
 import { LAB_TESTS, labTestNamed } from './suite/index.ts';
 import { leading } from '../test/tier.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 function run(labTest: LabTest, low: number, peer = raft): Promise<LabRun> {
   return runLab(labTest, { peer, seed: { high: 0, low } });
@@ -35,7 +36,7 @@ describe.each(['2A', '2B', '2C', '2D'] as const)('%s', (part) => {
 });
 
 describe('a run', () => {
-  test('is the same for the same seed, and differs for another', async () => {
+  ciTest('is the same for the same seed, and differs for another', async () => {
     const hashes = new Set<string>();
     for (const name of ['TestManyElections2A', 'TestUnreliableAgree2C', 'TestSnapshotBasic2D']) {
       const labTest = labTestNamed(name)!;

@@ -13,6 +13,7 @@ import {
   uniqueHistories,
   checkByBruteForce,
 } from './testing/histories.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 const RUNS = { numRuns: sized({ check: 1_000, nightly: 1_000_000 }) };
 
@@ -34,7 +35,7 @@ function isLinearizable(
 }
 
 describe('the verdict', () => {
-  test('matches a brute-force search', () => {
+  ciTest('matches a brute-force search', () => {
     let fitting = 0;
     fc.assert(
       fc.property(registerHistories, (history) => {
@@ -48,20 +49,23 @@ describe('the verdict', () => {
     expect(fitting / RUNS.numRuns).toBeLessThan(0.9);
   });
 
-  test('matches a brute-force search with timeouts, appends, refusals and any first value', () => {
-    let fitting = 0;
-    fc.assert(
-      fc.property(nearlyLegalHistories(8), ({ initial, history }) => {
-        const model = { ...register, initial };
-        const expected = checkByBruteForce(model, history);
-        if (expected) fitting++;
-        return [model, opaque(model)].every((each) => isLinearizable(each, history) === expected);
-      }),
-      RUNS,
-    );
-    expect(fitting / RUNS.numRuns).toBeGreaterThan(0.2);
-    expect(fitting / RUNS.numRuns).toBeLessThan(0.8);
-  });
+  ciTest(
+    'matches a brute-force search with timeouts, appends, refusals and any first value',
+    () => {
+      let fitting = 0;
+      fc.assert(
+        fc.property(nearlyLegalHistories(8), ({ initial, history }) => {
+          const model = { ...register, initial };
+          const expected = checkByBruteForce(model, history);
+          if (expected) fitting++;
+          return [model, opaque(model)].every((each) => isLinearizable(each, history) === expected);
+        }),
+        RUNS,
+      );
+      expect(fitting / RUNS.numRuns).toBeGreaterThan(0.2);
+      expect(fitting / RUNS.numRuns).toBeLessThan(0.8);
+    },
+  );
 
   test('is the same without the pruning for registers, on longer histories', () => {
     fc.assert(

@@ -85,7 +85,7 @@ test.each([
   expect(seeds.filter((seed) => run(peer, { scenario, seed }).verdict !== 'pass')).toEqual([]);
 });
 
-test.each(
+ciTest.each(
   leading(
     [
       ['an absence', 31],

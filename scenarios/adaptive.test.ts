@@ -28,7 +28,7 @@ const SEEDS = {
 };
 const BUGS = ELUSIVE.map(([peer, codes]) => [peer.name, peer, codes] as const);
 
-test.each(BUGS)('finds %s, in a run that the correct peer passes', (name, peer, codes) => {
+ciTest.each(BUGS)('finds %s, in a run that the correct peer passes', (name, peer, codes) => {
   const seed = SEEDS[name];
   expect(codes).toContain(run(peer, { seed }).violation?.code);
   expect(run(peer.needs ? carefulClockLeases : modernRaft, { seed }).verdict).toBe('pass');
@@ -41,7 +41,7 @@ for (const [name, peer] of BUGS) {
   });
 }
 
-test.each([
+ciTest.each([
   [raft.name, raft, sized({ check: 10, ci: 100, nightly: 20_000 })],
   [modernRaft.name, modernRaft, sized({ check: 10, ci: 100, nightly: 20_000 })],
   [guardedRaft.name, guardedRaft, sized({ check: 2, ci: 20, nightly: 2_000 })],

@@ -184,7 +184,7 @@ function refusing(type: AnyInput['type']): object {
 }
 
 describe('a case does not pass without its subject', () => {
-  test.each([
+  ciTest.each([
     ['read', 'read'],
     ['transfer', 'transfer'],
     ['snapshot', 'snapshots'],
@@ -206,7 +206,7 @@ describe('a case does not pass without its subject', () => {
     expect(passedFacts({ ...modern, options }, 'pre-vote')).toEqual([]);
   });
 
-  test('for a peer that cannot start', () => {
+  ciTest('for a peer that cannot start', () => {
     const init = (): never => {
       throw new Error('no disk');
     };

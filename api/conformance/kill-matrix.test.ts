@@ -5,7 +5,7 @@ import { CATALOGUE } from '../../scenarios/bugs/index.ts';
 import { leading } from '../../test/tier.ts';
 import { conformanceCases } from './index.ts';
 import { MISTAKES } from './testing.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 /**
  * For each planted bug, the cases that are designed to catch it. Most bugs fail other cases too.
@@ -318,15 +318,18 @@ const facts = new Set(
 const sample = pairs.filter(({ title }, i) => i % (facts.has(title) ? 6 : 60) === 0);
 const others = pairs.filter((pair) => !sample.includes(pair));
 
-test.each(leading([...sample, ...others], 4, sample.length))('$bug: "$title"', ({ bug, title }) => {
-  const { expected, check } = conformanceCases(peers[bug]!).find((each) => each.title === title)!;
-  expect(expected).toBe('passes');
-  expect(check).toThrow(
-    expect.objectContaining({
-      name: expect.stringMatching(/^(?:Nonconformity|SafetyViolation|LivenessViolation)$/),
-    }),
-  );
-});
+ciTest.each(leading([...sample, ...others], 4, sample.length))(
+  '$bug: "$title"',
+  ({ bug, title }) => {
+    const { expected, check } = conformanceCases(peers[bug]!).find((each) => each.title === title)!;
+    expect(expected).toBe('passes');
+    expect(check).toThrow(
+      expect.objectContaining({
+        name: expect.stringMatching(/^(?:Nonconformity|SafetyViolation|LivenessViolation)$/),
+      }),
+    );
+  },
+);
 
 nightlyTest.each(Object.keys(ALLOWED))('%s fails no case', (bug) => {
   for (const { check } of conformanceCases(peers[bug]!)) expect(check).not.toThrow();

@@ -124,7 +124,7 @@ describe('expectSafe', () => {
     expect(error.message).toContain(simulate(doubleVote, TWO_CANDIDATES).story().join('\n'));
   });
 
-  test('uses the error that the peer threw as the cause', () => {
+  ciTest('uses the error that the peer threw as the cause', () => {
     const own = new Error('mine');
     const throwing: Peer = {
       ...raft,

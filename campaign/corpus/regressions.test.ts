@@ -93,7 +93,7 @@ describe('a corpus', () => {
 });
 
 describe('in a test', () => {
-  test('a regression is replayed with the peer of its scenario, or with another', () => {
+  ciTest('a regression is replayed with the peer of its scenario, or with another', () => {
     const path = join(directory, 'x.json');
     writeFileSync(path, text);
     expect(replayRegression(path).outcome).toBe(
@@ -134,7 +134,7 @@ describe('a campaign', () => {
     return { ...outcome, told };
   }
 
-  test('passes with the correct peer', async () => {
+  ciTest('passes with the correct peer', async () => {
     const { totals, failures, error } = await round(chaos);
     expect(totals).toMatchObject({ replayed: corpus.length, violations: 0, limits: 0, blind: [] });
     expect([failures, error]).toEqual([[], null]);

@@ -43,7 +43,7 @@ function fileOf(changes: Partial<ScheduleFile> = {}): ScheduleFile {
 }
 
 describe('a replay', () => {
-  test('of a file gives the recorded outcome', () => {
+  ciTest('of a file gives the recorded outcome', () => {
     const file = parseScheduleFile(printScheduleFile(fileOf()), 'x');
     expect(compare(file, replay(raft, file.schedule, 'x'), 'x')).toEqual({ kind: 'same' });
   });
@@ -88,7 +88,7 @@ describe('a replay', () => {
     expect(compare(gone, run, 'x')).toMatchObject({ kind: 'other-semantics', reproduced: false });
   });
 
-  test('of a peer that is not deterministic is rejected', () => {
+  ciTest('of a peer that is not deterministic is rejected', () => {
     let calls = 0;
     const moody: typeof raft = {
       ...raft,

@@ -29,7 +29,7 @@ describe('a file that diverges although the code is unchanged', () => {
     expect([code, err]).toEqual([4, expect.stringContaining('E_DIVERGED')]);
   });
 
-  test.each([
+  ciTest.each([
     [['blame', '--futures', '1']],
     [['export', 'trace', '--to', '1']],
     [['shrink', '--runs', '1', '-o', inFolder('stale.json')]],

@@ -1,8 +1,12 @@
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-test.each(['replay 1 --scenario calm', 'search --depth 3'])('%s takes both names', async (line) => {
-  for (const flag of ['--servers', '--peers']) {
-    expect((await run(...line.split(' '), flag, '2')).out).toContain('2 servers');
-  }
-});
+ciTest.each(['replay 1 --scenario calm', 'search --depth 3'])(
+  '%s takes both names',
+  async (line) => {
+    for (const flag of ['--servers', '--peers']) {
+      expect((await run(...line.split(' '), flag, '2')).out).toContain('2 servers');
+    }
+  },
+);

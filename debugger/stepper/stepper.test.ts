@@ -5,6 +5,7 @@ import { buildCounterexample } from '../../record/counterexample/counterexample.
 import { drawn } from '../../record/testing.ts';
 import { Session } from '../session.ts';
 import { Stepper } from './stepper.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** Returns the output of the commands in a walk of a peer that handles more than proposals. */
 function printed(...commands: readonly string[]): string {
@@ -62,7 +63,7 @@ test('goto, the prompt and the event line use the same number', () => {
   expect(stepper.prompt).toBe('at the end> ');
 });
 
-test.each([
+ciTest.each([
   ['canary', 2],
   ['portfolio', 7],
   ['chaos', 7],

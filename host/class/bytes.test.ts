@@ -1,5 +1,5 @@
 /** Classes whose messages, entries and snapshots hold bytes and bigints. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -50,11 +50,15 @@ const ENCODED: readonly Edit[] = [
 const SEEDS = sized({ check: 2, ci: 5, nightly: 500 });
 const CHECKS = ['Vote Once', 'Acknowledged Kept', 'Log Matching', 'Restart Truth'];
 
-test('a class gets back the types that it sent and stored, and keeps its checks', async () => {
-  const results = runSeeds(await hostEdited(temporaryFolder(), ASYNC_CLASS, ENCODED), 1, SEEDS);
-  expect(outcomeOf(results)).toBeNull();
-  expect(CHECKS.filter((check) => evaluationsOf(results, check) === 0)).toEqual([]);
-}, 600_000);
+ciTest(
+  'a class gets back the types that it sent and stored, and keeps its checks',
+  async () => {
+    const results = runSeeds(await hostEdited(temporaryFolder(), ASYNC_CLASS, ENCODED), 1, SEEDS);
+    expect(outcomeOf(results)).toBeNull();
+    expect(CHECKS.filter((check) => evaluationsOf(results, check) === 0)).toEqual([]);
+  },
+  600_000,
+);
 
 ciTest('a bug is found through the bytes', async () => {
   const forgets: Edit = [

@@ -1,5 +1,5 @@
 /** A guess about the messages and entries of a class is used only if the learning run proves it. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import {
@@ -27,7 +27,7 @@ const GRANTS_OLD: Edit = [
   "if (request.type !== 'RequestVote' && request.term < this.term)",
 ];
 
-test('the flag of an envelope is not taken for a vote', async () => {
+ciTest('the flag of an envelope is not taken for a vote', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, ENVELOPE);
   expect(peer.adapterTraits!.notes![0]).toContain('a vote is `body.success: true`');
   const results = runSeeds(peer, 1, 2);

@@ -80,7 +80,7 @@ describe('a correct class passes', () => {
     ],
   ];
 
-  test.each(leading(CORRECT, 2))('%s', async (_, files, edits) => {
+  ciTest.each(leading(CORRECT, 2))('%s', async (_, files, edits) => {
     const results = runs(await hostEdited(folder, files, edits));
     expect(results.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
     expect(results.reduce((sum, each) => sum + each.committed, 0)).toBeGreaterThan(SEEDS);
@@ -129,7 +129,7 @@ const MISTAKES: readonly (readonly [string, string, readonly string[], Edit])[] 
   ],
 ];
 
-test.each(leading(MISTAKES, 2))('%s violates %s', async (_, checks, files, edit) => {
+ciTest.each(leading(MISTAKES, 2))('%s violates %s', async (_, checks, files, edit) => {
   const peer = await hostEdited(folder, files, [edit]);
   let found: string | undefined;
   for (let low = 1; low <= 200 && found === undefined; low++) {

@@ -83,7 +83,7 @@ describe('configurations that take effect when applied', () => {
     expect(safetyViolation(peer, 15).violation).toMatchObject({ code: 'not-the-applied-one' });
   });
 
-  test('must be shown', async () => {
+  ciTest('must be shown', async () => {
     await expect(host([], DECLARED)).rejects.toMatchObject({ code: 'E_USAGE', path: 'show' });
   });
 });

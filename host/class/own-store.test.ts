@@ -42,7 +42,7 @@ const ENCODED: readonly Edit[] = [
 ];
 
 describe('a correct store passes', () => {
-  test('with its answers, acknowledgements, states and log checked', async () => {
+  ciTest('with its answers, acknowledgements, states and log checked', async () => {
     const results = runSeeds(await hostEdited(folder, STORE_CLASS, [SNAPSHOTS]), 1, SEEDS);
     expect(outcomeOf(results)).toBeNull();
     const checks = [

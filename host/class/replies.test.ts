@@ -1,5 +1,5 @@
 /** What a class tells its callers: acknowledgements, calls that never return, and errors. */
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect } from '@jest/globals';
 import { fuzz } from '../../api/fuzz.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
@@ -40,7 +40,7 @@ describe('a class that declares `acknowledges`', () => {
     ['never, after it has lost the lead', SILENT, 'Calls Return: call-hangs'],
   ] as const;
 
-  test.each(leading(FAULTS, 1))('fails if it answers %s', async (_, edit, outcome) => {
+  ciTest.each(leading(FAULTS, 1))('fails if it answers %s', async (_, edit, outcome) => {
     const peer = await hostEdited(folder, ASYNC_CLASS, [edit], DECLARED);
     expect(outcomeOf(runSeeds(peer, 1, 5))).toBe(outcome);
     expect(outcomeOf(runSeeds({ ...peer, acknowledges: undefined }, 1))).toBeNull();
@@ -71,7 +71,7 @@ describe('an error in a request', () => {
     "const invariant = () => { throw new Error('corrupt'); }; invariant();",
   ];
 
-  test.each(leading(ASSERTIONS, 1))('fails the run if it is an assertion: %s', async (code) => {
+  ciTest.each(leading(ASSERTIONS, 1))('fails the run if it is an assertion: %s', async (code) => {
     const peer = await hostEdited(folder, ASYNC_CLASS, throwing(code));
     expect(runSeeds(peer, 1, 3).at(-1)!.violation?.property).toBe('Peer Contract');
   });

@@ -6,6 +6,7 @@ import { OpenFiles } from './open-files.ts';
 import { applyPowerLoss, drawPowerLoss, simplerPowerLosses } from './power-loss.ts';
 import { OPEN, type Change, type PowerLoss, type Syscall } from './syscalls.ts';
 import { Volume } from './volume.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /**
  * Runs commands such as `append /a text`, `write /a text 0`, `sync /a` and `rename /a /b`, each with its
@@ -185,7 +186,7 @@ describe('a power loss', () => {
   });
 });
 
-test('any outcome fits any volume, and simplifies to the one that loses nothing', () => {
+ciTest('any outcome fits any volume, and simplifies to the one that loses nothing', () => {
   const path = fc.constantFrom('/a', '/b', '/d', '/d/a', '/e', '/e/a', '/');
   const command = fc
     .tuple(

@@ -61,7 +61,7 @@ function program(draw: Sequence, later: 'setImmediate' | 'setTimeout'): string {
   return `(log) => { const handles = []; ${later}(() => { ${block(4)} }); }`;
 }
 
-test('callbacks run in the same order as in Node', async () => {
+ciTest('callbacks run in the same order as in Node', async () => {
   const programs = Array.from({ length: sized({ check: 30, nightly: 2_000 }) }, (_, low) =>
     program(
       new Sequence({ high: 0, low }, 'program'),

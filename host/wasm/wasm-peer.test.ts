@@ -82,7 +82,7 @@ describe('a bug in C', () => {
     }
   }
 
-  test('is found, shrinks to a few events, and can be stepped through', async () => {
+  ciTest('is found, shrinks to a few events, and can be stepped through', async () => {
     const [peer, schedule] = await failing();
     const { best } = shrink(peer, schedule, 200)!;
     expect(best.decisions.length).toBeLessThan(10);

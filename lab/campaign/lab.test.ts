@@ -127,7 +127,7 @@ describe('a lab campaign', () => {
     },
   );
 
-  test('ends after its first failure, which is the same for any number of workers', async () => {
+  ciTest('ends after its first failure, which is the same for any number of workers', async () => {
     const request = { subject: doubleVote, spec: spec(1n, 200n, ['TestReElection2A']) };
     const outcomes: LabOutcome[] = [];
     for (const jobs of [1, 4]) outcomes.push(await campaign({ ...request, jobs }));
@@ -265,7 +265,7 @@ describe('a lab failure', () => {
     },
   );
 
-  test('of lab-style servers is recorded as its test and seed', async () => {
+  ciTest('of lab-style servers is recorded as its test and seed', async () => {
     const directory = temporaryFolder();
     const subject = classSubject(makeFigure2Raft);
     const found = await finding(subject, 'TestPersist12C');

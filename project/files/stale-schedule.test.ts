@@ -98,7 +98,7 @@ describe('with a made-up peer', () => {
     a: (nth, { id }) => [set('a'), ...(id === 1 && nth % period === 0 ? [send('Go', 2)] : [])],
   });
 
-  test('a timeout is added up to four times for one decision', () => {
+  ciTest('a timeout is added up to four times for one decision', () => {
     expect(why(every(5), decided([A, GO]))).toMatch(ADAPTED);
     expect(why(every(6), decided([A, GO]))).toMatch(OTHER_RUNS);
   });
@@ -195,21 +195,24 @@ test.each(leading(PLANTED_BUGS, 4, 20))(
   },
 );
 
-test.each(leading(PLANTED_BUGS, 1, 3))('$name does not pass after a renaming', ({ name, peer }) => {
-  const { decisions } = readSchedule(fileOfBug(name)).file.schedule;
-  const kinds = new Set(decisions!.flatMap((each) => (each.do === 'deliver' ? each.kind : [])));
-  const timers = new Set(decisions!.flatMap((each) => (each.do === 'timeout' ? each.timer : [])));
-  const renamed = [
-    withRenamedMessages(peer),
-    ...[...kinds].map((kind) => withRenamedMessages(peer, kind)),
-    ...[...timers].map((timer) => withRenamedTimer(peer, timer)),
-  ];
-  for (const each of renamed) expect(outcome(name, each)).toMatch(/^violation|no longer applies/);
-});
+ciTest.each(leading(PLANTED_BUGS, 1, 3))(
+  '$name does not pass after a renaming',
+  ({ name, peer }) => {
+    const { decisions } = readSchedule(fileOfBug(name)).file.schedule;
+    const kinds = new Set(decisions!.flatMap((each) => (each.do === 'deliver' ? each.kind : [])));
+    const timers = new Set(decisions!.flatMap((each) => (each.do === 'timeout' ? each.timer : [])));
+    const renamed = [
+      withRenamedMessages(peer),
+      ...[...kinds].map((kind) => withRenamedMessages(peer, kind)),
+      ...[...timers].map((timer) => withRenamedTimer(peer, timer)),
+    ];
+    for (const each of renamed) expect(outcome(name, each)).toMatch(/^violation|no longer applies/);
+  },
+);
 
 const doubleVote = createRaftPeer({ mayVoteFor: () => true });
 
-test('the outcome names what was renamed', () => {
+ciTest('the outcome names what was renamed', () => {
   expect(outcome('double-vote', withRenamedTimer(doubleVote, 'election'))).toBe(
     'the schedule no longer applies: the peer has no timer "election"',
   );
@@ -280,7 +283,7 @@ test('a saved example of a property cannot pass by missing its bug', () => {
   expect(() => expectSafe(raft, schedule!)).not.toThrow();
 });
 
-test('an old failure that names no module does not pass with the built-in Raft', () => {
+ciTest('an old failure that names no module does not pass with the built-in Raft', () => {
   const path = join(temporaryFolder(), 'old.json');
   const file = JSON.parse(readFileSync('test/compatibility/stored/0.4.0/shrunk.json', 'utf8'));
   writeFileSync(path, JSON.stringify({ ...file, scenario: 'portfolio', peer: { name: 'raft' } }));

@@ -9,6 +9,7 @@ import {
   nextIndexAfterHint,
 } from './conflict.ts';
 import { RaftLog } from './log.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function logOf(terms: readonly number[]): RaftLog {
   return RaftLog.startingAfter(0, 0).append(entriesOf(terms));
@@ -70,7 +71,7 @@ const parted = fc
     return logs.map((log, i) => log.compactTo(Math.min(compacted[i]!, common.length)));
   });
 
-test('probing ends where the logs agree, with or without hints', () => {
+ciTest('probing ends where the logs agree, with or without hints', () => {
   fc.assert(
     fc.property(parted, fc.boolean(), ([leader, follower], hints) => {
       const [index] = probe(leader!, follower!, hints);

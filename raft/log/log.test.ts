@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import type { LogEntry } from '../../contract/peer.ts';
 import { NO_TERM, RaftLog } from './log.ts';
 import { entriesOf } from '../testing/driven.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** The reference implementation: an array of entries after a base. */
 interface Model {
@@ -57,7 +58,7 @@ function grow(family: [RaftLog, Model][], [kind, branch, amount]: Change, term: 
 }
 
 describe('RaftLog', () => {
-  test('branching never modifies an existing log', () => {
+  ciTest('branching never modifies an existing log', () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 25 }), fc.nat(5), (changes, base) => {
         const empty = RaftLog.startingAfter(base, base > 0 ? 1 : 0);

@@ -46,7 +46,7 @@ ciTest('a network drop happens before only later drops', () => {
   for (const { host, clock } of log) if (host !== 'net') expect(clock.has('net')).toBe(false);
 });
 
-test('a long run is truncated to its last 5,000 events', () => {
+ciTest('a long run is truncated to its last 5,000 events', () => {
   const recording = recordingOf(['snapshots', 7, 5]);
   const own = readShiviz(printShiviz(recording)).filter(({ host }) => host !== 'net');
   expect(own.length).toBe(Math.min(5_000, recording.length));

@@ -6,6 +6,7 @@ import type { Fault } from '../../sim/schedule/fault.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { describeFault } from './notes.ts';
 import { TraceLines, type TraceOptions } from './trace-lines.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const config: SimulationConfig = {
   ...CALM_CONFIG,
@@ -42,7 +43,7 @@ function lines(changes: Partial<SimulationConfig> = {}, faults: readonly Fault[]
 }
 
 describe('trace lines', () => {
-  test('each event begins with its number and its time, in columns', () => {
+  ciTest('each event begins with its number and its time, in columns', () => {
     const numbered = lines().filter((line) => line.startsWith('#'));
     expect(numbered.length).toBeGreaterThan(100);
     numbered.forEach((line, i) => {

@@ -1,11 +1,12 @@
 /** Tests the key-value store in complete runs. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { modernRaft } from '../../raft/index.ts';
 import { withExpiringSessions } from '../../sim/clients/sessions.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { sized } from '../../test/tier.ts';
 import { modernChaos } from '../modern.ts';
 import { keyValue } from './key-value.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
   for (let low = 1; low <= seeds; low++) {
@@ -20,7 +21,7 @@ function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
   return null;
 }
 
-test('is linearizable with expiring sessions', () => {
+ciTest('is linearizable with expiring sessions', () => {
   const service = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
   expect(brokenBy({ ...modernRaft, service }, sized({ check: 5, nightly: 500 }))).toBeNull();
 });

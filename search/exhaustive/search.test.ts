@@ -32,7 +32,7 @@ function search(
 }
 
 describe('a correct core', () => {
-  test.each(
+  ciTest.each(
     leading(
       [
         [2, { depth: 8 }, {}, [1, 2, 7, 17, 33, 62, 120, 252, 553]],

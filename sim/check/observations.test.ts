@@ -12,6 +12,7 @@ import { voteOnce } from './invariants/election.ts';
 import { useProjectInvariants } from './invariants/index.ts';
 import { allRules, rulesFor } from './invariants/rules.ts';
 import { violationOf } from './violation.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function mine(members) {
   return invariant({
@@ -92,7 +93,7 @@ test.each([{ observes: ['comit index'] }, { actions: ['vote'] }, { observes: 'di
 const MAY_NAME_CHECKS =
   /^(?:bench|examples|test|tools|scenarios|cli\/templates)\/|^raft\/peer|deprecated|compatibility/;
 
-test('no product file but its own spells the name of a check', () => {
+ciTest('no product file but its own spells the name of a check', () => {
   const names = allRules().map(({ name }) => name);
   const spelt = readSources('.')
     .filter(({ path }) => isProduct(path) && !MAY_NAME_CHECKS.test(path))

@@ -9,6 +9,7 @@ import {
   type PeerId,
 } from '../../contract/index.ts';
 import { isQuorum } from './quorum.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const SERVERS = [1, 2, 3, 4, 5];
 
@@ -39,7 +40,7 @@ describe('on all configurations of up to five voters, joint ones included', () =
     }
   });
 
-  test('the committed index is the highest that a quorum holds', () => {
+  ciTest('the committed index is the highest that a quorum holds', () => {
     for (const configuration of configurations) {
       for (const matches of [
         [0, 3, 1, 4, 1, 5],

@@ -1,5 +1,5 @@
 /** Tests responses to clients from peers that answer late. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import type { LogEntry, StateMachine } from '../../contract/index.ts';
 import { answeringLate } from '../../test/peers/late-answers.ts';
 import { recognising } from '../../test/peers/recognising.ts';
@@ -25,7 +25,7 @@ const echo: StateMachine<null> = {
   apply: (_, { command }: LogEntry) => [null, command],
 };
 
-test.each([
+ciTest.each([
   ['each time it was asked', false],
   ['once for all', true],
 ])(
@@ -76,7 +76,7 @@ nightlyTest(
   },
 );
 
-test('a client that retries an already applied command is answered', () => {
+ciTest('a client that retries an already applied command is answered', () => {
   // It gives up before the cluster can have committed anything.
   const config = { ...CALM_CONFIG, clients: { ...CALM_CONFIG.clients, timeoutUs: 5_000 } };
   const schedule = { scenario: 'hasty', seed: { high: 0, low: 1 }, config, faults: [] };

@@ -200,7 +200,7 @@ describe.each([
     expect(() => readAtDeposedLeader(hidden, ['Read Quorum'])).toThrow('Fresh Reads');
   });
 
-  test('raises no alarm in campaigns', () => {
+  ciTest('raises no alarm in campaigns', () => {
     const always = { ...modernRaft.options, leaseReads: { default: true } };
     const peer = withClients(ticking({ ...modernRaft, options: always }, options));
     expect(alarmsOf([peer], 1, sized({ check: 3, ci: 15, nightly: 5_000 }))).toEqual([]);

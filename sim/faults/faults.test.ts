@@ -23,7 +23,7 @@ import type { Fault, Link } from '../schedule/fault.ts';
 import { describeFault, describeNote } from '../../record/format/notes.ts';
 import { drawPartition } from './partition-shapes.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const SEED = { high: 0, low: 3 };
 
@@ -91,7 +91,7 @@ describe('node faults', () => {
     expect(simulation.tally.report().situations['stale-leader-deposed']).toBeGreaterThan(0);
   });
 
-  test('a clock that runs fast or jumps makes a follower campaign', () => {
+  ciTest('a clock that runs fast or jumps makes a follower campaign', () => {
     const elections = (faults: readonly Fault[]): number =>
       simulated(faults).simulation.ledger.leaders.size;
     expect(elections([])).toBe(1);

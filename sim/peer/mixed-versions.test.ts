@@ -34,7 +34,7 @@ describe('a rolling upgrade', () => {
     }
   });
 
-  test('runs both versions, each with its own behaviour', () => {
+  ciTest('runs both versions, each with its own behaviour', () => {
     const { events, size } = new Recording(upgrade, drawn(2));
     const versions = events.flatMap(({ touches }) => touches.map(({ state }) => state.version));
     expect(size).toBeGreaterThan(2);

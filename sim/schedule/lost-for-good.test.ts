@@ -13,6 +13,7 @@ import type { Schedule } from './schedule.ts';
 import { withPeers } from '../../search/shrink/rename.ts';
 import { simulate } from '../simulate.ts';
 import type { Simulation } from '../engine/simulation.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const SEED = { high: 0, low: 3 };
 const CONFIG: SimulationConfig = { ...CALM_CONFIG, durationUs: 16_000_000, healAtUs: 4_000_000 };
@@ -61,7 +62,7 @@ describe('permanently failed servers', () => {
     expect(simulation.liveness?.verdict).toBe('recovered');
   });
 
-  test('change nothing before the faults stop', () => {
+  ciTest('change nothing before the faults stop', () => {
     const events = (lost: readonly number[]): string => {
       const simulation = simulated(lost);
       while (simulation.nowUs < 3_990_000) simulation.runTo(simulation.position + 1);

@@ -6,22 +6,29 @@ import { build } from 'esbuild';
 import { copyProject, RELEASES } from './project.ts';
 import { upgradePeer } from '../../sim/peer/deprecated.ts';
 import { raft, scenarios } from '../../index.ts';
+import { ciTest } from '../tiered-test.ts';
+import { leading } from '../tier.ts';
 
-test.each(RELEASES)('a program written against %s prints what it printed then', async (release) => {
-  const folder = copyProject(release);
-  const outfile = join(folder, 'main.js');
-  await build({
-    entryPoints: [join(folder, 'main.ts')],
-    outfile,
-    bundle: true,
-    format: 'esm',
-    packages: 'external',
-  });
-  const printed = execFileSync(process.execPath, [outfile], { encoding: 'utf8' });
-  expect(printed).toBe(readFileSync(join(folder, 'expected.txt'), 'utf8'));
-});
+const NEWEST_FIRST = leading(RELEASES.toReversed(), 1);
 
-test('members of cb26ade that have changed since give what they gave then', () => {
+test.each(NEWEST_FIRST)(
+  'a program written against %s prints what it printed then',
+  async (release) => {
+    const folder = copyProject(release);
+    const outfile = join(folder, 'main.js');
+    await build({
+      entryPoints: [join(folder, 'main.ts')],
+      outfile,
+      bundle: true,
+      format: 'esm',
+      packages: 'external',
+    });
+    const printed = execFileSync(process.execPath, [outfile], { encoding: 'utf8' });
+    expect(printed).toBe(readFileSync(join(folder, 'expected.txt'), 'utf8'));
+  },
+);
+
+ciTest('members of cb26ade that have changed since give what they gave then', () => {
   const folder = copyProject('cb26ade');
   const printed = execFileSync(process.execPath, [join(folder, 'members.mjs')], {
     encoding: 'utf8',

@@ -7,26 +7,27 @@ import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { sized } from '../tier.ts';
 import { alarmsInAdaptive2, alarmsUnder } from './alarms.ts';
 import { wrapped, WRAPPERS } from './wrappers.ts';
+import { ciTest } from '../tiered-test.ts';
 
 const NAMES = WRAPPERS.map(({ name }) => name);
 
 test.each(NAMES)('the correct Rafts raise no alarm with %s', (name) => {
-  const seeds = sized({ check: 4, ci: 8, nightly: 2_000 });
+  const seeds = sized({ check: 2, ci: 8, nightly: 2_000 });
   expect(alarmsUnder([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
 });
 
-test.each(NAMES)('the correct Rafts raise no alarm with %s in adaptive-2', (name) => {
-  const seeds = sized({ check: 1, ci: 2, nightly: 2_000 });
+ciTest.each(NAMES)('the correct Rafts raise no alarm with %s in adaptive-2', (name) => {
+  const seeds = sized({ check: 2, nightly: 2_000 });
   expect(alarmsInAdaptive2([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
 });
 
-const PAIRS = Array.from({ length: sized({ check: 4, ci: 8, nightly: 200 }) }, (_, low) => {
+const PAIRS = Array.from({ length: sized({ check: 8, nightly: 200 }) }, (_, low) => {
   const [one, other] = new Sequence({ high: 0, low }, 'wrappers').shuffle(NAMES);
   return [one!, other!, 100_001 + 250 * low] as const;
 });
 
-test.each(PAIRS)('the correct Rafts raise no alarm with %s and %s', (one, other, first) => {
-  expect(alarmsUnder([one, other], first, sized({ check: 4, ci: 10, nightly: 250 }))).toEqual([]);
+ciTest.each(PAIRS)('the correct Rafts raise no alarm with %s and %s', (one, other, first) => {
+  expect(alarmsUnder([one, other], first, sized({ check: 10, nightly: 250 }))).toEqual([]);
 });
 
 test('a removed server that campaigns may delay the change that adds it again', () => {

@@ -17,6 +17,7 @@ import {
   stoppingWhenRemoved,
   storingCommit,
 } from './designs.ts';
+import { ciTest } from '../tiered-test.ts';
 
 const modern = modernRaft as unknown as AnyPeer;
 
@@ -163,7 +164,7 @@ describe('without the declaration', () => {
   });
 });
 
-test('a forwarded proposal completes where it was made, and later reads must reflect it', () => {
+ciTest('a forwarded proposal completes where it was made, and later reads must reflect it', () => {
   const stale = layered(forwarding(), {
     initial: {},
     onInput(turn, input) {

@@ -7,6 +7,7 @@ import { resolveSubject } from '../../scenarios/resolve-subject.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { sized } from '../tier.ts';
+import { ciTest } from '../tiered-test.ts';
 
 const half = (voters) => Math.ceil(voters / 2);
 const two = (voters) => Math.min(2, half(voters));
@@ -33,7 +34,7 @@ function firstViolation(given, servers, seeds) {
   return null;
 }
 
-test.each([
+ciTest.each([
   ['half', 4, half],
   ['two', 5, two],
   ['all but one', 5, allButOne],
@@ -88,7 +89,7 @@ test('conformance skips only the cases whose cluster has other quorums', () => {
   expect(caseOf(peer, 'less than a majority commits nothing').expected).toBe('passes');
 });
 
-test('a Raft that keeps two voters passes if it says so, and is told to if not', () => {
+ciTest('a Raft that keeps two voters passes if it says so, and is told to if not', () => {
   const keepsTwo = {
     ...modernRaft,
     step: (config, state, input) =>

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { holm, mannWhitney, varghaDelaney } from './statistics.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const few = fc.array(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 6 });
 
@@ -76,7 +77,7 @@ describe('the Mann-Whitney test', () => {
     expect(mannWhitney(same, same)).toBe(1);
   });
 
-  test('approximates the exact value closely', () => {
+  ciTest('approximates the exact value closely', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 500 }), { minLength: 30, maxLength: 30 }),

@@ -76,7 +76,7 @@ describe('a trial', () => {
     }
   });
 
-  test('is deterministic, and differs between repetitions', () => {
+  ciTest('is deterministic, and differs between repetitions', () => {
     const all = [0, 1, 2, 3].map((repetition) =>
       runTrial(doubleVote, brief, conditions, { oracles: 'all', repetition }),
     );

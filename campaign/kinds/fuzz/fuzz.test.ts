@@ -143,7 +143,7 @@ describe('a campaign', () => {
     },
   );
 
-  test.each([1, 100])(
+  ciTest.each([1, 100])(
     'gives the same result in batches, up to %d failures',
     async (maxFailures) => {
       // The first failure comes after the batches have grown.
@@ -177,7 +177,7 @@ describe('a campaign', () => {
     },
   );
 
-  test('stops after its first failure, and covers all earlier seeds', async () => {
+  ciTest('stops after its first failure, and covers all earlier seeds', async () => {
     const scenario = short('bug-double-vote');
     const outcome = await campaign({ scenario, spec: spec(1n, 400n), jobs: 3 });
     expect(outcome.endedBy).toBe('failures');
@@ -236,7 +236,7 @@ describe('a campaign', () => {
     expect(found.map(({ identity }) => identity)).toContain(counted[0]!.identity);
   });
 
-  test('distinguishes repeated failure kinds from new ones', async () => {
+  ciTest('distinguishes repeated failure kinds from new ones', async () => {
     const outcome = await campaign({
       scenario: short('bug-double-vote'),
       spec: spec(1n, 60n),
@@ -301,7 +301,7 @@ describe('a campaign', () => {
     expect(outcome.totals.violations).toBe(1);
   });
 
-  test('detects a failure that does not reproduce', async () => {
+  ciTest('detects a failure that does not reproduce', async () => {
     const scenario = short('bug-double-vote');
     const request = spec(1n, 40n);
     const workers = localWorkers(scenario, request);
@@ -355,7 +355,7 @@ describe('what a campaign has not tested', () => {
     expect(gaps.plantedBugMissed).toBe(false);
   });
 
-  test('is limited to what the scenario enables', async () => {
+  ciTest('is limited to what the scenario enables', async () => {
     const scenario = scenarioNamed('calm')!;
     const { totals } = await campaign({ scenario, spec: spec(1n, 4n) });
     expect(findGaps(scenario, totals)).toEqual({

@@ -23,7 +23,7 @@ const AT_ONCE = 'learner-campaigns';
 test.each(
   leading(
     PLANTED_BUGS.filter(({ name }) => name !== AT_ONCE),
-    11,
+    2,
     20,
   ),
 )('$name is bad, and the Raft without it good', ({ name, peer }) => {

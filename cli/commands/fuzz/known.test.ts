@@ -65,7 +65,7 @@ nightlyTest('merged shards count the same known failures as one campaign', async
   expect(merged.code).toBe(0);
 });
 
-test('a known failure that no longer fails is reported and skipped', async () => {
+ciTest('a known failure that no longer fails is reported and skipped', async () => {
   const fixed = join(folder, 'fixed');
   mkdirSync(fixed);
   const file = JSON.parse(readFileSync(join(found, files[0]!), 'utf8'));
@@ -75,7 +75,7 @@ test('a known failure that no longer fails is reported and skipped', async () =>
   expect(code).toBe(1);
 });
 
-test('a file of an older release covers the runs that a newer check stops earlier', async () => {
+ciTest('a file of an older release covers the runs that a newer check stops earlier', async () => {
   const old = 'scenarios/regressions/figure-8.json';
   const args = ['--scenario', 'bug-commit-by-counting', '--seeds', '1..4', '--known', old];
   const { out } = await run('fuzz', ...args, '--no-shrink', '--failures', join(folder, 'old'));

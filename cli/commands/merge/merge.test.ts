@@ -27,7 +27,7 @@ test('a missing shard is named', async () => {
   expect(code).toBe(1);
 });
 
-test('the report matches that of a single machine', async () => {
+ciTest('the report matches that of a single machine', async () => {
   await part(2);
   const merged = await run('merge', results, '--no-shrink');
   const failures = join(folder, 'failures');
@@ -62,7 +62,7 @@ test('rerunning a finished shard runs its seeds again', async () => {
   expect(code).toBe(1);
 });
 
-test('a stored failure that does not reproduce is a divergence (exit code 4)', async () => {
+ciTest('a stored failure that does not reproduce is a divergence (exit code 4)', async () => {
   const other = temporaryFolder();
   await run(...'fuzz --scenario calm --seeds 1..1 --servers 3 --results'.split(' '), other);
   const failure = { seed: '1', property: 'Vote Once', kind: 'local' };

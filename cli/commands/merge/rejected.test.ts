@@ -7,7 +7,7 @@ import { edit } from '../../../test/journals.ts';
 import { mutantOf } from '../../../test/mutate.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const MUTANTS = sized({ check: 25, nightly: 2_000 });
 
@@ -63,7 +63,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect([some.code, some.out]).toEqual([6, expect.stringContaining('Missing    shard 2 of 3')]);
   });
 
-  test.each<[name: string, field: string, value: unknown]>([
+  ciTest.each<[name: string, field: string, value: unknown]>([
     ['another version', 'engine.version', '9.9.9'],
     ['another semantics', 'engine.semantics', 99],
     ['another peer', 'peer.code', 'a'.repeat(16)],
@@ -76,7 +76,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(err).toMatch(/, expected .*, as in .*1\.journal/);
   });
 
-  test('a shard of another split is rejected (exit code 3)', async () => {
+  ciTest('a shard of another split is rejected (exit code 3)', async () => {
     const [first] = copiesOf(kind, [1]);
     const other = temporaryFolder();
     await run(...`${command} --shard 4/4 --results ${other}`.split(' '));
@@ -95,7 +95,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(code).toBe(3);
   });
 
-  test('the shards of another kind are rejected (exit code 3)', async () => {
+  ciTest('the shards of another kind are rejected (exit code 3)', async () => {
     const other = KINDS.find((each) => each !== kind)!;
     const [first] = copiesOf(kind, [1]);
     const strange = join(first!, '..', '2.journal');

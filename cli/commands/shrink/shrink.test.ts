@@ -114,7 +114,7 @@ describe('raft-sim shrink', () => {
     expect(readFileSync(file, 'utf8')).toContain('"scenario": "bug-double-vote"');
   });
 
-  test('writes the counterexample as Markdown, but never overwrites a schedule', async () => {
+  ciTest('writes the counterexample as Markdown, but never overwrites a schedule', async () => {
     const file = join(directory, 'told.json');
     const story = join(directory, 'told.md');
     const told = ['shrink', '2', '--scenario', 'canary', '--runs', '300', '--output', file];

@@ -10,6 +10,7 @@ import { ExitCode } from '../../output/exit-codes.ts';
 import { readCommands } from './step.ts';
 import { historyFile, appendHistory, MAX_HISTORY_LINES, readHistory } from './history.ts';
 import { leading } from '../../../test/tier.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 test('is stored in the standard location of the platform', () => {
   const home = { HOME: '/home/ann' };
@@ -42,7 +43,7 @@ test('an unwritable location does not end the session', () => {
   expect(readHistory(path)).toEqual([]);
 });
 
-test.each(leading([true, false], 1))(
+ciTest.each(leading([true, false], 1))(
   'is written only in interactive sessions: %s',
   async (isPerson) => {
     const history = join(temporaryFolder(), 'step-history');

@@ -34,7 +34,7 @@ function answer(lines: readonly string[]): string[] {
 }
 
 describe('navigation', () => {
-  test('moves forwards, backwards and to given positions', async () => {
+  ciTest('moves forwards, backwards and to given positions', async () => {
     expect(answer(await stepped(['n']))[0]).toContain('#0');
     expect(answer(await stepped(['n 3', 'b 2']))).toEqual([
       '   back to before #1',
@@ -250,7 +250,7 @@ describe('branching', () => {
 });
 
 describe('invalid commands', () => {
-  test.each([
+  ciTest.each([
     ['bogus', "line 1: Unknown command 'bogus'"],
     ['n x', "line 1: next: found 'x', expected a number of events"],
     ['g 99999', 'line 1: goto: found 99999, expected an event from #0 to #1493'],

@@ -9,6 +9,7 @@ import { sized } from '../../../test/tier.ts';
 import { OpenFiles } from '../../files/open-files.ts';
 import { Volume } from '../../files/volume.ts';
 import { evaluator, type Settings } from '../testing.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 /**
  * Both sides run this text. Node would reuse the number of a closed descriptor for another file of the
@@ -186,14 +187,18 @@ const INVALID = [
       expect(JSON.parse(found)).toEqual(expected);
     }
 
-    test('returns what Node returns for random calls', async () => {
-      const folder = temporaryFolder();
-      const sequences = fc.array(calls, { maxLength: 40, size: 'max' });
-      await fc.assert(
-        fc.asyncProperty(sequences, (sequence) => compare(folder, sequence)),
-        { seed: 1, numRuns: sized({ check: 15, ci: 80, nightly: 5_000 }) },
-      );
-    }, 600_000);
+    ciTest(
+      'returns what Node returns for random calls',
+      async () => {
+        const folder = temporaryFolder();
+        const sequences = fc.array(calls, { maxLength: 40, size: 'max' });
+        await fc.assert(
+          fc.asyncProperty(sequences, (sequence) => compare(folder, sequence)),
+          { seed: 1, numRuns: sized({ check: 15, ci: 80, nightly: 5_000 }) },
+        );
+      },
+      600_000,
+    );
 
     test('rejects the arguments that Node rejects', async () => {
       expect.hasAssertions();

@@ -96,7 +96,7 @@ describe('a run replayed from the header takes the same steps', () => {
     expect(verifyTrace(trace, peer, trace.header.schedule)).toBeNull();
   });
 
-  test('except with another peer, where the first differing event is reported', () => {
+  ciTest('except with another peer, where the first differing event is reported', () => {
     const trace = parseTrace(TEXT, 'run.jsonl');
     const difference = verifyTrace(trace, raft, trace.header.schedule)!;
     expect(difference.event).toBeGreaterThan(10);

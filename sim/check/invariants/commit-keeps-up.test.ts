@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../../api/cluster/index.ts';
 import { createModernRaftPeer } from '../../../raft/index.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 /** A leader that counts its followers only in the steps for which `counts` returns true. */
 function counting(counts) {
@@ -36,7 +37,7 @@ function behindByOne(peer) {
 
 const onlyAtEnd = counting((state, { message }) => message?.matchIndex === state.log.lastIndex);
 
-test('a leader that commits only its last entry fails in the third round', () => {
+ciTest('a leader that commits only its last entry fails in the third round', () => {
   const cluster = behindByOne(onlyAtEnd);
   cluster.heartbeat(1, 2);
   expect(() => cluster.heartbeat(1)).toThrow(

@@ -20,6 +20,7 @@ import { commitDurability, commitOwnTerm } from './commit.ts';
 import { electedByMajority, electionRestriction } from './election.ts';
 import { oneChangeAtATime } from './membership.ts';
 import { CHECKS_VERSION } from './rules.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 describe('Commit Own Term', () => {
   /** n1 wrote entry 1 in term 1 and leads term 3. `holders` got the entry in term `got`. */
@@ -146,12 +147,12 @@ describe('Leader Heeded', () => {
     cluster.timeout(2);
   }
 
-  test('breaks after three ignored messages', () => {
+  ciTest('breaks after three ignored messages', () => {
     expect(() => contest(stubborn, 2)).not.toThrow();
     expect(() => contest(stubborn, 3)).toThrow('ignored 3 messages in a row from n1');
   });
 
-  test('names the step that ignored the last of them', () => {
+  ciTest('names the step that ignored the last of them', () => {
     const cluster = new Cluster(stubborn, { raft: { noopOnElection: false } });
     expect(() => contest(stubborn, 3, cluster)).toThrow('Leader Heeded');
     const recording = new Recording(stubborn, cluster.schedule());
@@ -177,7 +178,7 @@ describe('Leader Heeded', () => {
     expect(() => contest(polling as Peer, 6)).not.toThrow();
   });
 
-  test.each([
+  ciTest.each([
     ['timers', stubborn as Peer],
     ['ticks', withTicks(stubborn as unknown as AnyPeer) as Peer],
   ])('the default scenario finds it in a Raft with %s', (_, peer) => {

@@ -1,5 +1,5 @@
 /** A leader that searches a long log slowly is excused, and one that never finds its end is not. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { ASYNC_CLASS, hostEdited, runSeeds } from '../../../host/class/testing.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
@@ -19,7 +19,7 @@ async function runWith(nextIndex) {
   return runSeeds(peer, 29, 29, 'adaptive-2')[0];
 }
 
-test('a leader may step back by one index per heartbeat', async () => {
+ciTest('a leader may step back by one index per heartbeat', async () => {
   const { violation, recovery } = await runWith('Math.max(match + 1, prevLogIndex)');
   expect(violation).toBeNull();
   expect(recovery).toBe('legitimately stuck');

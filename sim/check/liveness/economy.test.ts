@@ -52,7 +52,7 @@ ciTest.each([
   });
 });
 
-test('is enabled by the peer or the run, and is not an end-to-end check', () => {
+ciTest('is enabled by the peer or the run, and is not an end-to-end check', () => {
   const silent = { ...hastyHeartbeats, rules: [] };
   expect(runSchedule(silent, calm()).violation).toBeNull();
   expect(runSchedule(hastyHeartbeats, calm({ checks: 'end-to-end' })).violation).toBeNull();

@@ -25,7 +25,7 @@ function restarted(config: Partial<SimulationConfig>): RunResult {
   return runSchedule(raft, { scenario: 'test', seed, config: { ...SHORT, ...config }, faults });
 }
 
-test('a leader that sends no heartbeats loses its leadership', () => {
+ciTest('a leader that sends no heartbeats loses its leadership', () => {
   const silent: typeof raft = {
     ...raft,
     step(config, before, input) {

@@ -151,7 +151,7 @@ test.each(leading(LAPSES, 3))('%s: a Raft that %s', (code, _, peer) => {
   );
 });
 
-test('a Raft that keeps the promise passes all episodes', () => {
+ciTest('a Raft that keeps the promise passes all episodes', () => {
   const count = sized({ check: 2, ci: 40, nightly: 2_000 });
   for (const peer of [PROMPT, READING].map(withClients)) {
     for (const schedule of calmRuns(peer, count, peer.inputs!.length + 2)) {
