@@ -3,6 +3,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
+import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
@@ -31,7 +32,7 @@ import { decodeGob, GOB_SNAPSHOTS } from './gob.ts';
 import { loadGo } from './solution.ts';
 import { readSources } from './sources.ts';
 import { OURS, stage } from './stage.ts';
-import { describeWithGo, useEmptyCache } from './testing/go.ts';
+import { describeWithGo, GO_ENVIRONMENT, useEmptyCache } from './testing/go.ts';
 import { MISTAKES, writeSolution } from './testing/solution.ts';
 
 /** The first build compiles Go's library. */
@@ -357,6 +358,22 @@ describeWithGo('a solution in Go', () => {
     expect(err).toContain('Did you mean 3A?');
     expect(code).toBe(2);
   });
+
+  nightlyTest(
+    'in a project without the package, the command that save prints replays the saved run',
+    async () => {
+      const cwd = temporaryFolder();
+      const peer = ['--peer', writeSolution(cwd, MISTAKES['applies from separate goroutines'])];
+      const raftSim = (...args) => runProgramAlone(args, { cwd, env: GO_ENVIRONMENT });
+      await raftSim('fuzz', ...peer, '--no-shrink', '--failures', 'found');
+      const file = readdirSync(join(cwd, 'found')).find((name) => name.endsWith('.json'));
+      const saved = await raftSim('save', `found/${file}`, '--as', 'out-of-order', ...peer);
+      const [, words] = /^ +Run +.*? (fuzz .*)$/m.exec(saved.out);
+      const { code, out } = await raftSim(...words.split(' '));
+      expect([code, out]).toEqual([1, expect.stringMatching(/Apply Order[^]*Saved +1 regression/)]);
+    },
+    BUILD_MS,
+  );
 
   nightlyTest(
     'a failure file names the compiler, and still fails after a print is added',

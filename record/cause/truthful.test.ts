@@ -1,6 +1,7 @@
 /** A diagnosis says only what the run shows. */
 import { expect, test } from '@jest/globals';
 import type { AnyInput, Peer } from '../../contract/peer.ts';
+import { halfQuorum } from '../../scenarios/bugs/elections.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { contractViolation } from '../../sim/check/contract.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
@@ -32,6 +33,19 @@ test('a disabled check gives no cause', () => {
     conflictOf(new Recording(peer, { ...schedule, config: { ...schedule.config, without } }))!;
   expect(conflict([]).misstep).toMatchObject({ node: 3, rule: 'Raft §5.2' });
   expect(conflict(['Vote Once'])).toMatchObject({ misstep: null });
+});
+
+test('a majority is not counted from votes that the adapter cannot read', () => {
+  // n1 takes office with one vote of another server, of five.
+  const decisions = [timeout(1), deliver('RequestVote', 1, 2), deliver('RequestVoteReply', 2, 1)];
+  const schedule = decided(decisions);
+  const config = { ...schedule.config, peers: 5, checks: 'end-to-end' } as const;
+  const kinds = (given: Peer) => {
+    const steps = new Steps(new Recording(given, { ...schedule, config }));
+    return steps.all.flatMap((step) => findDeviation(steps, step)?.kind ?? []);
+  };
+  expect(kinds(halfQuorum)).toEqual(['led-without-majority']);
+  expect(kinds({ ...halfQuorum, adapterTraits: { hidden: { votes: 'unreadable' } } })).toEqual([]);
 });
 
 /** Marks its views as those of an adapter that cannot read the log. */

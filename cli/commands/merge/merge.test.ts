@@ -1,6 +1,6 @@
 /** What merge prints. campaign/journal/merge.test.ts tests the merging itself. */
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { edit } from '../../../test/journals.ts';
@@ -53,6 +53,17 @@ ciTest('no stored file changes, and the printed files hold what was printed', as
   const [, shrunk] = / replay (\S+\.shrunk\S+)/.exec(out)!;
   expect(files).not.toContain(shrunk);
   expect((await run('replay', shrunk!)).code).toBe(1);
+});
+
+test('a folder that cannot be listed is an error, because its files might be overwritten', async () => {
+  const stored = temporaryFolder();
+  await run(...'fuzz --scenario calm --seeds 1..1 --servers 3 --results'.split(' '), stored);
+  const [result] = findResults([stored]);
+  expect((await run('merge', result)).code).toBe(0);
+  // Permissions do not stop root, but a link to itself does.
+  symlinkSync('.shrunk', join(dirname(result), '.shrunk'));
+  const { code, err } = await run('merge', result);
+  expect([code, err]).toEqual([2, expect.stringMatching(/E_USAGE[^]*\.shrunk/)]);
 });
 
 test('rerunning a finished shard runs its seeds again', async () => {
