@@ -8,6 +8,10 @@ import { temporaryFolder } from '../temporary-folder.ts';
 /** The folder of the tarball. All test files share it, and it is removed after the last. */
 const PACKED = join(PACKAGE, 'packed');
 
+/** A user's shell has these variables too. npm and Go need them behind a proxy with its own certificate. */
+const OF_THE_MACHINE =
+  /^(?:PATH|HOME|TMPDIR|NODE_EXTRA_CA_CERTS|SSL_CERT_(?:FILE|DIR)|GOPROXY|(?:HTTPS?|NO)_PROXY)$/i;
+
 /** A folder in which the package is installed. */
 export class User {
   readonly folder: string;
@@ -18,8 +22,8 @@ export class User {
 
   /** Runs a shell command without the environment variables of the enclosing npm and Jest. */
   run(command: string, cwd = this.folder): SpawnSyncReturns<string> {
-    const { PATH, HOME, TMPDIR } = process.env;
-    const env = { PATH, HOME, TMPDIR, NO_COLOR: '1' };
+    const kept = Object.entries(process.env).filter(([name]) => OF_THE_MACHINE.test(name));
+    const env = { ...Object.fromEntries(kept), NO_COLOR: '1' };
     const maxBuffer = 64 * 1024 * 1024;
     return spawnSync(command, { cwd, env, shell: true, encoding: 'utf8', maxBuffer });
   }
