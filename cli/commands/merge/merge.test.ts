@@ -55,7 +55,7 @@ ciTest('no stored file changes, and the printed files hold what was printed', as
   expect((await run('replay', shrunk!)).code).toBe(1);
 });
 
-test('a folder that cannot be listed is an error, because its files might be overwritten', async () => {
+ciTest('a folder that cannot be listed is an error, so that its files are kept', async () => {
   const stored = temporaryFolder();
   await run(...'fuzz --scenario calm --seeds 1..1 --servers 3 --results'.split(' '), stored);
   const [result] = findResults([stored]);
@@ -67,9 +67,9 @@ test('a folder that cannot be listed is an error, because its files might be ove
 });
 
 test('rerunning a finished shard runs its seeds again', async () => {
-  const { code, out, err } = await part(2);
+  const { code, out, err } = await part(3);
   expect(err).toContain('again from its first seed');
-  expect(out).toContain('seeds 11..20 (shard 2 of 3): 10 runs');
+  expect(out).toContain('seeds 21..30 (shard 3 of 3): 10 runs');
   expect(code).toBe(1);
 });
 
