@@ -154,7 +154,8 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
       const effects = (healed < 0 ? events : events.slice(0, healed)).flatMap((e) => e.effects);
       return effects.filter(({ type }) => type === 'apply').length >= 3;
     });
-    expect(committing.length).toBeGreaterThan(0.6 * walks.length);
+    // With 1.1.2 about half of all macro walks commit, so a sample of twenty needs a lower bound.
+    expect(committing.length).toBeGreaterThan((IS_DEBIAN ? 0.4 : 0.6) * walks.length);
   });
 
   test('logging does not change the order in which many reads are answered', () => {
