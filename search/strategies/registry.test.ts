@@ -31,7 +31,6 @@ import { raft } from '../../raft/index.ts';
 import { allExports, exportNamed, registerExport } from '../../record/exports/index.ts';
 import { Recording } from '../../record/recording.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 
 interface NewestFirstPlan extends WalkerPlan {
   readonly kind: 'newest-first';
@@ -124,7 +123,7 @@ describe('a custom strategy', () => {
     expect(expected).toContain('uniform');
   });
 
-  ciTest('can be fuzzed, recorded and replayed with the same steps', () => {
+  test('can be fuzzed, recorded and replayed with the same steps', () => {
     registerWalker<NewestFirstPlan>('newest-first', (plan, dice) => new NewestFirst(plan, dice));
     registerStrategy(newestFirst);
     expect(allStrategies().at(-1)).toBe(newestFirst);
@@ -144,7 +143,7 @@ describe('a custom strategy', () => {
     expect(commits).toBeGreaterThan(100);
   });
 
-  ciTest('finds a planted bug, as part of a scenario, and the failure can be shrunk', () => {
+  test('finds a planted bug, as part of a scenario, and the failure can be shrunk', () => {
     const scenario = scenarioNamed('canary@newest-first')!;
     const seed = Array.from({ length: 2000 }, (_, low) => ({ high: 0, low })).find(
       (each) =>
