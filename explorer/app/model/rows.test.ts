@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ROW, Rows, findFolds, topToShow } from './rows.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
 
 const folds = [
   { before: 2, gapUs: 50_000 },
@@ -46,7 +45,7 @@ describe('rows', () => {
     expect(rows.eventAt(-5)).toBe(0);
   });
 
-  ciTest('converts between events and rows in both directions, for any folds', () => {
+  test('converts between events and rows in both directions, for any folds', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: 40 })), (places) => {
         const sorted = places.sort((a, b) => a - b).map((before) => ({ before, gapUs: 1 }));
