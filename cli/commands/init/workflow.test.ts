@@ -52,6 +52,12 @@ test('for a subfolder, it is at the root and works in that folder', async () => 
   expect(read(WORKFLOW)).toContain(' path: packages/raft/failures\n');
 });
 
+test('the campaigns run even if the type check or a test has failed', async () => {
+  const { read } = await initIn('class', '.');
+  const campaigns = stepsOf(read(WORKFLOW)).filter(({ command }) => command.includes('simulate'));
+  expect(campaigns.map(({ condition }) => condition)).toEqual(Array(3).fill('${{ !cancelled() }}'));
+});
+
 test('it first installs the enclosing projects, each with its package manager', async () => {
   const locks = { 'package-lock.json': '', 'a/b/yarn.lock': '' };
   const { read } = await initIn('pure', 'a/b/#1: c', locks);

@@ -38,7 +38,11 @@ export function workflowOf(
     enclosing.length === 0
       ? installIn(project)
       : `if [ -f ${lockFile} ]; then ${installIn(project)}; fi`;
-  const commands = [...enclosing, install, ...scripts.map((script) => `${name} run ${script}`)];
+  // A failed test must not skip the campaigns, which annotate the source and write the job's summary.
+  const checks = scripts.map(
+    (script, i) => `${name} run ${script}${i === 0 ? '' : '\n        if: ${{ !cancelled() }}'}`,
+  );
+  const commands = [...enclosing, install, ...checks];
   const defaults = `
     defaults:
       run:
