@@ -49,9 +49,19 @@ async function failureOfWorkflow(clone: User, only = /^/) {
   return null;
 }
 
+/** The user's own code is compiled with the generated options as soon as an adapter imports it. */
+const ORDINARY_TYPESCRIPT = `
+import { Entry } from './raft';
+export enum Role { Follower, Leader }
+export class Log {
+  constructor(private readonly entries: Entry[]) {}
+  first(): Entry { return this.entries[0]; }
+}`;
+
 test('in a subfolder of a project, it passes, and then points at a bug in the store', async () => {
   const files = { 'package.json': '{ "private": true }', '.gitignore': 'node_modules\n' };
   const clone = await cloneAfter(setUpIn('docs/tutorial.md', 'class'), 'packages/raft', files);
+  writeFileSync(join(clone.folder, 'packages/raft/log.ts'), ORDINARY_TYPESCRIPT);
   expect(await failureOfWorkflow(clone)).toBeNull();
 
   // A write of unknown outcome is reported as refused, which the property test seldom notices.
