@@ -102,6 +102,12 @@ function checkReporter(text: string): void {
   if (file !== null) outputFile(OPTION)(file);
 }
 
+/** The files that `choices` name. */
+export function reportFiles(choices: readonly ReporterChoice[] = []): string[] {
+  const files = choices.map((choice) => (typeof choice === 'string' ? split(choice).file : null));
+  return files.filter((file): file is string => !isPrinted(file));
+}
+
 function isPrinted(file: string | null): boolean {
   return file === null || file === STDOUT;
 }

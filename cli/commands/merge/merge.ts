@@ -28,15 +28,15 @@ import { transpileExport } from '../../../project/config/load-peer.ts';
 import { currentSetup, useSetup } from '../../../project/config/under-test.ts';
 import { LAB, LabMissing, unlessLabMissing } from '../../../project/extension/lab.ts';
 import { keepingFiles } from '../../../project/files/artefact.ts';
-import { printable, RaftSimError } from '../../../lib/errors.ts';
+import { describeSystemError, printable, RaftSimError } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { fillHelp } from '../../output/help.ts';
-import { outputDirectory, outputFile } from '../../options/output.ts';
+import { outputDirectory, outputFile, requireOther } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
 import { describeMissingShards } from '../../output/campaign.ts';
 import { toPages } from '../../output/page-code.ts';
-import { reporterOption, Reporters } from '../../options/reporters.ts';
+import { reporterOption, Reporters, reportFiles } from '../../options/reporters.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, invocation, plural, shellQuote } from '../../output/format.ts';
@@ -139,6 +139,7 @@ export function addMergeCommand(
     .addHelpText('after', HELP)
     .action(async (results: readonly string[], flags: MergeFlags, command: Command) => {
       const all = findResults(results);
+      rejectOverwriting(all, flags);
       try {
         const files =
           flags.campaign === undefined ? all : await selectCampaign(all, flags.campaign);
@@ -164,6 +165,16 @@ export function addMergeCommand(
     });
 }
 
+/** Throws RaftSimError E_USAGE if an option would write over one of `results`. */
+function rejectOverwriting(results: readonly string[], { html, json, reporter }: MergeFlags): void {
+  const outputs = { '--html': [html], '--json': [json], '--reporter': reportFiles(reporter) };
+  for (const [option, files] of Object.entries(outputs)) {
+    for (const file of files) {
+      if (file !== undefined) requireOther(option, file, results, 'another file than a result');
+    }
+  }
+}
+
 /** The files of failures that the shards have stored. The version that wrote them may still need them. */
 function schedulesBeside(results: readonly string[]): readonly string[] {
   const folders = [...new Set(results.map((path) => dirname(path)))];
@@ -177,7 +188,8 @@ function schedulesBeside(results: readonly string[]): readonly string[] {
       } catch (error) {
         // Most results have no folder of shrunk schedules. A missing result is reported when it is read.
         if (/^(?:ENOENT|ENOTDIR)$/.test((error as NodeJS.ErrnoException).code ?? '')) return [];
-        throw usage('merge', folder, 'a folder that can be listed, so that its files are kept');
+        const found = `${folder}: ${describeSystemError(error)}`;
+        throw usage('merge', found, 'a folder that can be listed, so that its files are kept');
       }
     });
 }

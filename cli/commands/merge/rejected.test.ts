@@ -130,6 +130,19 @@ test('options of other kinds are rejected (exit code 2)', async () => {
   expect(code).toBe(2);
 });
 
+test.each([
+  ['fuzz', '--reporter=json='],
+  ['lab', '--reporter=console='],
+  ['coverage', '--html='],
+  ['bugs', '--json='],
+])('a report on %s does not replace a result: %s (exit code 2)', async (kind, option) => {
+  const paths = copiesOf(kind);
+  const before = readFileSync(paths[1]!, 'utf8');
+  const { code } = await run('merge', join(paths[0]!, '..'), option + paths[1]!);
+  expect(readFileSync(paths[1]!, 'utf8')).toBe(before);
+  expect(code).toBe(2);
+});
+
 describe('results of several campaigns', () => {
   /** Shards 1 to 3 of the current code, and shard 1 of other code. */
   function mixed(): string {
