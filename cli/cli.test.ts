@@ -60,7 +60,7 @@ describe('raft-sim fuzz', () => {
     expect(tables.filter((line) => line.length > 80)).toEqual([]);
   });
 
-  ciTest(
+  nightlyTest(
     'finds the canary (exit code 1), with the same output for one and two workers',
     async () => {
       const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--servers', '3..5'];
@@ -104,26 +104,29 @@ describe('raft-sim fuzz', () => {
     expect(code).toBe(1);
   });
 
-  ciTest('stops cleanly when interrupted (exit code 130), with the summary so far', async () => {
-    const child = start([
-      'fuzz',
-      '--time',
-      '10m',
-      '--scenario',
-      'bug-double-vote',
-      '--max-failures',
-      '1000',
-      '--jobs',
-      '1',
-    ]);
-    const outcome = ended(child);
-    await new Promise((seen) => child.stdout.once('data', seen));
-    child.kill('SIGINT');
-    const { code, out } = await outcome;
-    expect(out).toMatch(/seeds 1\.\.[0-9]+: [0-9]+ runs; interrupted/);
-    expect(out).toMatch(/Continue .* fuzz --resume failures\/campaign-[0-9a-f]{16}\.journal$/m);
-    expect(code).toBe(130);
-  });
+  nightlyTest(
+    'stops cleanly when interrupted (exit code 130), with the summary so far',
+    async () => {
+      const child = start([
+        'fuzz',
+        '--time',
+        '10m',
+        '--scenario',
+        'bug-double-vote',
+        '--max-failures',
+        '1000',
+        '--jobs',
+        '1',
+      ]);
+      const outcome = ended(child);
+      await new Promise((seen) => child.stdout.once('data', seen));
+      child.kill('SIGINT');
+      const { code, out } = await outcome;
+      expect(out).toMatch(/seeds 1\.\.[0-9]+: [0-9]+ runs; interrupted/);
+      expect(out).toMatch(/Continue .* fuzz --resume failures\/campaign-[0-9a-f]{16}\.journal$/m);
+      expect(code).toBe(130);
+    },
+  );
 });
 
 describe('raft-sim list', () => {

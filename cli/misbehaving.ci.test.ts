@@ -5,6 +5,7 @@ import { expect, jest, test } from '@jest/globals';
 import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { nightlyTest } from '../test/tiered-test.ts';
+import { leading } from '../test/tier.ts';
 
 jest.setTimeout(300_000);
 
@@ -45,7 +46,7 @@ const PEERS: readonly (readonly [name: string, code: string, exit: number, words
   ],
 ];
 
-test.each(PEERS)('a peer that %s', async (name, code, exit, words) => {
+test.each(leading(PEERS, 4, 4))('a peer that %s', async (name, code, exit, words) => {
   writeFileSync(join(directory, `${name}.mjs`), `import { raft } from 'raft-sim/raft';\n${code}\n`);
   const commands = [['replay', '1', '--scenario', 'calm']];
   if (/^(?:loops|rejects-later)$/.test(name)) commands.push(['lab', 'TestBasicAgree2B']);
@@ -58,7 +59,7 @@ test.each(PEERS)('a peer that %s', async (name, code, exit, words) => {
   }
 });
 
-test.each([
+nightlyTest.each([
   ['without a pause', 'for (;;);', /.*\n.*It is at .*class\.mjs:5:/],
   // Some versions of Node stop the loop between two iterations, outside the peer's code.
   ['over promises that are kept', 'for (;;) await Promise.resolve();', /, expected steps/],
@@ -92,7 +93,7 @@ test('a campaign reports unhandled rejections in its workers', async () => {
   expect(ended).toBe(1);
 });
 
-test.each([
+nightlyTest.each([
   ['hangs', '2s', 'for (;;);', "still busy with 'timer' after 2"],
   [
     'uses up the memory',
@@ -157,7 +158,7 @@ nightlyTest('a peer that is slow is not interrupted', async () => {
   expect(ended).toBe(0);
 });
 
-test.each([
+nightlyTest.each([
   ['as it starts', 'true', ['replay', '1']],
   ['after a restart', 'io.storage.term > 0', ['fuzz', '--seeds', '1..20', '--jobs', '2']],
 ])('a class that hides its use of a missing global %s', async (_, condition, command) => {

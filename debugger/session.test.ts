@@ -138,7 +138,7 @@ function possible(
 }
 
 describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
-  ciTest(
+  nightlyTest(
     'a branch leaves its parent unchanged, shares its history, and replays from a file',
     () => {
       const { recording } = session;

@@ -79,7 +79,7 @@ describe('no module is the main program', () => {
     "typeof module !== 'undefined'",
   ];
 
-  test.each([
+  ciTest.each([
     ['main.cjs', 'exports.value', COMMON_JS],
     ['main.ts', 'export const value', [...COMMON_JS, ...MODULES]],
   ])('%s', async (name, target, guards) => {
@@ -97,7 +97,7 @@ describe('stubs', () => {
     'src/disk.ts': "export const disk = 'real';",
   };
 
-  test.each<[Stubs, string]>([
+  ciTest.each<[Stubs, string]>([
     [{ '../src/disk.ts': './fake.ts' }, 'fake'],
     [{ '../src/disk': false }, 'empty'],
     [{ './disk.js': './fake.ts' }, 'fake'],

@@ -7,7 +7,7 @@ import { runSchedule } from '../sim/run.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { hostRaft } from './host-raft.ts';
 import { leading } from '../test/tier.ts';
-import { ciTest } from '../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 const folder = temporaryFolder();
 
@@ -51,7 +51,7 @@ const BOTH: readonly (readonly [name: string, code: string, words: string])[] = 
 ];
 
 describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
-  ciTest.each(leading(BOTH, 2))('%s', async (name, code, words) => {
+  ciTest.each(leading(BOTH, 2, 6))('%s', async (name, code, words) => {
     const told = await outcome(engine, name.replaceAll(' ', '-'), code);
     expect(told).toContain(words);
     if (!name.includes('text')) expect(told).toMatch(/, at .*\.js:3:\d+$/);
@@ -67,10 +67,13 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
     },
   );
 
-  ciTest.each(['strictEqual({}, 1)', 'rejects(async () => 1)'])('fails assert.%s', async (call) => {
-    const told = await outcome(engine, 'asserts', `require('node:assert').${call};`);
-    expect(told).toMatch(/AssertionError: [^]*, at .*asserts\.js:3:\d+$/);
-  });
+  nightlyTest.each(['strictEqual({}, 1)', 'rejects(async () => 1)'])(
+    'fails assert.%s',
+    async (call) => {
+      const told = await outcome(engine, 'asserts', `require('node:assert').${call};`);
+      expect(told).toMatch(/AssertionError: [^]*, at .*asserts\.js:3:\d+$/);
+    },
+  );
 
   ciTest('reads the clock gets virtual time in UTC', async () => {
     const date = 'new Date(); const at = d.getTime() + d.getHours() + d.getTimezoneOffset()';

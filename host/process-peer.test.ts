@@ -108,7 +108,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(simulation.hash.digest()).toBe(hash);
   });
 
-  ciTest('a double vote is found within a few events', () => {
+  nightlyTest('a double vote is found within a few events', () => {
     const peer = python({ MISTAKE: 'votes-twice' });
     const seeds = Array.from({ length: 200 }, (_, i) => i + 1);
     const failing = seeds.find((low) => runSchedule(peer, drawn('portfolio', low)).violation);

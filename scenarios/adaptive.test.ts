@@ -41,7 +41,7 @@ for (const [name, peer] of BUGS) {
   });
 }
 
-ciTest.each([
+nightlyTest.each([
   [raft.name, raft, sized({ check: 10, ci: 100, nightly: 20_000 })],
   [modernRaft.name, modernRaft, sized({ check: 10, ci: 100, nightly: 20_000 })],
   [guardedRaft.name, guardedRaft, sized({ check: 2, ci: 20, nightly: 2_000 })],

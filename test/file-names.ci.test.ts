@@ -81,7 +81,7 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
     expect(String(replayed)).toMatch(/exit 1\n$/);
   });
 
-  test('an editor stops at a breakpoint in it', async () => {
+  nightlyTest('an editor stops at a breakpoint in it', async () => {
     const editor = new Editor([MAIN]);
     try {
       await editor.open({ run: shrunk(), peer, cwd, at: 0 });

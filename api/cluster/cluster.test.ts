@@ -196,7 +196,7 @@ describe('the peer contract checks', () => {
   });
   let calls = 0;
 
-  test.each<[string, RaftLike]>([
+  ciTest.each<[string, RaftLike]>([
     [
       'does the same again when it is given the same',
       {

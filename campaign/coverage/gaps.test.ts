@@ -84,7 +84,7 @@ describe('the gate', () => {
     ['no crashes', { faults: ['pause', 'partition', 'jump-clock'], adversaries: false }, /crash/],
   ] as const;
 
-  ciTest.each(leading(holes, 1, 1))(
+  nightlyTest.each(leading(holes, 1, 1))(
     'detects a gap: %s',
     (_name, changes, missing) => {
       const holed: Scenario = {

@@ -1,7 +1,7 @@
 /** A guess about the messages and entries of a class is used only if the learning run proves it. */
 import { expect } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   evaluationsOf,
@@ -45,7 +45,7 @@ ciTest('the flag of an envelope does not turn a request into a reply', async () 
   expect(runSeeds(peer, 1, 10).at(-1)!.violation?.property).toBe('Election Restriction');
 });
 
-ciTest.each([
+nightlyTest.each([
   ['of its own term', [GRANTS_ALL], 'Election Restriction'],
   ['at all', [GRANTS_ALL, GRANTS_OLD], 'Leader Completeness'],
 ] as const)('a class that refuses no vote %s still fails', async (_, edits, check) => {

@@ -80,7 +80,7 @@ describe('a correct class passes', () => {
     ],
   ];
 
-  ciTest.each(leading(CORRECT, 2))('%s', async (_, files, edits) => {
+  ciTest.each(leading(CORRECT, 2, 3))('%s', async (_, files, edits) => {
     const results = runs(await hostEdited(folder, files, edits));
     expect(results.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
     expect(results.reduce((sum, each) => sum + each.committed, 0)).toBeGreaterThan(SEEDS);

@@ -146,7 +146,7 @@ describe('a faulty store fails', () => {
     expect(violation?.message).toMatch(/^no write succeeded .* failed with "oops"/);
   });
 
-  ciTest('if it applies a retry twice', async () => {
+  nightlyTest('if it applies a retry twice', async () => {
     const peer = await hostEdited(
       folder,
       SESSION_STORE,
@@ -265,7 +265,7 @@ describe('with deletions', () => {
     expect(check(service, operations).verdict).toBe(verdict);
   });
 
-  ciTest('a correct store passes, and its writes are still found in the log', async () => {
+  nightlyTest('a correct store passes, and its writes are still found in the log', async () => {
     const results = runSeeds(await hostEdited(folder, STORE_CLASS, DELETES, { service }), 1, 4);
     expect(outcomeOf(results)).toBeNull();
     expect(evaluationsOf(results, ACKNOWLEDGED)).toBeGreaterThan(0);

@@ -4,7 +4,7 @@ import { fuzz } from '../../api/fuzz.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   BY_INDEX,
@@ -108,7 +108,7 @@ ciTest('a class that batches commands is told to use `execute`', async () => {
   expect(runSeeds(peer, 1, 3).at(-1)!.violation?.message).toContain('holds a list of commands');
 });
 
-ciTest('a livelock ends the run, and its exchange is named', async () => {
+nightlyTest('a livelock ends the run, and its exchange is named', async () => {
   const retry = `if (success) return this.advanceCommit();
       this.nextIndex.set(to, Math.max(2, this.nextIndex.get(to)!));
       void this.replicate(to);`;

@@ -63,7 +63,7 @@ function outcomes(...commands: string[]): string[] {
 const OLD = ['replace /a old', 'sync /a'];
 
 describe('a power loss', () => {
-  test.each([
+  ciTest.each([
     ['keeps a synced file and its name', OLD, ['/a=old']],
     ['treats fdatasync alike', ['write /a x', 'datasync /a'], ['/a=x']],
     ['keeps a write with O_SYNC', ['osync /a x'], ['/a=x']],

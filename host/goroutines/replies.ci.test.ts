@@ -63,7 +63,7 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
     return new Recording(faulty, fuzz(faulty, RUNS).failures[0]!.schedule);
   }
 
-  test('correct replies pass through crashes and failed writes', () => {
+  nightlyTest('correct replies pass through crashes and failed writes', () => {
     // Nobody takes over if the leader fails permanently.
     const checks = { without: [...without, 'Liveness After Heal'] };
     for (const options of [RUNS, { ...RUNS, runs: 30, scenario: 'adaptive-1' }]) {

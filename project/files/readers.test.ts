@@ -25,6 +25,7 @@ import { isLabRun } from './lab-formats.ts';
 import { parseLabRunFile } from '../../lab/project/lab-run-file.ts';
 import { readSchedule } from './read-schedule.ts';
 import { readTextFile } from './read-text.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const STORED = 'test/compatibility/stored';
 const RUNS = { seed: 1, numRuns: sized({ check: 10, ci: 60, nightly: 5_000 }) };
@@ -147,7 +148,7 @@ describe.each(READERS.map(([name, text, read, list]) => ({ name, text, read, lis
     });
 
     if (list === undefined) return;
-    test('is rejected at the first of very many bad items', () => {
+    ciTest('is rejected at the first of very many bad items', () => {
       const items = Array.from({ length: 50_000 }, () => ({}));
       const error = errorOf(() => readAs(withField(text, list, items)));
       expect([error.code, error.path]).toEqual(['E_SCHEMA', expect.stringContaining(`${list}[0]`)]);

@@ -187,7 +187,7 @@ describe('with a made-up peer', () => {
 
 const outcome = (bug: string, peer: Peer) => replayRegression(fileOfBug(bug), peer).outcome;
 
-test.each(leading(PLANTED_BUGS, 4, 20))(
+test.each(leading(PLANTED_BUGS, 4, 6))(
   '$name fails with the bug and passes without',
   ({ name, peer }) => {
     expect(outcome(name, peer)).toMatch(/^violation/);

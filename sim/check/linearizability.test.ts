@@ -15,7 +15,7 @@ import type { GeneratedSchedule } from '../schedule/schedule.ts';
 import type { Seed } from '../random/choose.ts';
 import { History } from './history.ts';
 import { linearizability } from './invariants/clients.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 4, nightly: 5_000 });
 
@@ -59,7 +59,7 @@ describe.each([
   });
 });
 
-ciTest.each([
+nightlyTest.each([
   ['that do a repeated request again', repeatedRequest],
   ['whose followers answer reads', { ...readAtFollower, service: keyValue }],
 ])('servers %s are detected from their responses alone', (_, peer) => {

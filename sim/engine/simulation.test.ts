@@ -146,7 +146,7 @@ describe('the contract', () => {
     });
   });
 
-  test.each<[string, (step: Step) => Step, RegExp]>([
+  ciTest.each<[string, (step: Step) => Step, RegExp]>([
     [
       'reads the clock',
       (step) => (config, state, input) => {

@@ -10,8 +10,9 @@ import { Recording } from '../../record/recording.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { PACKAGE, runProgramAlone, SOURCES } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { nightlyTest } from '../tiered-test.ts';
 
-test.each([
+nightlyTest.each([
   ['chaos', 6],
   ['connections', 15],
   ['portfolio@macros', 2],

@@ -110,7 +110,7 @@ const SUMMARIES = {
   vitest: new RegExp(`Tests +${ROWS.length} failed \\| 1 passed`),
 };
 
-const TRIED_RUNNERS = leading(Object.keys(RUNNERS), 2, 2);
+const TRIED_RUNNERS = leading(Object.keys(RUNNERS), 1, 1);
 
 test.each(TRIED_RUNNERS)('a saved test passes under %s only after a fix', async (runner) => {
   const folder = join(root, runner);

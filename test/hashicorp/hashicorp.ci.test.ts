@@ -185,7 +185,7 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
     });
   });
 
-  test('a bug that a version should have fixed is not a known failure', () => {
+  nightlyTest('a bug that a version should have fixed is not a known failure', () => {
     const path = fileOf('write-during-transfer');
     // The fork undoes the fix: a transfer ends as soon as TimeoutNow has been answered.
     const wait = '{\n\t\t\t\t\t\t// Wait for up to ElectionTimeout';

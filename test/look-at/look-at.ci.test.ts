@@ -80,21 +80,24 @@ describeWithGo('a lab solution in Go', () => {
   }
 });
 
-test('a server that keeps sending to itself is shown with the line and the message', async () => {
-  const edit: Edit = ['read: () => raft.read(),', "read: () => call(id, { forwarded: 'x' }),"];
-  const forwards: Edit = [
-    'raft.handle(from, request)',
-    "('forwarded' in request ? call(id, request) : raft.handle(from, request))",
-  ];
-  const hosted = await hostEdited(temporaryFolder(), ASYNC_CLASS, [edit, forwards]);
-  const run = drawSeed(hosted, 1, 'adaptive-2');
-  const { violation } = new Recording(run.peer, run.schedule, { strict: false });
-  // The identity of the failure has neither the line nor the message.
-  expect(violation).toMatchObject({
-    code: 'threw',
-    facts: { error: 'Error: it keeps sending messages to itself' },
-  });
-  expect(violation!.place).toBeUndefined();
-  expect(violation!.message).toMatch(/adapter\.ts:21 sends .*forwarded/);
-  expectNear(run, ASYNC_CLASS, forwards);
-});
+nightlyTest(
+  'a server that keeps sending to itself is shown with the line and the message',
+  async () => {
+    const edit: Edit = ['read: () => raft.read(),', "read: () => call(id, { forwarded: 'x' }),"];
+    const forwards: Edit = [
+      'raft.handle(from, request)',
+      "('forwarded' in request ? call(id, request) : raft.handle(from, request))",
+    ];
+    const hosted = await hostEdited(temporaryFolder(), ASYNC_CLASS, [edit, forwards]);
+    const run = drawSeed(hosted, 1, 'adaptive-2');
+    const { violation } = new Recording(run.peer, run.schedule, { strict: false });
+    // The identity of the failure has neither the line nor the message.
+    expect(violation).toMatchObject({
+      code: 'threw',
+      facts: { error: 'Error: it keeps sending messages to itself' },
+    });
+    expect(violation!.place).toBeUndefined();
+    expect(violation!.message).toMatch(/adapter\.ts:21 sends .*forwarded/);
+    expectNear(run, ASYNC_CLASS, forwards);
+  },
+);

@@ -4,14 +4,14 @@ import { raft } from '../../raft/index.ts';
 import { Sequence } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
-import { sized } from '../tier.ts';
+import { leading, sized } from '../tier.ts';
 import { alarmsInAdaptive2, alarmsUnder } from './alarms.ts';
 import { wrapped, WRAPPERS } from './wrappers.ts';
 import { ciTest } from '../tiered-test.ts';
 
 const NAMES = WRAPPERS.map(({ name }) => name);
 
-test.each(NAMES)('the correct Rafts raise no alarm with %s', (name) => {
+test.each(leading(NAMES, 5))('the correct Rafts raise no alarm with %s', (name) => {
   const seeds = sized({ check: 2, ci: 8, nightly: 2_000 });
   expect(alarmsUnder([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
 });

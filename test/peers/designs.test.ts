@@ -53,7 +53,7 @@ test('every design has a variant', () => {
   ]).toEqual(DESIGN_CHOICES);
 });
 
-test.each(CORRECT)('the correct variant with $name raises no alarm', (peer) => {
+ciTest.each(CORRECT)('the correct variant with $name raises no alarm', (peer) => {
   const seeds = sized({ check: 3, ci: 15, nightly: 5_000 });
   expect(alarmsOf([withClients(peer as Peer)], 1, seeds, true)).toEqual([]);
 });

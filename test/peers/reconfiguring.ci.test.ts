@@ -10,6 +10,7 @@ import type { Bootstrap } from '../../sim/schedule/config.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import { sized } from '../tier.ts';
 import { reconfiguring } from './reconfiguring.ts';
+import { nightlyTest } from '../tiered-test.ts';
 
 const SEEDS = sized({ check: 4, nightly: 10_000 });
 
@@ -29,7 +30,7 @@ function allBut(last: number): number[] {
 
 const everybodyVotes = (): undefined => undefined;
 
-test.each<[string, (size: number) => Bootstrap | undefined]>([
+nightlyTest.each<[string, (size: number) => Bootstrap | undefined]>([
   ['a voter becomes a learner', everybodyVotes],
   ['a learner becomes a voter', (last) => ({ voters: allBut(last), learners: [last] })],
   ['a server from outside becomes a voter', (last) => ({ voters: allBut(last), learners: [] })],

@@ -77,7 +77,7 @@ describe('a search of crash points', () => {
     expect(cut.different).toBeGreaterThan(7);
   });
 
-  ciTest('does not count a violation of the base run as a finding', async () => {
+  nightlyTest('does not count a violation of the base run as a finding', async () => {
     const schedule = drawn(scenarioNamed('canary')!, 2, 5);
     const changes = { schedule, maxDecisions: undefined, limit: 10 };
     const result = await search('canary', 2, changes);

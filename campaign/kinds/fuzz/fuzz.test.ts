@@ -236,7 +236,7 @@ describe('a campaign', () => {
     expect(found.map(({ identity }) => identity)).toContain(counted[0]!.identity);
   });
 
-  ciTest('distinguishes repeated failure kinds from new ones', async () => {
+  nightlyTest('distinguishes repeated failure kinds from new ones', async () => {
     const outcome = await campaign({
       scenario: short('bug-double-vote'),
       spec: spec(1n, 60n),

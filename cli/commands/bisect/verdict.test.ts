@@ -24,7 +24,7 @@ test.each(
   leading(
     PLANTED_BUGS.filter(({ name }) => name !== AT_ONCE),
     2,
-    20,
+    6,
   ),
 )('$name is bad, and the Raft without it good', ({ name, peer }) => {
   expect(verdict(name, peer)).toMatch(/^bad/);

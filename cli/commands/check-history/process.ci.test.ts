@@ -21,7 +21,7 @@ test('reads standard input', () => {
   expect([status, stdout]).toEqual([1, expect.stringContaining('lines 5-6')]);
 });
 
-test.each([
+nightlyTest.each([
   ['20,000 keys', () => SHAPES.keys(20_000)],
   [
     'one operation that spans all others',

@@ -6,7 +6,7 @@ import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { nightlyTest } from '../../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
 const POINTS = sized({ check: 15, nightly: 250 });
@@ -25,7 +25,7 @@ describe('raft-sim crash-points', () => {
     expect(code).toBe(0);
   });
 
-  ciTest('shows a failure, whose file replays and shrinks', async () => {
+  nightlyTest('shows a failure, whose file replays and shrinks', async () => {
     const found = await crash(
       '1 --scenario bug-early-ack --servers 3 --decisions 150 --end-to-end',
     );

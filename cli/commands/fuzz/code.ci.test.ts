@@ -39,45 +39,48 @@ async function codeOf(cwd: string, command: string, env = {}): Promise<CodeCover
 describe('a class', () => {
   const FUZZ = 'fuzz --peer peer.ts --scenario adaptive-1 --jobs 1';
 
-  test('with large constants passes, and the summary names the two bugs that never ran', async () => {
-    const cwd = copyOf('examples/class');
-    const lines = replaceIn(join(cwd, 'raft.ts'), {
-      'SNAPSHOT_EVERY = 20;': 'SNAPSHOT_EVERY = 1000;\nconst MAX_BATCH = 256;',
-      'const entries = this.log.slice(prevLogIndex - snapshot.index);': `let entries = this.log.slice(prevLogIndex - snapshot.index);
+  nightlyTest(
+    'with large constants passes, and the summary names the two bugs that never ran',
+    async () => {
+      const cwd = copyOf('examples/class');
+      const lines = replaceIn(join(cwd, 'raft.ts'), {
+        'SNAPSHOT_EVERY = 20;': 'SNAPSHOT_EVERY = 1000;\nconst MAX_BATCH = 256;',
+        'const entries = this.log.slice(prevLogIndex - snapshot.index);': `let entries = this.log.slice(prevLogIndex - snapshot.index);
     const count = entries.length;
     if (count > MAX_BATCH) {
       entries = entries.slice(0, MAX_BATCH);
     }`,
-      'snapshot.index : prevLogIndex + entries.length': 'snapshot.index : prevLogIndex + count',
-      'this.options.machine.restore(snapshot.data);': '',
-      // Our substitute for this module must not count as the user's code.
-      'export class Raft {':
-        "import { EventEmitter } from 'node:events';\nexport class Raft {\n  events = new EventEmitter();",
-    });
-    const lineOf = (text: string): number => lines.findIndex((line) => line.includes(text)) + 1;
-    const seeds = `--seeds 1..${sized({ check: 20, nightly: 200 })}`;
-    const { code, out } = await run(
-      cwd,
-      `${FUZZ} ${seeds} --reporter console --reporter lcov=lcov.info`,
-    );
-    expect(code).toBe(0);
-    const [batch, restore] = [lineOf('count > MAX_BATCH'), lineOf('private restore(')];
-    expect(out).toContain(`raft.ts:${batch} if (count > MAX_BATCH) { (1 line)`);
-    expect(out).toContain(`raft.ts:${restore} restore() (2 lines)`);
-    expect(out).toContain('Unchecked  no run triggered Snapshot Truth');
-    expect(out).not.toContain('Raft situations');
+        'snapshot.index : prevLogIndex + entries.length': 'snapshot.index : prevLogIndex + count',
+        'this.options.machine.restore(snapshot.data);': '',
+        // Our substitute for this module must not count as the user's code.
+        'export class Raft {':
+          "import { EventEmitter } from 'node:events';\nexport class Raft {\n  events = new EventEmitter();",
+      });
+      const lineOf = (text: string): number => lines.findIndex((line) => line.includes(text)) + 1;
+      const seeds = `--seeds 1..${sized({ check: 20, nightly: 200 })}`;
+      const { code, out } = await run(
+        cwd,
+        `${FUZZ} ${seeds} --reporter console --reporter lcov=lcov.info`,
+      );
+      expect(code).toBe(0);
+      const [batch, restore] = [lineOf('count > MAX_BATCH'), lineOf('private restore(')];
+      expect(out).toContain(`raft.ts:${batch} if (count > MAX_BATCH) { (1 line)`);
+      expect(out).toContain(`raft.ts:${restore} restore() (2 lines)`);
+      expect(out).toContain('Unchecked  no run triggered Snapshot Truth');
+      expect(out).not.toContain('Raft situations');
 
-    const lcov = readFileSync(join(cwd, 'lcov.info'), 'utf8').split('\n');
-    expect(lcov.filter((line) => line.startsWith('SF:'))).toEqual(['SF:raft.ts']);
-    const records = [
-      `FN:${restore},restore`,
-      'FNDA:0,restore',
-      `DA:${batch},1`,
-      `DA:${batch + 1},0`,
-    ];
-    expect(lcov).toEqual(expect.arrayContaining(records));
-    expect(lcov).toContain(`LF:${/% of (\d+) lines/.exec(out)![1]}`);
-  });
+      const lcov = readFileSync(join(cwd, 'lcov.info'), 'utf8').split('\n');
+      expect(lcov.filter((line) => line.startsWith('SF:'))).toEqual(['SF:raft.ts']);
+      const records = [
+        `FN:${restore},restore`,
+        'FNDA:0,restore',
+        `DA:${batch},1`,
+        `DA:${batch + 1},0`,
+      ];
+      expect(lcov).toEqual(expect.arrayContaining(records));
+      expect(lcov).toContain(`LF:${/% of (\d+) lines/.exec(out)![1]}`);
+    },
+  );
 
   nightlyTest('of the template runs every line', async () => {
     const code = await codeOf(copyOf('examples/class'), `${FUZZ} --seeds 1..200`);

@@ -83,7 +83,7 @@ ciTest('a file of an older release covers the runs that a newer check stops earl
   expect(out).not.toContain('VIOLATION');
 });
 
-ciTest('a known file that now throws at an earlier step hides no run', async () => {
+nightlyTest('a known file that now throws at an earlier step hides no run', async () => {
   const peer = (name: string, condition: string): string[] => {
     const path = join(folder, `${name}.ts`);
     writeFileSync(

@@ -52,7 +52,7 @@ nightlyTest('each night runs new seeds, even with known failures', async () => {
   expect(third.out).toMatch(/and \d+ further runs/);
 });
 
-ciTest('different run settings have separate seeds', async () => {
+nightlyTest('different run settings have separate seeds', async () => {
   await night();
   expect(seedsOf(await night('--servers', '3'))[0]).toBe(1);
   expect(seedsOf(await night('--end-to-end'))[0]).toBe(1);

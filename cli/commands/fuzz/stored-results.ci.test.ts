@@ -61,7 +61,7 @@ const host = (call: string): Files => ({
 });
 
 // No change alters a run, so repeating some seeds cannot reveal it.
-test.each<[what: string, files: Files, change: Files | null, named: string]>(
+nightlyTest.each<[what: string, files: Files, change: Files | null, named: string]>(
   leading(
     [
       [

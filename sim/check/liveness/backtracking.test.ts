@@ -2,7 +2,7 @@
 import { expect } from '@jest/globals';
 import { ASYNC_CLASS, hostEdited, runSeeds } from '../../../host/class/testing.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 /** Runs a seed in which a new leader is over 150 entries ahead of a follower when the faults stop. */
 async function runWith(nextIndex) {
@@ -19,7 +19,7 @@ async function runWith(nextIndex) {
   return runSeeds(peer, 29, 29, 'adaptive-2')[0];
 }
 
-ciTest('a leader may step back by one index per heartbeat', async () => {
+nightlyTest('a leader may step back by one index per heartbeat', async () => {
   const { violation, recovery } = await runWith('Math.max(match + 1, prevLogIndex)');
   expect(violation).toBeNull();
   expect(recovery).toBe('legitimately stuck');

@@ -37,7 +37,7 @@ const wholeLog = beating(({ term, log, commitIndex }) =>
 );
 const snapshots = beating(({ term, snapshot }) => snapshot && installSnapshot(term, snapshot));
 
-ciTest.each([
+nightlyTest.each([
   ['too-many-messages', hastyHeartbeats, 0],
   ['too-many-bytes', wholeLog, 0],
   ['too-many-snapshots', snapshots, 1],
