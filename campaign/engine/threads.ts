@@ -28,14 +28,20 @@ export interface Threads<T> {
   destroy(): Promise<void>;
 }
 
-/** Returns up to `count` threads that run kinds/worker.ts. All but the first start when they have work. */
-export function createThreads<T>(count: number): Threads<T> {
+/**
+ * Returns up to `count` threads that run the module `filename`, by default kinds/worker.ts. All but
+ * the first start when they have work.
+ */
+export function createThreads<T>(count: number, filename: string = workerUrl()): Threads<T> {
   const threads = new Piscina<WatchedTask<T>, Delivery<unknown>>({
-    filename: workerUrl(),
+    filename,
     minThreads: 1,
     maxThreads: count,
     idleTimeout: Infinity,
     resourceLimits: { maxOldGenerationSizeMb: WORKER_HEAP_MB },
+  });
+  threads.on('error', (error: unknown) => {
+    if (!isLateResult(error)) throw error;
   });
   return {
     perform: (task, source, bounds, unwanted) => perform(threads, task, source, bounds, unwanted),
@@ -103,6 +109,14 @@ async function perform<T, R>(
     for (const signal of signals) signal.removeEventListener('abort', terminate);
     stopWatchdog();
   }
+}
+
+/**
+ * Whether Piscina complains of a result that was on its way when its thread was terminated. That task
+ * has already been rejected, so nothing is lost. The error has no code.
+ */
+function isLateResult(error: unknown): boolean {
+  return error instanceof Error && error.message.startsWith('Unexpected message from Worker');
 }
 
 function isOutOfMemory(error: unknown): boolean {
