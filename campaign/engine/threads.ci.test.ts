@@ -15,7 +15,7 @@ const WORKER = `module.exports = ({ task: { start, finished } }) => {
 
 const flag = () => new Int32Array(new SharedArrayBuffer(4));
 
-test('a result that is on its way when the threads are destroyed is no error', async () => {
+test('a result that is in flight when the threads are destroyed is no error', async () => {
   const file = join(temporaryFolder(), 'worker.cjs');
   writeFileSync(file, WORKER);
   const threads = createThreads(1, file);

@@ -112,7 +112,7 @@ async function perform<T, R>(
 }
 
 /**
- * Whether Piscina complains of a result that was on its way when its thread was terminated. That task
+ * Whether Piscina reports a result that was in flight when its thread was terminated. That task
  * has already been rejected, so nothing is lost. The error has no code.
  */
 function isLateResult(error: unknown): boolean {
