@@ -27,14 +27,20 @@ import {
   effectiveCommitIndex,
   provisionalCommitOf,
 } from './commit-quorum.ts';
-import { trackCommitWait } from './commit-waits.ts';
 import type { Acknowledgement } from './calls.ts';
 import type { DisabledCheck } from './disabled.ts';
 import { heldEntry } from './explain.ts';
 import type { Finding } from './finding.ts';
 import type { History } from './history.ts';
 import { indexHooks, type HooksByName, VIEW_CHANGES } from './hooks.ts';
-import { HOOK_NAMES, HOOK_NUMBERS, type Invariant, type InvariantContext } from './invariant.ts';
+import {
+  HOOK_NAMES,
+  HOOK_NUMBERS,
+  NOT_DUE,
+  type Invariant,
+  type InvariantContext,
+  type NodeStep,
+} from './invariant.ts';
 import type { ProvisionalCommit } from './ledger.ts';
 import { observationsOf, type ShownInRuns } from './observations.ts';
 import { recordRecovery } from './promises.ts';
@@ -69,7 +75,7 @@ export class Checker {
     'reads without a lease': null,
   };
   /** How often each kind of hook was due, by {@link HOOK_NUMBERS}. */
-  private readonly calls = float64s(HOOK_NAMES.length);
+  private readonly calls: Float64Array;
 
   readonly invariants: readonly Invariant[];
   readonly unwatched: readonly DisabledCheck[];
@@ -89,6 +95,7 @@ export class Checker {
     this.invariants = invariants;
     this.unwatched = unwatched;
     this.hooks = indexHooks(invariants);
+    this.calls = float64s(HOOK_NAMES.length + invariants.length);
   }
 
   /**
@@ -231,17 +238,13 @@ export class Checker {
     }
   }
 
-  /** Checks how long a server that leads after `step` has waited to commit. Call it after `stepped`. */
-  led<S, M extends PeerMessage>(step: Step<M, Node<S, M>>): void {
-    if (this.hooks.onCommitWait.length === 0) return;
-    const { node, before, after } = step;
-    const { ledger } = this.world;
-    const wait = trackCommitWait(ledger, step);
-    if (wait === null && after.commitIndex === before.commitIndex) return;
-    if (ledger.commitsOn !== 'acknowledgement') return;
-    this.calls[HOOK_NUMBERS.onCommitWait]!++;
-    for (const hook of this.hooks.onCommitWait) {
-      this.note(hook.at, node.id, hook.run(this.world, node, wait));
+  /** Checks the state in which a step has left its server. Call it after `stepped` or `started`. */
+  afterEachStep<S, M extends PeerMessage>(step: Step<M, Node<S, M>>): void {
+    for (const { at, run } of this.hooks.afterEachStep) {
+      const finding = run(this.world, step as unknown as NodeStep);
+      if (finding === NOT_DUE) continue;
+      this.calls[HOOK_NUMBERS.afterEachStep + at]!++;
+      this.note(at, step.node.id, finding);
     }
   }
 

@@ -8,6 +8,7 @@ import {
   checkHooks,
   HOOK_NAMES,
   HOOK_NUMBERS,
+  NOT_DUE,
   type HookName,
   type Invariant,
 } from './invariant.ts';
@@ -34,7 +35,7 @@ type NamedHooks = { readonly [K in HookName]: readonly Hook<K>[] };
 export type HooksByName = NamedHooks & {
   /** By a mask of {@link VIEW_CHANGES}, the `onStep` hooks that can find something in such a step. */
   readonly onStepWith: readonly (readonly Hook<'onStep'>[])[];
-  /** By invariant, the {@link HOOK_NUMBERS} of its hooks. */
+  /** By invariant, the positions of the counters of its hooks. */
   readonly numbersOf: readonly (readonly number[])[];
 };
 
@@ -45,6 +46,11 @@ function hooksNamed<K extends HookName>(invariants: readonly Invariant[], name: 
     if (run !== undefined) hooks.push({ at, run });
   });
   return hooks;
+}
+
+/** Invariants share the counter of a hook. Only `afterEachStep` has one for each, since each decides when it is due. */
+function counterOf(name: HookName, at: number): number {
+  return HOOK_NUMBERS[name] + (name === 'afterEachStep' ? at : 0);
 }
 
 function isConcerned(invariant: Invariant, changes: number): boolean {
@@ -71,8 +77,8 @@ export function indexHooks(invariants: readonly Invariant[]): HooksByName {
       onStepWith: Array.from({ length: CHANGE_MASKS }, (_, changes) =>
         named.onStep.filter(({ at }) => isConcerned(invariants[at]!, changes)),
       ),
-      numbersOf: invariants.map((invariant) =>
-        HOOK_NAMES.flatMap((name) => (invariant[name] === undefined ? [] : HOOK_NUMBERS[name])),
+      numbersOf: invariants.map((invariant, at) =>
+        HOOK_NAMES.flatMap((name) => (invariant[name] === undefined ? [] : counterOf(name, at))),
       ),
     };
     hookCache.set(invariants, hooks);
@@ -113,7 +119,7 @@ export function trust(invariants: readonly Invariant[]): void {
   for (const each of invariants) builtIn.add(each);
 }
 
-type HookFunction = (...facts: readonly unknown[]) => Finding | null | undefined;
+type HookFunction = (...facts: readonly unknown[]) => Finding | typeof NOT_DUE | null | undefined;
 
 /** Returns the named hook, if any. A custom hook is wrapped so that it throws only HookError. */
 function guardHook<K extends HookName>(invariant: Invariant, name: K): Invariant[K] {
@@ -124,7 +130,7 @@ function guardHook<K extends HookName>(invariant: Invariant, name: K): Invariant
       const finding = (run as HookFunction)(...facts);
       if (finding === undefined) throw new TypeError(`${name} returned undefined`);
       // Formatting the finding also runs user code, which may throw.
-      if (finding !== null) violationOf(invariant, NONE, finding);
+      if (finding !== null && finding !== NOT_DUE) violationOf(invariant, NONE, finding);
       return finding;
     } catch (error) {
       throw new HookError(invariant.name, name, error);

@@ -3,13 +3,15 @@
  * invariant holds, or a finding if it does not.
  *
  * Hooks must only read the ledger and the nodes. The checker calls them before it records the event
- * in the ledger, so a hook compares the new event with everything that preceded it.
+ * in the ledger, so a hook compares the new event with everything that preceded it. A check that needs
+ * a record of its own keeps it in a `Memory`.
  */
 import {
   SOURCE_ACTIONS,
   type LogEntry,
   type Peer,
   type PeerId,
+  type PeerMessage,
   type PeerView,
   type Snapshot,
 } from '../../contract/peer.ts';
@@ -17,9 +19,10 @@ import type { Envelope } from '../node/envelope.ts';
 import type { Breaches, Finding, FindingOf } from './finding.ts';
 import type { Acknowledgement } from './calls.ts';
 import type { History } from './history.ts';
-import type { CommitWait, Ledger } from './ledger.ts';
-import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
+import type { Ledger } from './ledger.ts';
+import type { Node, NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
+import type { Step } from '../node/step.ts';
 import { OBSERVATIONS } from './observations.ts';
 import type { Property } from './violation.ts';
 import type { AllowedRead } from './witnesses.ts';
@@ -58,6 +61,12 @@ export function hasFirstChecks({ config }: InvariantContext): boolean {
 export function predatesThirdChecks({ config }: Pick<InvariantContext, 'config'>): boolean {
   return (config?.checksVersion ?? Infinity) < 3;
 }
+
+/** A step together with the whole server that took it. @internal */
+export type NodeStep = Step<PeerMessage, Node<unknown, PeerMessage>>;
+
+/** A call of `afterEachStep` with this result does not count as an evaluation. @internal */
+export const NOT_DUE = 'not due';
 
 /** An invariant's hooks, all optional. A hook returns null if the invariant holds. */
 export interface Hooks<F extends Finding> {
@@ -160,15 +169,12 @@ export interface Hooks<F extends Finding> {
     before: PeerView,
   ) => F | null;
   /**
-   * Called when a leader has waited another round to commit an entry, or with null when it commits.
+   * Called after every start and every step of a server, even if its view is unchanged. It returns
+   * {@link NOT_DUE} for a step that gives it nothing to check.
    *
    * @internal
    */
-  readonly onCommitWait?: (
-    world: InvariantContext,
-    node: NodeFacts,
-    wait: CommitWait | null,
-  ) => F | null;
+  readonly afterEachStep?: (world: InvariantContext, step: NodeStep) => F | typeof NOT_DUE | null;
   /**
    * Called when a leader changes its match index for `follower`, which may be the leader itself.
    * `matchBefore` is 0 for the first value of a leadership.
@@ -297,7 +303,8 @@ export const HOOK_NUMBERS = {
   onAcknowledge: 17,
   onReadAllowed: 18,
   onLeaderMessage: 19,
-  onCommitWait: 20,
+  // This one must come last, because the counters of its invariants follow each other from here on.
+  afterEachStep: 20,
 } as const satisfies Record<HookName, number>;
 
 export const HOOK_NAMES = Object.keys(HOOK_NUMBERS) as readonly HookName[];

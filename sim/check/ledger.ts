@@ -131,22 +131,6 @@ export interface Unheeded {
   readonly awaited: readonly string[];
 }
 
-/** An entry that a leader knows a quorum to hold, and has not committed. See commit-waits.ts. */
-export interface CommitWait {
-  readonly server: PeerId;
-  readonly term: number;
-  /** The leader's commit index throughout the wait. */
-  readonly commitIndex: number;
-  readonly index: number;
-  /** The follower whose acknowledgement began the wait, and the match index that it got. */
-  readonly follower: PeerId;
-  readonly matchIndex: number;
-  /** The rounds that have ended since the wait began. */
-  readonly rounds: number;
-  /** The timers that must fire or stop before the current round can end. */
-  readonly awaited: readonly string[];
-}
-
 /**
  * The ledger only learns. The first leader of a term and the first entry committed at an index are
  * never replaced, so an invariant compares each later one with them. `base` and `committedIndex` never
@@ -170,10 +154,8 @@ export class Ledger {
   termEnds: readonly TermEnd[] = [];
   /** At most one for each server. */
   unheeded: readonly Unheeded[] = [];
-  /** At most one for each server. @internal */
-  commitWaits: readonly CommitWait[] = [];
-  /** What has made leaders commit so far. A timer outranks an acknowledgement. @internal */
-  commitsOn: 'acknowledgement' | 'timer' | null = null;
+  /** What each check remembers, by its name. See memory.ts. @internal */
+  memories = new Map<string, unknown>();
   /** The highest index whose effect a client has seen, through an answered command or a read. */
   answeredIndex = 0;
   /** For each read that no server has served yet, `answeredIndex` at its first attempt. */
@@ -371,8 +353,7 @@ export class Ledger {
     copy.provisional = this.provisional;
     copy.termEnds = this.termEnds;
     copy.unheeded = this.unheeded;
-    copy.commitWaits = this.commitWaits;
-    copy.commitsOn = this.commitsOn;
+    copy.memories = new Map(this.memories);
     copy.answeredIndex = this.answeredIndex;
     copy.openReads = new Map(this.openReads);
     copy.retriableReads = this.retriableReads && new Map(this.retriableReads);

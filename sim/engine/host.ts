@@ -139,6 +139,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.timekeeper.tickLeaseChanged(node);
     this.timekeeper.stepped(node);
     this.world.checker.started(step);
+    this.world.checker.afterEachStep(step);
     if (step.hasReplies) this.replies.stepped(step);
     this.world.observer?.onStep?.(step);
     if (step.stops) this.stop(node);
@@ -293,7 +294,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const { world } = this;
     const { node, before, after } = step;
     world.checker.stepped(step);
-    if (after.role === 'leader') world.checker.led(step);
+    world.checker.afterEachStep(step);
     if (step.hasReplies) this.replies.stepped(step);
     trackUnheeded(world, step, this.peer.meanings);
     if (before.role !== after.role || before.term !== after.term) {
