@@ -20,20 +20,35 @@ import { listRefusals, type RefusalCount } from '../record/format/refusals.ts';
 import { identityOf } from '../record/cause/identity.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
 import { shrinkIfPossible } from '../search/shrink/driver.ts';
-import { checkResults, type CheckResult } from '../sim/check/invariants/catalogue.ts';
+import {
+  checkResults,
+  type CheckCounts,
+  type CheckResult,
+} from '../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../sim/check/invariants/rules.ts';
 import type { Violation } from '../sim/check/violation.ts';
 import { completePeer } from '../sim/peer/complete-peer.ts';
 import { formatSeed, seedOf, type SeedLike } from '../sim/random/choose.ts';
+import { tokenOf } from '../sim/random/seed-token.ts';
 import { outcomeOf, runToEnd, type RunOutcome } from '../sim/run.ts';
+import type { RuleChoice } from '../sim/schedule/config.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
-import { checkOptions, generateSchedule, subjectOf, type ScenarioOptions } from './run.ts';
+import {
+  checkOptions,
+  generateSchedule,
+  readSeeds,
+  subjectOf,
+  type ScenarioOptions,
+} from './run.ts';
 import { defaultSizes } from '../scenarios/recipes/sizes.ts';
 
 export interface FuzzOptions extends ScenarioOptions {
   /** Runs the seeds 1 to `runs`. Default: 100. Cannot be combined with `seeds`. */
   readonly runs?: number | undefined;
-  /** The seeds to run: a list, or a range that includes both ends. It must not be empty. */
+  /**
+   * The seeds to run: a list, or a range that includes both ends. It must not be empty. A seed such as
+   * `adaptive-2:42` selects the scenario of all of them.
+   */
   readonly seeds?:
     | readonly SeedLike[]
     | { readonly first: SeedLike; readonly last: SeedLike }
@@ -125,31 +140,32 @@ export function fuzz<S, M extends PeerMessage>(
   const isBudget = typeof budget === 'boolean' || (Number.isInteger(budget) && budget >= 1);
   check.that('shrink', budget, isBudget, 'true, false or an integer of at least 1');
   const shrinkRuns = budget === true ? undefined : Number(budget);
-  const seeds = chosenSeeds(options);
-  return runSeeds(subjectOf('fuzz', peer, options), options, { seeds, maxFailures, shrinkRuns });
+  const { seeds, scenario } = chosenSeeds(options);
+  const subject = subjectOf('fuzz', peer, { ...options, scenario });
+  return runSeeds(subject, options, { seeds, maxFailures, shrinkRuns });
 }
 
-/** Validates `runs` and `seeds`. The result has at least one seed. */
-function chosenSeeds({ runs, seeds }: FuzzOptions): Iterable<bigint> {
+/** Validates `runs` and `seeds`. The result has at least one seed, and the scenario of the seeds. */
+function chosenSeeds({ runs, seeds, scenario }: FuzzOptions): {
+  readonly seeds: Iterable<bigint>;
+  readonly scenario: string | undefined;
+} {
   const check = argumentsOf('fuzz');
   if (seeds === undefined) {
     const count = runs === undefined ? DEFAULT_RUNS : runs;
     check.integer('runs', count, 1, Number.MAX_SAFE_INTEGER);
-    return range(1n, BigInt(count));
+    return { seeds: range(1n, BigInt(count)), scenario };
   }
   check.that('runs', runs, runs === undefined, 'either runs or seeds');
-  if (isObject(seeds) && 'first' in seeds) {
-    const [first, last] = [seedValue(seeds.first), seedValue(seeds.last)];
-    check.that('seeds', `${first}..${last}`, first <= last, 'a range that is not empty');
-    return range(first, last);
-  }
-  const isList = Array.isArray(seeds) && seeds.length > 0;
-  check.that('seeds', seeds, isList, 'a list of at least one seed, or { first, last }');
-  return Array.from(seeds, seedValue);
-}
-
-function seedValue(seed: SeedLike): bigint {
-  return BigInt(formatSeed(seedOf(seed, 'fuzz')));
+  const isRange = isObject(seeds) && 'first' in seeds;
+  const isValid = isRange || (Array.isArray(seeds) && seeds.length > 0);
+  check.that('seeds', seeds, isValid, 'a list of at least one seed, or { first, last }');
+  const read = readSeeds('fuzz', isRange ? [seeds.first, seeds.last] : [...seeds], scenario);
+  const values = read.seeds.map((seed) => BigInt(formatSeed(seed)));
+  if (!isRange) return { ...read, seeds: values };
+  const [first, last] = values as [bigint, bigint];
+  check.that('seeds', `${first}..${last}`, first <= last, 'a range that is not empty');
+  return { ...read, seeds: range(first, last) };
 }
 
 function* range(first: bigint, last: bigint): Generator<bigint> {
@@ -201,10 +217,7 @@ function runSeeds(
   }
   const totals = running.totals();
   const { runs, events, excused, undecided } = totals;
-  const { config } = first!.schedule;
-  const complete = completePeer(peer);
-  const { unwatched: disabled } = rulesFor(config, complete);
-  const checks = checkResults(complete, totals, disabled, config.without);
+  const checks = checksOfCampaign(peer, first!.schedule.config, totals);
   const { verdict, reasons } = decide(
     fuzzEvidence({ ...totals, violations, limits: limits.length }, checks),
   );
@@ -231,7 +244,7 @@ function runSeeds(
  * mutating one violates the peer contract. Returns such a violation, or null if the run is the
  * same.
  */
-function repeat(
+export function repeat(
   peer: Peer,
   schedule: Schedule,
   first: RunOutcome,
@@ -242,14 +255,34 @@ function repeat(
   );
   if (violation?.kind === 'contract') return violation;
   if (hash === first.hash) return null;
-  const source = `seed ${formatSeed(schedule.seed)}`;
-  throw new RaftSimError('E_NONDETERMINISM', {
+  throw nondeterminism(peer, schedule, first.hash, `hash ${hash}`);
+}
+
+/** The error for a schedule whose first run had `hash`, and whose second gave `found`. */
+export function nondeterminism(
+  peer: Peer,
+  schedule: Schedule,
+  hash: string,
+  found: string,
+): RaftSimError {
+  const source = `seed ${tokenOf(schedule)}`;
+  return new RaftSimError('E_NONDETERMINISM', {
     source,
-    found: `hash ${hash}`,
-    expected: `hash ${first.hash}`,
+    found,
+    expected: `hash ${hash}`,
     message: `${source} gave two different runs: peer ${peer.name} is not deterministic`,
     hint: 'Look for state that the peer keeps outside the state that it returns.',
   });
+}
+
+/** The status of every check after runs with this selection of checks. */
+export function checksOfCampaign(
+  peer: Peer,
+  choice: RuleChoice,
+  counts: CheckCounts,
+): readonly CheckResult[] {
+  const complete = completePeer(peer);
+  return checkResults(complete, counts, rulesFor(choice, complete).unwatched, choice.without);
 }
 
 function shrinkFailure(peer: Peer, failing: Schedule, runs?: number): Counterexample | null {
@@ -303,11 +336,15 @@ function formatSummary(
     ...rows.flatMap(([label, text]) =>
       text ? wrapBelow(`  ${label.padEnd(12)}${printable(text)}`, 14, COLUMNS) : [],
     ),
-    ...result.failures.flatMap(({ seed, violation: { property, message }, shrunk }) => [
+    ...result.failures.flatMap(({ schedule, violation: { property, message }, shrunk }) => [
       '',
       ...(shrunk === null
-        ? wrapBelow(printable(`Seed ${seed} violates ${property}: ${message}`), 2, COLUMNS)
-        : [`Seed ${seed}, shrunk:`, shrunk.text]),
+        ? wrapBelow(
+            printable(`Seed ${tokenOf(schedule)} violates ${property}: ${message}`),
+            2,
+            COLUMNS,
+          )
+        : [printable(`Seed ${tokenOf(schedule)}, shrunk:`), shrunk.text]),
     ]),
   ].join('\n');
 }

@@ -5,6 +5,7 @@ import { describeValue, didYouMean, RaftSimError } from '../lib/errors.ts';
 import { DEFAULT_SCENARIO } from '../scenarios/index.ts';
 import { resolveSubject, type Subject } from '../scenarios/resolve-subject.ts';
 import { seedOf, type Seed, type SeedLike } from '../sim/random/choose.ts';
+import { splitToken } from '../sim/random/seed-token.ts';
 import { runSchedule, type RunResult } from '../sim/run.ts';
 import type { RuleChoice } from '../sim/schedule/config.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
@@ -19,7 +20,10 @@ export interface ScenarioOptions extends RuleChoice {
 }
 
 export interface SeedOptions extends ScenarioOptions {
-  /** An integer from 0 to 2^64-1: a safe number, a bigint or a decimal string. */
+  /**
+   * An integer from 0 to 2^64-1: a safe number, a bigint or a decimal string. A seed as reports print
+   * it, such as `adaptive-2:42`, also selects the scenario.
+   */
   readonly seed: SeedLike;
 }
 
@@ -41,9 +45,9 @@ export interface SeedResult extends RunResult {
  */
 export function run<S, M extends PeerMessage>(peer: Peer<S, M>, options: SeedOptions): SeedResult {
   checkOptions('run', options, ['seed']);
-  const seed = seedOf(options.seed, 'run');
-  const subject = subjectOf('run', peer, options);
-  const schedule = generateSchedule(subject, seed, options);
+  const { seeds, scenario } = readSeeds('run', [options.seed], options.scenario);
+  const subject = subjectOf('run', peer, { ...options, scenario });
+  const schedule = generateSchedule(subject, seeds[0]!, options);
   return { ...runSchedule(subject.peer, schedule), schedule };
 }
 
@@ -56,19 +60,14 @@ export function checkOptions(
   ownNames: readonly string[],
 ): void {
   const check = argumentsOf(source).object('options', options);
-  const names = [...ownNames, 'servers', 'scenario', 'without', 'with', 'checks'];
-  const unknown = Object.keys(options).find((name) => !names.includes(name));
-  if (unknown !== undefined) {
-    const expected = `one of ${names.join(', ')}`;
-    throw new RaftSimError('E_USAGE', {
-      source,
-      path: unknown,
-      found: 'an unknown option',
-      expected,
-      message: `${source}: unknown option ${describeValue(unknown)}; expected ${expected}`,
-      hint: didYouMean(unknown === 'peers' ? 'servers' : unknown, names),
-    });
-  }
+  checkOptionNames(source, options, [
+    ...ownNames,
+    'servers',
+    'scenario',
+    'without',
+    'with',
+    'checks',
+  ]);
   const { servers = 1, scenario = DEFAULT_SCENARIO, checks } = options;
   check.integer('servers', servers, 1, MAX_SERVERS).text('scenario', scenario);
   check.that('checks', checks, [undefined, 'end-to-end'].includes(checks), "'end-to-end'");
@@ -77,6 +76,43 @@ export function checkOptions(
     check.list(path, list);
     list.forEach((name, i) => check.text(`${path}[${i}]`, name));
   }
+}
+
+/** Throws RaftSimError E_USAGE if `options` has a member that is not among `names`. */
+export function checkOptionNames(source: string, options: object, names: readonly string[]): void {
+  const unknown = Object.keys(options).find((name) => !names.includes(name));
+  if (unknown === undefined) return;
+  const expected = `one of ${names.join(', ')}`;
+  throw new RaftSimError('E_USAGE', {
+    source,
+    path: unknown,
+    found: 'an unknown option',
+    expected,
+    message: `${source}: unknown option ${describeValue(unknown)}; expected ${expected}`,
+    hint:
+      unknown === 'invariants'
+        ? 'To add an invariant, pass the peer that withInvariant returns.'
+        : didYouMean(unknown === 'peers' ? 'servers' : unknown, names),
+  });
+}
+
+/**
+ * Separates seeds from the scenario that they name, as in `adaptive-2:42`. Throws RaftSimError E_USAGE
+ * for an invalid seed, and if the seeds and `scenario` name several scenarios.
+ */
+export function readSeeds(
+  source: string,
+  given: readonly SeedLike[],
+  scenario: string | undefined,
+): { readonly seeds: readonly Seed[]; readonly scenario: string | undefined } {
+  const seeds = given.map((each) => {
+    const token = typeof each === 'string' ? splitToken(each) : null;
+    if (token === null) return seedOf(each, source);
+    scenario ??= token.scenario;
+    argumentsOf(source).that('seed', each, token.scenario === scenario, `a seed of ${scenario}`);
+    return seedOf(token.seeds, source);
+  });
+  return { seeds, scenario };
 }
 
 /** The subject that the options select. Throws as `resolveSubject` does. */

@@ -38,7 +38,8 @@ import type { RunResult } from '../../sim/run.ts';
 import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { isTimed, grouped, invocation, label, plural, shellQuote } from '../output/format.ts';
-import { commandLine, fileTarget, ruleOptions, seedTarget } from '../output/command-lines.ts';
+import { ruleOptions, seedTarget } from '../../project/files/run-arguments.ts';
+import { commandLine, fileTarget } from '../output/command-lines.ts';
 import { usageError } from './parse.ts';
 import { toRuleChoice, withOption, withoutOption } from './rules.ts';
 import { seedPeersOption, seedScenarioOption, strategyOption } from './scenario.ts';
@@ -64,6 +65,8 @@ export type ResolvedRun = {
       readonly file: ScheduleFile;
       /** Whether the options enable other invariants than the file was recorded with. */
       readonly hasOtherRules: boolean;
+      /** The check whose violation the file recorded, if any. */
+      readonly violated: string | null;
     } & Runnable)
   | { readonly kind: 'trace'; readonly trace: Trace }
   | { readonly kind: 'lab' }
@@ -132,8 +135,8 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
     );
     return { ...common, kind: 'trace', trace: parseTrace(text, target) };
   }
-  const { file, scenario, hasOtherRules } = readWithRules(target, options);
-  return { ...common, kind: 'schedule', file, scenario, schedule: file.schedule, hasOtherRules };
+  const read = readWithRules(target, options);
+  return { ...common, ...read, kind: 'schedule', schedule: read.file.schedule };
 }
 
 function rejectLabOptions(target: string, options: RunOptions): void {

@@ -6,6 +6,7 @@ import type { SeedSet } from '../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import type { Range } from '../../campaign/engine/shard.ts';
 import { describeValue, RaftSimError, type ErrorDetails } from '../../lib/errors.ts';
+import { splitToken } from '../../sim/random/seed-token.ts';
 
 const MAX_PEERS = 15;
 const MAX_TIME_MS = 30 * 24 * 3_600_000;
@@ -16,6 +17,8 @@ export interface SeedRange {
   readonly last: bigint | undefined;
   /** The gaps of a list; see {@link SeedSet}. */
   readonly skipped?: readonly Range[];
+  /** The scenario that the seeds name, as in `adaptive-2:42`. */
+  readonly scenario?: string;
 }
 
 export interface PeerRange {
@@ -28,15 +31,23 @@ const FROM = 'from:';
 /**
  * Parses `7`, `1..1000` or `1-1000`, the open range `1001..`, a list such as `1..9,42`, or
  * `from:TEXT`, which derives the first seed from a text such as a commit hash. The order of a list
- * and repeats in it do not matter.
+ * and repeats in it do not matter. A scenario may come first, as in `adaptive-2:42`.
  */
 export function parseSeedRange(text: string): SeedRange {
   if (text.startsWith(FROM)) return seedsFrom(text);
+  const items = text.split(',').map((item) => item.trim());
+  const tokens = items.map(splitToken);
+  const [scenario, other] = new Set(tokens.flatMap((token) => token?.scenario ?? []));
+  if (other !== undefined) throw usage('--seeds', text, 'seeds of one scenario');
+  if (scenario !== undefined) {
+    const bare = items.map((item, at) => tokens[at]?.seeds ?? item);
+    return { ...parseSeedRange(bare.join(',')), scenario };
+  }
   if (THOUSANDS.test(text)) {
     const hint = 'Write numbers without commas. For a list, put the single seeds first.';
     throw usage('--seeds', text, 'a range or a list, not a text that could be either', hint);
   }
-  const ranges = text.split(',').map((item) => parseListItem(item.trim(), text));
+  const ranges = items.map((item) => parseListItem(item, text));
   if (ranges.length === 1) return ranges[0]!;
   const sorted = ranges.toSorted((a, b) => (a.first < b.first ? -1 : 1));
   const { first } = sorted[0]!;
@@ -173,7 +184,7 @@ export function jobsOption(description = 'number of worker threads'): Option {
 export function boundedSeedsOption(): Option {
   return new Option(
     '--seeds <A..B>',
-    'the seeds to run, both ends included, or a list such as 1..9,42',
+    'the seeds to run, both ends included, or a list such as 1..9,42; adaptive-2:42 names the scenario too',
   )
     .argParser((text) => {
       const seeds = parseSeedRange(text);

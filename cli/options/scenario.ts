@@ -10,7 +10,14 @@ import {
   hasLabScenarios,
   subjectNamed,
 } from '../../project/config/under-test.ts';
-import { parsePeerRange, parsePeers, usage, usageError, type PeerRange } from './parse.ts';
+import {
+  parsePeerRange,
+  parsePeers,
+  usage,
+  usageError,
+  type PeerRange,
+  type SeedRange,
+} from './parse.ts';
 import { ServersOption } from './servers.ts';
 import { LAB_SCENARIO_NAMES } from '../../project/extension/lab.ts';
 import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
@@ -42,16 +49,21 @@ export interface PopulationFlags {
   readonly scenario: Scenario;
   readonly strategy?: Strategy;
   readonly peers?: PeerRange;
+  readonly seeds?: SeedRange | undefined;
 }
 
-/** Combines `--scenario`, `--strategy` and `--servers` of a campaign, whose defaults interact. */
+/** Combines `--seeds`, `--scenario`, `--strategy` and `--servers` of a campaign, whose defaults interact. */
 export function resolvePopulation(
   command: Command,
   flags: PopulationFlags,
 ): { readonly scenario: Scenario; readonly peers: PeerRange } {
   const isNamed = command.getOptionValueSource('scenario') !== 'default';
   const named = isNamed || flags.strategy === undefined ? flags.scenario : undefined;
-  const scenario = selectScenario(named, flags.strategy);
+  const ofSeeds = flags.seeds?.scenario;
+  const scenario =
+    ofSeeds === undefined
+      ? selectScenario(named, flags.strategy)
+      : scenarioOfToken(ofSeeds, isNamed ? flags.scenario : undefined, flags.strategy);
   const { peersMin: min, peersMax: max } = defaultSizes(scenario);
   return { scenario, peers: flags.peers ?? { min, max } };
 }
@@ -63,6 +75,29 @@ export function selectScenario(
 ): Scenario {
   const fallback = strategy === undefined ? defaultName() : PLAIN_SCENARIO;
   return applyStrategy(named ?? parseScenario(fallback), strategy);
+}
+
+/**
+ * The scenario that a seed such as `adaptive-2:42` names. It overrides that of the configuration.
+ * Throws RaftSimError E_USAGE if it is unknown, or if `--scenario` or `--strategy` select another.
+ */
+export function scenarioOfToken(
+  name: string,
+  named: Scenario | undefined,
+  strategy: Strategy | undefined,
+): Scenario {
+  const scenario = subjectNamed(name, 'the seed');
+  if ((named ?? strategy) === undefined) return scenario;
+  const { name: other } = selectScenario(named, strategy);
+  if (other === scenario.name) return scenario;
+  throw usageError(
+    `the seed names the scenario ${scenario.name}, but the options select ${other}`,
+    {
+      source: named === undefined ? '--strategy' : '--scenario',
+      found: other,
+      expected: scenario.name,
+    },
+  );
 }
 
 export function seedScenarioOption(): Option {

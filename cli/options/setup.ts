@@ -3,12 +3,12 @@
  * because its options may name scenarios, strategies and checks that the configuration registers.
  * Options on the command line override the file.
  */
-import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/watchdog.ts';
-import { printable, RaftSimError } from '../../lib/errors.ts';
+import { printable } from '../../lib/errors.ts';
 import { setProgramPatience } from '../../lib/program-waits.ts';
+import { nearestConfig } from '../../project/config/find-config.ts';
 import {
   goDirectoryOf,
   hasOwnTests,
@@ -23,12 +23,12 @@ import {
   type Setup,
 } from '../../project/config/under-test.ts';
 import { isTestRunFile, testRunIsNoSchedule } from '../../project/files/lab-formats.ts';
-import { parseDurationOf } from './parse.ts';
+import { parseDurationOf, usage } from './parse.ts';
 
 const PEER = '--peer';
 const CONFIG = '--config';
+const NO_CONFIG = '--no-config';
 const PATIENCE = '--patience';
-const CONFIG_FILES = ['ts', 'mts', 'js', 'mjs'].map((ending) => `raft-sim.config.${ending}`);
 
 /** Commands that run nothing, or only planted bugs. */
 const WITHOUT_PEER = ['list', 'bugs', 'trends'];
@@ -52,12 +52,14 @@ export async function loadSetupFor(args: readonly string[]): Promise<void> {
 /** Loads `--peer`, and `--config` or else the nearest configuration file. Throws RaftSimError. */
 export async function loadSetup(args: readonly string[]): Promise<void> {
   const named = findOptionValue(args, CONFIG);
-  const config = named ?? nearestConfig(process.cwd());
+  const isIgnored = args.includes(NO_CONFIG);
+  if (isIgnored && named !== null) throw usage(CONFIG, named, `no file, because of ${NO_CONFIG}`);
+  const config = isIgnored ? null : (named ?? nearestConfig(process.cwd()));
   const peer = findOptionValue(args, PEER);
   const hasTestRun = namesTestRun(args);
   await useSetup({
     config: config === null ? null : await transpile(config),
-    isConfigNamed: named !== null,
+    isConfigNamed: isIgnored || named !== null,
     ...(peer === null ? { peer } : await choosePeer(args, peer, hasTestRun)),
     isLabOnly: args[0] === 'lab',
   });
@@ -113,35 +115,6 @@ function findOptionValue(args: readonly string[], option: string): string | null
   return before[at] === option ? (before[at + 1] ?? null) : before[at]!.slice(option.length + 1);
 }
 
-/**
- * Finds the configuration file in `directory` or above. Returns a relative path, or null. Throws
- * RaftSimError E_FILE at one that cannot be used, which would leave the built-in Raft under test.
- */
-function nearestConfig(directory: string): string | null {
-  const found = CONFIG_FILES.map((name) => join(directory, name)).find((path) => existsSync(path));
-  if (found !== undefined) return relative(process.cwd(), found);
-  const unusable = namesIn(directory).find((name) => name.startsWith('raft-sim.config.'));
-  if (unusable !== undefined) {
-    throw new RaftSimError('E_FILE', {
-      source: relative(process.cwd(), join(directory, unusable)),
-      found: 'a configuration file that cannot be loaded',
-      expected: `one of ${CONFIG_FILES.join(', ')}`,
-      hint: 'Rename or remove it, or name a file with --config.',
-    });
-  }
-  const above = dirname(directory);
-  return above === directory ? null : nearestConfig(above);
-}
-
-/** A directory above the project may be closed to this user. */
-function namesIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory).toSorted();
-  } catch {
-    return [];
-  }
-}
-
 /** Adds `--config`, `--patience` and `--peer` to the commands that take them. */
 export function addSetupOptions(program: Command): void {
   for (const command of program.commands) {
@@ -152,6 +125,7 @@ export function addSetupOptions(program: Command): void {
         'the configuration file (default: the nearest raft-sim.config.ts)',
       ),
     );
+    command.addOption(new Option(NO_CONFIG, 'read no configuration file'));
     command.addOption(
       new Option(
         `${PATIENCE} <duration>`,

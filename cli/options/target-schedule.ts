@@ -14,12 +14,15 @@ export function resolveSchedule(command: string, target: string, flags: TargetFl
 export interface FileWithRules extends LoadedSchedule {
   /** Whether the flags change which invariants are enabled. `file.expect` is null if they do. */
   readonly hasOtherRules: boolean;
+  /** The check whose violation the file recorded, if any. */
+  readonly violated: string | null;
 }
 
 /** Reads a schedule file and applies the invariant flags. Throws the errors of `readSchedule`. */
 export function readWithRules(path: string, flags: RuleFlags): FileWithRules {
   const { file, scenario } = readSchedule(path);
   const schedule = applyRuleFlags(file.schedule, flags);
-  if (schedule === file.schedule) return { file, scenario, hasOtherRules: false };
-  return { file: { ...file, schedule, expect: null }, scenario, hasOtherRules: true };
+  const violated = file.expect?.property ?? null;
+  if (schedule === file.schedule) return { file, scenario, hasOtherRules: false, violated };
+  return { file: { ...file, schedule, expect: null }, scenario, hasOtherRules: true, violated };
 }

@@ -1,8 +1,10 @@
 /** The `<seed|file>` argument and its options. Commands open the run through open-run.ts. */
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import { withCheckChoice, type Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
+import { splitToken } from '../../sim/random/seed-token.ts';
 import { isDefaultChoice, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { usageError, parseSeedNumber, usage } from './parse.ts';
@@ -13,7 +15,13 @@ import {
   withoutOption,
   type RuleFlags,
 } from './rules.ts';
-import { seedPeersOption, seedScenarioOption, strategyOption, selectScenario } from './scenario.ts';
+import {
+  scenarioOfToken,
+  seedPeersOption,
+  seedScenarioOption,
+  strategyOption,
+  selectScenario,
+} from './scenario.ts';
 import { defaultSize } from '../../scenarios/recipes/sizes.ts';
 
 /** The invariant options apply to every target, `lenient` to files, and the others to seeds. */
@@ -34,7 +42,10 @@ export interface TargetRun {
 /** Adds the target argument and its options to `command`. */
 export function withTarget(command: Command): Command {
   return command
-    .argument('<seed|file>', 'a decimal seed, or the path of a schedule file or trace')
+    .argument(
+      '<seed|file>',
+      'a seed, such as 42 or adaptive-2:42, or the path of a schedule file or trace',
+    )
     .addOption(seedScenarioOption())
     .addOption(strategyOption())
     .addOption(seedPeersOption())
@@ -85,12 +96,17 @@ export function parseSeedTarget(
 ): { readonly seed: bigint; readonly scenario: Scenario; readonly peers: number } | null {
   const { scenario, strategy, peers } = flags;
   if (isSeed(target)) {
-    const seed = parseSeedNumber(target);
+    const token = splitToken(target);
+    const seed = parseSeedNumber(token?.seeds ?? target);
     if (seed === undefined) {
       const expected = 'a seed from 0 to 18446744073709551615, without leading zeros';
       throw usage(command, target, expected, 'To open a file of this name, write ./ before it.');
     }
-    const selected = withCheckChoice(selectScenario(scenario, strategy), toRuleChoice(flags));
+    const named =
+      token === null
+        ? selectScenario(scenario, strategy)
+        : scenarioOfToken(token.scenario, scenario, strategy);
+    const selected = withCheckChoice(named, toRuleChoice(flags));
     return { seed, scenario: selected, peers: peers ?? defaultSize(selected, toSeed(seed)) };
   }
   if (scenario !== undefined || strategy !== undefined || peers !== undefined) {
@@ -102,7 +118,8 @@ export function parseSeedTarget(
   return null;
 }
 
-/** Whether `target` names a seed rather than a file. */
+/** Whether `target` names a seed rather than a file. A file wins over a seed with a scenario. */
 export function isSeed(target: string): boolean {
-  return /^[0-9]+$/.test(target);
+  const token = splitToken(target);
+  return /^[0-9]+$/.test(token?.seeds ?? target) && (token === null || !existsSync(target));
 }

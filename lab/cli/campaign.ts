@@ -27,7 +27,8 @@ import {
 } from '../../cli/output/campaign.ts';
 import type { Reporters } from '../../cli/options/reporters.ts';
 import { codeOf, codeRows } from '../../cli/output/code.ts';
-import { commandLine, ruleOptions } from '../../cli/output/command-lines.ts';
+import { ruleOptions } from '../../project/files/run-arguments.ts';
+import { commandLine } from '../../cli/output/command-lines.ts';
 import type { ExitCode } from '../../cli/output/exit-codes.ts';
 import { formatDuration, grouped, plural, describeRate } from '../../cli/output/format.ts';
 import {

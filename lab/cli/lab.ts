@@ -9,6 +9,7 @@ import {
   toSeedSet,
   usage,
   usageError,
+  type SeedRange,
 } from '../../cli/options/parse.ts';
 import { outputDirectory } from '../../cli/options/output.ts';
 import { loadModule } from '../../project/config/load-peer.ts';
@@ -124,7 +125,7 @@ export function addLabCommand(
         '--seeds <A..B>',
         'the seeds to run, both ends included, or a list such as 1..9,42; A.. has no end',
       )
-        .argParser(parseSeedRange)
+        .argParser(parseLabSeeds)
         .default(parseSeedRange('1'), '1'),
     )
     .addOption(jobsOption('worker threads, with more than one seed'))
@@ -293,4 +294,11 @@ async function hasKeyValueService(): Promise<boolean> {
   const { peer } = currentSetup();
   const value = peer === null ? configUnderTest().peer : (await loadModule(peer.module))[peer.name];
   return typeof value === 'function' && Reflect.get(value, 'keyValue') !== undefined;
+}
+
+/** A lab test is no scenario, so a seed that names one would give another run here. */
+function parseLabSeeds(text: string): SeedRange {
+  const seeds = parseSeedRange(text);
+  if (seeds.scenario === undefined) return seeds;
+  throw usage('--seeds', text, 'seeds without a scenario', 'Pass this seed to replay or fuzz.');
 }

@@ -31,7 +31,7 @@ import type { UserModule } from './transpile.ts';
 export interface Setup {
   /** The configuration file, or null. */
   readonly config: UserModule | null;
-  /** Whether `--config` named that file. Otherwise it was found by searching. */
+  /** Whether `--config` or `--no-config` chose that file or none. Otherwise it was searched for. */
   readonly isConfigNamed: boolean;
   /** The export that `--peer` selected, or null. */
   readonly peer: Export | null;
@@ -205,8 +205,15 @@ export function exportUnderTest(): Export | null {
   return peer ?? (module === null ? null : { module, name: 'default' });
 }
 
-function setupKey({ config: file, peer, isLabOnly = false, ownTests }: Setup): string {
+function setupKey({
+  config: file,
+  isConfigNamed,
+  peer,
+  isLabOnly = false,
+  ownTests,
+}: Setup): string {
   return JSON.stringify([
+    file === null && isConfigNamed,
     ownTests,
     file?.url,
     peer?.module.url,

@@ -28,7 +28,8 @@ import {
   campaignScenarioOption,
   resolvePopulation,
 } from '../../options/scenario.ts';
-import { commandLine, seedTarget } from '../../output/command-lines.ts';
+import { seedTarget } from '../../../project/files/run-arguments.ts';
+import { commandLine } from '../../output/command-lines.ts';
 import { subjectRows } from '../../output/campaign.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, plural, describeRate } from '../../output/format.ts';

@@ -99,8 +99,8 @@ export function addCoverageCommand(
     .addOption(withOption())
     .addHelpText('after', withShardHelp(COVERAGE_HELP, true))
     .action(async (flags: CoverageFlags, command: Command) => {
-      const { peers } = resolvePopulation(command, flags);
-      const scenario = withCheckChoice(flags.scenario, toRuleChoice(flags));
+      const { scenario: selected, peers } = resolvePopulation(command, flags);
+      const scenario = withCheckChoice(selected, toRuleChoice(flags));
       const results = resultsDirectory(flags, givenFailures(command));
       finish(await coverage(terminal, { ...flags, scenario, peers }, results));
     });

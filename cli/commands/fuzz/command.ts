@@ -56,7 +56,7 @@ import {
   type ShardFlags,
 } from '../../options/shard.ts';
 import { continueSince, type Since } from '../../options/since.ts';
-import { ruleOptions } from '../../output/command-lines.ts';
+import { ruleOptions } from '../../../project/files/run-arguments.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -118,7 +118,7 @@ export function addFuzzCommand(
     .optionsGroup('What to run:')
     .option(
       '--seeds <A..B>',
-      'the seeds to run, both ends included, or a list such as 1..9,42; A.. has no end; from:TEXT derives the first seed from TEXT',
+      'the seeds to run, both ends included, or a list such as 1..9,42; A.. has no end; from:TEXT derives the first seed from TEXT; adaptive-2:42 names the scenario too',
       parseSeedRange,
     )
     .option(
@@ -186,8 +186,8 @@ export function addFuzzCommand(
     .action(async (flags: FuzzFlags, command: Command) => {
       const isGiven = (name: string): boolean =>
         command.getOptionValueSource(name) === 'cli' ||
-        // --strategy changes the scenario too.
-        (name === 'scenario' && command.getOptionValueSource('strategy') === 'cli');
+        // --strategy and --seeds can change the scenario too.
+        (name === 'scenario' && (flags.strategy ?? flags.seeds?.scenario) !== undefined);
       if (flags.resume !== undefined && flags.since === undefined) {
         const path = flags.resume === true ? findJournal(flags.failures) : flags.resume;
         if (isLegacyCampaign(path)) return finish(reportStored(terminal, [path], flags));

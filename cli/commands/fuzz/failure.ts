@@ -25,7 +25,8 @@ import {
   describeDisabled,
   isStricterThanSafety,
 } from '../../../record/format/checks.ts';
-import { commandLine, seedTarget } from '../../output/command-lines.ts';
+import { seedTarget } from '../../../project/files/run-arguments.ts';
+import { commandLine } from '../../output/command-lines.ts';
 import { grouped, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import {

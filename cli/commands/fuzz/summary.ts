@@ -42,7 +42,8 @@ import {
   type Circumstances,
 } from '../../output/campaign.ts';
 import { codeOf, codeRows } from '../../output/code.ts';
-import { commandLine, seedTarget } from '../../output/command-lines.ts';
+import { seedTarget } from '../../../project/files/run-arguments.ts';
+import { commandLine } from '../../output/command-lines.ts';
 import { formatDuration, grouped, isTimed, plural } from '../../output/format.ts';
 import { ITEM, LINE, verdictRows, type Row } from '../../output/report.ts';
 import { applyBaseline, type BaselineFindings } from './baseline.ts';

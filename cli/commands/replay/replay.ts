@@ -5,6 +5,7 @@ import { currentSetup } from '../../../project/config/under-test.ts';
 import { LAB } from '../../../project/extension/lab.ts';
 import { isTestRunFile } from '../../../project/files/lab-formats.ts';
 import { PREDICATE_HELP } from '../../../record/predicates/facts.ts';
+import { splitToken } from '../../../sim/random/seed-token.ts';
 import { outputFile } from '../../options/output.ts';
 import { usage, parseInteger } from '../../options/parse.ts';
 import { drawTarget, isSeed, rejectLenient, withTarget } from '../../options/target.ts';
@@ -33,7 +34,7 @@ state, and one "step into" enters the peer's code. The options can be combined. 
 ${PREDICATE_HELP}
 
 Examples
-  ${invocation()} replay 42 --scenario crashes --servers 3
+  ${invocation()} replay adaptive-2:42 --servers 3
   ${invocation()} replay 2 --scenario canary --break-at-cause
   ${invocation()} replay 42 --break-on 'deliver at n2 && n2.role == leader'
   ${invocation()} replay failures/FILE.json --from 800 --to 900`);
@@ -88,7 +89,10 @@ async function replaySeed(
   const target = { ...drawTarget('replay', seed, flags)!, name: `Seed ${seed}` };
   rejectLenient(seed, flags);
   const { run, verdict } = await replaySchedule(terminal, target, flags, sink);
-  if ((flags.scenario ?? flags.strategy) === undefined && run.result.verdict === 'pass') {
+  if (
+    (flags.scenario ?? flags.strategy ?? splitToken(seed)) === null &&
+    run.result.verdict === 'pass'
+  ) {
     // The seed may come from a release with another default, in which it failed.
     terminal.out(`${label('Note')}a seed from before version 0.4 needs --scenario portfolio`);
   }

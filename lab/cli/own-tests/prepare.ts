@@ -13,7 +13,7 @@ export function allowOnly(
   what = "a directory's own Go tests",
 ): void {
   const option = givenOptions(command).find(
-    (name) => !['--peer', '--config', ...allowed].includes(name),
+    (name) => !['--peer', '--config', '--no-config', ...allowed].includes(name),
   );
   if (option === undefined) return;
   throw usageError(`${option} does not apply to ${what}`, {
