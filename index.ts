@@ -14,6 +14,9 @@ export type {
   UnreachedCode,
 } from './api/fuzz.ts';
 export type { RefusalCount } from './api/fuzz.ts';
+export { withInvariant } from './api/with-invariant.ts';
+export type { VisibleState } from './api/with-invariant.ts';
+export type { StateContext, StateInvariant } from './sim/check/invariants/own.ts';
 export { RaftSimError } from './lib/errors.ts';
 export type { ErrorCode, ErrorDetails } from './lib/errors.ts';
 export * from './raft/index.ts';

@@ -58,6 +58,11 @@ export interface AdapterTraits {
   readonly hidesCompletions?: boolean | undefined;
   /** Returns the term that a recorded message carries, or 0 if unknown, where its claims do not tell. */
   readonly termOf?: ((message: object) => number) | undefined;
+  /**
+   * Returns what the code shows of a server, for the user's invariants, or undefined while it shows
+   * nothing. Without this member, `withInvariant` rejects the peer.
+   */
+  readonly shownBy?: ((state: unknown) => unknown) | undefined;
   /** Asks for `PeerConfig.sharedClock`. */
   readonly sharesClock?: boolean | undefined;
   /**

@@ -22,6 +22,7 @@ import { describeChanges, unseenIn } from '../record/format/unseen.ts';
 import type { PeerMessage } from '../contract/peer.ts';
 import { formatSeed } from '../sim/random/choose.ts';
 import { allInvariants } from '../sim/check/invariants/index.ts';
+import { ownInvariantsOf } from '../sim/check/invariants/own.ts';
 import { EntryPool } from './servers/log-track.ts';
 import { Packer } from './columns/pack.ts';
 import {
@@ -112,8 +113,11 @@ function violationData<S, M extends PeerMessage>({
 }
 
 /** Returns the invariants that the run was checked against. */
-function invariantData<S, M extends PeerMessage>({ result }: Recording<S, M>): InvariantData[] {
-  return allInvariants
+function invariantData<S, M extends PeerMessage>({
+  result,
+  peer,
+}: Recording<S, M>): InvariantData[] {
+  return [...allInvariants, ...ownInvariantsOf(peer)]
     .filter(({ name }) => Object.hasOwn(result.evaluations, name))
     .map(({ name, kind, statement, source }) => ({
       name,

@@ -42,7 +42,11 @@ function parseRule(option: string, text: string): string {
   const hint =
     text.toLowerCase() === peerContract.name.toLowerCase()
       ? 'Peer Contract is always checked: a run cannot continue once it is broken.'
-      : didYouMean(text, names);
+      : didYouMean(
+          text,
+          names,
+          'For an invariant of your own, --peer must export the result of withInvariant.',
+        );
   throw usage(option, text, `the name of a check: ${names.join(', ')}`, hint);
 }
 

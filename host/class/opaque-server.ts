@@ -88,6 +88,11 @@ export class OpaqueServer extends HostedServer<HostedMessage> implements Port {
     }
   }
 
+  /** The last result of the adapter's `show`. */
+  get shown(): Shown {
+    return this.outside.shown;
+  }
+
   protected afterTurn(): void {
     const shown = this.realm.show();
     if (shown !== null) this.outside.shown = copyJson(shown) as unknown as Shown;

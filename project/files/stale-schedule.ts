@@ -13,6 +13,7 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { modernPeer } from '../../scenarios/modern.ts';
 import { defaultSize } from '../../scenarios/recipes/sizes.ts';
 import { ownRaft, withPeerUnderTest } from '../../scenarios/subject.ts';
+import { allChecks } from '../../sim/check/invariants/catalogue.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
@@ -44,6 +45,23 @@ export function whyStale(peer: Peer, file: ScheduleFile, result: RunResult): rea
   return reason === null ? [] : [`the schedule no longer applies: ${reason}`];
 }
 
+/**
+ * Says why a pass of `peer` means nothing if it lacks the check `property`, whose violation a file
+ * recorded. Empty otherwise. Unlike {@link whyStale}, it holds for any file and any selection of checks.
+ */
+export function whyUnchecked(
+  peer: object,
+  property: string | null | undefined,
+  { verdict }: RunResult,
+): readonly string[] {
+  if (verdict !== 'pass' || property == null) return [];
+  return allChecks(peer).some(({ name }) => name === property) ? [] : [describeMissing(property)];
+}
+
+function describeMissing(property: string): string {
+  return `${property} is not registered; load the peer or the configuration that declares it`;
+}
+
 /** For library results, whose `verdict` must not be `pass` if {@link whyStale} has a reason. */
 export function withStaleness<R extends RunResult>(peer: Peer, file: ScheduleFile, result: R): R {
   const [message] = whyStale(peer, file, result);
@@ -62,7 +80,7 @@ function findReason(
   if (mayBeAnotherPeers(peer, file))
     return 'it names no module, so the built-in Raft ran; give your peer';
   const status = checks?.find(({ name }) => name === property)?.status;
-  if (status === undefined) return `${property} is not registered; load its configuration`;
+  if (status === undefined) return describeMissing(property);
   if (status === 'disabled' || status === 'not applicable') return `${property} is ${status}`;
   const unhandled = inapplicable.find(({ reason }) => reason.code === 'not-handled');
   if (unhandled !== undefined) return describeReason(unhandled.reason);

@@ -15,11 +15,10 @@ import {
   type PeerView,
   type Snapshot,
   type PeerId,
-  type PeerMessage,
   type RequestId,
 } from '../../contract/peer.ts';
 import type { Envelope, Heard } from '../node/envelope.ts';
-import type { Node, NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
+import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import type { LogWrite, Step } from '../node/step.ts';
 import {
@@ -239,9 +238,9 @@ export class Checker {
   }
 
   /** Checks the state in which a step has left its server. Call it after `stepped` or `started`. */
-  afterEachStep<S, M extends PeerMessage>(step: Step<M, Node<S, M>>): void {
+  afterEachStep(step: NodeStep): void {
     for (const { at, run } of this.hooks.afterEachStep) {
-      const finding = run(this.world, step as unknown as NodeStep);
+      const finding = run(this.world, step);
       if (finding === NOT_DUE) continue;
       this.calls[HOOK_NUMBERS.afterEachStep + at]!++;
       this.note(at, step.node.id, finding);

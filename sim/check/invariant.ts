@@ -40,6 +40,8 @@ export interface InvariantContext {
   readonly config?: { readonly checksVersion?: number | undefined };
   /** @internal */
   readonly peer?: Pick<Peer, 'adapterTraits'>;
+  /** Returns the peer's own state of a server that is up. @internal */
+  stateOf?(server: PeerId): unknown;
 }
 
 /**

@@ -22,7 +22,7 @@ import { History } from '../check/history.ts';
 import { StoreHistory } from '../check/store-history.ts';
 import { predatesThirdChecks, type Invariant } from '../check/invariant.ts';
 import { allInvariants } from '../check/invariants/index.ts';
-import { reportsAcknowledgements, rulesFor } from '../check/invariants/rules.ts';
+import { reportsAcknowledgements, rulesFor, withOwn } from '../check/invariants/rules.ts';
 import { Ledger } from '../check/ledger.ts';
 import type { LivenessReport } from '../check/liveness/liveness.ts';
 import { serviceInput, Replicated, guardService } from '../clients/replicated.ts';
@@ -65,7 +65,7 @@ import { completePeer, type CompletePeer } from '../peer/complete-peer.ts';
 import { EarlierPeer } from '../peer/earlier.ts';
 import { FrozenPeer } from '../peer/frozen.ts';
 import { GuardedPeer } from '../peer/guarded.ts';
-import { keepState, withImmutableStates } from '../peer/mutable/replaying-peer.ts';
+import { ownState, keepState, withImmutableStates } from '../peer/mutable/replaying-peer.ts';
 import { resolveOptions } from '../peer/peer-options.ts';
 import { printingTo, type Printer } from '../peer/printing.ts';
 import { leaveStep, stepUnderWay, withTripwires, type StepUnderWay } from '../peer/purity-guard.ts';
@@ -230,7 +230,9 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     this.arrivals = new Arrivals(config.peers);
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
     const { invariants, unwatched } = rulesFor(config, complete);
-    const chosen = options.invariants && upgradeInvariants(options.invariants, allInvariants);
+    const listed = options.invariants ?? complete.listedInvariants;
+    const chosen =
+      listed && withOwn(upgradeInvariants(listed, allInvariants), invariants, complete);
     this.checker = new Checker(this, chosen ?? invariants, unwatched, () => this.leasesAreUnsafe());
     this.host = new Host(this, code, supplies);
     this.workload = new Workload(this);
@@ -291,6 +293,11 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   private leasesAreUnsafe(): boolean {
     const hasLeases = this.nodes.some(({ timers }) => timers.hasLeases);
     return hasLeases && clocksExceedDrift(this.config, this.injector.faults);
+  }
+
+  /** See `InvariantContext.stateOf`. @internal */
+  stateOf(server: number): unknown {
+    return ownState(this.nodes[server]!.state);
   }
 
   get violation(): Violation | null {
@@ -708,11 +715,15 @@ function invariantHookError(
   position: number,
 ): RaftSimError {
   const place = thrownAt(cause);
+  // Users reach this hook only through `withInvariant`.
+  const isPredicate = hook === 'afterEachStep';
   return new RaftSimError('E_INVARIANT', {
     source: `invariant ${invariant}`,
-    path: `${hook}, in event ${position} of seed ${formatSeed(seed)}`,
+    path: `${isPredicate ? 'holds or remember' : hook}, in event ${position} of seed ${formatSeed(seed)}`,
     found: `${describeThrown(cause)}${place === '' ? '' : `, thrown at ${place}`}`,
-    expected: 'null, or a finding declared in its `breaches`',
+    expected: isPredicate
+      ? 'true or false from `holds`, and no change to a state or to the memory'
+      : 'null, or a finding declared in its `breaches`',
     cause,
   });
 }

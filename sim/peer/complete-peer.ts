@@ -28,6 +28,7 @@ import {
   type Storage,
 } from '../../contract/index.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
+import type { Checked } from '../check/invariants/own.ts';
 import { DeprecatedTraits } from './deprecated-traits.ts';
 import { upgradePeer } from './deprecated.ts';
 import { safeStringify, structuralDigest } from '../node/commands.ts';
@@ -89,6 +90,10 @@ export class Traits extends DeprecatedTraits {
   readonly savesStates: boolean;
   /** See {@link Audited}. */
   readonly isAudited?: boolean | undefined;
+  /** See {@link Checked}. @internal */
+  readonly ownInvariants?: Checked['ownInvariants'];
+  /** See {@link Checked}. @internal */
+  readonly listedInvariants?: Checked['listedInvariants'];
   /** See `Peer.adapterTraits`. @internal */
   readonly adapterTraits?: AdapterTraits | undefined;
   /** See `Peer.acknowledges`. */
@@ -122,6 +127,8 @@ export class Traits extends DeprecatedTraits {
     this.states = traits.states;
     this.savesStates = traits.savesStates;
     this.isAudited = traits.isAudited;
+    this.ownInvariants = traits.ownInvariants;
+    this.listedInvariants = traits.listedInvariants;
     this.adapterTraits = traits.adapterTraits;
     this.acknowledges = traits.acknowledges;
     this.commitQuorum = traits.commitQuorum;
@@ -154,6 +161,8 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     states,
     savesStates: states === 'immutable' || peer.save !== undefined,
     isAudited: (peer as Audited).isAudited,
+    ownInvariants: (peer as Checked).ownInvariants,
+    listedInvariants: (peer as Checked).listedInvariants,
     adapterTraits: peer.adapterTraits,
     acknowledges: peer.acknowledges,
     commitQuorum: peer.commitQuorum?.bind(peer),

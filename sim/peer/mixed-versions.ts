@@ -23,6 +23,7 @@ import {
   type StepResult,
 } from '../../contract/index.ts';
 import { sameCommand } from '../node/commands.ts';
+import type { Checked, OwnInvariant } from '../check/invariants/own.ts';
 import { completePeer, type CompletePeer } from './complete-peer.ts';
 import { DecoratedPeer } from './decorated-peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -89,8 +90,10 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
       ),
       options,
       storage,
+      ownInvariants: ownInvariantsOfAll(versions),
       adapterTraits: {
         ...newest.adapterTraits,
+        shownBy: (state) => state,
         sharesClock: versions.some(({ adapterTraits }) => adapterTraits?.sharesClock === true),
         awaitsTransfers: versions.every(
           ({ adapterTraits }) => adapterTraits?.awaitsTransfers === true,
@@ -140,6 +143,22 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
   override view({ version, state }: VersionedState): PeerView {
     return this.versions[version]!.view(state);
   }
+}
+
+/** Each rule sees the servers that run a version with that rule. */
+function ownInvariantsOfAll(versions: readonly Checked[]): readonly OwnInvariant[] | undefined {
+  const byName = new Map<string, OwnInvariant>();
+  for (const own of versions.flatMap(({ ownInvariants = [] }) => ownInvariants)) {
+    const { rule } = own;
+    const isSame = (byName.get(rule.name)?.rule ?? rule) === rule;
+    argumentsOf('mixedVersions').that('invariant', rule.name, isSame, 'one rule object per name');
+    const visible = (mixed: unknown): unknown => {
+      const { version, state } = mixed as VersionedState;
+      return versions[version]!.ownInvariants?.find((each) => each.rule === rule)?.visible(state);
+    };
+    byName.set(rule.name, { ...own, visible });
+  }
+  return byName.size === 0 ? undefined : [...byName.values()];
 }
 
 function handles({ inputs }: { readonly inputs: readonly string[] }, { type }: AnyInput): boolean {

@@ -392,7 +392,7 @@ function checkInvariants(
 ): void {
   // Lost runs leave no counts.
   if (events === 0) return;
-  const known = new Set(allChecks().map(({ name }) => name));
+  const known = new Set(allChecks(scenario.peer).map(({ name }) => name));
   const removed = Object.keys(evaluations).find((name) => !known.has(name));
   const { config } = generateRun(scenario, spec, seedsOf(spec).first).schedule;
   const { invariants } = rulesFor(config, completePeer(scenario.peer));

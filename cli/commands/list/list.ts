@@ -6,6 +6,7 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { peerUnderTest } from '../../../scenarios/subject.ts';
 import { allChecks, type Check } from '../../../sim/check/invariants/catalogue.ts';
 import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
@@ -70,7 +71,7 @@ async function listOverview(terminal: Terminal): Promise<void> {
     scenarios: plural(mainScenarios().length, 'scenario'),
     strategies: `${allStrategies().length} strategies`,
     bugs: plural(scenarios.filter(({ planted }) => planted).length, 'planted bug'),
-    invariants: plural(allChecks().length, 'check'),
+    invariants: plural(allChecks(peerUnderTest()).length, 'check'),
     tests: suite && plural(suite.ALL_LAB_TESTS.length, 'lab test'),
   };
   for (const [what, count] of Object.entries(counts)) {
@@ -146,7 +147,7 @@ function checkHeading({ group, kind, bookkeeping }: Check): string {
 }
 
 function listChecks(terminal: Terminal): void {
-  const checks = allChecks();
+  const checks = allChecks(peerUnderTest());
   for (const heading of new Set(checks.map(checkHeading))) {
     const group = checks.filter((check) => checkHeading(check) === heading);
     printTable(

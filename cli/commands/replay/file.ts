@@ -17,6 +17,7 @@ import {
 import { usageError } from '../../options/parse.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
+import { whyUnchecked } from '../../../project/files/stale-schedule.ts';
 import { conflictLines } from '../../output/violation.ts';
 import { noteEmptyWindow, wantsInspector, type ReplayFlags } from './flags.ts';
 import { printResult } from './report.ts';
@@ -32,11 +33,16 @@ export async function replayFile(
   const resolved = resolveRun(path, { ...flags, command: 'replay' });
   const { source } = resolved;
   if (resolved.kind === 'lab') return replayLabRun(terminal, source, sink, flags);
+  const runnable = toRunnable(resolved);
   const check = (run: RecordedRun): FileStatus => {
     if (resolved.kind === 'schedule') requireOwnPass(resolved.file.peer, run.result, source);
-    return checkRun(resolved, run);
+    const status = checkRun(resolved, run);
+    if (resolved.kind === 'seed' || (status.stale ?? []).length > 0) return status;
+    const violated =
+      resolved.kind === 'trace' ? resolved.trace.violation?.property : resolved.violated;
+    return { ...status, stale: whyUnchecked(runnable.scenario.peer, violated, run.result) };
   };
-  const target = { ...toRunnable(resolved), source, name: printable(source), check };
+  const target = { ...runnable, source, name: printable(source), check };
   return (await replaySchedule(terminal, target, flags, sink)).verdict.exitCode;
 }
 
@@ -63,7 +69,9 @@ async function replayLabRun(
   const peer = await repeatLabRun(labRun, sink);
   const { schedule, result } = recording;
   const title = `${printable(path)}: ${file.test.name}, seed ${formatSeed(file.seed)}`;
-  const verdict = decide(evidenceOfRun(result));
+  const isInvariant = file.expect?.kind === 'end-to-end';
+  const stale = isInvariant ? whyUnchecked(recording.peer, file.expect.property, result) : [];
+  const verdict = decide({ ...evidenceOfRun(result), stale });
   printResult(
     terminal,
     { title, peer, schedule, result, verdict },

@@ -311,7 +311,7 @@ export function exceptionFilters(): Dap.ExceptionBreakpointsFilter[] {
 export function whenFiltered(filter: string): MakeTrigger {
   return ({ session }) => {
     if (Object.hasOwn(FILTERS, filter)) return (position) => FILTERS[filter]!.at(session, position);
-    if (!allRules().some(({ name }) => name === filter))
+    if (!allRules(session.recording.peer).some(({ name }) => name === filter))
       rejectArgument('filter', `'${filter}'`, 'the name of an invariant');
     return (position) =>
       session.recording.violationAt === position &&

@@ -98,7 +98,7 @@ function invariants(recording: Recording, position: number): unknown {
     );
     states.set(violation.property, { verdict, ...Object.fromEntries(facts) });
   }
-  for (const { name } of allRules()) {
+  for (const { name } of allRules(recording.peer)) {
     const isEnabled = !result.unwatched.some((rule) => rule.name === name);
     if (!states.has(name)) states.set(name, isEnabled ? 'holds' : 'disabled');
   }

@@ -11,6 +11,7 @@ import { CHECKS_WITHOUT_FAULTS } from '../liveness/without-faults.ts';
 import type { DisabledCheck } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
+import { ownInvariantsOf } from './own.ts';
 import { reportsReplies, whyUnsupported, type CheckedPeer } from './rules.ts';
 import { availabilityDuringFaults } from '../liveness/availability.ts';
 import { observes, SHOWN_IN_RUNS } from '../observations.ts';
@@ -23,10 +24,10 @@ export interface Check extends Omit<Property, 'breaches'> {
   readonly group: CheckGroup;
 }
 
-/** Lists every check: invariants (including custom ones), liveness, contract and audit. */
-export function allChecks(): readonly Check[] {
+/** Lists every check: invariants (including custom ones and those of `peer`), liveness, contract and audit. */
+export function allChecks(peer: object = {}): readonly Check[] {
   return [
-    ...allInvariants.map((each) => inGroup('invariant', each)),
+    ...[...allInvariants, ...ownInvariantsOf(peer)].map((each) => inGroup('invariant', each)),
     inGroup('liveness', livenessAfterHeal),
     inGroup('liveness', callsReturn),
     inGroup('liveness', availabilityDuringFaults),
@@ -143,8 +144,9 @@ export function skippedFor(why: DisabledCheck['why']): Skipped {
 export function buildCheckResults(
   { evaluations }: CheckCounts,
   whySkipped: (check: Check) => Skipped | null,
+  peer?: object,
 ): readonly CheckResult[] {
-  return allChecks().map((check) => {
+  return allChecks(peer).map((check) => {
     const { name, kind, group } = check;
     const times = evaluations[name] ?? 0;
     const [status, reason]: Skipped =
@@ -163,7 +165,7 @@ export function checkResults(
   unwatched: readonly DisabledCheck[],
   without: readonly string[] = [],
 ): readonly CheckResult[] {
-  return buildCheckResults(counts, (check) => {
+  const whySkipped = (check: Check): Skipped | null => {
     const { name, group, judges, needsDesign } = check;
     if (without.includes(name)) return DISABLED_BY_NAME;
     if (group === 'audit' && peer.isAudited !== true) {
@@ -193,5 +195,6 @@ export function checkResults(
     if (lack !== undefined) return lacking(lack);
     const why = unwatched.find((each) => each.name === name)?.why;
     return why === undefined ? null : SKIPPED[why];
-  });
+  };
+  return buildCheckResults(counts, whySkipped, peer);
 }

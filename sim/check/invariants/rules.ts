@@ -24,6 +24,7 @@ import { economyAfterHeal } from '../liveness/economy.ts';
 import { CHECKS_WITHOUT_FAULTS } from '../liveness/without-faults.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
+import { declaredOwnNames, ownInvariantsOf } from './own.ts';
 import { AUDIT_CHECKS } from '../external-checks.ts';
 import { isFromLeader } from '../unheeded.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
@@ -86,10 +87,11 @@ for (const each of allRules()) addFlags(each);
 /** The version of the default checks. See `RuleChoice.checksVersion`. */
 export const CHECKS_VERSION = Math.max(...allRules().map(({ since = 1 }) => since));
 
-/** Lists the simulator's checks that can be enabled or disabled by name. */
-export function allRules(): readonly Property[] {
+/** Lists the checks that can be enabled or disabled by name, including those that `peer` carries. */
+export function allRules(peer: object = {}): readonly Property[] {
   return [
     ...allInvariants,
+    ...ownInvariantsOf(peer),
     effectConsistency,
     livenessAfterHeal,
     callsReturn,
@@ -102,7 +104,7 @@ export function allRules(): readonly Property[] {
 /** The names that `without` and `with` accept: every check but Peer Contract. */
 export function optionalCheckNames(): readonly string[] {
   const names = allRules().map(({ name }) => name);
-  return [...names, ...Object.keys(AUDIT_CHECKS)];
+  return [...names, ...declaredOwnNames(), ...Object.keys(AUDIT_CHECKS)];
 }
 
 /** Most runs share one selection. Caching it also lets checkers reuse their hook index. */
@@ -123,13 +125,54 @@ export function rulesFor(choice: RuleChoice, peer: CheckedPeer): RuleSet {
     defaultRules = new WeakMap();
   }
   knownInvariants = allInvariants;
-  if (!isDefaultChoice(choice)) return cachedRules(choice, peer);
+  if (!isDefaultChoice(choice)) return addOwn(cachedRules(choice, peer), choice, peer);
   let rules = defaultRules.get(peer);
   if (rules === undefined) {
-    rules = cachedRules(choice, peer);
+    rules = addOwn(cachedRules(choice, peer), choice, peer);
     defaultRules.set(peer, rules);
   }
   return rules;
+}
+
+/** The selections that have a peer's own invariants added, by those and by the selection without them. */
+const extended = new WeakMap<readonly Invariant[], WeakMap<RuleSet, RuleSet>>();
+
+/** Adds the invariants that `peer` carries to `rules`, which are those of `choice`. */
+function addOwn(rules: RuleSet, choice: RuleChoice, peer: CheckedPeer): RuleSet {
+  const own = ownInvariantsOf(peer);
+  const known = extended.get(own) ?? new WeakMap<RuleSet, RuleSet>();
+  if (known.has(rules)) return known.get(rules)!;
+  const { without = [], with: asked = [] } = choice;
+  const missing = asked.find(
+    (name) => declaredOwnNames().includes(name) && !allRules(peer).some((it) => it.name === name),
+  );
+  if (missing !== undefined) {
+    throw new RaftSimError('E_SCHEMA', {
+      source: `the peer ${peer.name}`,
+      found: `no invariant ${describeValue(missing)}`,
+      expected: 'the peer that withInvariant returns',
+    });
+  }
+  const left = own.filter(({ name }) => without.includes(name));
+  const all: RuleSet = {
+    invariants: [...rules.invariants, ...own.filter((each) => !left.includes(each))],
+    unwatched: [
+      ...rules.unwatched,
+      ...left.map(({ name }) => ({ name, why: 'left-out' as const })),
+    ],
+  };
+  extended.set(own, known.set(rules, own.length === 0 ? rules : all));
+  return known.get(rules)!;
+}
+
+/** Returns `listed` and those of `selected` that `peer` carries, which a caller has no way to list. */
+export function withOwn(
+  listed: readonly Invariant[],
+  selected: readonly Invariant[],
+  peer: CheckedPeer,
+): readonly Invariant[] {
+  const own = ownInvariantsOf(peer).filter((each) => selected.includes(each));
+  return own.length === 0 ? listed : [...listed, ...own];
 }
 
 function cachedRules(choice: RuleChoice, peer: CheckedPeer): RuleSet {
