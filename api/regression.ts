@@ -14,7 +14,7 @@ import { ownRaft, peerUnderTest } from '../scenarios/subject.ts';
 import { readRegression, runRegression } from '../campaign/corpus/regressions.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
 import { unobserved } from '../sim/peer/printing.ts';
-import { diagnosisLines } from './property/failure.ts';
+import { diagnosisLines } from './diagnosis-lines.ts';
 
 export interface RegressionReplay extends RunResult {
   /** `pass`, or why not: the violation, the limit, or why the schedule no longer applies. */

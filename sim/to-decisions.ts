@@ -4,6 +4,7 @@ import type { Peer, PeerMessage } from '../contract/peer.ts';
 import type { SimulationConfig } from './schedule/config.ts';
 import { signatureOf } from './check/signature.ts';
 import type { Violation } from './check/violation.ts';
+import type { Simulation } from './engine/simulation.ts';
 import { clocksExceedDrift } from './schedule/clocks.ts';
 import { withLost } from './schedule/lost-for-good.ts';
 import type { Schedule, ScheduleLike } from './schedule/schedule.ts';
@@ -56,15 +57,7 @@ export function conversionsOf<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
 ): Conversions {
-  const complete = completePeer(peer);
-  const needsTimes = complete.needs.includes('clock');
-  const recorder =
-    needsTimes || complete.adapterTraits?.sharesClock === true
-      ? new TimedRecorder<M>(complete)
-      : new DecisionRecorder<M>(complete);
-  const simulation = simulate<S, M>({ peer, ...schedule, observer: recorder });
-  recorder.attach(simulation);
-  simulation.run();
+  const { simulation, recorder, needsTimes } = record(peer, schedule);
   const { violation, position: events } = simulation;
   const heals = recorder.beforeHeal >= 0 && (violation === null || violation.kind === 'liveness');
   const brokeHealing = recorder.beforeHeal >= 0 && violation !== null && !heals;
@@ -87,6 +80,43 @@ export function conversionsOf<S, M extends PeerMessage>(
   const keepsTimes = needsTimes || (simulation.host.isClockRead && hadTimes);
   const timed = keepsTimes ? candidatesOf(recorder.decisions) : [];
   return { candidates: [...untimed, ...timed], plain: timed[0] ?? untimed[0]!, violation, events };
+}
+
+/**
+ * Lists ways to write a run that passes as decisions, simplest first: without its heal phase, with the
+ * events of that phase as decisions, and with that phase as it was. Runs `schedule` once.
+ */
+export function passingConversionsOf(peer: Peer, schedule: Schedule): Schedule[] {
+  const { simulation, recorder, needsTimes } = record(peer, schedule);
+  const { decisions, beforeHeal } = recorder;
+  const world = { ...schedule, config: withNonZeroLatency(schedule.config) };
+  const lists = [
+    ...(needsTimes ? [] : [decisions.map(withoutTime)]),
+    ...(needsTimes || simulation.host.isClockRead ? [decisions] : []),
+  ];
+  return lists.flatMap((all) => {
+    const whole = withDecisions(world, all, false);
+    if (beforeHeal < 0) return [whole];
+    const before = all.slice(0, beforeHeal);
+    return [withDecisions(world, before, false), whole, withDecisions(world, before, true)];
+  });
+}
+
+/** Runs `schedule` to its end, and records its decisions. */
+function record<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: Schedule,
+): { simulation: Simulation<S, M>; recorder: DecisionRecorder<M>; needsTimes: boolean } {
+  const complete = completePeer(peer);
+  const needsTimes = complete.needs.includes('clock');
+  const recorder =
+    needsTimes || complete.adapterTraits?.sharesClock === true
+      ? new TimedRecorder<M>(complete)
+      : new DecisionRecorder<M>(complete);
+  const simulation = simulate<S, M>({ peer, ...schedule, observer: recorder });
+  recorder.attach(simulation);
+  simulation.run();
+  return { simulation, recorder, needsTimes };
 }
 
 /** Also records when each decision happens. */

@@ -9,8 +9,8 @@ import { simulate, type SimulateOptions } from './simulate.ts';
 /**
  * Asserts that a run passed. Takes a result, or a peer and a schedule to run.
  *
- * Throws `SafetyViolation` for a violation, after saving the shrunk schedule (see the option
- * `failures`). Throws `NothingProven` if the run reached a limit, and TypeError for a bad argument.
+ * Throws `SafetyViolation` for a violation, after saving the run (see the option `failures`). The run is
+ * shrunk, and its file replaced, when the error's message is first read. Throws `NothingProven` if the run reached a limit, and TypeError for a bad argument.
  */
 export function expectSafe(result: RunResult): void;
 export function expectSafe<S, M extends PeerMessage>(

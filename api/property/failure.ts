@@ -1,13 +1,13 @@
 /**
  * Runs a schedule for a test, and turns a failed run into an error with a counterexample. This
- * module does not depend on Node, because `raft-sim/testing` uses it; simulate.ts adds the files.
+ * module does not depend on Node, because `raft-sim/testing` uses it; failure-file.ts adds the files.
  */
 import type { Operation, Peer, PeerId, PeerMessage, PeerView } from '../../contract/index.ts';
 import { printable } from '../../lib/errors.ts';
-import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { locateConflict, locateEvents } from '../../project/source/locate.ts';
-import { diagnosisRows } from '../../record/cause/conflict.ts';
-import { Recording } from '../../record/recording.ts';
+import { withMembers } from '../../lib/with-members.ts';
+import { wrap, wrapBelow } from '../../lib/wrap.ts';
+import { locateEvents } from '../../project/source/locate.ts';
+import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { printCounterexample } from '../../record/counterexample/print.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeFault } from '../../record/format/notes.ts';
@@ -20,15 +20,18 @@ import { TraceLines } from '../../record/format/trace-lines.ts';
 import { shrinkIfPossible } from '../../search/shrink/driver.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
+import type { Checked } from '../../sim/check/invariants/own.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { LimitReached } from '../../sim/engine/run-limits.ts';
+import type { Simulation } from '../../sim/engine/simulation.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
-import { formatSeed } from '../../sim/random/choose.ts';
-import { runToEnd, summarise, type RunResult } from '../../sim/run.ts';
+import { runToEnd, summarise, type RunOptions, type RunResult } from '../../sim/run.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
+import { diagnosisLines, WIDTH } from '../diagnosis-lines.ts';
 
 /** A server at the end of a run. One that is down has the view that it had when it crashed. */
 export interface FinalView extends Pick<
@@ -56,36 +59,71 @@ export interface SimulatedRun extends RunResult {
 }
 
 export interface CheckOptions {
-  /** The invariants to check. Default: those that the schedule selects. */
+  /**
+   * The invariants to check, in place of the built-in ones that the schedule selects. To add one of your
+   * own, use `withInvariant`.
+   */
   readonly invariants?: readonly Invariant[] | undefined;
   /** Freezes states and messages, to detect a peer that mutates them. About twice as slow. */
   readonly strict?: boolean | undefined;
 }
 
-/** Saves a failing schedule, and returns the lines that say where it is and how to open it. */
-export type SaveFailure = (schedule: Schedule, violation: Violation, hash: string) => string[];
+/** A run that a test has failed on. */
+export interface FailedRun {
+  /** The peer with the checks of the test. */
+  readonly peer: Peer;
+  readonly schedule: Schedule;
+  /** Null if the run failed only the test's own assertion. */
+  readonly violation: Violation | null;
+}
 
-/** What it takes to repeat a run for its report. */
+export interface Saved {
+  /** They say where the file is, or why there is none. */
+  readonly lines: readonly string[];
+  /** The file as an argument of a command; null if the command line would not reproduce the failure. */
+  readonly target: string | null;
+}
+
+/** The parts of a report that need files and the command line. */
+export interface Reporting {
+  /** Whether fast-check may discard a failure of the run for a smaller one. */
+  readonly isShrunkByFastCheck: boolean;
+  /** Writes the file of the run with this hash, or replaces it. */
+  save(failed: FailedRun, hash: string): Saved;
+  /** The commands that open `file`, and the run itself if a repeat of it has the same hash. */
+  commands(file: string | null, violation: Violation | null, isRepeatable: boolean): string[];
+}
+
+/** What it takes to repeat a run for its report, and what has been done for that so far. */
 interface Origin {
   readonly peer: Peer;
   readonly schedule: Schedule;
-  readonly options: CheckOptions;
-  readonly save: SaveFailure | undefined;
+  readonly options: Pick<RunOptions<PeerMessage>, 'invariants' | 'strict'>;
+  readonly reporting: Reporting | undefined;
+  isThrown?: true;
+  report?: string;
 }
 
 const origins = new WeakMap<RunResult, Origin>();
 
-/** Runs `schedule` to its end or to the first violation. `save` is called if that is reported. */
+/** Runs `schedule` to its end or to the first violation. */
 export function runForTest<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
   { invariants, strict }: CheckOptions = {},
-  save?: SaveFailure,
+  reporting?: Reporting,
 ): SimulatedRun {
   const options = { strict, ...(invariants === undefined ? {} : { invariants }) };
-  const simulation = runToEnd(peer, schedule, options);
+  const origin = { peer: peer as Peer, schedule, options, reporting };
+  return resultForTest(runToEnd(origin.peer, schedule, options), origin);
+}
+
+/** The result of a simulation that has ended. */
+export function resultForTest(
+  simulation: Simulation<unknown, PeerMessage>,
+  origin: Origin,
+): SimulatedRun {
   const result = summarise(simulation);
-  const origin = { peer: peer as Peer, schedule, options, save };
   origins.set(result, origin);
   const views = simulation.nodes.slice(1).map(({ id, up, view }): FinalView => {
     const { role, term, votedFor, leader, commitIndex, lastApplied, log } = view;
@@ -94,12 +132,29 @@ export function runForTest<S, M extends PeerMessage>(
   const { history } = simulation.ledger;
   let operations: readonly Operation[] | undefined;
   return Object.defineProperties(result, {
-    history: { get: () => (operations ??= history?.operations ?? []) },
-    views: { value: views },
-    schedule: { value: schedule },
+    history: { get: () => (operations ??= history?.operations ?? []), configurable: true },
+    views: { value: views, configurable: true },
+    schedule: { value: origin.schedule },
     thrown: { value: simulation.thrown },
     story: { value: () => unobserved(() => explain(origin, result, LONG_TAIL).lines) },
   }) as SimulatedRun;
+}
+
+/** Whether an error has been thrown for the failure of `result`. */
+export function isThrown(result: RunResult): boolean {
+  return origins.get(result)?.isThrown === true;
+}
+
+/** Whether fast-check may discard a failure of `result` for a smaller one. */
+export function mayBeDiscarded(result: RunResult): boolean {
+  return origins.get(result)?.reporting?.isShrunkByFastCheck === true;
+}
+
+/** The peer together with the invariants that the test has listed, which its shrinking must check too. */
+function checkedPeer({ peer, options: { invariants } }: Origin): Peer {
+  return invariants === undefined
+    ? peer
+    : withMembers<Peer & Checked>(peer, { listedInvariants: invariants });
 }
 
 /**
@@ -117,24 +172,15 @@ export class SafetyViolation extends Error {
 
   constructor(result: RunResult, violation: Violation) {
     const hasCause = violation.code === 'threw' && 'thrown' in result;
-    const message = isExplainedLate(result) ? PENDING : describeViolation(result, violation);
-    super(message, hasCause ? { cause: result.thrown } : {});
+    super(PENDING, hasCause ? { cause: result.thrown } : {});
     this.name = violation.kind === 'liveness' ? 'LivenessViolation' : 'SafetyViolation';
     this.property = violation.property;
     defineHidden(this, { violation, schedule: origins.get(result)?.schedule ?? null });
-    if (message === PENDING) explainWhenRead(this, () => describeViolation(result, violation));
+    explainWhenRead(this, () => describeViolation(result, violation));
   }
 }
 
 const PENDING = '(explained when read)';
-
-/**
- * fast-check discards all errors but its last. Shrinking each would take minutes for a mutable peer,
- * such as a hosted class, whose runs are slow.
- */
-function isExplainedLate(result: RunResult): boolean {
-  return origins.get(result)?.peer.states === 'mutable';
-}
 
 const UNCAUGHT = 'uncaughtExceptionMonitor';
 
@@ -147,13 +193,21 @@ function readMessages(thrown: unknown): void {
   }
 }
 
-/** Computes the message, which also begins the stack trace, when either is first read. */
+/** The object whose stack has the frames that an error shows. */
+const frames = new WeakMap<Error, { readonly stack?: string | undefined }>();
+
+/**
+ * Computes the message, which also begins the stack trace, when either is first read. fast-check discards
+ * all errors but its last, so only that one is shrunk and explained.
+ */
 function explainWhenRead(error: Error, describe: () => string): void {
-  if (!process.listeners(UNCAUGHT).includes(readMessages)) process.on(UNCAUGHT, readMessages);
+  if (typeof process !== 'undefined' && !process.listeners(UNCAUGHT).includes(readMessages))
+    process.on(UNCAUGHT, readMessages);
   let text: string | undefined;
-  const frames = (error.stack ?? '').split(PENDING)[1] ?? '';
+  frames.set(error, { stack: error.stack });
   const message = (): string => (text ??= describe());
-  const stack = (): string => `${error.name}: ${message()}${frames}`;
+  const stack = (): string =>
+    `${error.name}: ${message()}${frames.get(error)!.stack?.replace(/^.*/, '') ?? ''}`;
   for (const [name, get] of Object.entries({ message, stack })) {
     const set = (value: unknown): void =>
       void Object.defineProperty(error, name, { value, writable: true, configurable: true });
@@ -168,8 +222,8 @@ export class NothingProven extends Error {
   /** What was run; null if the result did not come from `simulate`. */
   declare readonly schedule: Schedule | null;
 
-  constructor(result: RunResult, limit: LimitReached) {
-    super(describeLimit(result, limit));
+  constructor(result: RunResult, limit: LimitReached, message = describeLimit(result, limit)) {
+    super(message);
     defineHidden(this, { limit, schedule: origins.get(result)?.schedule ?? null });
   }
 }
@@ -186,51 +240,105 @@ export function throwIfFailed(
 ): void {
   const { violation, limit } = result;
   if (violation === null && limit === null) return;
+  const origin = origins.get(result);
+  if (origin?.isThrown !== true && origin !== undefined && violation !== null) {
+    // The file exists even if nobody reads the message, which replaces it with the shrunk run.
+    const whole = { peer: checkedPeer(origin), schedule: origin.schedule, violation };
+    if (origin.report === undefined) unobserved(() => origin.reporting?.save(whole, result.hash));
+  }
+  if (origin !== undefined) origin.isThrown = true;
   const error =
     violation !== null ? new SafetyViolation(result, violation) : new NothingProven(result, limit!);
-  // Capturing reads the message.
-  if (!isExplainedLate(result)) Error.captureStackTrace(error, caller);
+  // Capturing into the error itself would read its message.
+  Error.captureStackTrace(frames.get(error) ?? error, caller);
   throw error;
 }
-
-/** Jest indents the cause of fast-check's error by ten columns. */
-const WIDTH = COLUMNS - 10;
 
 /** Runners print the name of the error before the first line. */
 const NAME_WIDTH = 'LivenessViolation: '.length;
 
-/** The message for a violation. It shrinks the run, and saves it if the run has a `save`. */
-export function describeViolation(result: RunResult, original: Violation): string {
+/** The report of a run that did not pass. */
+export function describeFailure(result: RunResult): string {
+  const { violation, limit } = result;
+  return violation === null ? describeLimit(result, limit!) : describeViolation(result, violation);
+}
+
+/** The message for a violation. The first call shrinks the run, and saves it if the run has a `Reporting`. */
+export function describeViolation(result: RunResult, violation: Violation): string {
   const origin = origins.get(result);
-  const explained =
-    origin && unobserved(() => explain(origin, result, origin.save ? SHORT_TAIL : LONG_TAIL));
-  const shrunk = explained?.shrunk ?? null;
+  if (origin === undefined) return headOf(result, violation, false).join('\n');
+  return (origin.report ??= unobserved(() => reportOf(origin, result, violation).join('\n')));
+}
+
+function reportOf(origin: Origin, result: RunResult, original: Violation): string[] {
+  const { reporting } = origin;
+  const { shrunk, lines } = explain(origin, result, reporting ? SHORT_TAIL : LONG_TAIL);
   // Shrinking renumbers servers and terms. The headline must agree with the counterexample.
-  const { schedule, violation } = shrunk ?? { schedule: origin?.schedule, violation: original };
+  const { schedule, violation } = shrunk ?? { schedule: origin.schedule, violation: original };
+  const report = [...headOf(result, violation, shrunk !== null), '', ...lines];
+  if (reporting === undefined) return report;
+  const saved = reporting.save({ peer: checkedPeer(origin), schedule, violation }, result.hash);
+  return withParagraph(report, [...saved.lines, ...commandsOf(origin, result, saved.target)]);
+}
+
+function headOf(result: RunResult, violation: Violation, isShrunk: boolean): string[] {
   const { property, kind, statement, source, message } = violation;
-  const saved =
-    (schedule && unobserved(() => origin?.save?.(schedule, violation, result.hash))) ?? [];
+  const disabled = describeDisabled(result.unwatched);
   return [
     ...headline(`${property} violated: ${message}`),
-    // A counterexample states the invariant itself.
-    ...(shrunk === null ? row('Invariant', `${statement} [${source}] (${kind})`) : []),
-    ...describeRun(result),
+    // A counterexample states the invariant itself, and it is not the run that these rows describe.
+    ...(isShrunk ? [] : row('Invariant', `${statement} [${source}] (${kind})`)),
+    ...(isShrunk ? [] : describeRun(result)),
+    ...(disabled === '' ? [] : row('Disabled', disabled)),
     ...(isStricterThanSafety(violation)
       ? row('Continue', describeContinuation(`{ without: ['${property}'] }`))
       : []),
-    ...(explained === undefined ? [] : ['', ...explained.lines]),
-    ...(saved.length === 0 ? [] : ['', ...saved]),
-  ].join('\n');
+  ];
+}
+
+function commandsOf(origin: Origin, { hash, violation }: RunResult, file: string | null): string[] {
+  const { peer, schedule, options, reporting } = origin;
+  if (reporting === undefined) return [];
+  const isRepeatable = runToEnd(peer, schedule, options).hash.digest() === hash;
+  return [
+    ...(isRepeatable
+      ? []
+      : paragraph('A repeat of the run differs: the peer is not deterministic.')),
+    ...reporting.commands(file, violation, isRepeatable),
+  ];
+}
+
+function withParagraph(lines: readonly string[], more: readonly string[]): string[] {
+  return more.length === 0 ? [...lines] : [...lines, '', ...more];
 }
 
 /** The message for a run that reached a limit. */
 export function describeLimit(result: RunResult, { code, message }: LimitReached): string {
   const origin = origins.get(result);
-  return [
+  const head = [
     ...headline(`Nothing proven: the run reached a limit (${code}): ${message}`),
     ...describeRun(result),
-    ...(origin === undefined ? [] : ['', ...unobserved(() => lastEvents(origin, LONG_TAIL))]),
-  ].join('\n');
+  ];
+  if (origin === undefined) return head.join('\n');
+  const events = unobserved(() => lastEvents(origin, LONG_TAIL));
+  const commands = origin.reporting?.commands(null, null, true) ?? [];
+  return withParagraph(withParagraph(head, events), commands).join('\n');
+}
+
+/** The steps of `result`, a smaller form of `original` that has failed an assertion of the test's own. */
+export function describeAsserted(result: RunResult, original: RunResult, saves: boolean): string {
+  const { peer, schedule, reporting } = origins.get(result)!;
+  const counterexample = buildCounterexample(peer, schedule);
+  const steps = plural(counterexample.steps.length, 'step');
+  const saved = saves
+    ? reporting?.save({ peer, schedule, violation: null }, result.hash)
+    : undefined;
+  const lines = [
+    `a run that violates no invariant, shrunk from ${original.events} events to ${steps}:`,
+    ...printCounterexample(counterexample, undefined, WIDTH + 2, { ...SHOWN, omitsTitle: true }),
+  ];
+  const commands = reporting?.commands(saved?.target ?? null, null, false) ?? [];
+  return withParagraph(lines, [...(saved?.lines ?? []), ...commands]).join('\n');
 }
 
 function headline(unsafe: string): string[] {
@@ -254,10 +362,8 @@ const MAX_FAULTS_LISTED = 10;
 function describeRun(result: RunResult): string[] {
   const seconds = (result.simulatedUs / 1_000_000).toFixed(6);
   const when = row('When', `${seconds}s into the run, after ${result.events} events`);
-  const names = describeDisabled(result.unwatched);
-  const disabled = names === '' ? [] : row('Disabled', names);
   const schedule = origins.get(result)?.schedule;
-  if (schedule === undefined) return [...when, ...disabled];
+  if (schedule === undefined) return when;
   const conditions = describeConditions(schedule.config).join('; ');
   const unlisted = schedule.faults.length - MAX_FAULTS_LISTED;
   return [
@@ -268,16 +374,13 @@ function describeRun(result: RunResult): string[] {
       .slice(0, MAX_FAULTS_LISTED)
       .flatMap((fault) => row('Fault', `at ${fault.atUs / 1_000} ms: ${describeFault(fault)}`)),
     ...(unlisted > 0 ? row('', `and ${unlisted} more`) : []),
-    ...disabled,
   ];
 }
 
-/** `3 servers, 1 client, 2 faults, seed 7`. */
-export function summariseSchedule({ config, faults, seed, decisions }: Schedule): string {
+/** `3 servers, 1 client, 2 faults`. It omits the schedule's seed, from which no command could repeat it. */
+export function summariseSchedule({ config, faults, decisions }: Schedule): string {
   const contents =
-    decisions === undefined
-      ? `${plural(faults.length, 'fault')}, seed ${formatSeed(seed)}`
-      : plural(decisions.length, 'decision');
+    decisions === undefined ? plural(faults.length, 'fault') : plural(decisions.length, 'decision');
   return `${plural(config.peers, 'server')}, ${plural(config.clients.count, 'client')}, ${contents}`;
 }
 
@@ -308,58 +411,28 @@ function describeConditions({
 const LONG_TAIL = 30;
 const SHORT_TAIL = 10;
 
-/** fast-check fails a property many times while it shrinks, so each failure gets a small budget. */
-const BUDGET = { runs: 300, events: 200_000 };
-const MAX_STEPS_SHOWN = 40;
+const SHOWN = { maxSteps: 40 };
 
-/** The shrunk counterexample if it is short, or else the last `tail` events. Safe to print. */
+/** The shrunk counterexample, or else the last `tail` events. Safe to print. */
 function explain(
   origin: Origin,
   result: RunResult,
   tail: number,
 ): { readonly shrunk: Failing | null; readonly lines: string[] } {
-  const { peer, schedule, options } = origin;
-  // The shrinker checks the default invariants, and freezes nothing.
-  const isPlain = options.invariants === undefined && options.strict !== true;
-  const isSafety = result.violation !== null && result.violation.kind !== 'liveness';
-  const found =
-    isPlain && isSafety
-      ? shrinkIfPossible(peer, schedule, { ...BUDGET, locate: locateEvents })
-      : null;
-  if (found === null || found.result.best.decisions.length > MAX_STEPS_SHOWN) {
-    return {
-      shrunk: null,
-      lines: [
-        ...(isPlain ? diagnosisLines(peer, schedule, result) : []),
-        ...lastEvents(origin, tail),
-      ],
-    };
+  const { violation } = result;
+  const peer = checkedPeer(origin);
+  const found = violation && shrinkIfPossible(peer, origin.schedule, { locate: locateEvents });
+  // The shrinker freezes nothing, so it may find another violation than a strict run did.
+  if (found === null || signatureOf(found.result.best.violation) !== signatureOf(violation!)) {
+    const lines = [...diagnosisLines(peer, origin.schedule, result), ...lastEvents(origin, tail)];
+    return { shrunk: null, lines };
   }
   const shrunk = found.result.best;
   const title = `Shrunk from ${result.events} events to ${plural(shrunk.decisions.length, 'step')}:`;
   return {
     shrunk,
-    lines: [title, ...printCounterexample(found.story, undefined, WIDTH + 2)],
+    lines: [title, ...printCounterexample(found.story, undefined, WIDTH + 2, SHOWN)],
   };
-}
-
-/** The cause or the suspects of a run that was not shrunk, with their lines of code. */
-export function diagnosisLines(
-  peer: Peer,
-  schedule: Schedule,
-  { events, hash }: RunResult,
-): string[] {
-  // A recording holds every state.
-  if (events > BUDGET.events || peer.states === 'unrepeatable') return [];
-  const recording = new Recording(peer, schedule, { strict: false });
-  const conflict = recording.result.hash === hash ? locateConflict(recording) : null;
-  const lines = (conflict === null ? [] : diagnosisRows(conflict)).flatMap(
-    ({ label, text, below }) => [
-      ...wrapBelow(`${label}: ${text}`, 2, WIDTH),
-      ...below(WIDTH - 2).map((line) => `  ${line}`),
-    ],
-  );
-  return lines.length === 0 ? [] : [...lines, ''];
 }
 
 function lastEvents({ peer, schedule, options }: Origin, keep: number): string[] {

@@ -6,7 +6,7 @@
 /// <reference types="expect" />
 import type { RunResult } from '../../sim/run.ts';
 import { assertRunResult } from './expect-safe.ts';
-import { describeLimit, describeViolation } from './failure.ts';
+import { describeLimit, describeViolation, mayBeDiscarded, throwIfFailed } from './failure.ts';
 
 declare module 'expect' {
   // The type parameters must match those of Jest's interface.
@@ -33,6 +33,8 @@ export const safetyMatchers: {
 
 function match(result: RunResult, isNot: boolean): Verdict {
   const { violation, limit } = result;
+  // Jest reads a matcher's message at once, so every failure that fast-check discards would be shrunk.
+  if (!isNot && mayBeDiscarded(result)) throwIfFailed(result);
   if (violation !== null)
     return { pass: false, message: () => describeViolation(result, violation) };
   // A limit proves neither outcome, so fail with or without `.not`.

@@ -1,6 +1,6 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
 import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
@@ -10,7 +10,11 @@ import { createRaftPeer, raft } from '../../raft/index.ts';
 import { keyValue } from '../../scenarios/services/key-value.ts';
 import { doubleVote } from '../../scenarios/bugs/votes.ts';
 import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
-import { runSchedule } from '../../sim/run.ts';
+import { breach } from '../../sim/check/finding.ts';
+import { invariant } from '../../sim/check/invariant.ts';
+import { runSchedule, type RunResult } from '../../sim/run.ts';
+import { run as commandLine } from '../../test/command-line.ts';
+import { safetyMatchers } from './jest.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
 import { emptySchedule } from './schedules/empty.ts';
@@ -88,6 +92,84 @@ describe('simulate', () => {
   });
 });
 
+describe('the options of simulate', () => {
+  const smallTerms = invariant({
+    name: 'Small Terms',
+    kind: 'local',
+    statement: 'Nobody leads.',
+    source: 'the test',
+    breaches: { led: breach({ words: () => 'A server leads.' }) },
+    onElected: () => ({ code: 'led', facts: {} }),
+  });
+
+  function warningsOf(...all: object[]): unknown[] {
+    const spy = jest.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    try {
+      for (const options of all) simulate(raft, TWO_CANDIDATES, options);
+      return spy.mock.calls.map(([text, { code }]: any[]) => [code, text]);
+    } finally {
+      spy.mockRestore();
+    }
+  }
+
+  test('draw one warning if they list no built-in invariant, and still select', () => {
+    const mixed = { invariants: [smallTerms, ...endToEndInvariants] };
+    expect(warningsOf(mixed, {}, { strict: true, failures: null, without: [] })).toEqual([]);
+    expect(warningsOf({ invariants: [smallTerms] }, { invariants: [] })).toEqual([
+      ['RAFT_SIM_NO_BUILT_IN_CHECKS', expect.stringContaining('withInvariant')],
+    ]);
+    expect(simulate(doubleVote, TWO_CANDIDATES, { invariants: [] }).verdict).toBe('pass');
+  });
+
+  test('draw one warning for each unknown name', () => {
+    expect(warningsOf({ invariant: [] }, { invariant: [] })).toEqual([
+      ['RAFT_SIM_IGNORED_OPTION', expect.stringContaining("'invariants'")],
+    ]);
+  });
+
+  test('shrink the failure of a listed invariant, whose file then is no pass without it', async () => {
+    const failures = temporaryFolder();
+    const options = { invariants: [smallTerms, ...endToEndInvariants], failures };
+    expect(caught(() => expectSafe(raft, CALM, options)).message).not.toContain(' step ');
+    const path = join(failures, readdirSync(failures)[0]!);
+    const [shrunk] = schedulesFrom(path);
+    expect(shrunk!.decisions).toHaveLength(1);
+    expect(simulate(raft, shrunk!).limit?.code).toBe('stale');
+    expect((await commandLine('replay', path)).code).toBe(6);
+    expect((await commandLine('replay', path, '--without', 'Vote Once')).code).toBe(6);
+  });
+});
+
+describe('a property of schedules', () => {
+  /** Counts the steps of runs that record diagnostics, which only a report needs. */
+  function counted(): { peer: Peer; reported: () => number } {
+    let steps = 0;
+    const peer: Peer = {
+      ...(doubleVote as Peer),
+      step(config, state, input) {
+        if (config.diagnostics === true) steps++;
+        return (doubleVote as Peer).step(config, state, input);
+      },
+    };
+    return { peer, reported: () => steps };
+  }
+
+  test.each<[string, (result: RunResult) => unknown]>([
+    ['expectSafe', (result) => expectSafe(result)],
+    ['toBeSafe', (result) => safetyMatchers.toBeSafe.call({}, result).message()],
+  ])('explains only the failure that is read, with %s', (_, assert) => {
+    const { peer, reported } = counted();
+    const failures = temporaryFolder();
+    const property = fc.property(SHORT, (each) => void assert(simulate(peer, each, { failures })));
+    const { numShrinks, errorInstance } = fc.check(property, { seed: 1, numRuns: 1_000 });
+    expect([numShrinks > 1, reported()]).toEqual([true, 0]);
+    expect(schedulesFrom(failures).map(({ decisions }) => decisions)).toEqual([undefined]);
+    void (errorInstance as Error).message;
+    expect(reported()).toBeGreaterThan(0);
+    expect(schedulesFrom(failures).map(({ decisions }) => decisions?.length)).toEqual([3]);
+  });
+});
+
 describe('expectSafe', () => {
   test('accepts a run that passed', () => {
     expectSafe(simulate(raft, CALM));
@@ -113,11 +195,12 @@ describe('expectSafe', () => {
     const rest = error.message.split('\n').slice(1);
     // The headline is that of the shrunk run.
     expect(error.message.replaceAll(/\s+/g, ' ')).toMatch(
-      /^Vote Once violated: n1 voted for n2 in term 1 after it had voted for n1\. When /,
+      /^Vote Once violated: n1 voted for n2 in term 1 after it had voted for n1\. Shrunk /,
     );
     expect(error.message).not.toMatch(/.{71}/);
     expect(rest.join('\n')).toContain('A server votes for at most one candidate in a term');
-    expect(rest.join('\n')).toMatch(/^ {2}Schedule {3}\d servers, /m);
+    // No command could repeat the run from the seed of its schedule.
+    expect(error.message).not.toMatch(/seed| replay /);
     expect(rest.join('\n')).toContain(
       'Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
     );
@@ -178,7 +261,7 @@ describe('the file of a failure', () => {
   test('holds the shrunk run, and the message says how to name the peer', () => {
     const [{ message }, path] = save({ ...doubleVote }, TWO_CANDIDATES);
     expect(schedulesFrom(path)[0]!.decisions).toHaveLength(3);
-    expect(message).toMatch(/ step \S+\.json\nAdd --peer FILE#EXPORT/);
+    expect(message).toMatch(/ step \S+\.json --peer FILE#EXPORT$/m);
   });
 
   ciTest('is written once, however often fast-check fails while it shrinks', () => {

@@ -18,7 +18,7 @@ import { currentSetup, originOf } from '../config/under-test.ts';
 export const UNKNOWN_MODULE = 'FILE';
 
 /** A module of this name is loaded with `--config` rather than `--peer`. */
-const CONFIG_FILE = /(?:^|[/\\.])config\.[cm]?[jt]s$/;
+export const CONFIG_FILE = /(?:^|[/\\.])config\.[cm]?[jt]s$/;
 
 /**
  * Returns `scenario` with the peer that repeats a run of `recorded`: that of `--peer`, or else the

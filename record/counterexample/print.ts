@@ -91,7 +91,8 @@ function headLines(
   omitsTitle: boolean,
 ): string[] {
   const { violation, scenario } = counterexample.header;
-  if (violation === null) return [...wrap(printable(`No violation (${scenario})`), width), ''];
+  if (violation === null)
+    return omitsTitle ? [] : [...wrap(printable(`No violation (${scenario})`), width), ''];
   const { property, kind, statement, source } = violation;
   const title = omitsTitle ? [] : wrap(printable(`${property} is violated (${kind})`), width);
   const message = wrap(describeViolation(counterexample), width - 2);

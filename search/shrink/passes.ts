@@ -10,7 +10,7 @@ import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import { renameServers, withoutServers, withPeers, mapDecisions } from './rename.ts';
-import type { Failing, Offers, Pass } from './trial.ts';
+import type { Offers, Pass, Settled } from './trial.ts';
 
 // --- Removing decisions ---
 
@@ -18,7 +18,7 @@ import type { Failing, Offers, Pass } from './trial.ts';
  * Tries only the end of the run, from a fresh start, because the beginning is often irrelevant.
  * Each end is twice as long as the one before.
  */
-const keepSuffix: Pass = {
+const keepSuffix: Pass<Settled> = {
   name: 'keep a suffix',
   *offer(base) {
     const { decisions } = base;
@@ -33,13 +33,13 @@ const keepSuffix: Pass = {
  * (Zeller and Hildebrandt, 2002). It works backward from the end, because a removal changes the
  * meaning of later decisions.
  */
-const removeRanges: Pass = {
+const removeRanges: Pass<Settled> = {
   name: 'remove decisions',
   offer: (start) => removeRangesFrom(start, 0),
 };
 
 /** Like {@link removeRanges}, but keeps the decisions before the place `first`. */
-export function* removeRangesFrom(start: Failing, first: number): Offers {
+export function* removeRangesFrom(start: Settled, first: number): Offers<Settled> {
   let current = start;
   const half = Math.floor((start.decisions.length - first) / 2);
   for (let size = half; size >= 1; size = Math.floor(size / 2)) {
@@ -69,7 +69,7 @@ export function* removeRangesFrom(start: Failing, first: number): Offers {
  * crashes, all proposals. Where decisions of a kind only compensate for one another, removing
  * ranges of the run cannot separate them from the rest.
  */
-const removeKinds: Pass = {
+const removeKinds: Pass<Settled> = {
   name: 'remove kinds',
   *offer(start) {
     let current = start;
@@ -101,7 +101,7 @@ const removeKinds: Pass = {
  * Removes the ticks in which nothing happens: all at once, or else server by server. The next tick
  * that repeats until something happens takes their place.
  */
-const removeQuietTicks: Pass = {
+const removeQuietTicks: Pass<Settled> = {
   name: 'remove quiet ticks',
   *offer(start) {
     const ticks = new Set(
@@ -141,7 +141,7 @@ function kindOf(decision: Decision): string {
  * Removes round trips (a message and its reply) and single decisions from the middle of an
  * exchange. Later messages take the place of the removed ones.
  */
-const removeRoundTrips: Pass = {
+const removeRoundTrips: Pass<Settled> = {
   name: 'remove round trips',
   *offer(start) {
     let current = start;
@@ -173,7 +173,7 @@ const MAX_FOR_ROUNDS = 200;
  * Makes the result 1-minimal as it is stored in a file, where messages are identified by name
  * alone, without lineage.
  */
-const removeSingles: Pass = {
+const removeSingles: Pass<Settled> = {
   name: 'remove single decisions',
   *offer(start) {
     let current = start;
@@ -192,7 +192,7 @@ const removeSingles: Pass = {
 // --- Removing servers ---
 
 /** Drops servers, trying the smallest cluster first. */
-const dropServers: Pass = {
+const dropServers: Pass<Settled> = {
   name: 'drop servers',
   *offer(start) {
     const { config } = start.schedule;
@@ -213,7 +213,7 @@ const dropServers: Pass = {
  * Merges two servers into one: voters that only complete a majority can be one server. It also
  * merges two pairs at once, because a cluster of four needs as many votes as one of five.
  */
-const mergeServers: Pass = {
+const mergeServers: Pass<Settled> = {
   name: 'merge servers',
   *offer(start) {
     let current = start;
@@ -266,7 +266,7 @@ function* subsets<T>(items: readonly T[], size: number): Generator<T[]> {
  * Moves the configuration toward the default: all servers vote and restart, clocks do not
  * drift, and disks and services take no time.
  */
-const simplifyConfig: Pass = {
+const simplifyConfig: Pass<Settled> = {
   name: 'simplify configuration',
   *offer(start) {
     let current = start;
@@ -317,7 +317,7 @@ const CONFIG_SIMPLIFICATIONS: readonly ((config: SimulationConfig) => Simulation
 ];
 
 /** Simplifies crashes so that they are kills, and lose all pending writes or at least tear none. */
-const simplifyCrashes: Pass = {
+const simplifyCrashes: Pass<Settled> = {
   name: 'simplify decisions',
   *offer(start) {
     let current = start;
@@ -353,7 +353,7 @@ function serversIn(decision: Decision): PeerId[] {
 }
 
 /** Renumbers servers in order of appearance, and commands from one. */
-const renumber: Pass = {
+const renumber: Pass<Settled> = {
   name: 'rename',
   *offer(start) {
     const { peers } = start.schedule.config;
@@ -376,7 +376,7 @@ const renumber: Pass = {
 // --- The order of the passes ---
 
 /** Run once on the original schedule, which may have thousands of decisions. */
-export const BEGINNING: readonly Pass[] = [
+export const BEGINNING: readonly Pass<Settled>[] = [
   removeQuietTicks,
   keepSuffix,
   simplifyConfig,
@@ -385,7 +385,7 @@ export const BEGINNING: readonly Pass[] = [
 ];
 
 /** Run whenever the schedule has changed. The most effective passes come first. */
-export const PASSES: readonly Pass[] = [
+export const PASSES: readonly Pass<Settled>[] = [
   simplifyConfig,
   dropServers,
   mergeServers,
@@ -396,4 +396,4 @@ export const PASSES: readonly Pass[] = [
 ];
 
 /** Run once at the end. Renaming comes last because it does not affect what can be removed. */
-export const FINISHING: readonly Pass[] = [removeRanges, removeSingles, renumber];
+export const FINISHING: readonly Pass<Settled>[] = [removeRanges, removeSingles, renumber];

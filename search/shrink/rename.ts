@@ -5,9 +5,9 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Origin } from '../../sim/scheduler/decisions/message-pool.ts';
 import { firstVoters, withBootstrap } from '../../sim/schedule/bootstrap.ts';
 import { maxPermanentFailures, withLost } from '../../sim/schedule/lost-for-good.ts';
-import type { Candidate, Failing } from './trial.ts';
+import type { Candidate, Settled } from './trial.ts';
 
-type DecisionList = Pick<Failing, 'decisions' | 'lineage'>;
+type DecisionList = Pick<Settled, 'decisions' | 'lineage'>;
 
 /** Renames the servers. Decisions that involve a server without a new name are dropped. */
 export function renameServers(
@@ -121,11 +121,11 @@ function namesOf(
  * Removes the keys of `gone` and renumbers the remaining servers. Each removed server's decisions
  * move to its value in the map, which must be a remaining server, or are dropped for NONE.
  */
-export function withoutServers(failing: Failing, gone: ReadonlyMap<PeerId, PeerId>): Candidate {
-  const { config } = failing.schedule;
+export function withoutServers(run: Settled, gone: ReadonlyMap<PeerId, PeerId>): Candidate {
+  const { config } = run.schedule;
   const peers = config.peers - gone.size;
   const names = new Map<PeerId, PeerId>();
   for (let id = 1; id <= config.peers; id++) if (!gone.has(id)) names.set(id, names.size + 1);
-  const list = renameServers(failing, (id) => names.get(gone.get(id) ?? id));
-  return { base: failing, ...list, config: withPeers(config, peers, (id) => names.get(id)) };
+  const list = renameServers(run, (id) => names.get(gone.get(id) ?? id));
+  return { base: run, ...list, config: withPeers(config, peers, (id) => names.get(id)) };
 }

@@ -1,7 +1,7 @@
 /** The state of a search for a shorter run: the best result so far, and the effort spent on it. */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Recording } from '../../record/recording.ts';
-import type { Failing, Offers, Pass, Trials } from './trial.ts';
+import type { Failing, Offers, Pass, Settled, Trials } from './trial.ts';
 
 export interface ShrinkProgress {
   /** The original run, as decisions. */
@@ -237,7 +237,7 @@ function isCheap({ violation, events }: Failing): boolean {
 }
 
 /** Whether `a` may replace `b`: it has fewer decisions, or as many and no more servers. */
-export function isNotWorse(a: Failing, b: Failing): boolean {
+export function isNotWorse(a: Settled, b: Settled): boolean {
   const saved = b.decisions.length - a.decisions.length;
   return saved > 0 || (saved === 0 && a.schedule.config.peers <= b.schedule.config.peers);
 }

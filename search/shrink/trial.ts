@@ -18,8 +18,8 @@ import type { Goal } from './outline.ts';
 import { Punctuality } from './punctuality.ts';
 import { exactCut, previewsOf, runWithin, withCut, WHOLE, type Cut } from './early-cut.ts';
 
-/** A schedule of decisions that fails. */
-export interface Failing {
+/** A schedule of decisions that has been run, which is all that the removal passes need. */
+export interface Settled {
   readonly schedule: Schedule;
   /**
    * The schedule's decisions, all applicable. The last one, or the heal phase after it, causes the
@@ -27,6 +27,10 @@ export interface Failing {
    */
   readonly decisions: readonly Decision[];
   readonly lineage: Lineage;
+}
+
+/** A schedule of decisions that fails. */
+export interface Failing extends Settled {
   readonly violation: Violation;
   /**
    * Decisions that would deliver the messages that were sent but never delivered, with their
@@ -40,7 +44,7 @@ export interface Failing {
 /** Decisions derived from a failing run, possibly with a simpler configuration. */
 export interface Candidate {
   /** Where the decisions come from. */
-  readonly base: Failing;
+  readonly base: Settled;
   readonly decisions: readonly Decision[];
   /** Default: the lineage of `base`. */
   readonly lineage?: Lineage;
@@ -263,10 +267,10 @@ export class Trials<S, M extends PeerMessage> {
 }
 
 /** Yields candidates and receives for each the resulting failure, or null if it did not fail. */
-export type Offers = Generator<Candidate, void, Failing | null>;
+export type Offers<Result extends Settled = Failing> = Generator<Candidate, void, Result | null>;
 
 /** A way to simplify a failing schedule. Passes are pure and independent of the peer. */
-export interface Pass {
+export interface Pass<Run extends Settled = Failing> {
   readonly name: string;
-  readonly offer: (start: Failing) => Offers;
+  readonly offer: (start: Run) => Offers<Run>;
 }

@@ -1,0 +1,99 @@
+/** The guards of `fuzz` against a pass that means nothing, for runs that fast-check asks for one by one. */
+import { isFrozen, isRepeated } from '../../campaign/engine/seeds.ts';
+import { fuzzEvidence } from '../../campaign/kinds/fuzz/evidence.ts';
+import { RunningTotals } from '../../campaign/kinds/fuzz/totals.ts';
+import { decide } from '../../campaign/verdict.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { formatSeed } from '../../sim/random/choose.ts';
+import { runToEnd } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { checksOfCampaign, nondeterminism, repeat } from '../fuzz.ts';
+import type { ScenarioOptions } from '../run.ts';
+import {
+  NothingProven,
+  resultForTest,
+  runForTest,
+  type Reporting,
+  type SimulatedRun,
+} from './failure.ts';
+
+/** This many runs of several servers are repeated with frozen values, before a seed decides that. */
+const FIRST_FROZEN = 3;
+
+/** No generated seed is the first of a campaign. */
+const NO_FIRST_SEED = { firstSeed: 0n };
+
+/** A property does not announce its end, so progress is checked after every so many runs. */
+const RUNS_PER_PROGRESS_CHECK = 20;
+
+/** The guards outlive an arbitrary, because `chain` creates one for each run. */
+const known = new WeakMap<object, Map<string, Guards>>();
+
+/** Returns the guards of all the runs of `given` with this selection. */
+export function guardsOf(given: object, scenario: string, options: ScenarioOptions): Guards {
+  const key = JSON.stringify([
+    scenario,
+    options.servers,
+    options.checks,
+    options.without,
+    options.with,
+  ]);
+  const byKey = known.get(given) ?? new Map<string, Guards>();
+  if (!byKey.has(key)) known.set(given, byKey.set(key, new Guards()));
+  return byKey.get(key)!;
+}
+
+export class Guards {
+  private frozenPasses = 0;
+  private passes = 0;
+  /** The totals of the runs that passed; null once they have shown progress. */
+  private running: RunningTotals | null = new RunningTotals();
+  private readonly fileNames = new Map<string, string>();
+
+  /**
+   * Runs a generated schedule. Returns a frozen run in its place if the peer mutates a value. Throws
+   * RaftSimError E_NONDETERMINISM if a repeat differs, and NothingProven if the peer makes no progress.
+   */
+  run(peer: Peer, schedule: Schedule, reporting: Reporting): SimulatedRun {
+    const simulation = runToEnd(peer, schedule);
+    const run = resultForTest(simulation, { peer, schedule, options: {}, reporting });
+    if (run.verdict !== 'pass') return run;
+    const seed = BigInt(formatSeed(schedule.seed));
+    const freezes = this.frozenPasses < FIRST_FROZEN || isFrozen(NO_FIRST_SEED, seed);
+    const repeats = freezes || isRepeated(NO_FIRST_SEED, seed);
+    if (repeats && repeat(peer, schedule, run, freezes) !== null) {
+      const frozen = runForTest(peer, schedule, { strict: true }, reporting);
+      // If a third run passes, the violation of the second came from state outside the peer.
+      if (frozen.verdict !== 'pass') return frozen;
+      throw nondeterminism(peer, schedule, run.hash, 'a violation of Peer Contract');
+    }
+    if (freezes && (schedule.config.peers > 1 || this.passes >= RUNS_PER_PROGRESS_CHECK))
+      this.frozenPasses++;
+    this.running?.add(simulation, run);
+    if (++this.passes % RUNS_PER_PROGRESS_CHECK === 0) this.requireProgress(peer, run);
+    return run;
+  }
+
+  private requireProgress(peer: Peer, last: SimulatedRun): void {
+    const totals = this.running?.totals();
+    if (totals === undefined) return;
+    const evidence = fuzzEvidence(totals, checksOfCampaign(peer, last.schedule.config, totals));
+    const [reason] = decide(evidence).reasons;
+    if (reason === undefined) {
+      if (evidence.progress?.committed === true) this.running = null;
+      return;
+    }
+    const message = `${reason} in ${totals.runs} runs`;
+    throw new NothingProven(last, { code: 'stale', message }, `Nothing proven: ${message}.`);
+  }
+
+  /**
+   * Returns the hash that names the file of a seed: that of its first failure. fast-check repeats a seed
+   * while it shrinks the options that the user's arbitraries have generated.
+   */
+  fileNameOf({ seed }: Schedule, hash: string): string {
+    const key = formatSeed(seed);
+    if (!this.fileNames.has(key)) this.fileNames.set(key, hash);
+    return this.fileNames.get(key)!;
+  }
+}

@@ -1,0 +1,222 @@
+import { readdirSync } from 'node:fs';
+import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import type { Peer } from '../../contract/peer.ts';
+import { ASYNC_CLASS, EARLY, hostEdited } from '../../host/class/testing.ts';
+import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
+import { errorOf } from '../../test/error-of.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { tierOf } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import { fuzz } from '../fuzz.ts';
+import { run } from '../run.ts';
+import { withInvariant } from '../with-invariant.ts';
+import { expectSafe } from './expect-safe.ts';
+import type { SafetyViolation, SimulatedRun } from './failure.ts';
+import { schedulesFrom } from './recorded.ts';
+import { runs, type RunsOptions } from './runs.ts';
+import { simulate } from './simulate.ts';
+
+const correct = raft as Peer;
+const votesTwice = createRaftPeer({ mayVoteFor: () => true }) as Peer;
+const neverVotes = createRaftPeer({ mayVoteFor: () => false }) as Peer;
+
+function check(
+  peer: Peer,
+  predicate: (run: SimulatedRun) => boolean | void,
+  options: RunsOptions = {},
+  parameters: fc.Parameters<[SimulatedRun]> = {},
+) {
+  const property = fc.property(runs(peer, { failures: null, ...options }), predicate);
+  return fc.check(property, { seed: 1, numRuns: 40, ...parameters });
+}
+
+const errorIn = ({ errorInstance }: { errorInstance: unknown }) => errorInstance as SafetyViolation;
+
+describe('runs', () => {
+  test('are those of fuzz and run for their seeds', () => {
+    const sample = fc.sample(runs(correct), { seed: 1, numRuns: 5 });
+    const seeds = sample.map((each) => fc.stringify(each));
+    expect(new Set(seeds).size).toBe(5);
+    for (const seed of seeds) expect(seed).toMatch(/^adaptive-2:\d+$/);
+    expect(seeds.map((seed) => run(correct, { seed }).hash)).toEqual(sample.map((it) => it.hash));
+    expect(fuzz(correct, { seeds }).events).toBe(sample.reduce((sum, it) => sum + it.events, 0));
+  });
+
+  test('follow the options', () => {
+    const options = { servers: 2, scenario: 'adaptive-1', without: ['Vote Once'] };
+    const arbitrary = runs(modernRaft, { ...options, options: { preVote: true } });
+    expect(fc.sample(arbitrary, 1)[0]!.schedule).toMatchObject({
+      scenario: 'adaptive-1',
+      config: { peers: 2, without: ['Vote Once'], options: { preVote: true } },
+    });
+  });
+
+  test.each(['invariants', 'invariant', 'numRuns'])('reject the option %s', (name) => {
+    expect(errorOf(() => runs(correct, { [name]: [] }))).toMatchObject({
+      code: 'E_USAGE',
+      path: name,
+    });
+  });
+});
+
+describe('a property of a faulty peer fails', () => {
+  test.each<[string, (run: SimulatedRun) => boolean | void]>([
+    ['with expectSafe', expectSafe],
+    ['with an assertion of its own', (each) => each.views.length > 0],
+    ['with an assertion on the history', (each) => each.history.length >= 0],
+    ['with an assertion on a count', (each) => each.committed >= 0],
+    ['with a precondition', (each) => fc.pre(each.recovery === 'recovered')],
+  ])('%s', (_, predicate) => {
+    expect(errorIn(check(votesTwice, predicate)).property).toBe('Vote Once');
+  });
+
+  test('with the report in its counterexample, if it only returns false', () => {
+    const failures = temporaryFolder();
+    const result = check(votesTwice, ({ violation }) => violation === null, { failures });
+    expect(fc.defaultReportMessage(result)).toMatch(/Vote Once[^]+ replay adaptive-2:\d+/);
+    expect(schedulesFrom(failures)[0]!.decisions).toHaveLength(3);
+  });
+
+  test('if the peer mutates its state, also in a second property', () => {
+    const mutating: Peer = {
+      ...correct,
+      step(config, state, input) {
+        if (input.type === 'message') (state as { commitIndex: number }).commitIndex += 0;
+        return correct.step(config, state, input);
+      },
+    };
+    for (const seed of [1, 2]) {
+      const result = check(mutating, expectSafe, {}, { seed, numRuns: 3 });
+      expect(errorIn(result).property).toBe('Peer Contract');
+    }
+  });
+
+  test('if the peer keeps state outside', () => {
+    let calls = 0;
+    const impure: Peer = {
+      ...correct,
+      step: (config, state, input) =>
+        input.type === 'message' && ++calls % 97 === 0
+          ? { state, effects: [] }
+          : correct.step(config, state, input),
+    };
+    expect(errorOf(() => check(impure, expectSafe)).code).toBe('E_NONDETERMINISM');
+  });
+
+  ciTest('if no leader is ever elected, although recovery is not checked', () => {
+    const options = { without: ['Liveness After Heal'] };
+    expect(() => check(neverVotes, expectSafe, options)).toThrow(
+      expect.objectContaining({ name: 'NothingProven' }),
+    );
+    expect(check(correct, expectSafe, options, { numRuns: 20 }).failed).toBe(false);
+  });
+});
+
+describe('a violation', () => {
+  test('is saved whole at once, and shrunk when it is read', () => {
+    const failures = temporaryFolder();
+    const result = check(votesTwice, expectSafe, { failures, peerModule: 'mine.ts' });
+    const [whole] = schedulesFrom(failures);
+    expect(whole!.decisions!.length).toBeGreaterThan(3);
+    expect(simulate(votesTwice, whole!).violation?.property).toBe('Vote Once');
+    const [, seed] = / replay (\S+) --peer mine\.ts$/m.exec(errorIn(result).message)!;
+    expect(schedulesFrom(failures).map(({ decisions }) => decisions!.length)).toEqual([3]);
+    expect(run(votesTwice, { seed: seed! }).hash).toBe(result.counterexample![0].hash);
+    expect(result.numShrinks).toBe(0);
+    expect(errorIn(result).stack).toMatch(/^SafetyViolation: Vote Once[^]+\n +at /);
+  });
+
+  ciTest('of liveness is shrunk too', () => {
+    const failures = temporaryFolder();
+    const error = errorIn(check(neverVotes, expectSafe, { failures }));
+    expect(error.stack).toMatch(/^LivenessViolation: /);
+    expect(schedulesFrom(failures)[0]!.decisions).toEqual([]);
+  });
+
+  test('with generated options has no seed, and the options shrink', () => {
+    const peer: Peer = {
+      ...correct,
+      options: { limit: { default: 0 } },
+      step: (config, state, input) =>
+        (Number(config.options!['limit']) >= 7 ? votesTwice : correct).step(config, state, input),
+    };
+    const failures = temporaryFolder();
+    const arbitrary = fc.nat(100).chain((limit) => runs(peer, { options: { limit }, failures }));
+    const result = fc.check(fc.property(arbitrary, expectSafe), { seed: 1 });
+    const report = `${fc.defaultReportMessage(result)}${errorIn(result).message}`;
+    expect(report).not.toMatch(/adaptive-2|raft-sim -- replay/);
+    // fast-check draws another run when it begins to shrink the first arbitrary, and then keeps it.
+    const saved = schedulesFrom(failures).map(({ config }) => config.options);
+    expect([saved.length, saved]).toEqual([2, expect.arrayContaining([{ limit: 7 }])]);
+  });
+
+  test('that does not repeat is still reported, without a seed', () => {
+    let isFirst = true;
+    const once: Peer = {
+      ...correct,
+      step(config, state, input) {
+        if (!isFirst) return correct.step(config, state, input);
+        isFirst = false;
+        throw new Error('only once');
+      },
+    };
+    const { message, property } = errorIn(check(once, expectSafe));
+    expect([property, / replay /.test(message)]).toEqual(['Peer Contract', false]);
+  });
+
+  test('is not hidden by an invariant that throws, whose error has the command', () => {
+    const peer = withInvariant(correct, { name: 'No Answer', holds: () => undefined as never });
+    const error = errorOf(() => check(peer, expectSafe));
+    expect(error.code).toBe('E_INVARIANT');
+    expect(error.message).toMatch(/ replay adaptive-2:\d+/);
+  });
+
+  ciTest('is found in a hosted class', async () => {
+    const options = { acknowledges: 'committed' } as const;
+    const peer = await hostEdited(temporaryFolder(), ASYNC_CLASS, [EARLY], options);
+    const result = check(peer, expectSafe);
+    expect(errorIn(result).property).toBe('Acknowledged Means Committed');
+    const [, seed] = /^\[(\S+),/.exec(fc.stringify(result.counterexample))!;
+    expect(run(peer, { seed: seed! }).hash).toBe(result.counterexample![0].hash);
+  });
+});
+
+describe("a test's own assertion", () => {
+  const lowTerms = ({ views }: SimulatedRun) => views.every(({ term }) => term < 3);
+
+  test('gets a small counterexample, which its path replays and its file holds', () => {
+    const failures = temporaryFolder();
+    const result = check(correct, lowTerms, { failures }, { verbose: tierOf() !== 'check' });
+    const [{ schedule, hash }] = result.counterexample!;
+    expect(schedule.decisions!.length).toBeLessThanOrEqual(6);
+    expect(schedule.config.peers).toBeLessThanOrEqual(2);
+    const path = result.counterexamplePath!;
+    const again = check(correct, lowTerms, {}, { path, endOnFailure: true });
+    expect(again.counterexample![0].hash).toBe(hash);
+    expect(readdirSync(failures)).toEqual([]);
+    fc.defaultReportMessage(result);
+    expect(schedulesFrom(failures).map((each) => simulate(correct, each).hash)).toEqual([hash]);
+  });
+
+  test('keeps the number of servers that the test has fixed', () => {
+    const { counterexample } = check(correct, lowTerms, { servers: 3 });
+    expect(counterexample![0].views).toHaveLength(3);
+    expect(counterexample![0].schedule.decisions!.length).toBeLessThanOrEqual(6);
+  });
+
+  ciTest('keeps the heal phase if it needs one', () => {
+    const result = check(correct, (each) => each.recovery !== 'recovered');
+    expect(result.counterexample![0]).toMatchObject({ recovery: 'recovered' });
+    expect(result.counterexample![0].schedule.decisions).toEqual([]);
+    expect(fc.defaultReportMessage(result)).toContain('0 steps');
+  });
+
+  ciTest('shrinks together with another arbitrary', () => {
+    const property = fc.property(runs(correct, { failures: null }), fc.nat(5), (each, limit) =>
+      each.views.every(({ term }) => term <= limit),
+    );
+    const [shrunk, limit] = fc.check(property, { seed: 1 }).counterexample!;
+    expect([limit, shrunk.views.length]).toEqual([0, 1]);
+  });
+});
