@@ -76,17 +76,16 @@ describe('the examples with a buggy peer fail with a counterexample', () => {
     expect(code).toBe(1);
     for (const part of [
       /\{ seed: 1, path: "[0-9:]+", endOnFailure: true \}/,
-      /Counterexample: \[\d servers, /,
+      /Counterexample: \[adaptive-2:\d+, /,
       /SafetyViolation: Vote Once violated: n\d voted for n\d in term 1\s/,
-      / Schedule {3}\d servers, /,
       /Shrunk from \d+ events to 3 steps:/,
       / election timer (?:runs out|fires): becomes\s/,
       /Step 3: n\d voted for n\d in term 1 after it had voted for n\d\./,
     ]) {
       expect(output).toMatch(part);
     }
-    const [, step, peer] = /(npx --no -- raft-sim step \S+) \\+\n.*(--peer \S+)/.exec(output)!;
-    const replayed = await run(`${step!.replace('step', 'replay')} ${peer}`);
+    const [replay] = /npx --no -- raft-sim replay \S+ --peer \S+/.exec(output)!;
+    const replayed = await run(replay);
     expect(replayed).toEqual({ code: 1, output: expect.stringContaining('Vote Once') });
   });
 });

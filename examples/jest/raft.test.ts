@@ -2,19 +2,16 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { safetyMatchers } from 'raft-sim/property/jest';
-import { expectSafe, schedules, simulate } from 'raft-sim/property';
+import { expectSafe, runs, schedules, simulate } from 'raft-sim/property';
 import { raft } from 'raft-sim/raft';
 
 expect.extend(safetyMatchers);
 
 test('is safe, and recovers, whatever happens', () => {
-  fc.assert(
-    fc.property(schedules(), (schedule) => expectSafe(simulate(raft, schedule))),
-    { numRuns: 20 },
-  );
+  fc.assert(fc.property(runs(raft), expectSafe), { numRuns: 200 });
 });
 
-test('the same with the matcher', () => {
+test('three servers survive crashes', () => {
   fc.assert(
     fc.property(schedules({ peers: { min: 3, max: 3 }, faults: ['crash'] }), (schedule) => {
       expect(simulate(raft, schedule)).toBeSafe();

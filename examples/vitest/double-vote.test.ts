@@ -2,10 +2,10 @@
 import { fileURLToPath } from 'node:url';
 import { test } from 'vitest';
 import fc from 'fast-check';
-import { expectSafe, schedules, simulate } from 'raft-sim/property';
+import { expectSafe, runs } from 'raft-sim/property';
 import doubleVote from '../double-vote.ts';
 
-/** Completes the command that a failure prints to open the run in the debugger. */
+/** Completes the commands that a failure prints. */
 const peerModule = fileURLToPath(new URL('../double-vote.ts', import.meta.url));
 
 /** Vitest's default timeout of five seconds is too short for a busy machine. */
@@ -14,12 +14,7 @@ const TIMEOUT_MS = 120_000;
 test(
   'is safe, whatever happens',
   () => {
-    fc.assert(
-      fc.property(schedules({ heal: false }), (schedule) =>
-        expectSafe(simulate(doubleVote, schedule, { peerModule })),
-      ),
-      { seed: 1 },
-    );
+    fc.assert(fc.property(runs(doubleVote, { peerModule }), expectSafe), { seed: 1 });
   },
   TIMEOUT_MS,
 );
