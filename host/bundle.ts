@@ -24,7 +24,7 @@ import {
   type Stubs,
 } from './bundle-modules.ts';
 import { libraryFor } from './bundle-library.ts';
-import { withoutNeedlessNaming } from './bundle-names.ts';
+import { withoutNeedlessNaming } from './counters/bundle-names.ts';
 import { weigh, type Weight } from './bundle-weight.ts';
 import { replaceInCode } from './counters/syntax.ts';
 import { loadedGuests } from './realm/loaded-guests.ts';

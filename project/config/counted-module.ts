@@ -4,6 +4,7 @@ import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { addCounters } from '../../host/counters/add-counters.ts';
+import { withoutNeedlessNaming } from '../../host/counters/bundle-names.ts';
 import {
   countableCode,
   COUNTERS,
@@ -11,7 +12,7 @@ import {
   type CountedCode,
 } from '../../lib/code-counters.ts';
 import { hostingModules } from './load-peer.ts';
-import type { UserModule } from './transpile.ts';
+import { uneditedPath, type UserModule } from './transpile.ts';
 import { currentSetup, type Setup } from './under-test.ts';
 
 const copies = new WeakMap<Setup, Setup>();
@@ -41,7 +42,7 @@ export function copyWithCounters(module: UserModule, isConfig: boolean): UserMod
   const { url, sources = [], externals = [] } = module;
   const [path, entry] = [fileURLToPath(url), resolve(module.path)];
   const bundle = {
-    text: readFileSync(path, 'utf8'),
+    text: readFileSync(uneditedPath(path), 'utf8'),
     isModule: true,
     mapDirectory: dirname(path),
     entry,
@@ -56,6 +57,6 @@ export function copyWithCounters(module: UserModule, isConfig: boolean): UserMod
   });
   countableCode.set(entry, (): CountedCode => code);
   const copy = url.replace(/\.mjs$/, '.counted.mjs');
-  writeFileSync(fileURLToPath(copy), text);
+  writeFileSync(fileURLToPath(copy), withoutNeedlessNaming(text, true));
   return { ...module, url: copy };
 }

@@ -21,6 +21,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as esbuild from 'esbuild';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
+import { withoutNeedlessNaming } from '../../host/counters/bundle-names.ts';
 import { STEP_PROMISE } from '../../lib/step-promise-key.ts';
 import { requireCompiler } from '../../lib/compiler.ts';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
@@ -90,7 +91,9 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
       path,
       Object.values(metafile.inputs).reduce((sum, { bytes }) => sum + bytes, 0),
     );
-    writeFileSync(output, withRequire(outputFiles[0]!.text, metafile, file));
+    const text = withRequire(outputFiles[0]!.text, metafile, file);
+    writeFileSync(uneditedPath(output), text);
+    writeFileSync(output, withoutNeedlessNaming(text, true));
     const sources = Object.keys(metafile.inputs)
       .filter((input) => !input.startsWith(`${SHARED}:`))
       .sort();
@@ -104,6 +107,11 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
   } catch (error) {
     throw toSyntaxError(path, error);
   }
+}
+
+/** The bundle at `path` as esbuild wrote it. Counters read the names of functions from this text. */
+export function uneditedPath(path: string): string {
+  return `${path}.unedited`;
 }
 
 function checkFile(path: string): void {

@@ -31,7 +31,10 @@ export const CORPUS: Readonly<Record<string, string>> = {
     const o = { g: () => {}, 'h i': () => {}, 1: () => {}, m() {}, __proto__: () => {} };
     class C { p = () => {}; #q = () => {}; static s = () => {}; q() { return this.#q; } }
     const D = class Inner {}, Map = class {}; o.late = () => {};
-    function outer() { const a = () => {}; class C {} return [a.name, C.name]; }
+    function outer() { const a = () => {}; class C {} function k() {} function own() {}
+      const b = function () { return this; }, aVeryLongNameThatShadows = () => {};
+      return [a, C, k, own, b, aVeryLongNameThatShadows].map((each) => each.name).concat(b() === undefined); }
+    const aVeryLongNameThatShadows = () => {}; o.long = aVeryLongNameThatShadows;
     export default () => [[a, b, c, d, e, f, o.g, o['h i'], o[1], o.m, o.late, C, D, Map, C.s,
       new C().p, new C().q(), { [k]: () => {} }[k]].map((each) => each.name), outer()];`,
   'reserved.mjs': js`
