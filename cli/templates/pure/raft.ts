@@ -256,7 +256,10 @@ export const raft: Peer<State, Message> = {
     effects: [electionTimer(config)],
   }),
   step,
-  view: (state) => ({ ...state, log: logView(state.log) }),
+  // The simulator calls this after every step, and `{ ...state }` would slow down the whole run.
+  view({ role, term, votedFor, leader, log, commitIndex, lastApplied, progress }) {
+    return { role, term, votedFor, leader, log: logView(log), commitIndex, lastApplied, progress };
+  },
   kinds: {
     RequestVote: 'vote request',
     RequestVoteReply: 'vote reply',
