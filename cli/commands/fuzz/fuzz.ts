@@ -171,7 +171,7 @@ function describe(progress: Progress, elapsedMs: number): string {
 export interface Corpus {
   readonly regressions: readonly Regression[];
   readonly digest: string;
-  /** Says how many files belong to other peers, if any do. */
+  /** A sentence for each other peer that has files in the corpus. */
   readonly skipped: readonly string[];
 }
 
@@ -185,10 +185,22 @@ export function loadCorpus(
   rules: RuleChoice = {},
 ): Corpus {
   const all = readRegressions(directory ?? CORPUS_DIRECTORY, directory === undefined);
-  const regressions = regressionsFor(scenario, all).map((each) => watchedRegression(each, rules));
-  const others = scenario.planted ? 0 : all.length - regressions.length;
-  const skipped = others > 0 ? [`${plural(others, 'regression')} of other peers`] : [];
-  return { regressions, digest: corpusDigest(regressions), skipped };
+  const own = regressionsFor(scenario, all);
+  const regressions = own.map((each) => watchedRegression(each, rules));
+  const others = scenario.planted ? [] : all.filter((each) => !own.includes(each));
+  return { regressions, digest: corpusDigest(regressions), skipped: describeOthers(others) };
+}
+
+/** Names the peers of `others`, because a user who forgot `--peer` has tested the wrong one. */
+function describeOthers(others: readonly Regression[]): readonly string[] {
+  const peers = others.map(({ file: { peer } }) =>
+    peer.file === undefined
+      ? 'a built-in peer'
+      : `${printable(`${peer.name} (${peer.file})`)}, which this campaign does not test; select that peer with --peer or --config`,
+  );
+  return [...new Set(peers)].map(
+    (peer) => `${plural(peers.filter((each) => each === peer).length, 'regression')} of ${peer}`,
+  );
 }
 
 /**

@@ -105,6 +105,8 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
   const detail = verdict.verdict === 'failed' ? 'brief' : 'normal';
   // What the few runs before a failure did not reach says nothing about the code.
   const isBrief = outcome.endedBy === 'failures' && options.verbose !== true && !options.strict;
+  // Advice about optional checks would distract from the basic ones that are off.
+  const unclaimed = describeMissingClaims(scenario, checks);
   const reach: Row[] = [
     ['Reached', options.countsSituations === true && describeSituations(totals, scenario)],
     ...(isBrief
@@ -114,7 +116,9 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
           untriggeredRow(checks),
           [
             'Stricter',
-            verdict.verdict === 'passed' && recommendCommitProgress(scenario, checks),
+            verdict.verdict === 'passed' &&
+              unclaimed === null &&
+              recommendCommitProgress(scenario, checks),
           ] as Row,
         ]),
   ];
@@ -127,7 +131,9 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
   ];
   const rows: Row[] = [
     ...subjectRows(scenario.peer, totals.runs > 0 ? checks : null),
-    ['Replies', totals.runs > 0 && describeUncheckedReplies(scenario, checks)],
+    unclaimed === null
+      ? ['Replies', totals.runs > 0 && describeUncheckedReplies(scenario, checks)]
+      : ['Claims', totals.runs > 0 && unclaimed, 'yellow'],
     [
       'Excused',
       excused &&
@@ -164,6 +170,15 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
     ],
     ending,
   };
+}
+
+/** Names the checks that are off because a pure peer of the user's lacks `claims`. Null if none is. */
+function describeMissingClaims({ peer }: Scenario, checks: readonly CheckResult[]): string | null {
+  if (peer.adapterTraits !== undefined || fileOfPeer(peer) === undefined) return null;
+  const [, unclaimed] = skippedFor('nothing-claimed');
+  const names = checks.flatMap(({ name, reason }) => (reason === unclaimed ? name : []));
+  if (names.length === 0) return null;
+  return `not checked: ${names.join(', ')}. Give the peer \`claims(message, from, to)\`, which returns the term, vote and match index that a message asserts`;
 }
 
 /**
