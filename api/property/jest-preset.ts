@@ -10,7 +10,17 @@ const preset: Readonly<Record<string, unknown>> = {
   transform: { '\\.[jt]s$': TRANSFORMER },
   transformIgnorePatterns: ['/node_modules/(?!raft-sim/)'],
   // The simulator looks these up on every event, which is slow in Jest's sandbox.
-  sandboxInjectedGlobals: ['Math', 'Object', 'Array', 'Number', 'Map', 'Set', 'JSON'],
+  sandboxInjectedGlobals: [
+    'Math',
+    'Object',
+    'Array',
+    'Number',
+    'Map',
+    'Set',
+    'JSON',
+    'ArrayBuffer',
+    'Infinity',
+  ],
 };
 
 export default preset;
