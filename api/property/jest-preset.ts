@@ -7,7 +7,7 @@ const preset: Readonly<Record<string, unknown>> = {
   testEnvironment: 'node',
   testTimeout: 120_000,
   // raft-sim consists of ES modules, which Jest must transpile like the tests.
-  transform: { '\\.[jt]s$': TRANSFORMER },
+  transform: { '\\.(?:js|m?ts)$': TRANSFORMER },
   transformIgnorePatterns: ['/node_modules/(?!raft-sim/)'],
   // The simulator looks these up on every event, which is slow in Jest's sandbox.
   sandboxInjectedGlobals: [

@@ -10,6 +10,9 @@ import type { Export } from '../../project/config/load-peer.ts';
 
 const MAX_DECISIONS_LISTED = 40;
 
+/** The configurations that `init` writes for the simulator's tests, beside the project's own. */
+export const OWN_CONFIGS = { jest: 'jest.raft-sim.json', vitest: 'vitest.raft-sim.mjs' } as const;
+
 export interface RegressionTest {
   readonly name: string;
   /** The name of the violated invariant. */
@@ -177,7 +180,12 @@ export function testFileName(name: string, directory: string, tested: Export | n
 export function testCommand(directory: string): string {
   const { runner } = detectEnvironment(directory);
   const { exec } = packageManagerOf();
-  if (runner !== 'node') return runner === 'jest' ? `${exec} jest` : `${exec} vitest run`;
+  if (runner !== 'node') {
+    const root = packageRoot(realPath(directory));
+    const own = relative('.', join(root ?? '.', OWN_CONFIGS[runner]));
+    const flag = existsSync(own) ? ` --config ${own}` : '';
+    return `${exec} ${runner === 'jest' ? 'jest' : 'vitest run'}${flag}`;
+  }
   if (findUpwards(resolve('.'), 'node_modules/tsx') !== null) return 'node --import tsx --test';
   // Node 20 cannot run TypeScript, and later versions may have the feature switched off.
   return Reflect.get(process.features, 'typescript') ? 'node --test' : `${exec} tsx --test`;
@@ -194,7 +202,10 @@ function testSuffixOf(manifest: string): string | undefined {
 
 function detectRunner(root: string | null): Environment['runner'] {
   const text = manifestText(root);
-  if (testSuffixOf(text) !== undefined) return 'node';
+  if (testSuffixOf(text) !== undefined) {
+    const runners = ['jest', 'vitest'] as const;
+    return runners.find((each) => existsSync(join(root!, OWN_CONFIGS[each]))) ?? 'node';
+  }
   if (/"(?:jest|@jest\/globals)"\s*:/.test(text)) return 'jest';
   return /"vitest"\s*:/.test(text) ? 'vitest' : 'node';
 }

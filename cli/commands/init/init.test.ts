@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'jsonc-parser';
-import { testFileName } from '../../../campaign/corpus/test-file.ts';
+import { testCommand, testFileName } from '../../../campaign/corpus/test-file.ts';
 import { run } from '../../../test/command-line.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { hasPython } from '../../../test/python.ts';
@@ -176,6 +176,65 @@ describe('beside another compiler and test runner', () => {
   });
 });
 
+describe("pure: the project's test runner", () => {
+  const JEST = { devDependencies: { jest: '^29.7.0' } };
+  const VITEST = { type: 'module', devDependencies: { vitest: '^4.0.0' } };
+  const BOTH = { ...VITEST, dependencies: JEST.devDependencies, scripts: { test: 'vitest' } };
+  const OWN_JEST = 'jest --config jest.raft-sim.json';
+  const OWN_VITEST = 'vitest run --config vitest.raft-sim.mjs';
+
+  async function initWith(manifest: object, ...files: readonly string[]): Promise<string> {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
+    for (const name of files) writeFileSync(join(folder, name), 'mine');
+    expect((await run('init', 'pure', '--directory', folder)).code).toBe(0);
+    for (const name of files) expect(readFileSync(join(folder, name), 'utf8')).toBe('mine');
+    return folder;
+  }
+
+  test.each([
+    [{}, [], 'node:test', 'raft.test.ts', 'node run-tests.mjs'],
+    [JEST, [], '@jest/globals', 'raft.test.ts', 'jest'],
+    [{ ...JEST, type: 'commonjs' }, [], '@jest/globals', 'raft.test.ts', 'jest'],
+    [JEST, ['a.js'], '@jest/globals', 'raft.sim.ts', OWN_JEST],
+    [JEST, ['jest.config.json'], '@jest/globals', 'raft.sim.ts', OWN_JEST],
+    [{ ...JEST, jest: {} }, [], '@jest/globals', 'raft.sim.ts', OWN_JEST],
+    [{ ...JEST, scripts: { test: 'jest src' } }, [], '@jest/globals', 'raft.sim.ts', OWN_JEST],
+    [VITEST, ['a.js'], 'vitest', 'raft.test.ts', 'vitest run'],
+    [VITEST, ['vite.config.js'], 'vitest', 'raft.sim.ts', OWN_VITEST],
+    [BOTH, [], 'vitest', 'raft.sim.ts', OWN_VITEST],
+  ])('%j with %j imports %s in %s', async (manifest, files, runner, name, script) => {
+    const folder = await initWith(manifest, ...files);
+    expect(readFileSync(join(folder, name), 'utf8')).toContain(` } from '${runner}';`);
+    const { scripts } = packageOf(folder);
+    expect(scripts!['test:raft-sim'] ?? scripts!['test']).toBe(script);
+    expect(existsSync(join(folder, 'run-tests.mjs'))).toBe(runner === 'node:test');
+    if (runner === 'node:test') return;
+    // A saved regression must run in the same way.
+    const corpus = join(folder, 'scenarios/regressions');
+    expect(testFileName('raft', corpus, null)).toBe(name);
+    expect(testCommand(corpus).replace(/\S+\//, '')).toBe(`npx ${script}`);
+  });
+
+  test('Jest gets the preset, and the packages that it needs', async () => {
+    const folder = await initWith(JEST);
+    const config: unknown = JSON.parse(readFileSync(join(folder, 'jest.config.json'), 'utf8'));
+    expect(config).toEqual({ preset: 'raft-sim' });
+    expect(packageOf(folder).devDependencies).toMatchObject({
+      '@jest/globals': '29',
+      '@swc/core': expect.any(String),
+      '@swc/jest': expect.any(String),
+      'fast-check': expect.any(String),
+    });
+  });
+
+  test('in a CommonJS project, the test names the `.mts` files', async () => {
+    const folder = await initWith({ ...JEST, type: 'commonjs' });
+    const named = readFileSync(join(folder, 'raft.test.ts'), 'utf8').match(/[\w.-]+\.m?ts\b/g);
+    expect(named).toEqual(['raft-sim.config.mts', 'raft.mts', 'raft.mts']);
+  });
+});
+
 describe('an existing package.json', () => {
   test('may start with a byte order mark', async () => {
     const folder = temporaryFolder();
@@ -195,7 +254,9 @@ describe('an existing package.json', () => {
     writeFileSync(join(folder, 'package.json'), JSON.stringify(theirs));
     const { out } = await run('init', 'pure', '--directory', folder);
     expect(out).not.toContain('npm pack');
-    expect(out.replaceAll(/\s+/g, ' ')).toMatch(/ Updated .* type, scripts.raft-sim, .*\.tsx Note/);
+    expect(out.replaceAll(/\s+/g, ' ')).toMatch(
+      / Updated .* type, scripts.raft-sim, .*\.fast-check Note/,
+    );
     expect(packageOf(folder)).toMatchObject({ ...theirs, type: 'module' });
     expect(packageOf(folder).scripts).toHaveProperty('simulate');
     expect(packageOf(folder).devDependencies).toHaveProperty(['@types/node']);

@@ -10,6 +10,7 @@ import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { describeValue, RaftSimError, describeSystemError } from '../../../lib/errors.ts';
 import { findUpwards } from '../../../project/files/find-upwards.ts';
 import { excludeFromCompilers, type Revision } from './neighbours.ts';
+import { runnerOf, testFor, type Runner } from './runner.ts';
 import { campaignsOf, specOf, type Template } from './templates.ts';
 import { workflowOf } from './workflow.ts';
 
@@ -33,6 +34,8 @@ interface Layout {
   readonly sharesFolder: boolean;
   /** Whether tests are named `*.sim.ts`, because another runner would run `*.test.ts`. */
   readonly hidesTests: boolean;
+  /** Null if the tests run with `node:test`. */
+  readonly runner: Runner | null;
 }
 
 /** The names that scripts get because the project has others of their usual names. */
@@ -47,10 +50,13 @@ const OWN_TSCONFIG = 'tsconfig.raft-sim.json';
 /** The sources, as opposed to scripts and data. */
 const TYPESCRIPT = /\.m?ts$/;
 
+/** A string that names another source of the template: `'./raft.ts'` or `'raft.ts#raft'`. */
+const OWN_FILE = /('\.\/[\w.-]+(?=\.ts')|'[\w-]+(?=\.ts#))\.ts/g;
+
 /**
  * Writes the template into `directory`. It replaces no file and no script, and keeps the module type
- * of an existing project: a CommonJS project gets `.mts` files. That project's own compiler and test
- * runner do not pick up the new files. The workflow goes to the root of the repository.
+ * of an existing project: a CommonJS project gets `.mts` files. That project's own compiler does not
+ * pick up the new files, and its test runner only if they suit it. The workflow goes to the root of the repository.
  *
  * Throws RaftSimError before it writes anything: E_USAGE for a conflicting file or script, E_SYNTAX
  * or E_SCHEMA for an invalid package.json. Throws E_WRITE if a file cannot be written.
@@ -61,11 +67,24 @@ export function writeScaffold(template: Template, directory: string): Scaffold {
   const old = oldText === null ? null : parseManifest(oldText, manifestPath);
   const enclosing = findUpwards(dirname(resolve(directory)), 'package.json');
   const hasTsconfig = existsSync(join(directory, 'tsconfig.json'));
+  const isInSuite = hasOtherTests(readManifest(enclosing));
+  const runner =
+    old === null || specOf(template).usesProjectRunner !== true
+      ? null
+      : runnerOf({
+          directory,
+          packages: { ...old.dependencies, ...old.devDependencies },
+          testScript:
+            old.scripts?.['test'] === PLACEHOLDER_TEST ? undefined : old.scripts?.['test'],
+          isConfigured: 'jest' in old || isInSuite,
+          hasSources: hasSources(directory),
+        });
   const layout: Layout = {
     isModule: usesModules(directory, old),
     // A new tsconfig.json would change how the project's test runner compiles its files.
     sharesFolder: hasTsconfig || hasOtherTests(old),
-    hidesTests: hasOtherTests(old) || hasOtherTests(readManifest(enclosing)),
+    hidesTests: runner?.joinsSuite !== true && (hasOtherTests(old) || isInSuite),
+    runner,
   };
   const { manifest, changed, conflicts, renamed } = completeManifest(
     old,
@@ -163,12 +182,17 @@ function ownTsconfig(sources: readonly string[], hasTsconfig: boolean): string {
 /** Renames the files of a template, and the scripts that they mention. */
 function adaptTemplate(
   files: ReadonlyMap<string, string | Uint8Array>,
-  { sharesFolder, hidesTests }: Layout,
+  { sharesFolder, hidesTests, runner }: Layout,
   renamed: Renamed,
 ): Map<string, string | Uint8Array> {
-  const adapted = new Map<string, string | Uint8Array>();
-  for (const [name, content] of files) {
+  const adapted = new Map<string, string | Uint8Array>(Object.entries(runner?.files ?? {}));
+  for (let [name, content] of files) {
     if (sharesFolder && name === 'tsconfig.json') continue;
+    if (runner !== null && name === 'run-tests.mjs') continue;
+    if (runner !== null && /\.test\.m?ts$/.test(name)) {
+      // Jest 29 does not find `.mts` files, and neither runner needs that extension.
+      [name, content] = [name.replace(/mts$/, 'ts'), testFor(runner, content.toString())];
+    }
     adapted.set(
       hidesTests ? name.replace(/\.test(?=\.m?ts$)/, '.sim') : name,
       /\.m?[jt]s$/.test(name) ? renameScripts(content.toString(), renamed) : content,
@@ -213,10 +237,7 @@ function readTemplate(
     const name = isModule ? given : given.replace(/\.ts$/, '.mts');
     if (files.has(name)) continue;
     const bytes = readFileSync(path);
-    files.set(
-      name,
-      name === given ? bytes : bytes.toString().replaceAll(/('\.\/[\w-]+)\.ts'/g, "$1.mts'"),
-    );
+    files.set(name, name === given ? bytes : bytes.toString().replaceAll(OWN_FILE, '$1.mts'));
   }
   return files;
 }
@@ -291,7 +312,7 @@ const PLACEHOLDER_TEST = 'echo "Error: no test specified" && exit 1';
 function completeManifest(
   old: Manifest | null,
   template: Template,
-  { isModule, sharesFolder, hidesTests }: Layout,
+  { isModule, sharesFolder, hidesTests, runner }: Layout,
   raftSim: string | undefined,
 ): { manifest: Manifest; changed: string[]; conflicts: string[]; renamed: Renamed } {
   const manifest: Manifest = old === null ? { private: true } : { ...old };
@@ -303,8 +324,9 @@ function completeManifest(
   }
   const { scripts, devDependencies } = specOf(template);
   const typecheck = sharesFolder ? `tsc -p ${OWN_TSCONFIG}` : SCRIPTS.typecheck;
+  const test = runner?.script ?? SCRIPTS.test;
   const renamed = new Map<string, string>();
-  for (const [usual, given] of Object.entries({ ...SCRIPTS, typecheck, ...scripts })) {
+  for (const [usual, given] of Object.entries({ ...SCRIPTS, typecheck, test, ...scripts })) {
     const script = isModule ? given : given.replaceAll(/\.ts\b/g, '.mts');
     const isFree = (name: string): boolean =>
       [undefined, PLACEHOLDER_TEST, script].includes(manifest.scripts?.[name]);
@@ -315,7 +337,8 @@ function completeManifest(
     manifest.scripts = { ...manifest.scripts, [name]: script };
   }
   const own = raftSim === undefined ? {} : { 'raft-sim': raftSim };
-  for (const [name, range] of Object.entries({ ...DEV_DEPENDENCIES, ...devDependencies, ...own })) {
+  const needed = { ...DEV_DEPENDENCIES, ...devDependencies, ...runner?.devDependencies, ...own };
+  for (const [name, range] of Object.entries(needed)) {
     if (name in { ...manifest.dependencies, ...manifest.devDependencies }) continue;
     manifest.devDependencies = { ...manifest.devDependencies, [name]: range };
     changed.push(`devDependencies.${name}`);

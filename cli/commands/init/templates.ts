@@ -16,6 +16,8 @@ export interface TemplateSpec {
   readonly scripts: { readonly simulate: string; readonly [name: string]: string };
   /** The packages to add to package.json, besides those of every project. */
   readonly devDependencies?: Readonly<Record<string, string>>;
+  /** Whether its tests use the project's Jest or Vitest, if there is one, instead of `node:test`. */
+  readonly usesProjectRunner?: boolean;
   /** The commands to suggest after the installation. A line that starts with `#` is a comment. */
   readonly firstCommands: readonly string[];
 }
@@ -48,9 +50,16 @@ const SPECS = {
   },
   pure: {
     summary:
-      "a peer of pure functions. Leader election works; replication is left to you. It has one planted bug, which the first 'fuzz' finds.",
+      'a peer of pure functions. Leader election works; replication is left to you. It has a property test for your Jest, Vitest or node:test, and one planted bug, which that test finds.',
     scripts: { simulate: 'raft-sim fuzz --seeds 1..5000' },
-    firstCommands: ['# Run the unit test', 'npm test', '# Find the planted bug', FUZZ],
+    devDependencies: { 'fast-check': '^4.0.0' },
+    usesProjectRunner: true,
+    firstCommands: [
+      '# The property fails until you fix the line marked THE PLANTED BUG',
+      'npm test',
+      '# The same search, on all cores',
+      FUZZ,
+    ],
   },
   lab: {
     summary: "the skeleton of MIT's 6.824 lab, with the same names.",

@@ -5,6 +5,6 @@ export default defineConfig({
   peer: raft,
   scenario: 'adaptive-2',
   // This check requires the cluster to commit new commands after the faults end. Remove the line
-  // once you have written replication.
+  // once you have written replication. The property test reads it too.
   without: ['Liveness After Heal'],
 });

@@ -1,7 +1,10 @@
-/** Unit tests on a scripted cluster. Run them with `npm test`. */
+/** A unit test on a scripted cluster, and a property of all runs. Run them with `npm test`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
+import { expectSafe, runs } from 'raft-sim/property';
 import { Cluster } from 'raft-sim/testing';
+import config from './raft-sim.config.ts';
 import { raft } from './raft.ts';
 
 void test('the first candidate becomes the leader', () => {
@@ -10,4 +13,11 @@ void test('the first candidate becomes the leader', () => {
   cluster.settle(); // writes complete and messages arrive
   assert.equal(cluster.view(1).role, 'leader');
   assert.equal(cluster.view(2).leader, 1);
+});
+
+// A failure prints the command that replays it. The first one is the planted bug of the peer.
+void test('no run violates an invariant', () => {
+  const { scenario, without } = config;
+  const anyRun = runs(raft, { scenario, without, peerModule: 'raft.ts#raft' });
+  fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
 });

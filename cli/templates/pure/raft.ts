@@ -128,8 +128,8 @@ function vote(
   const last = lastEntry(state.log);
   const isUpToDate =
     lastLogTerm > last.term || (lastLogTerm === last.term && lastLogIndex >= last.index);
-  // THE PLANTED BUG, which the first `fuzz` finds. "Each server will vote for at most one candidate
-  // in a given term." To fix it, use this line instead of the one after it:
+  // THE PLANTED BUG, which the property test and `fuzz` find. "Each server will vote for at most one
+  // candidate in a given term." To fix it, use this line instead of the one after it:
   // const isFree = state.votedFor === NONE || state.votedFor === candidate;
   const isFree = true;
   const voteGranted = term === state.term && isUpToDate && isFree;
