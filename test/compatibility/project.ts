@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
-export const RELEASES = ['cb26ade', 'f7a05a6', '5dc65f86'] as const;
+export const RELEASES = ['cb26ade', 'f7a05a6', '5dc65f86', '22dacb11'] as const;
 
 /** Copies a project to a temporary folder, with the package at `root` installed as `raft-sim`. */
 export function copyProject(release: string, root = PACKAGE): string {

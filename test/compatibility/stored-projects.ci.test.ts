@@ -2,13 +2,13 @@
  * Opens the files that releases wrote for users' code, with the peers that are stored beside them;
  * see stored/README.md. Never edit a project to make a test pass.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { describeWithGo, GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
 import { describeWithHashicorp, etcdTest } from '../go-libraries/tools.ts';
-import { PACKAGE, runProgramAlone, type Ended } from '../program.ts';
+import { PACKAGE, runProgramAlone, SOURCES, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, tierOf } from '../tier.ts';
 import { nightlyTest } from '../tiered-test.ts';
@@ -33,15 +33,20 @@ beforeAll(() => {
     recursive: true,
   });
   // Later files for the same sources go into a copy of the project.
-  for (const name of ['clock', 'go', 'go-tests']) {
-    const filter = (path: string) => !/\.jsonl?$|results$/.test(path);
-    cpSync(join(root, name), join(root, '5dc65f86', name), { recursive: true, filter });
+  const filter = (path: string) => !/\.jsonl?$|results$/.test(path);
+  for (const [release, shared] of [
+    ['5dc65f86', ['clock', 'go', 'go-tests']],
+    ['22dacb11', ['files', 'go', 'go-tests']],
+  ] as const) {
+    for (const name of shared)
+      cpSync(join(root, name), join(root, release, name), { recursive: true, filter });
+    cpSync(`test/compatibility/stored/${release}/projects`, join(root, release), {
+      recursive: true,
+    });
   }
-  cpSync('test/compatibility/stored/5dc65f86/projects', join(root, '5dc65f86'), {
-    recursive: true,
-  });
   mkdirSync(join(root, 'node_modules'));
   symlinkSync(PACKAGE, join(root, 'node_modules/raft-sim'));
+  symlinkSync(resolve('node_modules/fast-check'), join(root, 'node_modules/fast-check'));
   writeFileSync(join(root, 'package.json'), '{ "type": "module" }');
 });
 
@@ -217,7 +222,7 @@ describeWithHashicorp('hashicorp/raft 1.7.3', () => {
 });
 
 describeWithGo("a directory's own Go tests", () => {
-  const projects = leading(['go-tests', '5dc65f86/go-tests'], 1, 1);
+  const projects = leading(['go-tests', '5dc65f86/go-tests', '22dacb11/go-tests'], 1, 1);
 
   test.each(projects)('a failing run of %s repeats', async (project) => {
     const { toolchain } = JSON.parse(read(project, 'test-run.json'));
@@ -323,6 +328,79 @@ describe('the projects of 5dc65f86', () => {
         each('its schedule is reproduced', () => expectReproduced(project, `${name}.json`, peer));
         each('its trace repeats', () => expectRepeated(project, `${trace}.trace.jsonl`, peer));
       });
+    });
+  });
+});
+
+describe('the projects of 22dacb11', () => {
+  const pure = '22dacb11/pure';
+
+  const node = (...args: string[]) =>
+    spawnSync(process.execPath, [...SOURCES.slice(0, 2), ...args], {
+      cwd: join(root, pure),
+      encoding: 'utf8',
+    });
+
+  test.each(
+    leading(
+      [
+        ['pure', 'merge results'],
+        ['files', 'merge results --peer wal-peer.ts'],
+        ['pure', 'fuzz --servers 3 --seeds 1..4 --jobs 1'],
+        [
+          'files',
+          'fuzz --peer wal-peer.ts --scenario adaptive-2 --servers 3 --seeds 2..2 --jobs 1',
+        ],
+      ],
+      2,
+      2,
+    ),
+  )('%s gives its report for %s', (project, command) =>
+    expectReport(`22dacb11/${project}`, 'results', command),
+  );
+
+  // The configuration disables a check that the property had, so `replay` does not compare the file.
+  test('the file that expectSafe saved replays to its violation and its hash', async () => {
+    const { hash } = JSON.parse(read(pure, 'property-shrunk.json')).expect;
+    expect(await cli(pure, 'replay property-shrunk.json --peer raft.ts#raft')).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(new RegExp(`VIOLATION of Vote Once.*${hash}`, 's')),
+    });
+  });
+
+  test('the files that expectSafe saved fail their properties again', () => {
+    const program = `
+      import { schedulesFrom, simulate } from 'raft-sim/property';
+      import { PROPERTIES } from './property.ts';
+      import { raft } from './raft.ts';
+      for (const [name, options] of Object.entries(PROPERTIES)) {
+        const [schedule] = schedulesFrom('property-' + name + '.json');
+        const { violation } = simulate(raft, schedule, options);
+        console.log(violation?.property);
+      }`;
+    expect(node('--input-type=module', '-e', program)).toMatchObject({
+      status: 0,
+      stdout: 'Vote Once\nNo Leader\n',
+    });
+  });
+
+  test('its saved test still fails', () => {
+    expect(node('regressions/votes-twice.test.ts')).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining('n2 voted for n1'),
+    });
+  });
+
+  describeNightly('Go libraries', () => {
+    const project = '22dacb11/go';
+
+    etcdTest('the schedule of etcd/raft is reproduced', () =>
+      expectReproduced(project, 'etcd.json', '--peer etcd.ts#raft'),
+    );
+
+    describeWithHashicorp('hashicorp/raft', () => {
+      test('its trace repeats', () =>
+        expectRepeated(project, 'hashicorp.trace.jsonl', '--peer hashicorp.ts#raft'));
     });
   });
 });
