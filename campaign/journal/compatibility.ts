@@ -8,13 +8,14 @@ import {
   NO_CHECK_COUNTS,
   type CheckCounts,
 } from '../../sim/check/invariants/catalogue.ts';
+import { CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { ENGINE_SEMANTICS } from '../../sim/schedule/file/semantics.ts';
 import type { JournalFile } from './campaign-kind.ts';
 
 /**
  * Earlier versions whose runs this one can repeat, oldest first, each with the `checksVersion` that
- * does so. Their results merge, but are never resumed: they lack the checks that were added since.
+ * does so. Their results merge, but are resumed only if no check has been added since.
  */
 const CHECKS_OF_VERSIONS: ReadonlyMap<string, number> = new Map([
   ['0.1.0', 1],
@@ -23,6 +24,7 @@ const CHECKS_OF_VERSIONS: ReadonlyMap<string, number> = new Map([
   ['0.4.0', 1],
   ['0.5.0', 2],
   ['0.6.0', 3],
+  ['0.7.0', 4],
 ]);
 
 const COMPATIBLE_VERSIONS: readonly string[] = [...CHECKS_OF_VERSIONS.keys()];
@@ -47,7 +49,8 @@ export const FIRST_CHECKS = 1;
 
 /** The `checksVersion` that a compatible result ran with; undefined if it is the current one. */
 export function checksVersionOf({ engine, inputs }: Provenance): number | undefined {
-  return inputs === undefined ? FIRST_CHECKS : CHECKS_OF_VERSIONS.get(engine.version);
+  const version = inputs === undefined ? FIRST_CHECKS : CHECKS_OF_VERSIONS.get(engine.version);
+  return version === CHECKS_VERSION ? undefined : version;
 }
 
 /** The earlier of two values of `checksVersion`, where undefined stands for the current one. */
@@ -75,8 +78,8 @@ export function mayHaveBeenViolation(error: unknown, checksVersion: number | und
 type Provenance = Pick<JournalFile<unknown, unknown>, 'engine' | 'peer' | 'inputs'>;
 
 /** Whether an earlier version of raft-sim, which had fewer checks, wrote the result. */
-export function isFromEarlierVersion({ engine, inputs }: Provenance): boolean {
-  return inputs === undefined || engine.version !== packageVersion();
+export function hasFewerChecks(file: Provenance): boolean {
+  return checksVersionOf(file) !== undefined;
 }
 
 /**
@@ -115,11 +118,12 @@ export function requireSameInputs(
 }
 
 /**
- * Throws RaftSimError E_DIVERGED if a journal cannot be resumed because the code has changed. One of an
- * earlier version starts over, and its adapters may differ, so only its peer must be the same.
+ * Throws RaftSimError E_DIVERGED if a journal cannot be resumed because the code has changed. The
+ * adapters of an earlier version may differ, so its journal needs only the same peer; see
+ * {@link reasonToRerun} for when it starts over.
  */
 export function requireResumable(file: Provenance, source: string): void {
-  const compared = isFromEarlierVersion(file) ? { ...file, inputs: undefined } : file;
+  const compared = isEarlierVersion(file.engine.version) ? { ...file, inputs: undefined } : file;
   requireSameInputs(compared, source, 'E_DIVERGED');
 }
 
@@ -127,7 +131,7 @@ export function requireResumable(file: Provenance, source: string): void {
 export function reasonToRerun(file: Provenance): string | null {
   const changed = changedInput(file);
   if (changed !== null) return `there is a change in ${changed}`;
-  return isFromEarlierVersion(file) ? `raft-sim ${file.engine.version} had fewer checks` : null;
+  return hasFewerChecks(file) ? `raft-sim ${file.engine.version} had fewer checks` : null;
 }
 
 /** Why a change of the code under test might not be noticed; null if any would be. */

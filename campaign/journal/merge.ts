@@ -17,8 +17,8 @@ import {
   checksVersionOf,
   earlierChecks,
   isCompatibleVersion,
+  hasFewerChecks,
   isEarlierVersion,
-  isFromEarlierVersion,
   requireSameInputs,
 } from './compatibility.ts';
 import { parseKind, parseJournal, withoutBigints } from './file.ts';
@@ -108,7 +108,7 @@ export function mergeResults<Q, S>(
     sources.set(index, path);
     if (file.ended) ended.add(index);
     const writer = file.engine.version;
-    if (isFromEarlierVersion(file)) earlier.set(writer, 1 + (earlier.get(writer) ?? 0));
+    if (hasFewerChecks(file)) earlier.set(writer, 1 + (earlier.get(writer) ?? 0));
     const origin = { directory: dirname(path), checksVersion: checksVersionOf(file) };
     checksVersion = earlierChecks(checksVersion, origin.checksVersion);
     sum.add(kind.add(kind.emptyState, file.state, { request, ...origin }));

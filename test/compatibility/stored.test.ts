@@ -21,6 +21,7 @@ import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { TRACE_VERSION } from '../../record/exports/trace/trace.ts';
 import { verifyTrace } from '../../record/exports/trace/verify.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
+import { CHECKS_VERSION } from '../../sim/check/invariants/rules.ts';
 import { ENGINE_SEMANTICS, FORMAT_VERSION } from '../../sim/schedule/file/schedule-file.ts';
 import { edit } from '../journals.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -91,6 +92,7 @@ describe('versions', () => {
     '0.5.0': 'semantics 4 schedule 5 trace 3 campaign 5 lab-run 3 report 3 coverage 3 trends 1',
     '0.6.0': 'semantics 4 schedule 6 trace 3 campaign 6 lab-run 3 report 4 coverage 3 trends 1',
     '0.7.0': 'semantics 4 schedule 7 trace 4 campaign 7 lab-run 3 report 5 coverage 3 trends 1',
+    '0.8.0': 'semantics 4 schedule 7 trace 4 campaign 7 lab-run 3 report 5 coverage 3 trends 1',
   };
 
   test('a new format version or new engine semantics need a new package version', () => {
@@ -337,10 +339,18 @@ test.each([
   expect(outcome).toMatchObject({ code, out: expect.stringMatching(text) });
 });
 
-describe.each([
-  ['cd654d90', '0.5.0', 2],
-  ['5dc65f86', '0.6.0', 3],
-])('campaigns of %s', (release, version, checksVersion) => {
+describe.each(
+  leading(
+    [
+      ['22dacb11', '0.7.0', 4],
+      ['5dc65f86', '0.6.0', 3],
+      ['cd654d90', '0.5.0', 2],
+    ] as const,
+    2,
+  ),
+)('campaigns of %s', (release, version, checksVersion) => {
+  const hasFewerChecks = checksVersion < CHECKS_VERSION;
+
   test.each([
     ['coverage', /4 runs/],
     ['lab', /2 runs/],
@@ -349,6 +359,7 @@ describe.each([
   ])('a %s result merges', async (kind, text) => {
     const outcome = await cli('merge', copyOf(`${release}/shards/${kind}`));
     expect(outcome).toMatchObject({ code: 0, out: expect.stringMatching(text) });
+    expect(outcome.err.includes('without the checks')).toBe(hasFewerChecks);
   });
 
   test('a fuzz result merges to its report', async () => {
@@ -360,21 +371,28 @@ describe.each([
 
   test('its results count as the checks of its version, and earlier ones as version 1', () => {
     const versionOf = (name: string) =>
-      mergeResults(coverageKind, journalsIn(stored(name))).checksVersion;
+      mergeResults(coverageKind, journalsIn(stored(name))).checksVersion ?? CHECKS_VERSION;
     expect(versionOf(`${release}/shards/coverage`)).toBe(checksVersion);
     expect(versionOf('57d5cfd6/shards/coverage')).toBe(1);
   });
 
-  test('--since continues its history, and trends counts the new runs apart', async () => {
+  test('--since continues its history, and trends counts runs with fewer checks apart', async () => {
     const folder = copyOf(`${release}/history`);
     const flags = `${CANARY} --max-failures 1 --no-shrink --since`;
     const { err } = await cli(`fuzz ${flags}`, folder, ...NO_CORPUS);
-    expect(err).toMatch(/from seed 5 .*only the new seeds: raft-sim [\d.]+ had fewer checks/s);
+    expect(err).toContain('from seed 5 ');
+    const doubt = `only the new seeds: raft-sim ${version} had fewer checks`;
+    expect(err.includes(doubt)).toBe(hasFewerChecks);
     // A result without a digest of its code is told apart by its commit.
     for (const path of journalsIn(folder)) edit(path, ['commit'], 'abcdef12');
     await cli('trends --json', join(folder, 'trends.json'), folder);
     expect(json(join(folder, 'trends.json')).trends).toMatchObject([
-      { versions: [{ raftSim: version }, { raftSim: packageVersion() }] },
+      {
+        versions: [
+          { raftSim: version },
+          ...(hasFewerChecks ? [{ raftSim: packageVersion() }] : []),
+        ],
+      },
     ]);
   });
 
@@ -393,20 +411,33 @@ describe.each([
   });
 });
 
-describe('of 5dc65f86', () => {
+describe.each(
+  leading(
+    [
+      ['22dacb11', 4],
+      ['5dc65f86', 3],
+    ] as const,
+    1,
+  ),
+)('of %s', (release, checksVersion) => {
   ciTest(
-    'a journal starts over, and ends with the report of the uninterrupted campaign',
+    'a journal starts over only if it had fewer checks, and ends with the whole report',
     async () => {
       const flags = '--jobs 1 --no-shrink --reporter json --resume --failures';
-      const { out } = await cli(`fuzz ${flags}`, copyOf('5dc65f86/interrupted'), ...NO_CORPUS);
-      const { hash, counts } = json(stored('5dc65f86/interrupted.report.json'));
+      const { out, err } = await cli(
+        `fuzz ${flags}`,
+        copyOf(`${release}/interrupted`),
+        ...NO_CORPUS,
+      );
+      expect(err.includes('had fewer checks')).toBe(checksVersion < CHECKS_VERSION);
+      const { hash, counts } = json(stored(`${release}/interrupted.report.json`));
       expect(JSON.parse(out)).toMatchObject({ hash, counts });
     },
   );
 
   test('a baseline still knows its failures', async () => {
     const flags = `${CANARY} --seeds 1..8 --no-shrink --reporter json --known`;
-    const baseline = stored('5dc65f86/baseline.json');
+    const baseline = stored(`${release}/baseline.json`);
     const { out } = await cli(
       `fuzz ${flags}`,
       baseline,
