@@ -140,10 +140,8 @@ export interface PeerConfig {
   readonly clock?: Clock;
   /** Present if the adapter has `sharesClock`, except in runs stored by 0.5.0 or earlier. @internal */
   readonly sharedClock?: SharedClock;
-  /** Passed to `init` of an adapter with `earlier`, in a run stored by 0.5.0 or earlier. @internal */
-  readonly isEarlier?: true;
-  /** Set in a run stored by 0.6.0 or earlier, whose substitutes for Node's modules had other timing. @internal */
-  readonly hasEarlierModules?: true;
+  /** Tells an adapter the version of a stored run; see `hasBehaviour`. @internal */
+  readonly checksVersion?: number;
   /**
    * True if the run is recorded for a person to read. Otherwise a peer can save the time that `log`
    * effects and `PeerView.state` cost. Nothing else may depend on it.

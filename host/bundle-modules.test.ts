@@ -31,7 +31,7 @@ ciTest(
       exports.value = new Promise((done) => setTimeout(done, 1, said));`,
       'node_modules/util/index.js': 'exports.isInstalled = true;',
     });
-    expect(run({ isEarlier: true })).toEqual([true, 'once', 'promise']);
+    expect(run({ checksVersion: 3 })).toEqual([true, 'once', 'promise']);
     expect(run()).toEqual([false, 'close', 'promise', 'once']);
   },
 );

@@ -175,7 +175,7 @@ export const substituteModules = (substitutes: Substitutes, directory: string): 
       resolveDir: DIRECTORY,
     }));
     build.onLoad({ filter: /./, namespace: 'chosen' }, ({ path, pluginData }) => ({
-      contents: `'use strict'; module.exports = raftSim.isEarlier() ? require(${JSON.stringify(path)}) : require('${pluginData as string}');`,
+      contents: `'use strict'; module.exports = raftSim.hasBehaviour('ownModules') ? require('${pluginData as string}') : require(${JSON.stringify(path)});`,
       resolveDir: DIRECTORY,
     }));
     // In this package's build for browsers, errors have no codes.

@@ -1,4 +1,5 @@
 /** Which versions may share a campaign, and how the journals of older ones are read. */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { inputsUnderTest, TEST_DATA } from '../../project/config/inputs.ts';
 import { originOf } from '../../project/config/under-test.ts';
@@ -90,11 +91,9 @@ export function changedInput({ engine, peer, inputs }: Provenance): string | nul
   if (peer.code !== originOf(peer).code) return "the peer's code";
   if (inputs === undefined) return null;
   const { digests } = inputsUnderTest();
-  // Test data has been recorded since 0.6.0, whose checks have version 3.
+  const checksVersion = checksVersionOf({ engine, peer, inputs });
   const isRecorded = (key: string): boolean =>
-    key !== TEST_DATA ||
-    (checksVersionOf({ engine, peer, inputs }) ?? Infinity) >= 3 ||
-    key in inputs;
+    key !== TEST_DATA || hasBehaviour({ checksVersion }, 'testDataDigest') || key in inputs;
   const name = Object.keys({ ...inputs, ...digests }).find(
     (key) => inputs[key] !== digests[key] && isRecorded(key),
   );

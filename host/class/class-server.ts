@@ -1,4 +1,5 @@
 /** A server whose adapter uses typed storage, so that the simulator can read its log and its disk. */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import {
   NONE,
   type AnyInput,
@@ -488,7 +489,9 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
 
   override word(isSecure = false): number {
     const word = super.word();
-    return this.config.hasEarlierModules === true ? word : this.randomness.next(word, isSecure);
+    return hasBehaviour(this.config, 'freshRandomness')
+      ? this.randomness.next(word, isSecure)
+      : word;
   }
 
   apply(index: number | null, command: unknown): void {

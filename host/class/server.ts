@@ -82,7 +82,7 @@ export abstract class HostedServer<M extends PeerMessage> {
       options,
       awaitsCalls,
       startedMs,
-      isEarlier: this.config.hasEarlierModules,
+      checksVersion: this.config.checksVersion,
     });
     return this.finish();
   }

@@ -3,6 +3,7 @@
  * timers, clocks and randomness with simulated ones. These act on the server whose step is running,
  * so that one realm can hold any number of servers.
  */
+import { hasBehaviour, type Behaviour } from '../../contract/behaviours.ts';
 import type { Callback } from './event-loop.ts';
 import type { FilePort } from './file-port.ts';
 import { createCrypto, createDate, createProcess } from './globals.ts';
@@ -177,8 +178,8 @@ const raftSim = {
   },
   /** The classes that the servers of a context share, besides the built-in ones. */
   sharedClasses: (): Readonly<Record<string, object>> => (usesUrl ? library!.addresses() : {}),
-  /** Whether the run was stored by 0.6.0 or earlier, and must keep its order of callbacks. */
-  isEarlier: (): boolean => current.start.isEarlier === true,
+  /** Whether the run has a behaviour, which one that an earlier release stored may lack. */
+  hasBehaviour: (behaviour: Behaviour): boolean => hasBehaviour(current.start, behaviour),
   watch: missing.watch.bind(missing),
   watchModule: missing.watchModule.bind(missing),
   watchGlobals: missing.watchGlobals.bind(missing),

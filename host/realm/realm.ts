@@ -96,8 +96,8 @@ export interface Start {
   readonly awaitsCalls: boolean;
   /** What {@link Port.nowMs} reads now, or null if the clock advances only with the server's timers. */
   readonly startedMs: number | null;
-  /** See `PeerConfig.hasEarlierModules`. */
-  readonly isEarlier?: boolean | undefined;
+  /** See `PeerConfig.checksVersion`. */
+  readonly checksVersion?: number | undefined;
 }
 
 /** An input to the guest. */

@@ -1,4 +1,5 @@
 /** Presents a lab-style solution as a peer, for `fuzz`, `shrink` and the debuggers. */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import type { AdapterTraits, Hidden, Peer } from '../../contract/index.ts';
 import type { Solution } from '../api/guest.ts';
 import { calibrate, type Calibration } from './calibration.ts';
@@ -34,7 +35,7 @@ export function bridgedPeer(
     init(config, durable) {
       const state = new BridgedServer(
         solution,
-        config.isEarlier ? earlier : layout,
+        hasBehaviour(config, 'widerCalibration') ? layout : earlier,
         config,
         durable,
       );

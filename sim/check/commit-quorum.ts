@@ -1,10 +1,11 @@
 /** Determines whether the disks of a quorum hold an entry that a server commits. */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import type { Configuration, LogEntry, PeerId } from '../../contract/peer.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { NodeFacts } from '../node/node.ts';
 import { configurationsFrom, usableConfigurations } from './configurations.ts';
 import { heldEntry } from './explain.ts';
-import { hasFirstChecks, type InvariantContext } from './invariant.ts';
+import type { InvariantContext } from './invariant.ts';
 import type { ProvisionalCommit } from './ledger.ts';
 import { isQuorum, quorumsOverlap } from './quorum.ts';
 
@@ -54,7 +55,7 @@ function loggedConfigurations(
   node: NodeFacts,
   index: number,
 ): Configuration[] {
-  if (hasFirstChecks(world)) return [];
+  if (!hasBehaviour(world.config, 'loggedQuorums')) return [];
   const logged = configurationsFrom(node, index);
   const [previous, next] = [node.configurationAt(index - 1), logged[0]!];
   const isSimple = previous.outgoing.length === 0 && next.outgoing.length === 0;

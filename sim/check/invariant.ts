@@ -44,26 +44,6 @@ export interface InvariantContext {
   stateOf?(server: PeerId): unknown;
 }
 
-/**
- * Whether the run has the checks of version 1, which forbade some safe changes and truncations. They
- * still do, because shrinking may have reduced a real bug to such a case: its file must not pass.
- *
- * @internal
- */
-export function hasFirstChecks({ config }: InvariantContext): boolean {
-  return config?.checksVersion === 1;
-}
-
-/**
- * Whether the run was stored with checks of version 2 or earlier. It must keep its steps, so the clock
- * of a class stands still between its timers, and a livelock does not end it.
- *
- * @internal
- */
-export function predatesThirdChecks({ config }: Pick<InvariantContext, 'config'>): boolean {
-  return (config?.checksVersion ?? Infinity) < 3;
-}
-
 /** A step together with the whole server that took it. @internal */
 export type NodeStep = Step<PeerMessage, Node<unknown, PeerMessage>>;
 

@@ -5,6 +5,7 @@
  * Runs that were stored before the checks of version 4 recorded a violation of Peer Contract instead.
  * For them the functions return, and the caller reports that violation.
  */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { peerFile } from '../../lib/peer-files.ts';
@@ -51,7 +52,7 @@ export function requireDeclaredStorage(run: Run, key: string): void {
 }
 
 function refuse(run: Run, member: string, did: string, hint: string): void {
-  if ((run.config.checksVersion ?? Infinity) < 4) return;
+  if (!hasBehaviour(run.config, 'declarationErrors')) return;
   // An error that is thrown during a step would be blamed on the peer's code.
   leaveStep();
   const { name, adapterTraits } = run.peer;

@@ -6,6 +6,7 @@
  * that cannot be executed is the peer's fault. The host therefore calls the unguarded peer;
  * `GuardedPeer` would leave the guard after each call.
  */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import {
   ROLES,
   type AnyInput,
@@ -18,7 +19,6 @@ import {
 } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { contractViolation, type Blame, type ContractFinding } from '../check/contract.ts';
-import { hasFirstChecks } from '../check/invariant.ts';
 import { trackUnheeded } from '../check/unheeded.ts';
 import { heardAfterStep } from '../check/witnesses.ts';
 import { ServiceRunner } from '../clients/service-runner.ts';
@@ -335,7 +335,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
       memory.termAt(sharedIndex) < view.term &&
       lastIndex >= Math.max(before.commitIndex, memory.snapshotIndex) &&
       (revealed.matchTerm < view.term || revealed.matchIndex <= lastIndex);
-    if (mayConflict && !hasFirstChecks(this.world)) {
+    if (mayConflict && hasBehaviour(this.world.config, 'safeTruncation')) {
       memory.shareUpTo(lastIndex);
       revealed.recordCut(view.term, lastIndex);
     } else {

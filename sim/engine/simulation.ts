@@ -7,6 +7,7 @@
  *
  * Position k of a run is the state after events 0 to k-1 have been executed.
  */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import type { Peer, Service as Model, StateMachine, TimerMeaning } from '../../contract/index.ts';
 import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/peer.ts';
 import { upgradeInvariants } from '../check/deprecated.ts';
@@ -20,7 +21,7 @@ import { contractViolation } from '../check/contract.ts';
 import { Calls } from '../check/calls.ts';
 import { History } from '../check/history.ts';
 import { StoreHistory } from '../check/store-history.ts';
-import { predatesThirdChecks, type Invariant } from '../check/invariant.ts';
+import type { Invariant } from '../check/invariant.ts';
 import { allInvariants } from '../check/invariants/index.ts';
 import { reportsAcknowledgements, rulesFor, withOwn } from '../check/invariants/rules.ts';
 import { Ledger } from '../check/ledger.ts';
@@ -62,7 +63,7 @@ import { Service } from '../node/service.ts';
 import type { ProposalOutcome } from '../node/step.ts';
 import { Timers } from '../node/timers.ts';
 import { completePeer, type CompletePeer } from '../peer/complete-peer.ts';
-import { EarlierPeer } from '../peer/earlier.ts';
+import { asStored } from '../peer/earlier.ts';
 import { FrozenPeer } from '../peer/frozen.ts';
 import { GuardedPeer } from '../peer/guarded.ts';
 import { ownState, keepState, withImmutableStates } from '../peer/mutable/replaying-peer.ts';
@@ -192,8 +193,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     if (options.invariants !== undefined)
       argumentsOf('Simulation').list('invariants', options.invariants);
     const current = completePeer(options.peer);
-    const isEarlier = current.adapterTraits?.earlier !== undefined && predatesThirdChecks(options);
-    const complete = isEarlier ? new EarlierPeer(current) : current;
+    const complete = asStored(current, options.config);
     const code = withImmutableStates(options.strict === true ? new FrozenPeer(complete) : complete);
     const peer = new GuardedPeer(code);
     const config = uniformConfig(options.config);
@@ -208,7 +208,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       : (this.observer?.onPrint?.bind(this.observer) ?? null);
     this.service = options.service ?? null;
     this.limits = new RunLimits(config.limits);
-    const sharesClock = peer.adapterTraits?.sharesClock === true && !predatesThirdChecks(this);
+    const sharesClock =
+      peer.adapterTraits?.sharesClock === true && hasBehaviour(config, 'runningClock');
     const supplies =
       peer.needs.length > 0 ? new Supplies(peer.needs, config.clocks, sharesClock) : null;
     const hasOwnStore = peer.adapterTraits?.ownStore !== undefined;
@@ -267,8 +268,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     if (Object.keys(peerOptions).length > 0) Object.assign(extras, { options: peerOptions });
     if (peer.isAudited === true) Object.assign(extras, { disabledChecks: config.without });
     if (supplies !== null) Object.assign(extras, supplies.members);
-    if (this.peer.adapterTraits !== undefined && (this.config.checksVersion ?? Infinity) < 4)
-      Object.assign(extras, { hasEarlierModules: true });
+    if (peer.adapterTraits !== undefined && config.checksVersion !== undefined)
+      Object.assign(extras, { checksVersion: config.checksVersion });
     if (this.observer?.wantsDiagnostics === true) Object.assign(extras, { diagnostics: true });
     if (this.observer?.unread !== undefined)
       Object.assign(extras, { unread: this.observer.unread });

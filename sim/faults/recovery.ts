@@ -8,6 +8,7 @@
  * A recovered cluster must then complete further requests (recovery-requests.ts). A run may also
  * heal only a quorum at first (partial-heal.ts), begin without the probe (idle-stage.ts), or end with a calm period (calm.ts).
  */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import { contractViolation } from '../check/contract.ts';
 import {
@@ -23,7 +24,6 @@ import {
   type LivenessReport,
   type Progress,
 } from '../check/liveness/liveness.ts';
-import { predatesThirdChecks } from '../check/invariant.ts';
 import { describeSearch, followSearches, type Searches } from '../check/liveness/backtracking.ts';
 import { exchangeOf, holdsUpRecovery, LivelockDetector } from '../check/liveness/livelock.ts';
 import type { Node, OpenRequest } from '../node/node.ts';
@@ -180,7 +180,7 @@ export class Recovery<S, M extends PeerMessage> {
     this.world = world;
     this.lost = lostServers(world.config);
     this.endUs = endUs;
-    this.livelocks = predatesThirdChecks(world) ? null : new LivelockDetector();
+    this.livelocks = hasBehaviour(world.config, 'livelockEndsRun') ? new LivelockDetector() : null;
   }
 
   /** The part of the recovery that is under way. @internal */

@@ -65,7 +65,7 @@ function destroying(Base: new () => object): object {
 }
 
 // Node now destroys a stream that has ended, which emits `close`. Stored runs keep their callbacks.
-if (!raftSim.isEarlier()) {
+if (raftSim.hasBehaviour('nodeCallbacks')) {
   for (const name of ['Duplex', 'PassThrough', 'Readable', 'Transform', 'Writable'] as const) {
     Reflect.set(stream, name, destroying(stream[name]));
   }

@@ -1,0 +1,57 @@
+/**
+ * The behaviours that a stored run has only if it is recent enough. A schedule, a trace or a result
+ * must keep its steps and its verdict, so it is repeated as the release that stored it ran it.
+ *
+ * A new default check needs no row, because it declares its own `since`.
+ */
+
+/**
+ * The `checksVersion` that introduced each behaviour: 2 is that of 0.5.0, 3 of 0.6.0 and 4 of 0.7.0.
+ * Each comment says what the behaviour is, and then what an older run does instead.
+ */
+export const BEHAVIOURS = {
+  // Version 1 forbade these three, although they are safe. Its runs still do, because shrinking may
+  // have reduced a real bug to such a case, and that file must not pass.
+
+  /** A follower may drop entries that may conflict. In older runs, that violates the contract. */
+  safeTruncation: 2,
+  /** A quorum of a configuration in the log may commit. Older runs accept only the one in force. */
+  loggedQuorums: 2,
+  /** An entry that keeps the voters is no change of membership. Older runs count it as one. */
+  freeLearnerChanges: 2,
+
+  /** The clock of a class advances between its timers. In older runs, it stands still. */
+  runningClock: 3,
+  /** A livelock ends the run with a violation. Older runs continue until the recovery times out. */
+  livelockEndsRun: 3,
+  /** A configuration without voters violates One Change at a Time. Older runs accept it. */
+  requiredVoter: 3,
+  /** The checks read more of a lab solution. Older runs see what `AdapterTraits.earlier` says. */
+  widerCalibration: 3,
+  /** A result has a digest of the test data of Go tests. Older ones are not compared with it. */
+  testDataDigest: 3,
+
+  /** An incomplete declaration is a usage error. In older runs, it violates Peer Contract. */
+  declarationErrors: 4,
+  /**
+   * A realm's `events` and streams follow Node. In older runs, `once` resolves two microtasks sooner,
+   * `captureRejections` is ignored, and a stream that has ended emits no `close`.
+   */
+  nodeCallbacks: 4,
+  /** A realm uses its own `assert`, `events` and `util`. Older runs prefer an installed package. */
+  ownModules: 4,
+  /** A retried request to a class draws fresh random numbers. In older runs, they may repeat. */
+  freshRandomness: 4,
+} as const satisfies Record<string, number>;
+
+export type Behaviour = keyof typeof BEHAVIOURS;
+
+/** A run or a result. A new one has no `checksVersion`, and so has every behaviour. */
+export interface Versioned {
+  readonly checksVersion?: number | undefined;
+}
+
+export function hasBehaviour(run: Versioned | undefined, behaviour: Behaviour): boolean {
+  const version = run?.checksVersion;
+  return version === undefined || version >= BEHAVIOURS[behaviour];
+}
