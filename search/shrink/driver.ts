@@ -10,7 +10,7 @@ import { stepsOf } from '../../record/counterexample/record.ts';
 import type { Locator } from '../../record/source.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { searchOf, type ShrinkProgress, type ShrinkResult } from './shrink.ts';
+import { resultOf, searchOf, type ShrinkProgress, type ShrinkResult } from './shrink.ts';
 import { searchAdaptively } from './strategies.ts';
 import type { Failing } from './trial.ts';
 
@@ -83,7 +83,7 @@ export function shrinkWithin(
   const { events = 'events' in budget ? budget.events : Infinity } = options;
   const startMs = time?.nowMs() ?? 0;
   const spentShare = (): number => (time === undefined ? 0 : (time.nowMs() - startMs) / time.ms);
-  const search = searchOf(peer, schedule, { runs: budget.runs, events, isAdaptive: true });
+  const search = searchOf(peer, schedule, { runs: budget.runs, events });
   if (search === null) return null;
   const confirm = (): Failing => search.confirmed();
   let timeIsUp = false;
@@ -97,14 +97,13 @@ export function shrinkWithin(
     isCutShort = stops() || timeIsUp;
     if (isCutShort) break;
   }
-  const { first, eventsGiven } = search;
-  const found = confirm();
-  const isEarlier = isShorter(earlier, found);
-  const best = isEarlier ? earlier : found;
-  const isMinimal = search.isMinimal && !isCutShort && !isEarlier;
-  const result = { first, eventsGiven, best, runs: search.runs, isMinimal };
+  const found = resultOf(search);
+  const isEarlier = isShorter(earlier, found.best);
+  const best = isEarlier ? earlier : found.best;
+  const result = { ...found, best, isMinimal: found.isMinimal && !isCutShort && !isEarlier };
   const recording = search.recordingOf(best);
-  // This reads the end of the run, and is kept. After `stepsOf` has rewound it, that would take a run.
+  // The recording caches its diagnosis, which needs the end of the run. Once `stepsOf` has rewound
+  // the recording, computing it would take another run.
   conflictOf(recording);
   const record = stepsOf(recording, { ...best, heals: best.violation.kind === 'liveness' });
   const runs = Math.min(ANALYSIS_RUNS, Math.floor((ANALYSIS_SHARE * events) / best.events));

@@ -6,11 +6,7 @@
  * - It has probably failed if it fails in a preview, in which the checks wait only briefly.
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import {
-  checkLiveness,
-  livenessAfterHeal,
-  recoveryProgress,
-} from '../../sim/check/liveness/liveness.ts';
+import { checkLiveness, recoveryProgress } from '../../sim/check/liveness/liveness.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
@@ -34,12 +30,6 @@ export interface Cut {
 }
 
 export const WHOLE: Cut = { preview: undefined, last: Infinity };
-
-/** The cut for a search that must not guess. A cluster that has recovered cannot fail in these ways. */
-export function exactCut({ property, code }: Violation): Cut {
-  const isStuck = ['no-leader', 'not-committed', 'not-applied'].includes(code);
-  return property === livenessAfterHeal.name && isStuck ? { ...WHOLE, last: PROBE } : WHOLE;
-}
 
 /** The previews in which to look for a liveness violation, shortest first. */
 export function previewsOf(

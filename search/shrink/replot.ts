@@ -27,8 +27,6 @@ const MAX_KEPT_PPM = 800_000;
 export interface Tries {
   /** Selections of a few goals. */
   readonly samples: number;
-  /** Mutants of the ends of the outline, while no outline has failed. */
-  readonly blind: number;
   /** Mutants in a row that may gain nothing, once an outline has failed. */
   readonly patience: number;
 }
@@ -68,10 +66,7 @@ export function* replot(
   for (let tries = 0; tries < limits.samples && goals.length > 0; tries++) {
     yield* attempt(sample(draw, draw.pick(openings), plainOptions));
   }
-  for (let tries = 0; plot === undefined; tries++) {
-    if (tries === limits.blind) return;
-    yield* attempt(mutant(draw, draw.pick(openings), plainOptions));
-  }
+  if (plot === undefined) return;
   const current = (): Plot => plot!;
   const length = (): number => best!.decisions.length;
   function* reduce(): Offers {

@@ -16,13 +16,11 @@ export interface ShrinkProgress {
   readonly best: Failing;
 }
 
-/** The budget and the strategy of a search. */
+/** The budget of a search. */
 export interface ShrinkEffort {
   readonly runs: number;
   /** The events of all candidates. The passes share them as they share the runs. Default: no limit. */
   readonly events?: number | undefined;
-  /** Selects `searchAdaptively`, whose results also keep the diagnosis of the failure. */
-  readonly isAdaptive?: boolean;
 }
 
 /** A part of a search. It yields after every run. */
@@ -40,8 +38,8 @@ export class Search {
   private readonly trials: Trials<unknown, PeerMessage>;
   readonly eventsGiven: number;
   private readonly maxEvents: number;
-  /** The last `best` that appears to be the same failure; null if results are not verified. */
-  private verified: Failing | null;
+  /** The last `best` that appears to be the same failure. */
+  private verified: Failing;
   /** The last result that is known to be the same failure, even when run to its end. */
   private certain: Failing;
   /** Whether each gain is verified at once, because an earlier one led to another failure. */
@@ -60,16 +58,15 @@ export class Search {
     trials: Trials<unknown, PeerMessage>,
     first: Failing,
     eventsGiven: number,
-    { runs, events = Infinity, isAdaptive = false }: ShrinkEffort,
+    { runs, events = Infinity }: ShrinkEffort,
   ) {
     this.peer = peer;
     this.trials = trials;
-    this.best = this.certain = first;
+    this.best = this.verified = this.certain = first;
     this.first = first;
     this.eventsGiven = eventsGiven;
     this.maxRuns = runs;
     this.maxEvents = events + ORIGINAL_RUNS * first.events;
-    this.verified = isAdaptive ? first : null;
   }
 
   /** The number of decisions of the best result. */
@@ -119,8 +116,7 @@ export class Search {
   }
 
   private progress(pass: string): ShrinkProgress {
-    const { first, eventsGiven, trials } = this;
-    const best = this.verified === null ? this.best : this.certain;
+    const { first, eventsGiven, trials, certain: best } = this;
     return { first, eventsGiven, runs: trials.runs, events: trials.events, pass, best };
   }
 
@@ -209,14 +205,14 @@ export class Search {
     if (found.decisions.length < this.length) this.runsAtGain = this.runs;
     this.best = found;
     // A search that has slipped goes back to what is verified, so do not fall far behind.
-    const isDue = verified !== null && (isWary || 2 * this.length < verified.decisions.length);
+    const isDue = isWary || 2 * this.length < verified.decisions.length;
     return !isDue || this.verify();
   }
 
   /** Returns false, and goes back to the last verified result, if the best is another failure. */
   private verify(): boolean {
     const { best, verified, first, trials } = this;
-    if (verified === null || best === verified) return true;
+    if (best === verified) return true;
     trials.events += best.events;
     // A preview may lack the evidence for the diagnosis, so only the whole run can reject a result.
     const isAlike = trials.guesses && !this.distrustsPreviews && trials.resembles(best, first);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { fuzz } from '../../api/fuzz.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { parseSeed } from '../../sim/random/choose.ts';
@@ -7,7 +8,8 @@ import { withRules } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
-import { shrink, shrinking, type ShrinkResult } from './shrink.ts';
+import { searchOf, shrink, shrinking, type ShrinkResult } from './shrink.ts';
+import { searchAdaptively } from './strategies.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
@@ -95,6 +97,32 @@ describe('shrinking', () => {
     expect(decisions[0]).toEqual({ do: 'timeout', node: 1, timer: 'election' });
     const commands = decisions.flatMap((each) => (each.do === 'propose' ? [each.command] : []));
     expect(commands).toEqual(commands.map((_, i) => 16_777_216 + i + 1));
+  });
+
+  test.each(
+    leading(
+      [
+        ['canary@macros', 12],
+        ['bug-stale-snapshot-installed', 400],
+      ] as const,
+      1,
+    ),
+  )('%s gets the counterexample of fuzz() with the same %i runs', (scenario, runs) => {
+    const { peer } = scenarioNamed(scenario)!;
+    const [failure] = fuzz(peer, { scenario, runs: 60, shrink: runs }).failures;
+    const { first, best } = shrink(peer, failure!.schedule, runs)!;
+    expect(best.schedule).toEqual(failure!.shrunk!.schedule);
+    expect(best.decisions.length).toBeLessThan(first.decisions.length);
+  });
+
+  test('each progress holds the shortest result so far, and the last one the final result', () => {
+    const { peer } = scenarioNamed('canary@macros')!;
+    const schedule = scheduleOf('canary@macros', '3');
+    const search = searchOf(peer, schedule, { runs: 60 })!;
+    const gained = Array.from(searchAdaptively(search, schedule.seed), () => search.length);
+    const shown = [...shrinking(peer, schedule, 60)].map(({ best }) => best);
+    expect(shown.slice(0, gained.length).map(({ decisions }) => decisions.length)).toEqual(gained);
+    expect(shown.at(-1)!.schedule).toEqual(shrink(peer, schedule, 60)!.best.schedule);
   });
 
   test('does not shrink a passing run', () => {

@@ -1,7 +1,7 @@
 /**
  * Minimizes a failing schedule, deterministically. The shrinker converts the schedule to decisions,
- * removes as many as it can, and searches around the result, until it finds nothing more or the
- * budget is spent. Every intermediate result violates the same invariant in the same way. It
+ * removes as many as it can, and tries other runs of the same outline, until it finds nothing more or
+ * the budget is spent. Every result that it shows is the same failure as the original. It
  * follows delta debugging (Zeller and Hildebrandt), the Hypothesis shrinker, and DEMi (Scott et
  * al., NSDI 2016).
  */
@@ -12,7 +12,7 @@ import { scheduleOf } from '../../sim/schedule/arguments.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
 import { conversionsOf } from '../../sim/to-decisions.ts';
 import { Search, type ShrinkEffort, type ShrinkProgress } from './search.ts';
-import { searchInRounds } from './strategies.ts';
+import { searchAdaptively } from './strategies.ts';
 import { Trials, type Failing } from './trial.ts';
 
 export type { ShrinkProgress };
@@ -33,7 +33,9 @@ export interface ShrinkResult {
 }
 
 /**
- * Shrinks with at most `maxRuns` runs. Returns null if `schedule` has no violation with this peer.
+ * Shrinks as the commands and `fuzz()` do, with at most `maxRuns` runs and a few more that confirm
+ * results. Returns null if `schedule` has no violation with this peer.
+ *
  * Throws RaftSimError E_TIMING if the order of its events alone does not reproduce the violation.
  */
 export function shrink<S, M extends PeerMessage>(
@@ -43,11 +45,11 @@ export function shrink<S, M extends PeerMessage>(
 ): ShrinkResult | null {
   argumentsOf('shrink').number('maxRuns', maxRuns);
   const schedule = scheduleOf(givenSchedule, 'shrink');
-  const steps = shrinkSteps(peer, schedule, maxRuns);
-  for (;;) {
-    const { done, value } = steps.next();
-    if (done === true) return value;
-  }
+  const search = searchOf(peer, schedule, { runs: maxRuns });
+  if (search === null) return null;
+  const steps = searchAdaptively(search, schedule.seed);
+  while (steps.next().done !== true);
+  return resultOf(search);
 }
 
 /**
@@ -70,9 +72,23 @@ function* shrinkSteps<S, M extends PeerMessage>(
 ): Generator<ShrinkProgress, ShrinkResult | null> {
   const search = searchOf(peer, schedule, { runs });
   if (search === null) return null;
-  yield* searchInRounds(search, schedule.seed);
-  const { first, eventsGiven, best, isMinimal } = search;
-  return { first, eventsGiven, best, runs: search.runs, isMinimal };
+  let last: ShrinkProgress | undefined;
+  let { length } = search;
+  for (const progress of searchAdaptively(search, schedule.seed)) {
+    // The search confirms only some of its gains, but this caller may stop after any of them.
+    last = search.length < length ? { ...progress, best: search.confirmed() } : progress;
+    length = search.length;
+    yield last;
+  }
+  const result = resultOf(search);
+  if (last !== undefined && last.best !== result.best) yield { ...last, best: result.best };
+  return result;
+}
+
+/** The result of a search, which may have been stopped early. */
+export function resultOf(search: Search): ShrinkResult {
+  const { first, eventsGiven, runs, isMinimal } = search;
+  return { first, eventsGiven, best: search.confirmed(), runs, isMinimal };
 }
 
 /** Converts a schedule to decisions, and prepares a search. Returns and throws like {@link shrink}. */
@@ -81,7 +97,7 @@ export function searchOf(peer: Peer, schedule: Schedule, effort: ShrinkEffort): 
   if (violation === null) return null;
   const trials = new Trials(peer, violation);
   for (const candidate of candidates) {
-    const first = trials.first(candidate, events, effort.isAdaptive === true);
+    const first = trials.first(candidate, events);
     if (first !== null) return new Search(peer, trials, first, events, effort);
   }
   throw timingError();

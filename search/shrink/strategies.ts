@@ -4,7 +4,6 @@
  * the present length. Only a run of over 1,000 decisions gets those before removal.
  */
 import type { OptionValues, Peer } from '../../contract/peer.ts';
-import { Recording } from '../../record/recording.ts';
 import type { Seed } from '../../sim/random/choose.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 import { burstPlaces, fewerCommands, shorterEnding } from './long-log.ts';
@@ -15,13 +14,11 @@ import { replot, type Tries } from './replot.ts';
 import { isNotWorse, type Search, type Stage } from './search.ts';
 import type { Failing } from './trial.ts';
 
-// --- The adaptive search, which reports and commands use ---
-
 /** For a run of more decisions the outline comes first, because its trials are much shorter. */
 const OUTLINE_FIRST = 60;
 /** Random outlines wait for the removal passes, unless the run has more decisions and is too slow for those. */
 const SAMPLES_FIRST = 1_000;
-const NO_TRIES: Tries = { samples: 0, blind: 0, patience: 0 };
+const NO_TRIES: Tries = { samples: 0, patience: 0 };
 /** A run of fewer decisions has no outline worth shrinking. */
 const MIN_OUTLINED = 6;
 /** The selections of goals to try: per decision of the best run, and at most. */
@@ -128,7 +125,6 @@ function* alternate(search: Search, seed: Seed): Stage {
 /** The numbers of random outlines, which fall as soon as the best run gets shorter. */
 function randomTries(search: Search): Tries {
   return {
-    blind: 0,
     get samples(): number {
       return Math.min(MAX_SAMPLES, SAMPLES_PER_DECISION * search.length);
     },
@@ -136,54 +132,6 @@ function randomTries(search: Search): Tries {
       return this.samples >> 1;
     },
   };
-}
-
-// --- The search in fixed rounds. Its results for a number of runs must not change. ---
-
-/** The local search is split into this many rounds, with the removal passes in between. */
-const ROUNDS = 4;
-/** A run of more decisions is hard to read, so its outline is shrunk too. */
-const LONG = 30;
-/** For a run of more decisions the outline comes first. */
-const VERY_LONG = 1_000;
-const BLIND_TRIES = 100;
-const PATIENCE = 300;
-
-export function* searchInRounds(search: Search, seed: Seed): Stage {
-  const { peer, maxRuns } = search;
-  const isLiveness = search.first.violation.kind === 'liveness';
-  /** Shrinks the outline of the best run, with at most half of the remaining runs. */
-  function* outline(round: number): Stage {
-    const { best, spent } = search;
-    const limit = (spent + maxRuns) >> 1;
-    if (limit <= spent) return;
-    // Mutants rarely repair a very long outline, or the exact state in which a cluster is stuck.
-    const blind = search.length > VERY_LONG || isLiveness ? 0 : BLIND_TRIES;
-    const tries = { samples: 0, blind, patience: PATIENCE };
-    const goals = outlineOf(new Recording(peer, best.schedule, { strict: false }));
-    const offers = replot(best, goals, plainOptionsOf(peer), otherSeed(seed, round), tries);
-    yield* search.try('shorten the outline', offers, limit);
-  }
-
-  if (search.length > VERY_LONG) yield* outline(-1);
-  // The first passes leave half of the runs to the outline, except for a liveness failure.
-  const isStalled = (): boolean =>
-    2 * search.spent >= maxRuns && search.length > LONG && !isLiveness;
-  yield* search.tryAll(BEGINNING, maxRuns, isStalled);
-  if (search.length > LONG) yield* outline(0);
-  // The passes are deterministic, so skip them on a schedule that they failed to reduce.
-  let exhausted: Failing | null = null;
-  for (let round = 1; round <= ROUNDS; round++) {
-    const end = maxRuns - reserve(search);
-    const before = search.best;
-    if (before !== exhausted) yield* search.tryAll(PASSES, end);
-    if (search.best === before) exhausted = before;
-    if (search.length > LONG && round < ROUNDS) yield* outline(ROUNDS + round);
-    const share = Math.floor((end - search.spent) / (ROUNDS + 1 - round));
-    const mutants = searchNeighbors(search.best, otherSeed(seed, round), share);
-    yield* search.try('local search', mutants, search.spent + share);
-  }
-  search.isMinimal = yield* search.tryAll(FINISHING, maxRuns);
 }
 
 /** Turns off every switch that a campaign may turn off. */

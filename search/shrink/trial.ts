@@ -16,7 +16,7 @@ import { withDecisions } from '../../sim/to-decisions.ts';
 import { enact } from './enactment.ts';
 import type { Goal } from './outline.ts';
 import { Punctuality } from './punctuality.ts';
-import { exactCut, previewsOf, runWithin, withCut, WHOLE, type Cut } from './early-cut.ts';
+import { previewsOf, runWithin, withCut, WHOLE, type Cut } from './early-cut.ts';
 
 /** A schedule of decisions that has been run, which is all that the removal passes need. */
 export interface Settled {
@@ -69,7 +69,7 @@ export class Trials<S, M extends PeerMessage> {
   private readonly heals: boolean;
   private readonly symptom: string;
   /** How the heal phase of a candidate is cut short. */
-  private cut: Cut;
+  private cut: Cut = WHOLE;
   /** The identity of the original. */
   private identity: string | undefined;
   /** The whole recordings of the original and of one later result, and the last one of a preview. */
@@ -84,7 +84,6 @@ export class Trials<S, M extends PeerMessage> {
     this.peer = peer;
     this.heals = violation.kind === 'liveness';
     this.symptom = symptomOf(violation);
-    this.cut = exactCut(violation);
   }
 
   /** Whether the violations of candidates are only guesses, so that a result needs {@link confirm}. */
@@ -94,12 +93,11 @@ export class Trials<S, M extends PeerMessage> {
 
   /**
    * Runs a conversion of the original, which had `events` events, and starts the counts anew. Returns
-   * null if it passes or fails in another way. With `records`, the run is kept for later use.
+   * null if it passes or fails in another way. The run is kept for later use.
    */
-  first(schedule: Schedule, events: number, records: boolean): Failing | null {
+  first(schedule: Schedule, events: number): Failing | null {
     [this.original, this.runs, this.events] = [schedule, 0, 0];
-    if (records) this.cut = WHOLE;
-    if (!records || events > MAX_DIAGNOSED_EVENTS) return this.attempt(schedule, undefined);
+    if (events > MAX_DIAGNOSED_EVENTS) return this.attempt(schedule, undefined);
     const recording = new Recording(this.peer, schedule, { strict: false });
     [this.runs, this.events] = [1, recording.length];
     const first = this.failingOf(schedule, recording.worldAt(recording.length));
