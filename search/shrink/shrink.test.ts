@@ -129,7 +129,7 @@ describe('shrinking', () => {
     expect(shrink(raft, scheduleOf('chaos', '1'), 10)).toBeNull();
   });
 
-  test.each(leading([1, 25, 2, 200], 1, 2))(
+  test.each(leading([1, 25, 2, 100], 1, 2))(
     'respects a budget of %i runs and still returns a failing schedule',
     (budget) => {
       const { runs, isMinimal, best } = shrunk('bug-commit-by-counting', '22', budget);

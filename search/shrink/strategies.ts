@@ -1,5 +1,5 @@
 /**
- * The orders in which a search uses the removal passes, outlines and local search. The outline is
+ * The order in which a search uses the removal passes and the outlines. The outline is
  * first cut down without chance, then removal follows, and then random outlines in proportion to
  * the present length. Only a run of over 1,000 decisions gets those before removal.
  */
@@ -7,7 +7,6 @@ import type { OptionValues, Peer } from '../../contract/peer.ts';
 import type { Seed } from '../../sim/random/choose.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 import { burstPlaces, fewerCommands, shorterEnding } from './long-log.ts';
-import { searchNeighbors } from './neighbors.ts';
 import { outlineOf } from './outline.ts';
 import { BEGINNING, FINISHING, PASSES } from './passes.ts';
 import { replot, type Tries } from './replot.ts';
@@ -24,9 +23,6 @@ const MIN_OUTLINED = 6;
 /** The selections of goals to try: per decision of the best run, and at most. */
 const SAMPLES_PER_DECISION = 10;
 const MAX_SAMPLES = 400;
-/** The mutants of one round: per pair of decisions, and at most. */
-const MUTANTS_PER_PAIR = 3;
-const MAX_MUTANTS = 1_000;
 /** The search ends after this many rounds in a row without a gain, or more if the run is long. */
 const IDLE_ROUNDS = 2;
 const DECISIONS_PER_IDLE_ROUND = 8;
@@ -49,7 +45,7 @@ export function* searchAdaptively(search: Search, seed: Seed): Stage {
   while (!search.settle());
 }
 
-/** Alternates outlines, removal passes and local search for as long as they gain something. */
+/** Alternates outlines and removal passes for as long as they gain something. */
 function* alternate(search: Search, seed: Seed): Stage {
   const { peer, maxRuns } = search;
   let { first } = search;
@@ -103,15 +99,6 @@ function* alternate(search: Search, seed: Seed): Stage {
       prefersRounds === (round % 2 === 0),
       random,
     );
-    yield* search.verifying(() => {
-      const mutants = Math.min(MUTANTS_PER_PAIR * search.length * search.length, MAX_MUTANTS);
-      return search.try(
-        'local search',
-        searchNeighbors(search.best, nextSeed(), mutants),
-        limit(),
-        isPolished,
-      );
-    });
     if (isPolished() && search.length === before.decisions.length) break;
     idle = search.length < before.decisions.length ? 0 : idle + 1;
     if (idle >= IDLE_ROUNDS + Math.floor(search.length / DECISIONS_PER_IDLE_ROUND)) break;

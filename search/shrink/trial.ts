@@ -232,7 +232,7 @@ export class Trials<S, M extends PeerMessage> {
     this.runs++;
     const { peer } = this;
     const readsClock = peer.needs?.includes('clock') === true;
-    // The local search may leave only decisions that it made up, which have no times.
+    // Decisions without times would run on a clock that does not follow the peer's timers.
     if (readsClock && tried.decisions!.length > 0 && !tried.decisions!.some((each) => each.atUs)) {
       return null;
     }
