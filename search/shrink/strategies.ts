@@ -104,9 +104,17 @@ function* alternate(search: Search, seed: Seed): Stage {
     if (idle >= IDLE_ROUNDS + Math.floor(search.length / DECISIONS_PER_IDLE_ROUND)) break;
   }
   if (earliest !== null && isNotWorse(earliest, search.best)) search.best = earliest;
-  yield* search.verifying(function* () {
-    search.isMinimal = yield* search.tryAll(FINISHING, maxRuns);
-  });
+  const finish = (): Stage =>
+    search.verifying(function* () {
+      search.isMinimal = yield* search.tryAll(FINISHING, maxRuns);
+    });
+  yield* finish();
+  if (earliest !== null) return;
+  // The reserve left no room for a round, so no pass has tried to remove servers. The reserve is an
+  // estimate, and those passes get the part of it that was not needed.
+  const finished = search.best;
+  yield* search.verifying(() => search.tryAll(PASSES, maxRuns - search.length));
+  if (search.best !== finished) yield* finish();
 }
 
 /** The numbers of random outlines, which fall as soon as the best run gets shorter. */
