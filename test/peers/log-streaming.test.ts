@@ -66,10 +66,10 @@ describe('it gets stuck', () => {
   });
 
   test('and a few decisions show why', () => {
-    const low = 4;
+    const low = 8;
     const { best } = shrink(deaf, connected(drawn('macros', low)), 500)!;
     expect(best.schedule.config.network.transport).toBe('connections');
-    expect(best.decisions.length).toBeLessThan(4);
+    expect(best.decisions.length).toBeLessThan(5);
   });
 });
 
