@@ -7,17 +7,19 @@ import { throwIfFailed } from './failure.ts';
 import { simulate, type SimulateOptions } from './simulate.ts';
 
 /**
- * Asserts that a run passed. Takes a result, or a peer and a schedule to run.
+ * Runs `schedule` with `peer`, and asserts that the run passed.
  *
  * Throws `SafetyViolation` for a violation, after saving the run (see the option `failures`). The run is
  * shrunk, and its file replaced, when the error's message is first read. Throws `NothingProven` if the run reached a limit, and TypeError for a bad argument.
  */
-export function expectSafe(result: RunResult): void;
 export function expectSafe<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: ScheduleLike,
   options?: SimulateOptions,
 ): void;
+// This overload comes last, because TypeScript infers from it in `fc.property(runs(peer), expectSafe)`.
+/** Asserts that a run passed, and throws as the form with a peer and a schedule does. */
+export function expectSafe(result: RunResult): void;
 export function expectSafe<S, M extends PeerMessage>(
   subject: RunResult | Peer<S, M>,
   schedule?: ScheduleLike,

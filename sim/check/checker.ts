@@ -237,7 +237,7 @@ export class Checker {
     }
   }
 
-  /** Checks the state in which a step has left its server. Call it after `stepped` or `started`. */
+  /** Checks the state in which a step has left its server. Call it after `stepped` or `started`. @internal */
   afterEachStep(step: NodeStep): void {
     for (const { at, run } of this.hooks.afterEachStep) {
       const finding = run(this.world, step);
