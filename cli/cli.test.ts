@@ -99,7 +99,7 @@ describe('raft-sim fuzz', () => {
     const args = ['fuzz', '--seeds', '2..2', '--scenario', 'canary'];
     const { code, out, err } = await runProgramAlone(args, { cwd: directory });
     expect(err).toContain('E_WRITE');
-    expect(out).toMatch(/replay [0-9]+ --scenario canary --servers 5/);
+    expect(out).toMatch(/replay canary:[0-9]+/);
     expect(out).toContain('VIOLATED');
     expect(code).toBe(1);
   });

@@ -48,7 +48,7 @@ test('a matching file has no notes, and named options are validated like flags',
   expect((await openNamedRun('open', { run: FILE })).notes).toEqual([]);
   const named = { run: 2, scenario: 'canary', peers: 3, without: ['vote once'] };
   const { resolved } = await openNamedRun('open', named);
-  expect(resolved.args).toBe("2 --scenario canary --servers 3 --without 'Vote Once'");
+  expect(resolved.args).toBe("canary:2 --servers 3 --without 'Vote Once'");
   expect(() => openNamedRun('open', { run: 2, peers: 99 })).toThrow('--servers');
 });
 

@@ -20,7 +20,7 @@ test('shows the first match, and the command that steps into it', async () => {
   const [, event] = /First #(\d+) .*BECOMES LEADER.* #\d+ .*commits 1/.exec(
     out.replaceAll(/\s+/g, ' '),
   )!;
-  expect(out).toContain(`step 2 --scenario canary --servers 5 --at ${event}`);
+  expect(out).toContain(`step canary:2 --at ${event}`);
   expect([code, out]).toEqual([0, expect.stringContaining('Cut short  1 run')]);
 });
 

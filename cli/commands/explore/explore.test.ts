@@ -60,7 +60,7 @@ describe('raft-sim explore', () => {
 
   test('prints how to reach the same position in other tools', async () => {
     const { commands } = await runIn(page);
-    const target = '2 --scenario canary --servers 5';
+    const target = 'canary:2';
     expect(commands.map(({ text }) => text.replace(/^.*?(?=step|replay)/, ''))).toEqual([
       `step ${target} --at {at}`,
       `replay ${target} --inspect-at {at}`,
