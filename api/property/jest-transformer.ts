@@ -20,7 +20,10 @@ interface Transformer {
 const TOP_LEVEL =
   /^((?:export default|(?:export )?(?:const|let|var) [^=\n]+=)\s*\(?)await hostRaft\(/gm;
 
-let swc: Transformer | undefined;
+/** swc recognises TypeScript by the extension `.ts`, but not by `.mts`. */
+const MTS = { jsc: { parser: { syntax: 'typescript', decorators: true } } };
+
+let swc: Readonly<Record<'usual' | 'mts', Transformer>> | undefined;
 
 function delegate<K extends keyof Transformer>(name: K): Transformer[K] {
   const transform: Transform<unknown> = (source, path, options) => {
@@ -29,9 +32,11 @@ function delegate<K extends keyof Transformer>(name: K): Transformer[K] {
       const { createTransformer } = load('@swc/jest') as {
         readonly createTransformer: (options: object) => Transformer;
       };
-      swc = createTransformer({ module: { type: 'commonjs' } });
+      const module = { type: 'commonjs' };
+      swc = { usual: createTransformer({ module }), mts: createTransformer({ module, ...MTS }) };
     }
-    return swc[name](source.replaceAll(TOP_LEVEL, '$1hostRaft.sync('), path, options);
+    const chosen = path.endsWith('.mts') ? swc.mts : swc.usual;
+    return chosen[name](source.replaceAll(TOP_LEVEL, '$1hostRaft.sync('), path, options);
   };
   return transform as Transformer[K];
 }

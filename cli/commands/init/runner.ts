@@ -26,6 +26,14 @@ export interface Project {
 
 const OWN_TESTS = ['**/*.sim.ts'];
 
+const CONFIGURATION = /^(?:(?:jest|vite|vitest)\.(?:config|workspace)\.|\.swcrc$)/;
+
+/** The preset obeys `.swcrc`, which may not allow TypeScript, or may set a target that is too old. */
+const WITHOUT_SWCRC = {
+  '\\.m?ts$': ['@swc/jest', { swcrc: false, jsc: { parser: { syntax: 'typescript' } } }],
+  '\\.js$': ['@swc/jest', { swcrc: false }],
+};
+
 /**
  * The runner that a project depends on, or null for `node:test`. An existing configuration may select
  * other folders, another environment or a compiler that cannot load raft-sim, so the tests stay out of it.
@@ -35,13 +43,12 @@ export function runnerOf(project: Project): Runner | null {
   const names = (['jest', 'vitest'] as const).filter((each) => each in packages);
   const name = names.find((each) => testScript?.includes(each) === true) ?? names[0];
   if (name === undefined) return null;
+  const present = readdirSync(directory);
   const joinsSuite =
     names.length === 1 &&
     !project.isConfigured &&
     [name, `${name} run`].includes(testScript ?? name) &&
-    !readdirSync(directory).some((file) =>
-      /^(?:jest|vite|vitest)\.(?:config|workspace)\./.test(file),
-    ) &&
+    !present.some((file) => CONFIGURATION.test(file)) &&
     // The preset would change how Jest compiles the project's own files.
     !(name === 'jest' && project.hasSources);
   const own = OWN_CONFIGS[name];
@@ -51,7 +58,11 @@ export function runnerOf(project: Project): Runner | null {
     const files = joinsSuite ? {} : { [own]: text };
     return { name, joinsSuite, script: `vitest run${flag}`, devDependencies: {}, files };
   }
-  const config = { preset: 'raft-sim', ...(!joinsSuite && { testMatch: OWN_TESTS }) };
+  const config = {
+    preset: 'raft-sim',
+    ...(!joinsSuite && { testMatch: OWN_TESTS }),
+    ...(present.includes('.swcrc') && { transform: WITHOUT_SWCRC }),
+  };
   return {
     name,
     joinsSuite,
