@@ -74,7 +74,9 @@ describe('an own invariant', () => {
     const peer = withInvariant(raft, {
       name: 'Sees',
       holds: (state, { server, states }) =>
-        seen.push([...states.keys()]) > 0 && states.get(server) === state,
+        seen.push([...states.keys()]) > 0 &&
+        states.get(server) === state &&
+        Object.values(states).length === states.size,
     });
     const cluster = new Cluster(peer);
     cluster.crash(2);

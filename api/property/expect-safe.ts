@@ -25,17 +25,22 @@ export function expectSafe<S, M extends PeerMessage>(
   schedule?: ScheduleLike,
   options: SimulateOptions = {},
 ): void {
+  // As the predicate of a property or a callback of `forEach`, it may get further arguments.
   const result =
-    schedule === undefined ? subject : simulate(subject as Peer<S, M>, schedule, options);
+    schedule === undefined || isRunResult(subject)
+      ? subject
+      : simulate(subject as Peer<S, M>, schedule, options);
   assertRunResult('expectSafe', result);
   throwIfFailed(result, expectSafe);
 }
 
 /** Throws TypeError, naming `caller`, unless `value` is the result of a run. */
 export function assertRunResult(caller: string, value: unknown): asserts value is RunResult {
-  const isResult =
-    typeof value === 'object' && value !== null && 'verdict' in value && 'violation' in value;
-  if (isResult) return;
+  if (isRunResult(value)) return;
   const found = describeValue(value);
   throw new TypeError(`${caller}: got ${found}, expected the result of simulate(peer, schedule)`);
+}
+
+function isRunResult(value: unknown): value is RunResult {
+  return typeof value === 'object' && value !== null && 'verdict' in value && 'violation' in value;
 }

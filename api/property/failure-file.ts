@@ -1,4 +1,6 @@
 /** Saves the failure of a property test, and prints the commands that open it. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { printable } from '../../lib/errors.ts';
@@ -6,11 +8,14 @@ import { shellQuote } from '../../lib/shell.ts';
 import { nearestConfig } from '../../project/config/find-config.ts';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
 import { installedCommand } from '../../project/files/package-manager.ts';
+import { packagePath } from '../../project/files/package-version.ts';
 import { CONFIG_FILE, UNKNOWN_MODULE } from '../../project/files/recorded-peer.ts';
 import { decidedRun, fileOfRun, recordRun } from '../../project/files/recorded-run.ts';
+import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { isCustom } from '../../sim/check/invariants/index.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import type { RunResult } from '../../sim/run.ts';
 import { printScheduleFile, type PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import { paragraph, type FailedRun, type Saved } from './failure.ts';
 import type { Tested } from './recorded.ts';
@@ -37,7 +42,7 @@ export function checkFailureOptions(source: string, options: FailureOptions): vo
 /** A file must name a scenario that the command line knows. This one runs the peer under test. */
 export const ANY_SCENARIO = 'portfolio';
 
-/** Writes a file that is named after `hash`. It never throws, because that would hide the failure. */
+/** Writes a file that is named after `hash` (see `Reporting.save`). It never throws, because that would hide the failure. */
 export function saveFailure(
   tested: Tested,
   { failures = 'failures' }: FailureOptions,
@@ -64,46 +69,92 @@ export function saveFailure(
   }
 }
 
+/** Whether this is a clone of raft-sim, and not the built package. */
+const IS_SOURCE = import.meta.url.endsWith('.ts');
+
 /** What the commands of a report open. */
 export interface Targets {
   readonly file: string | null;
   /** The seed of the whole run, with its options. */
   readonly seed?: string | null;
+  /** The run that `seed` must give. Without it, the command is not tried. */
+  readonly run?: Pick<RunResult, 'hash' | 'events'> | undefined;
   /** Whether the run has a scenario that only a configuration can give to the command line. */
   readonly needsConfig?: boolean;
 }
 
 /** The commands that open a failure, each below a sentence that says what it does. */
 export function commandLines(
-  { name, file: module }: PeerOrigin,
+  origin: PeerOrigin,
   violation: Violation | null,
-  { file, seed = null, needsConfig = false }: Targets,
+  targets: Targets,
 ): string[] {
+  const { file, seed = null } = targets;
   if ((file ?? seed) === null) return [];
-  const program = import.meta.url.endsWith('.ts') ? 'npm run -s raft-sim --' : installedCommand();
-  const config = findConfig();
-  const isUnknown = module === UNKNOWN_MODULE;
-  // A test reads no configuration, whose options or checks could make the command pass.
-  const ignoresConfig =
-    config !== null && !needsConfig && (violation === null || !isCustom(violation.property));
-  const peer = isUnknown
-    ? config === null
-      ? ' --peer FILE#EXPORT'
-      : ''
-    : optionsFor(module, ignoresConfig);
-  const advice =
-    `${config === null ? 'FILE#EXPORT is' : `Unless ${config} names this peer, add --peer FILE#EXPORT,`} ` +
-    `the module that exports ${JSON.stringify(name)}. The option peerModule has it printed here.`;
+  const program = IS_SOURCE ? 'npm run -s raft-sim --' : installedCommand();
+  const { options, advice } = peerOptions(origin, violation, targets);
   return [
-    ...(seed === null ? [] : ['Replay the whole run:', `  ${program} replay ${seed}${peer}`]),
-    ...(file === null ? [] : ['Step through the file:', `  ${program} step ${file}${peer}`]),
-    ...(isUnknown ? paragraph(advice) : []),
+    ...(seed === null ? [] : ['Replay the whole run:', `  ${program} replay ${seed}${options}`]),
+    ...(file === null ? [] : ['Step through the file:', `  ${program} step ${file}${options}`]),
+    ...(advice === undefined ? [] : paragraph(advice)),
   ];
 }
 
-/** The options that load `module`, each with a leading space. A built-in peer has no module. */
-function optionsFor(module: string | undefined, ignoresConfig: boolean): string {
+/**
+ * The options that load the peer, each with a leading space, and what the user must know about them. A
+ * seed runs with any peer, so it gets a placeholder rather than options with which it might pass.
+ */
+function peerOptions(
+  { name, file: module }: PeerOrigin,
+  violation: Violation | null,
+  { seed = null, run, needsConfig = false }: Targets,
+): { readonly options: string; readonly advice?: string } {
+  const config = findConfig();
+  // A test reads no configuration, whose options or checks could make the command pass.
+  const ignoresConfig =
+    config !== null && !needsConfig && (violation === null || !isCustom(violation.property));
   const last = ignoresConfig ? ' --no-config' : '';
+  const tried = (options: string): boolean | null =>
+    seed === null || run === undefined ? null : givesRun(seed + options, run);
+  const meaning = `${PLACEHOLDER} is the module that exports this very peer, ${JSON.stringify(name)}.`;
+  const incomplete = ` --peer ${PLACEHOLDER}${last}`;
+  if (module !== UNKNOWN_MODULE) {
+    const options = optionsFor(module, last);
+    if (tried(options) !== false) return { options };
+    const advice = `The command line gives another run with${options === '' ? 'out --peer' : options}. ${meaning}`;
+    return { options: incomplete, advice };
+  }
+  if (config !== null && seed === null)
+    return {
+      options: '',
+      advice: `Unless ${config} names this peer, add${incomplete}. ${meaning}`,
+    };
+  if (config !== null && tried('') === true) return { options: '' };
+  return { options: incomplete, advice: `${meaning} The option peerModule has it printed here.` };
+}
+
+const PLACEHOLDER = 'FILE#EXPORT';
+
+/** A peer that takes longer to load, such as one in Go that must be compiled, is not tried. */
+const TRIAL_TIMEOUT_MS = 30_000;
+
+/**
+ * Whether the command line gives `run` for these arguments; null if that is unknown. A test may have
+ * wrapped its peer or named the wrong module, and the printed command would then pass.
+ */
+function givesRun(words: string, run: Pick<RunResult, 'hash' | 'events'>): boolean | null {
+  const main = packagePath('dist/cli/main.js');
+  if (IS_SOURCE || !existsSync(main)) return null;
+  const from = Math.max(0, run.events - 1);
+  const command = `${shellQuote(process.execPath)} ${shellQuote(main)} export trace ${words} --from ${from}`;
+  const options = { shell: true, timeout: TRIAL_TIMEOUT_MS, maxBuffer: Infinity } as const;
+  const { status, stdout } = spawnSync(command, { ...options, encoding: 'utf8' });
+  if (status === null) return null;
+  return status === 0 && parseTrace(stdout, 'the trial').end?.hash === run.hash;
+}
+
+/** The options that load `module`, followed by `last` unless it is a configuration. A built-in peer has none. */
+function optionsFor(module: string | undefined, last: string): string {
   if (module === undefined) return last;
   const path = shellQuote(fromHere(module));
   return CONFIG_FILE.test(module) ? ` --config ${path}` : ` --peer ${path}${last}`;

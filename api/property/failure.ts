@@ -27,6 +27,7 @@ import type { LimitReached } from '../../sim/engine/run-limits.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
+import { hashName } from '../../sim/random/mix.ts';
 import { runToEnd, summarise, type RunOptions, type RunResult } from '../../sim/run.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -88,10 +89,18 @@ export interface Saved {
 export interface Reporting {
   /** Whether fast-check may discard a failure of the run for a smaller one. */
   readonly isShrunkByFastCheck: boolean;
-  /** Writes the file of the run with this hash, or replaces it. */
+  /** Writes or replaces the file of a failure. `hash` tells the failure from others, and names the file. */
   save(failed: FailedRun, hash: string): Saved;
-  /** The commands that open `file`, and the run itself if a repeat of it has the same hash. */
-  commands(file: string | null, violation: Violation | null, isRepeatable: boolean): string[];
+  /**
+   * The commands that open `file`, and the run itself if a repeat of it has the same hash. If `run` is
+   * given, the command for it is tried first.
+   */
+  commands(
+    file: string | null,
+    violation: Violation | null,
+    isRepeatable: boolean,
+    run?: RunResult,
+  ): string[];
 }
 
 /** What it takes to repeat a run for its report, and what has been done for that so far. */
@@ -148,6 +157,11 @@ export function isThrown(result: RunResult): boolean {
 /** Whether fast-check may discard a failure of `result` for a smaller one. */
 export function mayBeDiscarded(result: RunResult): boolean {
   return origins.get(result)?.reporting?.isShrunkByFastCheck === true;
+}
+
+/** Two peers may violate different checks in the same steps, which is all that a run's hash covers. */
+function failureHash({ hash, violation }: RunResult): string {
+  return (hashName(`${hash} ${violation?.message}`) >>> 0).toString(16).padStart(8, '0');
 }
 
 /** The peer together with the invariants that the test has listed, which its shrinking must check too. */
@@ -244,7 +258,8 @@ export function throwIfFailed(
   if (origin?.isThrown !== true && origin !== undefined && violation !== null) {
     // The file exists even if nobody reads the message, which replaces it with the shrunk run.
     const whole = { peer: checkedPeer(origin), schedule: origin.schedule, violation };
-    if (origin.report === undefined) unobserved(() => origin.reporting?.save(whole, result.hash));
+    if (origin.report === undefined)
+      unobserved(() => origin.reporting?.save(whole, failureHash(result)));
   }
   if (origin !== undefined) origin.isThrown = true;
   const error =
@@ -277,7 +292,10 @@ function reportOf(origin: Origin, result: RunResult, original: Violation): strin
   const { schedule, violation } = shrunk ?? { schedule: origin.schedule, violation: original };
   const report = [...headOf(result, violation, shrunk !== null), '', ...lines];
   if (reporting === undefined) return report;
-  const saved = reporting.save({ peer: checkedPeer(origin), schedule, violation }, result.hash);
+  const saved = reporting.save(
+    { peer: checkedPeer(origin), schedule, violation },
+    failureHash(result),
+  );
   return withParagraph(report, [...saved.lines, ...commandsOf(origin, result, saved.target)]);
 }
 
@@ -296,7 +314,8 @@ function headOf(result: RunResult, violation: Violation, isShrunk: boolean): str
   ];
 }
 
-function commandsOf(origin: Origin, { hash, violation }: RunResult, file: string | null): string[] {
+function commandsOf(origin: Origin, result: RunResult, file: string | null): string[] {
+  const { hash, violation } = result;
   const { peer, schedule, options, reporting } = origin;
   if (reporting === undefined) return [];
   const isRepeatable = runToEnd(peer, schedule, options).hash.digest() === hash;
@@ -304,7 +323,7 @@ function commandsOf(origin: Origin, { hash, violation }: RunResult, file: string
     ...(isRepeatable
       ? []
       : paragraph('A repeat of the run differs: the peer is not deterministic.')),
-    ...reporting.commands(file, violation, isRepeatable),
+    ...reporting.commands(file, violation, isRepeatable, result),
   ];
 }
 

@@ -24,7 +24,7 @@ const FIRST_FROZEN = 3;
 const NO_FIRST_SEED = { firstSeed: 0n };
 
 /** A property does not announce its end, so progress is checked after every so many runs. */
-const RUNS_PER_PROGRESS_CHECK = 20;
+const RUNS_PER_PROGRESS_CHECK = 10;
 
 /** The guards outlive an arbitrary, because `chain` creates one for each run. */
 const known = new WeakMap<object, Map<string, Guards>>();

@@ -151,6 +151,17 @@ describe('a violation', () => {
     expect([saved.length, saved]).toEqual([2, expect.arrayContaining([{ limit: 7 }])]);
   });
 
+  test('has another file than a different violation in the same steps', () => {
+    const failures = temporaryFolder();
+    for (const name of ['one', 'another']) {
+      const step = () => {
+        throw new Error(name);
+      };
+      check({ ...correct, step }, expectSafe, { failures });
+    }
+    expect(readdirSync(failures)).toHaveLength(2);
+  });
+
   test('that does not repeat is still reported, without a seed', () => {
     let isFirst = true;
     const once: Peer = {

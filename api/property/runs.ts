@@ -175,11 +175,12 @@ class Runs extends fc.Arbitrary<SimulatedRun> {
         const name = isGenerated ? this.guards.fileNameOf(schedule, hash) : hash;
         return saveFailure(tested, options, { ...failed, schedule: named }, name);
       },
-      commands: (file, violation, isRepeatable) => {
+      commands: (file, violation, isRepeatable, run) => {
         const seed = isGenerated && isRepeatable && this.hasSeed;
         return commandLines(tested.origin, violation, {
           file,
           seed: seed ? this.seedOf(schedule, violation) : null,
+          run,
           needsConfig: !isKnown,
         });
       },

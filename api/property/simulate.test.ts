@@ -137,6 +137,8 @@ describe('the options of simulate', () => {
     expect(simulate(raft, shrunk!).limit?.code).toBe('stale');
     expect((await commandLine('replay', path)).code).toBe(6);
     expect((await commandLine('replay', path, '--without', 'Vote Once')).code).toBe(6);
+    const page = join(failures, 'page.html');
+    expect((await commandLine('explore', path, '-o', page)).printed).toContain('Small Terms');
   });
 });
 
@@ -174,7 +176,7 @@ describe('expectSafe', () => {
   test('accepts a run that passed', () => {
     expectSafe(simulate(raft, CALM));
     expectSafe(raft, CALM);
-    expectSafe(runSchedule(raft, CALM));
+    [runSchedule(raft, CALM)].forEach(expectSafe as never);
   });
 
   test.each<[string, () => void]>(

@@ -25,7 +25,7 @@ import { labRunIsNoSchedule, scenarioOfFile } from '../../project/files/read-sch
 import { withRecordedPeer } from '../../project/files/recorded-peer.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
-import { whyStale } from '../../project/files/stale-schedule.ts';
+import { whyStale, whyUnchecked } from '../../project/files/stale-schedule.ts';
 import { isTrace, parseTrace } from '../../record/exports/trace/parse.ts';
 import type { Trace } from '../../record/exports/trace/trace.ts';
 import { compareTrace, scheduleOfTrace } from '../../record/exports/trace/verify.ts';
@@ -244,8 +244,16 @@ export function checkRun(
   run: RecordedRun,
   recording?: Recording,
 ): FileStatus {
-  if (resolved.kind === 'trace') return checkTrace(resolved, recording);
-  if (resolved.kind !== 'schedule') return { rows: [], isStale: false, divergence: null };
+  if (resolved.kind === 'seed' || resolved.kind === 'lab')
+    return { rows: [], isStale: false, divergence: null };
+  const violated =
+    resolved.kind === 'trace' ? resolved.trace.violation?.property : resolved.violated;
+  const [missing] = whyUnchecked(toRunnable(resolved).scenario.peer, violated, run.result);
+  // A trace that diverges must still keep `export` from replacing it.
+  const status = resolved.kind === 'trace' ? checkTrace(resolved, recording) : null;
+  if (missing !== undefined && status?.divergence == null)
+    return { ...oneLineStatus(`NOT checked: ${printable(missing)}`, true), stale: [missing] };
+  if (resolved.kind === 'trace') return status!;
   const { file, source, options, hasOtherRules } = resolved;
   const { result } = run;
   let comparison: Comparison;

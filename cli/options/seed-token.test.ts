@@ -47,6 +47,7 @@ describe('a seed with a scenario', () => {
     ['fuzz --seeds chaos:4 --scenario portfolio'],
     ['fuzz --seeds chaos:4,portfolio:5'],
     ['lab --seeds chaos:4'],
+    ['save chaos:4 --as mine'],
     ['replay 4 --no-config --config other.ts'],
   ])('is rejected in %s', async (words) => {
     expect((await run(...words.split(' '))).code).toBe(2);
@@ -107,6 +108,18 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
       expect(gunzipSync(Buffer.from(data!, 'base64')).includes(failed.hash)).toBe(true);
     },
   );
+
+  ciTest('open its file after the repair, if the configuration imports its peer', async () => {
+    const peer = createRaftPeer({ mayVoteFor: () => true }) as Peer;
+    const { folder, inProject, step } = fail(peer, { peerModule: 'peer.ts#votesTwice' }, false);
+    writeFileSync(join(folder, 'peer.ts'), SOURCE.replace('{ mayVoteFor: () => true }', ''));
+    const codes = ['votesTwice', 'plain'].map(async (name) => {
+      const config = `import { ${name} } from './peer.ts'; export default { peer: ${name} };`;
+      writeFileSync(join(folder, `${name}.config.ts`), config);
+      return (await inProject('replay', step[1]!, '--config', `${name}.config.ts`)).code;
+    });
+    expect(await Promise.all(codes)).toEqual([0, 3]);
+  });
 
   ciTest('never pass with a peer that lacks the violated invariant', async () => {
     const peer = withInvariant(raft, { name: 'Low Terms', holds: (state) => state.term < 3 });

@@ -3,8 +3,11 @@
  * and many peers are called `raft`, so a name alone must not select one: the run would pass with a
  * peer that never had the bug.
  */
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { basename } from 'node:path';
+import type * as esbuild from 'esbuild';
+import { acorn } from '../../host/counters/syntax.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { BUILT_IN } from '../../scenarios/built-in.ts';
@@ -71,11 +74,24 @@ function isSameModule({ file, toolchain }: PeerOrigin, now: PeerOrigin): boolean
   if (now.file === undefined) return false;
   // A solution in Go is not among the sources of the configuration that names it.
   if (file === UNKNOWN_MODULE || (toolchain ?? now.toolchain) !== undefined) return true;
-  const { sources = [] } = currentSetup().config!;
+  const { path: config, sources = [] } = currentSetup().config!;
+  const [, module = file, name] = /^(.*)#([^#/\\]+)$/.exec(file) ?? [];
+  // A module may export several peers of one name, such as a Raft and its faulty variants.
+  if (name !== undefined && !importedNames(config).includes(name)) return false;
   // The path is relative to the directory in which the run was recorded.
-  return existsSync(file)
-    ? sources.some((each) => existsSync(each) && realpathSync(each) === realpathSync(file))
-    : sources.some((each) => basename(each) === basename(file));
+  return existsSync(module)
+    ? sources.some((each) => existsSync(each) && realpathSync(each) === realpathSync(module))
+    : sources.some((each) => basename(each) === basename(module));
+}
+
+/** The exports that the module at `path` imports by name and uses. The module has been loaded before. */
+function importedNames(path: string): readonly string[] {
+  const { transformSync } = createRequire(import.meta.url)('esbuild') as typeof esbuild;
+  const { code } = transformSync(readFileSync(path, 'utf8'), { loader: 'ts', target: 'es2022' });
+  return acorn()
+    .parse(code, { ecmaVersion: 'latest', sourceType: 'module' })
+    .body.flatMap((node) => (node.type === 'ImportDeclaration' ? node.specifiers : []))
+    .flatMap((each) => ('imported' in each && 'name' in each.imported ? each.imported.name : []));
 }
 
 function describeOrigin({ name, file }: PeerOrigin): string {

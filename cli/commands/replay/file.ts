@@ -33,16 +33,11 @@ export async function replayFile(
   const resolved = resolveRun(path, { ...flags, command: 'replay' });
   const { source } = resolved;
   if (resolved.kind === 'lab') return replayLabRun(terminal, source, sink, flags);
-  const runnable = toRunnable(resolved);
   const check = (run: RecordedRun): FileStatus => {
     if (resolved.kind === 'schedule') requireOwnPass(resolved.file.peer, run.result, source);
-    const status = checkRun(resolved, run);
-    if (resolved.kind === 'seed' || (status.stale ?? []).length > 0) return status;
-    const violated =
-      resolved.kind === 'trace' ? resolved.trace.violation?.property : resolved.violated;
-    return { ...status, stale: whyUnchecked(runnable.scenario.peer, violated, run.result) };
+    return checkRun(resolved, run);
   };
-  const target = { ...runnable, source, name: printable(source), check };
+  const target = { ...toRunnable(resolved), source, name: printable(source), check };
   return (await replaySchedule(terminal, target, flags, sink)).verdict.exitCode;
 }
 

@@ -18,6 +18,7 @@ import { printable } from '../../../lib/errors.ts';
 import { grouped, label, plural, shellQuote, invocation } from '../../output/format.ts';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import { resolveRun, toRunnable } from '../../options/open-run.ts';
+import { splitToken } from '../../../sim/random/seed-token.ts';
 import { isSeed } from '../../options/target.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
@@ -78,6 +79,8 @@ export function addSaveCommand(
 
 function openFile(path: string): Pick<SaveRequest, 'file' | 'scenario'> {
   // This command has no options to describe the run of a seed, so digits are a file name.
+  if (isSeed(path) && splitToken(path) !== null)
+    throw usage('save', path, 'the file of a failure', `\`fuzz --seeds ${path}\` writes it.`);
   const resolved = resolveRun(isSeed(path) ? `./${path}` : path, { command: 'save' });
   const { scenario, schedule } = toRunnable(resolved);
   if (resolved.kind === 'schedule') return { scenario, file: resolved.file };

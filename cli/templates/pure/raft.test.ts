@@ -19,6 +19,5 @@ void test('the first candidate becomes the leader', () => {
 void test('no run violates an invariant', () => {
   const { scenario, without } = config;
   const anyRun = runs(raft, { scenario, without, peerModule: 'raft.ts#raft' });
-  const isSafe = fc.property(anyRun, (run) => expectSafe(run));
-  fc.assert(isSafe, { numRuns: 500, includeErrorInReport: true });
+  fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
 });

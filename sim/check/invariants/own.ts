@@ -130,7 +130,9 @@ class Context implements StateContext<unknown, unknown> {
     const states = new Map<PeerId, unknown>();
     for (const { id, up } of this.#world.nodes.slice(1)) {
       const state = up ? this.#stateOf(id) : undefined;
-      if (state !== undefined) states.set(id, state);
+      if (state === undefined) continue;
+      // Without the property, `Object.values(states)` would be empty, and a rule on it would always hold.
+      Reflect.set(states.set(id, state), id, state);
     }
     return (this.#states = states);
   }
