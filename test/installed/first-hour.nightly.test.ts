@@ -30,12 +30,6 @@ test('fuzz finds the planted bug, and shrink minimises it', () => {
   expect(user.succeed(`npx --no raft-sim shrink failures/${file}`)).toContain('3 steps, 2 servers');
 });
 
-test('the first test passes, and the project type-checks', () => {
-  user.succeed('node node_modules/typescript/bin/tsc');
-  expect(user.succeed('npm test')).toMatch(/pass 1\n/);
-  expect(user.succeed(`${NODE_24} node run-tests.mjs`)).toMatch(/pass 1\n/);
-});
-
 test('every entry of the package loads without fast-check, except that for property tests', () => {
   const text = readFileSync(resolve('package.json'), 'utf8');
   const { exports } = JSON.parse(text) as { readonly exports: object };
@@ -44,6 +38,16 @@ test('every entry of the package loads without fast-check, except that for prope
   const names = entries.map((name) => `import 'raft-sim${name.slice(1)}';`);
   writeFileSync(join(folder, 'all.mjs'), names.join('\n'));
   user.succeed('node all.mjs');
+});
+
+test('the project type-checks, its unit test passes, and its property finds the bug', () => {
+  symlinkSync(resolve('node_modules/fast-check'), join(folder, 'node_modules/fast-check'));
+  user.succeed('node node_modules/typescript/bin/tsc');
+  for (const command of ['npm test', `${NODE_24} node run-tests.mjs`]) {
+    const { stdout } = user.run(command);
+    expect(stdout).toMatch(/pass 1\n.*fail 1\n/);
+    expect(stdout).toContain('Vote Once');
+  }
 });
 
 nightlyTest('a failure that is saved has a test, which fails until the bug is fixed', () => {
@@ -59,7 +63,7 @@ nightlyTest('a failure that is saved has a test, which fails until the bug is fi
     .replace('const isFree = true;', '');
   expect(corrected).toContain('  const isFree = state.votedFor');
   writeFileSync(path, corrected);
-  user.succeed(saved);
+  user.succeed(`${saved} && npm test`);
   expect(user.succeed('npx --no raft-sim fuzz --seeds 1..500')).toContain('PASS');
 });
 
@@ -77,6 +81,9 @@ test('a CommonJS project keeps working, and can run the template', () => {
   writeFileSync(join(old, 'package.json'), '{"name":"old","main":"a.js"}');
   writeFileSync(join(old, 'a.js'), 'require("fs")');
   user.succeed('npx --no raft-sim init pure', old);
-  user.succeed('node a.js && node ../node_modules/typescript/bin/tsc && npm test', old);
+  user.succeed('node a.js && node ../node_modules/typescript/bin/tsc', old);
+  const { stdout } = user.run('npm test', old);
+  expect(stdout).toMatch(/pass 1\n.*fail 1\n/);
+  expect(stdout).toContain('raft.mts#raft');
   expect(user.run('npx --no raft-sim fuzz', old).status).toBe(1);
 });
