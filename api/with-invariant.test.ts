@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Peer } from '../contract/peer.ts';
 import { ASYNC_CLASS, hostEdited } from '../host/class/testing.ts';
 import type { HostedPeer } from '../host/host-raft.ts';
 import { createRaftPeer, raft } from '../raft/index.ts';
 import { Recording } from '../record/recording.ts';
 import { withClients } from '../scenarios/subject.ts';
 import { endToEndInvariants } from '../sim/check/invariants/index.ts';
+import type { StateContext } from '../sim/check/invariants/own.ts';
 import { mixedVersions } from '../sim/peer/mixed-versions.ts';
 import { runSchedule } from '../sim/run.ts';
 import { simulate as simulation } from '../sim/simulate.ts';
@@ -18,10 +18,12 @@ import { simulate } from './property/simulate.ts';
 import { run } from './run.ts';
 import { withInvariant } from './with-invariant.ts';
 
+const NOTHING: Readonly<Record<number, number>> = {};
+
 /** This is false on purpose, because a restart resets the commit index. */
 const forgets = withInvariant(raft, {
   name: 'Commit Survives',
-  memory: {} as Readonly<Record<number, number>>,
+  memory: NOTHING,
   holds: (state, { server, memory }) => state.commitIndex >= (memory[server] ?? 0),
   remember: (state, { server, memory }) => ({ ...memory, [server]: state.commitIndex }),
 });
@@ -31,7 +33,7 @@ const VIOLATED = { property: 'Commit Survives' };
 
 describe('an own invariant', () => {
   test('is checked and shrunk by fuzz, and names its line and what it read', () => {
-    expect(FAILURE!.violation).toMatchObject({ ...VIOLATED, source: 'with-invariant.test.ts:22' });
+    expect(FAILURE!.violation).toMatchObject({ ...VIOLATED, source: 'with-invariant.test.ts:24' });
     expect(FAILURE!.shrunk!.schedule.decisions!.length).toBeLessThanOrEqual(8);
     expect(FAILURE!.shrunk!.violation.message).toContain('n1.commitIndex = 0, memory = {1: 1}');
   });
@@ -104,7 +106,7 @@ describe('an own invariant', () => {
   });
 
   test('of one version is checked on the servers that run it', () => {
-    const versions = [withClients(raft as Peer), withClients(forgets as Peer)];
+    const versions = [withClients(raft), withClients(forgets)];
     const { schedule } = FAILURE!.shrunk!;
     const verdicts = [0, 1].map((version) => {
       const mixed = mixedVersions(versions, () => version);
@@ -120,7 +122,7 @@ describe('an own invariant', () => {
     const hosted = (await hostEdited(temporaryFolder(), ASYNC_CLASS, [edit])) as HostedPeer;
     const peer = withInvariant(hosted, {
       name: 'Low Terms',
-      holds: (_, { states }) => [...states.values()].every((it: any) => it.twice < 4),
+      holds: (_, { states }) => [...states.values()].every((it) => Reflect.get(it, 'twice') < 4),
     });
     const { shrunk } = fuzz(peer, { runs: 5, shrink: 100 }).failures[0]!;
     expect(shrunk!.violation.message).toContain('.twice = 4');
@@ -137,9 +139,15 @@ describe('a mistake in an invariant is an error', () => {
     ['an async predicate', { holds: () => Promise.resolve(false) }],
     [
       'a change to an object',
-      { memory: { a: [] }, remember: (_: 0, c: any) => c.memory.a.push(1) },
+      {
+        memory: { a: [] },
+        remember: (_: 0, c: StateContext<0, { a: number[] }>) => c.memory.a.push(1),
+      },
     ],
-    ['a change to a map', { memory: new Map(), remember: (_: 0, c: any) => c.memory.set(1, 1) }],
+    [
+      'a change to a map',
+      { memory: new Map(), remember: (_: 0, c: StateContext<0, Map<1, 1>>) => c.memory.set(1, 1) },
+    ],
     ['no next memory', { memory: 0, remember: () => undefined }],
   ])('in a run, for %s', (_, members) => {
     const peer = withInvariant(raft, { name: 'Mistaken', holds: () => true, ...members });

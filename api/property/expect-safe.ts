@@ -27,9 +27,7 @@ export function expectSafe<S, M extends PeerMessage>(
 ): void {
   // As the predicate of a property or a callback of `forEach`, it may get further arguments.
   const result =
-    schedule === undefined || isRunResult(subject)
-      ? subject
-      : simulate(subject as Peer<S, M>, schedule, options);
+    schedule === undefined || isRunResult(subject) ? subject : simulate(subject, schedule, options);
   assertRunResult('expectSafe', result);
   throwIfFailed(result, expectSafe);
 }

@@ -131,8 +131,8 @@ export function runForTest<S, M extends PeerMessage>(
 export function resultForTest(
   simulation: Simulation<unknown, PeerMessage>,
   origin: Origin,
+  result: RunResult = summarise(simulation),
 ): SimulatedRun {
-  const result = summarise(simulation);
   origins.set(result, origin);
   const views = simulation.nodes.slice(1).map(({ id, up, view }): FinalView => {
     const { role, term, votedFor, leader, commitIndex, lastApplied, log } = view;

@@ -3,9 +3,10 @@ import { isFrozen, isRepeated } from '../../campaign/engine/seeds.ts';
 import { fuzzEvidence } from '../../campaign/kinds/fuzz/evidence.ts';
 import { RunningTotals } from '../../campaign/kinds/fuzz/totals.ts';
 import { decide } from '../../campaign/verdict.ts';
-import type { Peer } from '../../contract/peer.ts';
+import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { Simulation } from '../../sim/engine/simulation.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
-import { runToEnd } from '../../sim/run.ts';
+import { outcomeOf, runToEnd, summarise, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { checksOfCampaign, nondeterminism, repeat } from '../fuzz.ts';
 import type { ScenarioOptions } from '../run.ts';
@@ -56,7 +57,8 @@ export class Guards {
    */
   run(peer: Peer, schedule: Schedule, reporting: Reporting): SimulatedRun {
     const simulation = runToEnd(peer, schedule);
-    const run = resultForTest(simulation, { peer, schedule, options: {}, reporting });
+    const origin = { peer, schedule, options: {}, reporting };
+    const run = resultForTest(simulation, origin, summariseOnDemand(simulation));
     if (run.verdict !== 'pass') return run;
     const seed = BigInt(formatSeed(schedule.seed));
     const freezes = this.frozenPasses < FIRST_FROZEN || isFrozen(NO_FIRST_SEED, seed);
@@ -96,4 +98,15 @@ export class Guards {
     if (!this.fileNames.has(key)) this.fileNames.set(key, hash);
     return this.fileNames.get(key)!;
   }
+}
+
+/** Few properties read the counters of a run, and collecting them slows short runs down. */
+function summariseOnDemand(simulation: Simulation<unknown, PeerMessage>): RunResult {
+  const outcome = outcomeOf(simulation);
+  let whole: RunResult | undefined;
+  for (const name of ['tally', 'evaluations', 'unwatched', 'checks'] as const) {
+    const get = (): unknown => (whole ??= summarise(simulation))[name];
+    Object.defineProperty(outcome, name, { get, enumerable: true, configurable: true });
+  }
+  return outcome as RunResult;
 }

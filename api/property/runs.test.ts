@@ -40,6 +40,8 @@ describe('runs', () => {
     expect(new Set(seeds).size).toBe(5);
     for (const seed of seeds) expect(seed).toMatch(/^adaptive-2:\d+$/);
     expect(seeds.map((seed) => run(correct, { seed }).hash)).toEqual(sample.map((it) => it.hash));
+    const { schedule: _, ...first } = run(correct, { seed: seeds[0]! });
+    expect({ ...sample[0] }).toEqual(first);
     expect(fuzz(correct, { seeds }).events).toBe(sample.reduce((sum, it) => sum + it.events, 0));
   });
 

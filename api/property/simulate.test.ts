@@ -106,7 +106,7 @@ describe('the options of simulate', () => {
     const spy = jest.spyOn(process, 'emitWarning').mockImplementation(() => {});
     try {
       for (const options of all) simulate(raft, TWO_CANDIDATES, options);
-      return spy.mock.calls.map(([text, { code }]: any[]) => [code, text]);
+      return spy.mock.calls.map(([text, options]) => [Reflect.get(options!, 'code'), text]);
     } finally {
       spy.mockRestore();
     }
@@ -176,7 +176,7 @@ describe('expectSafe', () => {
   test('accepts a run that passed', () => {
     expectSafe(simulate(raft, CALM));
     expectSafe(raft, CALM);
-    [runSchedule(raft, CALM)].forEach(expectSafe as never);
+    [runSchedule(raft, CALM)].forEach(expectSafe);
   });
 
   test.each<[string, () => void]>(

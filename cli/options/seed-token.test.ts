@@ -123,7 +123,7 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
 
   ciTest('never pass with a peer that lacks the violated invariant', async () => {
     const peer = withInvariant(raft, { name: 'Low Terms', holds: (state) => state.term < 3 });
-    const failed = fail(peer as Peer, { peerModule: 'peer.ts#lowTerms' }, true);
+    const failed = fail(peer, { peerModule: 'peer.ts#lowTerms' }, true);
     const file = ['replay', join('failures', readdirSync(join(failed.folder, 'failures'))[0]!)];
     const outcomes = await Promise.all([
       failed.inProject(...failed.replay),
