@@ -6,8 +6,8 @@
  */
 
 /**
- * The `checksVersion` that introduced each behaviour: 2 is that of 0.5.0, 3 of 0.6.0 and 4 of 0.7.0.
- * Each comment says what the behaviour is, and then what an older run does instead.
+ * The `checksVersion` that introduced each behaviour: 2 is that of 0.5.0, 3 of 0.6.0, 4 of 0.7.0
+ * and 5 of 0.8.0. Each comment says what the behaviour is, and then what an older run does instead.
  */
 export const BEHAVIOURS = {
   // Version 1 forbade these three, although they are safe. Its runs still do, because shrinking may
@@ -42,6 +42,16 @@ export const BEHAVIOURS = {
   ownModules: 4,
   /** A retried request to a class draws fresh random numbers. In older runs, they may repeat. */
   freshRandomness: 4,
+
+  /**
+   * An asynchronous file call has a beginning and an end, and files, streams, `setImmediate` and
+   * `process` follow Node. In older runs, a call takes effect at once when it completes.
+   */
+  overlappingCalls: 5,
+  /** The wall clock of a Go server continues across a restart. In older runs, each start resets it. */
+  continuousWallClock: 5,
+  /** A Go application's snapshot holds only its own bytes. In older runs, a header precedes them. */
+  bareSnapshots: 5,
 } as const satisfies Record<string, number>;
 
 export type Behaviour = keyof typeof BEHAVIOURS;

@@ -3,6 +3,7 @@
  * not apply to the peer, and opt-in checks that were not requested. Peer Contract cannot be
  * disabled (see ../contract.ts).
  */
+import { BEHAVIOURS } from '../../../contract/behaviours.ts';
 import type {
   DesignChoice,
   MessageMeaning,
@@ -85,7 +86,10 @@ export function reportsReplies(peer: Partial<CheckedPeer>, check: Observing): bo
 for (const each of allRules()) addFlags(each);
 
 /** The version of the default checks. See `RuleChoice.checksVersion`. */
-export const CHECKS_VERSION = Math.max(...allRules().map(({ since = 1 }) => since));
+export const CHECKS_VERSION = Math.max(
+  ...allRules().map(({ since = 1 }) => since),
+  ...Object.values(BEHAVIOURS),
+);
 
 /** Lists the checks that can be enabled or disabled by name, including those that `peer` carries. */
 export function allRules(peer: object = {}): readonly Property[] {
