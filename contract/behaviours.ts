@@ -52,6 +52,13 @@ export const BEHAVIOURS = {
   continuousWallClock: 5,
   /** A Go application's snapshot holds only its own bytes. In older runs, a header precedes them. */
   bareSnapshots: 5,
+  /**
+   * The writes of a Go application before its first input or vote are atomic. In older runs, only those
+   * of its start function are.
+   */
+  atomicBootstrap: 5,
+  /** The configuration that a class shows is checked. Older runs read it only for `applied-configurations`. */
+  shownConfiguration: 5,
 } as const satisfies Record<string, number>;
 
 export type Behaviour = keyof typeof BEHAVIOURS;

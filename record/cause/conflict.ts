@@ -89,7 +89,7 @@ export function conflictOf(recording: Recording): Conflict | null {
   if (violation === null) return null;
   const { firstServerNumber = 1 } = recording.peer;
   const conflict = known.get(recording) ?? {
-    ...explain(recording, violation),
+    ...explain(new Steps(recording)),
     ...(firstServerNumber !== 1 && { firstServerNumber }),
   };
   known.set(recording, conflict);
@@ -200,11 +200,13 @@ function placeOf(location: SourceLocation): string {
   return describeLocation({ ...location, file: location.file.replace(/^.*[/\\]/, '') });
 }
 
-function explain(recording: Recording, violation: Violation): Conflict {
+/** Finds the conflict of a run that has a violation. @internal */
+export function explain(steps: Steps): Conflict {
+  const { recording } = steps;
+  const violation = recording.violation!;
   const detection = Math.max(0, recording.violationAt);
   const offence = findOffence(recording, violation, detection);
   const index = violation.offence?.index ?? null;
-  const steps = new Steps(recording);
   if (violation.kind === 'liveness') {
     const event = recording.events.findIndex(({ name }) => name === 'heal');
     const earlier = event < 0 ? null : { event, node: NONE, text: 'all faults stopped' };

@@ -3,7 +3,7 @@ import type { Peer } from '../../contract/peer.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { conflictOf, recognise } from './conflict.ts';
+import { explain, recognise } from './conflict.ts';
 import { findIrregularities } from './irregularities.ts';
 import type { Side } from './references.ts';
 import { releasedDiagnosis } from './released-identity.ts';
@@ -58,7 +58,7 @@ export function identify(peer: Peer, schedule: Schedule, run: FailedRun): Identi
   try {
     const recording = run.record?.() ?? new Recording(peer, schedule, { strict: false });
     if (recording.violation === null || symptomOf(recording.violation) !== symptom) return plain;
-    const steps = new Steps(recording);
+    const steps = new Steps(recording, true);
     const defect = recognise(steps);
     if (defect !== null) {
       const { rule, isRegression = false } = defect;
@@ -111,7 +111,7 @@ export interface Fingerprint {
 /** Later suspects and, with a few exceptions, the input vary too much between runs to be used. */
 function fingerprintOf(steps: Steps): Fingerprint {
   const { recording } = steps;
-  const { misstep, suspects: [first] = [] } = conflictOf(recording)!;
+  const { misstep, suspects: [first] = [] } = explain(steps);
   const step = first && steps.at(first.event);
   if (first === undefined || step === undefined) return { finding: first ?? null, isWrong: false };
   const { arrived, meaning, event, before, after } = step;

@@ -79,13 +79,21 @@ function leadersView({ arrived, after }: ServerStep, steps: Steps): ServerStep['
   return steps.showsLog && view?.role === 'leader' && view.term === after.term ? view : null;
 }
 
+/**
+ * Whether a leader's view may be behind what it has sent. The view of a hosted server shows entries and
+ * commits only once it has written them.
+ */
+function mayLag({ recording: { peer }, isForIdentity }: Steps): boolean {
+  return !isForIdentity && (peer.states !== 'immutable' || peer.design.includes('blocking-writes'));
+}
+
 function storesOtherEntries(step: ServerStep, steps: Steps): string | false {
   const write = step.event.effects.find((each) => each.type === 'appendEntries');
   const leader = write === undefined ? null : leadersView(step, steps);
   if (write === undefined || leader === null || write.entries.length === 0) return false;
   const { log } = step.after;
   for (let index = write.after; index <= write.after + write.entries.length; index++) {
-    if (index <= leader.log.lastIndex && holds(log, leader.log, index)) continue;
+    if (index <= leader.log.lastIndex ? holds(log, leader.log, index) : mayLag(steps)) continue;
     return `wrote entries after ${write.after}, although its log then differs from the leader's at index ${index}`;
   }
   return false;
@@ -103,7 +111,7 @@ function commitsOtherEntries(step: ServerStep, steps: Steps): string | false {
   if (commitIndex <= step.before.commitIndex || !isFromLeader(step.meaning)) return false;
   const leader = leadersView(step, steps);
   if (leader === null) return false;
-  if (commitIndex > leader.commitIndex) {
+  if (commitIndex > leader.commitIndex && !mayLag(steps)) {
     return `committed index ${commitIndex}, beyond the leader's commit index of ${leader.commitIndex}`;
   }
   return (

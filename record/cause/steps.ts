@@ -100,6 +100,11 @@ export class Steps {
   readonly showsLog: boolean;
   /** Whether any message of the run claims a vote. */
   readonly claimsVotes: boolean;
+  /**
+   * Whether the analysis decides the identity of a failure. Stored baselines hold identities, so these
+   * keep the findings that reports no longer print because they can be false.
+   */
+  readonly isForIdentity: boolean;
   private readonly byNumber = new Map<number, ServerStep>();
   private readonly byServer: ServerStep[][];
   private readonly numbers: (readonly number[] | undefined)[] = [];
@@ -110,7 +115,8 @@ export class Steps {
   private readonly meanings: ReadonlyMap<string, MessageMeaning | null | undefined>;
   private happensBefore: Causality | undefined;
 
-  constructor(recording: Recording) {
+  constructor(recording: Recording, isForIdentity = false) {
+    this.isForIdentity = isForIdentity;
     const { peer, size, events, messages } = recording;
     this.recording = recording;
     const { untilUs = Infinity } = (recording.violation?.facts ?? {}) as { untilUs?: number };
