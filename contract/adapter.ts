@@ -3,12 +3,13 @@
  * of the public contract: users' peers do not set it. The member has a long name because a peer that is
  * an instance of a class may have an unrelated field called `adapter`.
  */
+import type { Caveat } from './caveat.ts';
 import type { Us } from './effects.ts';
 import type { FileTraits } from './files.ts';
 import type { StoreCall } from './inputs.ts';
 import type { Command } from './log.ts';
 import type { Hidden } from './observations.ts';
-import type { Storage } from './peer.ts';
+import type { PeerConfig, Storage } from './peer.ts';
 
 /**
  * The type of `Peer.adapterTraits`. Every member is constant for the life of the peer, and an absent one
@@ -20,6 +21,8 @@ import type { Storage } from './peer.ts';
 export interface AdapterTraits {
   /** What the adapter has found out about the code, as sentences for reports. */
   readonly notes?: readonly string[] | undefined;
+  /** What no campaign on this peer covers, the most important first. Unlike `notes`, a short summary shows them. */
+  readonly caveats?: readonly Caveat[] | undefined;
   /** The size of the code that each start of a server evaluates, in bytes. */
   readonly startBytes?: number | undefined;
   /** What the adapter cannot show. The checks that observe any of it do not run. */
@@ -65,6 +68,13 @@ export interface AdapterTraits {
   readonly shownBy?: ((state: unknown) => unknown) | undefined;
   /** Asks for `PeerConfig.sharedClock`. */
   readonly sharesClock?: boolean | undefined;
+  /**
+   * Returns what the code's wall clock shows, in its own milliseconds, when the shared clock reads
+   * `sharedUs`. Without it, the model of the code's own store gets no times.
+   */
+  readonly wallClockMs?: ((config: PeerConfig, sharedUs: Us) => number) | undefined;
+  /** Set if clock faults make the servers' wall clocks differ from `wallClockMs`. */
+  readonly clocksDrift?: boolean | undefined;
   /**
    * Set if the code executes the operations of `Peer.service` itself. Its inputs then have a `call`,
    * which it ends with `callReturned`.
