@@ -16,6 +16,8 @@ export interface Evidence {
   readonly runs: number;
   /** Runs with a violation that is not a known failure. */
   readonly failed?: number;
+  /** A sentence for a failure that only the runs together show. */
+  readonly defect?: string;
   /** Runs that ended in a known failure. */
   readonly known?: number;
   /** Those of `known` whose failures a baseline lacks, and that pass as chance. */
@@ -83,7 +85,8 @@ export interface Wording {
   readonly passed: string;
 }
 
-const TITLES: Readonly<Record<Exclude<Outcome, 'failed'>, string>> = {
+const TITLES: Readonly<Record<Outcome, string>> = {
+  failed: 'FAILED',
   diverged: 'NOT DETERMINISTIC',
   error: 'UNKNOWN',
   lost: 'FAILED',
@@ -115,7 +118,7 @@ export function decide(evidence: Evidence, wording: Partial<Wording> = {}): Verd
           : words.passed +
             (evidence.isLeaderless === true ? `, but no leader was elected${where(evidence)}` : '');
   const [verdict, exitCode, reason] = all[0] ?? (['passed', ExitCode.Pass, passed] as const);
-  const title = verdict === 'failed' ? words.failed[0] : TITLES[verdict];
+  const title = verdict === 'failed' && failed > 0 ? words.failed[0] : TITLES[verdict];
   return { verdict, exitCode, reasons: all.map((each) => each[2]), summary: `${title}: ${reason}` };
 }
 
@@ -131,6 +134,7 @@ function* objections(evidence: Evidence, words: Wording): Generator<Objection> {
     yield ['diverged', ExitCode.Divergence, `the same ${words.input} ran in two ways`];
   }
   if (failed > 0) yield ['failed', ExitCode.Violation, words.failed[1]];
+  if (evidence.defect !== undefined) yield ['failed', ExitCode.Violation, evidence.defect];
   if (errorCode !== null && errorCode !== ExitCode.Divergence) {
     yield ['error', errorCode, 'the campaign could not continue'];
   }

@@ -82,7 +82,9 @@ export class Guards {
     const evidence = fuzzEvidence(totals, checksOfCampaign(peer, last.schedule.config, totals));
     const [reason] = decide(evidence).reasons;
     if (reason === undefined) {
-      if (evidence.progress?.committed === true) this.running = null;
+      // An application may yet attempt its first snapshot.
+      const mayFail = peer.adapterTraits?.ownStore !== undefined && totals.ownSnapshots === 0;
+      if (evidence.progress?.committed === true && !mayFail) this.running = null;
       return;
     }
     const message = `${reason} in ${totals.runs} runs`;

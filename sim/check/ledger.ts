@@ -14,7 +14,7 @@ import {
 import { sameEntry } from '../node/commands.ts';
 import type { Calls } from './calls.ts';
 import type { History } from './history.ts';
-import { NO_REFUSALS, type Refusals } from './refusals.ts';
+import { addRefusals, NO_REFUSALS, type Refusals } from './refusals.ts';
 import { ReadStarts } from './witnesses.ts';
 import type { RequestId } from '../../contract/index.ts';
 
@@ -174,6 +174,10 @@ export class Ledger {
   refusals: Refusals = NO_REFUSALS;
   /** How many reads the host has rejected, because its program did not answer them. @internal */
   timedOutReads = 0;
+  /** How many snapshots an application has encoded, and the errors of its other attempts. @internal */
+  ownSnapshots = 0;
+  /** @internal */
+  snapshotErrors: Refusals = NO_REFUSALS;
 
   constructor(peers: number, history?: History) {
     this.history = history ?? null;
@@ -263,6 +267,12 @@ export class Ledger {
     }
   }
 
+  /** Counts an application's attempt to take a snapshot. `error` is null for a success. @internal */
+  recordSnapshotAttempt(error: string | null): void {
+    if (error === null) this.ownSnapshots++;
+    else this.snapshotErrors = addRefusals(this.snapshotErrors, { [error]: 1 });
+  }
+
   recordElected(term: number, leader: PeerId): void {
     if (!this.leaders.has(term)) this.leaders.set(term, leader);
     if (term > this.newestLeaderTerm) this.newestLeaderTerm = term;
@@ -345,6 +355,8 @@ export class Ledger {
     copy.calls = this.calls?.clone() ?? null;
     copy.refusals = this.refusals;
     copy.timedOutReads = this.timedOutReads;
+    copy.ownSnapshots = this.ownSnapshots;
+    copy.snapshotErrors = this.snapshotErrors;
     copy.base = this.base;
     copy.cells = this.cells.map((cell) => cell.clone());
     copy.leaders = new Map(this.leaders);

@@ -34,6 +34,8 @@ export interface Counter<T> {
   readonly schema: 'count' | 'seed' | 'messages' | 'progress';
   /** Set if every journal has it. Any other count is left out of journals and reports while it is 0. */
   readonly isRequired?: boolean;
+  /** Whether a value that is no number is left out like a count of 0. */
+  isZero?(value: T): boolean;
   /** Its label and lines in a summary. There is no row for a count of 0. */
   row?(value: T): readonly [label: string, ...lines: string[]];
 }
@@ -114,7 +116,30 @@ const COUNTERS = {
       `${plural(reads, 'read')}, by the host; the retries would hide a read that hangs`,
     ],
   }),
+  /** The snapshots that a Go application has encoded. */
+  ownSnapshots: count((_, { ledger }) => ledger.ownSnapshots),
+  /** Its other attempts, by their errors. */
+  snapshotErrors: {
+    zero: NO_REFUSALS,
+    measure: (_, { ledger }) => ledger.snapshotErrors,
+    add: addRefusals,
+    schema: 'messages',
+    isZero: (errors) => Object.keys(errors).length === 0,
+    row: (errors) => ['Snapshots', describeSnapshotErrors(errors)!],
+  } satisfies Counter<Refusals>,
 };
+
+/** Counts the snapshots that have failed, and quotes their most frequent error. Null if none has. */
+export function describeSnapshotErrors(errors: Refusals): string | null {
+  const listed = listRefusals(errors);
+  if (listed.length === 0) return null;
+  const failed = listed.reduce((sum, each) => sum + each.count, 0);
+  return `${plural(failed, 'snapshot')} failed with ${listed.length > 1 ? 'errors such as ' : ''}"${listed[0]!.message}"`;
+}
+
+function isZero(counter: Counter<unknown>, value: unknown): boolean {
+  return counter.isZero?.(value) ?? value === 0;
+}
 
 type Table = typeof COUNTERS;
 
@@ -145,9 +170,9 @@ export function addSums(a: Sums, b: Sums): Sums {
 export function storedCounters(
   sums: Sums,
 ): readonly (readonly [name: string, value: unknown, counter: Counter<unknown>])[] {
-  return ENTRIES.filter(([name, { isRequired }]) => isRequired === true || sums[name] !== 0).map(
-    ([name, counter]) => [name, sums[name], counter],
-  );
+  return ENTRIES.filter(
+    ([name, each]) => each.isRequired === true || !isZero(each, sums[name]),
+  ).map(([name, counter]) => [name, sums[name], counter]);
 }
 
 /** The `counts` of a JSON report: the stored counters that are plain numbers. */
@@ -162,7 +187,7 @@ export function reportedCounts(sums: Sums): Readonly<Record<string, number>> {
 /** The rows of a summary. Only the first line of each counter has a label. */
 export function counterRows(sums: Sums): readonly (readonly [label: string, text: string])[] {
   return ENTRIES.flatMap(([name, counter]) => {
-    if (counter.row === undefined || sums[name] === 0) return [];
+    if (counter.row === undefined || isZero(counter, sums[name])) return [];
     const [label, ...lines] = counter.row(sums[name]);
     return lines.map((text, at) => [at === 0 ? label : '', text] as const);
   });

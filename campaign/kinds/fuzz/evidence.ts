@@ -2,6 +2,7 @@
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 import { livenessAfterHeal } from '../../../sim/check/liveness/liveness.ts';
 import type { Evidence } from '../../verdict.ts';
+import { describeSnapshotErrors } from './counters.ts';
 import { addProgressCounts, progressCountsOf } from './progress.ts';
 import type { Totals } from './totals.ts';
 
@@ -25,8 +26,10 @@ export function fuzzEvidence(totals: Totals, checks: readonly CheckResult[], kno
   const isProgressDue = elected
     ? checksRecovery(checks) && (isRecoveryDue || hasCommands)
     : isRecoveryDue || counted.runs >= RUNS_FOR_ELECTION;
+  const errors = totals.ownSnapshots === 0 ? describeSnapshotErrors(totals.snapshotErrors) : null;
   return {
     runs,
+    ...(errors !== null && { defect: `no snapshot ever succeeded: ${errors}` }),
     failed: violations - known,
     known,
     limited: limits,
