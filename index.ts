@@ -32,3 +32,6 @@ export type {
 export { registerScenario, scenarioNamed, scenarios } from './scenarios/index.ts';
 export { keyValue } from './scenarios/services/key-value.ts';
 export type { Scenario } from './scenarios/recipes/scenario.ts';
+export { nondeterministic } from './linearizability/model/nondeterministic.ts';
+export type { Nondeterministic } from './linearizability/model/nondeterministic.ts';
+export { replicaOf } from './sim/clients/sessions.ts';

@@ -1,5 +1,15 @@
 /** Client operations, and the sequential model that a linearizability check compares them with. */
 
+/**
+ * The times between which an operation took effect, in milliseconds on the servers' clock. Where they
+ * are unknown, they are 0 and Infinity.
+ */
+export interface OperationTimes {
+  readonly calledMs: number;
+  /** Infinity for an operation without an answer. */
+  readonly answeredMs: number;
+}
+
 /** One client operation in a history, from its invocation to its response. */
 export interface Operation<I = unknown, O = unknown> {
   /** The client. A client finishes one operation before it begins the next. */
@@ -14,6 +24,8 @@ export interface Operation<I = unknown, O = unknown> {
   readonly began: number;
   /** The position of its response, or Infinity if it never completed. */
   readonly ended: number;
+  /** What `Model.nextStates` receives. Default: unknown times. */
+  readonly times?: OperationTimes | undefined;
 }
 
 /**
@@ -35,6 +47,20 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
   readonly initial: S;
   /** Returns the state after `input`, and the output. Must be pure and defined for every state. */
   apply(state: S, input: I): readonly [state: S, output: O];
+  /**
+   * Replaces `apply` in a model that has several right answers; see `nondeterministic`. It returns the
+   * states that may follow if `input` is answered with `output`, and none to reject that answer. It
+   * must be pure.
+   *
+   * For an operation without an answer, `output` is undefined, and the result must cover every answer
+   * that it could have had. The checker itself considers that it never took effect.
+   */
+  nextStates?(
+    state: unknown,
+    input: I,
+    output: O | undefined,
+    times: OperationTimes,
+  ): readonly unknown[];
   /**
    * Returns the partition that an operation uses, such as its key. Partitions are checked
    * separately, so they must be independent. Default: a single partition.

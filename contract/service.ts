@@ -3,11 +3,14 @@ import type { LogEntry } from './log.ts';
 import type { Model } from './model.ts';
 
 /** The context in which a client chooses its next operation. */
-export interface ClientTurn {
+export interface ClientTurn<M = unknown> {
   readonly client: number;
   /** The number of the operation within this client, from 1. */
   readonly sequence: number;
-  /** 32 random bits, which are the same on every call for this operation. */
+  /**
+   * 32 random bits, which are the same on every call for this operation. The number may be negative,
+   * unless the service has `remember` or `nextStates`, so write `(word >>> 0) % 3` for a remainder.
+   */
   readonly word: number;
   /** Whether the operation must be read-only. */
   readonly reads: boolean;
@@ -16,6 +19,13 @@ export interface ClientTurn {
    * treats each attempt as a new operation, so a different value tells them apart.
    */
   readonly retries?: number | undefined;
+  /** What `Service.remember` last returned for this client. It is undefined before its first answer. */
+  readonly memory?: M | undefined;
+  /**
+   * The time of the call in milliseconds, if the service has `remember` or `nextStates`. A replica has no
+   * clock, so an operation that depends on the time carries it.
+   */
+  readonly nowMs?: number | undefined;
 }
 
 /** A client operation in the log. Clients retry, so the same request may appear more than once. */
@@ -53,12 +63,21 @@ export interface Replica<S = unknown, I = unknown, O = unknown> {
  * };
  * export default { ...raft, service: counter };
  */
-export interface Service<S = unknown, I = unknown, O = unknown> extends Model<S, I, O> {
+export interface Service<S = unknown, I = unknown, O = unknown, M = unknown> extends Model<
+  S,
+  I,
+  O
+> {
   /** Generates a client's next operation. Must be pure. */
-  request(turn: ClientTurn): I;
+  request(turn: ClientTurn<M>): I;
+  /**
+   * Returns a client's memory after it has received an answer, such as the token of its lock. `request`
+   * gets it as `memory`. It must be pure, and `M` must be plain data.
+   */
+  remember?(memory: M | undefined, input: I, output: O): M | undefined;
   /**
    * The implementation that servers run. Default: this model wrapped in client sessions, which
-   * prevent a retried request from taking effect twice.
+   * prevent a retried request from taking effect twice. A service with `nextStates` has no default.
    */
   readonly replica?: Replica<unknown, I, O>;
   /** Whether servers compute states only on demand; see {@link StateMachine}. Default: false. */

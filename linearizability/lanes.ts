@@ -39,24 +39,35 @@ export function layOutLanes(
     } else from.set(operation, column);
     width = Math.max(width, column + 1, isEnd ? 0 : column + length + 2);
   }
-  const processes = [...new Set(operations.map(({ process }) => process))];
-  const lanes = processes.map((process) => ({
-    process,
-    bars: operations
-      .filter((operation) => operation.process === process)
-      .map((operation) => ({
-        operation,
-        words: describeOperation(model, operation),
-        from: from.get(operation)!,
-        to: to.get(operation) ?? null,
-      })),
-  }));
+  const lanes: { process: string; bars: Bar[] }[] = [];
+  for (const operation of operations) {
+    const { process } = operation;
+    const words = describeOperation(model, operation);
+    const bar = { operation, words, from: from.get(operation)!, to: to.get(operation) ?? null };
+    // A retry has the name of an attempt that may still be open, and then needs a lane of its own.
+    const lane = lanes.find(
+      (each) => each.process === process && (each.bars.at(-1)!.to ?? Infinity) < bar.from,
+    );
+    if (lane === undefined) lanes.push({ process, bars: [bar] });
+    else lane.bars.push(bar);
+  }
   return { lanes, width };
 }
 
-/** Draws one line of text per client, such as `client 1  |write 1|     |read -> 2|`. */
-export function drawLanes(model: Model, operations: readonly Operation[]): readonly string[] {
-  const { lanes, width } = layOutLanes(model, operations);
+/**
+ * Draws one line of text per client, such as `client 1  |write 1|     |read -> 2|`. If the bars would take
+ * more than `maxWidth` columns, they have no labels.
+ */
+export function drawLanes(
+  model: Model,
+  operations: readonly Operation[],
+  maxWidth = Infinity,
+): readonly string[] {
+  const labelled = layOutLanes(model, operations);
+  const { lanes, width } =
+    labelled.width <= maxWidth
+      ? labelled
+      : layOutLanes({ ...model, describe: () => '-' }, operations);
   const longest = Math.max(...lanes.map(({ process }) => process.length));
   return lanes.map(({ process, bars }) => {
     const line = Array.from({ length: width }, () => ' ');

@@ -2,6 +2,7 @@
 import { decisionsOf } from './scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage } from '../contract/peer.ts';
 import type { SimulationConfig } from './schedule/config.ts';
+import { hasStatefulClients } from './node/callers.ts';
 import { signatureOf } from './check/signature.ts';
 import type { Violation } from './check/violation.ts';
 import type { Simulation } from './engine/simulation.ts';
@@ -77,7 +78,7 @@ export function conversionsOf<S, M extends PeerMessage>(
   const untimed = needsTimes ? [] : candidatesOf(recorder.decisions.map(withoutTime));
   // The decisions of a walk have the times of their places, and need no others.
   const hadTimes = schedule.walk === undefined || brokeHealing;
-  const keepsTimes = needsTimes || (simulation.host.isClockRead && hadTimes);
+  const keepsTimes = needsTimes || (dependsOnTimes(simulation) && hadTimes);
   const timed = keepsTimes ? candidatesOf(recorder.decisions) : [];
   return { candidates: [...untimed, ...timed], plain: timed[0] ?? untimed[0]!, violation, events };
 }
@@ -92,7 +93,7 @@ export function passingConversionsOf(peer: Peer, schedule: Schedule): Schedule[]
   const world = { ...schedule, config: withNonZeroLatency(schedule.config) };
   const lists = [
     ...(needsTimes ? [] : [decisions.map(withoutTime)]),
-    ...(needsTimes || simulation.host.isClockRead ? [decisions] : []),
+    ...(needsTimes || dependsOnTimes(simulation) ? [decisions] : []),
   ];
   return lists.flatMap((all) => {
     const whole = withDecisions(world, all, false);
@@ -100,6 +101,11 @@ export function passingConversionsOf(peer: Peer, schedule: Schedule): Schedule[]
     const before = all.slice(0, beforeHeal);
     return [withDecisions(world, before, false), whole, withDecisions(world, before, true)];
   });
+}
+
+/** Whether a server, a client or the model may have read the clock. */
+function dependsOnTimes<S, M extends PeerMessage>({ host, peer }: Simulation<S, M>): boolean {
+  return host.isClockRead || hasStatefulClients(peer.service);
 }
 
 /** Runs `schedule` to its end, and records its decisions. */
@@ -110,7 +116,9 @@ function record<S, M extends PeerMessage>(
   const complete = completePeer(peer);
   const needsTimes = complete.needs.includes('clock');
   const recorder =
-    needsTimes || complete.adapterTraits?.sharesClock === true
+    needsTimes ||
+    complete.adapterTraits?.sharesClock === true ||
+    hasStatefulClients(complete.service)
       ? new TimedRecorder<M>(complete)
       : new DecisionRecorder<M>(complete);
   const simulation = simulate<S, M>({ peer, ...schedule, observer: recorder });

@@ -4,9 +4,13 @@
  */
 import fc from 'fast-check';
 import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
-import { withSessions } from '../../sim/clients/sessions.ts';
+import { hasStatefulClients } from '../../sim/node/callers.ts';
+import { replicaIn } from '../../sim/clients/sessions.ts';
 import { sameCommand, safeStringify, structuralDigest } from '../../sim/node/commands.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+
+/** The limit of the time between two requests, for a service that sees the time. */
+const MAX_PAUSE_MS = 500;
 
 /** A client sends a new request or repeats its last. A server may first restore a snapshot. */
 export interface ServiceTurn {
@@ -30,7 +34,7 @@ export class ServiceLawBroken extends Error {
  */
 export function serviceLaws(service: Service): fc.IProperty<[ServiceTurn[]]> {
   argumentsOf('serviceLaws').object('service', service, 'apply', 'request');
-  const replica: Replica = service.replica ?? withSessions(service);
+  const replica: Replica = replicaIn(service);
   const turn = fc.record({
     client: fc.integer({ min: 1, max: 3 }),
     word: fc.nat(0xffff_ffff),
@@ -39,11 +43,16 @@ export function serviceLaws(service: Service): fc.IProperty<[ServiceTurn[]]> {
   });
   return fc.property(fc.array(turn, { maxLength: 40, size: 'max' }), (turns) => {
     const newest = new Map<number, ClientRequest>();
+    const memories = new Map<number, unknown>();
+    let nowMs = 0;
     let [steady, restored] = [replica.initial, replica.initial];
     for (const { client, word, repeats, restores } of turns) {
       const last = newest.get(client);
       const sequence = (last?.sequence ?? 0) + 1;
-      const ask = (reads: boolean): unknown => service.request({ client, sequence, word, reads });
+      nowMs += word % MAX_PAUSE_MS;
+      const known = hasStatefulClients(service) && { memory: memories.get(client), nowMs };
+      const ask = (reads: boolean): unknown =>
+        service.request({ client, sequence, word, reads, ...known });
       const request =
         repeats && last !== undefined ? last : { client, sequence, input: ask(false) };
       newest.set(client, request);
@@ -52,6 +61,9 @@ export function serviceLaws(service: Service): fc.IProperty<[ServiceTurn[]]> {
       const found = replica.apply(restored, request);
       [steady, restored] = [expected[0], found[0]];
       requireSame(request, expected[1], found[1]);
+      if (typeof service.remember === 'function' && request !== last && found[1] !== undefined) {
+        memories.set(client, service.remember(memories.get(client), request.input, found[1]));
+      }
       const read = ask(true);
       requireSame(read, replica.read(steady, read), replica.read(restored, read));
     }

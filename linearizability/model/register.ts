@@ -56,7 +56,7 @@ export const register: Model<unknown, RegisterInput> = {
 
 /** Whether a model behaves as `register` does, from any initial value. */
 export function isRegister(model: Model): boolean {
-  return model.apply === register.apply;
+  return model.apply === register.apply && model.nextStates === undefined;
 }
 
 /** Formats an operation, such as `write "x" 3`. `text` formats its key and values. */

@@ -13,7 +13,12 @@ import type { Model, Operation } from '../model/operation.ts';
 import { isRegister } from '../model/register.ts';
 import { RegisterTransitions } from './register-transitions.ts';
 import { isPending, Timeline, type OperationList } from './timeline.ts';
-import { IMPOSSIBLE, ModelTransitions, type Transitions } from './transitions.ts';
+import {
+  BranchingTransitions,
+  IMPOSSIBLE,
+  ModelTransitions,
+  type Transitions,
+} from './transitions.ts';
 import { Visited } from './visited.ts';
 
 /** A step tries one operation. Passing over an operation in a list costs this fraction of a step. */
@@ -62,7 +67,9 @@ export class Search {
     this.isRelaxed = isRelaxed;
     const transitions: Transitions = isRegister(model)
       ? new RegisterTransitions(model.initial, operations)
-      : new ModelTransitions(model, operations);
+      : model.nextStates === undefined
+        ? new ModelTransitions(model, operations)
+        : new BranchingTransitions(model, operations);
     this.transitions = transitions;
     this.timeline = new Timeline(operations);
     this.observers = this.timeline.inResponseOrder((each) => transitions.observes(each));
@@ -122,14 +129,29 @@ export class Search {
   }
 
   private tryNext(operation: number): void {
-    const { transitions, visited, state } = this;
+    const { transitions, state } = this;
     if (this.changes[operation] === 0) return;
     // Overwriting the effect of a pending operation is no better than omitting that operation.
     if (transitions.overwrites(operation) && this.isAfterPending()) return;
     const next = transitions.after(state, operation);
-    if (next === IMPOSSIBLE) return;
+    if (next !== IMPOSSIBLE && !this.enter(operation, next)) this.tryAlternatives(operation, next);
+  }
+
+  /** Continues with another of the states that the model allows after an operation, if there is one. */
+  private tryAlternatives(operation: number, tried: number): void {
+    const { transitions, state } = this;
+    if (transitions.alternative === undefined) return;
+    let next = transitions.alternative(state, operation, tried);
+    for (; next !== IMPOSSIBLE && !this.enter(operation, next); this.steps++) {
+      next = transitions.alternative(state, operation, next);
+    }
+  }
+
+  /** Linearizes an operation that leads to `next`. Returns false if that cannot help. */
+  private enter(operation: number, next: number): boolean {
+    const { transitions, visited, state } = this;
     const isOptional = this.groupOf[operation]! >= 0;
-    if (isOptional && (next === state || !transitions.isObservable(next))) return;
+    if (isOptional && (next === state || !transitions.isObservable(next))) return false;
     this.take(operation, next);
     const isNew =
       this.canSatisfyObservers() &&
@@ -141,11 +163,12 @@ export class Search {
     this.steps += SCAN_COST * visited.takeWork();
     if (!isNew) {
       this.undo();
-      return;
+      return false;
     }
     this.takeReads();
     this.candidate = this.timeline.byInvocation.first;
     this.group = 0;
+    return true;
   }
 
   private isAfterPending(): boolean {
@@ -233,11 +256,13 @@ export class Search {
   private backtrack(): boolean {
     const list = this.timeline.byInvocation;
     while (this.order.length > 0) {
+      const tried = this.state;
       const operation = this.undo();
       if (this.changes[operation] === 0) continue;
       const group = this.groupOf[operation]!;
       this.candidate = group >= 0 ? list.end : list.after(operation);
       this.group = group + 1;
+      this.tryAlternatives(operation, tried);
       return true;
     }
     return false;

@@ -1,4 +1,5 @@
 /** A model as the search sees it: states and operations are numbers. */
+import { stateKey, statesAfter } from '../model/nondeterministic.ts';
 import { textOf, type Model, type Operation } from '../model/operation.ts';
 
 /** The result of a transition whose output differs from the recorded one. */
@@ -13,6 +14,8 @@ export interface Transitions {
   readonly isHopeless: boolean;
   /** Returns the state after an operation, or IMPOSSIBLE if its output does not match. */
   after(state: number, operation: number): number;
+  /** For a model that allows several states after an operation, the one after `next`, or IMPOSSIBLE. */
+  alternative?(state: number, operation: number, next: number): number;
   /** Pending operations with equal names are interchangeable. Null if this one can never help. */
   groupName(operation: number): string | null;
   /** Whether the operation has the same output and effect in every state. */
@@ -36,10 +39,10 @@ export class ModelTransitions implements Transitions {
   readonly initial: number;
   bytes = 0;
   readonly isHopeless = false;
-  private readonly model: Model;
-  private readonly operations: readonly Operation[];
+  protected readonly model: Model;
+  protected readonly operations: readonly Operation[];
   private readonly numbers = new Map<string, number>();
-  private readonly states: unknown[] = [];
+  protected readonly states: unknown[] = [];
   /** The next state, keyed by state and operation. */
   private readonly known = new Map<number, number>();
 
@@ -85,7 +88,7 @@ export class ModelTransitions implements Transitions {
     return true;
   }
 
-  private compute(state: number, operation: number): number {
+  protected compute(state: number, operation: number): number {
     const { input, output } = this.operations[operation]!;
     const before = this.states[state];
     const [next, answer] = this.model.apply(before, input);
@@ -94,8 +97,12 @@ export class ModelTransitions implements Transitions {
     return next === before ? state : this.numberOf(next);
   }
 
-  private numberOf(state: unknown): number {
-    const text = textOf(state) ?? '';
+  protected keyOf(state: unknown): string {
+    return textOf(state) ?? '';
+  }
+
+  protected numberOf(state: unknown): number {
+    const text = this.keyOf(state);
     let number = this.numbers.get(text);
     if (number === undefined) {
       number = this.states.push(state) - 1;
@@ -103,5 +110,31 @@ export class ModelTransitions implements Transitions {
       this.bytes += STATE_BYTES + 2 * text.length;
     }
     return number;
+  }
+}
+
+/** The transitions of a model with `nextStates`. `after` returns the first of them. */
+export class BranchingTransitions extends ModelTransitions {
+  /** The distinct next states where there are several, keyed by state and operation. */
+  private readonly branches = new Map<number, readonly number[]>();
+
+  alternative(state: number, operation: number, next: number): number {
+    const all = this.branches.get(state * this.operations.length + operation);
+    return all?.[all.indexOf(next) + 1] ?? IMPOSSIBLE;
+  }
+
+  protected override compute(state: number, operation: number): number {
+    const before = this.states[state];
+    const states = statesAfter(this.model, before, this.operations[operation]!);
+    const all = [...new Set(states.map((each) => (each === before ? state : this.numberOf(each))))];
+    if (all.length > 1) {
+      this.branches.set(state * this.operations.length + operation, all);
+      this.bytes += TRANSITION_BYTES + 8 * all.length;
+    }
+    return all[0] ?? IMPOSSIBLE;
+  }
+
+  protected override keyOf(state: unknown): string {
+    return stateKey(state);
   }
 }

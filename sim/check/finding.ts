@@ -3,8 +3,10 @@
  * cause analysis and diagrams use these. The human-readable message is derived from them, and no
  * code parses it.
  */
+import type { OperationTimes } from '../../contract/model.ts';
 import type { PeerId, SourceAction } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import type { Allowed } from '../../linearizability/allowed.ts';
 
 /**
  * Named plain values that describe a violation, such as servers, terms, indices and entries.
@@ -134,6 +136,16 @@ export interface Breach<F extends Facts = Facts> {
 /** An invariant's violation kinds by code, such as `second-leader`. */
 export type Breaches = Readonly<Record<string, Breach>>;
 
+/** The first answer of a history that no order of its operations explains. */
+export interface WrongAnswer extends Allowed {
+  /** The name of the operation, such as `c1.3`. */
+  readonly request: string;
+  readonly input: unknown;
+  readonly output: unknown;
+  /** The times that the model got, if they were known. */
+  readonly times?: OperationTimes;
+}
+
 /** The code of a violation kind, and the values involved. */
 export interface Finding<C extends string = string, F extends Facts = Facts> {
   readonly code: C;
@@ -143,6 +155,8 @@ export interface Finding<C extends string = string, F extends Facts = Facts> {
    * Unlike the facts, it has no part in deciding whether two failures are the same.
    */
   readonly advice?: string | undefined;
+  /** Like `advice`, it has no part in comparing failures. @internal */
+  readonly wrongAnswer?: WrongAnswer | undefined;
 }
 
 /** The union of the findings that the violation kinds `B` describe. */

@@ -5,11 +5,13 @@
  * a valid linearization and no search is needed. After the first answer that differs, the checker
  * searches all orders.
  */
-import type { Operation, RequestId, Service } from '../../contract/index.ts';
+import type { Operation, OperationTimes, RequestId, Service } from '../../contract/index.ts';
 import { check, type Limits } from '../../linearizability/check.ts';
 import { smallest } from '../../linearizability/smallest.ts';
 import { describeCommand } from '../node/clients.ts';
 import { sameCommand } from '../node/commands.ts';
+import { Callers, type OperationId } from '../node/callers.ts';
+import { LogOrder } from './log-order.ts';
 
 /** The budget of one search. A search that exceeds it is inconclusive. */
 export const SEARCH_LIMITS: Limits = { steps: 200_000, places: 100_000 };
@@ -17,8 +19,7 @@ export const SEARCH_LIMITS: Limits = { steps: 200_000, places: 100_000 };
 /** Operations beyond this number are not checked. */
 export const MAX_OPERATIONS = 20_000;
 
-/** Identifies an operation: a client's command, or the id of a read. */
-export type OperationId = number | RequestId;
+export type { OperationId };
 
 const NOTHING_TO_ALLOW = (): void => {};
 
@@ -31,6 +32,11 @@ class Entry {
   expected: unknown = undefined;
   output: unknown = undefined;
   ended = Infinity;
+  times: OperationTimes | undefined = undefined;
+  /** Its position in the history. */
+  number = 0;
+  /** For a model with `nextStates`, the index at which it was first applied, or 0. */
+  index = 0;
 
   constructor(asked: OperationId, input: unknown, began: number) {
     this.asked = asked;
@@ -43,7 +49,16 @@ class Entry {
     copy.expected = this.expected;
     copy.output = this.output;
     copy.ended = this.ended;
+    copy.times = this.times;
+    copy.index = this.index;
     return copy;
+  }
+
+  get operation(): Operation {
+    const { asked, input, output, began, ended, times } = this;
+    const process = typeof asked === 'number' ? describeCommand(asked) : asked;
+    const operation = { process, input, output, began, ended };
+    return times === undefined ? operation : { ...operation, times };
   }
 }
 
@@ -51,6 +66,10 @@ export class History {
   readonly service: Service;
   /** Returns the service's input for a request. */
   readonly inputOf: (asked: OperationId) => unknown;
+  /** @internal */
+  readonly callers: Callers;
+  /** It replaces `states` for a model with `nextStates`. */
+  private logOrder: LogOrder | null;
   private readonly entries: Entry[] = [];
   /** The latest entry for each operation, which the next answer completes. */
   private readonly newest = new Map<unknown, Entry>();
@@ -67,9 +86,12 @@ export class History {
   private hasOverflowed = false;
   private hasGivenUp = false;
 
-  constructor(service: Service, inputOf: (asked: OperationId) => unknown) {
+  constructor(service: Service, inputs: Callers | ((asked: OperationId) => unknown)) {
     this.service = service;
-    this.inputOf = inputOf;
+    const callers = inputs instanceof Callers ? inputs : new Callers(service, inputs);
+    this.callers = callers;
+    this.inputOf = (asked) => callers.inputOf(asked);
+    this.logOrder = service.nextStates === undefined ? null : new LogOrder(service);
     this.states = [service.initial];
   }
 
@@ -77,7 +99,11 @@ export class History {
   begin(asked: OperationId): void {
     if (this.newest.has(asked)) return;
     if (this.entries.length >= MAX_OPERATIONS) this.hasOverflowed = true;
-    else this.add(new Entry(asked, this.inputOf(asked), this.time++));
+    else {
+      const entry = new Entry(asked, this.callers.inputOf(asked), this.time++);
+      entry.times = this.callers.called(asked);
+      this.add(entry);
+    }
   }
 
   /** Records that a replica applied `command` at `index`. */
@@ -85,8 +111,12 @@ export class History {
     const { service, states } = this;
     if (index !== states.length) return;
     const state = states[index - 1];
-    const entry = this.newest.get(command);
-    if (entry === undefined || entry.expected !== undefined) {
+    const entry = this.newest.get(this.callers.nameOf(command));
+    if (this.logOrder !== null && entry?.index === 0) {
+      entry.index = index;
+      this.place(entry, index);
+    }
+    if (entry === undefined || entry.expected !== undefined || this.logOrder !== null) {
       states.push(state);
       return;
     }
@@ -102,6 +132,9 @@ export class History {
     if (entry === undefined || output === undefined) return;
     if (entry.output !== undefined && sameCommand(entry.output, output)) return;
     this.end(entry, output, entry.expected);
+    if (this.logOrder === null) return;
+    if (entry.index === 0) this.matchesLogOrder = false;
+    else this.place(entry, entry.index);
   }
 
   /**
@@ -113,12 +146,21 @@ export class History {
     const first = this.newest.get(id);
     if (first === undefined) return NOTHING_TO_ALLOW;
     if (first.output !== undefined && sameCommand(first.output, output)) return NOTHING_TO_ALLOW;
+    // A retry reads again and may see a newer state.
+    const entry = first.output === undefined ? first : first.clone();
+    if (entry !== first) this.add(entry);
+    if (this.logOrder !== null) {
+      this.end(entry, output, undefined);
+      this.place(entry, Math.max(index, shown));
+      return () => {
+        entry.began = -entry.ended;
+        entry.times = undefined;
+        this.place(entry, index);
+      };
+    }
     const { service, states, matchesLogOrder: isAsLogged } = this;
     const logged = index < states.length ? service.apply(states[index], first.input)[1] : undefined;
     const isFresh = index >= shown || states[index] === states[shown];
-    // A retry reads again and may see a newer state.
-    const entry = first.output === undefined ? first : new Entry(id, first.input, first.began);
-    if (entry !== first) this.add(entry);
     this.end(entry, output, isFresh ? logged : undefined);
     return () => {
       if (sameCommand(logged, output)) {
@@ -130,33 +172,33 @@ export class History {
     };
   }
 
+  private place(entry: Entry, index: number): void {
+    this.logOrder!.place(entry.number, index, entry.operation);
+  }
+
   private add(entry: Entry): void {
-    this.entries.push(entry);
+    entry.number = this.entries.push(entry) - 1;
     this.newest.set(entry.asked, entry);
   }
 
   private end(entry: Entry, output: unknown, expected: unknown): void {
     entry.output = output;
     entry.ended = this.time++;
-    if (!sameCommand(expected, output)) this.matchesLogOrder = false;
+    entry.times &&= this.callers.answered(entry.times);
+    this.callers.remember(entry.asked, entry.input, output);
+    if (this.logOrder === null && !sameCommand(expected, output)) this.matchesLogOrder = false;
   }
 
   /** The operations in order of invocation. Each has its own process, named after its request. */
   get operations(): readonly Operation[] {
     const entries = this.entries.toSorted((a, b) => a.began - b.began);
-    return entries.map(({ asked, input, output, began, ended }) => ({
-      process: typeof asked === 'number' ? describeCommand(asked) : asked,
-      input,
-      output,
-      began,
-      ended,
-    }));
+    return entries.map(({ operation }) => operation);
   }
 
   /** Returns a minimal set of operations that is not linearizable, or null if none was found. */
   unexplained(): readonly Operation[] | null {
     this.hasGivenUp = false;
-    if (this.matchesLogOrder) return null;
+    if (this.matchesLogOrder && this.logOrder?.isAccepted !== false) return null;
     const verdict = check(this.service, this.operations, SEARCH_LIMITS);
     this.hasGivenUp = verdict.verdict === 'unknown';
     return verdict.verdict === 'not-linearizable' ? smallest(this.service, verdict.part) : null;
@@ -168,7 +210,8 @@ export class History {
   }
 
   clone(): History {
-    const copy = new History(this.service, this.inputOf);
+    const copy = new History(this.service, this.callers.clone());
+    copy.logOrder = this.logOrder?.clone() ?? null;
     for (const entry of this.entries) copy.add(entry.clone());
     copy.time = this.time;
     copy.states = this.states.slice();

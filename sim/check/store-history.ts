@@ -49,7 +49,6 @@ export function leavesValue(service: Service, input: unknown, output: unknown): 
 export class StoreHistory extends History {
   /** The server whose call returned last. */
   lastServer: PeerId = NONE;
-  private readonly operationOf: (asked: OperationId, retries: number) => unknown;
   /** By the `number` of their calls. */
   private records: Attempted[] = [];
   /** The number of the latest operation for each request. */
@@ -64,11 +63,6 @@ export class StoreHistory extends History {
   /** The partitions whose search has exceeded its budget. They are not checked again. */
   private abandoned = new Set<string>();
   private steps = 0;
-
-  constructor(service: Service, operationOf: (asked: OperationId, retries: number) => unknown) {
-    super(service, (asked) => operationOf(asked, 0));
-    this.operationOf = operationOf;
-  }
 
   override get isUndecided(): boolean {
     return this.abandoned.size > 0;
@@ -89,7 +83,7 @@ export class StoreHistory extends History {
     }
     const retries = known === undefined ? 0 : known.retries + 1;
     const process: RequestId = isRead ? asked : describeCommand(asked);
-    const input = this.operationOf(asked, retries);
+    const input = this.callers.choose(asked, retries);
     const last = this.idle[isRead ? 'reads' : 'writes'].pop();
     const call = {
       number: this.records.length,
@@ -99,7 +93,14 @@ export class StoreHistory extends History {
       session: { client: last?.client ?? ++this.sessions, sequence: (last?.sequence ?? 0) + 1 },
     };
     const began = this.clock++;
-    const open = { process, input, output: undefined, began, ended: Infinity };
+    const open = {
+      process,
+      input,
+      output: undefined,
+      began,
+      ended: Infinity,
+      times: this.callers.called(asked),
+    };
     this.latest.set(asked, call.number);
     const place = { from: event, to: event, server: NONE };
     this.records.push({ ...open, ...place, call, isRead, retries, attempts: 1 });
@@ -119,9 +120,11 @@ export class StoreHistory extends History {
       ...record,
       output,
       ended: this.clock++,
+      times: record.times && this.callers.answered(record.times),
       to: event,
       server: this.lastServer,
     };
+    this.callers.remember(record.process, record.input, output);
     this.touch(record);
     return true;
   }
@@ -167,7 +170,10 @@ export class StoreHistory extends History {
   private select(isWanted: (input: unknown) => boolean): Operation[] {
     return this.records
       .filter(({ attempts, input }) => attempts > 0 && isWanted(input))
-      .map(({ process, input, output, began, ended }) => ({ process, input, output, began, ended }))
+      .map(({ process, input, output, began, ended, times }) => {
+        const operation = { process, input, output, began, ended };
+        return times === undefined ? operation : { ...operation, times };
+      })
       .sort((a, b) => a.began - b.began);
   }
 
@@ -207,7 +213,7 @@ export class StoreHistory extends History {
   }
 
   override clone(): StoreHistory {
-    const copy = new StoreHistory(this.service, this.operationOf);
+    const copy = new StoreHistory(this.service, this.callers.clone());
     copy.lastServer = this.lastServer;
     copy.records = this.records.slice();
     copy.latest = new Map(this.latest);

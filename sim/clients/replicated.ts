@@ -12,25 +12,37 @@ import type {
   ClientTurn,
 } from '../../contract/index.ts';
 import { withMembers } from '../../lib/with-members.ts';
-import { ownerOf, sequenceOf } from '../node/clients.ts';
+import { hasStatefulClients, type Callers, type Knowledge } from '../node/callers.ts';
+import { clientOf, ownerOf, sequenceOf } from '../node/clients.ts';
 import { enterService, leaveService } from '../peer/purity-guard.ts';
 import { ShapeError } from '../peer/shapes.ts';
 import { hashName, mix32 } from '../random/mix.ts';
-import { withSessions } from './sessions.ts';
+import { replicaIn } from './sessions.ts';
 
 /** Separates these hashes from others that are derived from a command. */
 const SALT = 0x73657276;
 
 /** Returns the service input for a client's command, or for the read with this request id. */
-export function serviceInput(service: Service, asked: number | RequestId, retries = 0): unknown {
-  if (typeof asked === 'string') {
-    return service.request({ client: 0, sequence: 0, word: hashName(asked), reads: true });
-  }
+export function serviceInput(
+  service: Service,
+  asked: number | RequestId,
+  retries = 0,
+  knowledge?: Knowledge,
+): unknown {
+  const turn = turnOf(asked, retries);
+  if (!hasStatefulClients(service)) return service.request(turn);
+  const client = clientOf(asked);
+  return service.request({ ...turn, client, word: turn.word >>> 0, nowMs: 0, ...knowledge });
+}
+
+function turnOf(asked: number | RequestId, retries: number): ClientTurn {
+  if (typeof asked === 'string')
+    return { client: 0, sequence: 0, word: hashName(asked), reads: true };
   const client = ownerOf(asked) + 1;
   const sequence = sequenceOf(asked);
   const word = mix32(mix32(SALT, client), sequence);
-  if (retries > 0) return service.request({ client, sequence, word, reads: false, retries });
-  return service.request({ client, sequence, word, reads: false });
+  if (retries > 0) return { client, sequence, word, reads: false, retries };
+  return { client, sequence, word, reads: false };
 }
 
 /** The maximum number of cached transitions in a run. The limit keeps memory use flat. */
@@ -44,7 +56,8 @@ interface Transition {
 
 export class Replicated implements StateMachine {
   readonly initial: unknown;
-  private readonly service: Service;
+  /** Returns the run's current callers, which a restore replaces. */
+  readonly #callers: () => Callers;
   readonly lazy: boolean;
   private readonly replica: Replica;
   /**
@@ -53,21 +66,24 @@ export class Replicated implements StateMachine {
    */
   readonly #shared = new Map<unknown, Transition>();
 
-  constructor(service: Service) {
-    this.service = service;
-    this.lazy = service.lazy === true;
-    this.replica = service.replica ?? withSessions(service);
+  constructor(service: Service, callers: () => Callers) {
+    this.#callers = callers;
+    // With stateful clients, the entries alone do not determine a state.
+    this.lazy = service.lazy === true && !hasStatefulClients(service);
+    this.replica = replicaIn(service);
     this.initial = this.replica.initial;
   }
 
-  apply(state: unknown, { command }: { readonly command?: Command }): readonly [unknown, unknown] {
+  apply(state: unknown, entry: { readonly command?: Command }): readonly [unknown, unknown] {
+    const callers = this.#callers();
+    const command = callers.nameOf(entry.command);
     const client = ownerOf(command) + 1;
     // No client sent this: it is a no-op, a configuration, or a proposal made in the debugger.
     if (client === 0) return [state, undefined];
     const shared = this.#shared;
     const known = shared.get(command);
     if (known !== undefined && known.from === state) return known.outcome;
-    const input = serviceInput(this.service, command as number);
+    const input = callers.inputOf(command as number);
     const outcome = this.replica.apply(state, {
       client,
       sequence: sequenceOf(command as number),
@@ -81,7 +97,7 @@ export class Replicated implements StateMachine {
 
   /** Answers a read from the state of one server. */
   read(state: unknown, id: RequestId): unknown {
-    return this.replica.read(state, serviceInput(this.service, id));
+    return this.replica.read(state, this.#callers().inputOf(id));
   }
 
   capture(state: unknown): unknown {
@@ -122,7 +138,20 @@ function guard(service: Service): Service {
       return input;
     },
     ...(replica === undefined ? {} : { replica: guardReplica(replica) }),
+    ...(service.nextStates && { nextStates: guardCall(service.nextStates.bind(service)) }),
+    ...(typeof service.remember === 'function' && {
+      remember: guardCall(service.remember.bind(service)),
+    }),
   });
+}
+
+function guardCall<A extends unknown[], R>(call: (...args: A) => R): (...args: A) => R {
+  return (...args) => {
+    enterService('service');
+    const result = call(...args);
+    leaveService();
+    return result;
+  };
 }
 
 function guardReplica(replica: Replica): Replica {

@@ -6,6 +6,7 @@
  */
 import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { RaftSimError } from '../../lib/errors.ts';
 
 interface SessionReply {
   readonly sequence: number;
@@ -65,7 +66,7 @@ function withAnswer(
 
 /** Wraps a service in sessions, so that no request is applied twice. */
 export function withSessions(
-  service: Service,
+  service: Pick<Service, 'initial' | 'apply'>,
   replaced: Partial<SessionRules> = {},
 ): Replica<WithSessions> {
   const rules = { ...standard, ...replaced };
@@ -86,6 +87,41 @@ export function withSessions(
     read: ({ object }, input) => service.apply(object, input)[1],
     capture: (state) => rules.capture(state),
   };
+}
+
+/**
+ * Makes a `replica` from a state machine, by adding the client sessions that keep a retried request from
+ * taking effect twice. `capture` returns the part of a state that a snapshot keeps; the default is all of
+ * it. Throws RaftSimError E_USAGE if `apply` is missing.
+ *
+ * @example
+ * const replica = replicaOf({ initial: 0, apply: (last) => [last + 7, last + 7] });
+ */
+export function replicaOf<S, I, O>(machine: {
+  readonly initial: S;
+  apply(state: S, input: I): readonly [state: S, output: O];
+  capture?(state: S): S;
+}): Replica<unknown, I, O> {
+  argumentsOf('replicaOf').object('machine', machine, 'apply');
+  return withSessions(machine, {
+    capture: (state) => ({
+      ...state,
+      object: machine.capture?.(state.object as S) ?? state.object,
+    }),
+  }) as Replica<unknown, I, O>;
+}
+
+/** Returns what servers run for a service. Throws RaftSimError E_USAGE if it has no implementation. */
+export function replicaIn(service: Service): Replica {
+  if (service.replica !== undefined) return service.replica;
+  if (service.nextStates === undefined) return withSessions(service);
+  throw new RaftSimError('E_USAGE', {
+    source: `the service ${service.name}`,
+    path: 'replica',
+    found: 'nothing',
+    expected: 'the code that servers run, because `nextStates` only checks answers',
+    hint: 'Add `replica: replicaOf({ initial, apply })`.',
+  });
 }
 
 /**

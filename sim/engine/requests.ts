@@ -19,7 +19,7 @@ import type {
 import { countInput, countOther, PROPOSE } from '../coverage/count.ts';
 import type { Blame } from '../check/contract.ts';
 import { wasRemoved } from '../check/configurations.ts';
-import { ownerOf, requestOf } from '../node/clients.ts';
+import { isScriptedCall, ownerOf, requestOf } from '../node/clients.ts';
 import { sameCommand } from '../node/commands.ts';
 import { interventionEvent } from '../node/events.ts';
 import { afterAnswer, type Accepted, type Node, openRequest } from '../node/node.ts';
@@ -55,14 +55,22 @@ export class Requests<S, M extends PeerMessage> {
   }
 
   /** Proposes a command to a node that is up. Returns its answer in that step, or null. */
-  propose(node: Node<S, M>, command: Command): ProposalOutcome | null {
-    if (this.isPostponed(node, { kind: 'propose', node: node.id, command })) return null;
-    this.world.observer?.onProposal?.(node.id, command);
+  propose(node: Node<S, M>, given: Command): ProposalOutcome | null {
+    if (this.isPostponed(node, { kind: 'propose', node: node.id, command: given })) return null;
+    this.world.observer?.onProposal?.(node.id, given);
     countOther(this.world.tally, node, PROPOSE);
-    const id = requestOf(command);
+    const { history } = this.world.ledger;
+    let name = given;
+    let command = given;
+    if (history !== null && isScriptedCall(given)) {
+      const logged = history.callers.script(given);
+      name = given.scriptedCall;
+      command = this.world.replicated === null ? name : logged;
+    }
+    const id = requestOf(name);
     const input = this.peers.replies.begin(node, { type: 'propose', id, command });
     if (!('call' in input)) {
-      if (ownerOf(command) >= 0) this.world.ledger.history?.begin(command as number);
+      if (ownerOf(name) >= 0) history?.begin(name as number);
       node.open.push(openRequest(id, node.steps, 'entry', command));
     }
     return this.peers.step(node, input).answer;
@@ -252,7 +260,7 @@ export class Requests<S, M extends PeerMessage> {
     const { checker, ledger } = this.world;
     ledger.recordAnswer(index);
     const { history } = ledger;
-    const { command } = accepted;
+    const command = history?.callers.nameOf(accepted.command);
     if (history === null || ownerOf(command) < 0) return;
     history.answer(command as number, node.service.reply);
     checker.answered(node, history);

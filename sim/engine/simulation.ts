@@ -8,7 +8,7 @@
  * Position k of a run is the state after events 0 to k-1 have been executed.
  */
 import { hasBehaviour } from '../../contract/behaviours.ts';
-import type { Peer, Service as Model, StateMachine, TimerMeaning } from '../../contract/index.ts';
+import type { Peer, StateMachine, TimerMeaning } from '../../contract/index.ts';
 import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/peer.ts';
 import { upgradeInvariants } from '../check/deprecated.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -19,14 +19,12 @@ import { violationIn, type Violation } from '../check/violation.ts';
 import { Checker } from '../check/checker.ts';
 import { contractViolation } from '../check/contract.ts';
 import { Calls } from '../check/calls.ts';
-import { History } from '../check/history.ts';
-import { StoreHistory } from '../check/store-history.ts';
 import type { Invariant } from '../check/invariant.ts';
 import { allInvariants } from '../check/invariants/index.ts';
 import { reportsAcknowledgements, rulesFor, withOwn } from '../check/invariants/rules.ts';
 import { Ledger } from '../check/ledger.ts';
 import type { LivenessReport } from '../check/liveness/liveness.ts';
-import { serviceInput, Replicated, guardService } from '../clients/replicated.ts';
+import { Replicated, guardService } from '../clients/replicated.ts';
 import { Workload } from '../clients/workload.ts';
 import { Arrivals } from '../coverage/arrivals.ts';
 import { catalogueOf } from '../coverage/catalogue.ts';
@@ -95,6 +93,7 @@ import type { ServiceListener, World } from '../world/world.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { Host } from './host.ts';
 import { RunLimits, type LimitReached } from './run-limits.ts';
+import { createHistory } from './service-history.ts';
 import { checkNeeds, Supplies } from './supplies.ts';
 import { fireTicks } from './ticks.ts';
 import { TraceHash, highWord } from './trace-hash.ts';
@@ -215,7 +214,10 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     const hasOwnStore = peer.adapterTraits?.ownStore !== undefined;
     const given = options.machine === undefined || hasOwnStore ? peer.service : undefined;
     const service = given && guardService(given);
-    this.replicated = service === undefined || hasOwnStore ? null : new Replicated(service);
+    this.replicated =
+      service === undefined || hasOwnStore
+        ? null
+        : new Replicated(service, () => this.ledger.history!.callers);
     this.nodes = this.createNodes(options.machine ?? this.replicated, supplies);
     this.queue = options.order?.(this) ?? new EventQueue();
     const { timed } = this.queue;
@@ -226,7 +228,10 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       (isConnected
         ? new ConnectionNetwork(this)
         : new Network(config.network, config.peers, peer, seed));
-    this.ledger = new Ledger(config.peers, service && createHistory(service, hasOwnStore));
+    this.ledger = new Ledger(
+      config.peers,
+      service && createHistory(this, service, supplies, options.faults),
+    );
     if (reportsAcknowledgements(peer)) this.ledger.calls = new Calls();
     this.arrivals = new Arrivals(config.peers);
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
@@ -603,11 +608,6 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     this.injector.load(checkpoint.injector);
     this.host.load(checkpoint.host);
   }
-}
-
-function createHistory(service: Model, hasOwnStore: boolean): History {
-  if (!hasOwnStore) return new History(service, (asked) => serviceInput(service, asked));
-  return new StoreHistory(service, (asked, retries) => serviceInput(service, asked, retries));
 }
 
 /** Executes any event at a running node except a message. Returns false if it was stale. */

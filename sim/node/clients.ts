@@ -66,7 +66,8 @@ export function describeCommand(command: unknown): string {
   if (typeof command === 'number' && command >= SEQUENCES) {
     return `c${Math.floor(command / SEQUENCES)}.${command % SEQUENCES}`;
   }
-  return safeStringify(command);
+  if (!isScriptedCall(command)) return safeStringify(command);
+  return `${describeCommand(command.scriptedCall)} ${safeStringify(command.operation)}`;
 }
 
 /** `read c1.7`, `transfer to n3`, `reconfigure to n1 n2 with learner n4`. */
@@ -88,6 +89,7 @@ export function describeRequest(request: PeerRequest): string {
  * no other.
  */
 export function requestOf(command: unknown): RequestId {
+  if (isScriptedCall(command)) return describeCommand(command.scriptedCall);
   return ownerOf(command) < 0
     ? (structuralDigest(command) >>> 0).toString(16).padStart(8, '0')
     : describeCommand(command);
@@ -171,4 +173,21 @@ export function ownerOf(command: unknown): number {
   return typeof command === 'number' && command >= SEQUENCES
     ? Math.floor(command / SEQUENCES) - 1
     : -1;
+}
+
+/** Returns the number of the client that sends a command or a read such as `c2.7`, or 0 if none does. */
+export function clientOf(asked: number | RequestId): number {
+  return typeof asked === 'number' ? ownerOf(asked) + 1 : Number(/^c(\d+)\./.exec(asked)?.[1] ?? 0);
+}
+
+/** The command with which a schedule asks the service for an operation of its own choice. */
+export interface ScriptedCall {
+  /** The name of the call, which is a client's command. */
+  readonly scriptedCall: number;
+  readonly operation: unknown;
+}
+
+export function isScriptedCall(command: unknown): command is ScriptedCall {
+  if (typeof command !== 'object' || command === null) return false;
+  return ownerOf((command as Partial<ScriptedCall>).scriptedCall) >= 0;
 }

@@ -137,6 +137,14 @@ function checkService(service: unknown, fail: Fail): void {
   ) as Partial<Service>;
   const expected = 'a service, as contract/service.ts describes it';
   if (typeof members.name !== 'string') fail('service.name', describeValue(members.name), expected);
+  if (members.nextStates !== undefined && members.apply === undefined) {
+    fail(
+      'service.apply',
+      'nothing',
+      expected,
+      'Pass a service with `nextStates` to `nondeterministic`.',
+    );
+  }
   for (const name of ['apply', 'request'] as const) {
     const member: unknown = members[name];
     if (typeof member !== 'function') fail(`service.${name}`, describeValue(member), expected);

@@ -1,0 +1,77 @@
+/** Finds out what the model would have allowed in place of the answer that it rejects. */
+import { check, type Limits } from './check.ts';
+import { stateKey, statesAfter } from './model/nondeterministic.ts';
+import { textOf, type Model, type Operation } from './model/operation.ts';
+import { upTo } from './smallest.ts';
+
+/** The budget of each search. A shrinker pays it for every failing candidate. */
+const LIMITS: Limits = { steps: 20_000, places: 20_000 };
+const MAX_CANDIDATES = 6;
+const MAX_STATES = 3;
+
+export interface Allowed {
+  /** Answers with which the history would be linearizable. */
+  readonly allowed: readonly unknown[];
+  /** Whether there are no others. A model with `nextStates` cannot list its answers. */
+  readonly isComplete: boolean;
+  /** For a model with `nextStates`, some of the states in which it has rejected the answer. */
+  readonly rejectedIn: readonly unknown[];
+}
+
+/** `part` holds the operations of one partition, and `wrong` is the first that no order explains. */
+export function allowedAnswers(
+  model: Model,
+  part: readonly Operation[],
+  wrong: Operation,
+): Allowed {
+  const others = upTo(part, wrong.ended).filter(({ ended }) => ended !== wrong.ended);
+  const { states, isExhaustive } = statesBefore(model, others, wrong);
+  const computes = model.nextStates === undefined;
+  const outputs = computes
+    ? states.map((state) => model.apply(state, wrong.input)[1])
+    : others.filter(({ input }) => textOf(input) === textOf(wrong.input)).map((o) => o.output);
+  const candidates = distinct(outputs).filter((output) => output !== undefined);
+  const verdicts = candidates
+    .slice(0, MAX_CANDIDATES)
+    .map((output) => check(model, [...others, { ...wrong, output }], LIMITS).verdict);
+  const isDecided = verdicts.length === candidates.length && !verdicts.includes('unknown');
+  const rejects = (state: unknown): boolean => statesAfter(model, state, wrong).length === 0;
+  return {
+    allowed: candidates.filter((_, at) => verdicts[at] === 'linearizable'),
+    isComplete: computes && isExhaustive && isDecided,
+    rejectedIn: computes ? [] : states.filter(rejects).slice(0, MAX_STATES),
+  };
+}
+
+/** Lists the states in which `wrong` may take effect, by a search that rejects it in each of them. */
+function statesBefore(
+  model: Model,
+  others: readonly Operation[],
+  wrong: Operation,
+): { readonly states: readonly unknown[]; readonly isExhaustive: boolean } {
+  const states: unknown[] = [];
+  const probe: Model<unknown, Operation> = {
+    name: model.name,
+    initial: model.initial,
+    apply: (state, { input }) => model.apply(state, input),
+    changes: ({ input, output }) => model.changes?.(input, output) ?? true,
+    nextStates(state, operation) {
+      if (operation === wrong) {
+        states.push(state);
+        return [];
+      }
+      if (model.nextStates !== undefined) return statesAfter(model, state, operation);
+      const { input, output } = operation;
+      const [next, answer] = model.apply(state, input);
+      if (output !== undefined && textOf(answer) !== textOf(output)) return [];
+      return [model.changes?.(input, output) === false ? state : next];
+    },
+  };
+  const history = [...others, wrong].map((each) => ({ ...each, input: each }));
+  const { verdict } = check(probe, history, LIMITS);
+  return { states: distinct(states), isExhaustive: verdict !== 'unknown' };
+}
+
+function distinct(values: readonly unknown[]): unknown[] {
+  return [...new Map(values.map((each) => [stateKey(each), each])).values()];
+}
