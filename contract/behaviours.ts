@@ -42,6 +42,8 @@ export const BEHAVIOURS = {
   ownModules: 4,
   /** A retried request to a class draws fresh random numbers. In older runs, they may repeat. */
   freshRandomness: 4,
+  /** Bytes keep their type in a class's messages and storage. In older runs, they become JSON. */
+  boxedBytes: 4,
 
   /**
    * An asynchronous file call has a beginning and an end, and files, streams, `setImmediate` and
