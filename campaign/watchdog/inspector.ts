@@ -25,8 +25,10 @@ type LocationListener = (location: StackLocation | null) => void;
 /** The event on `process` that asks for the location. */
 export const LOCATION_QUERY = 'raft-sim: locate';
 
+/** A frame in a realm gives no answer, because a use of its `process` would count as the class's own. */
 const EXPRESSION = `(() => {
   const answers = [];
+  if (typeof raftSim === 'object') return undefined;
   process.emit(${JSON.stringify(LOCATION_QUERY)}, new Error('here'), answers);
   return answers[0];
 })()`;
