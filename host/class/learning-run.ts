@@ -57,6 +57,8 @@ export interface LearningSettings {
   readonly options: OptionValues;
   /** Whether the clock runs between a server's timers too. */
   readonly sharesClock: boolean;
+  /** The version of the stored run for which the class is learned. */
+  readonly checksVersion?: number | undefined;
 }
 
 /** The servers of a run, and their initial configuration. */
@@ -100,6 +102,8 @@ export class LearningRun {
   problem: string | null = 'it did not end';
   /** Whether the run gave up before any server had led. */
   hasNoLeader = false;
+  /** The path whose absence has ended the run, if any. */
+  missingPath: string | undefined;
   private hasLed = false;
   private readonly realms: Realms;
   private readonly configs: PeerConfig[] = [];
@@ -213,7 +217,7 @@ export class LearningRun {
   private playScript({ peers, bootstrap }: Members): void {
     const chance = new StepRandom();
     chance.begin(1);
-    const { options, sharesClock } = this.settings;
+    const { options, sharesClock, checksVersion } = this.settings;
     const sharedClock = sharesClock ? this.clock : undefined;
     for (const id of peers) {
       this.configs[id] = {
@@ -223,6 +227,7 @@ export class LearningRun {
         chance,
         options,
         sharedClock,
+        checksVersion,
       } as unknown as PeerConfig;
       const server = createServer(this.configs[id], EMPTY_DISK, this.conventions);
       server.realm = this.realms.create(server);
