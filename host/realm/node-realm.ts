@@ -79,6 +79,8 @@ class Context {
   private readonly global: Fields;
   /** Each names a change of the shared objects. There are none unless the context is shared. */
   private readonly watches: (() => string | null)[] = [];
+  /** The names of the global variables that the last server has left in place, in order. */
+  private resident: readonly string[] = [];
 
   constructor(scripts: Scripts, isShared: boolean, missing: MissingHook | undefined) {
     const { sandbox } = this;
@@ -109,25 +111,44 @@ class Context {
     return this;
   }
 
-  /** Follows each call of the guest. Removes and returns the global variables that it has created. */
+  /**
+   * Follows each call of the guest, and returns the global variables that it has created. Adding and
+   * deleting them is slow, so those that it was given stay in place, for the next server to overwrite.
+   */
   takeGlobals(): Fields | null {
     if (this.watches.length === 0) return null;
     deferredChecks.add(this.requireUnchanged);
     let taken: Fields | null = null;
-    for (const key in this.sandbox) {
-      (taken ??= {})[key] = this.sandbox[key];
-      Reflect.deleteProperty(this.global, key);
-    }
+    for (const key in this.sandbox) (taken ??= {})[key] = this.sandbox[key];
+    if (!this.areResident(taken)) this.removeGlobals();
     return taken;
   }
 
-  putGlobals(globals: Fields): void {
+  /** Precedes each call of the guest, which then sees exactly these global variables. */
+  putGlobals(globals: Fields | null): void {
+    if (globals === null && this.resident.length === 0) return;
+    const overwrite = (key: string): boolean => Reflect.set(this.sandbox, key, globals![key]);
+    if (this.areResident(globals) && this.resident.every(overwrite)) return;
+    this.removeGlobals();
     Object.assign(this.global, globals);
+    this.resident = Object.keys(globals ?? {});
+  }
+
+  private areResident(globals: Fields | null): boolean {
+    let count = 0;
+    for (const key in globals) if (key !== this.resident[count++]) return false;
+    return count === this.resident.length;
+  }
+
+  private removeGlobals(): void {
+    for (const key in this.sandbox) Reflect.deleteProperty(this.global, key);
+    this.resident = [];
   }
 
   /** Names a shared object that the guest has changed, or returns null. */
   findChange(): string | null {
     deferredChecks.delete(this.requireUnchanged);
+    this.putGlobals(null);
     const change = this.watches.map((watch) => watch()).find((each) => each !== null);
     return change?.replace(/^globalThis\.(?=.*\.)/, '') ?? null;
   }
@@ -163,8 +184,8 @@ class NodeRealm implements Realm {
   ask(input: GuestInput): boolean {
     const { context, probed } = this;
     context.probes = probed?.probes;
+    context.putGlobals(this.globals);
     if (input.kind === 'start') this.server = context.inside.create(this.port, input);
-    if (this.globals !== null) context.putGlobals(this.globals);
     probed?.probes.listener?.begin(probed.path, () => this.guestState().find());
     const hasImmediates = context.inside.act(this.server, input);
     this.globals = context.takeGlobals();
@@ -173,7 +194,7 @@ class NodeRealm implements Realm {
 
   show(): Shown | null {
     const { context } = this;
-    if (this.globals !== null) context.putGlobals(this.globals);
+    context.putGlobals(this.globals);
     // The getters that `show` calls are no part of the step.
     context.probes = undefined;
     try {
