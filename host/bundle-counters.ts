@@ -1,6 +1,7 @@
 /** The copy of a guest's bundle that has counters, which the runs of a campaign use. */
 import { sep } from 'node:path';
-import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { getEnvironmentData } from 'node:worker_threads';
+import { shareWithWorkers } from '../lib/inheritance.ts';
 import { countableCode, COUNTERS, countersOf } from '../lib/code-counters.ts';
 import { IN_REALM, isGuestFile, PACKAGE_ROOT, registerInlineMap, type Bundle } from './bundle.ts';
 import { addCounters, type CountableBundle, type CountedBundle } from './counters/add-counters.ts';
@@ -41,6 +42,6 @@ function countOnce(bundle: CountableBundle): CountedBundle {
   const [text, inherited] = (getEnvironmentData(key) ?? []) as [string?, CountedBundle?];
   if (text === bundle.text) return inherited!;
   const counted = addCounters(bundle, () => [`(${COUNTERS}) => {`, '}']);
-  setEnvironmentData(key, [bundle.text, counted]);
+  shareWithWorkers(key, [bundle.text, counted]);
   return counted;
 }

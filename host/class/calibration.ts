@@ -21,7 +21,7 @@ import {
   type TimerSample,
 } from './learning-run.ts';
 import type { Conventions } from './class-server.ts';
-import { learnCommands, learnWrites } from './entries.ts';
+import { learnCommands, learnWrites, storeWith } from './entries.ts';
 import { leavesOf, valueAt, type Leaf, type Path } from './fields.ts';
 import { FileServer } from './file-server.ts';
 import {
@@ -92,30 +92,56 @@ function unboxing<F extends (...args: never[]) => unknown>(read: F | undefined):
   return read && (((...args) => withPrimitives(read(...(args.map(unboxed) as never[])))) as F);
 }
 
-/** `bounded` calls its argument, and may abandon it after a while. */
-export function calibrate(
+/** The results of a trial run as plain data, which another thread can receive. */
+export interface Findings extends Omit<Calibration, 'conventions' | 'ownStore'> {
+  readonly conventions: Pick<Conventions, 'usPerMs' | 'executes' | 'files'>;
+  readonly vocabulary: Pick<Vocabulary, 'forms' | 'replies'>;
+  readonly entries: Omit<EntryFormat, 'override'>;
+  readonly timers: readonly TimerSample[];
+  /** How the entry of a write is recognised. It is undefined unless the guest has `execute`. */
+  readonly search: string | null | undefined;
+}
+
+function withUnboxing(options: Overrides): Overrides {
+  return { ...options, kind: unboxing(options.kind), claims: unboxing(options.claims) };
+}
+
+/** The conventions of a class about which only the options are known. */
+function initialConventions(options: Overrides): Conventions {
+  return {
+    vocabulary: new Vocabulary(withUnboxing(options)),
+    entries: { path: ['command'], isText: false, override: unboxing(options.content) },
+    timerMeaning: () => null,
+    usPerMs: 1_000,
+    service: options.service ?? ownStore(),
+    executes: false,
+    files: options.files && { losesPower: false },
+  };
+}
+
+/** Combines the findings of a trial run with the user's functions. */
+export function calibrate(findings: Findings, options: Overrides): Calibration {
+  const { conventions, vocabulary, entries, timers, search, ...facts } = findings;
+  const initial = initialConventions(options);
+  Object.assign(initial.vocabulary, vocabulary);
+  Object.assign(initial.entries, entries);
+  return {
+    ...facts,
+    conventions: { ...initial, ...conventions, timerMeaning: timerMeanings(timers, options.timer) },
+    ownStore: search === undefined ? undefined : storeWith(initial.service, search),
+  };
+}
+
+/** Performs a trial run. `bounded` calls its argument, and may abandon it after a while. */
+export function runTrial(
   realms: Realms,
   options: Overrides,
   settings: LearningSettings,
   bounded: (run: () => void) => void,
-): Calibration {
-  const overrides = { ...options, kind: unboxing(options.kind), claims: unboxing(options.claims) };
-  const vocabulary = new Vocabulary(overrides);
-  const entries: EntryFormat = {
-    path: ['command'],
-    isText: false,
-    override: unboxing(options.content),
-  };
-  const { service = ownStore() } = overrides;
-  const initial: Conventions = {
-    vocabulary,
-    entries,
-    timerMeaning: () => null,
-    usPerMs: 1_000,
-    service,
-    executes: false,
-    files: overrides.files && { losesPower: false },
-  };
+): Findings {
+  const overrides = withUnboxing(options);
+  const initial = initialConventions(options);
+  const { vocabulary, entries } = initial;
   const run = new LearningRun(realms, initial, settings);
   let hasEnded = false;
   bounded(() => {
@@ -135,12 +161,7 @@ export function calibrate(
       ? withFiles.some(({ files }) => files.hasSynced)
       : overrides.files === 'power';
   const files = initial.files && { ...initial.files, losesPower };
-  const conventions = {
-    ...initial,
-    timerMeaning: timing.meaningOf,
-    usPerMs: timing.usPerMs,
-    files,
-  };
+  const conventions = { usPerMs: timing.usPerMs, executes: initial.executes, files };
   const hasLog = files?.showsLog !== false;
   const methods = servers[0]?.methods ?? [];
   const initialMembers =
@@ -205,7 +226,10 @@ export function calibrate(
     readsVotes,
     readsAcknowledgements,
     findsWrites: entryNote !== null,
-    ownStore: store,
+    vocabulary: { forms: vocabulary.forms, replies: vocabulary.replies },
+    entries: { path: entries.path, isText: entries.isText },
+    timers: [...run.timers.values()],
+    search: store?.search,
     reports: {
       indices: servers.some(({ follower }) => follower.reportsIndices),
       states: servers.some(({ follower }) => follower.reportsStates),
@@ -425,7 +449,6 @@ const [LEAST_ELECTION_US, MOST_ELECTION_US] = [140_000, 400_000];
 const LEAST_DEADLINE_US = 100_000;
 
 interface Timing {
-  readonly meaningOf: (timer: Timer) => TimerMeaning | null;
   readonly usPerMs: number;
   readonly callTimeoutMs: number;
   readonly longestElectionMs: number;
@@ -435,8 +458,10 @@ interface Timing {
 }
 
 /** A timer is recognised by the text of its callback and, since callbacks are shared, its delay. */
-function learnTimers(run: LearningRun, override: Overrides['timer']): Timing {
-  const samples = [...run.timers.values()];
+function timerMeanings(
+  samples: readonly TimerSample[],
+  override: Overrides['timer'],
+): (timer: Pick<Timer, 'site' | 'ms'>) => TimerMeaning | null {
   const sites = new Map<string, (ms: number) => TimerMeaning | null>();
   for (const site of new Set(samples.map((each) => each.site))) {
     sites.set(
@@ -444,10 +469,15 @@ function learnTimers(run: LearningRun, override: Overrides['timer']): Timing {
       meaningsAt(samples.filter((each) => each.site === site && each.kind !== 'call')),
     );
   }
-  const meaningOf = ({ site, ms }: Pick<Timer, 'site' | 'ms'>): TimerMeaning | null => {
+  return ({ site, ms }) => {
     const given = override?.(ms);
     return given === undefined ? (sites.get(site)?.(ms) ?? null) : given;
   };
+}
+
+function learnTimers(run: LearningRun, override: Overrides['timer']): Timing {
+  const samples = [...run.timers.values()];
+  const meaningOf = timerMeanings(samples, override);
   const delays = (meaning: TimerMeaning): number[] =>
     samples.flatMap((each) => (each.kind !== 'call' && meaningOf(each) === meaning ? each.ms : []));
   const [elections, heartbeats, ticks] = [delays('election'), delays('heartbeat'), delays('tick')];
@@ -467,7 +497,6 @@ function learnTimers(run: LearningRun, override: Overrides['timer']): Timing {
   const pace =
     usPerMs > 1_000 ? `${usPerMs / 1_000} times slower` : `${1_000 / usPerMs} times faster`;
   return {
-    meaningOf,
     usPerMs,
     callTimeoutMs,
     longestElectionMs: Math.max(0, ...timeouts),

@@ -52,7 +52,7 @@ function textOf(command: Command): string {
 export function learnWrites(
   run: LearningRun,
   format: EntryFormat,
-): OwnStore & { readonly note: string | null } {
+): OwnStore & { readonly note: string | null; readonly search: string | null } {
   const { written, writes, conventions } = run;
   const { service } = conventions;
   const fields = [...new Set(['command', ...written.flatMap((entry) => Object.keys(entry))])];
@@ -75,7 +75,8 @@ export function learnWrites(
     format.path = [field];
     return {
       note: `a write is found in the log by its ${name}`,
-      isLoggedAs: (call, command) => search(service, call, textOf(command)) ?? true,
+      search: name,
+      ...storeWith(service, name),
     };
   }
   // A field with a number or a flag may be the server's own bookkeeping, which the others lack.
@@ -86,5 +87,11 @@ export function learnWrites(
     return new Set(values.map(textOf)).size >= Math.max(2, writes.length);
   };
   format.path = [fields.find(varies) ?? 'command'];
-  return { note: null, isLoggedAs: () => true };
+  return { note: null, search: null, ...storeWith(service, null) };
+}
+
+/** Recognises entries by the `search` that {@link learnWrites} has chosen, if it has found one. */
+export function storeWith(service: Service, search: string | null): OwnStore {
+  const holds = search === null ? undefined : SEARCHES[search];
+  return { isLoggedAs: (call, command) => holds?.(service, call, textOf(command)) ?? true };
 }

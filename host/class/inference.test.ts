@@ -1,6 +1,6 @@
 /** What calibration concludes from learning runs that are made up, so that each differs in one respect. */
 import { describe, expect, jest, test } from '@jest/globals';
-import { calibrate, type Calibration, type Overrides } from './calibration.ts';
+import { calibrate, runTrial, type Calibration, type Overrides } from './calibration.ts';
 import {
   LearningRun,
   COMMANDS,
@@ -40,7 +40,10 @@ function learnFrom(records: Records, overrides: Overrides = {}): Calibration {
   ) {
     this.provoked.push(...provoked);
   });
-  return calibrate(null, overrides, { options: {}, sharesClock: false }, (run) => run());
+  return calibrate(
+    structuredClone(runTrial(null, overrides, { options: {}, sharesClock: false }, (run) => run())),
+    overrides,
+  );
 }
 
 type Details = Partial<Sample['sender'] & Pick<Sample, 'request' | 'isStale' | 'from' | 'to'>> & {
@@ -388,7 +391,7 @@ describe('a calibration', () => {
   });
 
   test('that was abandoned has neither started nor failed', () => {
-    const abandoned = calibrate(null, {}, { options: {}, sharesClock: false }, () => {});
+    const abandoned = runTrial(null, {}, { options: {}, sharesClock: false }, () => {});
     expect(abandoned).toMatchObject({ hasStarted: false, hasFailed: false, methods: [] });
   });
 
@@ -412,7 +415,7 @@ describe('a calibration', () => {
 
   test('looks for writes in place of commands if the class has its own store', () => {
     const { findsWrites, ownStore } = learnFrom({ ...complete(), executes: true });
-    expect([findsWrites, ownStore]).toMatchObject([false, { note: null }]);
+    expect([findsWrites, ownStore]).toEqual([false, { isLoggedAs: expect.any(Function) }]);
   });
 });
 

@@ -1,13 +1,22 @@
 /** Chooses the learning runs from which a class is learned, and keeps their results. */
 import type { OptionValues, Peer, PeerConfig } from '../../contract/index.ts';
 import type { Realms } from '../realm/realm.ts';
-import { calibrate, type Calibration, type Overrides } from './calibration.ts';
+import {
+  calibrate,
+  runTrial,
+  type Calibration,
+  type Findings,
+  type Overrides,
+} from './calibration.ts';
 
 /** What was learned about a class with its default options, and how to get that for one run. */
 export interface Learned {
   readonly calibration: Calibration;
   readonly calibrationFor: (config: PeerConfig) => Calibration;
 }
+
+/** The findings of a class's trial runs, by their settings. */
+export type TrialCache = Map<string, Findings>;
 
 /** The most sets of option values whose calibrations are kept. */
 const MAX_CALIBRATIONS = 256;
@@ -20,13 +29,16 @@ export function learn(
   realms: Realms,
   options: Overrides & Pick<Peer, 'options'>,
   bounded: (run: () => void) => void,
+  trials: TrialCache = new Map(),
 ): Learned {
   const known = new Map<string, Calibration>();
   const calibrationOf = (values: OptionValues, sharesClock: boolean): Calibration => {
     const key = JSON.stringify([values, sharesClock]);
     if (!known.has(key)) {
-      if (known.size >= MAX_CALIBRATIONS) known.clear();
-      known.set(key, calibrate(realms, options, { options: values, sharesClock }, bounded));
+      if (known.size >= MAX_CALIBRATIONS) for (const cache of [known, trials]) cache.clear();
+      if (!trials.has(key))
+        trials.set(key, runTrial(realms, options, { options: values, sharesClock }, bounded));
+      known.set(key, calibrate(trials.get(key)!, options));
     }
     return known.get(key)!;
   };

@@ -5,7 +5,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
-import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { getEnvironmentData } from 'node:worker_threads';
+import { shareWithWorkers } from '../../lib/inheritance.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { cacheDirectory, findCached, storeCached } from '../toolchain/cache.ts';
 import { compilationKey, compile, type Compilation } from '../toolchain/compile.ts';
@@ -71,7 +72,7 @@ export interface Build {
 export function buildAdapter(request: BuildRequest): Build {
   const key = `raft-sim etcd ${JSON.stringify(request)}`;
   const build = (getEnvironmentData(key) as Build | undefined) ?? buildNow(request);
-  setEnvironmentData(key, build);
+  shareWithWorkers(key, build);
   return build;
 }
 

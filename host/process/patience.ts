@@ -2,7 +2,8 @@
  * How long to wait for a program's answer. A failing run is repeated several times, in several
  * threads, before it is reported, so only the first timeout of a program takes its full time.
  */
-import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { getEnvironmentData } from 'node:worker_threads';
+import { shareWithWorkers } from '../../lib/inheritance.ts';
 import { programPatienceMs } from '../../lib/program-waits.ts';
 
 /** Starting an interpreter can be slow on a loaded machine. */
@@ -28,7 +29,7 @@ export class Patience {
     const key = `raft-sim patience ${program}`;
     // A peer that a thread creates again may run a corrected program.
     if (ownKeys.has(key) || getEnvironmentData(key) === undefined) {
-      setEnvironmentData(key, new Uint8Array(new SharedArrayBuffer(2)));
+      shareWithWorkers(key, new Uint8Array(new SharedArrayBuffer(2)));
       ownKeys.add(key);
     }
     this.#shared = getEnvironmentData(key) as Uint8Array;
