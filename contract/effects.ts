@@ -226,7 +226,12 @@ export type Effect<M extends PeerMessage = PeerMessage> =
    * A line of the peer's own log output, shown with this event in traces and debuggers. It has no
    * influence on the run or its hash. See `PeerConfig.diagnostics`.
    */
-  | { readonly type: 'log'; readonly text: string };
+  | {
+      readonly type: 'log';
+      readonly text: string;
+      /** @internal This ends an application's attempt to take a snapshot, with its error or with null. */
+      readonly snapshotError?: string | null;
+    };
 
 /** The result of `Peer.init` or `Peer.step`: the next state, and the effects to carry out. */
 export interface StepResult<S, M extends PeerMessage = PeerMessage> {

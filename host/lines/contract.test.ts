@@ -89,7 +89,8 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'callReturned.isDeferred': null,
       'callReturned.isPending': null,
       'callReturned.isWrite': null,
-      'readReady.isPending': null,
+      'log.snapshotError': null,
+  'readReady.isPending': null,
       // Only a hosted class runs its own store.
       'callReturned.call': null,
       'callReturned.output': null,

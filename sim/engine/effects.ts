@@ -141,6 +141,8 @@ export class Effects<S, M extends PeerMessage> {
           break;
         case 'log':
           if (typeof effect.text !== 'string') checkEffect(effect, i);
+          if (effect.snapshotError !== undefined)
+            this.world.ledger.recordSnapshotAttempt(effect.snapshotError);
           hasLog = true;
           break;
         case 'callReturned':
