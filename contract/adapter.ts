@@ -85,6 +85,8 @@ export interface AdapterTraits {
    * then only a copy of its memory.
    */
   readonly files?: FileTraits | undefined;
+  /** The faults of its disk that a class has asked for. */
+  readonly diskFaults?: { readonly errors: boolean; readonly damage: boolean } | undefined;
   /** The defects of a library that every campaign only counts, because its subject is an application. */
   readonly countedDefects?: readonly string[] | undefined;
   /** Set if a transfer is a call too, which ends with `callReturned` under the id `transfer to n2`. */
