@@ -223,6 +223,11 @@ export interface Peer<
    */
   readonly clockLease?: boolean | undefined;
   /**
+   * Promises that followers serve reads. Once the cluster has recovered, every running voter must then
+   * answer one. Default: false, and a follower may refuse them.
+   */
+  readonly followerReads?: boolean | undefined;
+  /**
    * The fewest voters that the peer supports; at least 1. Generated runs start with no fewer, unless the
    * cluster is smaller, and the peer may refuse a change that would leave fewer. Default: 1.
    */

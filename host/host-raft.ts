@@ -163,6 +163,7 @@ const OPTION_NAMES: OptionNames<HostOptions> = {
   design: true,
   commitQuorum: true,
   clockLease: true,
+  followerReads: true,
   minVoters: true,
   rules: true,
 };

@@ -90,7 +90,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'callReturned.isPending': null,
       'callReturned.isWrite': null,
       'log.snapshotError': null,
-  'readReady.isPending': null,
+      'readReady.isPending': null,
       // Only a hosted class runs its own store.
       'callReturned.call': null,
       'callReturned.output': null,

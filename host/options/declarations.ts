@@ -5,6 +5,7 @@ export const DESIGN_MEMBERS = [
   'design',
   'commitQuorum',
   'clockLease',
+  'followerReads',
   'minVoters',
   'rules',
 ] as const;

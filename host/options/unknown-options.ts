@@ -22,6 +22,7 @@ export const LINE_OPTION_NAMES: OptionNames<LineOptions> = {
   inputs: true,
   kind: true,
   kinds: true,
+  followerReads: true,
   minVoters: true,
   needs: true,
   options: true,
