@@ -1,4 +1,5 @@
 /** Effects: the actions that a peer asks the simulator to perform. */
+import type { DiskIncident, Exit } from './disk-faults.ts';
 import type { FileWrite } from './files.ts';
 import type { RequestId, WriteToken } from './inputs.ts';
 import type { LogEntry, PeerId, Snapshot } from './log.ts';
@@ -221,7 +222,11 @@ export type Effect<M extends PeerMessage = PeerMessage> =
    * Shuts the server down after this step. Its pending writes become durable, and messages that
    * wait for them are lost. It may be started again. Requires the design `stops-when-removed`.
    */
-  | { readonly type: 'stop' }
+  | {
+      readonly type: 'stop';
+      /** @internal */
+      readonly exit?: Exit;
+    }
   /**
    * A line of the peer's own log output, shown with this event in traces and debuggers. It has no
    * influence on the run or its hash. See `PeerConfig.diagnostics`.
@@ -231,6 +236,8 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly text: string;
       /** @internal This ends an application's attempt to take a snapshot, with its error or with null. */
       readonly snapshotError?: string | null;
+      /** @internal */
+      readonly incident?: DiskIncident;
     };
 
 /** The result of `Peer.init` or `Peer.step`: the next state, and the effects to carry out. */

@@ -14,6 +14,8 @@ export interface PowerLoss {
     readonly keptBytes?: number;
     /** Whether the rest of that write reads as zeros, if it is an append. */
     readonly zeros?: boolean;
+    /** Ranges of bytes that keep their synced contents, although later writes may survive. */
+    readonly stale?: readonly (readonly [start: number, end: number])[];
   }[];
 }
 
@@ -50,6 +52,10 @@ export interface FileCall {
   readonly text: string;
   /** What the crash did to it, such as `lost`. Absent if it survived. */
   readonly fate?: string;
+  /** The host's description of the call, as in {@link FileWrite.call}. */
+  readonly call?: unknown;
+  /** Why Node did less than the call seems to ask for, as a clause. */
+  readonly surprise?: string | undefined;
   /** The higher, the more likely its fate explains a failure. 0 if it cannot. */
   readonly harm: number;
   /** Its stack, innermost first, then those of the calls that it has followed. Empty unless recorded. */

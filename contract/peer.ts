@@ -9,6 +9,7 @@
  * of delays, and the simulator draws the delay. The simulator uses peers only through this
  * interface, so any peer that implements it can be fuzzed, replayed and shrunk.
  */
+import type { DiskFault } from './disk-faults.ts';
 import type { ProbeChannel } from '../lib/probes.ts';
 import type { AdapterTraits } from './adapter.ts';
 import type { DesignChoice } from './design.ts';
@@ -53,6 +54,8 @@ export interface Durable {
   readonly blobs?: Readonly<Record<string, unknown>>;
   /** @internal The files of a hosted class. Absent until it changes any. */
   readonly files?: StoredFiles;
+  /** @internal For a hosted class, the number of this start, and the fault of its disk if it has one. */
+  readonly process?: { readonly incarnation: number; readonly fault: DiskFault | null };
 }
 
 /** Where a peer may keep its term, vote and log (see `Peer.storage`). */

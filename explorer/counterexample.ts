@@ -124,6 +124,8 @@ function isEventOf(
       return name === 'timer' && node === decision.node && what === decision.timer;
     case 'persist':
       return name === 'persisted' && node === decision.node;
+    case 'fail-disk':
+      return name === 'note' && node === decision.node;
     case 'fail-write':
       return name === 'refused' && node === decision.node;
     case 'apply':

@@ -7,7 +7,8 @@ import { existsSync } from 'node:fs';
 import { createRequire, isBuiltin, SourceMap, type SourceMapPayload } from 'node:module';
 import { basename, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
+import { getEnvironmentData, isMainThread } from 'node:worker_threads';
+import { shareWithWorkers } from '../lib/inheritance.ts';
 import type * as esbuild from 'esbuild';
 import type { BuildOptions, Message } from 'esbuild';
 import { requireCompiler } from '../lib/compiler.ts';
@@ -160,7 +161,7 @@ function inherited(key: string): Bundle | undefined {
 }
 
 function passOn(key: string, bundle: Bundle): Bundle {
-  if (isMainThread) setEnvironmentData(key, bundle);
+  if (isMainThread) shareWithWorkers(key, bundle);
   return bundle;
 }
 

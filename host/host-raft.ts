@@ -6,7 +6,8 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
-import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
+import { getEnvironmentData, isMainThread } from 'node:worker_threads';
+import { shareWithWorkers } from '../lib/inheritance.ts';
 import type {
   Claims,
   MessageMeaning,
@@ -32,6 +33,7 @@ import type { Unchecked } from './realm/runtime.ts';
 import { unobserved } from '../sim/peer/printing.ts';
 import type { DesignDeclarations } from './options/declarations.ts';
 import { warnOfOption, warnOfUnknownOptions, type OptionNames } from './options/unknown-options.ts';
+import { sharedTrials } from './shared-trials.ts';
 
 export type { HostedMessage };
 
@@ -69,6 +71,16 @@ export interface HostOptions extends DesignDeclarations {
    * synced. `auto` is `power` if the class syncs in a run without faults, and otherwise `kill`.
    */
   readonly files?: 'auto' | 'kill' | 'power';
+  /**
+   * Lets calls of `node:fs`, `storage` and `syncStorage` fail with EIO or ENOSPC, also during a start.
+   * The server may then stop, but must never continue with less than it has promised. Default: false.
+   */
+  readonly diskErrors?: boolean;
+  /**
+   * Lets a start find a flipped bit in synced data, and a power loss leave holes in unsynced appends.
+   * Only after the former may the server refuse to start. It needs `files`. Default: false.
+   */
+  readonly diskDamage?: boolean;
   /**
    * Substitutes for modules that a realm lacks, such as `net`, by module name. Each is a file or
    * package resolved from the entry, or false for an empty module.
@@ -153,6 +165,8 @@ const OPTION_NAMES: OptionNames<HostOptions> = {
   service: true,
   options: true,
   files: true,
+  diskErrors: true,
+  diskDamage: true,
   stubs: true,
   engine: true,
   isolate: true,
@@ -194,6 +208,16 @@ function entryOf(options: HostOptions): string {
     );
     check.that('engine', engine, engine === 'node', "'node', which the option `files` needs");
   }
+  for (const name of ['diskErrors', 'diskDamage'] as const) {
+    check.that(name, options[name], typeof (options[name] ?? false) === 'boolean', 'true or false');
+  }
+  if (options.diskDamage === true)
+    check.that(
+      'files',
+      files,
+      files !== undefined,
+      "'auto', 'kill' or 'power', which `diskDamage` needs",
+    );
   for (const name of ['kind', 'claims', 'timer', 'content'] as const) {
     if (options[name] !== undefined) check.function(name, options[name]);
   }
@@ -225,12 +249,13 @@ function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const key = `raft-sim isolates ${entryOf(options)} as ${options.name ?? ''}`;
   const isIsolated =
     options.isolate === true || (!isMainThread && getEnvironmentData(key) === true);
-  if (isMainThread) setEnvironmentData(key, isIsolated);
+  if (isMainThread) shareWithWorkers(key, isIsolated);
   const realms = nodeRealms(scripts, !isIsolated, {
     missing: missing.hook,
     count: countedGuest(entryOf(options), scripts),
   });
-  const learned = learn(realms, options, withTimeout);
+  const trials = sharedTrials(scripts.guest.text, options, isIsolated);
+  const learned = learn(realms, options, withTimeout, trials);
   const hasChanged = realms.findChange() !== null;
   missing.requireNone();
   if (hasChanged) return hostInNode(scripts, { ...options, isolate: true });

@@ -65,6 +65,8 @@ export interface Calibration {
   readonly reports: { readonly indices: boolean; readonly states: boolean };
   /** Whether the run ended with an error, or without a leader, and not by a timeout. */
   readonly hasFailed: boolean;
+  /** The path whose absence has ended the run, if any. */
+  readonly missingPath: string | undefined;
   /** Whether the adapter has returned a guest. */
   readonly hasStarted: boolean;
   readonly showsCommit: boolean;
@@ -235,6 +237,7 @@ export function runTrial(
       states: servers.some(({ follower }) => follower.reportsStates),
     },
     hasStarted: servers.some(({ shown }) => shown !== null),
+    missingPath: run.missingPath,
     hasFailed: hasEnded && problem !== null,
     showsCommit: shows('commitIndex'),
     showsVote: shows('votedFor'),

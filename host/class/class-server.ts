@@ -1,5 +1,6 @@
 /** A server whose adapter uses typed storage, so that the simulator can read its log and its disk. */
 import { hasBehaviour } from '../../contract/behaviours.ts';
+import type { DiskFault, Exit } from '../../contract/disk-faults.ts';
 import {
   NONE,
   type AnyInput,
@@ -30,6 +31,8 @@ import type { TimerKind } from '../realm/event-loop.ts';
 import { withoutProbes } from '../realm/instrument.ts';
 import type { GuestInput, Port, RequestMethod, Returned, TypedPort } from '../realm/realm.ts';
 import type { ClassShown, Json } from '../realm/runtime.ts';
+import { Device } from './device.ts';
+import { FailingStorage } from './failing-storage.ts';
 import { isObject, serverNamed, valueAt } from './fields.ts';
 import { FreshRandomness } from './fresh-randomness.ts';
 import type { ClassMessage, Outgoing, Vocabulary } from './messages.ts';
@@ -51,7 +54,9 @@ export interface Conventions {
   /** Whether the guest has `execute`. If that is not known yet, it is set when the guest has started. */
   executes: boolean;
   /** Present if the class has files. `showsLog` is set when the guest first shows its state. */
-  readonly files?: { readonly losesPower: boolean; showsLog?: boolean } | undefined;
+  readonly files?:
+    | { readonly losesPower: boolean; readonly isDamaged?: boolean; showsLog?: boolean }
+    | undefined;
 }
 
 const numbered = (name: string, count: number): string[] =>
@@ -69,6 +74,10 @@ const TIMER_NAMES: Readonly<Record<TimerMeaning | 'other' | 'call', readonly str
 
 /** After this many timers without delay in a row, the next takes Node's millisecond. */
 const MAX_FLUSHES = 16;
+/** The id of the timer that runs the `setImmediate` callbacks. Those of the class count from 1. */
+const IMMEDIATES = -1;
+/** A start takes no messages, unless it waits for more turns of the event loop than this. */
+const MAX_STARTING_TURNS = 1_000;
 /** More messages than this from a server to itself in one step count as an endless loop. */
 const MAX_LOOPBACKS = 10_000;
 /** The senders of the last of them are recorded, because they are the ones that repeat. */
@@ -121,6 +130,15 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   private loop: { body?: unknown; stack?: Error } | null = null;
   private hasRun = false;
   private flushes = 0;
+  protected isStarting = true;
+  readonly overlapsCalls: boolean;
+  /** The last write of the step that has set the pending immediates. Null until the next step. */
+  private immediatesAfter: WriteToken | null = null;
+  readonly device = new Device((effect) => this.emit(effect));
+  /** The effects of the last step, once the process has ended because of its disk. */
+  private lastEffects: Effect<ClassMessage>[] | null = null;
+  /** Copies a message or a stored value of the class. */
+  readonly copyOut: typeof copyOut;
 
   constructor(
     config: PeerConfig,
@@ -131,12 +149,15 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     super(config, conventions.usPerMs);
     this.peers = config.peers;
     this.conventions = conventions;
+    this.overlapsCalls = hasBehaviour(config, 'overlappingCalls');
+    this.copyOut = hasBehaviour(config, 'boxedBytes') ? copyOut : copyJson;
     this.storage = new Storage(durable, conventions.entries, this);
     const machine = new StateMachine(this.storage.log, this);
     this.machine = machine;
     this.follower = new StoreFollower(this.storage.log, this);
     this.typedPort = {
       disk: this.storage,
+      failures: new FailingStorage(this.storage, this.device),
       snapshot: () => machine.snapshot() as unknown as Json,
       restore: (state) => machine.restore(copyOut(state ?? null)),
       applied: (index, state) => this.follower.applied(index, state),
@@ -152,8 +173,72 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     if (design.includes('pre-candidates')) this.preCandidate = false;
   }
 
+  override start(...args: Parameters<HostedServer<ClassMessage>['start']>): Effect<ClassMessage>[] {
+    this.device.fault = args[0].process?.fault ?? null;
+    return this.unlessExited(() => super.start(...args));
+  }
+
+  override step(
+    config: PeerConfig,
+    input: AnyInput<ClassMessage> & { readonly diskFault?: DiskFault },
+  ): Effect<ClassMessage>[] {
+    if (input.diskFault === undefined) return super.step(config, input);
+    this.device.fault = input.diskFault;
+    return this.unlessExited(() => super.step(config, input));
+  }
+
+  private unlessExited(step: () => Effect<ClassMessage>[]): Effect<ClassMessage>[] {
+    try {
+      return step();
+    } catch (error) {
+      if (this.lastEffects === null) throw error;
+      return this.lastEffects;
+    }
+  }
+
+  /** A process may end once its disk has failed. Nothing that its code does afterwards counts. */
+  override fail(error: Parameters<Port['fail']>[0], endsProcess = false): void {
+    const exits = endsProcess && this.error === null && this.device.hasFailed;
+    super.fail(error);
+    if (!exits) return;
+    const site = { stack: this.error!, follows: undefined };
+    this.device.record(`the process ends with ${error.name}: ${error.message}`, {
+      kind: 'stopped',
+      call: { site },
+    });
+    const lines = this.effects.filter((effect) => effect?.type === 'log');
+    this.lastEffects = [...lines, { type: 'stop', exit: this.leave() }];
+  }
+
+  protected leave(): Exit {
+    return {};
+  }
+
+  protected get lastToken(): WriteToken {
+    return this.storage.token;
+  }
+
+  /** Node polls for messages and finished I/O before it runs immediates, so they get an event of their own. */
+  protected override postponesImmediates(turn: number): boolean {
+    if (!this.overlapsCalls || (this.isStarting && turn < MAX_STARTING_TURNS)) return false;
+    if (!this.timers.byId.has(IMMEDIATES)) {
+      this.unnamed.push(this.addTimer(IMMEDIATES, 1, 'timeout', ''));
+      this.immediatesAfter = null;
+    }
+    return true;
+  }
+
+  private runImmediates(): void {
+    if (!this.timers.byId.has(IMMEDIATES)) return;
+    removeTimer(this.timers, IMMEDIATES);
+    this.run({ kind: 'immediates' });
+  }
+
   protected handle(input: AnyInput<ClassMessage>): void {
     this.randomness.begin(input.type !== 'message');
+    // I/O that begins while immediates are pending ends in a later turn than they do.
+    this.immediatesAfter ??= this.lastToken;
+    if (input.type === 'persisted' && input.token > this.immediatesAfter) this.runImmediates();
     if (input.type === 'applied') this.serviceIndex = input.index;
     this.followService();
     if (input.type === 'timer') return this.timeOut(input.timer);
@@ -222,6 +307,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const timer = expire(timers, name);
     if (timer === null) return;
     if (name === FLUSH) this.flushes++;
+    this.runImmediates();
     const due = [timer];
     for (const other of timers.byId.values()) {
       if (other.order < timer.order && other.ms <= timer.ms) due.push(other);
@@ -235,6 +321,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   }
 
   protected afterStep(): void {
+    this.isStarting = false;
     if (!this.hasRun) return this.arm();
     for (let count = 0; this.loopbacks.length > 0; count++) {
       if (count === MAX_LOOPBACKS) throw this.loopError();
@@ -268,9 +355,9 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.arm();
   }
 
-  /** A class that queues its writes may act on entries before it passes them to the storage. */
+  /** A class that queues or retries its writes may act on entries before it passes them to the storage. */
   protected get mayLag(): boolean {
-    return this.storage.durableToken < this.storage.token;
+    return this.storage.durableToken < this.storage.token || this.device.hasFailed;
   }
 
   get hidesLog(): boolean {
@@ -306,6 +393,8 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const isInLog = machine.flush(mayLag);
     machine.followSnapshot();
     const { commitIndex = machine.handed } = this.shown ?? {};
+    if (this.device.hasFailed)
+      this.commitIndex = Math.max(this.commitIndex, Math.min(commitIndex, machine.handed));
     if (!isInLog || (mayLag && commitIndex > storage.lastIndex)) return false;
     this.commitIndex = Math.max(commitIndex, storage.log.snapshotIndex);
     machine.skipUpTo(this.commitIndex);
@@ -404,7 +493,12 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
       for (const timer of this.unnamed) {
         if (timers.byId.get(timer.id) !== timer) continue;
         const isPrompt = timer.ms === 1 && timer.kind === 'timeout' && this.flushes < MAX_FLUSHES;
-        const meaning = timer.kind === 'call' ? 'call' : conventions.timerMeaning(timer);
+        const meaning =
+          timer.kind === 'call'
+            ? 'call'
+            : timer.id === IMMEDIATES
+              ? null
+              : conventions.timerMeaning(timer);
         nameTimer(timers, timer, TIMER_NAMES[meaning ?? (isPrompt ? 'flush' : 'other')]);
       }
       this.unnamed = [];
@@ -450,7 +544,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const { id, peers } = this.config;
     const to = serverNamed(name, peers, 'the receiver of a message');
     if (to === NONE) throw new TypeError(`the receiver of a message is ${describeValue(name)}`);
-    const body = copyOut(given ?? null);
+    const body = this.copyOut(given ?? null);
     if (to === id) {
       if (this.loop !== null && request === null) this.loop = { body, stack: captureStack() };
       this.loopbacks.push(toInput(id, { type: 'Other', body, call, claims: null }));

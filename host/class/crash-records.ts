@@ -1,4 +1,5 @@
 /** Reads from a journal what each crash did to the calls before it, for reports. */
+import type { Surprise } from '../../contract/disk-faults.ts';
 import type { FileCall, SourceLocation } from '../../contract/index.ts';
 import { plural } from '../../record/format/format.ts';
 import type { Damage } from '../files/volume.ts';
@@ -9,13 +10,24 @@ import { guestLinesIn } from './server.ts';
 const MAX_FOLLOWED = 16;
 
 /** The calls that change no file. An interrupted one explains nothing. */
-const READS = /^(?:close|read|\w?stat|access|scandir|f\w*sync)$/;
+const READS = /^(?:close|read|\w?stat|access|scandir|realpath|f\w*sync)$/;
+
+export const SURPRISES: Readonly<Record<Surprise, string>> = {
+  'flush-ignored':
+    "Node ignores `flush` for a file handle, and in a synchronous call with a string and `encoding: 'utf8'`",
+  'position-ignored':
+    "Node ignores a position that is a bigint here, and uses the descriptor's own",
+  'buffer-changed': 'its buffer was changed before the write had ended',
+  'sync-overtaken': 'it does not cover the writes that ended after it began',
+};
 
 /** For example `write 40 bytes to /data/wal`. The first word is a verb. */
 export function describeChange(change: Done): string {
   const { op, path } = change;
   if (op === 'write') return `write ${plural(change.bytes.length, 'byte')} to ${path}`;
   if (op === 'truncate') return `truncate ${path} to ${plural(change.size, 'byte')}`;
+  if (op === 'discard') return `discard the unsynced writes to ${path}`;
+  if (op === 'attributes') return `set attributes of ${path}`;
   return op === 'rename' ? `rename ${path} to ${change.to}` : `${op} ${path}`;
 }
 
@@ -37,11 +49,13 @@ export function recordCrash(
       const stacks = (): SourceLocation[][] => stacksOf(calls.get(change)?.site);
       const lost = fates.get(change);
       const text = describeChange(change);
-      if (lost === undefined) return { text, harm: 0, stacks };
+      const call = calls.get(change);
+      const surprise = call?.outcome.surprise && SURPRISES[call.outcome.surprise];
+      if (lost === undefined) return { text, harm: 0, stacks, call, surprise };
       // A file that was never synced loses its name too, and a lost rename hides what followed it.
       const harm =
         'inode' in change ? (change.op === 'write' || change.op === 'truncate' ? 3 : 2) : 4;
-      return { text, fate: describeFate(lost), harm, stacks };
+      return { text, fate: describeFate(lost), harm, stacks, call, surprise };
     });
   if (interrupted === undefined || recent.some((each) => calls.get(each) === interrupted))
     return record;
@@ -49,11 +63,19 @@ export function recordCrash(
   const harm = READS.test(op) ? 0 : 1;
   return [
     ...record,
-    { text: `${op} ${path}`, fate: 'interrupted', harm, stacks: () => stacksOf(site) },
+    {
+      text: `${op} ${path}`,
+      fate: 'interrupted',
+      harm,
+      stacks: () => stacksOf(site),
+      call: interrupted,
+    },
   ];
 }
 
-function describeFate({ keptBytes, zeros }: Damage): string {
+function describeFate({ keptBytes, zeros, isOvertaken }: Damage): string {
+  if (isOvertaken)
+    return `${keptBytes > 0 ? 'partly ' : ''}lost, while other sectors reached the disk`;
   if (keptBytes === 0 && !zeros) return 'lost';
   return `torn after ${plural(keptBytes, 'byte')}${zeros ? ', with zeros for the rest' : ''}`;
 }

@@ -7,6 +7,7 @@ import type {
   PeerConfig,
   PeerView,
 } from '../../contract/index.ts';
+import type { Exit } from '../../contract/disk-faults.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
 import type { Result } from '../files/syscalls.ts';
 import { EPOCH_MS, type TypedPort } from '../realm/realm.ts';
@@ -37,7 +38,6 @@ export class FileServer extends ClassServer {
   private previous: Durable | null;
   /** What it has applied until then. */
   private readonly early: Effect<never>[] = [];
-  private isStarting = true;
   private hasPeeked = false;
   /** It is hidden from the debuggers, which read every property of a server that they copy. */
   readonly #port: TypedPort = Object.defineProperty({ ...super.typed() }, 'disk', {
@@ -52,8 +52,23 @@ export class FileServer extends ClassServer {
   ) {
     super(config, EMPTY_DISK, conventions, design);
     this.previous = durable;
-    const journal = (durable.files as Journal) ?? new Journal(conventions.files!.losesPower);
+    const { losesPower, isDamaged } = conventions.files!;
+    const reordering = this.overlapsCalls ? (isDamaged ? 'all' : 'overwritten') : 'none';
+    const journal = (durable.files as Journal) ?? new Journal(losesPower ? reordering : null);
     this.files = new FileSystem(journal, this, this.isRead('origins'));
+    const fault = durable.process?.fault;
+    if (fault?.kind === 'damage') this.files.damage(fault.bit);
+  }
+
+  protected override get lastToken(): number {
+    return this.files.token;
+  }
+
+  /** The repair of a damaged disk also undoes what a refused start has done, such as moving a file aside. */
+  protected override leave(): Exit {
+    return this.isStarting && this.device.fault?.kind === 'damage'
+      ? {}
+      : { files: this.files.journal };
   }
 
   override get hidesLog(): boolean {
@@ -71,7 +86,6 @@ export class FileServer extends ClassServer {
 
   protected override afterStep(): void {
     if (this.isStarting) this.files.finishStart();
-    this.isStarting = false;
     super.afterStep();
     this.files.submit();
     this.hasPeeked = false;

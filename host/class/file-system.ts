@@ -3,17 +3,24 @@
  *
  * A synchronous call acts at once, and each of its changes is a blocking write that a crash may still
  * undo. An asynchronous call first waits for an empty write, and then acts and returns in one step.
+ * A sync still covers only what was written when it began.
  */
+import type { FailingCalls, Surprise } from '../../contract/disk-faults.ts';
+import { plural } from '../../record/format/format.ts';
 import type { Effect, WriteToken } from '../../contract/index.ts';
 import { OpenFiles } from '../files/open-files.ts';
-import type { Result, Syscall } from '../files/syscalls.ts';
+import { OPEN, type Result, type Syscall } from '../files/syscalls.ts';
 import type { FileCalls } from '../realm/realm.ts';
-import { describeChange } from './crash-records.ts';
-import type { Begun, Done, Journal, Site } from './journal.ts';
+import { describeChange, SURPRISES } from './crash-records.ts';
+import type { Device } from './device.ts';
+import { Outcome, type Begun, type Done, type Journal, type Site } from './journal.ts';
 import { captureStack } from './server.ts';
 
 /** The server that owns the files. */
 export interface Process {
+  readonly device: Device;
+  /** Whether a call in the background has a beginning and an end. In older runs, it is one instant. */
+  readonly overlapsCalls: boolean;
   emit(effect: Effect<never>): void;
   /** Returns a random integer from 0 to 2^32 - 1. */
   word(): number;
@@ -27,6 +34,8 @@ interface Waiting {
   readonly id: number;
   readonly call: Syscall;
   readonly begun: Begun;
+  /** The volume's clock when it began, if calls overlap. */
+  readonly began: number | undefined;
 }
 
 /** A class that makes more asynchronous calls than this as it starts is taken to have started. */
@@ -36,11 +45,33 @@ const MAX_FRAMES = 48;
 const DESTRUCTIVE: readonly Done['op'][] = ['truncate', 'rename', 'unlink'];
 const DIGIT = /\d/;
 
+/** The calls that need the device. The others are answered from memory. */
+const KINDS: Partial<Record<Syscall['op'], FailingCalls['kind']>> = {
+  write: 'write',
+  ftruncate: 'write',
+  fsync: 'sync',
+  fdatasync: 'sync',
+  read: 'read',
+  scandir: 'read',
+  open: 'name',
+  mkdir: 'name',
+  rename: 'name',
+  unlink: 'name',
+  rmdir: 'name',
+};
+
+function needsSpace(call: Syscall): boolean {
+  if (call.op === 'open') return (call.flags & OPEN.O_CREAT) !== 0;
+  return ['write', 'fsync', 'fdatasync', 'mkdir', 'rename'].includes(call.op);
+}
+
 export class FileSystem implements FileCalls {
   private readonly open: OpenFiles;
-  private journal: Journal;
+  journal: Journal;
+  /** The path of the last call, if that did not find it. */
+  missingPath: string | undefined;
   private readonly process: Process;
-  private token: WriteToken = 0;
+  token: WriteToken = 0;
   /** The asynchronous calls that have not acted yet. The first ones each have one of `tokens`. */
   private readonly waiting: Waiting[] = [];
   private readonly tokens: WriteToken[] = [];
@@ -68,6 +99,18 @@ export class FileSystem implements FileCalls {
     return this.waiting.length > 0;
   }
 
+  /** Flips a bit for as long as this process runs, if any may be damaged. */
+  damage(bit: number): void {
+    this.open.damaged = this.journal.damage(bit);
+    if (this.open.damaged === null) return;
+    const { path, at } = this.open.damaged;
+    this.process.device.record(`byte ${at} of ${path} has a flipped bit`, {
+      kind: 'damaged',
+      path,
+      at,
+    });
+  }
+
   site(): string | undefined {
     return this.sites?.push({ stack: captureStack(MAX_FRAMES), follows: this.resumed }).toString();
   }
@@ -77,7 +120,8 @@ export class FileSystem implements FileCalls {
   }
 
   begin(id: number, call: Syscall): void {
-    this.waiting.push({ id, call, begun: this.describe(call) });
+    const began = this.process.overlapsCalls ? this.open.volume.clock : undefined;
+    this.waiting.push({ id, call, begun: this.describe(call), began });
   }
 
   /** Ends a step. Only a sync waits for the device, so any other call is quick. */
@@ -104,7 +148,7 @@ export class FileSystem implements FileCalls {
     const finished: (readonly [Waiting, Result])[] = [];
     for (; this.tokens.length > 0 && this.tokens[0]! <= token; this.tokens.shift()) {
       const next = this.take();
-      finished.push([next, this.perform(next.call, next.begun, false)]);
+      finished.push([next, this.perform(next.call, next.begun, false, next.began)]);
     }
     // All have acted before the class goes on, so that none follows a write that is still pending.
     for (const [each, result] of finished) this.resume(each, result);
@@ -117,7 +161,7 @@ export class FileSystem implements FileCalls {
   finishStart(): void {
     for (let count = 0; this.isBusy && count < MAX_STARTING_CALLS; count++) {
       const next = this.take();
-      this.resume(next, this.perform(next.call, next.begun, true));
+      this.resume(next, this.perform(next.call, next.begun, true, next.began));
     }
   }
 
@@ -143,12 +187,52 @@ export class FileSystem implements FileCalls {
 
   private describe(call: Syscall): Begun {
     const path = 'path' in call ? call.path : this.open.pathOf(call.fd);
-    return { op: call.op, path, site: this.sites?.[Number(call.tag) - 1] };
+    return { op: call.op, path, site: this.sites?.[Number(call.tag) - 1], outcome: new Outcome() };
   }
 
-  private perform(call: Syscall, begun: Begun, blocks: boolean): Result {
-    const timeMs = this.process.dateMs(call.op.endsWith('stat'));
-    const { result, changes } = this.open.call(Object.assign(call, { timeMs }));
+  /** Lets a write take what its buffer holds at its end. Returns the surprise if that has changed. */
+  private rereadBuffer(call: Syscall): Surprise | undefined {
+    if (call.op !== 'write' || call.reread === undefined) return undefined;
+    const bytes = call.reread();
+    if (bytes === call.bytes) return undefined;
+    if (this.process.word() % 2 === 0) Object.assign(call, { bytes });
+    return 'buffer-changed';
+  }
+
+  private recordFailure(call: Begun, { code }: FailingCalls, change: Done | undefined): void {
+    const { op, path } = call;
+    const keptBytes = change?.op === 'write' ? change.bytes.length : 0;
+    const discards = change?.op === 'discard';
+    const rest = discards
+      ? ', and its data is discarded'
+      : keptBytes > 0
+        ? ` after ${plural(keptBytes, 'byte')}`
+        : '';
+    const facts = { kind: 'failed', op, path, code, keptBytes, discards, call } as const;
+    this.process.device.record(`${op} ${path} fails with ${code}${rest}`, facts);
+  }
+
+  private perform(call: Syscall, begun: Begun, blocks: boolean, began?: number): Result {
+    const { device } = this.process;
+    const { op, path, site, outcome } = begun;
+    const timeMs = this.process.dateMs(op.endsWith('stat'));
+    let surprise = (began === undefined ? undefined : this.rereadBuffer(call)) ?? call.surprise;
+    const failure = device.fault === null ? undefined : device.failure(KINDS[op], needsSpace(call));
+    const { result, changes } = this.open.call(Object.assign(call, { timeMs }), began, failure);
+    if (changes[0]?.op === 'sync' && 'fd' in call && this.open.isDirty(call.fd))
+      surprise = 'sync-overtaken';
+    outcome.set('errno' in result ? result.errno : undefined, surprise);
+    this.missingPath = outcome.errno === 'ENOENT' ? path : undefined;
+    if (failure && outcome.errno === failure.code)
+      this.recordFailure(begun, failure, changes[0] as Done);
+    if (surprise !== undefined && site !== undefined)
+      device.record(`${op} ${path}: ${SURPRISES[surprise]}`, {
+        kind: 'surprise',
+        op,
+        path,
+        code: surprise,
+        call: begun,
+      });
     for (const change of changes as readonly Done[]) {
       this.journal = this.journal.with(change, begun);
       this.process.emit({

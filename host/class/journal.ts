@@ -2,10 +2,12 @@
  * The history of a server's files. It is an immutable linked list, so that disks, checkpoints and
  * pending writes share it, and a system call adds to it in constant time.
  */
+import type { Surprise } from '../../contract/disk-faults.ts';
 import type { FileCall, ListedFile, PowerLoss, StoredFiles } from '../../contract/index.ts';
 import { another } from '../../sim/random/choose.ts';
-import { drawPowerLoss } from '../files/power-loss.ts';
-import type { Change, Syscall } from '../files/syscalls.ts';
+import { chooseDamage, type DamagedByte } from '../files/damage.ts';
+import { drawPowerLoss, type Reordering } from '../files/power-loss.ts';
+import type { Change, Errno, Syscall } from '../files/syscalls.ts';
 import { Volume } from '../files/volume.ts';
 import { recordCrash } from './crash-records.ts';
 
@@ -25,6 +27,27 @@ export interface Begun {
   readonly op: Syscall['op'];
   readonly path: string;
   readonly site: Site | undefined;
+  /** Its error and its surprise, if any. They are set when it ends. */
+  readonly outcome: Outcome;
+}
+
+/** How a call has ended. Its fields are private, because an effect may be frozen before that. */
+export class Outcome {
+  #errno: Errno | undefined;
+  #surprise: Surprise | undefined;
+
+  get errno(): Errno | undefined {
+    return this.#errno;
+  }
+
+  get surprise(): Surprise | undefined {
+    return this.#surprise;
+  }
+
+  set(errno: Errno | undefined, surprise: Surprise | undefined): void {
+    this.#errno = errno;
+    this.#surprise = surprise;
+  }
 }
 
 /** Where the class called a function of `fs`. Only recorded runs have sites. */
@@ -44,18 +67,19 @@ export class Journal implements StoredFiles {
   readonly #call: Begun | undefined;
   readonly #before: Journal | null;
   readonly #changes: number;
-  readonly #losesPower: boolean;
+  /** What a power loss reorders. Null if all crashes are kills. */
+  readonly #power: Reordering | null;
   /** The journal of this server that was listed last, and its volume. The whole list shares it. */
   readonly #listed: { journal?: Journal; volume?: Volume };
 
   /** Pass only the first argument for empty files. `call` is the call that has made the change. */
   constructor(
-    losesPower: boolean,
+    power: Reordering | null,
     before: Journal | null = null,
     item: Done | Crash | null = null,
     call?: Begun,
   ) {
-    this.#losesPower = losesPower;
+    this.#power = power;
     this.#before = before;
     this.#item = item;
     this.#call = call;
@@ -66,7 +90,7 @@ export class Journal implements StoredFiles {
   }
 
   with(item: Done | Crash, call?: Begun): Journal {
-    return new Journal(this.#losesPower, this, item, call);
+    return new Journal(this.#power, this, item, call);
   }
 
   /** Lists the changes and the crashes, oldest first. */
@@ -86,12 +110,21 @@ export class Journal implements StoredFiles {
     return volume;
   }
 
+  /** Returns the byte that holds the damaged `bit`, or null if no byte may be damaged. */
+  damage(bit: number): DamagedByte | null {
+    const changes = this.items().flatMap(({ item, call }): (Change | null)[] => {
+      if (item.op === 'crash') return item.loss ? [{ op: 'power', loss: item.loss }, null] : [null];
+      return call?.outcome.errno === undefined ? [item] : [item, null];
+    });
+    return chooseDamage(changes, bit);
+  }
+
   list(): ListedFile[] {
     return this.#shared().list();
   }
 
   isAtRisk(): boolean {
-    if (!this.#losesPower) return false;
+    if (this.#power === null) return false;
     const volume = this.#shared();
     return (
       volume.unsyncedNames.length > 0 || volume.files().some(([, file]) => file.unsynced.length > 0)
@@ -113,15 +146,17 @@ export class Journal implements StoredFiles {
 
   /** One crash in four is a kill, which leaves unsynced data for a later power loss. */
   drawLoss(word: number): PowerLoss | undefined {
-    if (!this.#losesPower || word % 4 === 0) return undefined;
-    const loss = drawPowerLoss(this.volume(), another(word));
+    if (this.#power === null || word % 4 === 0) return undefined;
+    const loss = drawPowerLoss(this.volume(), another(word), this.#power);
     return isHarmless(loss) ? undefined : loss;
   }
 
   typicalLosses(): PowerLoss[] {
-    if (!this.#losesPower) return [];
+    if (this.#power === null) return [];
     const volume = this.volume();
-    const losses = Array.from({ length: SAMPLES }, (_, word) => drawPowerLoss(volume, word));
+    const losses = Array.from({ length: SAMPLES }, (_, word) =>
+      drawPowerLoss(volume, word, this.#power!),
+    );
     const distinct = new Map(losses.map((each) => [shapeOf(each), each]));
     return [...distinct.values()].filter((each) => !isHarmless(each));
   }

@@ -22,8 +22,9 @@ export type TrialCache = Map<string, Findings>;
 const MAX_CALIBRATIONS = 256;
 
 /**
- * Options may change timeouts and formats, so each set of values has its own learning run. That run first
- * keeps the clock still between timers, as stored runs do. Only a class that fails so gets another.
+ * Options may change timeouts and formats, so each set of values has its own learning run, as has each
+ * version of stored runs. That run first keeps the clock still between timers, as stored runs do.
+ * Only a class that fails so gets another.
  */
 export function learn(
   realms: Realms,
@@ -32,24 +33,32 @@ export function learn(
   trials: TrialCache = new Map(),
 ): Learned {
   const known = new Map<string, Calibration>();
-  const calibrationOf = (values: OptionValues, sharesClock: boolean): Calibration => {
-    const key = JSON.stringify([values, sharesClock]);
+  const calibrationOf = (
+    values: OptionValues,
+    sharesClock: boolean,
+    checksVersion?: number,
+  ): Calibration => {
+    const key = JSON.stringify([values, sharesClock, checksVersion]);
     if (!known.has(key)) {
       if (known.size >= MAX_CALIBRATIONS) for (const cache of [known, trials]) cache.clear();
       if (!trials.has(key))
-        trials.set(key, runTrial(realms, options, { options: values, sharesClock }, bounded));
+        trials.set(
+          key,
+          runTrial(realms, options, { options: values, sharesClock, checksVersion }, bounded),
+        );
       known.set(key, calibrate(trials.get(key)!, options));
     }
     return known.get(key)!;
   };
-  const choose = (values: OptionValues, mayShareClock: boolean): Calibration => {
-    const still = calibrationOf(values, false);
-    const running = still.hasFailed && mayShareClock ? calibrationOf(values, true) : still;
+  const choose = (values: OptionValues, mayShareClock: boolean, version?: number): Calibration => {
+    const still = calibrationOf(values, false, version);
+    const running = still.hasFailed && mayShareClock ? calibrationOf(values, true, version) : still;
     return running.hasFailed ? still : running;
   };
   return {
     calibration: choose(defaultsOf(options), realms.images === undefined),
-    calibrationFor: (config) => choose(config.options ?? {}, config.sharedClock !== undefined),
+    calibrationFor: (config) =>
+      choose(config.options ?? {}, config.sharedClock !== undefined, config.checksVersion),
   };
 }
 

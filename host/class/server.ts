@@ -46,7 +46,7 @@ export abstract class HostedServer<M extends PeerMessage> {
   protected effects: Effect<M>[] = [];
   /** Where each timer was set, by its id, if the run is recorded. */
   private readonly origins = new Map<number, Error>();
-  private error: Error | null = null;
+  protected error: Error | null = null;
 
   /** The virtual microseconds for which a millisecond of the class lasts. */
   private readonly usPerMs: number;
@@ -64,7 +64,7 @@ export abstract class HostedServer<M extends PeerMessage> {
   protected abstract afterStep(): void;
 
   start(
-    { blobs = {} }: Durable,
+    { blobs = {}, process }: Durable,
     settings: Pick<Start, 'isTyped' | 'callTimeoutMs' | 'awaitsCalls'>,
   ): Effect<M>[] {
     const { id, peers, bootstrap, options = {}, sharedClock } = this.config;
@@ -82,6 +82,7 @@ export abstract class HostedServer<M extends PeerMessage> {
       options,
       awaitsCalls,
       startedMs,
+      incarnation: process?.incarnation,
       checksVersion: this.config.checksVersion,
     });
     return this.finish();
@@ -111,8 +112,13 @@ export abstract class HostedServer<M extends PeerMessage> {
       const hasImmediates = this.realm.ask(next);
       this.rethrow();
       this.afterTurn();
-      if (!hasImmediates) return;
+      if (!hasImmediates || this.postponesImmediates(turn)) return;
     }
+  }
+
+  /** Returns true if the pending `setImmediate` callbacks are left to a later step. */
+  protected postponesImmediates(_turn: number): boolean {
+    return false;
   }
 
   /** Must be called while the guest sets the timer. An interval keeps its first origin. */

@@ -47,7 +47,7 @@ export class Contents {
     }
   }
 
-  private truncate(size: number): void {
+  truncate(size: number): void {
     const last = Math.floor(size / SECTOR);
     if (last < this.sectors.length) {
       this.sectors.length = last + 1;

@@ -1,4 +1,6 @@
 /** The open files of one process. They turn system calls into results and changes, as Linux does. */
+import type { FailingCalls } from '../../contract/disk-faults.ts';
+import type { DamagedByte } from './damage.ts';
 import { OPEN } from './syscalls.ts';
 import type { Change, Errno, Result, Status, Syscall, Value } from './syscalls.ts';
 import type { Directory, Inode, Volume } from './volume.ts';
@@ -25,6 +27,10 @@ interface Place {
 const FIRST_FD = 3;
 const MAX_FILE_BYTES = 0x100_0000_0000;
 const ACCESS_MODE = 3;
+const UMASK = 0o022;
+
+const masked = (mode: number | undefined): { mode?: number } =>
+  mode === undefined ? {} : { mode: mode & 0o7777 & ~UMASK };
 
 class Failure {
   readonly errno: Errno;
@@ -48,9 +54,15 @@ function existing({ inode, endsInSlash }: Place): Inode {
 const asDirectory = (inode: Inode): Directory => (inode.isDirectory ? inode : fail('ENOTDIR'));
 
 function statusOf(inode: Inode): Status {
-  const { number, isDirectory, createdMs, modifiedMs } = inode;
+  const { number, isDirectory, mode, uid, gid, createdMs, modifiedMs } = inode;
   const size = inode.isDirectory ? 4096 : inode.current.size;
-  return { inode: number, isDirectory, size, createdMs, modifiedMs };
+  return { inode: number, isDirectory, size, mode, uid, gid, createdMs, modifiedMs };
+}
+
+function replaces(change: Change, { inode, at }: DamagedByte): boolean {
+  if (change.op === 'truncate') return change.inode === inode && change.size <= at;
+  if (change.op !== 'write' || change.inode !== inode) return false;
+  return change.at <= at && at < change.at + change.bytes.length;
 }
 
 export class OpenFiles {
@@ -58,6 +70,9 @@ export class OpenFiles {
   private readonly descriptors: (Descriptor | undefined)[] = [];
   private changes: Change[] = [];
   private running!: Syscall;
+  private began: { readonly began: number } | undefined;
+  /** The process reads this byte with a flipped bit, until it replaces the byte. */
+  damaged: DamagedByte | null = null;
 
   constructor(volume: Volume) {
     this.volume = volume;
@@ -65,12 +80,19 @@ export class OpenFiles {
 
   /**
    * Performs a call. Its changes are already applied to the volume, and belong at the end of its
-   * journal. Only a write with `O_SYNC` or `O_DSYNC` makes two: the write and a sync.
+   * journal. Only a write with `O_SYNC` or `O_DSYNC` makes two: the write and a sync. `began` is
+   * the volume's clock when a call in the background began. With `failure`, the device fails the call.
    */
-  call(call: Syscall): { readonly result: Result; readonly changes: readonly Change[] } {
+  call(
+    call: Syscall,
+    began?: number,
+    failure?: FailingCalls,
+  ): { readonly result: Result; readonly changes: readonly Change[] } {
     const changes = (this.changes = []);
     this.running = call;
+    this.began = began === undefined || began === this.volume.clock ? undefined : { began };
     try {
+      if (failure !== undefined) this.performFailing(call, failure);
       return { result: { value: this.perform(call) ?? null }, changes };
     } catch (error) {
       if (error instanceof Failure) return { result: { errno: error.errno }, changes };
@@ -83,10 +105,27 @@ export class OpenFiles {
     return this.descriptors[fd]?.path ?? `descriptor ${fd}`;
   }
 
+  /** Whether the file of a descriptor has changes that no sync has covered. */
+  isDirty(fd: number): boolean {
+    const inode = this.descriptors[fd]?.inode;
+    return inode?.isDirectory === false && inode.unsynced.length > 0;
+  }
+
+  private performFailing(call: Syscall, { code, keptPercent }: FailingCalls): never {
+    if (call.op === 'write') {
+      const kept = call.bytes.slice(0, Math.floor((call.bytes.length * keptPercent) / 100));
+      this.write(this.descriptor(call.fd), kept, call.position);
+    } else if ((call.op === 'fsync' || call.op === 'fdatasync') && keptPercent === 0) {
+      const { path, inode } = this.descriptor(call.fd);
+      if (this.isDirty(call.fd)) this.change({ op: 'discard', path, inode: inode.number });
+    }
+    return fail(code);
+  }
+
   private perform(call: Syscall): Value | void {
     switch (call.op) {
       case 'open':
-        return this.open(this.find(call.path), call.flags);
+        return this.open(this.find(call.path), call.flags, call.mode);
       case 'close':
         this.descriptor(call.fd);
         return (this.descriptors[call.fd] = undefined);
@@ -102,15 +141,35 @@ export class OpenFiles {
       }
       case 'fsync':
       case 'fdatasync':
-        return this.sync(this.descriptor(call.fd));
+        return this.sync(this.descriptor(call.fd), this.began);
+      case 'chmod':
+      case 'chown':
+      case 'utime':
+      case 'fchmod':
+      case 'fchown':
+      case 'futime': {
+        const file = 'fd' in call ? this.descriptor(call.fd) : this.find(call.path);
+        const inode = 'last' in file ? existing(file) : file.inode;
+        return this.change({
+          op: 'attributes',
+          path: file.path,
+          inode: inode.number,
+          set: { ...call.set },
+        });
+      }
+      case 'realpath': {
+        const place = this.find(call.path);
+        existing(place);
+        return place.path;
+      }
       case 'fstat':
         return statusOf(this.descriptor(call.fd).inode);
       case 'stat':
       case 'lstat':
         return statusOf(existing(this.find(call.path)));
       case 'access':
-        // Everything may be read and written, and no file may be executed.
-        return existing(this.find(call.path)).isDirectory || call.mode % 2 === 0
+        // The process is the superuser's, which may read and write everything.
+        return existing(this.find(call.path)).mode & 0o111 || call.mode % 2 === 0
           ? null
           : fail('EACCES');
       case 'scandir':
@@ -120,7 +179,12 @@ export class OpenFiles {
       case 'mkdir': {
         const { path, inode } = this.find(call.path);
         if (inode !== undefined) fail('EEXIST');
-        return this.change({ op: 'mkdir', path, inode: this.volume.nextInode });
+        return this.change({
+          op: 'mkdir',
+          path,
+          inode: this.volume.nextInode,
+          ...masked(call.mode),
+        });
       }
       case 'rmdir': {
         const place = this.find(call.path);
@@ -145,6 +209,7 @@ export class OpenFiles {
     if (tag !== undefined) Object.assign(change, { tag });
     this.volume.apply(change);
     this.changes.push(change);
+    if (this.damaged !== null && replaces(change, this.damaged)) this.damaged = null;
   }
 
   private descriptor(fd: number): Descriptor {
@@ -166,14 +231,14 @@ export class OpenFiles {
     return { path, inode, last: parts.at(-1) ?? '', endsInSlash: given.endsWith('/') };
   }
 
-  private open(place: Place, flags: number): number {
+  private open(place: Place, flags: number, mode?: number): number {
     const { path } = place;
     const creates = (flags & OPEN.O_CREAT) !== 0;
     const truncates = (flags & OPEN.O_TRUNC) !== 0;
     if (creates && place.endsInSlash && isEntry(place)) fail('EISDIR');
     if (creates && place.inode !== undefined && flags & OPEN.O_EXCL) fail('EEXIST');
     if (creates && place.inode === undefined) {
-      this.change({ op: 'create', path, inode: this.volume.nextInode });
+      this.change({ op: 'create', path, inode: this.volume.nextInode, ...masked(mode) });
       place = this.find(path);
     }
     const inode = existing(place);
@@ -193,9 +258,17 @@ export class OpenFiles {
   private read(open: Descriptor, length: number, position: number | null): string {
     if ((open.flags & ACCESS_MODE) === OPEN.O_WRONLY) fail('EBADF');
     if (open.inode.isDirectory) fail('EISDIR');
-    const bytes = open.inode.current.read(position ?? open.position, length);
+    const start = position ?? open.position;
+    const bytes = open.inode.current.read(start, length);
     if (position === null) open.position += bytes.length;
-    return bytes;
+    const { damaged } = this;
+    const at = damaged?.inode === open.inode.number ? damaged.at - start : -1;
+    if (at < 0 || at >= bytes.length) return bytes;
+    return (
+      bytes.slice(0, at) +
+      String.fromCharCode(bytes.charCodeAt(at) ^ damaged!.mask) +
+      bytes.slice(at + 1)
+    );
   }
 
   private write(open: Descriptor, bytes: string, position: number | null): number {
@@ -206,13 +279,13 @@ export class OpenFiles {
     const at = flags & OPEN.O_APPEND ? inode.current.size : (position ?? open.position);
     if (at + bytes.length > MAX_FILE_BYTES) fail('EFBIG');
     if (position === null) open.position = at + bytes.length;
-    this.change({ op: 'write', path, inode: inode.number, at, bytes });
+    this.change({ op: 'write', path, inode: inode.number, at, bytes, ...this.began });
     if (flags & OPEN.O_DSYNC) this.sync(open);
     return bytes.length;
   }
 
-  private sync({ path, inode }: Descriptor): void {
-    this.change({ op: 'sync', path, inode: inode.number });
+  private sync({ path, inode }: Descriptor, covering?: OpenFiles['began']): void {
+    this.change({ op: 'sync', path, inode: inode.number, ...covering });
   }
 
   private rename(from: Place, to: Place): void {

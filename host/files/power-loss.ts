@@ -1,19 +1,38 @@
 /** Draws the outcome of a power loss, applies it to a volume, and simplifies it for the shrinker. */
 import { another, below } from '../../sim/random/choose.ts';
 import type { FileLoss, PowerLoss } from './syscalls.ts';
-import type { Damage, Volume } from './volume.ts';
+import { SECTOR } from './contents.ts';
+import type { Damage, File, Volume } from './volume.ts';
+
+/**
+ * Which unsynced sectors of a file reach the disk in any order. With `overwritten`, the file grows only
+ * as far as its new data is complete. Stored runs may have `none`.
+ */
+export type Reordering = 'none' | 'overwritten' | 'all';
+
+type Range = readonly [start: number, end: number];
 
 /**
  * Draws an outcome from a 32-bit word, without changing the volume. Any prefix of the names and of
  * each file can survive, but the outcomes that most often break storage code are the most likely.
  */
-export function drawPowerLoss(volume: Volume, word: number): PowerLoss {
+export function drawPowerLoss(
+  volume: Volume,
+  word: number,
+  reordering: Reordering = 'none',
+): PowerLoss {
   const draw = (count: number): number => below((word = another(word)), count);
   const style = (['everything', 'data', 'tear', 'any'] as const)[draw(4)]!;
   const pending = volume.unsyncedNames.length;
   const names = style === 'everything' ? pending : style === 'any' ? draw(pending + 1) : 0;
   const files: FileLoss[] = [];
-  for (const [path, { unsynced }] of volume.files(names)) {
+  for (const [path, file] of volume.files(names)) {
+    const { unsynced } = file;
+    const stale = style === 'everything' ? [] : drawStale(file, reordering, draw);
+    if (stale.length > 0) {
+      files.push({ path, lost: 0, stale });
+      continue;
+    }
     const count = unsynced.length;
     const lost = style === 'any' ? draw(count + 1) : style === 'tear' ? Math.min(1, count) : count;
     const first = unsynced[count - lost];
@@ -24,6 +43,40 @@ export function drawPowerLoss(volume: Volume, word: number): PowerLoss {
     files.push({ path, lost, ...(keptBytes > 0 && { keptBytes }), ...(zeros && { zeros }) });
   }
   return outcome(names, files);
+}
+
+/** Draws the ranges of a file that later ones overtake. An empty list leaves its writes in order. */
+function drawStale(
+  { unsynced, durable, current }: File,
+  reordering: Reordering,
+  draw: (count: number) => number,
+): Range[] {
+  if (reordering === 'none') return [];
+  const dirty = new Set<number>();
+  let { size } = durable;
+  let overwrites = false;
+  let end = size;
+  for (const change of unsynced) {
+    if (change.op === 'truncate') {
+      dirty.clear();
+      end = size = change.size;
+      continue;
+    }
+    const { at, bytes } = change;
+    overwrites ||= at < end;
+    end = Math.max(end, at + bytes.length);
+    for (let start = at - (at % SECTOR); start < at + bytes.length; start += SECTOR)
+      dirty.add(start);
+  }
+  if (dirty.size === 0 || (!overwrites && reordering !== 'all') || draw(3) === 0) return [];
+  // Other sizes of earlier records would move the end of a sector to any byte of an append.
+  if (!overwrites && size > 0 && draw(2) === 0) return [[size, size + 1 + draw(end - size)]];
+  const starts = [...dirty].filter(() => draw(2) === 0);
+  if (starts.length === dirty.size) return [];
+  return starts.map((start) => [
+    start,
+    reordering === 'all' || start + SECTOR <= size ? start + SECTOR : current.size,
+  ]);
 }
 
 function outcome(names: number, files: readonly FileLoss[]): PowerLoss {
@@ -46,8 +99,10 @@ const fewer = (count: number): number[] =>
 export function simplerPowerLosses({ names = 0, files = [] }: PowerLoss): PowerLoss[] {
   const simpler = fewer(names).map((count) => outcome(count, files));
   for (const file of files) {
-    const { path, lost, keptBytes = 0, zeros = false } = file;
+    const { path, lost, keptBytes = 0, zeros = false, stale = [] } = file;
     const variants = [
+      ...(stale.length > 0 ? [[], [{ path, lost: 1 }]] : []),
+      ...(stale.length > 1 ? stale.map((range) => [{ ...file, stale: [range] }]) : []),
       ...fewer(lost).map((count) => (count === 0 ? [] : [{ ...file, lost: count }])),
       ...(keptBytes > 0 ? [[{ path, lost, ...(zeros && { zeros }) }]] : []),
       ...(zeros ? [[{ path, lost, ...(keptBytes > 0 && { keptBytes }) }]] : []),

@@ -3,6 +3,11 @@
  * they can cross the boundary of a realm and be stored. The numbers are those of Linux.
  */
 
+import type { Surprise } from '../../contract/disk-faults.ts';
+import type { PowerLoss } from '../../contract/files.ts';
+
+export type { PowerLoss };
+
 /** Bytes as text, with one character from U+0000 to U+00FF for each. */
 export type Bytes = string;
 
@@ -29,9 +34,16 @@ export const OPEN = {
 } as const;
 
 /** A relative path starts at the root. A position of null is the descriptor's own, and advances it. */
-export type Syscall = Origin &
-  (
-    | { readonly op: 'open'; readonly path: string; readonly flags: number }
+export type Syscall = Origin & { readonly surprise?: Surprise | undefined } & (
+    | {
+        readonly op: 'open';
+        readonly path: string;
+        readonly flags: number;
+        readonly mode?: number | undefined;
+      }
+    | { readonly op: 'mkdir'; readonly path: string; readonly mode?: number | undefined }
+    | { readonly op: 'chmod' | 'chown' | 'utime'; readonly path: string; readonly set: Attributes }
+    | { readonly op: 'fchmod' | 'fchown' | 'futime'; readonly fd: number; readonly set: Attributes }
     | { readonly op: 'close' | 'fstat' | 'fsync' | 'fdatasync'; readonly fd: number }
     | {
         readonly op: 'read';
@@ -43,22 +55,30 @@ export type Syscall = Origin &
         readonly op: 'write';
         readonly fd: number;
         readonly bytes: Bytes;
+        /** Reads the caller's buffer again. A write in the background may do so until it ends. */
+        readonly reread?: (() => Bytes) | undefined;
         readonly position: number | null;
       }
     | { readonly op: 'ftruncate'; readonly fd: number; readonly size: number }
     | { readonly op: 'access'; readonly path: string; readonly mode: number }
     | {
-        readonly op: 'stat' | 'lstat' | 'scandir' | 'mkdir' | 'rmdir' | 'unlink';
+        readonly op: 'stat' | 'lstat' | 'scandir' | 'realpath' | 'rmdir' | 'unlink';
         readonly path: string;
       }
     | { readonly op: 'rename'; readonly path: string; readonly to: string }
   );
+
+/** What a process can set of a file besides its contents. Modes are stored and never enforced. */
+export type Attributes = Partial<Pick<Status, 'mode' | 'uid' | 'gid' | 'modifiedMs'>>;
 
 /** The result of `stat`, `lstat` and `fstat`. */
 export interface Status {
   readonly inode: number;
   readonly isDirectory: boolean;
   readonly size: number;
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
   readonly createdMs: number;
   readonly modifiedMs: number;
 }
@@ -72,6 +92,7 @@ export interface DirectoryEntry {
 /** The number and the description that Node gives for each error. */
 export const ERRORS = {
   ENOENT: [-2, 'no such file or directory'],
+  EIO: [-5, 'i/o error'],
   EBADF: [-9, 'bad file descriptor'],
   EACCES: [-13, 'permission denied'],
   EBUSY: [-16, 'resource busy or locked'],
@@ -80,6 +101,7 @@ export const ERRORS = {
   EISDIR: [-21, 'illegal operation on a directory'],
   EINVAL: [-22, 'invalid argument'],
   EFBIG: [-27, 'file too large'],
+  ENOSPC: [-28, 'no space left on device'],
   ENOTEMPTY: [-39, 'directory not empty'],
 } as const;
 
@@ -92,42 +114,39 @@ export type Result = { readonly value: Value } | { readonly errno: Errno };
 
 /** A change to the entries of directories. Paths are absolute and normalised. */
 export type NameChange = Origin & { readonly path: string } & (
-    | { readonly op: 'create' | 'mkdir'; readonly inode: number }
+    | { readonly op: 'create' | 'mkdir'; readonly inode: number; readonly mode?: number }
     | { readonly op: 'unlink' | 'rmdir' }
     | { readonly op: 'rename'; readonly to: string }
   );
 
 /** A change to the contents of a file. `path` is its name at that time. */
 export type DataChange = Origin & { readonly path: string; readonly inode: number } & (
-    | { readonly op: 'write'; readonly at: number; readonly bytes: Bytes }
+    | {
+        readonly op: 'write';
+        readonly at: number;
+        readonly bytes: Bytes;
+        /** `Volume.clock` when the call began, if that was earlier. */
+        readonly began?: number;
+      }
     | { readonly op: 'truncate'; readonly size: number }
   );
 
-/** Makes a file or a directory durable. */
-export type Sync = Origin & { readonly op: 'sync'; readonly path: string; readonly inode: number };
+/** Any other change to a file or a directory. */
+export type InodeChange = Origin & { readonly path: string; readonly inode: number } &
+  /** Makes it durable, as it was when `Volume.clock` read `began`. The default is now. */
+  (
+    | { readonly op: 'sync'; readonly began?: number }
+    /** Drops its unsynced writes, as Linux may after a failed sync. The size stays. */
+    | { readonly op: 'discard' }
+    | { readonly op: 'attributes'; readonly set: Attributes }
+  );
 
 /** What a power loss does to one file. */
-export interface FileLoss {
-  /** The file's path after the power loss. */
-  readonly path: string;
-  /** How many of its latest unsynced changes are lost. */
-  readonly lost: number;
-  /** How many bytes remain of the first lost change, if that is a write. The default is 0. */
-  readonly keptBytes?: number;
-  /** Whether the rest of that write reads as zeros, if it is an append. */
-  readonly zeros?: boolean;
-}
-
-/** The outcome of a power loss. It fits any volume, and `{}` loses nothing. */
-export interface PowerLoss {
-  /** How many of the latest unsynced changes of names are lost. */
-  readonly names?: number;
-  readonly files?: readonly FileLoss[];
-}
+export type FileLoss = NonNullable<PowerLoss['files']>[number];
 
 /** An item of a volume's journal. Whatever survives a power loss is durable afterwards. */
 export type Change =
   | NameChange
   | DataChange
-  | Sync
+  | InodeChange
   | { readonly op: 'power'; readonly loss: PowerLoss };

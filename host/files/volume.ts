@@ -14,8 +14,11 @@ interface Common<State> extends Record<Layer, State> {
   readonly number: number;
   readonly createdMs: number;
   modifiedMs: number;
-  /** Syncing this inode makes the volume's first so many changes of names durable. */
-  namesCovered: number;
+  mode: number;
+  uid: number;
+  gid: number;
+  /** The changes of names that a sync of this inode makes durable, with all earlier ones. */
+  readonly names: NameChange[];
 }
 
 export interface File extends Common<Contents> {
@@ -36,6 +39,8 @@ export interface Damage {
   readonly keptBytes: number;
   /** Whether the rest of the write reads as zeros. */
   readonly zeros: boolean;
+  /** Set if it has lost some of its sectors, whatever became of later writes. */
+  readonly isOvertaken?: true;
 }
 
 const lostWhole = (change: Damage['change']): Damage => ({ change, keptBytes: 0, zeros: false });
@@ -45,8 +50,10 @@ export class Volume {
   private readonly inodes: (Inode | undefined)[] = [undefined];
   readonly root = this.allocate(1, true, 0) as Directory;
   private pendingNames: NameChange[] = [];
-  /** The number of changes of names that are no longer pending. */
-  private settledNames = 0;
+  /** Counts the changes so far. */
+  clock = 0;
+  /** The clock before each change of names or data. */
+  private readonly times = new Map<Change, number>();
   /** What the latest power loss destroyed: names first, then each file, from its oldest change on. */
   damage: readonly Damage[] = [];
 
@@ -69,8 +76,13 @@ export class Volume {
 
   /** `change` must be a power loss, or come from a system call on a volume with the same journal. */
   apply(change: Change): void {
+    const now = this.clock++;
     if (change.op === 'power') return this.losePower(change.loss);
-    if (change.op === 'sync') return this.sync(this.inodes[change.inode]!);
+    if (change.op === 'sync') return this.sync(this.inodes[change.inode]!, change.began ?? now);
+    if (change.op === 'attributes')
+      return void Object.assign(this.inodes[change.inode]!, change.set);
+    if (change.op === 'discard') return this.discard(this.inodes[change.inode] as File);
+    this.times.set(change, now);
     if (change.op === 'write' || change.op === 'truncate') {
       const file = this.inodes[change.inode] as File;
       file.current.apply(change);
@@ -105,8 +117,21 @@ export class Volume {
     return under('', this.root).sort(([a], [b]) => (a < b ? -1 : 1));
   }
 
-  private allocate(number: number, isDirectory: boolean, timeMs: number): Inode {
-    const common = { number, createdMs: timeMs, modifiedMs: timeMs, namesCovered: 0 };
+  private allocate(
+    number: number,
+    isDirectory: boolean,
+    timeMs: number,
+    mode = isDirectory ? 0o755 : 0o644,
+  ): Inode {
+    const common = {
+      number,
+      createdMs: timeMs,
+      modifiedMs: timeMs,
+      mode,
+      uid: 0,
+      gid: 0,
+      names: [],
+    };
     return (this.inodes[number] = isDirectory
       ? { isDirectory, current: new Map(), durable: new Map(), ...common }
       : { isDirectory, current: new Contents(), durable: new Contents(), unsynced: [], ...common });
@@ -114,12 +139,12 @@ export class Volume {
 
   private changeName(change: NameChange): void {
     const { timeMs = 0 } = change;
-    const count = this.settledNames + this.pendingNames.push(change);
+    this.pendingNames.push(change);
     if ('inode' in change) {
-      this.allocate(change.inode, change.op === 'mkdir', timeMs).namesCovered = count;
+      this.allocate(change.inode, change.op === 'mkdir', timeMs, change.mode).names.push(change);
     }
     for (const directory of this.link(change, ({ current }) => current)) {
-      directory.namesCovered = count;
+      directory.names.push(change);
       directory.modifiedMs = timeMs;
     }
   }
@@ -144,9 +169,20 @@ export class Volume {
     return [parent];
   }
 
-  private sync(inode: Inode): void {
-    if (!inode.isDirectory) for (const each of inode.unsynced.splice(0)) inode.durable.apply(each);
-    this.keepNames(inode.namesCovered - this.settledNames);
+  private sync(inode: Inode, began: number): void {
+    const takeCovered = <T extends Change>(changes: T[]): T[] =>
+      changes.splice(0, changes.findLastIndex((each) => this.times.get(each)! < began) + 1);
+    if (!inode.isDirectory)
+      for (const each of takeCovered(inode.unsynced)) inode.durable.apply(each);
+    const last = takeCovered(inode.names).at(-1);
+    if (last !== undefined) this.keepNames(this.pendingNames.indexOf(last) + 1);
+  }
+
+  private discard(file: File): void {
+    const { durable, current, unsynced } = file;
+    for (const each of unsynced.splice(0)) if (each.op === 'truncate') durable.apply(each);
+    durable.truncate(current.size);
+    file.current = durable.clone();
   }
 
   /** Names become durable in the order of their changes, as in the journal of a file system. */
@@ -154,14 +190,12 @@ export class Volume {
     if (count <= 0) return;
     for (const change of this.pendingNames.splice(0, count)) {
       this.link(change, ({ durable }) => durable);
-      this.settledNames++;
     }
   }
 
   private losePower({ names = 0, files = [] }: PowerLoss): void {
     this.keepNames(this.pendingNames.length - names);
     let damage = this.pendingNames.map(lostWhole);
-    this.settledNames += this.pendingNames.length;
     this.pendingNames = [];
     const restore = (directory: Directory): void => {
       directory.current = new Map(directory.durable);
@@ -195,7 +229,7 @@ function countWritten(changes: readonly DataChange[]): number {
 function loseData(file: File, loss: FileLoss | undefined): Damage[] {
   const { durable, unsynced } = file;
   const damage = unsynced.splice(Math.max(0, unsynced.length - (loss?.lost ?? 0))).map(lostWhole);
-  for (const change of unsynced.splice(0)) durable.apply(change);
+  const overtaken = applyExcept(durable, unsynced.splice(0), loss?.stale ?? []);
   const change = damage[0]?.change;
   if (change?.op === 'write') {
     const { at, bytes } = change;
@@ -209,5 +243,30 @@ function loseData(file: File, loss: FileLoss | undefined): Damage[] {
     damage[0] = { change, keptBytes, zeros };
   }
   file.current = durable.clone();
+  return [...overtaken, ...damage];
+}
+
+/** Applies `changes`, except that the writes since the last truncation leave the `stale` ranges alone. */
+function applyExcept(
+  contents: Contents,
+  changes: readonly DataChange[],
+  stale: NonNullable<FileLoss['stale']>,
+): Damage[] {
+  const barrier = changes.findLastIndex(({ op }) => op === 'truncate');
+  const ranges = stale.toSorted(([a], [b]) => a - b);
+  const damage: Damage[] = [];
+  changes.forEach((change, place) => {
+    if (change.op !== 'write' || place < barrier) return contents.apply(change);
+    const { at, bytes } = change;
+    let [from, keptBytes] = [at, 0];
+    for (const [start, end] of [...ranges, [Infinity, Infinity] as const]) {
+      const part = bytes.slice(from - at, Math.max(0, start - at));
+      contents.write(from, part);
+      keptBytes += part.length;
+      from = Math.max(from, start, end);
+    }
+    if (keptBytes < bytes.length)
+      damage.push({ change, keptBytes, zeros: false, isOvertaken: true });
+  });
   return damage;
 }

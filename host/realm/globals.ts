@@ -60,15 +60,37 @@ export function createDate(nowMs: () => number): DateConstructor {
 
 type Callback = (...args: unknown[]) => unknown;
 
-const unsupported = (name: string) => (): never => {
-  throw new Error(`process.${name} was called; to end this server, throw an error`);
-};
+/** The process of the current server. */
+export interface Identity {
+  readonly pid: number;
+  /** Ends it, even if the class catches the error. */
+  readonly end: (error: Error) => void;
+}
 
 /**
  * Creates the subset of Node's `process` that a simulated server can have. `soon` schedules a
- * microtask.
+ * microtask. `identity` returns null in stored runs whose processes had no ids.
  */
-export function createProcess(nowMs: () => number, soon: (run: () => unknown) => void): object {
+export function createProcess(
+  nowMs: () => number,
+  soon: (run: () => unknown) => void,
+  identity: () => Identity | null,
+): object {
+  const ending = (name: string) => (): never => {
+    const own = identity();
+    const error = new Error(
+      `process.${name} was called${own ? '' : '; to end this server, throw an error'}`,
+    );
+    own?.end(error);
+    throw error;
+  };
+  /** Each server is alone on its machine, apart from process 1. */
+  const kill = (pid: unknown, signal?: unknown): true => {
+    const own = identity();
+    if (own !== null && ![own.pid, 0, 1].includes(Number(pid)))
+      throw Object.assign(new Error('kill ESRCH'), { errno: -3, code: 'ESRCH', syscall: 'kill' });
+    return (own !== null && signal === 0) || ending('kill')();
+  };
   const hrtime = ([seconds, nanoseconds] = [0, 0]): [number, number] => {
     const rest = Math.round((nowMs() % 1_000) * 1e6) - nanoseconds;
     const whole = Math.floor(nowMs() / 1_000) - seconds;
@@ -81,10 +103,8 @@ export function createProcess(nowMs: () => number, soon: (run: () => unknown) =>
     // The main program is none of the guest's modules.
     argv: ['/node', '/raft-sim'],
     execArgv: [],
-    pid: 1,
     arch: 'x64',
     title: 'node',
-    platform: '',
     version: '',
     versions: {},
     cwd: () => '/',
@@ -100,9 +120,15 @@ export function createProcess(nowMs: () => number, soon: (run: () => unknown) =>
     addListener: listen,
     removeListener: listen,
     removeAllListeners: listen,
-    exit: unsupported('exit'),
-    abort: unsupported('abort'),
-    kill: unsupported('kill'),
+    exit: ending('exit'),
+    abort: ending('abort'),
+    kill,
   };
+  const varying = { pid: () => identity()?.pid ?? 1, platform: () => (identity() ? 'linux' : '') };
+  for (const [name, get] of Object.entries(varying)) {
+    const set = (value: unknown): unknown =>
+      Object.defineProperty(process, name, { value, writable: true });
+    Object.defineProperty(process, name, { get, set, enumerable: true, configurable: true });
+  }
   return process;
 }

@@ -6,7 +6,14 @@ import { isBug, messageOf } from './errors.ts';
 import { EventLoop } from './event-loop.ts';
 import type { FilePort } from './file-port.ts';
 import { JobPromise, origins } from './promises.ts';
-import { EPOCH_MS, OPTIONAL_METHODS, type GuestInput, type Port, type Start } from './realm.ts';
+import {
+  EPOCH_MS,
+  OPTIONAL_METHODS,
+  type Disk,
+  type GuestInput,
+  type Port,
+  type Start,
+} from './realm.ts';
 import type {
   ClassBoot,
   ClassGuest,
@@ -277,15 +284,30 @@ function createStorage<Done>(
   isBlocking: boolean,
   finish: (token: number) => Done,
 ): RaftStorage<Unchecked, Done> {
+  /** Throws or returns a rejection if the disk fails the call. */
+  const failed = (method: string, ...args: unknown[]): Done | undefined => {
+    const failure = port.typed().failures.attempt(method, args, isBlocking);
+    if (failure === null) return undefined;
+    const error = Object.assign(new Error(failure.message), { code: failure.code });
+    if (failure.token === 0) throw error;
+    return (finish(failure.token) as Promise<void>).then(() => {
+      throw error;
+    }) as Done;
+  };
+  const disk = (): Disk => port.typed().disk;
   const methods: Partial<RaftStorage<Unchecked, Done>> & { readonly [PORT]: Port } = {
     [PORT]: port,
-    entry: (index) => copy(port.typed().disk.entry(index)),
-    entries: (first, last) => copy(port.typed().disk.entries(first, last)),
-    saveState: (term, vote) => finish(port.typed().disk.saveState(term, vote, isBlocking)),
-    append: (entries, first) => finish(port.typed().disk.append(entries, first, isBlocking)),
-    truncate: (first) => finish(port.typed().disk.truncate(first, isBlocking)),
-    saveAll: (term, vote, log) => finish(port.typed().disk.saveAll(term, vote, log, isBlocking)),
-    saveSnapshot: (snapshot) => finish(port.typed().disk.saveSnapshot(snapshot, isBlocking)),
+    entry: (index) => (failed('entry'), copy(disk().entry(index))),
+    entries: (first, last) => (failed('entries'), copy(disk().entries(first, last))),
+    saveState: (term, vote) =>
+      failed('saveState') ?? finish(disk().saveState(term, vote, isBlocking)),
+    append: (entries, first) =>
+      failed('append', entries, first) ?? finish(disk().append(entries, first, isBlocking)),
+    truncate: (first) => failed('truncate') ?? finish(disk().truncate(first, isBlocking)),
+    saveAll: (term, vote, log) =>
+      failed('saveAll') ?? finish(disk().saveAll(term, vote, log, isBlocking)),
+    saveSnapshot: (snapshot) =>
+      failed('saveSnapshot') ?? finish(disk().saveSnapshot(snapshot, isBlocking)),
   };
   return Object.defineProperties(methods, GETTERS) as unknown as RaftStorage<Unchecked, Done>;
 }

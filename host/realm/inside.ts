@@ -6,7 +6,7 @@
 import { hasBehaviour, type Behaviour } from '../../contract/behaviours.ts';
 import type { Callback } from './event-loop.ts';
 import type { FilePort } from './file-port.ts';
-import { createCrypto, createDate, createProcess } from './globals.ts';
+import { createCrypto, createDate, createProcess, type Identity } from './globals.ts';
 import { Incarnation } from './incarnation.ts';
 import { Missing } from './missing.ts';
 import { requireCallback } from './errors.ts';
@@ -52,7 +52,19 @@ const methods = (names: string, method: typeof print): object =>
 function assert(condition: unknown, ...data: unknown[]): void {
   if (condition) return;
   const words = data.filter((each) => typeof each !== 'object' && typeof each !== 'symbol');
-  current.loop.fail(new Error(`console.assert failed: ${words.join(' ') || 'no message'}`));
+  current.loop.fail(
+    new Error(`console.assert failed: ${words.join(' ') || 'no message'}`),
+    '',
+    false,
+  );
+}
+
+/** Each start of each server has its own process id. */
+function identity(): Identity | null {
+  const server = current as Incarnation | undefined;
+  if (server === undefined || !hasBehaviour(server.start, 'overlappingCalls')) return null;
+  const { id, incarnation = 1 } = server.start;
+  return { pid: 100 * incarnation + id, end: server.loop.fail };
 }
 
 function defineOnDemand(name: string, get: () => unknown): void {
@@ -84,7 +96,7 @@ const simulated = {
   },
   clearImmediate: (handle: object) => current.loop.clearImmediate(handle),
   queueMicrotask: (run: Callback) => current.loop.queueMicrotask(run),
-  process: createProcess(nowMs, (run) => current.loop.nextTick(run)),
+  process: createProcess(nowMs, (run) => current.loop.nextTick(run), identity),
   performance: { now: nowMs },
   console: {
     ...methods('debug error group groupCollapsed info log table trace warn', print),

@@ -96,6 +96,8 @@ export interface Start {
   readonly awaitsCalls: boolean;
   /** What {@link Port.nowMs} reads now, or null if the clock advances only with the server's timers. */
   readonly startedMs: number | null;
+  /** Counts the starts of the server. Default: 1. */
+  readonly incarnation?: number | undefined;
   /** See `PeerConfig.checksVersion`. */
   readonly checksVersion?: number | undefined;
 }
@@ -171,8 +173,11 @@ export interface Actions {
   unawaited(token: number): void;
   apply(index: number | null, command: unknown): void;
   answer(returned: Returned): void;
-  /** The guest threw, or left a rejection unhandled. */
-  fail(error: { readonly name: string; readonly message: string; readonly stack: string }): void;
+  /** The guest threw, or left a rejection unhandled. `endsProcess` is set if Node would exit. */
+  fail(
+    error: { readonly name: string; readonly message: string; readonly stack: string },
+    endsProcess?: boolean,
+  ): void;
 }
 
 export interface Port extends Actions {
@@ -204,8 +209,19 @@ export interface FileCalls {
   site(): string | undefined;
 }
 
+/** The error of a call of the storage. It is thrown at once if `token` is 0, and otherwise after that write. */
+export interface StorageFailure {
+  readonly token: number;
+  readonly code: string;
+  readonly message: string;
+}
+
 export interface TypedPort {
   readonly disk: Disk;
+  /** Precedes each call of a method of `disk`, which is made only if this returns null. */
+  readonly failures: {
+    attempt(method: string, args: readonly unknown[], isBlocking: boolean): StorageFailure | null;
+  };
   snapshot(): Json;
   restore(state: unknown): void;
   applied(index: unknown, state: unknown): void;

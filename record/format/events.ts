@@ -41,6 +41,7 @@ import {
   STARTS,
   describeDiscarded,
   describeNote,
+  describeDiskFault,
   DISK_ERROR_TEXT,
 } from './notes.ts';
 
@@ -398,6 +399,8 @@ export function describeDecision(decision: Decision): string {
       return `n${decision.node}'s ${describeTimeout(decision)}`;
     case 'persist':
       return `n${decision.node}'s oldest unfinished write is durable`;
+    case 'fail-disk':
+      return `n${decision.node} ${describeDiskFault(decision.fault)}`;
     case 'fail-write':
       return `n${decision.node}'s disk fails its unfinished writes (${DISK_ERROR_TEXT[decision.reason]})`;
     case 'apply':

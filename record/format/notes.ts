@@ -2,6 +2,7 @@
  * Describes faults, interventions, and the reasons why a decision does not apply. Traces store some
  * of this text; see exports/trace/notes.ts before changing it.
  */
+import type { DiskFault } from '../../contract/disk-faults.ts';
 import type { DiskError } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeCommand, describeConfiguration, describeRequest } from '../../sim/node/clients.ts';
@@ -69,7 +70,7 @@ export function describeFault(fault: Fault): string {
     case 'stall-disk':
       return `${fault.kind} n${fault.node} by ${fault.extraUs} us ${span}`;
     case 'disk-error':
-      return `disk-error n${fault.node} (${DISK_ERROR_TEXT[fault.reason]}) ${span}`;
+      return `disk-error n${fault.node} (${fault.fault ? describeDiskFault(fault.fault) : DISK_ERROR_TEXT[fault.reason]}) ${span}`;
     case 'partition':
     case 'clog':
       return `${fault.kind} (${fault.shape}) ${describeLinks(fault.links)} ${span}`;
@@ -97,6 +98,14 @@ export function describeLinks(links: readonly Link[]): string {
   return words.join(' ');
 }
 
+/** `has a disk that will fail 1 sync with EIO, after 2 more`. */
+export function describeDiskFault(fault: DiskFault): string {
+  if (fault.kind === 'damage') return 'has a bit flipped on its disk';
+  const { kind, count, code, after } = fault;
+  const calls = plural(count, kind === 'name' ? 'directory operation' : kind);
+  return `has a disk that will fail ${calls} with ${code}${after > 0 ? `, after ${after} more` : ''}`;
+}
+
 function describeIntervention(action: Intervention): string {
   switch (action.kind) {
     case 'propose':
@@ -107,6 +116,8 @@ function describeIntervention(action: Intervention): string {
       return CRASHES;
     case 'boot':
       return action.empty === true ? STARTS_EMPTY : STARTS;
+    case 'fail-disk':
+      return describeDiskFault(action.fault);
     case 'cut':
       return `n${action.from} -> n${action.to} is cut`;
     case 'mend':

@@ -27,6 +27,7 @@ import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './f
 import {
   CRASHES,
   describeDiscarded,
+  describeDiskFault,
   DISK_ERROR_TEXT,
   IN_POWER_LOSS,
   STARTS,
@@ -123,6 +124,8 @@ function describeTrigger(step: RecordedStep): string {
       if (fileWriteIn(ended[0]))
         return isWait(ended[0]) ? 'a file call returns' : 'its file calls return';
       return eventPhrase('persisted', describeWrites(ended));
+    case 'fail-disk':
+      return describeDiskFault(decision.fault);
     case 'fail-write':
       return describeWriteFailure(step, decision.reason);
     case 'apply':

@@ -22,6 +22,8 @@ export function describeReason(reason: Reason): string {
       return `n${reason.node}'s service has applied nothing since its last snapshot`;
     case 'earlier-incarnation':
       return `it answers an earlier incarnation of n${reason.node}`;
+    case 'disk-spared':
+      return `the disk of n${reason.node} may not have this fault now (see \`diskErrors\` and \`diskDamage\`)`;
     case 'not-removed':
       return `n${reason.node} may still count toward a quorum, so it must keep its disk`;
     case 'timer-stopped':

@@ -2,6 +2,7 @@
  * The shrinking passes. Each removes decisions, removes servers, or simplifies what remains. The
  * lists at the end of the file give their order.
  */
+import type { DiskFault } from '../../contract/disk-faults.ts';
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { simplerPowerLosses } from '../../host/files/power-loss.ts';
 import { commandOf } from '../../sim/node/clients.ts';
@@ -327,8 +328,8 @@ const simplifyCrashes: Pass<Settled> = {
         const accepted = yield { base: current, decisions };
         if (accepted === null) continue;
         current = accepted;
-        // A power loss becomes simpler in several steps.
-        if ('power' in simpler) i--;
+        // A power loss or a fault of a disk becomes simpler in several steps.
+        if ('power' in simpler || 'fault' in simpler) i--;
         break;
       }
     }
@@ -336,6 +337,8 @@ const simplifyCrashes: Pass<Settled> = {
 };
 
 function simplerThan(decision: Decision): Decision[] {
+  if (decision.do === 'fail-disk')
+    return simplerFaults(decision.fault).map((fault) => ({ ...decision, fault }));
   if (decision.do !== 'crash') return [];
   const simpler: Decision[] = [];
   const { power, ...kill } = decision;
@@ -345,6 +348,17 @@ function simplerThan(decision: Decision): Decision[] {
   if (decision.writes > 0) simpler.push({ ...decision, writes: 0, torn: null });
   if (decision.torn !== null) simpler.push({ ...decision, torn: null });
   return simpler;
+}
+
+/** The first bit and the first call stay what they are when other decisions are removed. */
+function simplerFaults(fault: DiskFault): DiskFault[] {
+  if (fault.kind === 'damage')
+    return [0, 64, 256].filter((bit) => bit < fault.bit).map((bit) => ({ ...fault, bit }));
+  return [
+    ...(fault.count > 1 ? [{ ...fault, count: 1 }] : []),
+    ...[0, 1, 2].filter((after) => after < fault.after).map((after) => ({ ...fault, after })),
+    ...(fault.keptPercent > 0 ? [{ ...fault, keptPercent: 0 }] : []),
+  ];
 }
 
 function serversIn(decision: Decision): PeerId[] {

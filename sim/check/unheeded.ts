@@ -54,7 +54,7 @@ function count<S, M extends PeerMessage>(
   const { node, after } = step;
   const { id: server, disk, service, timers } = node;
   if (ledger.leaders.get(term) !== leader || sendsTo(step, leader)) return;
-  if (disk.pendingWrites > 0 || disk.refuses !== null || service.busy) return;
+  if (disk.pendingWrites > 0 || disk.refuses !== null || disk.hasFailed || service.busy) return;
   if (!electorateOf(after.configuration ?? node.configuration).includes(leader)) return;
   if (!nodes.some(({ id, view }) => id !== leader && view.leader === leader)) return;
   const old = ledger.unheeded.find((each) => each.server === server);

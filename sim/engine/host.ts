@@ -107,8 +107,12 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const { disk } = node;
     // A class with files starts with nothing, and shows later what it has found in them.
     disk.isRecovering = disk.hasFiles;
-    node.memory.copyFrom(disk.hasFiles ? new LogImage() : disk.log);
+    disk.hasFailed = false;
     const durable = disk.load();
+    if (this.peer.adapterTraits?.sharesClock === true)
+      Object.assign(durable, { process: { incarnation: node.incarnation, fault: disk.fault } });
+    const remembered = disk.fault === null ? null : node.memory.clone();
+    node.memory.copyFrom(disk.hasFiles ? new LogImage() : disk.log);
     node.service.restart(disk.hasFiles ? null : durable.snapshot);
     node.issuedToken = 0;
     this.replies.restarted(node);
@@ -122,6 +126,8 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     enterStep(node.id, 'init');
     const { state, effects } = this.peer.init(node.config, durable, node.incarnation);
     node.state = state;
+    if (remembered !== null && this.meetFault(node, null, null, effects) !== null)
+      return node.memory.copyFrom(remembered);
     node.view = this.peer.view(state);
     // Later steps validate only what has changed.
     checkWholeView(node.view);
@@ -222,11 +228,13 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const before = node.view;
     this.supplies?.begin(this.stepKey(node, input, about), this.world.nowUs);
     enterStep(node.id, input.type);
-    const { state, effects } = peer.step(node.config, node.state, input);
+    const { state, effects } = peer.step(node.config, node.state, withFault(node, input));
     this.supplies?.end(this.world.nowUs);
     if (this.world.ledger.reads.count > 0) this.hear(node, envelope);
     const view = peer.view(state);
     node.state = state;
+    const last = node.disk.fault && this.meetFault(node, input, envelope, effects);
+    if (last !== null) return last;
     node.view = view;
     return this.finish(new Step(node, input, envelope, before, dueEffects(node, before, effects)));
   }
@@ -235,7 +243,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   call(node: Node<S, M>, given: S, input: AnyInput<M>): StepResult<S, M> & { view: PeerView } {
     this.supplies?.begin(this.stepKey(node, input, null), this.world.nowUs);
     enterStep(node.id, input.type);
-    const { state, effects } = this.peer.step(node.config, given, input);
+    const { state, effects } = this.peer.step(node.config, given, withFault(node, input));
     this.supplies?.end(this.world.nowUs);
     if (this.world.ledger.reads.count > 0) this.hear(node, null);
     return { state, effects, view: this.peer.view(state) };
@@ -245,8 +253,35 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   conclude(node: Node<S, M>, input: AnyInput<M>, result: StepResult<S, M>, view: PeerView): void {
     const before = node.view;
     node.state = result.state;
+    if (node.disk.fault && this.meetFault(node, input, null, result.effects)) return;
     node.view = view;
     this.finish(new Step(node, input, null, before, dueEffects(node, before, result.effects)));
+  }
+
+  /**
+   * Notes whether a class has met the fault of its disk. If its process has exited, this takes the
+   * server down and returns its last step. The view stays, because that step may be half done.
+   */
+  private meetFault(
+    node: Node<S, M>,
+    input: AnyInput<M> | null,
+    envelope: Envelope<M> | null,
+    effects: readonly Effect<M>[],
+  ): NodeStep<S, M> | null {
+    const { tally, observer, injector } = this.world;
+    for (const effect of effects) {
+      const kind = effect.type === 'log' ? effect.incident?.kind : undefined;
+      if (kind === 'failed') tally.struck(WRITE_REFUSED);
+      if (kind === 'failed' || kind === 'damaged') node.disk.hasFailed = true;
+    }
+    const last = effects.at(-1);
+    if (last?.type !== 'stop' || last.exit === undefined) return null;
+    leaveStep();
+    const step = new Step(node, input, envelope, node.view, effects);
+    observer?.onStep?.(step);
+    injector.stop(node);
+    node.disk.files = last.exit.files ?? node.disk.files;
+    return step;
   }
 
   /** Advances the vector clock of a node whose peer has taken a step, before its effects. */
@@ -359,6 +394,14 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   blame(peer: PeerId, finding: ContractFinding, place = ''): void {
     this.world.checker.report(contractViolation(peer, finding, place));
   }
+}
+
+/** A fault travels with the inputs, because the state of a class is rebuilt from those alone. */
+function withFault<S, M extends PeerMessage>(
+  { disk }: Node<S, M>,
+  input: AnyInput<M>,
+): AnyInput<M> {
+  return disk.fault === null ? input : Object.assign({ diskFault: disk.fault }, input);
 }
 
 /** The effects to execute at once. Call it before reading the node's new view. */

@@ -15,6 +15,7 @@ import type { AdversaryConfig, Bootstrap, SimulationConfig } from '../schedule/c
 import type { FaultKind } from '../schedule/fault.ts';
 import { lostProblem, withLost } from '../schedule/lost-for-good.ts';
 import type { GeneratedSchedule } from '../schedule/schedule.ts';
+import { withDiskFaults } from '../schedule/disk-faults.ts';
 import { drawMembers, drawTimeline } from './swarm.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
@@ -53,6 +54,16 @@ export function adaptToPeer(
 ): GeneratedSchedule {
   const seed = seedOf(givenSeed, 'adaptToPeer');
   argumentsOf('adaptToPeer').object('peer', peer).object('drawn', drawn, 'config');
+  const { adapterTraits } = peer;
+  const adapted = withInputs(peer, seed, drawn);
+  return adapterTraits?.diskFaults ? withDiskFaults(adapterTraits, seed, adapted) : adapted;
+}
+
+function withInputs(
+  peer: PeerCapabilities,
+  seed: Seed,
+  drawn: GeneratedSchedule,
+): GeneratedSchedule {
   const { inputs = [], options } = peer;
   if (inputs.length === 0 && options === undefined) return drawn;
   const config = adaptConfig(peer, seed, drawn.config);

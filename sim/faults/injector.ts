@@ -12,6 +12,7 @@ import type { Node } from '../node/node.ts';
 import { draw, streamKey } from '../random/choose.ts';
 import type { Fault } from '../schedule/fault.ts';
 import type { Survival } from '../schedule/decision.ts';
+import { diskFaultOf, failDisk } from '../world/failing-disk.ts';
 import type { World } from '../world/world.ts';
 
 const WRITE_LOST = faultNamed('write-lost');
@@ -33,7 +34,10 @@ export class FaultInjector<S, M extends PeerMessage> {
 
   constructor(world: World<S, M>, faults: readonly Fault[]) {
     this.world = world;
-    this.faults = faults.slice();
+    const isClass = world.peer.adapterTraits?.diskFaults !== undefined;
+    this.faults = faults.map((each) =>
+      isClass && each.kind === 'disk-error' ? { ...each, fault: diskFaultOf(each) } : each,
+    );
   }
 
   /** Queues the timeline. */
@@ -81,6 +85,12 @@ export class FaultInjector<S, M extends PeerMessage> {
       observer?.onNote?.({ kind: 'lost-for-good', node: id });
     }
     for (let i = 0; i < this.active.length; i++) this.end(i, lost);
+    // A fault ends with its process, which may have stopped working without exiting.
+    for (const node of nodes) {
+      if (node.disk.fault === null || lost.includes(node.id)) continue;
+      if (!node.up) this.world.host.boot(node);
+      this.crash(node, 'disk-error', { writes: node.disk.pendingWrites, torn: null });
+    }
   }
 
   private queue(timeUs: number, code: number): void {
@@ -119,6 +129,7 @@ export class FaultInjector<S, M extends PeerMessage> {
         world.nodes[fault.node]!.disk.stallUs += fault.extraUs;
         return true;
       case 'disk-error': {
+        if (fault.fault !== undefined) return failDisk(world, fault.node, fault.fault);
         const { disk } = world.nodes[fault.node]!;
         if (!world.peer.inputs.includes('writeFailed') || disk.refuses !== null) return false;
         disk.refuses = fault.reason;
@@ -161,9 +172,12 @@ export class FaultInjector<S, M extends PeerMessage> {
       case 'stall-disk':
         world.nodes[fault.node]!.disk.stallUs -= fault.extraUs;
         break;
-      case 'disk-error':
-        world.nodes[fault.node]!.disk.refuses = null;
+      case 'disk-error': {
+        const node = world.nodes[fault.node]!;
+        node.disk.refuses = null;
+        if (!node.up && node.disk.hasFailed && !lost.includes(node.id)) world.host.boot(node);
         break;
+      }
       case 'partition':
         world.network.mend(fault.links);
         break;
@@ -203,7 +217,7 @@ export class FaultInjector<S, M extends PeerMessage> {
   /** Shuts a node down at its own request. Its pending writes reach the disk. */
   stop(node: Node<S, M>): void {
     if (!node.up) return;
-    node.disk.crash({ writes: node.disk.pendingWrites, torn: null });
+    node.disk.close();
     this.takeDown(node);
   }
 

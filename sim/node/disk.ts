@@ -8,6 +8,7 @@
  *
  * A class with files stores only those. Its hard state and log here are a copy of its memory.
  */
+import type { DiskFault } from '../../contract/disk-faults.ts';
 import {
   NONE,
   type DiskError,
@@ -64,6 +65,10 @@ export class Disk {
   readonly hasFiles: boolean;
   /** @internal Its files, once it has changed any. */
   files: StoredFiles | null = null;
+  /** @internal The fault of a class's running process, or of its next one while it is down. */
+  fault: DiskFault | null = null;
+  /** @internal Whether the process has met that fault. It stays set until the restart if that has exited. */
+  hasFailed = false;
   /** Whether it has restarted, and has yet to show what it has recovered. */
   isRecovering = false;
   /** What it had in memory when it crashed. It is set only in the step in which it recovers. */
@@ -172,10 +177,18 @@ export class Disk {
       this.files = this.files.crashed(power, (next as SaveBlob | undefined)?.file?.call);
     }
     this.pending = [];
+    this.hasFailed = false;
+    this.close();
+    return { lost: pending.length - kept, torn: tears };
+  }
+
+  /** @internal Ends a process without a crash, so its pending writes become durable. */
+  close(): void {
+    while (this.pending.length > 0) this.complete();
     this.durableToken = 0;
     this.refusedToken = 0;
     this.lastCompletionUs = 0;
-    return { lost: pending.length - kept, torn: tears };
+    this.fault = null;
   }
 
   /** Stores a prefix of a write. Returns false if that prefix is empty. */
@@ -270,6 +283,8 @@ export class Disk {
     copy.trailing = this.trailing;
     copy.log.copyFrom(this.log);
     copy.blobs = this.blobs;
+    copy.fault = this.fault;
+    copy.hasFailed = this.hasFailed;
     copy.files = this.files;
     copy.isRecovering = this.isRecovering;
     copy.durableToken = this.durableToken;

@@ -7,6 +7,7 @@
  * the timer does not fire, the write does not complete. Every subsequence of decisions is therefore
  * a valid schedule, which shrinking relies on (after DEMi; Scott et al., NSDI 2016).
  */
+import type { DiskFault } from '../../contract/disk-faults.ts';
 import type {
   Command,
   DiskError,
@@ -54,6 +55,8 @@ type UntimedDecision =
   | { readonly do: 'persist'; readonly node: PeerId }
   /** The disk rejects all pending writes of the node. Requires the `writeFailed` input. */
   | { readonly do: 'fail-write'; readonly node: PeerId; readonly reason: DiskError }
+  /** The disk of a hosted class gets a fault, which later calls of the class meet. */
+  | { readonly do: 'fail-disk'; readonly node: PeerId; readonly fault: DiskFault }
   /** The node's service applies its pending work. */
   | { readonly do: 'apply'; readonly node: PeerId }
   /** The node's service takes a snapshot of its applied state. */

@@ -3,9 +3,10 @@
  * simulator applies each fault if it can (a node that is down cannot crash), and counts both
  * attempted and applied faults.
  *
- * Not modelled: Byzantine peers, corrupted messages or sectors, disks that lie about durability,
+ * Not modelled: Byzantine peers, corrupted messages, disks that lie about durability,
  * and a wiped disk at a member.
  */
+import type { DiskFault } from '../../contract/disk-faults.ts';
 import type { DiskError, PeerId, Us } from '../../contract/peer.ts';
 
 /** A directed link between two servers. */
@@ -26,8 +27,14 @@ export type Fault =
   | (Span & { readonly kind: 'slow'; readonly node: PeerId; readonly extraUs: Us })
   /** Writes of the node take `extraUs` longer. */
   | (Span & { readonly kind: 'stall-disk'; readonly node: PeerId; readonly extraUs: Us })
-  /** The node's disk rejects writes. Requires the `writeFailed` input. */
-  | (Span & { readonly kind: 'disk-error'; readonly node: PeerId; readonly reason: DiskError })
+  /** The node's disk rejects writes. Requires the `writeFailed` input, or a class that asks for it. */
+  | (Span & {
+      readonly kind: 'disk-error';
+      readonly node: PeerId;
+      readonly reason: DiskError;
+      /** What happens to the disk of a class. Default: its next write fails for `reason`. */
+      readonly fault?: DiskFault | undefined;
+    })
   /** Messages sent over these links are lost. `shape` is a label for reports. */
   | (Span & { readonly kind: 'partition'; readonly shape: string; readonly links: readonly Link[] })
   /** Messages sent over these links wait and all arrive when the clog ends. */

@@ -51,7 +51,7 @@ export interface WalkPlan {
   readonly walker: WalkerPlan;
   /**
    * The probability that a disk rejects its pending writes before the walker's next choice.
-   * Requires the `writeFailed` input. Default: 0.
+   * Requires the `writeFailed` input, or a class that asks for faults of its disk. Default: 0.
    */
   readonly refusedWritePpm?: number | undefined;
 }

@@ -57,6 +57,7 @@ export function choiceKey(choice: Choice): string {
       return `timeout ${choice.node} ${choice.timer}`;
     case 'persist':
     case 'fail-write':
+    case 'fail-disk':
     case 'apply':
     case 'snapshot':
     case 'propose':
@@ -102,6 +103,10 @@ export function eventForChoice<S, M extends PeerMessage>(
       return persistEvent(world.nodes[choice.node]!, timeUs);
     case 'fail-write':
       return writeFailureEvent(world.nodes[choice.node]!, choice.reason, timeUs);
+    case 'fail-disk': {
+      const { node, fault } = choice;
+      return toInterventionEvent({ kind: 'fail-disk', node, fault }, timeUs);
+    }
     case 'apply':
       return applyEvent(world.nodes[choice.node]!, timeUs);
     case 'snapshot':

@@ -8,6 +8,7 @@ import type { Choice } from './choice.ts';
 import { leaseBefore } from './leases.ts';
 import { canCapture } from '../node/capture.ts';
 import type { PendingMessage, Reason } from '../world/scheduler.ts';
+import { mayFailDisk } from '../world/failing-disk.ts';
 import { mayEmptyDisk, predatesDisk } from '../world/empty-disk.ts';
 
 /** Finds a message by name, or returns the reason why it cannot arrive. */
@@ -64,6 +65,9 @@ function checkDecision<S, M extends PeerMessage>(
   if (decision.do === 'fail-write' && !peer.inputs.includes('writeFailed')) {
     return { code: 'not-handled', input: 'writeFailed' };
   }
+  if (decision.do === 'fail-disk' && !mayFailDisk(world, place, decision.fault)) {
+    return { code: 'disk-spared', node: place };
+  }
   if (decision.do === 'restart' && decision.empty === true && !mayEmptyDisk(world, place)) {
     return { code: 'not-removed', node: place };
   }
@@ -99,6 +103,7 @@ export function blockedReasonAt<S, M extends PeerMessage>(
 ): Reason | null {
   const { id, up, paused, timers, disk, service } = node;
   if (decision.do === 'restart') return up ? { code: 'up', node: id } : null;
+  if (decision.do === 'fail-disk') return null;
   if (!up) return { code: 'down', node: id };
   if (decision.do === 'crash') return null;
   if (paused) return { code: 'paused', node: id };

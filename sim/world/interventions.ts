@@ -3,6 +3,7 @@
  * Each is plain data and executes as a separate event at the current time, so a run with
  * interventions still has a trace hash and can be listed event by event.
  */
+import type { DiskFault } from '../../contract/disk-faults.ts';
 import {
   NONE,
   type Command,
@@ -13,8 +14,10 @@ import {
 import type { Survival } from '../schedule/decision.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { ProposalOutcome } from '../node/step.ts';
+import { failDisk } from './failing-disk.ts';
 import type { World } from './world.ts';
 
+const DISK_ERROR = faultNamed('disk-error');
 const CRASH = faultNamed('crash');
 
 export type Intervention =
@@ -32,6 +35,8 @@ export type Intervention =
    * only after its removal (see sim/world/empty-disk.ts).
    */
   | { readonly kind: 'boot'; readonly node: PeerId; readonly empty?: true }
+  /** Gives the disk of a hosted class a fault, if the class has asked for such faults. */
+  | { readonly kind: 'fail-disk'; readonly node: PeerId; readonly fault: DiskFault }
   /** Cuts a link in one direction. Cuts are counted, so each needs its own `mend`. */
   | { readonly kind: 'cut'; readonly from: PeerId; readonly to: PeerId }
   /** Undoes one cut of a link. */
@@ -59,6 +64,10 @@ export function perform<S, M extends PeerMessage>(
       if (!node.up) world.host.boot(node, action.empty);
       return null;
     }
+    case 'fail-disk':
+      if (failDisk(world, action.node, action.fault)) world.tally.struck(DISK_ERROR);
+      else world.tally.missed(DISK_ERROR);
+      return null;
     case 'cut':
       world.network.cut([[action.from, action.to]]);
       return null;

@@ -115,6 +115,8 @@ export type Reason =
   | { readonly code: 'arrived' | 'not-arrived' | 'not-on-its-way' | 'heard' }
   /** The server may still count toward a quorum, so its disk cannot be replaced. */
   | { readonly code: 'not-removed'; readonly node: PeerId }
+  /** The class has not asked for this fault, its disk has one already, or damage is not allowed now. */
+  | { readonly code: 'disk-spared'; readonly node: PeerId }
   /** The peer does not handle this input (`Peer.inputs`). */
   | { readonly code: 'not-handled'; readonly input: OptionalInput }
   /** An earlier message on its connection must arrive first. */

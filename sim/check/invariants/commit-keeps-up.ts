@@ -122,7 +122,11 @@ function nextWait(old: CommitWait | null, step: NodeStep): CommitWait | null {
   const running = runningTimers(node);
   const fired = input?.type === 'timer' ? input.timer : null;
   const awaited = old.awaited.filter((name) => name !== fired && running.includes(name));
-  const isIdle = node.disk.pendingWrites === 0 && node.disk.refuses === null && !node.service.busy;
+  const isIdle =
+    node.disk.pendingWrites === 0 &&
+    node.disk.refuses === null &&
+    !node.disk.hasFailed &&
+    !node.service.busy;
   const hasSent = fired !== null && step.effects.some((effect) => effect?.type === 'send');
   return awaited.length > 0 || !isIdle || !hasSent
     ? { ...old, awaited }

@@ -34,8 +34,9 @@ export const SCHEDULE_FORMAT = 'raft-sim/schedule';
  * Version 3 added `bootstrap`, `network.transport`, `options`, `without`, `with` and the decision
  * `fail-write`. Version 4 added `recovery`, `clients.losesAnswers`, and `atUs`, `repeat` and
  * `empty` in decisions. Version 5 added `checksVersion`, and version 7 `power` in crashes.
+ * Version 8 added the decision `fail-disk`, `fault` in `disk-error`, and `stale` in power losses.
  */
-export const FORMAT_VERSION = 7;
+export const FORMAT_VERSION = 8;
 
 /** The trace hash after `position` events. */
 export type HashCheckpoint = readonly [position: number, hash: string];

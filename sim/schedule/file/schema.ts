@@ -3,6 +3,7 @@
  * disable something. Constraints between fields are in checks.ts.
  */
 import { z } from 'zod';
+import { FAILING_CALLS, type DiskFault } from '../../../contract/disk-faults.ts';
 import type { OptionValue, PeerRequest } from '../../../contract/index.ts';
 import { parseSeed } from '../../random/choose.ts';
 import {
@@ -144,6 +145,27 @@ const config = z.strictObject({
 const FAULT_KINDS =
   'one of crash, pause, slow, stall-disk, disk-error, partition, clog, skew-clock, jump-clock, transfer, reconfigure';
 
+const count = int(0, 1_000_000_000);
+
+/** Since version 8. */
+const diskFault = z.discriminatedUnion(
+  'kind',
+  [
+    z.strictObject({
+      kind: z.enum(FAILING_CALLS),
+      code: oneOf(['EIO', 'ENOSPC']),
+      after: count,
+      count: int(1, 1_000),
+      keptPercent: int(0, 99),
+    }),
+    z.strictObject({ kind: z.literal('damage'), bit: count }),
+  ],
+  {
+    error: (issue) =>
+      issue.code === 'invalid_union' ? `one of ${FAILING_CALLS.join(', ')}, damage` : undefined,
+  },
+) satisfies z.ZodType<DiskFault>;
+
 const span = { atUs: us, forUs: int(1, MAX_TIME_US) };
 const links = list(z.tuple([node, node]));
 
@@ -155,7 +177,13 @@ export const faultSchema = z.discriminatedUnion(
     z.strictObject({ kind: z.literal('pause'), ...span, node }),
     z.strictObject({ kind: z.literal('slow'), ...span, node, extraUs: us }),
     z.strictObject({ kind: z.literal('stall-disk'), ...span, node, extraUs: us }),
-    z.strictObject({ kind: z.literal('disk-error'), ...span, node, reason: diskError }),
+    z.strictObject({
+      kind: z.literal('disk-error'),
+      ...span,
+      node,
+      reason: diskError,
+      fault: diskFault.optional(),
+    }),
     z.strictObject({ kind: z.literal('partition'), ...span, shape: text(100), links }),
     z.strictObject({ kind: z.literal('clog'), ...span, shape: text(100), links }),
     z.strictObject({ kind: z.literal('skew-clock'), ...span, node, ratePpm }),
@@ -218,9 +246,7 @@ export type RawScheduleFile = Omit<z.infer<typeof scheduleFileSchema>, 'faults' 
 };
 
 const DECISION_KINDS =
-  'one of deliver, timeout, persist, fail-write, apply, snapshot, propose, ask, crash, restart, disconnect';
-
-const count = int(0, 1_000_000_000);
+  'one of deliver, timeout, persist, fail-write, fail-disk, apply, snapshot, propose, ask, crash, restart, disconnect';
 
 /** Whether a value survives a JSON round trip. `-0` and `1e999` do not. */
 function survivesJson(value: unknown): boolean {
@@ -252,6 +278,10 @@ export const powerLoss = z.strictObject({
       lost: count,
       keptBytes: count.exactOptional(),
       zeros: z.boolean().exactOptional(),
+      /** Since version 8. */
+      stale: list(
+        z.tuple([int(0, Number.MAX_SAFE_INTEGER), int(0, Number.MAX_SAFE_INTEGER)]),
+      ).exactOptional(),
     }),
   ).exactOptional(),
 });
@@ -280,6 +310,7 @@ export const decisionSchema = z.discriminatedUnion(
     timed({ do: z.literal('persist'), node }),
     /** Since version 3. */
     timed({ do: z.literal('fail-write'), node, reason: diskError }),
+    timed({ do: z.literal('fail-disk'), node, fault: diskFault }),
     timed({ do: z.literal('apply'), node }),
     timed({ do: z.literal('snapshot'), node }),
     timed({ do: z.literal('propose'), node, command }),

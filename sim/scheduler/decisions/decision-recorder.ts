@@ -89,6 +89,10 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
   }
 
   onNote(note: Note): void {
+    const cause =
+      note.kind === 'intervention' ? note.action : note.kind === 'fault-begins' ? note.fault : null;
+    if (cause !== null && 'fault' in cause && cause.fault !== undefined)
+      this.sideEffects.push({ do: 'fail-disk', node: cause.node, fault: cause.fault });
     if (note.kind !== 'disconnected') return;
     this.broken.push({ do: 'disconnect', node: note.node, other: note.other });
   }

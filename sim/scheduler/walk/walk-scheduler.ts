@@ -4,6 +4,7 @@
  */
 import { NONE, DISK_ERRORS, type PeerMessage, type Us } from '../../../contract/peer.ts';
 import { EventKind, type SimEvent } from '../../node/events.ts';
+import type { Node } from '../../node/node.ts';
 import { streamKey, threshold } from '../../random/choose.ts';
 import type { WalkPlan } from '../../schedule/schedule.ts';
 import type { Intervention } from '../../world/interventions.ts';
@@ -13,6 +14,7 @@ import { ChoiceScheduler } from '../choice-scheduler.ts';
 import { leaseBefore } from '../leases.ts';
 import { persistEvent, timeoutEvent } from '../named-events.ts';
 import { Dice } from './dice.ts';
+import { FailingDisks } from './failing-disks.ts';
 import { Moves, type Takeover } from './moves.ts';
 import { createWalker, type Walker } from './walker.ts';
 
@@ -20,7 +22,7 @@ export class WalkScheduler<S, M extends PeerMessage> extends ChoiceScheduler<S, 
   private readonly plan: WalkPlan;
   private moves: Moves<S, M>;
   private walker: Walker;
-  private diskErrors: DiskErrors | null = null;
+  private diskErrors: DiskErrors | FailingDisks | null = null;
   /** A chosen event that waits for an expired lease to fire, or a blocking write to finish. */
   private deferred: SimEvent | null = null;
 
@@ -33,9 +35,11 @@ export class WalkScheduler<S, M extends PeerMessage> extends ChoiceScheduler<S, 
     this.plan = plan;
     this.moves = new Moves(world);
     const { refusedWritePpm = 0 } = plan;
-    if (refusedWritePpm > 0 && world.peer.inputs.includes('writeFailed')) {
-      const dice = new Dice(streamKey(world.seed, 'refuse'));
-      this.diskErrors = new DiskErrors(threshold(refusedWritePpm), dice);
+    if (refusedWritePpm > 0) {
+      const { inputs, adapterTraits } = world.peer;
+      const [limit, dice] = [threshold(refusedWritePpm), new Dice(streamKey(world.seed, 'refuse'))];
+      if (inputs.includes('writeFailed')) this.diskErrors = new DiskErrors(limit, dice);
+      else if (adapterTraits?.diskFaults) this.diskErrors = new FailingDisks(limit, dice);
     }
     const dice = new Dice(streamKey(world.seed, 'walk', takeover?.variant));
     this.walker = createWalker(plan.walker, dice, world.size);
@@ -56,7 +60,9 @@ export class WalkScheduler<S, M extends PeerMessage> extends ChoiceScheduler<S, 
   protected override choose(): SimEvent | null {
     const { moves, deferred: putOff } = this;
     this.deferred = null;
-    const again = putOff === null ? null : moves.again(putOff);
+    // The server may have stopped in the event that came first.
+    const again =
+      putOff === null || hasExited(moves.node(putOff.node)) ? null : moves.again(putOff);
     if (again !== null) return this.leaseFirst(again);
     if (moves.made >= this.plan.events) return null;
     return this.leaseFirst(this.diskErrors?.next(moves) ?? this.walker.next(moves));
@@ -97,6 +103,10 @@ export class WalkScheduler<S, M extends PeerMessage> extends ChoiceScheduler<S, 
     copy.deferred = this.deferred;
     return copy;
   }
+}
+
+function hasExited<S, M extends PeerMessage>({ up, disk }: Node<S, M>): boolean {
+  return !up && disk.hasFailed;
 }
 
 function isCrash({ kind, payload }: SimEvent): boolean {

@@ -1,0 +1,55 @@
+/** How the disk of a hosted class fails, and what reports learn about it. */
+import type { StoredFiles } from './files.ts';
+
+/** The kinds of call that can fail. `name` stands for opening, creating, renaming and removing files. */
+export const FAILING_CALLS = ['write', 'sync', 'read', 'name'] as const;
+
+/** Makes some calls of a class fail. It needs the option `diskErrors` of `hostRaft`. */
+export interface FailingCalls {
+  readonly kind: (typeof FAILING_CALLS)[number];
+  readonly code: 'EIO' | 'ENOSPC';
+  /** How many calls of this kind succeed first. */
+  readonly after: number;
+  /** How many then fail. */
+  readonly count: number;
+  /**
+   * The share of its bytes or entries that a failed write stores, from 0 to 99. A failed sync discards
+   * the file's unsynced writes if this is 0, and otherwise leaves them unsynced.
+   */
+  readonly keptPercent: number;
+}
+
+/** Flips one synced bit of a server that is down. It needs the option `diskDamage` of `hostRaft`. */
+export interface FlippedBit {
+  readonly kind: 'damage';
+  /** Its position among the bits that may be damaged, modulo their number. */
+  readonly bit: number;
+}
+
+/** A fault lasts for one process: the running one, or the next if the server is down. */
+export type DiskFault = FailingCalls | FlippedBit;
+
+/** A way in which Node does less than a call seems to ask for. @internal */
+export type Surprise = 'flush-ignored' | 'position-ignored' | 'buffer-changed' | 'sync-overtaken';
+
+/** Something unusual at the disk of a class. It is attached to a `log` effect. @internal */
+export interface DiskIncident {
+  readonly kind: 'failed' | 'damaged' | 'surprise' | 'stopped';
+  /** The system call, or the method of the storage. */
+  readonly op?: string;
+  readonly path?: string;
+  readonly code?: FailingCalls['code'] | Surprise;
+  /** What a failed write has stored, and whether a failed sync has discarded data. */
+  readonly keptBytes?: number;
+  readonly discards?: boolean;
+  /** The offset of a damaged byte. */
+  readonly at?: number;
+  /** See `FileWrite.call`. For a call of the storage or an exit, it has only the member `site`. */
+  readonly call?: unknown;
+}
+
+/** The end of a process whose disk has failed. The rest of its last step has no effect. @internal */
+export interface Exit {
+  /** The files as it has left them, unless the step's changes are undone. */
+  readonly files?: StoredFiles | undefined;
+}

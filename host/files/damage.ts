@@ -1,0 +1,65 @@
+/**
+ * Chooses a bit to damage. A log can tell damage from a torn end only by a later record, so a byte
+ * qualifies only if it was durable before another write began, which is durable and still whole.
+ */
+import type { Change } from './syscalls.ts';
+import { Volume } from './volume.ts';
+
+export interface DamagedByte {
+  readonly path: string;
+  readonly inode: number;
+  readonly at: number;
+  readonly mask: number;
+}
+
+/** Its times are those of `Volume.clock`. */
+interface Written {
+  readonly at: number;
+  readonly end: number;
+  readonly began: number;
+  readonly ended: number;
+  synced: number;
+  /** Whether it shows that the file goes on. Zeros do not. */
+  readonly isEvidence: boolean;
+}
+
+/** A null in `journal` marks a crash or a failed call. Returns null if no byte qualifies. */
+export function chooseDamage(journal: Iterable<Change | null>, bit: number): DamagedByte | null {
+  const volume = new Volume();
+  const writes = new Map<number, Written[]>();
+  const keep = (inode: number, stays: (write: Written) => boolean): void =>
+    void writes.set(inode, writes.get(inode)?.filter(stays) ?? []);
+  for (const change of journal) {
+    if (change === null) {
+      for (const inode of writes.keys()) keep(inode, ({ synced }) => synced < Infinity);
+      continue;
+    }
+    const now = volume.clock;
+    volume.apply(change);
+    if (change.op === 'truncate') {
+      keep(change.inode, ({ end }) => end <= change.size);
+    } else if (change.op === 'sync') {
+      for (const each of writes.get(change.inode) ?? [])
+        if (each.ended < (change.began ?? now)) each.synced = Math.min(each.synced, now);
+    } else if (change.op === 'write') {
+      const { inode, at, bytes, began = now } = change;
+      const end = at + bytes.length;
+      const isEvidence = bytes !== '\0'.repeat(bytes.length);
+      keep(inode, (each) => each.end <= at || each.at >= end);
+      writes.get(inode)!.push({ at, end, began, ended: now, synced: Infinity, isEvidence });
+    }
+  }
+  const ranges = volume.files().flatMap(([path, { number: inode }]) => {
+    const all = writes.get(inode) ?? [];
+    const last = all.findLast(({ synced, isEvidence }) => synced < Infinity && isEvidence);
+    return all
+      .filter(({ synced }) => synced < (last?.began ?? 0))
+      .map(({ at, end }) => ({ path, inode, at, end }));
+  });
+  let offset = (bit >> 3) % ranges.reduce((sum, { at, end }) => sum + end - at, 0);
+  for (const { path, inode, at, end } of ranges) {
+    if (at + offset < end) return { path, inode, at: at + offset, mask: 1 << (bit & 7) };
+    offset -= end - at;
+  }
+  return null;
+}
