@@ -35,6 +35,8 @@ interface Cost {
 export function costOf({ directory }: Build, command: string): Cost {
   const cwd = mkdtempSync(join(tmpdir(), 'raft-sim-bench-'));
   const args = command.split(' ').map((word) => word.replace('BUILD', directory));
+  // Only the long summary has the hash.
+  if (args[0] === 'fuzz') args.push('--verbose');
   const start = performance.now();
   const { status, output } = spawnSync(
     process.execPath,

@@ -22,7 +22,7 @@ function busyUs(): number {
 
 /** Returns the CPU microseconds per event of one campaign, start-up and reports included. */
 function costPerEvent({ directory }: Build, cwd: string, flags: string): number {
-  const command = `fuzz --peer peer.ts ${flags} --no-shrink --max-failures 1000`;
+  const command = `fuzz --peer peer.ts ${flags} --verbose --no-shrink --max-failures 1000`;
   const args = [join(directory, 'dist/cli/main.js'), ...command.split(' '), '--patience', '5m'];
   const beforeUs = busyUs();
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });

@@ -40,22 +40,22 @@ describe('raft-sim fuzz', () => {
 
   test('does not report on recovery if that check is disabled', async () => {
     const args = ['--seeds', '1..1', '--scenario', 'calm', '--servers', '1'];
-    const { code, out } = await fuzz(...args, '--without', 'Liveness After Heal');
-    expect([code, out]).toEqual([0, expect.not.stringContaining('Recovery')]);
+    const { code, out } = await fuzz(...args, '--without', 'Liveness After Heal', '--verbose');
+    expect([code, out]).toEqual([0, expect.not.stringMatching(/^ {2}Recovery /m)]);
   });
 
   ciTest('fits a passing run on a screen, with the verdict at its end', async () => {
     const { out } = await fuzz('--seeds', '1..10', '--without', 'Match Truth');
     const lines = out.split('\n');
-    expect(lines.length).toBeLessThanOrEqual(16);
+    expect(lines.length).toBeLessThanOrEqual(8);
     expect(lines.at(-1)).toBe('  Verdict    PASS: no invariant was violated');
-    expect(out).toMatch(/Not tested [0-9]+ (fault|situation).*--verbose names them/);
+    expect(out).toMatch(/Not tested Match Truth/);
     expect(lines.filter((line) => line.length > 80 && !line.includes('raft-sim'))).toEqual([]);
   });
 
   test('does not split words in its tables', async () => {
     const { out } = await fuzz('--seeds', '1..10', '--verbose');
-    const tables = out.slice(out.indexOf('Faults'), out.indexOf('Not tested')).split('\n');
+    const tables = out.slice(out.indexOf('Faults'), out.lastIndexOf('Not tested')).split('\n');
     expect(tables.length).toBeGreaterThan(50);
     expect(tables.filter((line) => line.length > 80)).toEqual([]);
   });
@@ -64,7 +64,7 @@ describe('raft-sim fuzz', () => {
     'finds the canary (exit code 1), with the same output for one and two workers',
     async () => {
       const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--servers', '3..5'];
-      const args = [...seeds, '--max-failures', '2'];
+      const args = [...seeds, '--max-failures', '2', '--verbose'];
       const [one, two] = await Promise.all([
         ended(start(['fuzz', ...args, '--jobs', '1'])),
         ended(start(['fuzz', ...args, '--jobs', '2'])),

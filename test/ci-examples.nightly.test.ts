@@ -101,7 +101,9 @@ if (hasParallel) {
       env: { PATH, HOME: folder, TMPDIR, NO_COLOR: '1', PARTS: '3', SEEDS: '1..40' },
       encoding: 'utf8',
     });
-    const alone = await runProgramAlone(['fuzz', '--seeds', '1..40'], { cwd: folder });
-    expect([status, withoutSpeed(stdout)]).toEqual([0, withoutSpeed(alone.out)]);
+    const alone = await runProgramAlone(['fuzz', '--seeds', '1..40', '--verbose'], { cwd: folder });
+    const merged = await runProgramAlone(['merge', 'results', '--verbose'], { cwd: folder });
+    expect([status, stdout]).toEqual([0, expect.stringContaining('40 runs')]);
+    expect(withoutSpeed(merged.out)).toBe(withoutSpeed(alone.out));
   });
 } else test.todo('parallel.sh, as GNU parallel is not on this machine');

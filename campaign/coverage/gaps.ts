@@ -2,6 +2,7 @@
  * Finds what a campaign should have tested but did not: faults that never took effect, coverage
  * points and cells never reached, and invariants never evaluated. Such gaps weaken a pass.
  */
+import type { Caveat } from '../../contract/caveat.ts';
 import { abridge } from '../../lib/arrays.ts';
 import { printable } from '../../lib/errors.ts';
 import { plural } from '../../record/format/format.ts';
@@ -143,12 +144,12 @@ function checksOnlySnapshots(rule: Invariant): boolean {
 
 /** One kind of gap. */
 export interface Gap {
-  /** `2 faults`. */
+  /** `2 situations`. */
   readonly count: string;
   /** A sentence that names them. */
   readonly text: string;
-  /** Set if the peer lacks a feature, so that more seeds would not help. */
-  readonly isOfPeer?: true;
+  /** Set if even a short summary must name the gap, and not only count it. */
+  readonly caveat?: Caveat;
 }
 
 /** How many cells a gap names. The others are only counted. */
@@ -162,7 +163,13 @@ export function listGaps(gaps: Gaps, scenario: string): readonly Gap[] {
     if (names.length > 0) list.push({ count: plural(names.length, unit), text });
   };
   const { features, crashes, undecided } = gaps;
-  if (crashes !== undefined) list.push({ count: 'power loss', text: crashes, isOfPeer: true });
+  if (crashes !== undefined) {
+    const caveat = {
+      what: 'power losses (the class synced no file in its trial run)',
+      remedy: "pass `files: 'power'` to hostRaft, or `files: 'kill'` to accept this",
+    };
+    list.push({ count: 'power loss', text: crashes, caveat });
+  }
   if (features.length > 0) {
     const inputs = features.filter((feature) => feature !== 'snapshots');
     const lacks = [
@@ -170,9 +177,10 @@ export function listGaps(gaps: Gaps, scenario: string): readonly Gap[] {
       ...(features.includes('snapshots') ? ['no server installed a snapshot'] : []),
     ];
     const text = `scenario ${scenario} was not exercised in full: ${lacks.join('; ')}`;
-    list.push({ count: plural(features.length, 'feature'), text, isOfPeer: true });
+    const caveat = { what: features.join(', '), remedy: inputs.length > 0 ? lacks[0] : undefined };
+    list.push({ count: plural(features.length, 'feature'), text, caveat });
   }
-  add('fault', 'faults that never took effect', gaps.faults);
+  add('fault type', 'faults that never took effect', gaps.faults);
   add('situation', 'Raft situations never reached', gaps.situations);
   add(
     'pair',
@@ -191,7 +199,8 @@ export function listGaps(gaps: Gaps, scenario: string): readonly Gap[] {
   add('regression', 'regressions that no longer show the planted bug', gaps.blindRegressions);
   if (undecided > 0) {
     const text = `runs whose client history may not have been checked completely, as when it is too long or too concurrent: ${undecided}`;
-    list.push({ count: plural(undecided, 'client history', 'client histories'), text });
+    const count = plural(undecided, 'client history', 'client histories');
+    list.push({ count, text, caveat: { what: `part of ${count}` } });
   }
   if (gaps.plantedBugMissed) {
     const text = `the planted bug of scenario ${scenario} was not found`;

@@ -100,7 +100,13 @@ function attribute(text: string): string {
 }
 
 /** Returns a case for each check, lab test and other failure. One that never ran is skipped. */
-function buildCases({ checks, catalogue = [], failures }: CampaignReport): readonly Case[] {
+function buildCases({
+  checks,
+  catalogue = [],
+  failures,
+  gaps,
+  verdict,
+}: CampaignReport): readonly Case[] {
   const cases = new Map<string, Omit<Case, 'name' | 'failures'>>();
   for (const { name, kind, times } of checks) {
     cases.set(name, { kind, times, skipped: times > 0 ? null : 'it never ran' });
@@ -112,6 +118,9 @@ function buildCases({ checks, catalogue = [], failures }: CampaignReport): reado
   for (const { property, kind } of failures) {
     cases.set(property, { kind, times: cases.get(property)?.times ?? 0, skipped: null });
   }
+  // CI services show skipped cases, but few show the properties of a suite.
+  if (verdict === 'passed' && gaps.length > 0)
+    cases.set('Not tested', { kind: 'coverage', times: 0, skipped: gaps.join('\n') });
   return [...cases].map(([name, { kind, times, skipped }]) => {
     const own = failures.filter(
       ({ property, brokenCheck }) => property === name || brokenCheck === name,

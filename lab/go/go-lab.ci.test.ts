@@ -370,7 +370,10 @@ describeWithGo('a solution in Go', () => {
       const saved = await raftSim('save', `found/${file}`, '--as', 'out-of-order', ...peer);
       const [, words] = /^ +Run +.*? (fuzz .*)$/m.exec(saved.out);
       const { code, out } = await raftSim(...words.split(' '));
-      expect([code, out]).toEqual([1, expect.stringMatching(/Apply Order[^]*Saved +1 regression/)]);
+      expect([code, out]).toEqual([
+        1,
+        expect.stringMatching(/Apply Order[^]*VIOLATED: 1 regression/),
+      ]);
     },
     BUILD_MS,
   );

@@ -174,6 +174,8 @@ export class Ledger {
   refusals: Refusals = NO_REFUSALS;
   /** How many reads the host has rejected, because its program did not answer them. @internal */
   timedOutReads = 0;
+  /** Whether Commit Keeps Up has taken a timer for the reason of a late commit. @internal */
+  hasExcusedLateCommit = false;
   /** How many snapshots an application has encoded, and the errors of its other attempts. @internal */
   ownSnapshots = 0;
   /** @internal */
@@ -354,6 +356,7 @@ export class Ledger {
     const copy = new Ledger(this.revealed.length - 1, this.history?.clone());
     copy.calls = this.calls?.clone() ?? null;
     copy.refusals = this.refusals;
+    copy.hasExcusedLateCommit = this.hasExcusedLateCommit;
     copy.timedOutReads = this.timedOutReads;
     copy.ownSnapshots = this.ownSnapshots;
     copy.snapshotErrors = this.snapshotErrors;

@@ -76,7 +76,8 @@ async function checkRow({ name, seed, recordedWith = name }): Promise<void> {
     if (code !== 0) continue;
     expect(`${column}\n${output}`).toMatch(new RegExp(`Peer:? .*${name}\\.`));
     // The exit code of ask says that a run matched, and not that it passed.
-    if (column !== 'ask') expect(`${column}\n${output}`).toMatch(/Checks:? +\d+ evaluated/);
+    if (column !== 'ask')
+      expect(`${column}\n${output}`).toMatch(/Checks:? +\d+ evaluated|: \d+ checks/);
   }
   const library = await node(['library.js', name, String(seed), row.file]);
   Object.assign(cells, JSON.parse(library.output));

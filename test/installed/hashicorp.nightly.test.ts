@@ -16,7 +16,7 @@ describeWithHashicorp('init hashicorp', () => {
     const known = IS_DEBIAN
       ? "--known node_modules/raft-sim/examples/hashicorp/bugs --without 'Calls Return'"
       : '';
-    const out = user.succeed(`${npm} run simulate -- --seeds 1..200 --jobs 1 ${known}`);
+    const out = user.succeed(`${npm} run simulate -- --seeds 1..200 --jobs 1 --verbose ${known}`);
     expect(out).toMatch(
       IS_DEBIAN
         ? /Known +\d+ runs? failed like/

@@ -48,7 +48,10 @@ if (startsCluster()) {
     user.succeed(`PARTS=8 SEEDS=${SEEDS} CPUS=1 bash ${CLUSTER} cluster bash run.sh`);
     const read = (name: string): string => readFileSync(join(user.folder, name), 'utf8');
     expect(read('jobs.txt')).toMatch(/ArrayTaskId=3 .*[^]*?Restarts=1/);
-    const alone = user.succeed(`npx --no raft-sim fuzz --seeds ${SEEDS}`);
+    const alone = user.succeed(
+      `npx --no raft-sim fuzz --seeds ${SEEDS} --reporter console --reporter json=alone.json`,
+    );
+    expect(read('results/report.xml')).toContain(JSON.parse(read('alone.json')).hash);
     expect(withoutSpeed(read('results/report.txt'))).toBe(withoutSpeed(alone));
     expect(read('results/report.xml')).toContain('errors="0"');
   });

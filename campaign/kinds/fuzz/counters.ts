@@ -127,6 +127,10 @@ const COUNTERS = {
     isZero: (errors) => Object.keys(errors).length === 0,
     row: (errors) => ['Snapshots', describeSnapshotErrors(errors)!],
   } satisfies Counter<Refusals>,
+  /** Runs in which Commit Keeps Up took a timer for the reason of a late commit. */
+  excusedLateCommits: count((_, { ledger }) => Number(ledger.hasExcusedLateCommit)),
+  /** Runs in which a model with `nextStates` got no times, and so could not check a lease. */
+  untimed: count((_, { ledger }) => Number(ledger.history?.callers.lacksTimes === true)),
 };
 
 /** Counts the snapshots that have failed, and quotes their most frequent error. Null if none has. */

@@ -18,10 +18,10 @@ const KILLS = Number(process.env['KILLS'] ?? sized({ check: 1, nightly: 50 }));
 jest.setTimeout(60_000 + KILLS * 60_000);
 
 const REQUEST =
-  'fuzz --scenario bug-snapshot-past-applied --seeds 1..150 --max-failures 30 --jobs 1 --no-shrink'.split(
+  'fuzz --scenario bug-snapshot-past-applied --seeds 1..150 --max-failures 30 --jobs 1 --no-shrink --verbose'.split(
     ' ',
   );
-const RESUME = ['fuzz', '--resume', '--jobs', '1', '--no-shrink'];
+const RESUME = ['fuzz', '--resume', '--jobs', '1', '--no-shrink', '--verbose'];
 
 function newDirectory(): string {
   return temporaryFolder();
@@ -33,7 +33,7 @@ function filesIn(directory: string): readonly string[] {
 
 /** The summary without its duration, which may differ. */
 function summaryOf({ out, err, code }: Ended): string {
-  const at = out.indexOf('\nScenario ');
+  const at = out.search(/^Scenario /m);
   if (at < 0) return `no summary: ${out}${err}`;
   return `${withoutSpeed(out.slice(at))} exit code ${code}`;
 }

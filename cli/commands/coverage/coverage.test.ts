@@ -70,7 +70,7 @@ describe('raft-sim coverage', () => {
       expect(first.out).toMatch(new RegExp(`^${name}(?: |$)`, 'm'));
     }
     expect(first.out).toMatch(/\d+ of \d+ Raft situations, \d+ of 262 pairs of role and event/);
-    const table = first.out.slice(first.out.indexOf(' term '), first.out.indexOf('Not tested'));
+    const table = first.out.slice(first.out.indexOf(' term '), first.out.lastIndexOf('Not tested'));
     const widest = Math.max(...table.split('\n').map((line) => [...line].length));
     expect(widest).toBeLessThanOrEqual(80);
   });

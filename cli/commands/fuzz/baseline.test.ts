@@ -42,12 +42,15 @@ const rare = (length) =>
 test('the same rates pass, with the limit and a warning about their share', async () => {
   const { violations } = report.counts;
   expect(violations).toBeGreaterThan(2);
-  const { code, out } = await fuzz('--known', path);
+  const { code, out } = await fuzz('--known', path, '--verbose');
   expect(out).toContain(
     `${violations} of 12 runs failed in known ways; before, ${violations} of 12`,
   );
   expect(out).toMatch(/a rarer, similar bug can hide.* over a fifth of the runs/);
   expect([code, out.includes('VIOLATION')]).toEqual([0, false]);
+  expect((await fuzz('--known', path)).out).toMatch(
+    /over a fifth of the runs.*Not tested rare bugs/,
+  );
 });
 
 test('a known failure that has become more frequent is INCOMPLETE', async () => {

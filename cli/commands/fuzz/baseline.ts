@@ -18,6 +18,8 @@ export interface BaselineFindings {
   /** A sentence for each known failure that has become more frequent. */
   readonly risen: readonly string[];
   readonly rows: readonly Row[];
+  /** The rows that say more than the verdict of a pass does. */
+  readonly warnings: readonly Row[];
 }
 
 /** A run ends at its first violation, so known failures beyond this share hide many others. */
@@ -52,17 +54,7 @@ export function applyBaseline(outcome: FuzzOutcome, peer: Peer): BaselineFinding
   const expected = ({ before }: Rate): string =>
     grouped(Math.round((before * runs) / baseline.runs));
   const unseen = `${plural(unseenRuns, 'run')} failed in ways that the baseline lacks`;
-  const rows: Row[] = [
-    [
-      'Baseline',
-      `${grouped(knownCount)} of ${plural(runs, 'run')} failed in known ways; before, ${grouped(known.reduce((sum, each) => sum + each.runs!, 0))} of ${grouped(baseline.runs)}`,
-    ],
-    [
-      '',
-      isWhole &&
-        limit !== null &&
-        `a rarer, similar bug can hide: the commonest failure (${limit.property}) is expected in ${expected(limit)} runs, and passes in up to ${grouped(limit.now)}`,
-    ],
+  const warnings: Row[] = [
     [
       'Warning',
       knownCount > MAX_KNOWN_SHARE * runs &&
@@ -75,6 +67,19 @@ export function applyBaseline(outcome: FuzzOutcome, peer: Peer): BaselineFinding
         `raft-sim ${baseline.version} wrote the baseline, and may tell failures apart differently; write a new one`,
       'yellow',
     ],
+  ];
+  const rows: Row[] = [
+    [
+      'Baseline',
+      `${grouped(knownCount)} of ${plural(runs, 'run')} failed in known ways; before, ${grouped(known.reduce((sum, each) => sum + each.runs!, 0))} of ${grouped(baseline.runs)}`,
+    ],
+    [
+      '',
+      isWhole &&
+        limit !== null &&
+        `a rarer, similar bug can hide: the commonest failure (${limit.property}) is expected in ${expected(limit)} runs, and passes in up to ${grouped(limit.now)}`,
+    ],
+    ...warnings,
     ['New', newChecks.length > 0 && `no run of the baseline violated ${newChecks.join(', ')}`],
     [
       'New',
@@ -96,6 +101,7 @@ export function applyBaseline(outcome: FuzzOutcome, peer: Peer): BaselineFinding
         `a known failure (${rate.property}) has risen to ${plural(rate.now, 'run')} from an expected ${expected(rate)}, so a new bug may hide behind it`,
     ),
     rows,
+    warnings,
   };
 }
 

@@ -60,14 +60,14 @@ describe('a class', () => {
       const seeds = `--seeds 1..${sized({ check: 20, nightly: 200 })}`;
       const { code, out } = await run(
         cwd,
-        `${FUZZ} ${seeds} --reporter console --reporter lcov=lcov.info`,
+        `${FUZZ} ${seeds} --verbose --reporter console --reporter lcov=lcov.info`,
       );
       expect(code).toBe(0);
       const [batch, restore] = [lineOf('count > MAX_BATCH'), lineOf('private restore(')];
       expect(out).toContain(`raft.ts:${batch} if (count > MAX_BATCH) { (1 line)`);
       expect(out).toContain(`raft.ts:${restore} restore() (2 lines)`);
       expect(out).toContain('Unchecked  no run triggered Snapshot Truth');
-      expect(out).not.toContain('Raft situations');
+      expect(out).not.toContain('Reached');
 
       const lcov = readFileSync(join(cwd, 'lcov.info'), 'utf8').split('\n');
       expect(lcov.filter((line) => line.startsWith('SF:'))).toEqual(['SF:raft.ts']);
@@ -92,7 +92,7 @@ describe('a class', () => {
     const cwd = copyOf('test/compatibility/stored/cd654d90/projects/class');
     const { out, err } = await run(
       cwd,
-      'merge results --reporter console --reporter lcov=lcov.info',
+      'merge results --verbose --reporter console --reporter lcov=lcov.info',
     );
     expect(out).toContain('Code       not measured: these runs did not record it');
     expect(err).toContain('the lcov report is empty');
@@ -182,7 +182,7 @@ test('an annotation names the suspect by its path from the root of the repositor
 });
 
 test('a peer in WebAssembly is not measured, although its adapter is TypeScript', async () => {
-  const command = `fuzz --peer ${resolve('examples/wasm/peer.ts')} --seeds 1..1 --jobs 1`;
+  const command = `fuzz --peer ${resolve('examples/wasm/peer.ts')} --verbose --seeds 1..1 --jobs 1`;
   expect((await run(temporaryFolder(), command)).out).toContain(
     'Code       not measured: the Raft is not',
   );

@@ -33,7 +33,7 @@ import { commandLine } from '../../output/command-lines.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { shellQuote } from '../../output/format.ts';
 import type { Pages } from '../../output/page-code.ts';
-import { factsOf, printRows, titleRows, type Row } from '../../output/report.ts';
+import { factsOf, LINE, printRows, type Row } from '../../output/report.ts';
 import { wrapping } from '../../output/terminal.ts';
 import { suspectOf } from '../../output/violation.ts';
 import type { ProgressHost } from '../../output/watch.ts';
@@ -41,17 +41,7 @@ import { applyBaseline, countsForBaseline } from './baseline.ts';
 import { EarlyLines, MAX_SHRUNK, printCounterexamples, printFailure } from './failure.ts';
 import { writeFuzzReport } from './pages.ts';
 import { Shrinker } from './shrinker.ts';
-import {
-  countedSeeds,
-  describeSituations,
-  gapRows,
-  summariseFuzz,
-  tableRows,
-  type FuzzSummary,
-} from './summary.ts';
-import { LAB_SCENARIO_NAMES } from '../../../project/extension/lab.ts';
-import { adaptive } from '../../../scenarios/adaptive.ts';
-import { adaptive2 } from '../../../scenarios/adaptive-2.ts';
+import { countedSeeds, describeSituations, gapRows, summariseFuzz, tableRows } from './summary.ts';
 
 export interface FuzzCampaign extends Circumstances {
   readonly scenario: Scenario;
@@ -154,15 +144,18 @@ export async function conductFuzz(
   const isShort = isOnly && summary.isBrief && explained.length === 1;
   // An error in the set-up is all that the user needs to read.
   const isMisused = outcome.error?.code === 'E_USAGE' && reports.length === 0;
-  const body = (): Row[] => [
-    ...(isShort ? summary.subject : [...rows, ...speed]),
-    ...(runs > 0 && !summary.isBrief ? detailRows(outcome, summary, campaign) : []),
+  const shortRows = verbose ? null : summary.shortRows;
+  const body = shortRows ?? [
+    ...rows,
+    ...speed,
+    ...(runs > 0 && verbose ? tableRows(totals, checks) : []),
+    ...(runs > 0 && (verbose || campaign.strict) ? gapRows(gaps, campaign.strict) : []),
   ];
   printRows(terminal, [
-    ...titleRows(title),
-    ...(isMisused ? [] : body()),
+    [LINE, reports.length > 0 && ''],
+    [LINE, title, 'bold'],
+    ...(isMisused ? [] : body),
     ...nextRows(campaign, end),
-    ['Note', verdict.verdict === 'passed' && recommendScenario(scenario.name)],
     ...(isShort ? summary.shortEnding : summary.ending),
   ]);
   if (pages === null && reporters.areNone) return verdict.exitCode;
@@ -237,35 +230,6 @@ export async function conductFuzz(
   };
   return reporters.conclude(report, code.files);
 }
-
-/** The tables and the gaps, or by default only the number of gaps. */
-function detailRows(
-  { totals }: FuzzOutcome,
-  { checks, gaps }: FuzzSummary,
-  { verbose, strict }: FuzzCampaign,
-): readonly Row[] {
-  if (verbose || strict) {
-    return [...(verbose ? tableRows(totals, checks) : []), ...gapRows(gaps, strict)];
-  }
-  const counts = gaps.map(({ count }) => count).join(', ');
-  return [
-    ['Not tested', gaps.length > 0 && `${counts}; --verbose names them, --strict fails`],
-    ['', gaps.find(({ isOfPeer }) => isOfPeer)?.text],
-  ];
-}
-
-/** The default scenarios keep their runs, so a pass points to those that reach more. */
-function recommendScenario(name: string): string | false {
-  const successor = SUCCESSORS.get(name);
-  return (
-    successor !== undefined && `--scenario ${successor} also tries long logs and returning leaders`
-  );
-}
-
-const SUCCESSORS = new Map([
-  [adaptive.name, adaptive2.name],
-  [LAB_SCENARIO_NAMES.first, LAB_SCENARIO_NAMES.second],
-]);
 
 /** How to continue with the remaining seeds, if there are any. */
 function nextRows(

@@ -16,7 +16,7 @@ import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const NO_CORPUS = ['--regressions', temporaryFolder()];
 const RUNS = ['--scenario', 'calm@uniform', '--servers', '3', '--seeds', '1..2'];
-const DECLARATION = "the peer does not declare `acknowledges: 'committed'`";
+const DECLARATION = "declare `acknowledges: 'committed'`";
 
 /** The text on one line, so that it does not matter where rows wrap. */
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
@@ -109,12 +109,12 @@ describe('refusals', () => {
   });
 });
 
-describe('the row Replies', () => {
+describe('unchecked replies', () => {
   /** Runs one seed of the peer that `source` exports. */
-  async function summaryOf(source: string, ...flags: readonly string[]): Promise<string> {
+  async function summaryOf(source: string): Promise<string> {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'peer.ts'), source);
-    const args = ['fuzz', '--peer', join(folder, 'peer.ts'), ...RUNS, '--jobs', '1', ...flags];
+    const args = ['fuzz', '--peer', join(folder, 'peer.ts'), ...RUNS, '--jobs', '1', '--verbose'];
     const { out, err } = await runProgramAlone(args, { cwd: folder });
     expect(out + err).toContain('Verdict');
     return unwrapped(out);
@@ -130,22 +130,20 @@ describe('the row Replies', () => {
     export default await hostRaft({ name: 'mine', entry, ${options} });`;
 
   nightlyTest("names the declaration that a user's peer lacks", async () => {
-    expect(await summaryOf(pure(''))).toContain(`Replies not checked: ${DECLARATION}`);
+    expect(await summaryOf(pure(''))).toMatch(
+      new RegExp(`Not tested replies[^:]*:[^:]*${DECLARATION}`),
+    );
   });
 
-  nightlyTest('says what is checked for a store without the declaration', async () => {
-    const rest = `are checked, but not whether every call returns: ${DECLARATION}`;
-    const store = hosted('store-adapter');
-    expect(await summaryOf(store)).toContain(`Replies acknowledgements and answers ${rest}`);
-    const without = ['--without', 'Acknowledged Means Committed'];
-    expect(await summaryOf(store, ...without)).toContain(`Replies answers ${rest}`);
+  nightlyTest('says what is not checked for a store without the declaration', async () => {
+    expect(await summaryOf(hosted('store-adapter'))).toContain('Not tested whether every call');
   });
 
   nightlyTest.each([
     ['a peer with the declaration', hosted('adapter', "acknowledges: 'committed'")],
     ['a lab solution', `export { default } from '${resolve('lab/examples/figure-2-raft.ts')}';`],
   ])('is absent for %s', async (_, source) => {
-    expect(await summaryOf(source)).not.toContain('Replies');
+    expect(await summaryOf(source)).not.toContain('Not tested replies');
   });
 });
 
@@ -180,6 +178,6 @@ test.each(['calm@uniform', 'canary@uniform'])(
   async (name) => {
     const { out } = await run('coverage', '--scenario', name, '--servers', '3', '--seeds', '1..1');
     expect(out).toContain('Checks');
-    expect(out).not.toMatch(/Replies|Refusals/);
+    expect(out).not.toMatch(/Not tested replies|Refusals/);
   },
 );

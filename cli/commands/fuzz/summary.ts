@@ -4,24 +4,18 @@ import type { MeasuredCode } from '../../../campaign/coverage/code.ts';
 import { checksOf, findGaps, listGaps, type Gap } from '../../../campaign/coverage/gaps.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { countKnown, defectNames } from '../../../campaign/failures/known.ts';
-import { counterRows } from '../../../campaign/kinds/fuzz/counters.ts';
+import { counterRows, describeSnapshotErrors } from '../../../campaign/kinds/fuzz/counters.ts';
 import { checksRecovery, fuzzEvidence } from '../../../campaign/kinds/fuzz/evidence.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { seedsOf, generateRun, runCount } from '../../../campaign/kinds/fuzz/runs.ts';
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
 import { decide, type Verdict } from '../../../campaign/verdict.ts';
 import type { ExcusedViolations, KnownFailureRuns } from '../../../project/config/reporter.ts';
-import { fileOfPeer, isLabSolution } from '../../../project/config/under-test.ts';
+import { describePeer } from '../../../project/config/under-test.ts';
 import { describeSkipped } from '../../../record/format/checks.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Subject } from '../../../scenarios/resolve-subject.ts';
-import { acknowledgedMeansCommitted } from '../../../sim/check/invariants/acknowledgements.ts';
-import {
-  CHECK_STATUSES,
-  skippedFor,
-  type CheckResult,
-} from '../../../sim/check/invariants/catalogue.ts';
-import { linearizability } from '../../../sim/check/invariants/clients.ts';
+import { CHECK_STATUSES, type CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
 import { countCells } from '../../../sim/coverage/matrix.ts';
 import {
@@ -47,8 +41,8 @@ import { commandLine } from '../../output/command-lines.ts';
 import { formatDuration, grouped, isTimed, plural } from '../../output/format.ts';
 import { ITEM, LINE, verdictRows, type Row } from '../../output/report.ts';
 import { applyBaseline, type BaselineFindings } from './baseline.ts';
-import { commitProgress } from '../../../sim/check/invariants/bookkeeping.ts';
-import { commitKeepsUp } from '../../../sim/check/invariants/commit-keeps-up.ts';
+import { caveatRows, findCaveats, shortCaveatRows } from './caveats.ts';
+import { findTemplateRaft } from './template.ts';
 
 export interface SummaryOptions extends Omit<Circumstances, 'work'> {
   readonly scenario: Subject;
@@ -76,8 +70,11 @@ export interface FuzzSummary {
   readonly code: MeasuredCode;
   /** What was tested. */
   readonly rows: readonly Row[];
-  /** The rows that matter beside a single failure: the peer, and the files that were or were not used. */
-  readonly subject: readonly Row[];
+  /**
+   * What the console shows in place of {@link rows} for a pass or a failure. It is null for any other
+   * verdict, whose cause may be in any row.
+   */
+  readonly shortRows: readonly Row[] | null;
   /** {@link ending} without the failures. */
   readonly shortEnding: readonly Row[];
   /** The verdict, followed by a row for each failure and problem. */
@@ -88,7 +85,8 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
   const { scenario, regressions, missing } = options;
   const { spec, totals, knownRuns, found } = outcome;
   const checks = checksOf(scenario, totals);
-  const gaps = listGaps(findGaps(scenario, totals, regressions.totals), scenario.name);
+  const unreached = findGaps(scenario, totals, regressions.totals);
+  const gaps = listGaps(unreached, scenario.name);
   const baseline = applyBaseline(outcome, scenario.peer);
   const verdict = decideFuzz(outcome, options, checks, gaps, baseline);
   const replay = ({ seed }: { readonly seed: bigint }): string => {
@@ -105,8 +103,6 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
   const detail = verdict.verdict === 'failed' ? 'brief' : 'normal';
   // What the few runs before a failure did not reach says nothing about the code.
   const isBrief = outcome.endedBy === 'failures' && options.verbose !== true && !options.strict;
-  // Advice about optional checks would distract from the basic ones that are off.
-  const unclaimed = describeMissingClaims(scenario, checks);
   const reach: Row[] = [
     ['Reached', options.countsSituations === true && describeSituations(totals, scenario)],
     ...(isBrief
@@ -114,35 +110,58 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
       : [
           ...codeRows(code, totals.runs, options.verbose === true ? 'complete' : detail),
           untriggeredRow(checks),
-          [
-            'Stricter',
-            verdict.verdict === 'passed' &&
-              unclaimed === null &&
-              recommendCommitProgress(scenario, checks),
-          ] as Row,
         ]),
   ];
   const counted = scenario.peer.adapterTraits?.countedDefects ?? [];
-  const files: Row[] = [
-    ...(baseline?.rows ?? knownRows(known.filter(({ file }) => !counted.includes(file)))),
-    ['Library', (baseline !== null || counted.length > 0) && describeDefects(outcome, scenario)],
-    ['Saved', describeRegressions(regressions, scenario)],
-    ...(options.skipped ?? []).map((text): Row => ['Skipped', text, 'yellow']),
+  const knownFiles =
+    baseline?.rows ?? knownRows(known.filter(({ file }) => !counted.includes(file)));
+  const library: Row = [
+    'Library',
+    (baseline !== null || counted.length > 0) && describeDefects(outcome, scenario),
   ];
-  const rows: Row[] = [
-    ...subjectRows(scenario.peer, totals.runs > 0 ? checks : null),
-    unclaimed === null
-      ? ['Replies', totals.runs > 0 && describeUncheckedReplies(scenario, checks)]
-      : ['Claims', totals.runs > 0 && unclaimed, 'yellow'],
+  const skipped = (options.skipped ?? []).map((text): Row => ['Skipped', text, 'yellow']);
+  const isPass = verdict.verdict === 'passed';
+  const caveats =
+    totals.runs > 0 && !isBrief
+      ? findCaveats(outcome, scenario, checks, unreached)
+      : { major: [], minor: [] };
+  const template = isPass && findTemplateRaft(scenario.peer, code);
+  const warnings: Row[] = [
+    [
+      'Warning',
+      template &&
+        `${template} is still the template's own Raft, so this pass says nothing about yours`,
+      'yellow',
+    ],
     [
       'Excused',
       excused &&
         `${plural(count, 'violation')} under a lease while clocks were outside their bounds, first in seed ${seed}`,
     ],
     ['', excused?.replay],
-    ...files,
-    ...(totals.runs > 0 ? numberRows(outcome, checks, reach) : []),
   ];
+  const rows: Row[] = [
+    ...subjectRows(scenario.peer, totals.runs > 0 ? checks : null),
+    ...warnings,
+    ...knownFiles,
+    library,
+    ['Saved', describeRegressions(regressions, scenario)],
+    ...skipped,
+    ...(totals.runs > 0 ? numberRows(outcome, checks, reach) : []),
+    ...caveatRows(caveats),
+  ];
+  const snapshots: Row = ['Snapshots', describeSnapshotErrors(totals.snapshotErrors), 'yellow'];
+  const shortRows: Partial<Record<Verdict['verdict'], readonly Row[]>> = {
+    failed: [...knownFiles, library, ...skipped, snapshots],
+    passed: [
+      ['Peer', describeTested(scenario, checks, code, regressions)],
+      ...warnings,
+      ...(baseline?.warnings ?? knownFiles),
+      ...skipped,
+      snapshots,
+      ...shortCaveatRows(caveats),
+    ],
+  };
   const ending = [
     missingRow(missing),
     ...verdictRows(verdict),
@@ -162,7 +181,7 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
     excused,
     code,
     rows,
-    subject: [...subjectRows(scenario.peer, null), ...files],
+    shortRows: shortRows[verdict.verdict] ?? null,
     shortEnding: [
       missingRow(missing),
       ...verdictRows(verdict),
@@ -172,50 +191,19 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
   };
 }
 
-/** Names the checks that are off because a pure peer of the user's lacks `claims`. Null if none is. */
-function describeMissingClaims({ peer }: Scenario, checks: readonly CheckResult[]): string | null {
-  if (peer.adapterTraits !== undefined || fileOfPeer(peer) === undefined) return null;
-  const [, unclaimed] = skippedFor('nothing-claimed');
-  const names = checks.flatMap(({ name, reason }) => (reason === unclaimed ? name : []));
-  if (names.length === 0) return null;
-  return `not checked: ${names.join(', ')}. Give the peer \`claims(message, from, to)\`, which returns the term, vote and match index that a message asserts`;
-}
-
-/**
- * Says what was not checked because the peer lacks `acknowledges`. Null if it has the declaration,
- * and for the built-in Rafts, planted bugs and lab solutions, which promise their callers nothing.
- */
-function describeUncheckedReplies(
-  { peer, planted }: Scenario,
-  checks: readonly CheckResult[],
-): string | null {
-  if (peer.acknowledges !== undefined) return null;
-  if (planted || fileOfPeer(peer) === undefined || isLabSolution(peer)) return null;
-  const cause = "the peer does not declare `acknowledges: 'committed'`";
-  if (peer.adapterTraits?.ownStore === undefined) return `not checked: ${cause}`;
-  // A store's replies are checked without the declaration, unless those checks are lost or disabled.
-  const isEvaluated = ({ name }: { readonly name: string }): boolean =>
-    checks.some((check) => check.name === name && check.status === 'evaluated');
-  const checked = [
-    ...(isEvaluated(acknowledgedMeansCommitted) ? ['acknowledgements'] : []),
-    ...(isEvaluated(linearizability) ? ['answers'] : []),
-  ];
-  return checked.length === 0
-    ? `not checked: ${cause}`
-    : `${checked.join(' and ')} are checked, but not whether every call returns: ${cause}`;
-}
-
-/** Commit Progress finds more commits that starve, but only the user knows whether it suits the peer. */
-function recommendCommitProgress(
+/** For example `my-raft (peer.ts): 34 checks, 98% of 147 lines, 2 regressions`. */
+function describeTested(
   { peer }: Scenario,
   checks: readonly CheckResult[],
-): string | null {
-  const resultOf = ({ name }: { readonly name: string }): CheckResult | undefined =>
-    checks.find((check) => check.name === name);
-  const isOffered = resultOf(commitProgress)?.reason === skippedFor('not-asked-for')[1];
-  if (!isOffered || resultOf(commitKeepsUp)?.status !== 'evaluated') return null;
-  if (fileOfPeer(peer) === undefined || peer.adapterTraits?.recogniser !== undefined) return null;
-  return `if a leader commits as soon as a majority has acknowledged, add \`rules: ['${commitProgress.name}']\` to the peer; it finds commits that starve under load`;
+  { coverage: { lines, linesRun } }: MeasuredCode,
+  { totals: { replayed } }: RegressionOutcome,
+): string {
+  const parts = [
+    plural(checks.filter(({ status }) => status === 'evaluated').length, 'check'),
+    lines > 0 && `${Math.floor((100 * linesRun) / lines)}% of ${plural(lines, 'line')}`,
+    replayed > 0 && plural(replayed, 'regression'),
+  ];
+  return `${describePeer(peer)}: ${parts.filter(Boolean).join(', ')}`;
 }
 
 /** Names the known bugs of a library that have ended runs, the most frequent first. Null if none has. */

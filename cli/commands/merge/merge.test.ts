@@ -29,9 +29,9 @@ test('a missing shard is named', async () => {
 
 ciTest('the report matches that of a single machine', async () => {
   await part(2);
-  const merged = await run('merge', results, '--no-shrink');
+  const merged = await run('merge', results, '--no-shrink', '--verbose');
   const failures = join(folder, 'failures');
-  const args = [...SEEDS, '--max-failures', '1000', '--failures', failures];
+  const args = [...SEEDS, '--max-failures', '1000', '--failures', failures, '--verbose'];
   const alone = await run(...args);
   expect(withoutSpeed(merged.out.replaceAll(results, failures))).toBe(withoutSpeed(alone.out));
   expect([merged.code, alone.code]).toEqual([1, 1]);

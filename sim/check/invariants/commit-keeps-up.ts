@@ -59,7 +59,7 @@ export const commitKeepsUp = invariant({
     'A leader that knows a quorum to hold an entry of its term commits it within a few heartbeats, whether or not later entries are replicated.',
   source: 'Raft figure 2',
   details: [
-    "The limit is three rounds. A round ends when a timer makes the leader send, its other timers have fired or stopped, and its disk and service are idle. Exempt are a peer that has committed on a timer, a term's first commit, and the time while voters change. Any long timer can hide a late commit, so a pass recommends Commit Progress, which allows no delay.",
+    "The limit is three rounds. A round ends when a timer makes the leader send, its other timers have fired or stopped, and its disk and service are idle. Exempt are a peer that has committed on a timer, a term's first commit, and the time while voters change. Any long timer can hide a late commit, so a pass counts those runs and recommends Commit Progress, which allows no delay.",
   ],
   since: 4,
   observes: ['disk', 'progress', 'commit index'],
@@ -82,10 +82,13 @@ export const commitKeepsUp = invariant({
     const { node, input, before, after } = step;
     if (after.role !== 'leader' || input === null) return NOT_DUE;
     const { commitsOn, waits } = noteCommit(ledger, step);
+    if (commitsOn === 'timer') ledger.hasExcusedLateCommit ||= nextWait(null, step) !== null;
     if (commitsOn !== 'message') return NOT_DUE;
     const old =
       waits.length === 0 ? null : (waits.find(({ server }) => server === node.id) ?? null);
     const wait = nextWait(old, step);
+    if (old !== null && wait !== null && awaitsSlowTimer(old, wait, step))
+      ledger.hasExcusedLateCommit = true;
     if (wait !== old) {
       const others = waits.filter((each) => each !== old);
       known.set(ledger, { commitsOn, waits: wait === null ? others : [...others, wait] });
@@ -131,6 +134,12 @@ function nextWait(old: CommitWait | null, step: NodeStep): CommitWait | null {
   return awaited.length > 0 || !isIdle || !hasSent
     ? { ...old, awaited }
     : { ...old, rounds: old.rounds + 1, awaited: running };
+}
+
+/** Whether a timer fires again in a round that a slower timer keeps open. */
+function awaitsSlowTimer(old: CommitWait, wait: CommitWait, { input }: NodeStep): boolean {
+  const isRepeat = input?.type === 'timer' && !old.awaited.includes(input.timer);
+  return isRepeat && wait.rounds === old.rounds && wait.awaited.length > 0;
 }
 
 /** A wait begins with a step that raises a follower's match index, where every design can commit. */

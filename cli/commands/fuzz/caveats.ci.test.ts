@@ -1,0 +1,122 @@
+/** What a pass says about the regressions and the checks that it left out. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import type { CampaignReport } from '../../../project/config/reporter.ts';
+import { runProgramAlone } from '../../../test/program.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { fitLines } from '../../output/terminal.ts';
+import { writeScaffold } from '../init/scaffold.ts';
+import type { Template } from '../init/templates.ts';
+
+const FUZZ = 'fuzz --scenario calm@uniform --servers 3 --seeds 1..2 --jobs 1 --reporter json';
+
+/** The rows of a campaign that passes, as pairs of label and text. */
+async function rowsOf(cwd: string, ...flags: readonly string[]): Promise<(readonly string[])[]> {
+  const { code, out } = await runProgramAlone([...FUZZ.split(' '), ...flags], { cwd });
+  expect(code).toBe(0);
+  return [...(JSON.parse(out) as CampaignReport).facts!];
+}
+
+test('each peer whose regressions are skipped is named, with their number', async () => {
+  const cwd = temporaryFolder();
+  const saved = readFileSync('scenarios/regressions/two-votes-in-a-term.json', 'utf8');
+  mkdirSync(join(cwd, 'scenarios/regressions'), { recursive: true });
+  for (const [at, file] of ['a.ts#one', 'b.ts', 'a.ts#one'].entries()) {
+    const peer = JSON.stringify({ name: 'mine', file, code: '0123456789abcdef' });
+    const text = saved.replace('{"name":"raft"}', peer);
+    writeFileSync(join(cwd, `scenarios/regressions/${at}.json`), text);
+  }
+  expect((await rowsOf(cwd)).filter(([label]) => label === 'Skipped')).toEqual([
+    ['Skipped', expect.stringMatching(/^2 .*\(a\.ts#one\).*--peer/)],
+    ['Skipped', expect.stringMatching(/^1 .*\(b\.ts\).*--peer/)],
+  ]);
+});
+
+/** Returns the console's summary of a campaign that passes, after checking that it is short. */
+async function passOf(cwd: string, flags: string): Promise<string> {
+  const { code, out } = await runProgramAlone(`fuzz --jobs 1 ${flags}`.split(' '), { cwd });
+  expect([code, out]).toEqual([0, expect.stringContaining('PASS')]);
+  const rows = out.trimEnd().replaceAll(/\n {13,}/g, ' ');
+  expect(fitLines(rows, 100).split('\n').length).toBeLessThanOrEqual(8);
+  return rows;
+}
+
+function project(template: Template): string {
+  const cwd = temporaryFolder();
+  writeScaffold(template, cwd);
+  return cwd;
+}
+
+function replaceIn(cwd: string, file: string, old: string | RegExp, replacement: string): void {
+  const text = readFileSync(join(cwd, file), 'utf8');
+  expect(text).toMatch(old);
+  writeFileSync(join(cwd, file), text.replace(old, replacement));
+}
+
+const CALM = '--scenario calm@uniform --servers 3 --seeds 1..2';
+
+test('the remedy of a peer without `claims` is to add them', async () => {
+  const cwd = temporaryFolder();
+  writeFileSync(
+    join(cwd, 'peer.ts'),
+    `import { raft } from 'raft-sim';
+    export const full = { ...raft, name: 'mine', rules: [] };
+    export const bare = { ...full, claims: undefined };`,
+  );
+  expect(await passOf(cwd, `${CALM} --peer peer.ts#bare`)).toMatch(
+    /Not tested .*Vote Once.*Effect Ordering.*\n +Remedy .*`claims`/,
+  );
+  expect(await passOf(cwd, `${CALM} --peer peer.ts#full`)).toMatch(/Remedy .*`acknowledges/);
+});
+
+test.each([
+  ['class', 'raft.ts'],
+  ['wasm', 'raft.wasm'],
+  ['process', 'raft.py'],
+] as const)("a pass of the template %s says that %s is not the user's", async (template, file) => {
+  expect(await passOf(project(template), '--seeds 1..4')).toContain(`Warning    ${file} `);
+});
+
+test('a repaired pure template names the check that its configuration disables', async () => {
+  const cwd = project('pure');
+  replaceIn(cwd, 'raft.ts', /\/\/ (const isFree.*)\n.*/, '$1');
+  const out = await passOf(cwd, '--seeds 1..4');
+  expect(out).toContain('Not tested Liveness After Heal');
+  expect(out).not.toContain('Warning');
+});
+
+test('dropped power losses are named, also in JUnit', async () => {
+  const cwd = project('class');
+  replaceIn(cwd, 'wal.ts', /await \S+\.sync\(\);/g, '');
+  replaceIn(cwd, 'wal-peer.ts', /files: '\w+'/g, "files: 'auto'");
+  const out = await passOf(
+    cwd,
+    `${CALM} --peer wal-peer.ts --reporter console --reporter junit=a.xml`,
+  );
+  expect(out).toMatch(/Not tested power losses.*\n +Remedy .*files: 'power'/);
+  expect(out).toContain('messages during a start');
+  expect(readFileSync(join(cwd, 'a.xml'), 'utf8')).toContain('<skipped>power loss');
+});
+
+test('the checks that a class loses are named, with what `show` lacks', async () => {
+  const cwd = project('class');
+  replaceIn(cwd, 'adapter.ts', /, matchIndex/g, '');
+  expect(await passOf(cwd, CALM)).toMatch(/Not tested .*Match.*\n +Remedy .*`matchIndex`/);
+});
+
+test('a late commit that an unrelated timer excuses is named, and the remedy finds it', async () => {
+  const cwd = project('class');
+  const flags = '--seeds 1..30 --servers 3';
+  replaceIn(cwd, 'raft.ts', 'async start(): Promise<void> {', '$& setInterval(() => {}, 10_000);');
+  expect(await passOf(cwd, flags)).not.toContain('Commit Keeps Up');
+  replaceIn(
+    cwd,
+    'raft.ts',
+    'index > this.commitIndex; index--',
+    'index > this.commitIndex; index = 0',
+  );
+  expect(await passOf(cwd, flags)).toMatch(/Not tested Commit Keeps Up.*\n.*'Commit Progress'/);
+  const args = [...`fuzz --jobs 1 --no-shrink ${flags} --with`.split(' '), 'Commit Progress'];
+  expect((await runProgramAlone(args, { cwd })).code).toBe(1);
+});

@@ -1,0 +1,157 @@
+/** What a passing campaign does not cover, and the one remedy that would add most. */
+import { listGaps, type Gaps } from '../../../campaign/coverage/gaps.ts';
+import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
+import type { Caveat } from '../../../contract/caveat.ts';
+import { abridge } from '../../../lib/arrays.ts';
+import { wrap } from '../../../lib/wrap.ts';
+import { fileOfPeer, isLabSolution } from '../../../project/config/under-test.ts';
+import { LAB_SCENARIO_NAMES } from '../../../project/extension/lab.ts';
+import { adaptive2 } from '../../../scenarios/adaptive-2.ts';
+import { adaptive } from '../../../scenarios/adaptive.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { commitProgress } from '../../../sim/check/invariants/bookkeeping.ts';
+import {
+  DISABLED_BY_NAME,
+  lacking,
+  skippedFor,
+  type CheckResult,
+  type Skipped,
+} from '../../../sim/check/invariants/catalogue.ts';
+import { commitKeepsUp } from '../../../sim/check/invariants/commit-keeps-up.ts';
+import { isCustom } from '../../../sim/check/invariants/index.ts';
+import { label, plural } from '../../output/format.ts';
+import type { Row } from '../../output/report.ts';
+
+interface MinorCaveat extends Caveat {
+  /** Set if the long summary has another row that says more. */
+  readonly hasOwnRow?: boolean;
+}
+
+/** Each list begins with the caveat whose remedy adds most. */
+export interface Caveats {
+  /** What the user has reason to believe was tested. A summary always names these. */
+  readonly major: readonly Caveat[];
+  /** A short summary names as many of these as fit. */
+  readonly minor: readonly MinorCaveat[];
+}
+
+/** The default scenarios keep their runs, so a pass points to those that reach more. */
+const SUCCESSORS = new Map([
+  [adaptive.name, adaptive2.name],
+  [LAB_SCENARIO_NAMES.first, LAB_SCENARIO_NAMES.second],
+]);
+
+const MAX_CHECKS_NAMED = 3;
+
+export function findCaveats(
+  { spec, totals }: Pick<FuzzOutcome, 'spec' | 'totals'>,
+  { peer, planted, name: scenario }: Scenario,
+  checks: readonly CheckResult[],
+  unreached: Gaps,
+): Caveats {
+  // Checks are named below, by their status.
+  const gaps = listGaps({ ...unreached, invariants: [] }, scenario);
+  const traits = peer.adapterTraits;
+  // Nobody can add a declaration to a built-in Raft, a lab solution or a library's adapter.
+  const isUsers =
+    !planted &&
+    fileOfPeer(peer) !== undefined &&
+    !isLabSolution(peer) &&
+    traits?.recogniser === undefined;
+  const skipped = ([, why]: Skipped): readonly CheckResult[] =>
+    checks.filter(({ reason }) => reason === why);
+  const untriggered = nameChecks(
+    checks.filter(({ status }) => status === 'never triggered'),
+    'never triggered',
+  );
+  const isOff = skipped(skippedFor('not-asked-for')).some(
+    ({ name }) => name === commitProgress.name,
+  );
+  const stricter = `if leaders commit without delay, add --with '${commitProgress.name}'`;
+  const successor = SUCCESSORS.get(scenario);
+  const major = [
+    ...gaps.map(({ caveat }) => caveat),
+    isOff &&
+      totals.excusedLateCommits > 0 && {
+        what: `${commitKeepsUp.name} (a timer excused a late commit in ${plural(totals.excusedLateCommits, 'run')})`,
+        remedy: stricter,
+      },
+    nameChecks(
+      skipped(lacking('reads without a lease')),
+      'reads seem to use a lease',
+      'if reads use the clock for another reason than a lease, declare `clockLease: false`',
+    ),
+    ...checks.map(
+      ({ name, status, reason }) =>
+        status === 'not applicable' &&
+        (isCustom(name) || spec.rules?.with?.includes(name)) && { what: name, remedy: reason },
+    ),
+    totals.untimed > 0 && {
+      what: `the times of answers in ${plural(totals.untimed, 'run')} (no trusted clock)`,
+    },
+    ...(traits?.caveats ?? []),
+    isUsers &&
+      nameChecks(
+        skipped(skippedFor('nothing-claimed')),
+        'no `claims`',
+        'give the peer `claims`: the term, vote and match index that each message asserts',
+      ),
+    nameChecks(skipped(DISABLED_BY_NAME), 'disabled'),
+    nameChecks(skipped(skippedFor('no-promise')), 'not end-to-end'),
+  ];
+  const minor = [
+    spec.baseline !== undefined && { what: 'rare bugs that resemble a known one', hasOwnRow: true },
+    isUsers && nameChecks(skipped(lacking('progress')), 'no `progress`', lacking('progress')[1]),
+    untriggered && { ...untriggered, hasOwnRow: true },
+    isUsers &&
+      peer.acknowledges === undefined && {
+        what: traits?.ownStore === undefined ? 'replies to clients' : 'whether every call returns',
+        remedy:
+          "if a call returns once its entry is committed, declare `acknowledges: 'committed'`",
+      },
+    successor !== undefined && {
+      what: 'long logs and returning leaders',
+      remedy: `add --scenario ${successor}`,
+    },
+    totals.timedOutReads > 0 && { what: 'reads that hang', hasOwnRow: true },
+    isUsers &&
+      isOff &&
+      checks.some(({ name, times }) => name === commitKeepsUp.name && times > 0) && {
+        what: `${commitProgress.name} (optional)`,
+        remedy: stricter,
+      },
+    ...gaps.map(({ caveat, count }) => caveat === undefined && { what: count, hasOwnRow: true }),
+  ];
+  return { major: major.flatMap((each) => each || []), minor: minor.flatMap((each) => each || []) };
+}
+
+function nameChecks(checks: readonly CheckResult[], why: string, remedy?: string): Caveat | false {
+  const names = checks.map(({ name }) => name);
+  return names.length > 0 && { what: `${abridge(names, MAX_CHECKS_NAMED)} (${why})`, remedy };
+}
+
+/** The room for caveats in a short summary of 100 columns. */
+const ROOM = { lines: 2, columns: 100 - label('').length };
+
+/** Lists the caveats in one row, followed by the first remedy among those that it names. */
+export function shortCaveatRows({ major, minor }: Caveats): readonly Row[] {
+  const all = [...major, ...minor];
+  const list = (count: number): string =>
+    [
+      ...all.slice(0, count).map(({ what }) => what),
+      ...(count < all.length ? [`${all.length - count} more (--verbose)`] : []),
+    ].join('; ');
+  let count = all.length;
+  while (count > major.length && wrap(list(count), ROOM.columns).length > ROOM.lines) count--;
+  return [
+    ['Not tested', all.length > 0 && list(count), major.length > 0 ? 'yellow' : undefined],
+    ['Remedy', all.slice(0, count).find(({ remedy }) => remedy !== undefined)?.remedy],
+  ];
+}
+
+/** Gives each caveat a row, with its remedy. */
+export function caveatRows({ major, minor }: Caveats): readonly Row[] {
+  return [...major, ...minor.filter(({ hasOwnRow }) => hasOwnRow !== true)].map(
+    ({ what, remedy }) => ['Not tested', remedy === undefined ? what : `${what}: ${remedy}`],
+  );
+}

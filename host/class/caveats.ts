@@ -1,0 +1,39 @@
+/** What a pass does not cover for a hosted class, and what its adapter must add. */
+import type { Caveat } from '../../contract/caveat.ts';
+import type { Hidden } from '../../contract/observations.ts';
+import { abridge } from '../../lib/arrays.ts';
+import { checksLostTo } from '../../sim/check/invariants/index.ts';
+import type { Calibration } from './calibration.ts';
+
+/** The caveat of an adapter that uses `store`. */
+export const WITHOUT_STORAGE: Caveat = {
+  what: 'the log, votes and durability',
+  remedy: 'use `storage` or `syncStorage` in the adapter, in place of `store`',
+};
+
+/** Each reason in `hidden` gives a caveat, the costliest first. Those of files follow. */
+export function classCaveats(
+  { conventions, showsVote }: Calibration,
+  hidden: Hidden,
+  faults: { readonly errors: boolean; readonly damage: boolean },
+): Caveat[] {
+  // Linearizability covers the reads that a store serves itself.
+  const { 'served reads': _, ...remediable } = hidden;
+  const lost = Object.entries(checksLostTo(remediable));
+  const caveats = [...new Set(lost.map(([, reason]) => reason))]
+    .map((remedy) => ({
+      remedy,
+      names: lost.flatMap(([name, why]) => (why === remedy ? name : [])),
+    }))
+    .toSorted((a, b) => b.names.length - a.names.length)
+    .map(({ remedy, names }) => ({ what: abridge(names, 3), remedy }));
+  if (conventions.files === undefined) return caveats;
+  return [
+    ...caveats,
+    !showsVote && { what: 'the vote after a restart', remedy: '`show` must return `votedFor`' },
+    !faults.errors && { what: 'disk errors', remedy: 'pass `diskErrors: true` to hostRaft' },
+    !faults.damage && { what: 'damaged files', remedy: 'pass `diskDamage: true` to hostRaft' },
+    // The file calls of a start finish before any message arrives.
+    { what: 'messages during a start' },
+  ].filter((each) => each !== false);
+}
