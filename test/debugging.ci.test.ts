@@ -134,6 +134,15 @@ describe('a JavaScript debugger', () => {
     expect(await stopsAtPrint([BREAK, MAIN, 'replay', run], evaluate)).toEqual(['[1,1,[1]]']);
   });
 
+  test('names the top frame of an async method, and the run keeps its hash', async () => {
+    const names = await stopsAtPrint(
+      [BREAK, MAIN, 'replay', run],
+      async (_, [top]) => top!.functionName,
+    );
+    expect(names).toEqual(['onRequestVote']);
+    expect((await started[0]!.ended).out).toContain('reproduced: the same events');
+  });
+
   nightlyTest('stops once with --break-at-cause', async () => {
     const args = [BREAK, MAIN, 'replay', run, '--break-at-cause'];
     expect(await stopsAtPrint(args, evaluate)).toEqual(['[1,1,[1]]']);

@@ -27,7 +27,7 @@ function isInert(node: AnyNode): boolean {
 }
 
 /** The node that names a function, given the node that holds it. */
-function nameNodeOf(node: FunctionNode, holder: AnyNode): AnyNode | null {
+export function nameNodeOf(node: FunctionNode, holder: AnyNode): AnyNode | null {
   if (node.id != null) return node.id;
   if ('key' in holder) return holder.key;
   if (holder.type === 'VariableDeclarator') return holder.id;

@@ -16,6 +16,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { held, HELD_GLOBAL } from '../../lib/held.ts';
 import type { ProbeChannel, ProbeKind } from '../../lib/probes.ts';
 import { addProbes } from './add-probes.ts';
+import { withAsyncNames } from './async-names.ts';
 import { GuestState } from './guest-state.ts';
 import type { Incarnation } from './incarnation.ts';
 import type { Inside } from './inside.ts';
@@ -248,14 +249,20 @@ export function nodeRealms(
     runtime: new Script(runtime.text, { filename: runtime.path }),
     guest: compile(guest),
   };
+  let named: Scripts | undefined;
+  // `replay` may open the inspector only after its first run.
+  const uncounted = (): Scripts =>
+    isDebugged()
+      ? (named ??= { ...plain, guest: compile({ ...guest, text: withAsyncNames(guest.text) }) })
+      : plain;
   // An editor binds its breakpoints in a pause before a script first runs. A learning run has no pauses.
-  if (isDebugged()) void new Context(plain, false, missing);
+  if (isDebugged()) void new Context(uncounted(), false, missing);
   const withCounters = (): Scripts => {
     const script = count?.();
     return script == null ? plain : { ...plain, guest: compile(script), counters: script.counters };
   };
   const shared = new Map<Scripts, Context>();
-  const findChange = (): string | null => shared.get(plain)?.findChange() ?? null;
+  const findChange = (): string | null => shared.get(uncounted())?.findChange() ?? null;
   let counted: Scripts | undefined;
   let probed: Scripts | null | undefined;
   let sharedProbed: Context | null = null;
@@ -270,7 +277,7 @@ export function nodeRealms(
           sharedProbed = new Context(probed, isShared, missing);
         return new NodeRealm(sharedProbed, port, { path: guest.path, probes });
       }
-      const scripts = counting.isOn ? (counted ??= withCounters()) : plain;
+      const scripts = counting.isOn ? (counted ??= withCounters()) : uncounted();
       if (!isShared) return new NodeRealm(new Context(scripts, false, missing), port);
       if (!shared.has(scripts)) {
         const context = new Context(scripts, true, missing);
