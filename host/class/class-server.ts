@@ -665,7 +665,7 @@ function keyOf(command: Command): unknown {
   return isObject(command) || typeof command === 'string' ? JSON.stringify(command) : command;
 }
 
-function roleNamed(name: unknown): Role {
+export function roleNamed(name: unknown): Role {
   const [, pre, role] =
     /^(pre[-_ ]?)?(follower|candidate|leader)$/.exec(String(name).toLowerCase()) ?? [];
   if (role === undefined) {

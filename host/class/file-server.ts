@@ -4,15 +4,16 @@ import type {
   DesignChoice,
   Durable,
   Effect,
+  LogEntry,
   PeerConfig,
   PeerView,
 } from '../../contract/index.ts';
 import type { Exit } from '../../contract/disk-faults.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
 import type { Result } from '../files/syscalls.ts';
-import { EPOCH_MS, type TypedPort } from '../realm/realm.ts';
+import { EPOCH_MS, type PeekReason, type TypedPort } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
-import { ClassServer, EMPTY_DISK, type Conventions } from './class-server.ts';
+import { ClassServer, EMPTY_DISK, roleNamed, type Conventions } from './class-server.ts';
 import { FileSystem } from './file-system.ts';
 import { Journal } from './journal.ts';
 import type { ClassMessage, Outgoing } from './messages.ts';
@@ -39,6 +40,13 @@ export class FileServer extends ClassServer {
   /** What it has applied until then. */
   private readonly early: Effect<never>[] = [];
   private hasPeeked = false;
+  /** The commands that it has applied in this step, by index. */
+  private readonly applied = new Map<number | null, unknown>();
+  /**
+   * Set if it has led, committed and compacted before it showed anything. Its snapshot then has entries
+   * whose terms were unknown, so the start must be repeated from this state, which includes them.
+   */
+  completed: Durable | null = null;
   /** It is hidden from the debuggers, which read every property of a server that they copy. */
   readonly #port: TypedPort = Object.defineProperty({ ...super.typed() }, 'disk', {
     get: () => this.store(),
@@ -64,11 +72,65 @@ export class FileServer extends ClassServer {
     return this.files.token;
   }
 
-  /** The repair of a damaged disk also undoes what a refused start has done, such as moving a file aside. */
+  /**
+   * The repair of a damaged disk also undoes what a refused start has done, such as moving a file aside.
+   * A sole voter's last step is undone too, because its files may hold commits that it has never shown.
+   */
   protected override leave(): Exit {
-    return this.isStarting && this.device.fault?.kind === 'damage'
-      ? {}
-      : { files: this.files.journal };
+    const isRefusal = this.isStarting && this.device.fault?.kind === 'damage';
+    return isRefusal || this.isAlone ? {} : { files: this.files.journal };
+  }
+
+  /** Whether it is the only voter, and so can append, commit and compact an entry in one step. */
+  private get isAlone(): boolean {
+    if (!this.overlapsCalls) return false;
+    const { log } = this.previous === null ? this.storage : this.formerStorage(this.previous);
+    return (log.configurationAt(log.lastIndex) ?? this.config.bootstrap).voters.length === 1;
+  }
+
+  private formerStorage(previous: Durable): Storage {
+    return new Storage(previous, this.conventions.entries, this);
+  }
+
+  /** Extends `log` up to a leader's own snapshot, by what it has applied and otherwise by no-ops. */
+  private extendToSnapshot(
+    log: LogImage,
+    { index, term }: { readonly index: number; readonly term: number },
+  ): { after: number; entries: LogEntry[] } {
+    const after = Math.min(log.lastIndex, index - 1);
+    const entries = Array.from({ length: index - after }, (_, at): LogEntry => {
+      const command = this.applied.get(after + 1 + at) ?? null;
+      return command === null ? { term, kind: 'noop' } : { term, command };
+    });
+    log.append(after, entries, entries.length);
+    return { after, entries };
+  }
+
+  /** Writes the entries that a sole voter has compacted before the checks could see them. */
+  private revealCompacted({ role, term, snapshot }: ClassShown, previous: Durable | null): void {
+    const { log } = this.storage;
+    if (snapshot?.term !== term || roleNamed(role) !== 'leader') return;
+    if (snapshot.index <= (previous?.snapshot?.index ?? log.snapshotIndex)) return;
+    if (previous !== null) {
+      log.copyFrom(this.formerStorage(previous).log);
+      if (previous.snapshot !== null)
+        this.emit({ type: 'saveSnapshot', token: 0, snapshot: previous.snapshot });
+      this.emit({
+        type: 'appendEntries',
+        token: 0,
+        after: log.snapshotIndex,
+        entries: previous.entries,
+      });
+      for (const effect of this.early.splice(0)) this.emit(effect);
+    }
+    if (log.termAt(snapshot.index) === term) return;
+    this.emit({ type: 'appendEntries', token: 0, ...this.extendToSnapshot(log, snapshot) });
+    if (previous !== null) this.completed = { ...previous, entries: log.entries.slice() };
+  }
+
+  override apply(index: number | null, command: unknown): void {
+    super.apply(index, command);
+    this.applied.set(index, this.copyOut(command ?? null));
   }
 
   override get hidesLog(): boolean {
@@ -89,10 +151,11 @@ export class FileServer extends ClassServer {
     super.afterStep();
     this.files.submit();
     this.hasPeeked = false;
+    if (this.previous === null) this.applied.clear();
   }
 
   protected override read(shown: ClassShown): void {
-    const { storage, previous } = this;
+    const { storage, previous, isAlone } = this;
     const { log } = storage;
     this.conventions.files!.showsLog ??= 'log' in shown;
     super.read(shown);
@@ -103,6 +166,7 @@ export class FileServer extends ClassServer {
       log.copyFrom(new LogImage());
     }
     storage.saveState(shown.term, shown.votedFor, true);
+    if (isAlone && !this.hidesLog) this.revealCompacted(shown, previous);
     if (!this.hidesLog) this.shownLog.follow(shown);
     else if (this.conventions.executes) {
       const { commitIndex = this.follower.appliedIndex } = shown;
@@ -111,14 +175,17 @@ export class FileServer extends ClassServer {
     if (previous !== null) for (const effect of this.early.splice(0)) this.emit(effect);
   }
 
-  peek(show: () => ClassShown | undefined, isSnapshot: boolean): void {
-    if (this.hidesLog || (this.hasPeeked && !isSnapshot)) return;
+  peek(show: () => ClassShown | undefined, reason: PeekReason): void {
+    if (this.hidesLog) return;
+    if (this.previous === null && this.isAlone) this.shownLog.peekAppended(show);
+    const isSnapshot = reason === 'snapshot';
+    if (reason === 'write' || (this.hasPeeked && !isSnapshot)) return;
     if (this.previous === null) {
       this.hasPeeked = true;
       this.shownLog.peek(show()!);
     } else if (isSnapshot) {
       // It compacts while it recovers. What it has applied is committed, and so is in its former log.
-      this.storage.log.copyFrom(new Storage(this.previous, this.conventions.entries, this).log);
+      this.storage.log.copyFrom(this.formerStorage(this.previous).log);
     }
   }
 

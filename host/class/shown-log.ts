@@ -63,6 +63,29 @@ export class ShownLog {
     if (isWhole && log.last >= commitIndex) this.copy(log, commitIndex);
   }
 
+  /**
+   * Copies only the entries that extend the log, at any moment of a step. Halfway through a compaction,
+   * old entries may appear at new indices, and nothing is copied.
+   */
+  peekAppended(show: () => ClassShown | undefined): void {
+    const { storage } = this;
+    const { lastIndex } = storage;
+    let log: Indexed;
+    try {
+      log = indexed(show()!);
+    } catch {
+      // The end of the step reports a state that is still malformed.
+      return;
+    }
+    if (log.last <= lastIndex || log.first > lastIndex + 1) return;
+    const entries = Array.from({ length: log.last - lastIndex }, (_, at) =>
+      log.at(lastIndex + 1 + at),
+    );
+    const isCompacted = log.first > storage.log.snapshotIndex + 1;
+    if (!isCompacted || !entries.some((each) => storage.endsWith(each)))
+      storage.append(entries, lastIndex + 1, true);
+  }
+
   private copy({ first, last: end, at }: Indexed, commitIndex: number): void {
     const { log } = this.storage;
     const start = log.snapshotIndex;

@@ -137,6 +137,12 @@ export class Storage implements Disk {
       .map(({ original }) => original);
   }
 
+  /** Whether `object` equals the last entry of the log. */
+  endsWith(object: unknown): boolean {
+    const [last, entry] = [this.log.entryAt(this.lastIndex), this.toEntry(object, false)];
+    return last?.term === entry.term && sameContent(last, entry);
+  }
+
   /** The option `content` runs inside a write of the class, which may take its error for the disk's. */
   private readContent(original: StoredEntry & Fields): EntryContent {
     try {

@@ -28,11 +28,23 @@ export function isBox(value: unknown): value is object {
   return false;
 }
 
+/** A Buffer arrived as its JSON up to 0.6.0, so classes of that time read these members. */
+const JSON_FORM = {
+  type: { value: 'Buffer', writable: true, configurable: true },
+  data: {
+    configurable: true,
+    get(this: Uint8Array): number[] {
+      return Array.from(this);
+    },
+  },
+};
+
 /** Makes a value of the caller's realm. A browser page has no `Buffer` outside its realms. */
 export function unbox(boxed: object): Uint8Array | bigint {
   const [key, text] = Object.entries(boxed)[0] as [string, string];
   if (key === BIGINT) return BigInt(text);
   const array = key === BUFFER ? globalThis.Buffer?.alloc(text.length) : undefined;
+  if (array !== undefined) Object.defineProperties(array, JSON_FORM);
   return fillWith(array ?? new Uint8Array(text.length), text);
 }
 

@@ -11,6 +11,7 @@ import {
   OPTIONAL_METHODS,
   type Disk,
   type GuestInput,
+  type PeekReason,
   type Port,
   type Start,
 } from './realm.ts';
@@ -57,7 +58,7 @@ export class Incarnation {
   private lastSyscall = 0;
   private readonly show = (): ClassShown | undefined => this.guest?.show();
   readonly files: FilePort = {
-    callSync: (call) => this.port.files!.call(call),
+    callSync: (call) => (call.op === 'write' ? this.peeked('write') : this.port).files!.call(call),
     callAsync: (call) =>
       new JobPromise((resolve) => {
         this.syscalls.set(++this.lastSyscall, resolve);
@@ -230,16 +231,16 @@ export class Incarnation {
       send: (to, message) => port.send(to, message),
       call: (to, request, timeoutMs = callTimeoutMs) => calls.call(to, request, timeoutMs),
       store: (key, value) => this.whenDurable(port.store(key, value) ?? ++this.stores),
-      apply: (index, command) => this.peeked(false).apply(index, command),
-      applied: (index, state) => this.peeked(false).typed().applied(index, state),
-      snapshot: () => copyJson(this.peeked(true).typed().snapshot()),
+      apply: (index, command) => this.peeked('apply').apply(index, command),
+      applied: (index, state) => this.peeked('apply').typed().applied(index, state),
+      snapshot: () => copyJson(this.peeked('snapshot').typed().snapshot()),
       restore: (state) => port.typed().restore(state),
     };
   }
 
-  private peeked(isSnapshot: boolean): Port {
+  private peeked(reason: PeekReason): Port {
     const { port } = this;
-    if (port.files !== undefined) port.peek!(this.show, isSnapshot);
+    if (port.files !== undefined) port.peek!(this.show, reason);
     return port;
   }
 

@@ -194,12 +194,12 @@ export interface Port extends Actions {
   typed(): TypedPort;
   /** Present if the server has files. */
   readonly files?: FileCalls | undefined;
-  /**
-   * Precedes a use of the state machine, which reads the log. `show` returns what the guest shows now.
-   * `isSnapshot` is false if the guest only applies an entry.
-   */
-  peek?(show: () => ClassShown | undefined, isSnapshot: boolean): void;
+  /** Lets the host read the log in the middle of a step. `show` returns what the guest shows now. */
+  peek?(show: () => ClassShown | undefined, reason: PeekReason): void;
 }
+
+/** The guest is about to apply an entry, to take a snapshot, or to write a file. */
+export type PeekReason = 'apply' | 'snapshot' | 'write';
 
 /** The host's side of a `FilePort`. */
 export interface FileCalls {

@@ -423,9 +423,16 @@ function recover<S, M extends PeerMessage>(
   effects: readonly Effect<M>[],
 ): readonly Effect<M>[] {
   if (!effects.some(isState)) return effects;
-  disk.recover(effects.filter(isState));
+  // A snapshot after the entries is a new one, which a sole voter has taken as it started.
+  const append = effects.findIndex(({ type }) => type === 'appendEntries');
+  const end = effects.findIndex(
+    ({ type }, at) => type === 'saveSnapshot' && append >= 0 && at > append,
+  );
+  const isRecovered = (effect: Effect, at: number): boolean =>
+    isState(effect) && (end < 0 || at < end);
+  disk.recover(effects.filter(isRecovered));
   memory.copyFrom(disk.log);
-  return effects.filter((effect) => !isState(effect));
+  return effects.filter((effect, at) => !isRecovered(effect, at));
 }
 
 function isState(effect: Effect): boolean {
