@@ -1,12 +1,21 @@
 #!/usr/bin/env node
 /** Entry point of the command line. It answers `--version` without loading the simulator. */
 import { packageVersion } from '../project/files/package-version.ts';
-import { createTerminal } from './output/terminal.ts';
+import { startCompileCache } from '../project/files/compile-cache.ts';
+import { ROUND_VARIABLE } from './watch/messages.ts';
 
 const args = process.argv.slice(2);
+const round = process.env[ROUND_VARIABLE];
+// A command that the user's code starts is no round.
+delete process.env[ROUND_VARIABLE];
+startCompileCache();
 
 if (args.length === 1 && (args[0] === '--version' || args[0] === '-V')) {
-  createTerminal().out(packageVersion());
+  (await import('./output/terminal.ts')).createTerminal().out(packageVersion());
+} else if (round !== undefined && process.send !== undefined) {
+  await (await import('./watch-round.ts')).serveRound(args, round);
+} else if (args[0] === 'fuzz' && args.includes('--watch') && !args.some(isHelpOrVersion)) {
+  process.exit(await (await import('./watch/watch.ts')).runWatch(args));
 } else {
   const isServer = /^(?:dap|mcp)$/.test(args[0] ?? '') && !args.some(isHelpOrVersion);
   const served = isServer

@@ -17,8 +17,14 @@ const EARLY_EXIT_CODES: readonly number[] = [
   ExitCode.Terminated,
 ];
 
-/** Runs the command line `args` and sets the exit code. Call it once per process. */
-export async function runProcess(args: readonly string[]): Promise<void> {
+/**
+ * Runs the command line `args`, and sets and returns the exit code. Call it once per process. A process
+ * that is prepared in advance waits for `started`, which gives its final arguments.
+ */
+export async function runProcess(
+  args: readonly string[],
+  started?: Promise<readonly string[]>,
+): Promise<ExitCode> {
   const command = `raft-sim ${args.join(' ')}`;
   let verdict: ExitCode | null = null;
 
@@ -51,7 +57,7 @@ export async function runProcess(args: readonly string[]): Promise<void> {
 
   quietenPeers();
   const stopWatching = watchForHangs(command, stepTimeoutSeconds(args));
-  const code = await runProgram(createTerminal(), args, process.env);
+  const code = await runProgram(createTerminal(), (await started) ?? args, process.env);
   stopWatching();
   process.off('exit', skipCommit);
   verdict = code;
@@ -62,6 +68,7 @@ export async function runProcess(args: readonly string[]): Promise<void> {
   }
   // A user's peer may have left a timer or socket open. Exit anyway, after output has drained.
   setTimeout(() => process.exit(), 1_000).unref();
+  return code;
 }
 
 function skipCommit(): void {

@@ -59,7 +59,7 @@ describe('a usage error is reported (exit code 2)', () => {
     [['fuzz', '--max-failures', '0'], '--max-failures: found "0"'],
     [['fuzz', '--scenario', 'caos'], "Did you mean 'chaos'?"],
     [['fuzz', '--scenario', '__proto__'], 'expected the name of a scenario'],
-    [['replay'], "missing required argument 'seed|file'"],
+    [['shrink'], "missing required argument 'seed|file'"],
     [['replay', '007'], 'without leading zeros'],
     [['replay', '99999999999999999999'], 'replay: found "99999999999999999999"'],
     [['replay', '1', '--from', '9', '--to', '3'], 'expected a range'],

@@ -14,6 +14,8 @@ import { printError } from './output/errors.ts';
 import { createTerminal, type Terminal } from './output/terminal.ts';
 import { fillHelp } from './output/help.ts';
 import { invocation } from './output/format.ts';
+import { TAKE_NEWEST } from './options/target.ts';
+import { watchRound } from './output/round.ts';
 
 const MAIN_HELP = fillHelp(`
 Examples
@@ -57,8 +59,9 @@ export async function runProgram(
     if (!asksForHelp) {
       for (const warning of environmentWarnings(environment)) terminal.err(warning);
       await loadSetupFor(args);
+      watchRound.listener?.onLoaded();
     }
-    const program = assembleProgram(terminal, commands, (code) => (exitCode = code));
+    const program = assembleProgram(terminal, commands, (code) => (exitCode = code), args);
     // The flag was another option's value, and the command would run without the user's peer.
     if (asksForHelp) program.hook('preAction', rejectHelpAsValue);
     await program.parseAsync(args, { from: 'user' });
@@ -82,6 +85,7 @@ function assembleProgram(
   terminal: Terminal,
   commands: readonly AddCommand[],
   finish: (code: ExitCode) => void,
+  args: readonly string[] = [],
 ): Command {
   const program = new Command('raft-sim')
     .description(
@@ -116,6 +120,12 @@ function assembleProgram(
   program
     .commandsGroup(helpHeading('help'))
     .helpCommand('help [command]', 'print the help of a command');
+  // This may load another configuration, so it precedes the hook that applies the configuration.
+  program.hook('preAction', async (_, command) => {
+    if (!TAKE_NEWEST.includes(command.name()) || command.args.length > 0) return;
+    const { openNewestFailure } = await import('./options/newest-failure.ts');
+    command.processedArgs[0] = await openNewestFailure(terminal, args);
+  });
   addSetupOptions(program);
   return program;
 }

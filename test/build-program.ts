@@ -39,5 +39,10 @@ export default function buildProgram(): void {
   const { files } = JSON.parse(readFileSync('package.json', 'utf8')) as { files: string[] };
   for (const path of files.filter((each) => /^(?:cli|host|lab)\//.test(each)))
     cpSync(path, join(folder, path), { recursive: true });
+  // A pass compares the tested Raft with those that `init` borrows.
+  for (const path of ['examples/class/raft.ts', 'examples/python/raft.py'])
+    cpSync(path, join(folder, path));
   process.env['TEST_PROGRAM'] = folder;
+  // Campaigns in tests must not leave their records in the developer's home directory.
+  process.env['XDG_STATE_HOME'] = join(folder, 'state');
 }

@@ -48,6 +48,8 @@ export interface RegressionOutcome {
   readonly failures: readonly FailureReport[];
   /** The error that ended the round early, if any. */
   readonly error: RaftSimError | null;
+  /** The runs of `--last-failed` that failed or were cut short. `failures` includes their reports. */
+  readonly lastFailed?: { readonly failed: number; readonly limited: number };
 }
 
 export const NO_REGRESSIONS: RegressionTotals = {

@@ -2,6 +2,7 @@
  * Chunks: jobs that consist of a few runs. Some of the runs are repeated to detect nondeterminism,
  * and a chunk survives the loss of a run that hangs.
  */
+import { BroadcastChannel } from 'node:worker_threads';
 import { beginRun } from '../watchdog/status.ts';
 import {
   isSameRun,
@@ -24,6 +25,21 @@ export interface Chunk<I extends RunId> {
   readonly runs: readonly I[];
   /** Set after a repeat of one of the runs has hung. */
   readonly skipsRepeats?: boolean;
+  /** The name of the channel on which the worker posts a {@link FailureNotice}, if one is wanted. */
+  readonly channel?: string | undefined;
+}
+
+/** Tells of a failing run before its job has ended. The runs from the seed `from` up to it have passed. */
+export interface FailureNotice<F> {
+  readonly from: bigint;
+  readonly run: F;
+}
+
+function postNotice<F>(name: string, notice: FailureNotice<F>): void {
+  const channel = new BroadcastChannel(name);
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is no window
+  channel.postMessage(notice);
+  channel.close();
 }
 
 /** The chunk with this index, out of `count` runs in total; undefined after the last. */
@@ -183,7 +199,11 @@ class Series<S extends FirstSeed, I extends RunId, F extends RunId, T> {
   }
 
   /** Executes a chunk. `offset` is the position of its first run in the worker's task. */
-  async run(spec: S, { runs, skipsRepeats = false }: Chunk<I>, offset: number): Promise<void> {
+  async run(
+    spec: S,
+    { runs, skipsRepeats = false, channel }: Chunk<I>,
+    offset: number,
+  ): Promise<void> {
     const { kind, runner, hashes } = this;
     for (const [place, id] of runs.entries()) {
       beginRun(offset + place);
@@ -191,8 +211,10 @@ class Series<S extends FirstSeed, I extends RunId, F extends RunId, T> {
       this.runs.push(id);
       hashes.push(hash);
       if (run === null) continue;
-      this.hasFindings = true;
       const { limit } = kind.inspect(run);
+      if (channel !== undefined && limit === null && !this.hasFindings)
+        postNotice(channel, { from: this.runs[0]!.seed, run });
+      this.hasFindings = true;
       if (limit === null) this.failures.push(run);
       else this.limits.push({ ...id, message: limit });
     }

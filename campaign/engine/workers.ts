@@ -5,9 +5,11 @@ import { isSameRun, type JobKind, type LimitNote } from './kind.ts';
 import { describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
 import { OpenJobs } from './open-jobs.ts';
 import { sideThread } from './side-thread.ts';
-import { createThreads, type Threads } from './threads.ts';
+import { takeThreads } from './spare-threads.ts';
+import type { Threads } from './threads.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { catchUserError } from './errors.ts';
+import type { Inheritance } from '../../lib/inheritance.ts';
 
 export interface Workers<J, R> {
   /**
@@ -36,6 +38,8 @@ export interface Task {
   readonly form: 'job' | 'frozen' | 'batches';
   readonly spec: unknown;
   readonly job: unknown;
+  /** Present in the first task of a thread that was started before the user's code was loaded. */
+  readonly inherited?: Inheritance;
 }
 
 /** Starts `count` worker threads, and gives frozen repeats to the side thread if the kind has them. */
@@ -43,7 +47,7 @@ export function startThreads<S, J, R extends object>(
   kind: JobKind<S, J, R>,
   spec: S,
   count: number,
-  create: (count: number) => Threads<Task> = createThreads,
+  create: (count: number) => Threads<Task> = (size) => takeThreads('runners', size),
 ): Workers<J, R> {
   // The counters come first, so that the workers inherit them.
   const setup = kind.measuresCode === true ? countedSetup() : null;
@@ -77,9 +81,13 @@ export function startThreads<S, J, R extends object>(
       <T>(form: Task['form']) =>
       (left: J): Promise<T> =>
         perform({ ...taskOf(form), job: left }, job, index);
+    const running = complete(kind, attempt<R>('job'), job, loss);
+    const repeat = (): Promise<Completed<object>> | null =>
+      isDue(job) ? complete(kind, attempt<object>('frozen'), job) : null;
+    // A campaign with one worker may have one core, on which the repeat would delay the first failure.
     const [first, again] = await Promise.all([
-      complete(kind, attempt<R>('job'), job, loss),
-      isDue(job) ? complete(kind, attempt<object>('frozen'), job) : null,
+      running,
+      count === 1 ? running.then(repeat) : repeat(),
     ]);
     const whole = withLost(kind, job, first.result, first.lost, true);
     const result = withLost(kind, job, whole, first.lostRepeats, false);

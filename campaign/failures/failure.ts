@@ -32,6 +32,8 @@ export interface FailureReport {
   readonly seed: bigint;
   /** The name of the regression that failed; undefined for a generated run. */
   readonly regression?: string | undefined;
+  /** Set if this is a stored run of the last campaign. One that is `shrunk` is not shrunk again. */
+  readonly replays?: 'shrunk' | 'original' | undefined;
   /** Names the run in errors. */
   readonly source: string;
   readonly peers: number;
@@ -54,9 +56,9 @@ export interface FailureReport {
   artefactError: RaftSimError | null;
 }
 
-/** Whether the seed gives this run. It does not for a regression, or with an earlier version's checks. */
-export function isRunOfSeed({ regression, schedule }: FailureReport): boolean {
-  return regression === undefined && schedule.config.checksVersion === undefined;
+/** Whether the seed gives this run. It does not for a stored run, or with an earlier version's checks. */
+export function isRunOfSeed({ regression, replays, schedule }: FailureReport): boolean {
+  return (regression ?? replays) === undefined && schedule.config.checksVersion === undefined;
 }
 
 /** Reports a seed's failure, as {@link reportFailure} does. */

@@ -8,7 +8,6 @@ import type { Conflict } from '../../record/cause/conflict.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { symptomOf } from '../../sim/check/signature.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import type { RunOutcome, RunResult } from '../../sim/run.ts';
 import { withRules } from '../../sim/schedule/config.ts';
@@ -18,6 +17,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { beginRun } from '../watchdog/status.ts';
 import { findDivergence } from './nondeterminism.ts';
+import { recheck, withoutSkipped } from './recheck.ts';
 import { replay } from './replay.ts';
 import { shrinkToFile } from './shrink-failure.ts';
 
@@ -88,15 +88,14 @@ export const RERUNS = {
     const schedule = { ...file.schedule, scenario: name };
     const { result } = replay(peer, schedule, source);
     const stale = asksWhyStale ? whyStale(peer, file, result) : [];
-    const replayed = { schedule, result, skipped: result.inapplicable.length, stale };
-    if (result.violation === null) return replayed;
-    const decided = toDecisions(peer, schedule).schedule;
-    const again = recordRun(peer, decided).result;
-    // A peer that mutates its inputs behaves differently during recording, which freezes nothing.
-    const isSame =
-      again.violation !== null && symptomOf(again.violation) === symptomOf(result.violation);
-    return isSame ? { ...replayed, schedule: decided, result: again } : replayed;
+    return {
+      ...withoutSkipped(peer, schedule, result),
+      skipped: result.inapplicable.length,
+      stale,
+    };
   },
+
+  recheck,
 
   findDivergence: ({ peer }: Scenario, schedule: Schedule) => findDivergence(peer, schedule),
 

@@ -3,6 +3,7 @@ import type { JobKind } from '../engine/kind.ts';
 import type { Task } from '../engine/workers.ts';
 import { useSetup } from '../../project/config/under-test.ts';
 import { LAB } from '../../project/extension/lab.ts';
+import { inherit } from '../../lib/inheritance.ts';
 
 type Doer = Pick<JobKind<never, never, object>, 'run' | 'frozen' | 'batches'>;
 
@@ -14,12 +15,14 @@ const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   ask: async () => (await import('./ask/runs.ts')).askJobs,
   'crash-points': async () => (await import('./crash-points/runs.ts')).crashPointJobs,
   rerun: async () => (await import('../failures/reruns.ts')).rerunJobs,
+  'warm-up': async () => (await import('./warm-up.ts')).warmUpJobs,
   'lab-rerun': async () => (await LAB.rerunJobs()).labRerunJobs,
 };
 
 /** In a worker: runs a job, its frozen repeat, or a batch of jobs. */
 export async function perform(task: Task): Promise<object> {
-  const { kind: name, setup, form, spec, job } = task;
+  const { kind: name, setup, form, spec, job, inherited } = task;
+  if (inherited !== undefined) inherit(inherited);
   await useSetup(setup);
   const load = KINDS[name];
   if (load === undefined) throw new Error(`no kind '${name}' of campaigns`);

@@ -17,7 +17,9 @@ async function prepare(): Promise<void> {
   register();
 }
 
-const prepared = prepare();
+const prepared = prepare().then(async () =>
+  (await import('../../project/files/compile-cache.ts')).joinCompileCache(),
+);
 
 /** Runs a job of any kind. */
 export default async function work({ task, status }: WatchedTask<Task>): Promise<Delivery<object>> {

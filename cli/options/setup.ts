@@ -24,6 +24,7 @@ import {
 } from '../../project/config/under-test.ts';
 import { isTestRunFile, testRunIsNoSchedule } from '../../project/files/lab-formats.ts';
 import { parseDurationOf, usage } from './parse.ts';
+import { findOptionValue } from './find-option.ts';
 
 const PEER = '--peer';
 const CONFIG = '--config';
@@ -104,15 +105,6 @@ export function readStepTimeoutMs(args: readonly string[]): number {
 
 function parsePatience(text: string): number {
   return parseDurationOf(PATIENCE, text, 0);
-}
-
-/** Finds the value of an option in unparsed arguments. The last occurrence wins. */
-function findOptionValue(args: readonly string[], option: string): string | null {
-  const end = args.indexOf('--');
-  const before = end < 0 ? args : args.slice(0, end);
-  const at = before.findLastIndex((arg) => arg === option || arg.startsWith(`${option}=`));
-  if (at < 0) return null;
-  return before[at] === option ? (before[at + 1] ?? null) : before[at]!.slice(option.length + 1);
 }
 
 /** Adds `--config`, `--patience` and `--peer` to the commands that take them. */

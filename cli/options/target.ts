@@ -39,13 +39,16 @@ export interface TargetRun {
   readonly source: string;
 }
 
+/** The commands that take the newest failure if they are given no run. */
+export const TAKE_NEWEST: readonly string[] = ['replay', 'step', 'explore', 'save'];
+
 /** Adds the target argument and its options to `command`. */
 export function withTarget(command: Command): Command {
+  const text = 'a seed, such as 42 or adaptive-2:42, or the path of a schedule file or trace';
+  if (TAKE_NEWEST.includes(command.name()))
+    command.argument('[seed|file]', `${text} (default: the newest failure)`);
+  else command.argument('<seed|file>', text);
   return command
-    .argument(
-      '<seed|file>',
-      'a seed, such as 42 or adaptive-2:42, or the path of a schedule file or trace',
-    )
     .addOption(seedScenarioOption())
     .addOption(strategyOption())
     .addOption(seedPeersOption())

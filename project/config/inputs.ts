@@ -51,18 +51,29 @@ const PROGRAM_SOURCE = /\.(?:c|cc|cpp|cs|erl|exs?|go|h|hs|java|kt|lua|ml|php|py|
 const NOT_SOURCES = /^(?:\.|(?:node_modules|venv|target|build|dist)$)/;
 const MAX_DEPTH = 4;
 
-const known = new WeakMap<Setup, Inputs>();
+type InputsAndFiles = readonly [inputs: Inputs, files: readonly string[]];
+
+const known = new WeakMap<Setup, InputsAndFiles>();
 
 /** The inputs of the loaded peer and configuration, as they were at the first call. */
 export function inputsUnderTest(): Inputs {
+  return readOnce()[0];
+}
+
+/** The absolute paths of the files that the loaded peer and configuration are known to depend on. */
+export function filesUnderTest(): readonly string[] {
+  return readOnce()[1].map((file) => resolve(file));
+}
+
+function readOnce(): InputsAndFiles {
   const setup = currentSetup();
   if (!known.has(setup)) known.set(setup, readInputs(setup));
   return known.get(setup)!;
 }
 
-function readInputs({ peer, config, ownTests }: Setup): Inputs {
+function readInputs({ peer, config, ownTests }: Setup): InputsAndFiles {
   const modules = [peer?.module, config].filter((module) => module != null);
-  if (modules.length === 0) return { digests: {}, gap: null };
+  if (modules.length === 0) return [{ digests: {}, gap: null }, []];
   const externals = modules.flatMap((module) => module.externals ?? []);
   const packages = readPackages(externals.filter((name) => !isBuiltin(name)));
   const scripts = [...modules.flatMap(({ sources = [] }) => sources), ...packages.files];
@@ -107,7 +118,7 @@ function readInputs({ peer, config, ownTests }: Setup): Inputs {
     if (readers.some((text) => word.test(text)))
       digests[`variable ${name}`] = digestOf([process.env[name]!]);
   }
-  return { digests, gap };
+  return [{ digests, gap }, [...scripts, ...Object.values(fileLists).flat()]];
 }
 
 interface Packages {

@@ -70,3 +70,9 @@ export function reexport(file: string): string {
   const list = names.map(([name, alias]) => `${alias} as ${name}`).join(', ');
   return `export { ${list} } from ${JSON.stringify(new URL('modules.js', CACHE!).href)};`;
 }
+
+/** Loads the entry points that most configurations import, before any of them is read. */
+export async function importLibrary(): Promise<void> {
+  const files = ['raft-sim', 'raft-sim/host'].map((name) => runningFile(entryOf(name)!)!);
+  await Promise.all(files.map((file) => import(pathToFileURL(file).href)));
+}

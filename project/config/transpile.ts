@@ -28,6 +28,7 @@ import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';
 import { entryOf, isBundledModule, reexport, runningFile } from './library.ts';
 import { digestSources } from './source-digest.ts';
+import { acorn } from '../../host/counters/syntax.ts';
 
 /** A transpiled module. It is plain data, so workers can receive it. */
 export interface UserModule {
@@ -107,6 +108,14 @@ export async function transpile(path: string, isStepped = false): Promise<UserMo
   } catch (error) {
     throw toSyntaxError(path, error);
   }
+}
+
+/** Starts esbuild and warms up the parser, so that the first {@link transpile} takes less time. */
+export async function prepareTranspiler(): Promise<void> {
+  const load = createRequire(import.meta.url);
+  await requireCompiler((load('esbuild') as typeof esbuild).transform);
+  // Any large script will do.
+  acorn().parse(readFileSync(load.resolve('acorn'), 'utf8'), { ecmaVersion: 'latest' });
 }
 
 /** The bundle at `path` as esbuild wrote it. Counters read the names of functions from this text. */

@@ -214,6 +214,19 @@ export function discardTemporaries(directory: string, pid: number | null): void 
   }
 }
 
+/** Removes what the killed process `pid` was writing to the file `path`, or below that directory. */
+export function discardUnfinished(path: string, pid: number): void {
+  const ending = `.${pid}.tmp`;
+  discard(join(dirname(path), `.${basename(path)}${ending}`));
+  try {
+    for (const name of readdirSync(path, { recursive: true, encoding: 'utf8' })) {
+      if (basename(name).startsWith('.') && name.endsWith(ending)) discard(join(path, name));
+    }
+  } catch {
+    // The path is not a directory.
+  }
+}
+
 function requireNoLink(directory: string, option: string): void {
   // Resolving strips a trailing slash, which would make lstat follow the link.
   if (lstatSync(resolve(directory)).isSymbolicLink()) {

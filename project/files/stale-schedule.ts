@@ -69,16 +69,31 @@ export function withStaleness<R extends RunResult>(peer: Peer, file: ScheduleFil
   return Object.assign(result, { verdict: 'limit', limit: { code: 'stale', message } } as const);
 }
 
-function findReason(
-  peer: Peer,
-  file: ScheduleFile,
-  { verdict, checks, inapplicable }: RunResult,
-): string | null {
+function findReason(peer: Peer, file: ScheduleFile, result: RunResult): string | null {
   const { schedule, expect } = file;
-  if (verdict !== 'pass' || expect?.property == null) return null;
+  if (result.verdict !== 'pass' || expect?.property == null) return null;
   const { property } = expect;
   if (mayBeAnotherPeers(peer, file))
     return 'it names no module, so the built-in Raft ran; give your peer';
+  const reason = whyInapplicable(peer, schedule, property, result);
+  if (reason !== null) return reason;
+  if (result.inapplicable.length > 0 && adaptedFailure(peer, schedule, property) !== null) {
+    return `the peer takes other steps, and still violates ${property} when they are added`;
+  }
+  // A changed constant can move a bug out of reach of a schedule whose decisions all apply.
+  const isViolated =
+    ownRuns(peer, schedule).some((each) => runToEnd(peer, each).violation?.property === property) ||
+    violatedByProbes(peer, schedule).has(property);
+  return isViolated ? `other runs still violate ${property}` : null;
+}
+
+/** Says which check, message or timer `schedule` needs to violate `property`, if the peer lacks one. */
+export function whyInapplicable(
+  peer: Peer,
+  schedule: Schedule,
+  property: string,
+  { checks, inapplicable }: RunResult,
+): string | null {
   const status = checks?.find(({ name }) => name === property)?.status;
   if (status === undefined) return describeMissing(property);
   if (status === 'disabled' || status === 'not applicable') return `${property} is ${status}`;
@@ -89,15 +104,7 @@ function findReason(
     schedule,
     inapplicable.map(({ decision }) => decision),
   );
-  if (unused !== null) return `the peer has no ${unused}`;
-  if (inapplicable.length > 0 && failsWhenAdapted(peer, schedule, property)) {
-    return `the peer takes other steps, and still violates ${property} when they are added`;
-  }
-  // A changed constant can move a bug out of reach of a schedule whose decisions all apply.
-  const isViolated =
-    ownRuns(peer, schedule).some((each) => runToEnd(peer, each).violation?.property === property) ||
-    violatedByProbes(peer, schedule).has(property);
-  return isViolated ? `other runs still violate ${property}` : null;
+  return unused === null ? null : `the peer has no ${unused}`;
 }
 
 /** The runs of the seed from which `schedule` was made. Shrinking may have changed its size. */
@@ -189,11 +196,11 @@ function findUnusedName(
 }
 
 /**
- * Whether `property` is violated once the schedule makes room for new steps of the peer, such as a
- * pre-vote or a second write. Any schedule is valid, so this cannot blame a correct peer. It ends at
+ * Returns `schedule` with room for new steps of the peer, such as a pre-vote or a second write, if it
+ * then violates `property`. Any schedule is valid, so this cannot blame a correct peer. It ends at
  * the first skipped decision that no insertion helps, which is where a fix takes effect.
  */
-function failsWhenAdapted(peer: Peer, schedule: Schedule, property: string): boolean {
+export function adaptedFailure(peer: Peer, schedule: Schedule, property: string): Schedule | null {
   const known = new Set(schedule.decisions!.map(nameOf));
   const heals = schedule.config.healAtUs < schedule.config.durationUs;
   const run = (decisions: readonly Decision[], toEnd: boolean): Run =>
@@ -202,17 +209,20 @@ function failsWhenAdapted(peer: Peer, schedule: Schedule, property: string): boo
   let decisions = schedule.decisions!;
   for (let added = 0; added < MAX_INSERTIONS; added++, rounds++) {
     const whole = run(decisions, true);
-    if (whole.violation !== null) return whole.violation.property === property;
+    if (whole.violation !== null)
+      return whole.violation.property === property
+        ? withDecisions(schedule, decisions, heals)
+        : null;
     // A write that the peer no longer makes cannot hold up later decisions.
     const skipped = decisionsOf(whole)!.inapplicable.find(({ decision }) => nameOf(decision));
-    if (skipped === undefined) return false;
+    if (skipped === undefined) return null;
     if (skipped.decision !== stuck) [stuck, rounds] = [skipped.decision, 0];
     const before = decisions.slice(0, skipped.at);
     const longer = rounds < MAX_ROUNDS ? extend(before, run(before, false), stuck, known) : null;
-    if (longer === null) return false;
+    if (longer === null) return null;
     decisions = [...longer, ...decisions.slice(skipped.at)];
   }
-  return false;
+  return null;
 }
 
 /**

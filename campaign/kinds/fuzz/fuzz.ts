@@ -32,6 +32,7 @@ import {
   type FuzzSpec,
 } from './runs.ts';
 import { addTotals, NO_RUNS, type Totals } from './totals.ts';
+import { FirstFailure } from './first-failure.ts';
 
 export type { FuzzResult };
 export type FuzzWorkers = Workers<FuzzJob, FuzzResult>;
@@ -46,6 +47,10 @@ export interface FuzzRequest {
   /** The state to resume from. */
   readonly from?: FuzzState | undefined;
   readonly journal?: StateSink | undefined;
+  /** The signatures of failures that were reported before the seeds. Runs that have one are only counted. */
+  readonly reported?: readonly string[] | undefined;
+  /** Whether the host may get the first failure before its job has ended. */
+  readonly announcesEarly?: boolean;
 }
 
 /** Receives the states from which a campaign can be resumed. */
@@ -74,20 +79,29 @@ export async function runFuzz(
   host: CampaignHost<FailureReport>,
   workers: FuzzWorkers = startThreads(fuzzJobs, request.spec, request.jobs),
 ): Promise<FuzzOutcome> {
-  const { spec, jobs, timeMs, maxFailures, journal } = request;
-  const plan = new FuzzPlan(request);
-  const from = engineState(request.from ?? EMPTY_STATE);
-  const onState = (engine: EngineState, isUrgent: boolean): void =>
+  const { spec, jobs, timeMs, journal, reported = [] } = request;
+  const maxFailures = request.maxFailures + reported.length;
+  const announced = new WeakSet<FailureReport>();
+  const onFailure = (report: FailureReport): void => {
+    if (!announced.has(report)) host.onFailure?.(report);
+    announced.add(report);
+  };
+  const plan = new FuzzPlan(request, onFailure);
+  const resumed = engineState(request.from ?? EMPTY_STATE);
+  const from = { ...resumed, signatures: [...resumed.signatures, ...reported] };
+  const onState = (engine: EngineState, isUrgent: boolean): void => {
     journal?.note(plan.state(engine), isUrgent);
+    plan.firstFailure?.check();
+  };
   const options: CampaignOptions = { jobs, timeMs, maxFailures, from, onState };
   // A campaign that stops at its first failure compares it with no other, and reports it at once.
   const compares = maxFailures > 1 || spec.known !== undefined || spec.shard !== undefined;
-  const outcome = await runCampaign(
-    plan,
-    options,
-    compares ? diagnosing(workers, spec) : workers,
-    host,
-  );
+  const outcome = await runCampaign(plan, options, compares ? diagnosing(workers, spec) : workers, {
+    ...host,
+    onFailure,
+  }).finally(() => plan.firstFailure?.close());
+  // An error or a signal may have ended the job of an announced failure, which still needs its file.
+  if (plan.early !== null) await catchUserError(confirmFailure(request.scenario, plan.early));
   const { lastSeed, totals, digest, knownRuns, failing } = plan.sums;
   const { found } = plan;
   const counted = withoutReported(failing, found);
@@ -147,24 +161,49 @@ function engineState({ found, furtherFailures, limits, elapsedMs }: FuzzState): 
 class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureReport> {
   sums: Sums;
   readonly found: FailureNote[];
+  readonly firstFailure: FirstFailure | undefined;
+  /** The failure that has been announced, until the result of its job arrives. */
+  early: FailureReport | null = null;
+  private hasFindings = false;
   private readonly request: FuzzRequest;
   /** The rank of the first seed to run. A campaign is interrupted between chunks, so no seed is skipped. */
   private readonly first: bigint;
 
-  constructor(request: FuzzRequest) {
+  constructor(request: FuzzRequest, announce: (report: FailureReport) => void) {
     const { spec, from = EMPTY_STATE } = request;
     const { lastSeed, firstHash, lastHash, totals, digest, knownRuns, failing, found } = from;
     this.request = request;
     this.sums = { lastSeed, firstHash, lastHash, totals, digest, knownRuns, failing };
     this.found = [...found];
     this.first = rankOf(spec, lastSeed === null ? seedsOf(spec).first : lastSeed + 1n);
+    // Otherwise only a diagnosis can tell whether a failure is new.
+    const isAnyNew =
+      spec.known === undefined && found.length + (request.reported?.length ?? 0) === 0;
+    if (request.announcesEarly !== true || !isAnyNew) return;
+    this.firstFailure = new FirstFailure(
+      () => (this.hasFindings ? null : seedAt(spec, this.nextRank())),
+      (failure) => {
+        this.hasFindings = true;
+        this.early = triage(request.scenario, failure, request.failuresDirectory);
+        announce(this.early);
+      },
+    );
+  }
+
+  /** The rank of the first seed that is not counted yet. */
+  private nextRank(): bigint {
+    const { lastSeed } = this.sums;
+    return lastSeed === null ? this.first : rankOf(this.request.spec, lastSeed + 1n);
   }
 
   jobAt(index: number): Chunk<RunId> | undefined {
     const { first } = this;
     const { spec } = this.request;
     const left = rankOf(spec, seedsOf(spec).last + 1n) - first;
-    return chunkAt(index, left, (number) => ({ seed: seedAt(spec, first + number) }));
+    const chunk = chunkAt(index, left, (number) => ({ seed: seedAt(spec, first + number) }));
+    return (
+      chunk && { ...chunk, channel: this.hasFindings ? undefined : this.firstFailure?.channel.name }
+    );
   }
 
   progressOf({ totals, failures }: FuzzResult): Progress {
@@ -177,9 +216,12 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureRep
 
   add(chunk: FuzzResult): JobFindings<FailingSeed> {
     const { hashes, totals, repeats } = chunk;
-    const { lastSeed, firstHash, lastHash, digest } = this.sums;
+    const { firstHash, lastHash, digest } = this.sums;
     const { spec } = this.request;
-    const start = lastSeed === null ? this.first : rankOf(spec, lastSeed + 1n);
+    const start = this.nextRank();
+    this.hasFindings ||= [chunk.failures, chunk.limits, chunk.divergences].some(
+      ({ length }) => length > 0,
+    );
     const seedOf = (place: number): bigint => seedAt(spec, start + BigInt(place));
     let { knownRuns, failing } = this.sums;
     const failures: FailingSeed[] = [];
@@ -222,7 +264,10 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, FailingSeed, FailureRep
 
   triage(finding: FailingSeed): FailureReport {
     const { scenario, failuresDirectory } = this.request;
-    const report = triage(scenario, finding, failuresDirectory);
+    const { early } = this;
+    const isEarly = early?.seed === finding.seed && early.result.hash === finding.result.hash;
+    const report = isEarly ? early : triage(scenario, finding, failuresDirectory);
+    if (isEarly) this.early = null;
     this.found.push({ ...toFailureNote(report), identity: this.signatureOf(finding) });
     return report;
   }

@@ -1,6 +1,6 @@
 /** `raft-sim fuzz`: its options, and how they become a new or a resumed campaign. */
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
@@ -32,7 +32,7 @@ import {
   type PeerRange,
   type SeedRange,
 } from '../../options/parse.ts';
-import { reporterOption, type ReporterChoice } from '../../options/reporters.ts';
+import { reporterOption, reportFiles, type ReporterChoice } from '../../options/reporters.ts';
 import {
   endToEndOption,
   withOption,
@@ -64,6 +64,7 @@ import { toPages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { fuzz, type FuzzOptions } from './fuzz.ts';
 import { reportStored } from './stored.ts';
+import { watchRound } from '../../output/round.ts';
 
 const FUZZ_HELP = fillHelp(`
 Each seed is one run, and all invariants are checked after every event. The default scenario adapts to what the
@@ -86,9 +87,12 @@ and stragglers occur only for a library that is built on goroutines. Every 200th
 for a class, a WebAssembly module or a program. The log stops growing once the leader has compacted the entries that the
 absent server needs, and recovery is not checked after more than 2,200 commands.
 
-Each failure is written to a schedule file. The first three are also shrunk, with a fixed effort, and printed as
-counterexamples; their schedules go to failures/.shrunk/. Apart from the line on speed, the report depends only on
+Each distinct failure is written to a schedule file, shrunk with a fixed effort, and printed as a
+counterexample; its shrunk schedule goes to failures/.shrunk/. Apart from the line on speed, the report depends only on
 the seeds, not on --jobs or the machine.
+
+--last-failed says of each earlier failure whether it still fails, is gone or no longer applies. A pass still needs all
+seeds. With --watch, a save ends the round under way; press h for the keys, and q to quit.
 
 With both --seeds and --time, the campaign stops at whichever limit comes first.
 
@@ -101,10 +105,14 @@ counted. Regressions of a planted bug must still show it.
 
 Examples
   ${invocation()} fuzz --time 30s
+  ${invocation()} fuzz --watch
   ${invocation()} fuzz --scenario canary   see a failure (a planted bug)
   ${invocation()} fuzz --seeds 1..10000 --strict
   ${invocation()} fuzz --time 8h --servers 3..7 --max-failures 20
   ${invocation()} fuzz --since history --time 10m`);
+
+/** The options whose stored results must depend only on their seeds. */
+const STORED_CAMPAIGNS = ['resume', 'since', 'shard', 'results'];
 
 /** Adds the command to `program`. */
 export function addFuzzCommand(
@@ -143,6 +151,13 @@ export function addFuzzCommand(
       '--known <path>',
       'the JSON report of an earlier campaign, as a baseline; or the schedule file of a known failure, or a directory of them. Runs that fail in known ways are only counted',
     )
+    .addOption(
+      new Option(
+        '--last-failed',
+        "first replay this peer's failures from the last campaign, and then their seeds",
+      ).conflicts(STORED_CAMPAIGNS),
+    )
+    .addOption(new Option('--watch', 'do that again after each save').conflicts(STORED_CAMPAIGNS))
     .optionsGroup('Checks:')
     .addOption(endToEndOption())
     .addOption(withoutOption())
@@ -151,7 +166,7 @@ export function addFuzzCommand(
     .optionsGroup('Output:')
     .option(
       '--verbose',
-      'also print the last events of each failure, and counts of faults, situations and checks',
+      'print every row of the summary and of each failure, with counts of faults, situations and checks',
     )
     .option('--no-shrink', 'print failures without shrinking them')
     .option(
@@ -184,6 +199,8 @@ export function addFuzzCommand(
     .optionsGroup('Options:')
     .addHelpText('after', withShardHelp(FUZZ_HELP, true))
     .action(async (flags: FuzzFlags, command: Command) => {
+      const { failures, report = [], reporter } = flags;
+      watchRound.listener?.onStarted([failures, report, reportFiles(reporter)].flat());
       const isGiven = (name: string): boolean =>
         command.getOptionValueSource(name) === 'cli' ||
         // --strategy and --seeds can change the scenario too.
@@ -218,6 +235,8 @@ interface FuzzFlags extends RuleFlags, ShardFlags {
   readonly since?: string;
   /** The journal file. `true` means the one in the failures directory. */
   readonly resume?: string | true;
+  readonly lastFailed?: true;
+  readonly watch?: true;
   readonly strict?: true;
   readonly verbose?: true;
   readonly reporter?: readonly ReporterChoice[];
@@ -251,6 +270,8 @@ function toFuzzOptions(
     reporters,
     verbose: flags.verbose === true,
     shrink: flags.shrink !== false,
+    lastFailed: flags.lastFailed === true,
+    isRound: flags.watch === true,
   };
   if (flags.resume === undefined) {
     const scenario = withCheckChoice(flags.scenario, toRuleChoice(flags));

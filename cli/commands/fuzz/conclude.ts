@@ -62,6 +62,8 @@ export interface FuzzCampaign extends Circumstances {
   readonly pages: Pages | null;
   /** Whether running the same command again continues after these seeds (`--since`). */
   readonly continuesHistory?: boolean;
+  /** Replays the stored runs that precede the seeds. By default these are only the regressions. */
+  readonly replay?: typeof replayRegressions;
   /** Runs or merges the seeds, which may add up to `maxFailures` distinct failures. */
   seeds(
     maxFailures: number,
@@ -106,7 +108,8 @@ export async function conductFuzz(
     if (!reporters.hasConsole || mayBeTolerated || reports.length > MAX_SHRUNK) return;
     await lines.print(report, () => watch.pause());
   };
-  const regressions = await replayRegressions(campaign, { ...watch, onFailure, beforeConfirming });
+  const { replay = replayRegressions } = campaign;
+  const regressions = await replay(campaign, { ...watch, onFailure, beforeConfirming });
   const { error } = regressions;
   const left = campaign.maxFailures - regressions.failures.length;
   const unstarted = { ...EMPTY_STATE, spec, hash: '0'.repeat(16), failures: [], divergences: [] };

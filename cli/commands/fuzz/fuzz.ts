@@ -33,6 +33,7 @@ import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type ProgressHost } from '../../output/watch.ts';
 import { conductFuzz, type FuzzCampaign } from './conclude.ts';
+import { FailureRecorder } from './last-failed.ts';
 
 /** What `fuzz` and `coverage` need to run seeds. */
 export interface SeedsOptions {
@@ -44,6 +45,8 @@ export interface SeedsOptions {
   readonly isResult: boolean;
   /** The campaign to resume, or null for a new one. */
   readonly resumed: ResumableCampaign | null;
+  /** See `FuzzRequest.reported`. It is read when the seeds start. */
+  readonly reported?: readonly string[];
 }
 
 export interface FuzzOptions extends SeedsOptions {
@@ -63,6 +66,10 @@ export interface FuzzOptions extends SeedsOptions {
   readonly skipped?: readonly string[];
   /** The files of `--known` that show a new failure. They fail the campaign like regressions. */
   readonly failing?: readonly string[];
+  /** Whether the failures of the last campaign are replayed first. */
+  readonly lastFailed?: boolean;
+  /** Whether this is a round of `--watch`. */
+  readonly isRound?: boolean;
 }
 
 /**
@@ -78,7 +85,11 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
   if (resumed === null && since !== null) printSince(terminal, since);
   // In a sharded campaign, `merge` replays the regressions and applies --strict.
   const isWhole = spec.shard === undefined;
-  return withSeeds(terminal, options, { corpus: corpus.digest }, (runner, watch) => {
+  const { lastFailed = false, isRound = false } = options;
+  const recorder = new FailureRecorder(reporters.console, scenario, lastFailed);
+  // A resumed campaign would not know what `--last-failed` has found, and a round is never resumed.
+  const kept = lastFailed || isRound ? null : { corpus: corpus.digest };
+  return withSeeds(terminal, { ...options, reported: recorder.reported }, kept, (runner, watch) => {
     const campaign: FuzzCampaign = {
       ...runner,
       scenario,
@@ -102,7 +113,7 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
       missing: null,
       continuesHistory: since !== null,
     };
-    return conductFuzz(campaign, reporters, watch);
+    return conductFuzz(recorder.attach(campaign), reporters, watch).finally(() => recorder.write());
   });
 }
 
@@ -137,7 +148,7 @@ export function withSeeds(
       const maxFailures = Math.min(left, request.maxFailures);
       const asked = { spec, scenario, jobs, timeMs, maxFailures, failuresDirectory: directory };
       const outcome = await runFuzz(
-        { ...asked, from, journal },
+        { ...asked, from, journal, reported: options.reported, announcesEarly: true },
         { ...watch, onFailure, beforeConfirming },
       );
       watch.pause();

@@ -26,12 +26,7 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { plural } from '../../output/format.ts';
 import { createProgress, nowMs } from '../../output/progress.ts';
 import type { Terminal } from '../../output/terminal.ts';
-
-/**
- * The subfolder of the failures directory for the console's shrunk schedules. It is hidden so that
- * `failures/*` and `ls failures` still give one entry per failure.
- */
-export const SHRUNK_FOLDER = '.shrunk';
+import { SHRUNK_FOLDER } from '../../../campaign/failures/last-campaign.ts';
 
 /**
  * A run starts a few servers, and each start of a class evaluates its modules again. This is the
@@ -136,7 +131,9 @@ export class Shrinker {
     const { hash } = failure.result;
     if (!cache.has(hash)) {
       if (host.interrupt.aborted) return { problem: 'the campaign was interrupted' };
-      const request = { schedule: failure.schedule, output: null };
+      // A budget of one run explains a schedule as it is.
+      const runs = failure.replays === 'shrunk' ? 1 : undefined;
+      const request = { schedule: failure.schedule, output: null, runs };
       const watched = { ...host, ...(this.terminal && { onProgress: progressOn(this.terminal) }) };
       cache.set(
         hash,

@@ -165,14 +165,18 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
   const ending = [
     missingRow(missing),
     ...verdictRows(verdict),
-    ...regressions.failures.map(({ violation, regression, artefact }) =>
-      failureRow(violation, `regression ${regression}`, artefact),
+    ...regressions.failures.map(({ violation, regression, source, artefact }) =>
+      failureRow(
+        violation,
+        regression === undefined ? source : `regression ${regression}`,
+        artefact,
+      ),
     ),
     ...found.map((note) => failureRow(note, `seed ${note.seed}`, note.artefact)),
     ...problemRows(outcome, 'kinds', replay),
   ];
   return {
-    title: headline(outcome, scenario),
+    title: headline(outcome, scenario, regressions),
     verdict,
     checks,
     gaps,
@@ -246,7 +250,9 @@ function decideFuzz(
   const { violations, limits, stale } = options.regressions.totals;
   const { tolerated = 0, risen = [] } = baseline ?? {};
   const seeds = fuzzEvidence(outcome.totals, checks, countKnown(outcome.knownRuns) + tolerated);
-  const { failed = 0, limited = 0 } = seeds;
+  const { lastFailed } = options.regressions;
+  const failed = (seeds.failed ?? 0) + (lastFailed?.failed ?? 0);
+  const limited = (seeds.limited ?? 0) + (lastFailed?.limited ?? 0);
   const violated = [
     ...(violations > 0 ? [plural(violations, 'regression')] : []),
     ...(failed > 0 ? [plural(failed, 'run')] : []),
@@ -276,10 +282,14 @@ function failureRow(
   return [ITEM, `${property} (${kind}), ${origin}${file === null ? '' : `, see ${file}`}`];
 }
 
-function headline(outcome: FuzzOutcome, scenario: Scenario): string {
+function headline(
+  outcome: FuzzOutcome,
+  scenario: Scenario,
+  { lastFailed }: RegressionOutcome,
+): string {
   const { spec, totals, endedBy } = outcome;
   if (totals.runs === 0 && endedBy === 'failures') {
-    return `Scenario ${scenario.name}, no seeds: ended by failing regressions`;
+    return `Scenario ${scenario.name}, no seeds: ended by ${lastFailed?.failed ? 'the last failures' : 'failing regressions'}`;
   }
   const peers =
     scenario.size !== undefined || spec.peersMin === spec.peersMax

@@ -53,7 +53,7 @@ import {
 } from '../crash-points/report.ts';
 import { conductFuzz, type FuzzCampaign } from '../fuzz/conclude.ts';
 import { loadCorpus, requireCorpus } from '../fuzz/fuzz.ts';
-import { SHRUNK_FOLDER } from '../fuzz/shrinker.ts';
+import { SHRUNK_FOLDER } from '../../../campaign/failures/last-campaign.ts';
 import { reportOutdated, reportStored } from '../fuzz/stored.ts';
 import {
   circumstances,
@@ -127,7 +127,7 @@ export function addMergeCommand(
     .option('--no-shrink', 'fuzz: print failures without shrinking them')
     .option('--regressions <directory>', 'fuzz: directory of schedules to replay first')
     .option('--strict', 'fuzz, coverage: fail if something that should have been tested was not')
-    .option('--verbose', 'fuzz: also print the counts of faults, coverage points and invariants')
+    .option('--verbose', 'fuzz: print every row of the summary and of each failure')
     .option('--html <file>', 'coverage: also write the tables to this file', outputFile('--html'))
     .option(
       '--json <file>',

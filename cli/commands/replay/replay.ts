@@ -5,12 +5,11 @@ import { currentSetup } from '../../../project/config/under-test.ts';
 import { LAB } from '../../../project/extension/lab.ts';
 import { isTestRunFile } from '../../../project/files/lab-formats.ts';
 import { PREDICATE_HELP } from '../../../record/predicates/facts.ts';
-import { splitToken } from '../../../sim/random/seed-token.ts';
 import { outputFile } from '../../options/output.ts';
 import { usage, parseInteger } from '../../options/parse.ts';
 import { drawTarget, isSeed, rejectLenient, withTarget } from '../../options/target.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
-import { invocation, label } from '../../output/format.ts';
+import { invocation } from '../../output/format.ts';
 import { fillHelp } from '../../output/help.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { createTraceSink, type ReplayFlags } from './flags.ts';
@@ -88,13 +87,6 @@ async function replaySeed(
 ): Promise<ExitCode> {
   const target = { ...drawTarget('replay', seed, flags)!, name: `Seed ${seed}` };
   rejectLenient(seed, flags);
-  const { run, verdict } = await replaySchedule(terminal, target, flags, sink);
-  if (
-    (flags.scenario ?? flags.strategy ?? splitToken(seed)) === null &&
-    run.result.verdict === 'pass'
-  ) {
-    // The seed may come from a release with another default, in which it failed.
-    terminal.out(`${label('Note')}a seed from before version 0.4 needs --scenario portfolio`);
-  }
+  const { verdict } = await replaySchedule(terminal, target, flags, sink);
   return verdict.exitCode;
 }

@@ -59,7 +59,7 @@ export function addSaveCommand(
   program
     .command('save')
     .description('save a failing schedule as a regression test')
-    .argument('<file>', 'a schedule file or a trace')
+    .argument('[file]', 'a schedule file or a trace (default: the newest failure)')
     .requiredOption('--as <name>', 'the name of the regression (required)', parseName)
     .option(
       '--directory <directory>',

@@ -1,24 +1,17 @@
 /** The stepper's command history across sessions. It is optional, so all errors are ignored. */
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, isAbsolute, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { printable } from '../../../lib/errors.ts';
+import { stateDirectory, type Environment } from '../../../project/files/state-directory.ts';
 
 export const MAX_HISTORY_LINES = 1_000;
 const MAX_HISTORY_BYTES = 1_000_000;
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** The history file in the platform's state directory, or null if the environment names none. */
-export function historyFile(
-  { XDG_STATE_HOME = '', HOME = '', LOCALAPPDATA = '' }: Environment,
-  platform: NodeJS.Platform = process.platform,
-): string | null {
-  const home = HOME === '' ? '' : join(HOME, '.local', 'state');
-  // The XDG specification says to ignore relative paths.
-  const folder =
-    platform === 'win32' ? LOCALAPPDATA : isAbsolute(XDG_STATE_HOME) ? XDG_STATE_HOME : home;
-  return isAbsolute(folder) ? join(folder, 'raft-sim', 'step-history') : null;
+export function historyFile(environment: Environment, platform?: NodeJS.Platform): string | null {
+  const folder = stateDirectory(environment, platform);
+  return folder && join(folder, 'step-history');
 }
 
 /** The lines in the file, the newest first. */

@@ -1,0 +1,111 @@
+/**
+ * The record of a peer's last campaign: its failures, and the modules that it loaded. Because a record
+ * selects code, it is kept in the user's state directory, where no checkout or download can put one.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { z } from 'zod';
+import { describeSystemError } from '../../lib/errors.ts';
+import { currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
+import { writeArtefactTo } from '../../project/files/artefact.ts';
+import { stateDirectory } from '../../project/files/state-directory.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { MAX_SEED } from '../engine/seeds.ts';
+
+/**
+ * The subfolder of the failures directory for the console's shrunk schedules. It is hidden so that
+ * `failures/*` and `ls failures` still give one entry per failure.
+ */
+export const SHRUNK_FOLDER = '.shrunk';
+
+const failureSchema = z.object({
+  property: z.string(),
+  scenario: z.string(),
+  seed: z.string().refine((text) => /^\d+$/.test(text) && BigInt(text) <= MAX_SEED),
+  servers: z.int(),
+  /** The option values of the configuration file, as JSON. */
+  options: z.string(),
+  /** The file of the original run; null if it could not be written. */
+  file: z.string().nullable(),
+});
+
+/** All paths are absolute. */
+const recordSchema = z.object({
+  version: z.literal(1),
+  config: z.string().nullable(),
+  peer: z.string().nullable(),
+  failures: z.array(failureSchema),
+  /** The failure that was reported last. It remains after a pass, so that it can still be saved. */
+  newest: z.object({ file: z.string(), atMs: z.number() }).nullable(),
+});
+
+export type LastFailure = z.infer<typeof failureSchema>;
+export type LastCampaign = z.infer<typeof recordSchema>;
+
+/** The configuration file and the value of `--peer` that are loaded now. */
+export function loadedModules(): Pick<LastCampaign, 'config' | 'peer'> {
+  const [{ config }, peer] = [currentSetup(), nameUnderTest()];
+  return { config: config && resolve(config.path), peer: peer && resolve(peer) };
+}
+
+function digestOf(value: unknown): string {
+  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
+}
+
+/** The folder for the campaigns that ran in the current directory; null if there can be none. */
+function recordsFolder(): string | null {
+  const state = stateDirectory();
+  return state && join(state, 'campaigns', digestOf(process.cwd()));
+}
+
+/** The path of the record for the peer of `scenario`; null if the user has no state directory. */
+export function recordPath({ peer, planted, name }: Scenario): string | null {
+  const folder = recordsFolder();
+  return folder && join(folder, `${digestOf([loadedModules(), planted ? name : peer.name])}.json`);
+}
+
+/** Returns null if there is no record. `onDamaged` gets a sentence if there is an unreadable one. */
+export function readRecord(
+  path: string,
+  onDamaged: (message: string) => void,
+): LastCampaign | null {
+  if (!existsSync(path)) return null;
+  try {
+    return recordSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch (error) {
+    const isMalformed = error instanceof SyntaxError || error instanceof z.ZodError;
+    const reason = isMalformed
+      ? 'it is damaged, or from a later version'
+      : describeSystemError(error);
+    onDamaged(`the record of the last campaign, ${path}: ${reason}`);
+    return null;
+  }
+}
+
+/** The records of all peers that were tested in the current directory. */
+export function readRecords(onDamaged: (message: string) => void): readonly LastCampaign[] {
+  const folder = recordsFolder();
+  if (folder === null || !existsSync(folder)) return [];
+  const names = readdirSync(folder).filter((name) => name.endsWith('.json'));
+  return names.flatMap((name) => readRecord(join(folder, name), onDamaged) ?? []);
+}
+
+/** Writes the record of the loaded peer. Throws if the state directory cannot be written. */
+export function writeRecord(
+  path: string,
+  content: Pick<LastCampaign, 'failures' | 'newest'>,
+): void {
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  const record: LastCampaign = { version: 1, ...loadedModules(), ...content };
+  writeArtefactTo(path, `${JSON.stringify(record)}\n`, 'XDG_STATE_HOME');
+}
+
+/** The shrunk schedule that `shrink`, a reporter or the console has written for a failure's file. */
+export function shrunkFileOf(file: string): string | undefined {
+  const paths = [
+    file.replace(/\.json$/, '.shrunk.json'),
+    join(dirname(file), SHRUNK_FOLDER, basename(file)),
+  ];
+  return paths.find((path) => existsSync(path));
+}

@@ -1,0 +1,59 @@
+import { existsSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { RaftSimError } from '../../../lib/errors.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { backwards } from '../../engine/testing.ts';
+import type { FailureReport } from '../../failures/failure.ts';
+import { runFuzz, type FuzzResult } from './fuzz.ts';
+import { fuzzJobs, registeredScenario, type FuzzJob } from './runs.ts';
+
+const spec = { scenario: 'canary@uniform', peersMin: 3, peersMax: 3, firstSeed: 1n, lastSeed: 24n };
+
+/** Jobs end in reverse order. With `afterwards`, one that has a failure ends only after an announcement. */
+async function campaign(
+  afterwards?: () => void,
+): Promise<{ hash: string; reports: FailureReport[] }> {
+  const reports: FailureReport[] = [];
+  let release: () => void;
+  const announced = new Promise<void>((resolve) => (release = resolve));
+  const workers = backwards(async (job: FuzzJob): Promise<FuzzResult> => {
+    const result = await fuzzJobs.run(spec, job);
+    if (afterwards !== undefined && result.failures.length > 0) await announced.then(afterwards);
+    return result;
+  });
+  const request = {
+    spec,
+    scenario: registeredScenario(spec.scenario),
+    jobs: 3,
+    timeMs: null,
+    maxFailures: 1,
+    failuresDirectory: temporaryFolder(),
+    announcesEarly: afterwards !== undefined,
+  };
+  const onFailure = (report: FailureReport): void => {
+    reports.push(report);
+    release();
+  };
+  const host = {
+    nowMs: () => 0,
+    interrupt: new AbortController().signal,
+    onProgress() {},
+    onFailure,
+  };
+  return { hash: (await runFuzz(request, host, workers)).hash, reports };
+}
+
+test('the lowest failing seed is announced once, before its job ends, and the outcome is the same', async () => {
+  const { hash, reports } = await campaign();
+  expect(await campaign(() => {})).toMatchObject({
+    hash,
+    reports: [{ seed: reports[0]!.seed, unconfirmed: null }],
+  });
+});
+
+test('an announced failure gets its file although its job ends in an error', async () => {
+  const { reports } = await campaign(() => {
+    throw new RaftSimError('E_USAGE', { source: 'test', found: 'an error', expected: 'none' });
+  });
+  expect(reports.map(({ artefact }) => existsSync(artefact!))).toEqual([true]);
+});

@@ -1,0 +1,161 @@
+/** Records the failures of each campaign, and has `--last-failed` replay them before anything else. */
+import { resolve } from 'node:path';
+import {
+  replayRegressions,
+  type RegressionHost,
+  type RegressionOutcome,
+} from '../../../campaign/corpus/round.ts';
+import type { FailureReport } from '../../../campaign/failures/failure.ts';
+import {
+  readRecord,
+  recordPath,
+  writeRecord,
+  type LastCampaign,
+  type LastFailure,
+} from '../../../campaign/failures/last-campaign.ts';
+import {
+  configuredOptions,
+  replayLastFailed,
+  type FailureStatus,
+} from '../../../campaign/kinds/fuzz/last-failed.ts';
+import { describeSystemError, printable, RaftSimError } from '../../../lib/errors.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { LINE, printRows } from '../../output/report.ts';
+import type { Style, Terminal } from '../../output/terminal.ts';
+import { applyBaseline } from './baseline.ts';
+import type { FuzzCampaign } from './conclude.ts';
+
+const COLOURS: Readonly<Partial<Record<FailureStatus['status'], Style>>> = {
+  'still fails': 'red',
+  gone: 'green',
+};
+
+/** The record is written after each change, because a save may end a round of `--watch` at any time. */
+export class FailureRecorder {
+  /** The signatures of the failures that `--last-failed` has reported. The seeds only count these. */
+  readonly reported: string[] = [];
+  private readonly terminal: Terminal;
+  private readonly isReplayed: boolean;
+  private readonly before: LastCampaign | null;
+  /** Null if no record can be written. */
+  private path: string | null;
+  /** The earlier failures that are not known to be fixed. */
+  private readonly open: Set<LastFailure>;
+  private reports: FailureReport[] = [];
+  /** Whether the seeds have ended with a result. A campaign without one leaves the record as it is. */
+  private isConclusive = false;
+
+  /** `isReplayed` tells whether `--last-failed` was given. */
+  constructor(terminal: Terminal, scenario: Scenario, isReplayed: boolean) {
+    this.terminal = terminal;
+    this.isReplayed = isReplayed;
+    this.path = recordPath(scenario);
+    if (this.path === null)
+      this.warn('failures are not recorded, because neither HOME nor XDG_STATE_HOME is set');
+    this.before =
+      this.path === null ? null : readRecord(this.path, (text) => this.warn(`skipping ${text}`));
+    this.open = new Set(isReplayed ? this.before?.failures : []);
+  }
+
+  /** Returns `campaign` with its failures recorded. Call {@link write} once it has been reported. */
+  attach(campaign: FuzzCampaign): FuzzCampaign {
+    return {
+      ...campaign,
+      replay: (_, host) =>
+        this.replay(campaign, {
+          ...host,
+          onFailure: this.recording((report) => host.onFailure(report)),
+        }),
+      seeds: async (left, onFailure, ...rest) => {
+        const end = await campaign.seeds(left, this.recording(onFailure), ...rest);
+        const { outcome } = end;
+        this.isConclusive = outcome.endedBy === 'done' || outcome.endedBy === 'time';
+        if ((applyBaseline(outcome, campaign.scenario.peer)?.tolerated ?? 0) > 0)
+          this.reports = this.reports.filter((report) => !outcome.failures.includes(report));
+        return end;
+      },
+    };
+  }
+
+  private recording(onFailure: (report: FailureReport) => void): (report: FailureReport) => void {
+    return (report) => {
+      this.reports.push(report);
+      this.write();
+      onFailure(report);
+    };
+  }
+
+  private async replay(campaign: FuzzCampaign, host: RegressionHost): Promise<RegressionOutcome> {
+    const { terminal, open } = this;
+    if (!this.isReplayed) return replayRegressions(campaign, host);
+    if (open.size === 0)
+      printRows(terminal, [[LINE, 'No failure of this peer is left to replay.', 'dim']]);
+    const last = await replayLastFailed(campaign, [...open], {
+      interrupt: host.interrupt,
+      onStatus({ property, seed }, { status, detail }) {
+        const text = `Last failure ${status}: ${property}, seed ${seed}${detail === undefined ? '' : `; ${detail}`}`;
+        printRows(terminal, [[LINE, text, COLOURS[status] ?? 'yellow']]);
+      },
+      onFailure(report, earlier) {
+        // The entry of a shrunk run stays, because it also names the original run.
+        if (report.replays !== 'shrunk') open.delete(earlier);
+        host.onFailure(report);
+      },
+      onSettled: (failure) => {
+        open.delete(failure);
+        this.write();
+      },
+    });
+    this.reported.push(...last.signatures);
+    const maxFailures = campaign.maxFailures - last.failures.length;
+    const regressions = last.error === null && maxFailures > 0 ? campaign.regressions : [];
+    const { totals, failures, error } = await replayRegressions(
+      { ...campaign, regressions, maxFailures },
+      host,
+    );
+    return {
+      totals,
+      failures: [...last.failures, ...failures],
+      error: last.error ?? error,
+      lastFailed: last,
+    };
+  }
+
+  /** Brings the record up to date. An error does not affect the campaign. */
+  write(): void {
+    const { path, before, reports } = this;
+    const mayClear = before !== null && (this.isReplayed || this.isConclusive);
+    if (path === null || (reports.length === 0 && !mayClear)) return;
+    // Every campaign replays the regressions anyway.
+    const found = reports.filter(
+      ({ regression, replays }) => regression === undefined && replays !== 'shrunk',
+    );
+    const file = reports.findLast(({ artefact }) => artefact !== null)?.artefact;
+    const newest =
+      file == null ? (before?.newest ?? null) : { file: resolve(file), atMs: Date.now() + 1 };
+    try {
+      writeRecord(path, { failures: [...this.open, ...found.map(toLastFailure)], newest });
+    } catch (error) {
+      const reason = error instanceof RaftSimError ? error.found : describeSystemError(error);
+      this.warn(`failures are not recorded, because ${path} cannot be written: ${reason}`);
+      this.path = null;
+    }
+  }
+
+  /** A user who has not asked for the record need not know that there is none, as in many CI jobs. */
+  private warn(text: string): void {
+    if (this.isReplayed) this.terminal.err(`raft-sim: ${printable(text)}`);
+  }
+}
+
+function toLastFailure({ violation, scenario, seed, peers, artefact }: FailureReport): LastFailure {
+  const [options, file] = [configuredOptions(), artefact && resolve(artefact)];
+  return {
+    property: violation.property,
+    scenario,
+    seed: String(seed),
+    servers: peers,
+    options,
+    file,
+  };
+}

@@ -1,0 +1,97 @@
+/** Chooses the run for a command that was given none. */
+import { existsSync, statSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import {
+  loadedModules,
+  readRecords,
+  shrunkFileOf,
+  type LastCampaign,
+} from '../../campaign/failures/last-campaign.ts';
+import { printable } from '../../lib/errors.ts';
+import { configUnderTest, currentSetup } from '../../project/config/under-test.ts';
+import { isTestRunFile } from '../../project/files/lab-formats.ts';
+import { scheduleFilesIn } from '../../project/files/read-schedule.ts';
+import { shellQuote } from '../output/format.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { usageError } from './parse.ts';
+import { loadSetup } from './setup.ts';
+
+interface Candidate {
+  readonly file: string;
+  readonly atMs: number;
+  /** The campaign that reported it. A file without one selects no code. */
+  readonly record?: LastCampaign;
+}
+
+/** Matches the files of failures, whose names end in a hash, and not reports that lie among them. */
+const FAILURE_FILE = /-[0-9a-f]{8,}(?:\.[\w-]+)*(?<!\.shrunk)\.json$/;
+
+/**
+ * Returns the path of the newest failure, shrunk if possible, and prints it. Unless the command line
+ * `args` selects a peer, this loads the one that failed. Throws RaftSimError E_USAGE if there is no
+ * failure, and as `loadSetup` does.
+ */
+export async function openNewestFailure(
+  terminal: Terminal,
+  [command, ...args]: readonly string[],
+): Promise<string> {
+  const { peer, ownTests, isConfigNamed, config } = currentSetup();
+  const isSelected = peer !== null || ownTests !== undefined || isConfigNamed;
+  const { failures } = configUnderTest();
+  const folder = fromHere(
+    failures === undefined ? 'failures' : resolve(dirname(config!.path), failures),
+  );
+  const recorded = readRecords((text) =>
+    terminal.err(`raft-sim: skipping ${printable(text)}`),
+  ).flatMap((record): Candidate[] =>
+    record.newest !== null && existsSync(record.newest.file) ? [{ ...record.newest, record }] : [],
+  );
+  const own = recorded.filter(({ record }) => isSelected && isLoaded(record!));
+  const others = filesIn(folder).filter(({ file }) => !recorded.some((each) => each.file === file));
+  const [newest] = (own.length > 0 ? own : [...recorded, ...others]).toSorted(
+    (a, b) => b.atMs - a.atMs,
+  );
+  if (newest === undefined) {
+    throw usageError(`${command} was given no run, and there is no failure in ${folder}`, {
+      source: command!,
+      found: 'no argument',
+      expected: 'a run to open',
+      hint: `Run fuzz in this directory first, or name the run: see ${command} --help.`,
+    });
+  }
+  const path = fromHere(shrunkFileOf(newest.file) ?? newest.file);
+  const options = isSelected || newest.record === undefined ? [] : optionsToLoad(newest.record);
+  const words = [path, ...options];
+  terminal.err(
+    `raft-sim: using the newest failure: ${printable(words.map((word) => shellQuote(word)).join(' '))}`,
+  );
+  if (options.length > 0 || isTestRunFile(path)) await loadSetup([command!, ...words, ...args]);
+  return path;
+}
+
+/** Property tests, the lab and `merge` write failures too, but keep no record. */
+function filesIn(folder: string): readonly Candidate[] {
+  const paths = existsSync(folder) ? scheduleFilesIn(folder, 'the directory of failures') : [];
+  return paths
+    .filter((path) => FAILURE_FILE.test(path) && existsSync(path))
+    .map((path) => ({ file: resolve(path), atMs: statSync(path).mtimeMs }));
+}
+
+/** The options that load the modules of a campaign, for a command line that selects none. */
+function optionsToLoad({ config, peer }: LastCampaign): readonly string[] {
+  const loaded = loadedModules();
+  const configOptions = config === null ? ['--no-config'] : ['--config', fromHere(config)];
+  return [
+    ...(config === loaded.config ? [] : configOptions),
+    ...(peer === null ? [] : ['--peer', fromHere(peer)]),
+  ];
+}
+
+function isLoaded({ config, peer }: LastCampaign): boolean {
+  const loaded = loadedModules();
+  return config === loaded.config && peer === loaded.peer;
+}
+
+function fromHere(path: string): string {
+  return relative(process.cwd(), path) || '.';
+}

@@ -1,0 +1,68 @@
+/** Finds the places that `fuzz --watch` observes, without loading any of the user's code. */
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve, sep } from 'node:path';
+import { parse } from 'jsonc-parser';
+import { findUpwards } from '../../project/files/find-upwards.ts';
+import { findOptionValue } from '../options/find-option.ts';
+
+/** Whether `path` is `directory` or lies below it. Both are absolute. */
+export function isWithin(directory: string, path: string): boolean {
+  return path === directory || path.startsWith(join(directory, sep));
+}
+
+/** The packages that hold the current directory, the peer and the configuration, and those linked to them. */
+export function projectRoots(args: readonly string[]): readonly string[] {
+  const named = ['--peer', '--config'].flatMap((option) => findOptionValue(args, option) ?? []);
+  const folders = ['.', ...named].map((path) => resolve(isDirectory(path) ? path : dirname(path)));
+  const packages = folders
+    .filter((folder) => isDirectory(folder))
+    .map((folder) => packageOf(realpathSync(folder)));
+  return [
+    ...new Set([
+      ...packages,
+      ...packages.flatMap((root) => linkedPackages(join(root, 'node_modules'))),
+    ]),
+  ];
+}
+
+function isDirectory(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
+}
+
+/** The nearest directory with a manifest of npm or Go, or else `folder` itself. */
+function packageOf(folder: string): string {
+  const found = ['package.json', 'go.mod'].flatMap((name) => findUpwards(folder, name) ?? []);
+  return found.map((file) => dirname(file)).toSorted((a, b) => b.length - a.length)[0] ?? folder;
+}
+
+function linkedPackages(folder: string): readonly string[] {
+  return (isDirectory(folder) ? readdirSync(folder) : []).flatMap((name) => {
+    const path = join(folder, name);
+    if (name.startsWith('@')) return linkedPackages(path);
+    const target = name !== 'raft-sim' && isDirectory(path) ? realpathSync(path) : path;
+    return target.split(sep).includes('node_modules') ? [] : [target];
+  });
+}
+
+/** The `tsconfig.json` files that govern `sources`, and the files that those extend by a path. */
+export function compilerSettings(sources: readonly string[]): readonly string[] {
+  const folders = new Set(sources.map((file) => dirname(file)));
+  const files = new Set(
+    [...folders].flatMap((folder) => findUpwards(folder, 'tsconfig.json') ?? []),
+  );
+  for (const file of files) {
+    for (const base of basesOf(file))
+      files.add(resolve(dirname(file), basename(base).endsWith('.json') ? base : `${base}.json`));
+  }
+  return [...files];
+}
+
+function basesOf(file: string): readonly string[] {
+  try {
+    const settings = parse(readFileSync(file, 'utf8')) as { readonly extends?: string | string[] };
+    return [settings.extends ?? []].flat().filter((base) => /^[./]/.test(base));
+  } catch {
+    // The round reports a missing or malformed file.
+    return [];
+  }
+}

@@ -1,0 +1,16 @@
+/** Where raft-sim keeps a user's private state, outside any project. */
+import { isAbsolute, join } from 'node:path';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Our folder in the platform's state directory, or null if the environment names none. */
+export function stateDirectory(
+  { XDG_STATE_HOME = '', HOME = '', LOCALAPPDATA = '' }: Environment = process.env,
+  platform: NodeJS.Platform = process.platform,
+): string | null {
+  const home = HOME === '' ? '' : join(HOME, '.local', 'state');
+  // The XDG specification says to ignore relative paths.
+  const folder =
+    platform === 'win32' ? LOCALAPPDATA : isAbsolute(XDG_STATE_HOME) ? XDG_STATE_HOME : home;
+  return isAbsolute(folder) ? join(folder, 'raft-sim') : null;
+}
