@@ -24,12 +24,15 @@ export function expectSafe<S, M extends PeerMessage>(
   subject: RunResult | Peer<S, M>,
   schedule?: ScheduleLike,
   options: SimulateOptions = {},
+  ...others: readonly unknown[]
 ): void {
   // As the predicate of a property or a callback of `forEach`, it may get further arguments.
   const result =
     schedule === undefined || isRunResult(subject) ? subject : simulate(subject, schedule, options);
   assertRunResult('expectSafe', result);
-  throwIfFailed(result, expectSafe);
+  // A property may have several runs.
+  for (const each of [result, schedule, options, ...others])
+    if (isRunResult(each)) throwIfFailed(each, expectSafe);
 }
 
 /** Throws TypeError, naming `caller`, unless `value` is the result of a run. */

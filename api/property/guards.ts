@@ -26,9 +26,13 @@ const NO_FIRST_SEED = { firstSeed: 0n };
 
 /** A property does not announce its end, so progress is checked after every so many runs. */
 const RUNS_PER_PROGRESS_CHECK = 10;
+/** Each commit begins a new series of peers, so a long property has many, and each must be unlikely by chance. */
+const PEERS_PER_PROGRESS_CHECK = 60;
 
 /** The guards outlive an arbitrary, because `chain` creates one for each run. */
 const known = new WeakMap<object, Map<string, Guards>>();
+/** By selection, the guards of the latest peer. */
+const newest = new Map<string, Guards>();
 
 /** Returns the guards of all the runs of `given` with this selection. */
 export function guardsOf(given: object, scenario: string, options: ScenarioOptions): Guards {
@@ -40,7 +44,10 @@ export function guardsOf(given: object, scenario: string, options: ScenarioOptio
     options.with,
   ]);
   const byKey = known.get(given) ?? new Map<string, Guards>();
-  if (!byKey.has(key)) known.set(given, byKey.set(key, new Guards()));
+  if (!byKey.has(key)) {
+    newest.set(key, new Guards(newest.get(key)));
+    known.set(given, byKey.set(key, newest.get(key)!));
+  }
   return byKey.get(key)!;
 }
 
@@ -50,6 +57,17 @@ export class Guards {
   /** The totals of the runs that passed; null once they have shown progress. */
   private running: RunningTotals | null = new RunningTotals();
   private readonly fileNames = new Map<string, string>();
+  /** The peers in a row, up to this one, that had a single run and committed nothing. */
+  private idlePeers = 1;
+
+  /** `chain` may create a peer for each run. Their runs count together until one commits an entry. */
+  constructor(previous: Guards | undefined) {
+    const totals = previous?.passes === 1 ? previous.running?.totals() : undefined;
+    if (totals === undefined || totals.committed > totals.soleVoter.committed) return;
+    if (previous!.idlePeers === PEERS_PER_PROGRESS_CHECK) return;
+    this.running = previous!.running;
+    this.idlePeers = previous!.idlePeers + 1;
+  }
 
   /**
    * Runs a generated schedule. Returns a frozen run in its place if the peer mutates a value. Throws
@@ -71,8 +89,15 @@ export class Guards {
     }
     if (freezes && (schedule.config.peers > 1 || this.passes >= RUNS_PER_PROGRESS_CHECK))
       this.frozenPasses++;
+    // A peer that runs again is checked on its own runs.
+    if (this.passes === 1 && this.idlePeers > 1)
+      [this.running, this.idlePeers] = [new RunningTotals(), 1];
     this.running?.add(simulation, run);
-    if (++this.passes % RUNS_PER_PROGRESS_CHECK === 0) this.requireProgress(peer, run);
+    if (
+      ++this.passes % RUNS_PER_PROGRESS_CHECK === 0 ||
+      this.idlePeers === PEERS_PER_PROGRESS_CHECK
+    )
+      this.requireProgress(peer, run);
     return run;
   }
 

@@ -173,6 +173,6 @@ function notFailing(source: string, { verdict }: RunResult): RaftSimError {
     source,
     found: verdict === 'limit' ? 'a run that reaches a limit' : 'a run that violates no invariant',
     expected: 'one that does',
-    hint: 'The corpus holds schedules that once failed.',
+    hint: 'The corpus holds schedules that once failed. To save the failure of your own assertion, turn it into an invariant with withInvariant.',
   });
 }
