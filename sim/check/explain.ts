@@ -38,8 +38,8 @@ export function entryFact(index: number, entry: LogEntry | undefined): EntryFact
   return { index, term: entry.term, command: describeEntry(entry) };
 }
 
-/** Formats index, term and command as in traces (`5/2 c1.7`), or `nothing` for null. Term 0 is unknown. */
+/** Returns `entry 5 of term 2 (c1.7)`, or `nothing` for null. Term 0 is unknown. */
 export function entryName(entry: EntryFact | null): string {
   if (entry === null) return 'nothing';
-  return `${entry.index}${entry.term === 0 ? '' : `/${entry.term}`} ${entry.command}`;
+  return `entry ${entry.index}${entry.term === 0 ? '' : ` of term ${entry.term}`} (${entry.command})`;
 }

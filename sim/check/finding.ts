@@ -115,12 +115,37 @@ export interface Offence {
 }
 
 /**
+ * The state that a violation is about. Its report lists the steps that changed this state at the
+ * offending server, and at each server that the violation refers to.
+ *
+ * @internal
+ */
+export interface ViolationSubject {
+  /** The indices of log entries. Those below 1 are ignored. */
+  readonly entries?: readonly number[];
+  /** The term whose votes matter. This implies `term`. */
+  readonly vote?: number;
+  /** The current term and the role of each server. */
+  readonly term?: true;
+  /** The follower whose match index at its leader matters. */
+  readonly matchOf?: PeerId;
+  /** The configuration in the log, and the one in use. Every violation that counts a quorum has it. */
+  readonly configuration?: true;
+  /** The id of a client's request. */
+  readonly request?: string;
+  /** The violation also depends on when this state was written to the disk, or applied. */
+  readonly also?: 'stored' | 'applied';
+}
+
+/**
  * One kind of violation of an invariant. The members are methods so that kinds with different facts
  * fit into one table.
  */
 export interface Breach<F extends Facts = Facts> {
   /** Returns the message: one sentence with the server, the place and the values involved. */
   words(facts: F): string;
+  /** Returns the state whose history the report lists. Default: no history. @internal */
+  subject?(facts: F): ViolationSubject;
   /** Returns the steps that the offence conflicts with, most relevant first. Default: none. */
   refersTo?(facts: F): readonly Reference[];
   /** Describes the offending action. Default: the last step, described by the message. */

@@ -67,6 +67,11 @@ export const commitKeepsUp = invariant({
   stricterThanSafety: true,
   breaches: {
     starved: breach<Omit<CommitWait, 'awaited' | 'commitIndex'>>({
+      subject: ({ index, follower }) => ({
+        entries: [index],
+        matchOf: follower,
+        configuration: true,
+      }),
       words: ({ server, term, index, rounds }) =>
         `${peerName(server)}, leader of term ${term}, has known for ${rounds} rounds of its timers that a quorum holds entry ${index}, and has not committed it. Under steady load it may never commit.`,
       refersTo: ({ server, index }) => [{ kind: 'acknowledgements', to: server, index }],

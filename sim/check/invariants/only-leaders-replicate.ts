@@ -36,6 +36,7 @@ export const onlyLeadersReplicate = invariant({
   actions: ['send', 'role'],
   breaches: {
     'sent-without-leading': breach<Sent>({
+      subject: () => ({ term: true }),
       words: (facts) =>
         `${describeSent(facts)}, ${facts.leader === null ? 'which it has not won' : `which ${peerName(facts.leader)} leads`}.`,
       refersTo: ({ leader, term }) =>

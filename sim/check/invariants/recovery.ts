@@ -24,18 +24,21 @@ export const recoveryTruth = invariant({
   actions: ['write'],
   breaches: {
     'forgot-term': breach<{ server: PeerId; term: number; promisedTerm: number }>({
+      subject: () => ({ term: true }),
       words: ({ server, term, promisedTerm: promised }) =>
         `${peerName(server)} restarted in term ${term} after it had voted, led or acknowledged entries in term ${promised}.`,
       refersTo: ({ server, promisedTerm: term }) => [{ kind: 'first-of-term', server, term }],
       offence: ({ server, term }) => ({ words: `${peerName(server)} restarted in term ${term}` }),
     }),
     'forgot-vote': breach<{ server: PeerId; term: number; votedFor: PeerId; vote: PeerId }>({
+      subject: ({ term }) => ({ vote: term }),
       words: ({ server, term, votedFor, vote }) =>
         `${peerName(server)} restarted in term ${term} with ${votedFor === NONE ? 'no vote' : `a vote for ${peerName(votedFor)}`} after it had voted for ${peerName(vote)}.`,
       refersTo: ({ server, term, vote }) => [{ kind: 'first-vote', server, term, vote }],
       offence: ({ server }) => ({ words: `${peerName(server)} restarted without that vote` }),
     }),
     'forgot-entries': breach<{ server: PeerId; index: number; term: number }>({
+      subject: ({ index }) => ({ entries: [index] }),
       words: ({ server, index, term }) =>
         `${peerName(server)} restarted without entry ${index}, which it had acknowledged in term ${term}.`,
       refersTo: ({ server, index }) => [{ kind: 'acknowledgements', from: server, index }],
@@ -45,6 +48,7 @@ export const recoveryTruth = invariant({
       }),
     }),
     'lost-committed': breach<{ server: PeerId; entry: EntryFact }>({
+      subject: ({ entry }) => ({ entries: [entry.index] }),
       words: ({ server, entry }) =>
         `${peerName(server)} restarted without the committed ${entryName(entry)}, and the servers that lack it can now elect a leader.`,
       refersTo: ({ entry: { index, term } }) => [{ kind: 'first-commit', index, term }],
@@ -54,6 +58,7 @@ export const recoveryTruth = invariant({
       }),
     }),
     'changed-entry': breach<{ server: PeerId; entry: EntryFact; written: EntryFact }>({
+      subject: ({ entry }) => ({ entries: [entry.index] }),
       words: ({ server, entry, written }) =>
         `${peerName(server)} restarted with ${entryName(entry)}${entry.command === written.command ? ', but behind another entry or snapshot than the one after which it was written' : `, but ${entryName(written)} was written there in the same term`}.`,
       refersTo: ({ entry: { index, term } }) => [{ kind: 'first-write', index, term }],

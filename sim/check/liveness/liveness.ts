@@ -415,10 +415,10 @@ function describeServers(servers: readonly ServerState[]): string {
   return servers
     .map(({ id, does, term, votedFor, lastIndex, lastTerm, commitIndex, isHidden }) => {
       if (does === 'lost for good') return `${peerName(id)} lost for good`;
-      if (isHidden) return `${peerName(id)} ${does} t${term} applied ${lastIndex}`;
-      const last = lastIndex > 0 && lastTerm === 0 ? lastIndex : `${lastIndex}/${lastTerm}`;
+      if (isHidden) return `${peerName(id)} ${does} in term ${term}, applied ${lastIndex}`;
+      const last = lastTerm === 0 ? lastIndex : `${lastIndex} of term ${lastTerm}`;
       const vote = votedFor === NONE ? 'no vote' : `vote ${peerName(votedFor)}`;
-      return `${peerName(id)} ${does} t${term} ${vote} last ${last} commit ${commitIndex}`;
+      return `${peerName(id)} ${does} in term ${term}, ${vote}, last index ${last}, commit ${commitIndex}`;
     })
     .join('; ');
 }
