@@ -14,7 +14,8 @@ import { withCountedCode } from '../lib/code-counters.ts';
 import { printable, RaftSimError } from '../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
 import type { CodeCoverage, UnreachedCode } from '../project/config/reporter.ts';
-import { printCounterexample } from '../record/counterexample/print.ts';
+import { locateEvents } from '../project/source/locate.ts';
+import { printReport, titleOf } from '../record/counterexample/report.ts';
 import { summariseChecks } from '../record/format/checks.ts';
 import { listRefusals, type RefusalCount } from '../record/format/refusals.ts';
 import { identityOf } from '../record/cause/identity.ts';
@@ -286,10 +287,14 @@ export function checksOfCampaign(
 }
 
 function shrinkFailure(peer: Peer, failing: Schedule, runs?: number): Counterexample | null {
-  const shrunk = shrinkIfPossible(peer, failing, { runs });
+  const shrunk = shrinkIfPossible(peer, failing, { runs, locate: locateEvents });
   if (shrunk === null) return null;
   const { schedule, violation } = shrunk.result.best;
-  return { schedule, violation, text: printCounterexample(shrunk.story).join('\n') };
+  return {
+    schedule,
+    violation,
+    text: [titleOf(violation), ...printReport(shrunk.story, shrunk.result.eventsGiven)].join('\n'),
+  };
 }
 
 function formatSummary(

@@ -66,6 +66,8 @@ export interface AdapterTraits {
    * nothing. Without this member, `withInvariant` rejects the peer.
    */
   readonly shownBy?: ((state: unknown) => unknown) | undefined;
+  /** Whether a tracer can read the view of a server between the statements of a step. */
+  readonly canGlance?: boolean | undefined;
   /** Asks for `PeerConfig.sharedClock`. */
   readonly sharesClock?: boolean | undefined;
   /**

@@ -56,6 +56,8 @@ export interface FileCall {
   readonly call?: unknown;
   /** Why Node did less than the call seems to ask for, as a clause. */
   readonly surprise?: string | undefined;
+  /** Whether the crash came before the call had any effect. */
+  readonly isInterrupted?: boolean;
   /** The higher, the more likely its fate explains a failure. 0 if it cannot. */
   readonly harm: number;
   /** Its stack, innermost first, then those of the calls that it has followed. Empty unless recorded. */
@@ -68,6 +70,13 @@ export interface FileWrite {
   readonly after: StoredFiles | null;
   /** The host's description of the call. */
   readonly call: unknown;
+  /** What it does to the files. `to` is the new path of a rename, and `size` that of a truncation in bytes. */
+  readonly change?: {
+    readonly op: string;
+    readonly path: string;
+    readonly to?: string;
+    readonly size?: number;
+  };
   /** Whether it takes a fraction of the disk's latency. */
   readonly isQuick: boolean;
   /** One in this many changes of the incarnation has been of its kind. */

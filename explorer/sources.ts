@@ -52,11 +52,10 @@ function chooseEvents(recording: Recording): SourceRequest[] {
 
 /** A page may be published, so it does not name directories outside the project. */
 function withShortPaths(excerpt: SourceExcerpt): SourceExcerpt {
-  const { helpers, callers, condition, guard } = excerpt;
+  const { helpers, callers, condition } = excerpt;
   return {
     ...withShortPath(excerpt),
     helpers: helpers.map(withShortPath),
-    ...(guard && { guard: withShortPath(guard) }),
     callers: callers.map(withShortPath),
     condition: condition && withShortPath(condition),
   };

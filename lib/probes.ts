@@ -6,9 +6,34 @@
 /** Where a probe is: in a function's first statement, before another, after one, or in a `return`. */
 export type ProbeKind = 'enter' | 'before' | 'after' | 'return';
 
+/** What a tracer may ask of a server in the middle of a step. */
+export interface ProbedServer {
+  /** Returns a `PeerView` of what the class shows now, or undefined until it has started. It may throw. */
+  glance(): unknown;
+  /** Returns the number of effects that the step has had so far. */
+  effectCount(): number;
+}
+
+/** It follows the promises of a guest. */
+export interface TaskListener {
+  /** The guest has called the constructor of `promise`. */
+  created(promise: object): void;
+  /** `promise` cannot settle before `awaited` does. */
+  awaits(promise: object, awaited: object): void;
+  /** `promise` is the result of a client's request. */
+  requested(id: string, promise: object): void;
+  /** A handler is attached to a promise. Returns a token for the code that does so. */
+  attached(): unknown;
+  /** The handler with this token is about to run. Undefined precedes any other job. */
+  resumed(token: unknown): void;
+}
+
 export interface ProbeListener {
+  readonly tasks?: TaskListener;
   /** A server of the script `path` gets an input. `findState` returns its Raft state or a copy. */
-  begin(path: string, findState: () => object | null): void;
+  begin(path: string, findState: () => object | null, server: ProbedServer): void;
+  /** The server has handled that input and its microtasks. */
+  end?(): void;
   /**
    * `line` and `column` are those of a statement in the script, from 1. `self` returns its `this`.
    * `values` are the parameters, the variable that it declared, or the result.
@@ -22,6 +47,10 @@ export interface ProbeListener {
   ): void;
   /** The guest has called a method of its port or disk. */
   call(method: string, values: readonly unknown[]): void;
+  /** That method has returned. */
+  afterCall?(method: string, values: readonly unknown[]): void;
+  /** The guest begins a system call. The effects of the call refer to this object. */
+  fileCall?(call: { readonly op: string; readonly path: string }): void;
   /**
    * Returns a token for the guest's line that is running. If none is, returns undefined, or with
    * `mayHaveEnded` the token of the last line that ran.

@@ -2,6 +2,8 @@
 
 /** The default terminal width. */
 export const COLUMNS = 80;
+/** The width of the report of a run or a campaign, unless a terminal has its own. */
+export const REPORT_COLUMNS = 100;
 
 /** The minimum width of a wrapped column. */
 const MIN_COLUMN_WIDTH = 24;

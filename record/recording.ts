@@ -3,6 +3,7 @@
  * and event k comes next. Positions range from 0 to `length`.
  */
 import type {
+  Effect,
   Peer,
   PeerConfig,
   PeerId,
@@ -166,6 +167,14 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
 
   private get histories(): readonly ServerHistory<S>[] {
     return (this.known.histories ??= buildHistories(this.keeper.beginning, this.events));
+  }
+
+  /** The effects of `node` in an event, also those of a start. Its first start is event -1. @internal */
+  effectsOf(node: PeerId, number: number): readonly Effect<M>[] {
+    const event = this.events[number];
+    return (
+      this.keeper.starts.get(`${node} ${number}`) ?? (event?.node === node ? event.effects : [])
+    );
   }
 
   /** Server `node` at `position`. */

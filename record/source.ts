@@ -2,22 +2,6 @@
 import type { PeerId, SourceAction, SourceLocation } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
 
-/** @internal The tests with which Raft guards its changes of state, as reports call them. */
-export const GUARDS = {
-  'request-term': 'the rejection of a request of an older term',
-  'reply-term': 'the test for an outdated or repeated reply',
-  'one-vote': 'the test for an earlier vote',
-  'up-to-date': "the comparison with the candidate's log",
-  conflict: "the comparison with the leader's entries",
-  majority: 'the count of a majority',
-  'own-term': "the test that the entry is of the leader's term",
-  bound: 'the limit of the commit index to the entries that match',
-  'back-off': 'the lowering of the next index',
-};
-
-/** @internal */
-export type Guard = keyof typeof GUARDS;
-
 /** The actions of a step that a finding is about. */
 export interface Focus {
   /** Most relevant first. */
@@ -28,6 +12,8 @@ export interface Focus {
   readonly type?: string | undefined;
   /** The id of the request, if the answer to one is meant. */
   readonly request?: string | undefined;
+  /** @internal The id of a request that began in the step and never ended, if the line at which it waits is meant. */
+  readonly waiting?: string | undefined;
   /** @internal Whether the match index is meant, and not the next index that usually changes with it. */
   readonly isMatch?: boolean | undefined;
   /**
@@ -37,8 +23,6 @@ export interface Focus {
   readonly write?: 'incomplete' | 'unsaved' | undefined;
   /** @internal Whether no line is wanted unless the step took one of the actions. */
   readonly isExact?: boolean | undefined;
-  /** @internal The test that should have prevented the action. */
-  readonly guard?: Guard | undefined;
   /** @internal Whether no line is wanted if the step only completes a change on which an earlier one decided. */
   readonly isDeferred?: boolean | undefined;
   /** The function whose line is wanted. If no action passed through it, no line is named. */
@@ -57,7 +41,7 @@ export interface SourceExcerpt extends SourceLocation {
   readonly callers: readonly SourceLocation[];
   /** The last function before it that returned true or false, at its `return`, if known. */
   readonly condition?: Condition | undefined;
-  /** A guess at the test that should have prevented the action, or at where it is missing. `test` says which in words. */
+  /** @deprecated Reports no longer guess at a test, so only pages of earlier versions have this. */
   readonly guard?: (SourceLocation & { readonly test: string }) | undefined;
   /** Whether the line may be right in itself, and something is missing near it. */
   readonly isIncomplete?: boolean | undefined;
@@ -77,8 +61,46 @@ export interface SourceRequest {
   readonly stacks?: readonly (readonly SourceLocation[])[] | undefined;
 }
 
-/** Returns the line for each request, or null where it is unknown. It never throws. */
-export type Locator = (
-  recording: Recording,
-  requests: readonly SourceRequest[],
-) => readonly (SourceExcerpt | null)[];
+export interface Locator {
+  /** Returns the line for each request, or null where it is unknown. It never throws. */
+  (recording: Recording, requests: readonly SourceRequest[]): readonly (SourceExcerpt | null)[];
+  /** @internal Returns the history of the violation, if it has one. It never throws. */
+  readonly history?: (
+    recording: Recording,
+    cause: SourceRequest | undefined,
+  ) => LocatedHistory | null;
+}
+
+/** @internal */
+export interface LocatedHistory {
+  readonly history: FactHistory;
+  /** The line of the proven cause, if it is known. */
+  readonly cause: SourceExcerpt | undefined;
+  /** The last row that has a line, and that line. */
+  readonly last: (HistoryRow & { readonly source: SourceExcerpt }) | undefined;
+}
+
+/** One thing that a server did to the subject of a violation. */
+export interface HistoryRow {
+  /** The number of the event, from 0, or -1 for the first start of the server. */
+  readonly event: number;
+  /** In a counterexample, the step that contains the event, from 1. */
+  readonly step?: number | null;
+  readonly node: PeerId;
+  /** What the server did, such as `appends entry 2 of term 1 (no-op)`. */
+  readonly text: string;
+  /** The user's line that did it and at most two callers, innermost first. It is empty if unknown. */
+  readonly stack: readonly SourceLocation[];
+  /** Whether the row only gives context, so that a short report omits it before any other. */
+  readonly isContext: boolean;
+}
+
+/** The steps that changed the fact that a violation is about. */
+export interface FactHistory {
+  /** What the rows are about, such as `request c1.1 and entry 2`. */
+  readonly subject: string;
+  /** In the order in which they happened. */
+  readonly rows: readonly HistoryRow[];
+  /** Whether the rows name the functions of a peer in JavaScript. A report then names no suspect. */
+  readonly isTraced: boolean;
+}

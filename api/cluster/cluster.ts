@@ -510,7 +510,7 @@ export class Cluster<S, M extends PeerMessage> {
     this.history.push(decision);
     const { violation } = this.simulation;
     if (violation === null) return;
-    throwIfFailed(runForTest(this.peer, this.schedule()));
+    throwIfFailed(runForTest(this.peer, this.schedule(), { isScripted: true }));
     throw new SafetyViolation(summarise(this.simulation), violation);
   }
 }

@@ -55,7 +55,7 @@ export function saveFailure(
     const { schedule, recorded } = decidedRun(peer, failing, recordRun(peer, failing));
     const file = { ...fileOfRun(peer, schedule, recorded), peer: tested.origin };
     writeArtefactTo(path, printScheduleFile(file), 'failures');
-    const where = `Saved to ${printable(fromHere(path))}`;
+    const where = `  File       ${printable(fromHere(path))}`;
     const again = (peer === tested.peer ? recorded : recordRun(tested.peer, schedule)).result;
     const [found, wanted] = [again.violation, violation].map((it) => it && signatureOf(it));
     if (found === wanted) return { lines: [where], target: shellQuote(fromHere(path)) };
@@ -83,7 +83,7 @@ export interface Targets {
   readonly needsConfig?: boolean;
 }
 
-/** The commands that open a failure, each below a sentence that says what it does. */
+/** The command that repeats a failure, if possible by its seed, and what the user must know about it. */
 export function commandLines(
   origin: PeerOrigin,
   violation: Violation | null,
@@ -94,8 +94,10 @@ export function commandLines(
   const program = IS_SOURCE ? 'npm run -s raft-sim --' : installedCommand();
   const { options, advice } = peerOptions(origin, violation, targets);
   return [
-    ...(seed === null ? [] : ['Replay the whole run:', `  ${program} replay ${seed}${options}`]),
-    ...(file === null ? [] : ['Step through the file:', `  ${program} step ${file}${options}`]),
+    // A run that has failed only an assertion would replay as a pass.
+    seed === null && violation === null
+      ? `  Step       ${program} step ${file}${options}`
+      : `  Replay     ${program} replay ${seed ?? file}${options}`,
     ...(advice === undefined ? [] : paragraph(advice)),
   ];
 }
@@ -107,7 +109,7 @@ export function commandLines(
 function peerOptions(
   { name, file: module }: PeerOrigin,
   violation: Violation | null,
-  { seed = null, run, needsConfig = false }: Targets,
+  { file, seed = null, run, needsConfig = false }: Targets,
 ): { readonly options: string; readonly advice?: string } {
   const config = findConfig();
   // A test reads no configuration, whose options or checks could make the command pass.
@@ -115,7 +117,11 @@ function peerOptions(
     config !== null && !needsConfig && (violation === null || !isCustom(violation.property));
   const last = ignoresConfig ? ' --no-config' : '';
   const tried = (options: string): boolean | null =>
-    seed === null || run === undefined ? null : givesRun(seed + options, run);
+    run === undefined
+      ? null
+      : seed === null
+        ? fails(file! + options)
+        : givesRun(seed + options, run);
   const meaning = `${PLACEHOLDER} is the module that exports this very peer, ${JSON.stringify(name)}.`;
   const incomplete = ` --peer ${PLACEHOLDER}${last}`;
   if (module !== UNKNOWN_MODULE) {
@@ -124,11 +130,6 @@ function peerOptions(
     const advice = `The command line gives another run with${options === '' ? 'out --peer' : options}. ${meaning}`;
     return { options: incomplete, advice };
   }
-  if (config !== null && seed === null)
-    return {
-      options: '',
-      advice: `Unless ${config} names this peer, add${incomplete}. ${meaning}`,
-    };
   if (config !== null && tried('') === true) return { options: '' };
   return { options: incomplete, advice: `${meaning} The option peerModule has it printed here.` };
 }
@@ -143,14 +144,30 @@ const TRIAL_TIMEOUT_MS = 30_000;
  * wrapped its peer or named the wrong module, and the printed command would then pass.
  */
 function givesRun(words: string, run: Pick<RunResult, 'hash' | 'events'>): boolean | null {
-  const main = packagePath('dist/cli/main.js');
-  if (IS_SOURCE || !existsSync(main)) return null;
   const from = Math.max(0, run.events - 1);
-  const command = `${shellQuote(process.execPath)} ${shellQuote(main)} export trace ${words} --from ${from}`;
-  const options = { shell: true, timeout: TRIAL_TIMEOUT_MS, maxBuffer: Infinity } as const;
-  const { status, stdout } = spawnSync(command, { ...options, encoding: 'utf8' });
+  const { status, stdout } = tryCommand(`export trace ${words} --from ${from}`);
   if (status === null) return null;
   return status === 0 && parseTrace(stdout, 'the trial').end?.hash === run.hash;
+}
+
+/** Whether the command line finds a violation for these arguments; null if that is unknown. */
+function fails(words: string): boolean | null {
+  const { status, stdout } = tryCommand(`export trace ${words}`);
+  if (status === null) return null;
+  return status === 0 && parseTrace(stdout, 'the trial').end?.verdict === 'violation';
+}
+
+/** Runs the built program. The status is null if there is none, or if it takes too long. */
+function tryCommand(words: string): { readonly status: number | null; readonly stdout: string } {
+  const main = packagePath('dist/cli/main.js');
+  if (IS_SOURCE || !existsSync(main)) return { status: null, stdout: '' };
+  const command = `${shellQuote(process.execPath)} ${shellQuote(main)} ${words}`;
+  return spawnSync(command, {
+    shell: true,
+    timeout: TRIAL_TIMEOUT_MS,
+    maxBuffer: Infinity,
+    encoding: 'utf8',
+  });
 }
 
 /** The options that load `module`, followed by `last` unless it is a configuration. A built-in peer has none. */

@@ -5,10 +5,16 @@
 import type { Operation, Peer, PeerId, PeerMessage, PeerView } from '../../contract/index.ts';
 import { printable } from '../../lib/errors.ts';
 import { withMembers } from '../../lib/with-members.ts';
-import { wrap, wrapBelow } from '../../lib/wrap.ts';
+import { REPORT_COLUMNS as WIDTH, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { locateEvents } from '../../project/source/locate.ts';
 import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { printCounterexample } from '../../record/counterexample/print.ts';
+import {
+  printReport,
+  reportRow as row,
+  titleOf,
+  violationLines,
+} from '../../record/counterexample/report.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeFault } from '../../record/format/notes.ts';
 import {
@@ -17,8 +23,7 @@ import {
   isStricterThanSafety,
 } from '../../record/format/checks.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
-import { shrinkIfPossible } from '../../search/shrink/driver.ts';
-import type { Failing } from '../../search/shrink/trial.ts';
+import { shrinkIfPossible, type Shrunk } from '../../search/shrink/driver.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 import type { Checked } from '../../sim/check/invariants/own.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
@@ -32,7 +37,7 @@ import { runToEnd, summarise, type RunOptions, type RunResult } from '../../sim/
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { diagnosisLines, WIDTH } from '../diagnosis-lines.ts';
+import { diagnosisLines } from '../diagnosis-lines.ts';
 
 /** A server at the end of a run. One that is down has the view that it had when it crashed. */
 export interface FinalView extends Pick<
@@ -109,6 +114,8 @@ interface Origin {
   readonly schedule: Schedule;
   readonly options: Pick<RunOptions<PeerMessage>, 'invariants' | 'strict'>;
   readonly reporting: Reporting | undefined;
+  /** Whether the user has written the steps, whose servers then keep their numbers. */
+  readonly isScripted?: boolean | undefined;
   isThrown?: true;
   report?: string;
 }
@@ -119,11 +126,11 @@ const origins = new WeakMap<RunResult, Origin>();
 export function runForTest<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
-  { invariants, strict }: CheckOptions = {},
+  { invariants, strict, isScripted }: CheckOptions & Pick<Origin, 'isScripted'> = {},
   reporting?: Reporting,
 ): SimulatedRun {
   const options = { strict, ...(invariants === undefined ? {} : { invariants }) };
-  const origin = { peer: peer as Peer, schedule, options, reporting };
+  const origin = { peer: peer as Peer, schedule, options, reporting, isScripted };
   return resultForTest(runToEnd(origin.peer, schedule, options), origin);
 }
 
@@ -145,7 +152,7 @@ export function resultForTest(
     views: { value: views, configurable: true },
     schedule: { value: origin.schedule },
     thrown: { value: simulation.thrown },
-    story: { value: () => unobserved(() => explain(origin, result, LONG_TAIL).lines) },
+    story: { value: () => unobserved(() => explainInFull(origin, result)) },
   }) as SimulatedRun;
 }
 
@@ -281,36 +288,49 @@ export function describeFailure(result: RunResult): string {
 /** The message for a violation. The first call shrinks the run, and saves it if the run has a `Reporting`. */
 export function describeViolation(result: RunResult, violation: Violation): string {
   const origin = origins.get(result);
-  if (origin === undefined) return headOf(result, violation, false).join('\n');
+  if (origin === undefined)
+    return [...headOf(result, violation), ...remarksOn(result, violation)].join('\n');
   return (origin.report ??= unobserved(() => reportOf(origin, result, violation).join('\n')));
 }
 
 function reportOf(origin: Origin, result: RunResult, original: Violation): string[] {
   const { reporting } = origin;
-  const { shrunk, lines } = explain(origin, result, reporting ? SHORT_TAIL : LONG_TAIL);
-  // Shrinking renumbers servers and terms. The headline must agree with the counterexample.
-  const { schedule, violation } = shrunk ?? { schedule: origin.schedule, violation: original };
-  const report = [...headOf(result, violation, shrunk !== null), '', ...lines];
-  if (reporting === undefined) return report;
-  const saved = reporting.save(
+  const shrunk = shrinkRun(origin, result);
+  const { schedule, violation } = shrunk?.result.best ?? {
+    schedule: origin.schedule,
+    violation: original,
+  };
+  const report =
+    shrunk === null
+      ? [
+          ...headOf(result, violation),
+          ...unshrunkLines(origin, result, reporting ? SHORT_TAIL : LONG_TAIL),
+        ]
+      : [titleOf(violation), ...printReport(shrunk.story, result.events)];
+  const saved = reporting?.save(
     { peer: checkedPeer(origin), schedule, violation },
     failureHash(result),
   );
-  return withParagraph(report, [...saved.lines, ...commandsOf(origin, result, saved.target)]);
+  return withParagraph(report, [
+    ...remarksOn(result, violation),
+    ...(saved?.lines ?? []),
+    ...commandsOf(origin, result, saved?.target ?? null),
+  ]);
 }
 
-function headOf(result: RunResult, violation: Violation, isShrunk: boolean): string[] {
-  const { property, kind, statement, source, message } = violation;
-  const disabled = describeDisabled(result.unwatched);
+/** The first lines for a run that was not shrunk. */
+function headOf(result: RunResult, violation: Violation): string[] {
+  return [titleOf(violation), ...violationLines(violation), ...describeRun(result)];
+}
+
+function remarksOn({ unwatched: disabled }: RunResult, violation: Violation): string[] {
+  // Checks that cannot run say nothing about a failure, unlike those that the user has disabled.
+  const isListed = disabled.some(({ why }) => why === 'left-out');
   return [
-    ...headline(`${property} violated: ${message}`),
-    // A counterexample states the invariant itself, and it is not the run that these rows describe.
-    ...(isShrunk ? [] : row('Invariant', `${statement} [${source}] (${kind})`)),
-    ...(isShrunk ? [] : describeRun(result)),
-    ...(disabled === '' ? [] : row('Disabled', disabled)),
     ...(isStricterThanSafety(violation)
-      ? row('Continue', describeContinuation(`{ without: ['${property}'] }`))
+      ? row('Continue', describeContinuation(`{ without: ['${violation.property}'] }`))
       : []),
+    ...(isListed ? row('Disabled', describeDisabled(disabled)) : []),
   ];
 }
 
@@ -348,13 +368,12 @@ export function describeLimit(result: RunResult, { code, message }: LimitReached
 export function describeAsserted(result: RunResult, original: RunResult, saves: boolean): string {
   const { peer, schedule, reporting } = origins.get(result)!;
   const counterexample = buildCounterexample(peer, schedule);
-  const steps = plural(counterexample.steps.length, 'step');
   const saved = saves
     ? reporting?.save({ peer, schedule, violation: null }, result.hash)
     : undefined;
   const lines = [
-    `a run that violates no invariant, shrunk from ${original.events} events to ${steps}:`,
-    ...printCounterexample(counterexample, undefined, WIDTH + 2, { ...SHOWN, omitsTitle: true }),
+    'a run that violates no invariant',
+    ...printReport(counterexample, original.events),
   ];
   const commands = reporting?.commands(saved?.target ?? null, null, false) ?? [];
   return withParagraph(lines, [...(saved?.lines ?? []), ...commands]).join('\n');
@@ -365,10 +384,6 @@ function headline(unsafe: string): string[] {
   const first = wrap(text, WIDTH - NAME_WIDTH)[0]!;
   const rest = text.slice(first.length).trimStart();
   return rest === '' ? [first] : [first, ...wrap(rest, WIDTH)];
-}
-
-function row(label: string, text: string): string[] {
-  return wrapBelow(`  ${label.padEnd(11)}${printable(text)}`, 13, WIDTH);
 }
 
 /** Prose of a message, wrapped. */
@@ -430,28 +445,29 @@ function describeConditions({
 const LONG_TAIL = 30;
 const SHORT_TAIL = 10;
 
-const SHOWN = { maxSteps: 40 };
-
-/** The shrunk counterexample, or else the last `tail` events. Safe to print. */
-function explain(
-  origin: Origin,
-  result: RunResult,
-  tail: number,
-): { readonly shrunk: Failing | null; readonly lines: string[] } {
-  const { violation } = result;
-  const peer = checkedPeer(origin);
-  const found = violation && shrinkIfPossible(peer, origin.schedule, { locate: locateEvents });
+/** Returns null if the run has no violation, or if that cannot be shrunk. */
+function shrinkRun(origin: Origin, { violation }: RunResult): Shrunk | null {
+  const options = { locate: locateEvents, onlyRemoves: origin.isScripted };
+  const found = violation && shrinkIfPossible(checkedPeer(origin), origin.schedule, options);
   // The shrinker freezes nothing, so it may find another violation than a strict run did.
-  if (found === null || signatureOf(found.result.best.violation) !== signatureOf(violation!)) {
-    const lines = [...diagnosisLines(peer, origin.schedule, result), ...lastEvents(origin, tail)];
-    return { shrunk: null, lines };
-  }
-  const shrunk = found.result.best;
-  const title = `Shrunk from ${result.events} events to ${plural(shrunk.decisions.length, 'step')}:`;
-  return {
-    shrunk,
-    lines: [title, ...printCounterexample(found.story, undefined, WIDTH + 2, SHOWN)],
-  };
+  return found && signatureOf(found.result.best.violation) === signatureOf(violation)
+    ? found
+    : null;
+}
+
+function unshrunkLines(origin: Origin, result: RunResult, tail: number): string[] {
+  return [
+    ...diagnosisLines(checkedPeer(origin), origin.schedule, result),
+    ...lastEvents(origin, tail),
+  ];
+}
+
+/** Every step of the shrunk counterexample with its messages, or else the last events. Safe to print. */
+function explainInFull(origin: Origin, result: RunResult): string[] {
+  const counterexample = shrinkRun(origin, result)?.story;
+  if (counterexample === undefined) return unshrunkLines(origin, result, LONG_TAIL);
+  const title = `Shrunk from ${result.events} events to ${plural(counterexample.steps.length, 'step')}:`;
+  return [title, ...printCounterexample(counterexample, undefined, WIDTH)];
 }
 
 function lastEvents({ peer, schedule, options }: Origin, keep: number): string[] {

@@ -67,7 +67,8 @@ export function simulate<S, M extends PeerMessage>(
       const named = { ...failed.schedule, scenario: tested.planted ?? ANY_SCENARIO };
       return saveFailure(tested, options, { ...failed, schedule: named }, name);
     },
-    commands: (file, violation) => commandLines(tested.origin, violation, { file }),
+    commands: (file, violation, _isRepeatable, run) =>
+      commandLines(tested.origin, violation, { file, run }),
   };
   const result = runForTest(tested.peer, schedule, options, reporting);
   warnOfOptions(options);

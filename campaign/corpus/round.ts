@@ -24,8 +24,6 @@ export interface RegressionHost {
   /** Stops the round early. */
   readonly interrupt: AbortSignal;
   onFailure(report: FailureReport): void;
-  /** See `CampaignHost.beforeConfirming`. */
-  beforeConfirming?(report: FailureReport): Promise<void>;
 }
 
 export interface RegressionTotals {
@@ -91,7 +89,6 @@ export async function replayRegressions(
         symptomOf(result.violation),
         () => ({ ...reportFailure(scenario, run, failuresDirectory), regression: name }),
         async (report) => {
-          await host.beforeConfirming?.(report);
           await confirmFailure(scenario, report);
         },
       );

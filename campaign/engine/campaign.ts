@@ -48,8 +48,6 @@ export interface CampaignHost<Report = never> {
   onProgress(progress: Progress): void;
   /** Called in job order. */
   onFailure?(report: Report): void;
-  /** Called after `onFailure`. The reruns that confirm the failure wait for it. */
-  readonly beforeConfirming?: ((report: Report) => Promise<void>) | undefined;
   /** Called after `onFailure`, once the report has the details that a rerun gives. */
   onConfirmed?(report: Report): void;
 }
@@ -197,7 +195,6 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
         async (report) => {
           // The results of the jobs in flight would be discarded.
           if (failures.isFull) await this.workers.abandon?.();
-          await this.host.beforeConfirming?.(report);
           await plan.confirm?.(report).finally(() => this.host.onConfirmed?.(report));
         },
       );

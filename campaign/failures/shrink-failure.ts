@@ -115,10 +115,15 @@ export function shrinkToFile(
   };
   const time = timeMs === undefined ? undefined : { ms: timeMs, nowMs };
   const options = { runs, time, earlier, analyses: true, stops, onProgress };
-  const locate: Locator = (recording, events) => {
-    beginRun(counters[COUNTERS.runs]! + 1, true);
-    return locateEvents(recording, events);
-  };
+  const watched =
+    <A extends unknown[], R>(trace: (...args: A) => R) =>
+    (...args: A): R => {
+      beginRun(counters[COUNTERS.runs]! + 1, true);
+      return trace(...args);
+    };
+  const locate: Locator = Object.assign(watched(locateEvents), {
+    history: watched(locateEvents.history),
+  });
   const shrunk = shrinkWithin(peer, schedule, { ...options, locate });
   if (shrunk === null) throw notFailing(source);
   const report = { ...shrunk, ...record(shrunk.result.best) };

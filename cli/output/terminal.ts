@@ -27,10 +27,10 @@ export interface Terminal {
   readonly columns?: number;
 }
 
-/** Returns a terminal that also wraps stdout for files and pipes, at 80 columns. */
-export function wrapping(terminal: Terminal): Terminal {
+/** Returns a terminal that also wraps stdout for files and pipes, by default at 80 columns. */
+export function wrapping(terminal: Terminal, columns = COLUMNS): Terminal {
   if (Number.isFinite(terminal.columns)) return terminal;
-  return { ...terminal, columns: COLUMNS, out: (line) => terminal.out(fitLines(line, COLUMNS)) };
+  return { ...terminal, columns, out: (line) => terminal.out(fitLines(line, columns)) };
 }
 
 /** The first write error. */

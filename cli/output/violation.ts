@@ -3,74 +3,41 @@ import type { ReportedFailure } from '../../project/config/reporter.ts';
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
-import {
-  describeLines,
-  linesToLookAt,
-  describeSuspects,
-  diagnosisRows,
-  type Conflict,
-} from '../../record/cause/conflict.ts';
+import { linesToLookAt, type Conflict } from '../../record/cause/conflict.ts';
+import { findingLines, reportRow, type ReportOptions } from '../../record/counterexample/report.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
 import type { Terminal } from './terminal.ts';
 
-/**
- * Prints the row with the user's lines of a conflict, and returns its words. If no line is known, as
- * for most programs, it prints the cause or the first suspect and returns null.
- */
-export function printPlaces(terminal: Terminal, conflict: Conflict | null): string | null {
-  if (conflict === null) return null;
-  const lines = describeLines(conflict);
-  const row = lines ?? describeSuspects(conflict)[0];
-  for (const line of row ? wrapRow(label(row[0]), row[1]) : []) terminal.out(line);
-  return lines?.join(' ') ?? null;
-}
-
-/** The line that {@link printPlaces} names first, for reporters. */
+/** The line that a report names first, or that of the last row of its history, for reporters. */
 export function suspectOf(conflict: Conflict | null): ReportedFailure['suspect'] {
-  const [first] = conflict === null ? [] : linesToLookAt(conflict);
-  const place = first?.guard ?? first;
+  const [place] = conflict === null ? [] : linesToLookAt(conflict);
   return place && { file: place.file, line: place.line };
 }
 
-/** Drops the leading lines of a counterexample if they only repeat the words of {@link printPlaces}. */
-export function withoutRepeated(lines: readonly string[], words: string | null): readonly string[] {
-  let read = '';
-  for (const [at, line] of lines.entries()) {
-    read = `${read} ${line.trim()}`.trimStart();
-    if (read === words) return lines.slice(at + 1);
-    if (words?.startsWith(read) !== true) break;
-  }
-  return lines;
+export function printConflict(
+  terminal: Terminal,
+  conflict: Conflict | null,
+  verbose = false,
+): void {
+  const columns = Number.isFinite(terminal.columns) ? terminal.columns : COLUMNS;
+  for (const line of conflictLines(conflict, { columns, verbose })) terminal.out(line);
 }
 
-export function printConflict(terminal: Terminal, conflict: Conflict | null): void {
-  for (const line of conflictLines(conflict)) terminal.out(line);
-}
-
-/** The row of the conflicting fact, followed by {@link diagnosisLines}. */
-export function conflictLines(conflict: Conflict | null): string[] {
+/** The cause and the history of a run that was not shrunk. Without a history, the conflicting fact has a row. */
+export function conflictLines(conflict: Conflict | null, options: ReportOptions = {}): string[] {
   if (conflict === null) return [];
+  const { earlier, later, history } = conflict;
+  const lines = findingLines(conflict, options);
+  if (history !== undefined) return [...lines, ''];
   // The violation has stated its own fact. The facts of a liveness failure belong to no server.
-  const { earlier, later } = conflict;
-  if (earlier !== null && earlier.event !== later.event && later.node !== NONE) {
-    const other = later.kind === 'compared' ? later : earlier;
-    const text = printable(`with #${other.event}: ${other.text}`);
-    return [...wrapRow(label('Conflict'), text), ...diagnosisLines(conflict)];
-  }
-  return diagnosisLines(conflict);
-}
-
-/** The rows of the cause or the suspects, with their lines of code. */
-export function diagnosisLines(conflict: Conflict): string[] {
-  const indent = label('');
-  const [verb, places = ''] = describeLines(conflict) ?? [];
-  const rows = diagnosisRows(conflict).flatMap((row) => [
-    ...wrapRow(label(row.label), row.text),
-    ...row.below(COLUMNS - indent.length).map((line) => indent + line),
-  ]);
-  return verb === 'Look at' ? [...wrapRow(label(verb), places), ...rows] : rows;
+  if (earlier === null || earlier.event === later.event || later.node === NONE) return lines;
+  const other = later.kind === 'compared' ? later : earlier;
+  return [
+    ...reportRow('Conflict', `with #${other.event}: ${other.text}`, options.columns),
+    ...lines,
+  ];
 }
 
 /** Prints the disabled checks, unless there are none worth naming. */

@@ -35,6 +35,8 @@ import { Device } from './device.ts';
 import { FailingStorage } from './failing-storage.ts';
 import { isObject, serverNamed, valueAt } from './fields.ts';
 import { FreshRandomness } from './fresh-randomness.ts';
+import { glanceAt } from './glance.ts';
+import { ShownConfiguration } from './shown-configuration.ts';
 import type { ClassMessage, Outgoing, Vocabulary } from './messages.ts';
 import { captureStack, guestLinesIn, HostedServer, nameOf } from './server.ts';
 import { StateMachine, type Applier } from './state-machine.ts';
@@ -112,6 +114,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
   // Each of these is undefined unless the declared design needs it.
   private configuration: Configuration | undefined = undefined;
   private preCandidate: boolean | undefined = undefined;
+  private readonly shownConfiguration: ShownConfiguration;
   /** Proposals that are not in the log yet, by {@link keyOf} their command. */
   private readonly proposals = new Map<unknown, RequestId>();
   /** The operations that `execute` has received, by the number of their call. */
@@ -152,6 +155,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     this.overlapsCalls = hasBehaviour(config, 'overlappingCalls');
     this.copyOut = hasBehaviour(config, 'boxedBytes') ? copyOut : copyJson;
     this.storage = new Storage(durable, conventions.entries, this);
+    this.shownConfiguration = new ShownConfiguration(this.storage, config.bootstrap);
     const machine = new StateMachine(this.storage.log, this);
     this.machine = machine;
     this.follower = new StoreFollower(this.storage.log, this);
@@ -339,7 +343,8 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
       : this.followMachine(mayLag);
     // A configuration is checked against the commit index, so it waits until that is shown.
     if (isShown && this.shown !== null) this.readConfiguration(this.shown);
-    if (this.shown !== null) this.readProgress(this.shown);
+    if (this.shown !== null)
+      this.progress = this.role === 'leader' ? this.progressIn(this.shown) : null;
     if (this.unread.length > 0) {
       for (const { place, sent } of this.unread) {
         const message = this.readMessage(sent);
@@ -353,6 +358,27 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
       for (const each of this.returns.splice(0)) this.report(each);
     }
     this.arm();
+    if (this.shown?.configuration !== undefined && this.checksConfiguration)
+      this.shownConfiguration.follow(this.shown, mayLag, () => this.deferredWork());
+  }
+
+  private get checksConfiguration(): boolean {
+    const isLogged = this.configuration === undefined && !this.hidesLog;
+    return (
+      isLogged &&
+      this.methods.includes('reconfigure') &&
+      hasBehaviour(this.config, 'shownConfiguration')
+    );
+  }
+
+  /** The timers that are not Raft's own, with which the class may have postponed a write. */
+  private deferredWork(): Timer[] {
+    const { timers, conventions } = this;
+    return [...timers.byId.values()].filter(
+      (timer) =>
+        timer.kind !== 'call' &&
+        !['election', 'heartbeat'].includes(conventions.timerMeaning(timer) ?? ''),
+    );
   }
 
   /** A class that queues or retries its writes may act on entries before it passes them to the storage. */
@@ -450,10 +476,9 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     if (!isSameConfiguration(used, this.configuration)) this.configuration = used;
   }
 
-  private readProgress({ matchIndex }: ClassShown): void {
+  private progressIn({ matchIndex }: ClassShown): (ProgressView | null)[] | null {
     const { peers } = this;
-    this.progress = null;
-    if (matchIndex === undefined || this.role !== 'leader') return;
+    if (matchIndex === undefined) return null;
     const progress: (ProgressView | null)[] = [null, ...peers.map(() => null)];
     const isList = Array.isArray(matchIndex);
     const pairs =
@@ -463,7 +488,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
       if (id === NONE || id === this.config.id || !this.isMember(id)) continue;
       progress[id] = { matchIndex: index, nextIndex: index + 1 };
     }
-    this.progress = progress;
+    return progress;
   }
 
   /** A class may keep the match index of a removed server, and reset it when that joins again. */
@@ -511,10 +536,22 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const { log } = this.storage;
     const state = this.fields;
     const view = { role, term, votedFor, leader, commitIndex, lastApplied, log, progress, state };
-    const { configuration, preCandidate } = this;
+    const { configuration = this.shownConfiguration.settled, preCandidate } = this;
     const tickLease = this.shown?.tickLease === true || undefined;
     if ((configuration ?? preCandidate ?? tickLease) === undefined) return view;
     return { ...view, configuration, preCandidate, tickLease };
+  }
+
+  glance(shown: ClassShown): PeerView {
+    return glanceAt(shown, this, {
+      role: () => roleNamed(shown.role),
+      progress: () => this.progressIn(shown),
+      configuration: () => this.shownConfiguration.parse(shown),
+    });
+  }
+
+  get effectCount(): number {
+    return this.effects.length;
   }
 
   started(methods: readonly RequestMethod[]): void {

@@ -66,6 +66,7 @@ export function recordCrash(
     {
       text: `${op} ${path}`,
       fate: 'interrupted',
+      isInterrupted: true,
       harm,
       stacks: () => stacksOf(site),
       call: interrupted,

@@ -15,7 +15,7 @@ import { EPOCH_MS, type PeekReason, type TypedPort } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
 import { ClassServer, EMPTY_DISK, roleNamed, type Conventions } from './class-server.ts';
 import { FileSystem } from './file-system.ts';
-import { Journal } from './journal.ts';
+import { Journal, type Begun } from './journal.ts';
 import type { ClassMessage, Outgoing } from './messages.ts';
 import { ShownLog } from './shown-log.ts';
 import { UNSEEN } from './state-machine.ts';
@@ -219,6 +219,10 @@ export class FileServer extends ClassServer {
   dateMs(isRead: boolean): number {
     if (this.config.sharedClock === undefined) return EPOCH_MS;
     return EPOCH_MS + (isRead ? this.nowMs() : this.sharedMs);
+  }
+
+  began(call: Begun): void {
+    this.config.probes?.listener?.fileCall?.(call);
   }
 
   returned(id: number, result: Result): void {

@@ -26,6 +26,8 @@ export interface Process {
   word(): number;
   /** The date. `isRead` tells whether the class may come to see it. */
   dateMs(isRead: boolean): number;
+  /** Tells a tracer, if there is one, that the class is making a call. */
+  began(call: Begun): void;
   /** Passes the result of an asynchronous call to the class. */
   returned(id: number, result: Result): void;
 }
@@ -187,7 +189,14 @@ export class FileSystem implements FileCalls {
 
   private describe(call: Syscall): Begun {
     const path = 'path' in call ? call.path : this.open.pathOf(call.fd);
-    return { op: call.op, path, site: this.sites?.[Number(call.tag) - 1], outcome: new Outcome() };
+    const begun = {
+      op: call.op,
+      path,
+      site: this.sites?.[Number(call.tag) - 1],
+      outcome: new Outcome(),
+    };
+    this.process.began(begun);
+    return begun;
   }
 
   /** Lets a write take what its buffer holds at its end. Returns the surprise if that has changed. */
@@ -244,6 +253,7 @@ export class FileSystem implements FileCalls {
         file: {
           after: this.journal,
           call: begun,
+          change,
           isQuick: false,
           rarity: this.rarityOf(change),
           destroys: DESTRUCTIVE.includes(change.op),

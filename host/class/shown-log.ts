@@ -107,7 +107,8 @@ export class ShownLog {
   }
 }
 
-function indexed({ log, snapshot, firstIndex }: ClassShown): Indexed {
+/** Throws TypeError if the log or the snapshot is malformed. */
+export function indexed({ log, snapshot, firstIndex }: ClassShown): Indexed {
   if (typeof log?.at !== 'function' || !Number.isSafeInteger(log.length)) {
     throw new TypeError(`show().log is ${describeValue(log)}; expected an array of entries`);
   }

@@ -88,6 +88,7 @@ export class Incarnation {
   act(input: GuestInput): boolean {
     const { loop, start } = this;
     origins.locate = this.port.locate ?? null;
+    origins.tasks = this.port.tasks;
     try {
       this.handle(input);
     } catch (error) {
@@ -201,6 +202,7 @@ export class Incarnation {
     };
     try {
       const result = invoke();
+      if (result instanceof JobPromise) origins.tasks?.requested(id, result);
       if (result instanceof JobPromise) void result.then(finished, threw);
       else if (isThenable(result)) void JobPromise.resolve(result).then(finished, threw);
       else finished(result);

@@ -20,12 +20,14 @@ export function probePort(port: Port, probes: ProbeChannel): Port {
     new Proxy(target, {
       get(_, name: string) {
         if (name === 'locate') return locate;
+        if (name === 'tasks') return probes.listener?.tasks;
         const member = Reflect.get(target, name) as unknown;
         if (name === 'disk') return watched(member as object);
         if (typeof member !== 'function') return member;
         return (...values: unknown[]) => {
           probes.listener?.call(name, values);
           const result = Reflect.apply(member, target, values) as object;
+          probes.listener?.afterCall?.(name, values);
           return name === 'typed' ? watched(result) : result;
         };
       },

@@ -187,8 +187,9 @@ class NodeRealm implements Realm {
     context.probes = probed?.probes;
     context.putGlobals(this.globals);
     if (input.kind === 'start') this.server = context.inside.create(this.port, input);
-    probed?.probes.listener?.begin(probed.path, () => this.guestState().find());
+    probed?.probes.listener?.begin(probed.path, () => this.guestState().find(), this);
     const hasImmediates = context.inside.act(this.server, input);
+    probed?.probes.listener?.end?.();
     this.globals = context.takeGlobals();
     return hasImmediates;
   }
@@ -204,6 +205,15 @@ class NodeRealm implements Realm {
       context.probes = this.probed?.probes;
       this.globals = context.takeGlobals();
     }
+  }
+
+  glance(): unknown {
+    const shown = this.server.guest?.show();
+    return shown && this.port.glance?.(shown);
+  }
+
+  effectCount(): number {
+    return this.port.effectCount ?? 0;
   }
 
   copyState(): unknown {

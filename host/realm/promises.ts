@@ -4,6 +4,8 @@
  * the run has returned its verdict, and promise hooks do not tell whether a rejection has a handler.
  * The guest's async functions are transpiled to generators, which {@link runAsync} drives.
  */
+import type { TaskListener } from '../../lib/probes.ts';
+
 type Handler = (value: unknown) => unknown;
 type Executor = (resolve: Handler, reject: Handler) => unknown;
 
@@ -12,6 +14,8 @@ interface Reaction {
   readonly rejected: unknown;
   /** The promise that `then` returned, or the functions that settle it if it is of a subclass. */
   readonly next: JobPromise | readonly [resolve: Handler, reject: Handler] | null;
+  /** The result of `TaskListener.attached`. */
+  readonly token?: unknown;
 }
 
 const [PENDING, FULFILLED, REJECTED] = [0, 1, 2];
@@ -32,6 +36,8 @@ export const origins = {
   locate: null as ((mayHaveEnded: boolean) => unknown) | null,
   /** The line behind the promise whose handler is running. */
   current: undefined as unknown,
+  /** It is undefined unless a tracer follows callers across an `await`. */
+  tasks: undefined as TaskListener | undefined,
 };
 
 export class JobPromise {
@@ -47,6 +53,7 @@ export class JobPromise {
     if (typeof executor !== 'function') {
       throw new TypeError(`Promise resolver ${String(executor)} is not a function`);
     }
+    origins.tasks?.created(this);
     execute(this, executor, undefined);
   }
 
@@ -76,6 +83,7 @@ export class JobPromise {
   then(fulfilled?: unknown, rejected?: unknown): JobPromise {
     if (this.constructor === JobPromise) {
       const next = new JobPromise(INTERNAL);
+      origins.tasks?.awaits(next, this);
       subscribe(this, { fulfilled, rejected, next });
       return next;
     }
@@ -112,7 +120,9 @@ for (const name of ['all', 'allSettled', 'any', 'race'] as const) {
   Reflect.set(JobPromise, name, Reflect.get(Promise, name));
 }
 
-function subscribe(promise: JobPromise, reaction: Reaction): void {
+function subscribe(promise: JobPromise, given: Reaction): void {
+  const reaction =
+    origins.tasks === undefined ? given : { ...given, token: origins.tasks.attached() };
   if (promise.phase !== PENDING) {
     if (promise.phase === REJECTED) unhandled.delete(promise);
     jobs.push(reaction, promise);
@@ -153,8 +163,9 @@ function resolve(promise: JobPromise, value: unknown): void {
   } catch (error) {
     return settle(promise, REJECTED, error);
   }
-  if (typeof then !== 'function') settle(promise, FULFILLED, value);
-  else enqueue(() => execute(promise, then as Executor, value));
+  if (typeof then !== 'function') return settle(promise, FULFILLED, value);
+  origins.tasks?.awaits(promise, value);
+  enqueue(() => execute(promise, then as Executor, value));
 }
 
 function settle(promise: JobPromise, phase: number, result: unknown): void {
@@ -230,7 +241,9 @@ export function runAsync(
   function proceed({ done, value }: IteratorResult<unknown, unknown>, awaited?: unknown): void {
     if (done !== true) {
       awaits++;
-      return subscribe(JobPromise.resolve(value), reaction);
+      const next = JobPromise.resolve(value);
+      origins.tasks?.awaits(promise, next);
+      return subscribe(next, reaction);
     }
     resolve(promise, value);
     // A function that turns a refusal or an error into another result has decided that result.
@@ -255,11 +268,13 @@ export function runJobs(): void {
     for (let i = 0; i < batch.length; i += 2) {
       const settled = batch[i + 1] as JobPromise | null;
       origins.current = settled?.origin;
+      origins.tasks?.resumed((batch[i] as Reaction).token);
       if (settled === null) (batch[i] as () => void)();
       else react(batch[i] as Reaction, settled);
     }
   }
   origins.current = undefined;
+  origins.tasks?.resumed(undefined);
 }
 
 /** Reports and forgets the rejections that have no handler. */

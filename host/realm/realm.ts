@@ -3,7 +3,7 @@
  * which promises, timers and randomness are simulated. Inputs go in; the guest's actions come out as
  * calls of a {@link Port}. Each side copies the values that it receives.
  */
-import type { ProbeChannel } from '../../lib/probes.ts';
+import type { ProbeChannel, TaskListener } from '../../lib/probes.ts';
 import type {
   CallOutcome,
   Configuration,
@@ -190,6 +190,11 @@ export interface Port extends Actions {
   print?(values: readonly unknown[]): void;
   /** Present if the guest has probes; see `ProbeListener.locate`. */
   readonly locate?: (mayHaveEnded: boolean) => unknown;
+  /** Present while a tracer follows the guest's promises. */
+  readonly tasks?: TaskListener | undefined;
+  /** These two implement `ProbedServer`. */
+  glance?(shown: ClassShown): unknown;
+  readonly effectCount?: number;
   /** Throws if the server or its engine has no typed storage. */
   typed(): TypedPort;
   /** Present if the server has files. */

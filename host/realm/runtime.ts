@@ -162,8 +162,8 @@ export interface ClassShown {
     | Readonly<Record<string | number, number>>
     | undefined;
   /**
-   * The members by which the server counts its quorums. It is read only with the design
-   * `applied-configurations`, which requires it. Otherwise the newest configuration in the log counts.
+   * The members by which the server counts its quorums. They appear in the history of a report, and must
+   * be the newest configuration in the log, unless the design is `applied-configurations`, which requires them.
    */
   readonly configuration?:
     | {

@@ -14,12 +14,16 @@ import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { silently } from '../../sim/peer/printing.ts';
 import { enterStep, leaveStep, withTripwires } from '../../sim/peer/purity-guard.ts';
 import { simulate } from '../../sim/simulate.ts';
+import type { Field } from '../../record/history/keys.ts';
+import { StateCopies } from './field-changes.ts';
 import type { SourceText } from './source-text.ts';
 import { StepTrace, type TracedNote } from './traced-notes.ts';
 
 /** The pauses of the inspector that one step, and one request of any number of events, may take. */
 const MAX_STEP_PAUSES = 800;
 const MAX_PAUSES = 1_600;
+/** A history has more steps than a list of suspects. */
+const MAX_HISTORY_PAUSES = 4_000;
 
 /** Asks a peer for its sources or traces it, in the steps of the watched server. */
 class Collector extends DecoratedPeer<unknown, PeerMessage> {
@@ -34,13 +38,16 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
    * The steps of a pure peer are traced when the simulator has returned. A pause copies the scopes of
    * every frame, and the simulator's are large.
    */
-  private readonly deferred: (() => StepResult<unknown>)[] = [];
-  pausesLeft = MAX_PAUSES;
+  private readonly deferred: (readonly [step: () => StepResult<unknown>, state: unknown])[] = [];
+  private readonly fields: readonly Field[] | undefined;
+  pausesLeft: number;
   /** The pauses that are kept for later events. */
   reserved = 0;
 
-  constructor({ peer }: Recording, text: SourceText) {
+  constructor({ peer }: Recording, text: SourceText, fields: readonly Field[] | undefined) {
     super(peer);
+    this.fields = fields;
+    this.pausesLeft = fields === undefined ? MAX_PAUSES : MAX_HISTORY_PAUSES;
     this.text = text;
   }
 
@@ -49,12 +56,14 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     [this.watched, this.notes, this.skippedTicks] = [node, [], ticks - 1];
     body();
     this.watched = null;
-    for (const step of this.deferred.splice(0)) {
+    for (const [step, state] of this.deferred.splice(0)) {
+      const copies =
+        this.fields && new StateCopies(this.fields, state, (each) => this.peer.view(each));
       try {
         // The guard keeps a step that exits from ending the process, as it did in the run.
         enterStep(node, 'trace');
         if (this.allowance > 0)
-          silently(() => withTripwires(() => this.trace(step, this.allowance)));
+          silently(() => withTripwires(() => this.trace(step, this.allowance, copies)));
       } catch {
         // The step threw in the run too.
       } finally {
@@ -71,7 +80,7 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
 
   override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
     const asking = { ...config, sources: true, probes: this.probes };
-    return this.collect(config.id, () => this.peer.step(asking, state, input));
+    return this.collect(config.id, () => this.peer.step(asking, state, input), state);
   }
 
   private get allowance(): number {
@@ -80,14 +89,18 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     return Math.min(MAX_STEP_PAUSES, this.pausesLeft - this.reserved);
   }
 
-  private collect(id: PeerId, step: () => StepResult<unknown>): StepResult<unknown> {
+  private collect(
+    id: PeerId,
+    step: () => StepResult<unknown>,
+    state?: unknown,
+  ): StepResult<unknown> {
     const isWatched = id === this.watched && this.skippedTicks-- <= 0;
     if (isWatched && this.probes.isConnected) return this.trace(step, this.probes);
     const isTraced = isWatched && !this.reportsSources && this.allowance > 0;
     const isPure = this.states === 'immutable' && this.needs.length === 0;
     if (isTraced && !isPure) return this.trace(step, this.allowance);
     if (isTraced) {
-      this.deferred.push(step);
+      this.deferred.push([step, state]);
       return step();
     }
     try {
@@ -104,8 +117,9 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
   private trace(
     step: () => StepResult<unknown>,
     budget: number | ProbeChannel,
+    copies?: StateCopies,
   ): StepResult<unknown> {
-    const trace = new StepTrace(this.text, budget);
+    const trace = new StepTrace(this.text, budget, copies);
     let reported: TracedNote[] | null = null;
     try {
       return trace.run(step);
@@ -127,15 +141,17 @@ function sourcesIn(error: unknown): TracedNote[] | null {
 
 /**
  * Returns the notes of each of `events`. They are empty if the run cannot be repeated exactly. The
- * first three events are traced even if the others use up the budget.
+ * first three events are traced even if the others use up the budget. For a history, the notes of a pure
+ * peer also have the changes of `fields`.
  */
 export function collectNotes(
   recording: Recording,
   events: readonly number[],
   text: SourceText,
+  fields?: readonly Field[],
 ): (readonly TracedNote[])[] {
   if (!recording.canResume) return [];
-  const collector = new Collector(recording, text);
+  const collector = new Collector(recording, text, fields);
   const simulation = simulate({ peer: collector, ...recording.schedule, strict: false });
   const found = new Map<number, readonly TracedNote[]>();
   for (const number of [...new Set(events)].toSorted((a, b) => a - b)) {

@@ -2,7 +2,6 @@
 import type { SourceLocation } from '../../contract/index.ts';
 import { variableNamed } from '../../lib/raft-fields.ts';
 import type { Focus } from '../../record/source.ts';
-import { comparisonsIn } from './guard-line.ts';
 import type { SourceText } from './source-text.ts';
 import type { TracedNote } from './traced-notes.ts';
 
@@ -86,4 +85,13 @@ function decides(code: readonly string[], name: string, at: number): boolean {
     code.slice(start, at + 1).some((line) => comparisonsIn(line).some(tests)) ||
     code.slice(start).some((line) => /granted|success\b/i.test(line) || chooses(line))
   );
+}
+
+/** Returns the operands of each comparison in a line of code. */
+function comparisonsIn(code: string): string[][] {
+  return code
+    .replaceAll(/=>|<-|->|>>|<<|(?<=\w)<[\w ,[\]|]+>/g, ' ')
+    .split(/&&|\|\||;|\s\?\s|\b(?:if|while|for|return|and|or)\b|\s:?=\s|\)\s+(?=\w)|\{/)
+    .map((part) => part.split(/[=!]==?|[<>]=?/))
+    .filter((operands) => operands.length > 1);
 }

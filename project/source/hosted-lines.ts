@@ -7,7 +7,8 @@ import { countBelow } from '../../lib/arrays.ts';
 import { inspectorSession, request, scripts } from './own-inspector.ts';
 import { IN_REALM } from './scripts.ts';
 
-const SUBSTITUTE = /[/\\]realm[/\\]modules[/\\][\w-]+\.[jt]s$/;
+/** The files of our substitutes for Node's modules. */
+export const SUBSTITUTE = /[/\\]realm[/\\]modules[/\\][\w-]+\.[jt]s$/;
 
 /** By script id. */
 const texts = new Map<string, readonly string[]>();

@@ -1,14 +1,20 @@
 /** Finds the user's line for events of a recording, for reports and the explorer. */
-import { basename, isAbsolute, relative, resolve } from 'node:path';
-import type { SourceAction, SourceLocation } from '../../contract/index.ts';
+import { basename } from 'node:path';
+import type { SourceAction } from '../../contract/index.ts';
 import { withSources, type Conflict } from '../../record/cause/conflict.ts';
 import type { Recording } from '../../record/recording.ts';
-import { GUARDS, type Focus, type SourceExcerpt, type SourceRequest } from '../../record/source.ts';
+import {
+  type LocatedHistory,
+  type Focus,
+  type SourceExcerpt,
+  type SourceRequest,
+} from '../../record/source.ts';
 import { callSiteOf } from './call-site.ts';
 import { collectNotes } from './collect.ts';
 import { decidingFrame, isUnawaited } from './deciding-frame.ts';
-import { findGuard } from './guard-line.ts';
-import { SourceText } from './source-text.ts';
+import { traceHistory } from './locate-history.ts';
+import { distinctFunctions, shorten, SourceText } from './source-text.ts';
+import { traceWait } from './trace-class.ts';
 import type { TracedNote } from './traced-notes.ts';
 
 /** The actions that say most about a step, in that order. */
@@ -48,17 +54,38 @@ export function locateEvents(
           ? null
           : excerptAt({ action: 'write', stack }, stack, 0, undefined, text);
       }
+      if (focus?.waiting !== undefined && recording.peer.adapterTraits?.canGlance === true) {
+        const stack = distinctFunctions(traceWait(recording, event, focus.waiting, text));
+        const note = { action: 'answer', text: 'waits for this promise', stack } as const;
+        if (stack.length > 0) return excerptAt(note, stack, 0, undefined, text);
+      }
       const own = notes[at] ?? [];
       const note = thrownIn(recording, event, own, text) ?? chooseNote(own, focus, text);
-      // No test is at fault for an exception, or for clearing a vote to make room for another.
-      const guard = note?.isThrown || isRevote(own, note?.action) ? undefined : focus?.guard;
-      return note && excerptOf(note, focus && { ...focus, guard }, text);
+      return note && excerptOf(note, focus, text);
     });
   } catch {
     // Some runtimes have no inspector, and the violation must be reported anyway.
     return requests.map(() => null);
   }
 }
+
+locateEvents.history = (
+  recording: Recording,
+  request: SourceRequest | undefined,
+): LocatedHistory | null => {
+  const text = new SourceText();
+  const found = traceHistory(recording, request, text);
+  if (found === null) return null;
+  const quoted = ({ action, stack }: TracedNote): SourceExcerpt =>
+    excerptAt({ action, stack }, distinctFunctions(stack), 0, undefined, text);
+  const { history, cause } = found;
+  const last = history.rows.findLast(({ stack }) => stack.length > 0);
+  return {
+    history,
+    cause: cause && quoted(cause),
+    last: last && { ...last, source: quoted({ action: 'handle', stack: last.stack }) },
+  };
+};
 
 /** Returns the conflict of a run, with the user's line for the cause or for each suspect. */
 export function locateConflict(recording: Recording): Conflict | null {
@@ -159,11 +186,7 @@ function excerptOf(
   focus: Focus | undefined,
   text: SourceText,
 ): SourceExcerpt | null {
-  // A callback adds nothing to the function that contains it.
-  const stack = note.stack.filter(
-    (each, at, all) =>
-      at === 0 || each.file !== all[at - 1]!.file || each.function !== all[at - 1]!.function,
-  );
+  const stack = distinctFunctions(note.stack);
   const deciding = decidingFrame(note, stack, focus, text);
   const onlyCompletes = deciding < 0 && (stack.length === 1 || note.action === 'write');
   if (onlyCompletes && focus?.isDeferred === true) return null;
@@ -179,8 +202,6 @@ function excerptAt(
   text: SourceText,
 ): SourceExcerpt {
   const own = stack[at]!;
-  const kind = focus?.guard;
-  const guard = kind && findGuard(kind, stack.slice(at), text);
   const isOwnCondition = stack
     .slice(0, at + 1)
     .some((each) => each.file === note.tested?.file && each.function === note.tested.function);
@@ -193,17 +214,10 @@ function excerptAt(
     helpers: stack.slice(0, at).toReversed().map(shorten),
     callers: stack.slice(at + 1).map(shorten),
     condition: isOwnCondition ? shorten(note.condition!) : undefined,
-    ...(guard && { guard: { ...shorten(guard), test: GUARDS[kind] } }),
     ...(focus?.write !== undefined && { isIncomplete: true }),
     code:
       own.line > lines.length
         ? null
         : { first, lines: lines.slice(first - 1, own.line + CONTEXT_LINES) },
   };
-}
-
-function shorten<T extends SourceLocation>(location: T): T {
-  const path = relative('.', location.file);
-  const isInside = !path.startsWith('..') && !isAbsolute(path);
-  return { ...location, file: isInside ? path : resolve(location.file) };
 }

@@ -240,7 +240,8 @@ function startOf(site: NodeJS.CallSite | undefined): string {
   return `${site?.getEnclosingLineNumber()}:${site?.getEnclosingColumnNumber()}`;
 }
 
-function callSites(): NodeJS.CallSite[] {
+/** The frames of the current stack, innermost first. */
+export function callSites(): NodeJS.CallSite[] {
   // oxlint-disable-next-line typescript/unbound-method -- it is only put back
   const { prepareStackTrace, stackTraceLimit } = Error;
   Object.assign(Error, {

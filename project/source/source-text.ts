@@ -1,21 +1,17 @@
-/** Reads the user's files, and finds the function around a line by its indentation. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+/** Reads the user's files, and finds the function around a line. */
+import { readFileSync, statSync } from 'node:fs';
+import { isAbsolute, relative, resolve } from 'node:path';
 import type { SourceLocation } from '../../contract/index.ts';
+import { functionsIn, type NamedFunction } from './functions.ts';
 
 /** A larger file is generated, or no source code. */
 const MAX_FILE_BYTES = 2_000_000;
 
-/** The first line of a named function in JavaScript, TypeScript, Go, Python or Rust. */
+/** The first line of a named function in Go, Python or Rust, or in C and the languages like it. */
 const HEADERS = [
   /\b(?:function\*?|def|fn|func(?: \([^)]*\))?) +([\w$]+)/,
-  /([\w$#]+)\s*(?::[^=]*)?[=:]\s*(?:async\s*)?(?:function\b|(?:\((?:[^()]|\([^()]*\))*\)|[\w$]+)\s*(?::[^=]*)?=>)/,
-  /^\s*(?:[a-z]+ )*\*?(?!(?:if|for|while|switch|catch|return|await|function|func|async)\b)([\w$#]+)(?:<.*>)?\((?:(?!=>|function).)*\).*\{$/,
-  /^\s*(?:(?:private|protected|public|static|async|override) )+([\w$#]+)(?:<.*>)?\(/,
+  /^\s*(?:[a-z]+ )*\*?(?!(?:if|for|while|switch|catch|return|func)\b)(\w+)\(.*\).*\{$/,
 ];
-
-/** The first line of a method or an arrow function whose parameters take several lines. */
-const LONG_HEADER = /^\s*(?:[a-z]+ )*(?!(?:if|for|while)\b)([\w$#]+)(?: = (?:async )?)?\(\{?$/;
 
 const RAFT_NAMES = /votedFor|currentTerm|commit(?:ted)?Index|(?:last|prev)Log(?:Index|Term)/i;
 
@@ -26,6 +22,7 @@ const COMMENT_OR_STRING =
 export class SourceText {
   private readonly files = new Map<string, readonly string[]>();
   private readonly code = new Map<string, readonly string[]>();
+  private readonly functions = new Map<string, NamedFunction[] | null>();
   private readonly aboutRaft = new Map<string, boolean>();
 
   /** The lines of a file; none if it cannot be read, as when a program was built elsewhere. */
@@ -44,21 +41,33 @@ export class SourceText {
     return this.code.get(file)!;
   }
 
-  /** Where the function `name` begins: in `near`, in the rest of its Go package, or in a file that a trace has read. */
-  definitionOf(name: string, near: string): SourceLocation | null {
-    const cwd = dirname(near);
-    const siblings = near.endsWith('.go')
-      ? readdirSync(cwd)
-          .filter((each) => /(?<!_test)\.go$/.test(each))
-          .toSorted()
-      : [];
-    for (const file of [near, ...siblings.map((each) => join(cwd, each)), ...this.files.keys()]) {
-      const at = this.codeOf(file).findIndex(
-        (line) => line.includes(name) && /[{(]\s*$/.test(line) && nameIn(line, HEADERS) === name,
-      );
-      if (at >= 0) return { file, line: at + 1, function: name };
-    }
-    return null;
+  /**
+   * Adds the function to a place. `engineName` is the name that V8 gives it, if any. A callback and a
+   * transpiled `async` function take the name of the function around them.
+   */
+  named({ file, line }: SourceLocation, engineName: string | null): SourceLocation {
+    const around = this.functionsAround({ file, line });
+    const name = engineName?.replace(/^.*[. ]/, '');
+    // A line may hold several functions, and a bundler numbers the names that clash.
+    const meant = around?.findLast(
+      (each) => each.name === name || each.name === name?.replace(/\d+$/, ''),
+    );
+    const written = (meant ?? around?.at(-1))?.name;
+    return {
+      file,
+      line,
+      function: written ?? (name?.startsWith('<') ? 'constructor' : around ? undefined : name),
+    };
+  }
+
+  /** The functions that contain a line, outermost first. Returns null unless the file can be parsed. */
+  private functionsAround({ file, line }: SourceLocation): NamedFunction[] | null {
+    const lines = this.linesOf(file);
+    if (!this.functions.has(file))
+      this.functions.set(file, lines.length === 0 ? null : functionsIn(file, lines.join('\n')));
+    return (
+      this.functions.get(file)?.filter(({ first, last }) => first <= line && line <= last) ?? null
+    );
   }
 
   /** Whether a file names Raft's variables, which tells a Raft's package from those that it uses. */
@@ -77,15 +86,20 @@ export class SourceText {
     line,
   }: SourceLocation): { name: string; first: number; body: readonly string[] } | null {
     const lines = this.linesOf(file);
+    const around = this.functionsAround({ file, line });
+    if (around !== null) {
+      const { name, first = 0, last = 0 } = around.at(-1) ?? {};
+      return name === undefined
+        ? null
+        : { name, first, body: lines.slice(first - 1, Math.max(first, last - 1)) };
+    }
+    // Other languages are read by their indentation.
     let depth = Infinity;
-    let isInSignature = false;
     for (let at = Math.min(line, lines.length) - 1; at >= 0; at--) {
       const text = lines[at]!;
       if (text.trim() === '' || indentOf(text) >= depth) continue;
       depth = indentOf(text) + (closes(text) ? 1 : 0);
-      const headers = isInSignature ? [...HEADERS, LONG_HEADER] : HEADERS;
-      isInSignature = closes(text) && /\).*\{$/.test(text);
-      const name = nameIn(text, headers);
+      const name = nameIn(text, HEADERS);
       if (name === undefined || closes(text)) continue;
       const end = lines.findIndex(
         (each, i) =>
@@ -95,6 +109,20 @@ export class SourceText {
     }
     return null;
   }
+}
+
+/** Makes the path relative to the working directory, if it is inside. */
+export function shorten<T extends SourceLocation>(location: T): T {
+  const path = relative('.', location.file);
+  const isInside = !path.startsWith('..') && !isAbsolute(path);
+  return { ...location, file: isInside ? path : resolve(location.file) };
+}
+
+/** Drops each frame that repeats the function before it, as a callback does. */
+export function distinctFunctions(stack: readonly SourceLocation[]): SourceLocation[] {
+  return stack.filter(
+    (each, at) => each.file !== stack[at - 1]?.file || each.function !== stack[at - 1]?.function,
+  );
 }
 
 function nameIn(line: string, headers: readonly RegExp[]): string | undefined {

@@ -2,11 +2,14 @@
 import type { Debugger } from 'node:inspector';
 import type {
   Effect,
+  PeerId,
   SourceAction,
   SourceLocation,
   SourceNote,
   StepResult,
 } from '../../contract/index.ts';
+import { INPUT_KEY } from '../../record/history/keys.ts';
+import type { StateCopies } from './field-changes.ts';
 import { isPackage } from './hosted-lines.ts';
 import { hostedCode } from '../../lib/hosted-code.ts';
 import { fieldsOf } from '../../lib/raft-fields.ts';
@@ -21,6 +24,14 @@ import { ANONYMOUS, callStack, Tracer, type TracedLine } from './trace.ts';
 import { Watcher, type Observation } from './watcher.ts';
 
 export interface TracedNote extends SourceNote {
+  /** What a row of a history calls the action; see record/history/keys.ts. */
+  readonly key?: string;
+  /** The effect that the line created. */
+  readonly effect?: Effect;
+  /** The path of the file that the line read. */
+  readonly readFile?: string;
+  /** The server, if the notes of an event may be of several. */
+  readonly node?: PeerId;
   /** The request that an `answer` ends, if that is known. */
   readonly request?: string;
   /** The type of the message that a `send` sends. */
@@ -36,7 +47,7 @@ export interface TracedNote extends SourceNote {
   readonly ran?: readonly SourceNote['stack'][] | undefined;
 }
 
-const ACTIONS: Partial<Record<Effect['type'], SourceAction>> = {
+export const ACTIONS: Partial<Record<Effect['type'], SourceAction>> = {
   saveHardState: 'write',
   appendEntries: 'write',
   saveSnapshot: 'write',
@@ -59,7 +70,7 @@ const MAX_LAST_LINES = 50;
 export class StepTrace {
   private readonly text: SourceText;
   private readonly tracer: Tracer | ProbeTracer;
-  private readonly watcher = new Watcher();
+  private readonly watcher: Watcher;
   /** The files that were built from others, which are missing. */
   private readonly generated = new Set<string>();
   private start: Debugger.Location | null = null;
@@ -67,7 +78,8 @@ export class StepTrace {
   private result: StepResult<unknown> | null = null;
 
   /** `budget` is the number of the inspector's pauses, or the channel of the probes in the peer's code. */
-  constructor(text: SourceText, budget: number | ProbeChannel) {
+  constructor(text: SourceText, budget: number | ProbeChannel, copies?: StateCopies) {
+    this.watcher = new Watcher(copies);
     this.text = text;
     this.tracer =
       typeof budget === 'number'
@@ -117,6 +129,8 @@ export class StepTrace {
       ...this.watcher.observations,
       ...(this.result?.effects ?? []).flatMap((effect) => this.originOf(effect) ?? []),
     ].toSorted((a, b) => order.get(a.line)! - order.get(b.line)!);
+    if (this.watcher.copies !== undefined && own[0] !== undefined)
+      observations.unshift({ action: 'handle', key: INPUT_KEY, line: own[0] });
     const isPartial = this.tracer.isCut;
     const handler = isPartial ? undefined : this.handlerAmong(own);
     if (handler !== undefined) observations.push({ action: 'handle', line: handler });
@@ -161,14 +175,8 @@ export class StepTrace {
     });
   }
 
-  /** A transpiled `async` function and a callback take the name of the function around them. */
-  private locate({ file, line, call }: TracedLine): SourceLocation {
-    const written = this.text.functionAt({ file, line })?.name;
-    const name = call.name.replace(/^.*\./, '');
-    // A bundler numbers the names that clash.
-    const isRenamed = written !== undefined && name.replace(/\d+$/, '') === written;
-    if (name.startsWith('<')) return { file, line, function: 'constructor' };
-    return { file, line, function: call.name === ANONYMOUS || isRenamed ? written : name };
+  private locate({ call, ...place }: TracedLine): SourceLocation {
+    return this.text.named(place, call.name === ANONYMOUS ? null : call.name);
   }
 
   /** The files of the Raft itself, without its adapter and the packages that it uses. */
@@ -202,17 +210,19 @@ export class StepTrace {
    * The line that created an effect. A host copies and wraps the messages of a class, so those are
    * recognised by their content.
    */
-  private originOf(effect: Effect): (Observation & Pick<TracedNote, 'to' | 'type'>) | null {
+  private originOf(
+    effect: Effect,
+  ): (Observation & Pick<TracedNote, 'to' | 'type' | 'effect'>) | null {
     const action = ACTIONS[effect.type];
     const { origins } = this.watcher;
     if (action === undefined) return null;
     if (effect.type !== 'send') {
       const line = origins.get(effect);
-      return line === undefined ? null : { action, line };
+      return line === undefined ? null : { action, line, effect };
     }
     const { message, to } = effect;
     const line = origins.get(message) ?? origins.get(effect) ?? this.originOfCopy(message);
-    return line === undefined ? null : { action, line, to, type: message.type };
+    return line === undefined ? null : { action, line, effect, to, type: message.type };
   }
 
   private originOfCopy(message: object): TracedLine | undefined {

@@ -1,10 +1,11 @@
 /**
  * Observes what each traced line of JavaScript does: which objects it creates, and which fields of
- * the Raft state it changes. It reads only data properties, so none of the peer's code runs.
+ * the Raft state it changes. Of the peer's code, it runs at most `view`.
  */
 import type { Runtime } from 'node:inspector';
 import type { SourceAction } from '../../contract/index.ts';
 import { fieldsOf, readRaftFields, type RaftFields } from '../../lib/raft-fields.ts';
+import type { StateCopies } from './field-changes.ts';
 import { inspectorSession, readValues, request, variablesIn } from './own-inspector.ts';
 import type { Pause, TracedLine } from './trace.ts';
 
@@ -12,6 +13,7 @@ import type { Pause, TracedLine } from './trace.ts';
 export interface Observation {
   readonly action: SourceAction;
   readonly line: TracedLine;
+  readonly key?: string;
   readonly text?: string | undefined;
   /** The request that an `answer` ends, if that is known. */
   readonly request?: string;
@@ -58,6 +60,13 @@ export class Watcher {
   /** For each class with `#private` fields, an object that holds them; null for other classes. */
   private readonly hidden = new Map<string, Record<string, unknown> | null>();
 
+  /** It compares the views of a pure peer's states for a history. */
+  readonly copies: StateCopies | undefined;
+
+  constructor(copies?: StateCopies) {
+    this.copies = copies;
+  }
+
   /** Starts to compare a state, as it is now. */
   adopt(state: object | null): void {
     const fields = state && readRaftFields(state);
@@ -90,6 +99,8 @@ export class Watcher {
     const fresh = this.scan([self, own, ...roots], actor);
     if (isEntry) for (const object of fresh) this.inherited.add(object);
     const candidates = fresh.filter((object) => !locals.includes(object));
+    for (const change of this.copies?.see(candidates) ?? [])
+      this.observations.push({ ...change, line: actor });
     // An object under construction becomes a state.
     const receiver = own ?? self;
     const isNew = typeof receiver === 'object' && receiver !== null && !this.states.has(receiver);

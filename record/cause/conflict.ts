@@ -11,12 +11,11 @@ import { replicaAgreement } from '../../sim/check/invariants/state-machine.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Recording } from '../recording.ts';
 import { describeLocation, onlyDispatches, printSource } from '../format/source.ts';
-import type { Locator, SourceExcerpt, SourceRequest } from '../source.ts';
+import type { FactHistory, Locator, SourceExcerpt, SourceRequest } from '../source.ts';
 import { isOutOfTurn, isWronglyAllowedRead, traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
 import { findFileCrashes, printFileCalls, type FileCrashes } from './file-crashes.ts';
 import { focusOf } from './focus.ts';
-import { guardOf } from './guards.ts';
 import { findIrregularities } from './irregularities.ts';
 import { hasEvidence } from './kinds.ts';
 import { findLastWrites } from './last-write.ts';
@@ -69,6 +68,8 @@ export interface Conflict {
   readonly configurations?: string;
   /** For a class with files, what crashes did to them. It is present only if lines have been looked for. */
   readonly files?: FileCrashes;
+  /** The history of the violated fact. It is present only if lines have been looked for. */
+  readonly history?: FactHistory;
   /** `Peer.firstServerNumber`, unless it is 1. */
   readonly firstServerNumber?: number;
 }
@@ -104,10 +105,25 @@ export function suspectRequests(recording: Recording): SourceRequest[] {
   }));
 }
 
-/** Like {@link conflictOf}, with the user's line for the last write, and for the cause or each listed suspect. */
+/** Like {@link conflictOf}, with the history and the user's lines. */
 export function withSources(recording: Recording, locate: Locator): Conflict | null {
   const conflict = conflictOf(recording);
-  if (conflict?.suspects === undefined) return conflict;
+  if (conflict === null) return null;
+  const cause = conflict.misstep === null ? undefined : suspectRequests(recording)[0];
+  const { history, cause: source, last } = locate.history?.(recording, cause) ?? {};
+  if (history?.isTraced !== true || last === undefined)
+    return { ...withSuspectLines(recording, conflict, locate), ...(history && { history }) };
+  const misstep = conflict.misstep && { ...conflict.misstep, ...(source && { source }) };
+  const { event, node, text } = last;
+  const lastWrite = source
+    ? misstep!
+    : { event, node, text: `n${node} ${text}`, source: last.source };
+  return { ...conflict, history, misstep, lastWrite, ...(misstep && { suspects: [misstep] }) };
+}
+
+/** Adds the user's line for the last write, and for the cause or each listed suspect. */
+function withSuspectLines(recording: Recording, conflict: Conflict, locate: Locator): Conflict {
+  if (conflict.suspects === undefined) return conflict;
   const { violation } = recording;
   const offence = findOffence(recording, violation!, conflict.detection);
   const steps = new Steps(recording);
@@ -118,10 +134,7 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   const listed = listedSuspects(conflict.suspects);
   const sides = [
     ...writes.map((side) => ({ ...side, focus: { ...side.focus!, isExact: true } })),
-    ...listed.map((side) => {
-      const focus = focusOf(side, violation!);
-      return { ...side, focus: focus && { ...focus, guard: guardOf(steps, { ...side, focus }) } };
-    }),
+    ...listed.map((side) => ({ ...side, focus: focusOf(side, violation!) })),
   ];
   const sources = locate(
     recording,
@@ -176,7 +189,7 @@ export function describeLines(
 ): readonly [label: 'Look at' | 'Noticed in', text: string] | null {
   const sources = linesToLookAt(conflict);
   const [first] = sources;
-  const places = [...(first?.guard ? [first.guard] : []), ...sources].map(placeOf);
+  const places = sources.map(placeOf);
   // The call is often right, and its caller has omitted a sync or an `await`.
   const [caller] = conflict.lastWrite?.kind === 'lost-file-call' ? sources[0]!.callers : [];
   if (caller !== undefined) places[0] += `, called from ${placeOf(caller)}`;
@@ -190,10 +203,10 @@ export function describeLines(
   return [label, label === 'Look at' && !isDeadlock && isGuess(first!) ? `near ${text}` : text];
 }
 
-/** Whether a line only stands for the fault: it led to a guessed test, lacks something, or passes something on. */
+/** Whether a line only stands for the fault: it lacks something, or passes something on. */
 function isGuess(source: SourceExcerpt): boolean {
   const passesOn = source.action === 'send' || source.action === 'write' || onlyDispatches(source);
-  return source.guard !== undefined || source.isIncomplete === true || passesOn;
+  return source.isIncomplete === true || passesOn;
 }
 
 function placeOf(location: SourceLocation): string {

@@ -227,7 +227,7 @@ function dropsMatchingEntries(
     .of(sender.node, sender.number)
     .findLast(({ after: { term } }) => term === sender.after.term)!.after;
   if ((termAt(sender.after.log, first) ?? termAt(log, first)) !== dropped!.term) return false;
-  return `dropped its entries from ${first}/${dropped!.term} on, which do not conflict with the log of leader n${sender.node}`;
+  return `dropped its entries from entry ${first} of term ${dropped!.term} on, which do not conflict with the log of leader n${sender.node}`;
 }
 
 /** Whether `follower` holds the entry that the server of `step` has at `index`, or has said so. */
@@ -343,7 +343,7 @@ function snapshotsWrongTerm(step: ServerStep): string | false {
   const actual = termAt(step.before.log, index) ?? term;
   return (
     actual !== term &&
-    `stored a snapshot up to ${index}/${term}, although that entry is of term ${actual}`
+    `stored a snapshot up to entry ${index} of term ${term}, although that entry is of term ${actual}`
   );
 }
 
@@ -365,7 +365,7 @@ function keepsConflictingSuffix({ meaning, before, after }: ServerStep): string 
   if (own === undefined || own.term === term || next === undefined) return false;
   return (
     after.log.entryAt(index + 1)?.term === next.term &&
-    `installed a snapshot up to ${index}/${term} and kept the entries after its own ${index}/${own.term}`
+    `installed a snapshot up to entry ${index} of term ${term} and kept the entries after its own entry ${index} of term ${own.term}`
   );
 }
 

@@ -186,7 +186,7 @@ function rewritesEntries({ arrived, event, before }: ServerStep): string | false
   const first = write.after + 1;
   const own = before.log.entryAt(first);
   if (own === undefined || write.entries[0]?.term !== own.term) return false;
-  return `truncated its stored log at ${first}/${own.term} to write the same entry again`;
+  return `truncated its stored log at entry ${first} of term ${own.term} to write the same entry again`;
 }
 
 function saves({ event }: ServerStep): boolean {
@@ -279,5 +279,5 @@ function acceptsOtherEntry({ event, after }: ServerStep): string | false {
   const actual = answer && termAt(after.log, answer.index);
   if (answer === undefined || actual === undefined || actual === answer.term) return false;
   if (after.role !== 'leader') return false;
-  return `accepted ${answer.id} at ${answer.index}/${answer.term}, where its log has an entry of term ${actual}`;
+  return `accepted ${answer.id} at entry ${answer.index} of term ${answer.term}, where its log has an entry of term ${actual}`;
 }

@@ -8,7 +8,6 @@ import type { Violation } from '../../sim/check/violation.ts';
 import type { Focus } from '../source.ts';
 import type { Conflict } from './conflict.ts';
 import { focusOf } from './focus.ts';
-import { beginningOf, guardOf, issuerOf } from './guards.ts';
 import { hasEvidence } from './kinds.ts';
 import { fieldsIn, findAfterCompaction, stores } from './own-state.ts';
 import type { Side } from './references.ts';
@@ -36,7 +35,7 @@ function isStateChange(action: SourceAction): boolean {
  */
 export function findLastWrites(steps: Steps, conflict: Conflict, offence: Side): Side[] {
   return findSides(steps, conflict, offence).flatMap((side) => {
-    const focus = { ...side.focus!, guard: guardOf(steps, side) };
+    const focus = side.focus!;
     const earlier = focus.write === undefined ? earlierPartOf(steps, side) : undefined;
     if (earlier === undefined) return { ...side, focus };
     const deferred = { ...focus, isDeferred: true };
@@ -333,4 +332,20 @@ function traceRestart(steps: Steps, { event: number, node, focus }: Side): Side[
       actions,
     }),
   ];
+}
+
+/** If `step` handles the completion of a write, returns the step that issued that write. */
+function issuerOf(steps: Steps, step: ServerStep): ServerStep | undefined {
+  if (step.event.name !== 'persisted') return undefined;
+  const { node, number } = step;
+  const earlier = steps.of(node, steps.restartOf(node, number)?.number, number - 1).filter(stores);
+  const issues = ({ event }: ServerStep): boolean =>
+    event.effects.some((each) => 'token' in each && `w${each.token}` === step.event.what);
+  return earlier.findLast(issues) ?? earlier.at(-1);
+}
+
+/** The step that began the work which `step` continues after at most `writes` writes. */
+function beginningOf(steps: Steps, step: ServerStep, writes = 8): ServerStep {
+  const issuer = writes === 0 ? undefined : issuerOf(steps, step);
+  return issuer === undefined ? step : beginningOf(steps, issuer, writes - 1);
 }

@@ -7,9 +7,9 @@ import {
   type LogEntry,
   type LogView,
 } from '../../contract/peer.ts';
+import { entryFact, entryName } from '../../sim/check/explain.ts';
 import type { Reference } from '../../sim/check/finding.ts';
-import { describeCommand, describeEntry, requestOf } from '../../sim/node/clients.ts';
-import { formatPosition } from '../format/format.ts';
+import { describeCommand, requestOf } from '../../sim/node/clients.ts';
 import type { Aside, RunMessage } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import type { Focus, SourceExcerpt } from '../source.ts';
@@ -159,7 +159,7 @@ export function resolveReference(
       const matches = (view: PeerView): boolean => view.progress?.[follower]?.matchIndex === index;
       return last(
         ({ before, after }) =>
-          !matches(before) && matches(after) && `set match of n${follower} to ${index}`,
+          !matches(before) && matches(after) && `set its match index for n${follower} to ${index}`,
       );
     }
     case 'handed-over': {
@@ -309,7 +309,7 @@ export function* clientResponses(recording: Recording): Generator<ClientResponse
 }
 
 /**
- * `wrote 2/3 no-op after term 2`, if the effects wrote an entry of this index and term to what is
+ * `wrote entry 2 of term 3 (no-op) after term 2`, if the effects wrote an entry of this index and term to what is
  * now `log`.
  */
 function describeFirstWrite(
@@ -360,5 +360,5 @@ function lastPassedIndex(effect: Effect): number {
 /** `5/2 c1.7`, or `entry 5` if the log does not show it. */
 function describeEntryAt(index: number, entry: LogEntry | undefined): string {
   if (entry === undefined) return `entry ${index}`;
-  return `${formatPosition(index, entry.term)} ${describeEntry(entry)}`;
+  return entryName(entryFact(index, entry));
 }

@@ -193,11 +193,15 @@ export function traceHangingCall(steps: Steps, { facts }: Violation): Lead[] {
       'snapshot-with-call',
       () => `installed a snapshot${waits}`,
     ),
-    lead(
-      asked,
-      78,
-      'call-never-returned',
-      `received ${inputOf(asked)} as ${asked.after.role}, and its call never returned`,
-    ),
+    {
+      ...lead(
+        asked,
+        // That the call waits is a fact, whereas the later steps may have nothing to do with it.
+        steps.isForIdentity ? 78 : 84,
+        'call-never-returned',
+        `received ${inputOf(asked)} as ${asked.after.role}, and its call never returned`,
+      ),
+      focus: { actions: ['handle'], waiting: request },
+    },
   ];
 }

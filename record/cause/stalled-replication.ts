@@ -486,7 +486,7 @@ function traceCommit(steps: Steps, elected: ServerStep, view: PeerView): Lead[] 
         ready,
         83,
         'never-commits',
-        `knew that a majority holds ${index}/${term}, and never committed it`,
+        `knew that a majority holds entry ${index} of term ${term}, and never committed it`,
       ),
       ...findTurningPoints(steps, ready, 55),
     ];
@@ -505,13 +505,14 @@ function traceCommit(steps: Steps, elected: ServerStep, view: PeerView): Lead[] 
       written,
       71,
       'ignores-own-write',
-      (step) => `never counted its own copy of ${index}/${term} after ${inputOf(step)}`,
+      (step) =>
+        `never counted its own copy of entry ${index} of term ${term} after ${inputOf(step)}`,
     ),
     lead(
       appended,
       69,
       'ignores-own-copy',
-      `appended ${index}/${term}, and never counted its own copy`,
+      `appended entry ${index} of term ${term}, and never counted its own copy`,
     ),
   ];
 }

@@ -17,7 +17,7 @@ import { electorateOf } from '../../sim/check/quorum.ts';
 import { requestOf } from '../../sim/node/clients.ts';
 import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
 import { Causality } from '../causality.ts';
-import { formatPosition, timerName } from '../format/format.ts';
+import { timerName } from '../format/format.ts';
 import type { RunEvent, RunMessage, Touch } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import { sentenceOf } from './sentence.ts';
@@ -303,9 +303,9 @@ export function isUpToDate(log: LogView, other: LogView): boolean {
   return (log.lastTerm - other.lastTerm || log.lastIndex - other.lastIndex) >= 0;
 }
 
-/** `5/2`: the index and term of a log's last entry, or its index if the term is unknown. */
+/** `index 5 of term 2`: the index and term of a log's last entry, or its index if the term is unknown. */
 export function endOf({ lastIndex, lastTerm }: LogView): string {
-  return formatPosition(lastIndex, lastTerm);
+  return `index ${lastIndex}${lastTerm === 0 ? '' : ` of term ${lastTerm}`}`;
 }
 
 /** The effects of a step, without the lines that it logs. */

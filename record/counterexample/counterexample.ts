@@ -15,6 +15,7 @@ import type { Conflict } from '../cause/conflict.ts';
 import { showsLog } from '../cause/steps.ts';
 import { compactLog, formatMicros } from '../format/format.ts';
 import type { Locator } from '../source.ts';
+import { briefOf, type BriefStep } from './brief.ts';
 import { diagnosisOf, type Diagnosis } from './diagnosis.ts';
 import { lostMessages, type Necessity, type NecessityVerdict } from './necessity.ts';
 import { recordSteps, type Exchange, type RunRecord } from './record.ts';
@@ -82,6 +83,8 @@ export interface CounterexampleStep {
   readonly decision: Decision;
   /** What happened, without its subject. */
   readonly what: string;
+  /** @internal The same in one line. */
+  readonly brief?: BriefStep;
   readonly state: CounterexampleState;
   /** The clauses of `what` that changed the server's role, log or commit index. */
   readonly changes: readonly string[];
@@ -187,6 +190,7 @@ export function counterexampleOf(
       node: step.node,
       decision: step.decision,
       what: `${describeTime(step.decision)}${worded(describeStep(step, record.messages))}`,
+      brief: briefOf(step, at + 1, header.hidden === undefined),
       state: stateAfter(step),
       changes: describeStepChanges(step).map(worded),
       arrival: arrivals.get(at) ?? -1,

@@ -5,7 +5,7 @@ import type { ScheduleLike } from '../../sim/schedule/schedule.ts';
 import { conflictOf, withSources, type Side } from '../cause/conflict.ts';
 import type { FileCrashes } from '../cause/file-crashes.ts';
 import { Recording } from '../recording.ts';
-import type { Locator, SourceExcerpt } from '../source.ts';
+import type { FactHistory, Locator, SourceExcerpt } from '../source.ts';
 import { stepEvents } from './settle.ts';
 
 /** A place in a run. */
@@ -42,6 +42,8 @@ export interface Diagnosis {
   readonly repeats?: string;
   /** For a liveness failure, where the goroutines of hosted servers wait. */
   readonly waits?: readonly string[];
+  /** The history of the violated fact, if lines have been looked for and the violation has one. */
+  readonly history?: FactHistory;
   /** For a class with files, what crashes did to them, if lines have been looked for. */
   readonly files?: FileCrashes & { readonly crashes: readonly RunPlace[] };
 }
@@ -79,6 +81,9 @@ export function diagnosisOf(recording: Recording, locate?: Locator): Diagnosis |
     cause: misstep && placed(misstep),
     suspects: suspects.map(placed),
     ...(lastWrite !== undefined && { lastWrite: placed(lastWrite) }),
+    ...(conflict.history && {
+      history: { ...conflict.history, rows: conflict.history.rows.map(placed) },
+    }),
     ...(configurations !== undefined && { configurations }),
     ...(repeats !== undefined && { repeats }),
     ...(waits !== undefined && { waits }),

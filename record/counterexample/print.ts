@@ -1,7 +1,6 @@
 /** Renders a counterexample as text, one row per step in fixed-width columns, or as Markdown. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { describeLines, diagnosisRows } from '../cause/conflict.ts';
 import { abridge } from './abridge.ts';
 import type {
   CounterexampleTrace,
@@ -10,6 +9,7 @@ import type {
 } from './counterexample.ts';
 import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';
+import { diagnosisLinesOf, foldDrawing } from './report.ts';
 import {
   describeHealing,
   lostWriteReason,
@@ -97,49 +97,20 @@ function headLines(
   const title = omitsTitle ? [] : wrap(printable(`${property} is violated (${kind})`), width);
   const message = wrap(describeViolation(counterexample), width - 2);
   const lines = [
-    ...placeLines(counterexample, width - 2),
     ...wrap(printable(`${statement} [${source}]`), width - 2),
     ...message.map((line) => style('broken', line)),
-    ...diagnosisLines(counterexample, width - 2),
   ];
-  return [...title.map((line) => style('broken', line)), ...lines.map((line) => `  ${line}`), ''];
+  return [
+    ...title.map((line) => style('broken', line)),
+    ...lines.map((line) => `  ${line}`),
+    ...diagnosisLinesOf(counterexample, { columns: width, verbose: true }),
+    '',
+  ];
 }
-
-/** Names the user's lines ahead of their explanations, which may not fit on the first screen. */
-function placeLines({ diagnosis }: CounterexampleTrace, width: number): string[] {
-  const lines = diagnosis && describeLines({ ...diagnosis, misstep: diagnosis.cause });
-  return lines == null ? [] : wrapBelow(lines.join(' '), 2, width);
-}
-
-const stepName = (step: number): string => `step ${step}`;
 
 function describeViolation({ header: { violation }, steps }: CounterexampleTrace): string {
   const where = violation!.kind === 'liveness' ? 'In the end' : `Step ${steps.length}`;
   return printable(`${where}: ${violation!.message}`);
-}
-
-function diagnosisLines(
-  { diagnosis, header, steps }: CounterexampleTrace,
-  width: number,
-): string[] {
-  if (diagnosis == null) return [];
-  const name = (event: number): string => {
-    const { step } = [
-      ...diagnosis.suspects,
-      diagnosis.lastWrite,
-      ...(diagnosis.files?.crashes ?? []),
-    ].find((each) => each?.event === event)!;
-    return step === null ? `event #${event}, after the faults stop` : stepName(step);
-  };
-  return diagnosisRows({ ...header, ...diagnosis, misstep: diagnosis.cause }, name).flatMap(
-    ({ label, text, below }) => [
-      // The violation has just said what happened in the last step.
-      ...(label === 'Noticed' && diagnosis.suspects[0]!.step === steps.length
-        ? []
-        : wrapBelow(`${label}: ${text}`, 2, width)),
-      ...below(width - 2).map((line) => `  ${line}`),
-    ],
-  );
 }
 
 type StateFormat = (state: CounterexampleState) => string;
@@ -167,7 +138,7 @@ function computeLayout(
     formatRole,
     hidden.includes('log') ? formatKnownTerm : formatTerm,
     ...(hidden.includes('vote') ? [] : [formatVote]),
-    ...(hidden.includes('log') ? [formatApplied] : [formatCommit, formatLog]),
+    ...(hidden.includes('log') ? [formatCommit] : [formatCommit, formatLog]),
   ];
   const states = formats.map(
     (format) =>
@@ -214,9 +185,7 @@ const formatTerm = ({ term }: CounterexampleState): string => `t${term}`;
 const formatKnownTerm = (state: CounterexampleState): string =>
   state.role === 'down' && state.term === 0 ? '-' : formatTerm(state);
 const formatVote = ({ vote }: CounterexampleState): string => (vote === 0 ? '-' : `n${vote}`);
-const formatCommit = ({ commit }: CounterexampleState): string =>
-  commit === null ? '-' : `c${commit}`;
-const formatApplied = ({ commit }: CounterexampleState): string => String(commit ?? '-');
+const formatCommit = ({ commit }: CounterexampleState): string => String(commit ?? '-');
 const formatLog = ({ log }: CounterexampleState): string =>
   log.length > LOG_WIDTH ? `..${log.slice(2 - LOG_WIDTH)}` : log;
 
@@ -265,18 +234,6 @@ function endLines(
     lines.push(...wrap(`Step ${step}: ${text}.`, width).map((line) => style('reference', line)));
   }
   lines.push(...closingRemarks(counterexample).flatMap((text) => wrap(text, width)));
-  return lines;
-}
-
-/** Cuts a drawing that is too wide into bands, one below the other, so its rows stay aligned. */
-function foldDrawing(drawing: readonly string[], width: number): string[] {
-  const rows = drawing.map((row) => printable(row));
-  const widest = Math.max(0, ...rows.map((row) => row.length));
-  const lines: string[] = [];
-  for (let at = 0; at < widest; at += width) {
-    if (at > 0) lines.push('(continued)');
-    lines.push(...rows.map((row) => row.slice(at, at + width)));
-  }
   return lines;
 }
 

@@ -28,7 +28,7 @@ export function onlyDispatches({ action, text }: SourceExcerpt): boolean {
  * `isFramed` and otherwise the line alone, and the other functions that took part.
  */
 export function printSource(source: SourceExcerpt, width: number, isFramed: boolean): string[] {
-  const { text, helpers, callers, condition, guard } = source;
+  const { text, helpers, callers, condition } = source;
   const did = text === undefined ? '' : `: ${text}`;
   const others = [
     ...(helpers.length === 0 ? [] : [`through ${describeLocation(helpers.at(-1)!)}${did}`]),
@@ -45,12 +45,6 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
     ...wrapWords(head, width),
     ...frameLines(source, width, isFramed),
     ...(isFramed ? others : others.slice(0, 2)).flatMap((each) => wrapWords(each, width)),
-    ...(guard === undefined || !isFramed
-      ? []
-      : wrapWords(
-          `guess: near ${describeLocation(guard)}, ${guard.test} is wrong or missing`,
-          width,
-        )),
   ];
 }
 
@@ -58,7 +52,12 @@ function wrapWords(text: string, width: number): string[] {
   return wrapBelow(printable(text), 2, Math.max(width, /^.*?:\d+/.exec(text)?.[0].length ?? 0));
 }
 
-function frameLines({ line, code }: SourceExcerpt, width: number, isFramed: boolean): string[] {
+/** Quotes the line, with its neighbours if `isFramed`. */
+export function frameLines(
+  { line, code }: SourceExcerpt,
+  width: number,
+  isFramed: boolean,
+): string[] {
   if (code === null) return [];
   const rows = code.lines
     .map((text, i) => ({ number: code.first + i, text: text.replaceAll('\t', '  ').trimEnd() }))

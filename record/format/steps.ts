@@ -110,7 +110,8 @@ export function describeStep(step: RecordedStep, messages: readonly SentMessage[
   return clauses.length === 0 ? head : `${head}: ${clauses.join(', ')}`;
 }
 
-function describeTrigger(step: RecordedStep): string {
+/** Describes the input of a step. */
+export function describeTrigger(step: RecordedStep): string {
   const { decision, after, ended } = step;
   switch (decision.do) {
     case 'deliver': {

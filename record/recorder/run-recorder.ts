@@ -247,6 +247,18 @@ export class FullRecorder<S, M extends PeerMessage> extends RunRecorder<S, M> {
   /** The timer names of all servers. The simulator forgets later ones when it is restored. */
   nodes: RecorderSource['nodes'] = [];
 
+  /** The effects of each start, by its server and its event, which is -1 for the first. */
+  readonly starts = new Map<`${PeerId} ${number}`, readonly Effect<M>[]>();
+
+  override onStep(step: Step<M>): void {
+    super.onStep(step);
+    if (step.input !== null || this.isOver) return;
+    this.starts.set(
+      `${step.node.id} ${this.source === undefined ? -1 : this.events.length}`,
+      step.effects,
+    );
+  }
+
   override attach(source: RecordedWorld<S>): void {
     this.messages.push(...this.sent);
     super.attach(source);

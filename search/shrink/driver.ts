@@ -37,6 +37,8 @@ function defaultBudget({ states }: Peer): { runs: number; events: number } {
 export interface ShrinkOptions extends ShrinkBudget {
   /** Whether to find out which steps of the result are necessary. Default: false. */
   readonly analyses?: boolean;
+  /** Whether steps may only be removed, so that servers and commands keep their names. Default: false. */
+  readonly onlyRemoves?: boolean | undefined;
   /** Finds the user's lines for the diagnosis. */
   readonly locate?: Locator;
   /** The result of an earlier shrink. It is kept if it is the same failure, and shorter. */
@@ -88,7 +90,7 @@ export function shrinkWithin(
   const confirm = (): Failing => search.confirmed();
   let timeIsUp = false;
   let isCutShort = false;
-  for (const progress of searchAdaptively(search, schedule.seed)) {
+  for (const progress of searchAdaptively(search, schedule.seed, options.onlyRemoves)) {
     options.onProgress?.({ ...progress, decisions: search.length, confirm });
     const spent = spentShare();
     const steps = analysedSteps(search.best, options);

@@ -411,3 +411,6 @@ export const PASSES: readonly Pass<Settled>[] = [
 
 /** Run once at the end. Renaming comes last because it does not affect what can be removed. */
 export const FINISHING: readonly Pass<Settled>[] = [removeRanges, removeSingles, renumber];
+
+/** These passes change no step that they keep. */
+export const REMOVALS: readonly Pass<Settled>[] = [removeRanges, removeSingles];

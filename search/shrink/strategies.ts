@@ -8,7 +8,7 @@ import type { Seed } from '../../sim/random/choose.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 import { burstPlaces, fewerCommands, shorterEnding } from './long-log.ts';
 import { outlineOf } from './outline.ts';
-import { BEGINNING, FINISHING, PASSES } from './passes.ts';
+import { BEGINNING, FINISHING, PASSES, REMOVALS } from './passes.ts';
 import { replot, type Tries } from './replot.ts';
 import { isNotWorse, type Search, type Stage } from './search.ts';
 import type { Failing } from './trial.ts';
@@ -39,9 +39,10 @@ const LONG_LOG_SHARE = 1 / 20;
 const OUTLINE_COST_RUNS = 10;
 
 /** Searches with previews of the heal phase. If they have misled it, it continues more carefully. */
-export function* searchAdaptively(search: Search, seed: Seed): Stage {
+export function* searchAdaptively(search: Search, seed: Seed, onlyRemoves = false): Stage {
   yield* search.begin();
-  do yield* alternate(search, seed);
+  const remove = (): Stage => search.verifying(() => search.tryAll(REMOVALS, search.maxRuns));
+  do yield* onlyRemoves ? remove() : alternate(search, seed);
   while (!search.settle());
 }
 

@@ -21,6 +21,7 @@ import { describeWithGo } from '../../lab/go/testing/go.ts';
 import { writeSolution } from '../../lab/go/testing/solution.ts';
 import { LAB_SCENARIOS } from '../../lab/project/scenarios.ts';
 import { locateConflict } from '../../project/source/locate.ts';
+import { SourceText } from '../../project/source/source-text.ts';
 import { linesToLookAt } from '../../record/cause/conflict.ts';
 import { Recording } from '../../record/recording.ts';
 import { resolvePeer } from '../../scenarios/resolve-subject.ts';
@@ -43,11 +44,24 @@ function expectNear(
   const file = files.find((each) => readFileSync(each, 'utf8').includes(old))!;
   const first = readFileSync(file, 'utf8').split(old)[0]!.split('\n').length;
   const last = first + replacement.trimEnd().split('\n').length - 1;
-  const [write] = linesToLookAt(locateConflict(new Recording(peer, schedule, { strict: false }))!);
-  const source = write!.guard ?? write;
+  const [source] = linesToLookAt(locateConflict(new Recording(peer, schedule, { strict: false }))!);
   expect(basename(source!.file)).toBe(basename(file));
   expect(source!.line).toBeGreaterThanOrEqual(first - MAX_DISTANCE);
   expect(source!.line).toBeLessThanOrEqual(last + MAX_DISTANCE);
+}
+
+/** Expects the report on an unshrunk run to name the function that `edit` has changed. */
+function expectNamed({ peer, schedule }, files: readonly string[], [old]: Edit): void {
+  const file = files.find((each) => readFileSync(each, 'utf8').includes(old))!;
+  const line = readFileSync(file, 'utf8').split(old)[0]!.split('\n').length;
+  const conflict = locateConflict(new Recording(peer, schedule, { strict: false }))!;
+  const named = [
+    ...linesToLookAt(conflict),
+    ...(conflict.history?.rows ?? []).flatMap(({ stack }) => stack),
+  ];
+  expect(named.map((each) => each.function)).toContain(
+    new SourceText().functionAt({ file, line })!.name,
+  );
 }
 
 for (const [subject, files, mistakes, options] of [
@@ -58,7 +72,7 @@ for (const [subject, files, mistakes, options] of [
   for (const [name, seed, ...edits] of mistakes) {
     test(`${subject}: ${name}`, async () => {
       const peer = await hostEdited(temporaryFolder(), files, edits, options);
-      expectNear(drawSeed(peer, seed, 'adaptive-2'), files, edits[0]!);
+      expectNamed(drawSeed(peer, seed, 'adaptive-2'), files, edits[0]!);
     });
   }
 }

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { wilson } from '../../../campaign/kinds/bugs/statistics.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
-import { wrapRow } from '../../../lib/wrap.ts';
+import { COLUMNS, wrapRow } from '../../../lib/wrap.ts';
 import { describePeer } from '../../../project/config/under-test.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { locateConflict } from '../../../project/source/locate.ts';
@@ -18,7 +18,7 @@ import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { diagnosisLines } from '../../output/violation.ts';
+import { findingLines } from '../../../record/counterexample/report.ts';
 
 const HELP = fillHelp(`
 Starts random walks from points along the run. The share of walks that violate the same invariant estimates how likely the
@@ -112,7 +112,7 @@ export function blameLines(recording: Recording, curve: Blame, stepCommand?: str
   return [
     `Blame for the violation of ${property}`,
     ...wrapRow(label('Peer'), describePeer(recording.peer)),
-    ...diagnosisLines(locateConflict(recording)!),
+    ...findingLines(locateConflict(recording), { columns: COLUMNS, verbose: true }),
     ...describeJump(recording, curve),
     ...(stepCommand === undefined ? [] : [`${label('Step')}${stepCommand}`]),
     '',

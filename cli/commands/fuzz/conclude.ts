@@ -34,11 +34,12 @@ import type { ExitCode } from '../../output/exit-codes.ts';
 import { shellQuote } from '../../output/format.ts';
 import type { Pages } from '../../output/page-code.ts';
 import { factsOf, LINE, printRows, type Row } from '../../output/report.ts';
+import { REPORT_COLUMNS } from '../../../lib/wrap.ts';
 import { wrapping } from '../../output/terminal.ts';
 import { suspectOf } from '../../output/violation.ts';
 import type { ProgressHost } from '../../output/watch.ts';
 import { applyBaseline, countsForBaseline } from './baseline.ts';
-import { EarlyLines, MAX_SHRUNK, printCounterexamples, printFailure } from './failure.ts';
+import { printCounterexamples, printFailure } from './failure.ts';
 import { writeFuzzReport } from './pages.ts';
 import { Shrinker } from './shrinker.ts';
 import { countedSeeds, describeSituations, gapRows, summariseFuzz, tableRows } from './summary.ts';
@@ -65,11 +66,7 @@ export interface FuzzCampaign extends Circumstances {
   /** Replays the stored runs that precede the seeds. By default these are only the regressions. */
   readonly replay?: typeof replayRegressions;
   /** Runs or merges the seeds, which may add up to `maxFailures` distinct failures. */
-  seeds(
-    maxFailures: number,
-    onFailure: (report: FailureReport) => void,
-    beforeConfirming?: (report: FailureReport) => Promise<void>,
-  ): Promise<SeedsEnd>;
+  seeds(maxFailures: number, onFailure: (report: FailureReport) => void): Promise<SeedsEnd>;
 }
 
 export interface SeedsEnd extends Pick<Circumstances, 'isUnwritten'> {
@@ -91,31 +88,23 @@ export async function conductFuzz(
 ): Promise<ExitCode> {
   const { scenario, spec, failuresDirectory, earlier, pages, missing, verbose } = campaign;
   const { interrupt } = watch;
-  const terminal = wrapping(reporters.console);
+  const terminal = wrapping(reporters.console, REPORT_COLUMNS);
   const reports: FailureReport[] = [];
-  const isOnly =
-    campaign.maxFailures === 1 && campaign.shrink && !verbose && spec.baseline === undefined;
+  const isOnly = campaign.maxFailures === 1 && !verbose && spec.baseline === undefined;
   const onFailure = (report: FailureReport): void => {
     watch.pause();
     printFailure(terminal, report, isOnly);
     reports.push(report);
   };
   const shrinker = new Shrinker(scenario, { interrupt }, terminal);
-  const lines = new EarlyLines(terminal, shrinker);
-  const beforeConfirming = async (report: FailureReport): Promise<void> => {
-    // A baseline may still tolerate the failure of a seed.
-    const mayBeTolerated = spec.baseline !== undefined && report.regression === undefined;
-    if (!reporters.hasConsole || mayBeTolerated || reports.length > MAX_SHRUNK) return;
-    await lines.print(report, () => watch.pause());
-  };
   const { replay = replayRegressions } = campaign;
-  const regressions = await replay(campaign, { ...watch, onFailure, beforeConfirming });
+  const regressions = await replay(campaign, { ...watch, onFailure });
   const { error } = regressions;
   const left = campaign.maxFailures - regressions.failures.length;
   const unstarted = { ...EMPTY_STATE, spec, hash: '0'.repeat(16), failures: [], divergences: [] };
   const end: SeedsEnd =
     error === null && left > 0
-      ? await campaign.seeds(left, onFailure, beforeConfirming)
+      ? await campaign.seeds(left, onFailure)
       : { outcome: { ...unstarted, error, endedBy: error === null ? 'failures' : 'error' } };
   watch.pause();
 
@@ -132,7 +121,6 @@ export async function conductFuzz(
     }
     await printCounterexamples(terminal, explained, {
       shrinker,
-      lines,
       shrink: campaign.shrink,
       verbose,
       isOnly,

@@ -1,5 +1,5 @@
 /**
- * Prints the failures of a fuzz campaign. Each is announced with its source line as soon as it is
+ * Prints the failures of a fuzz campaign. Each is announced as soon as it is
  * found, so a campaign that is killed later has still reported it. The shrunk counterexamples follow
  * when the campaign has ended, so shrinking takes nothing from its `--time`.
  */
@@ -18,6 +18,8 @@ import type { RunOutcome } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import type { Conflict } from '../../../record/cause/conflict.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
+import { printReport, violationLines } from '../../../record/counterexample/report.ts';
+import { REPORT_COLUMNS } from '../../../lib/wrap.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { describeFault } from '../../../record/format/notes.ts';
 import {
@@ -29,17 +31,10 @@ import { seedTarget } from '../../../project/files/run-arguments.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { grouped, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
-import {
-  printDisabled,
-  printConflict,
-  printPlaces,
-  withoutRepeated,
-} from '../../output/violation.ts';
+import { printRows, titleRows } from '../../output/report.ts';
+import { printDisabled, printConflict } from '../../output/violation.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { ABRIDGED, type NotShrunk, type Shrinker, type Shrunk } from './shrinker.ts';
-
-/** Failures that get a counterexample. This bounds the effort when a campaign finds many. */
-export const MAX_SHRUNK = 3;
+import { type NotShrunk, type Shrinker, type Shrunk } from './shrinker.ts';
 
 const KINDS: Readonly<Record<Violation['kind'], string>> = {
   'end-to-end': 'a guarantee that Raft gives its users',
@@ -50,105 +45,71 @@ const KINDS: Readonly<Record<Violation['kind'], string>> = {
 
 /**
  * Announces a failure: what was violated, and how to replay the original run. If it `isOnly`, it ends
- * the campaign, and its counterexample follows at once.
+ * the campaign and its report follows at once, so this prints just the title.
  */
 export function printFailure(output: Terminal, report: FailureReport, isOnly = false): void {
-  const terminal = wrapping(output);
+  const terminal = wrapping(output, REPORT_COLUMNS);
   const { violation } = report;
   const title = terminal.style('red', `VIOLATION of ${violation.property}`);
-  const origin = `${describeOrigin(report)}, scenario ${report.scenario}, ${plural(report.peers, 'server')}`;
+  const origin = `${describeOrigin(report)}, scenario ${report.scenario}`;
   terminal.out('');
-  terminal.out(`${title} (${violation.kind}) in ${origin}`);
+  if (isOnly) return terminal.out(`${title} (${violation.kind}) in ${origin}`);
+  terminal.out(`${title} (${violation.kind}) in ${origin}, ${plural(report.peers, 'server')}`);
   terminal.out(`${label('Violation')}${terminal.style('bold', printable(violation.message))}`);
-  const when = describePosition(report.schedule, report.result, violation.kind);
-  if (!isOnly) terminal.out(`${label('When')}${when}`);
+  terminal.out(label('When') + describePosition(report.schedule, report.result, violation.kind));
   originalTargets(report).forEach((target, i) => {
     terminal.out(`${label(i === 0 ? 'Original' : '')}${commandLine(`replay ${target}`)}`);
   });
-}
-
-/** Prints the source lines of original runs, once each, before anything slower is done with them. */
-export class EarlyLines {
-  private readonly terminal: Terminal;
-  private readonly shrinker: Shrinker;
-  /** The words that were printed, by the hash of the run. */
-  private readonly printed = new Map<string, string | null>();
-
-  constructor(terminal: Terminal, shrinker: Shrinker) {
-    this.terminal = terminal;
-    this.shrinker = shrinker;
-  }
-
-  /**
-   * Returns the words of the row, or null if no line is known. `prepare` is called once the row is
-   * ready to be printed.
-   */
-  async print(report: FailureReport, prepare: () => void): Promise<string | null> {
-    const { terminal, printed } = this;
-    const { hash } = report.result;
-    if (!printed.has(hash)) {
-      const conflict = await this.shrinker.conflictOf(report);
-      const known = conflict instanceof RaftSimError ? null : conflict;
-      prepare();
-      printed.set(hash, printPlaces(terminal, known));
-    }
-    return printed.get(hash) ?? null;
-  }
 }
 
 interface DetailOptions {
   /** See {@link printFailure}. */
   readonly isOnly: boolean;
   readonly shrinker: Shrinker;
-  readonly lines: EarlyLines;
   /** False: explain the original runs instead. */
   readonly shrink: boolean;
-  /** Also print the conflict, the faults and the last events of each original run. */
+  /** Also print the original run, every step with its messages, and more commands. */
   readonly verbose: boolean;
 }
 
-/** Prints the counterexamples of announced failures, each with the commands that open it. */
+/** Prints the reports of announced failures, each with the command that repeats it. */
 export async function printCounterexamples(
   terminal: Terminal,
   reports: readonly FailureReport[],
-  { shrinker, lines, shrink, verbose, isOnly }: DetailOptions,
+  { shrinker, shrink, verbose, isOnly }: DetailOptions,
 ): Promise<void> {
+  const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
   for (const report of reports) {
     const { replaces, artefactError } = report;
     if (replaces !== null) {
       printFailure(terminal, report, isOnly);
-      terminal.out(
-        `${label('Replaces')}the violation of ${replaces.property}, which this may cause`,
-      );
+      row('Replaces', `the violation of ${replaces.property}, which this may cause`);
     }
     if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
   }
   const listedDisabled = new Set<string>();
-  for (const [i, report] of (verbose ? reports : reports.slice(0, MAX_SHRUNK)).entries()) {
-    const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
-    const subject = shrinker.subjectOf(report);
-    const heading = (): void => {
-      if (!isOnly) printHeading(terminal, report);
+  for (const report of reports) {
+    const heading = (words: string): void => {
+      if (!isOnly) printRows(terminal, titleRows(`${words} ${describeOrigin(report)}`));
     };
-    const places = shrink && i < MAX_SHRUNK ? await lines.print(report, heading) : null;
-    const shrunk = !shrink
-      ? { problem: '--no-shrink was given' }
-      : i < MAX_SHRUNK
-        ? await shrinker.shrinkForConsole(report)
-        : { problem: `only the first ${MAX_SHRUNK} failures are shrunk` };
+    const shrunk: Shrunk | NotShrunk = shrink
+      ? await shrinker.shrinkForConsole(report)
+      : { problem: '--no-shrink was given' };
     if (verbose || 'problem' in shrunk) {
-      printOriginal(terminal, report, await shrinker.conflictOf(report), { verbose, isOnly });
+      heading('Original run of');
+      printOriginal(terminal, report, await shrinker.conflictOf(report), verbose);
     }
     if ('problem' in shrunk) {
       row('Not shrunk', shrunk.problem);
       if (shrunk.unexplained !== undefined) row('Best', describeBest(shrunk.unexplained));
     } else {
-      printShrunk(terminal, report, shrunk, isOnly, places);
+      heading('Counterexample for');
+      printShrunk(terminal, report, shrunk, verbose);
       if (shrunk.obstacle !== null) row('Stopped', `shrinking ended early: ${shrunk.obstacle}`);
     }
     if (report.unconfirmed !== null) row('Rerun', `not confirmed: ${report.unconfirmed}`);
-    else if (report.violation.kind === 'local') {
-      row('Impact', await describeEndToEnd(report, subject));
+    else if (verbose && report.violation.kind === 'local') {
+      row('Impact', await describeEndToEnd(report, shrinker.subjectOf(report)));
     }
     if (isStricterThanSafety(report.violation)) {
       const flag = `--without ${shellQuote(report.violation.property)}`;
@@ -159,18 +120,18 @@ export async function printCounterexamples(
     const isListed = verbose || report.result.unwatched.some(({ why }) => why === 'left-out');
     if (isListed && !listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);
     listedDisabled.add(disabled);
-    printNextCommands(terminal, report, shrunk);
+    if (verbose) printNextCommands(terminal, report, shrunk);
+    else printReplay(terminal, report, shrunk);
   }
-  if (verbose || reports.length <= MAX_SHRUNK) return;
-  terminal.out('');
-  terminal.out(
-    `Only the first ${MAX_SHRUNK} of ${reports.length} failures were ${shrink ? 'shrunk' : 'explained'}. Run 'shrink' on the file of any other.`,
-  );
 }
 
-function printHeading(terminal: Terminal, report: FailureReport): void {
-  terminal.out('');
-  terminal.out(terminal.style('bold', `Original run of ${describeOrigin(report)}`));
+/** Prints the file of the run just shown, and the command that repeats the failure, if possible by its seed. */
+function printReplay(terminal: Terminal, report: FailureReport, shrunk: Shrunk | NotShrunk): void {
+  const file = shrunk.file ?? report.artefact;
+  const target = originalTargets({ ...report, artefact: file }).at(-1);
+  if (file !== null) terminal.out(label('File') + printable(file));
+  if (target !== undefined)
+    terminal.out(label('Replay') + terminal.style('cyan', commandLine(`replay ${target}`)));
 }
 
 /** The size of the best schedule of a shrink that ended without a counterexample. */
@@ -182,22 +143,19 @@ function printOriginal(
   terminal: Terminal,
   report: FailureReport,
   conflict: Conflict | null | RaftSimError,
-  { verbose, isOnly }: Pick<DetailOptions, 'verbose' | 'isOnly'>,
+  verbose: boolean,
 ): void {
-  const { schedule, result, violation, faultsInEffect, conditions } = report;
+  const { violation, faultsInEffect, conditions } = report;
   const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
-  printHeading(terminal, report);
-  if (isOnly) row('When', describePosition(schedule, result, violation.kind));
-  row('Invariant', `${violation.statement} [${violation.source}]`);
-  for (const line of violation.drawing ?? []) row('', line);
+  for (const line of violationLines(violation, terminal.columns)) terminal.out(line);
   if (conflict instanceof RaftSimError) row('Cause', `unknown: ${describeRerunError(conflict)}`);
-  else printConflict(terminal, conflict);
+  else printConflict(terminal, conflict, verbose);
+  if (!verbose) return;
   row('Kind', `${violation.kind}: ${KINDS[violation.kind]}`);
   if (report.unconfirmed !== null) return;
   row('Faults', `${faultsInEffect.length === 0 ? 'none ' : ''}in effect at that moment`);
   for (const fault of faultsInEffect) terminal.out(`    ${printable(describeFault(fault))}`);
   if (conditions.length > 0) row('Throughout', conditions.join('; '));
-  if (!verbose) return;
   row('Events', 'the last ones (log entries as position/term, disk writes as w1, w2, ...):');
   // A trace line has aligned columns and is about 200 characters wide. It cannot keep them here.
   for (const line of report.lines) terminal.out(`    ${line.trim().replaceAll(/ {2,}/g, ' ')}`);
@@ -207,22 +165,16 @@ function printShrunk(
   terminal: Terminal,
   report: FailureReport,
   { story }: Shrunk,
-  isOnly: boolean,
-  places: string | null,
+  verbose: boolean,
 ): void {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
-  const lines = printCounterexample(
-    story,
-    (part, text) => terminal.style(colours[part], text),
-    terminal.columns,
-    { ...ABRIDGED, omitsTitle: isOnly },
-  );
-  const sizes = `${plural(report.result.events, 'event')} to ${plural(story.steps.length, 'step')}`;
-  terminal.out('');
-  terminal.out(
-    terminal.style('bold', `Counterexample for ${describeOrigin(report)}, shrunk from ${sizes}`),
-  );
-  for (const line of withoutRepeated(lines, places)) terminal.out(line === '' ? '' : `  ${line}`);
+  const { columns } = terminal;
+  const lines = verbose
+    ? printCounterexample(story, (part, text) => terminal.style(colours[part], text), columns).map(
+        (line) => line && `  ${line}`,
+      )
+    : printReport(story, report.replays === 'shrunk' ? null : report.result.events, { columns });
+  for (const line of lines) terminal.out(line);
   terminal.out('');
 }
 

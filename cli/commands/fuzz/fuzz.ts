@@ -144,12 +144,12 @@ export function withSeeds(
       kept === null
         ? undefined
         : new FuzzJournal({ ...options, ...kept, directory, nowMs: watch.nowMs, onError });
-    const seeds: FuzzCampaign['seeds'] = async (left, onFailure, beforeConfirming) => {
+    const seeds: FuzzCampaign['seeds'] = async (left, onFailure) => {
       const maxFailures = Math.min(left, request.maxFailures);
       const asked = { spec, scenario, jobs, timeMs, maxFailures, failuresDirectory: directory };
       const outcome = await runFuzz(
         { ...asked, from, journal, reported: options.reported, announcesEarly: true },
-        { ...watch, onFailure, beforeConfirming },
+        { ...watch, onFailure },
       );
       watch.pause();
       const path = journal?.conclude(outcome.endedBy) ?? null;

@@ -2,7 +2,6 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Command } from 'commander';
-import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import { KIND_NAMES, type KindName, type Merged } from '../../../campaign/journal/campaign-kind.ts';
 import {
   findResults,
@@ -301,18 +300,9 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
     verbose: flags.verbose === true,
     shrink: flags.shrink !== false,
     pages: toPages(flags),
-    async seeds(_, onFailure, printLines) {
-      const reports: FailureReport[] = [];
-      try {
-        return { outcome: await restore(request, fuzzKind, merged, (each) => reports.push(each)) };
-      } finally {
-        // Each failure is followed by its lines, as in the campaign of a single machine.
-        for (const report of reports) {
-          onFailure(report);
-          await printLines?.(report);
-        }
-      }
-    },
+    seeds: async (_, onFailure) => ({
+      outcome: await restore(request, fuzzKind, merged, onFailure),
+    }),
   };
   return conductFuzz(campaign, new Reporters(terminal, flags.reporter), watch);
 }

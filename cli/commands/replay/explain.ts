@@ -1,6 +1,7 @@
 /** Finds the cause of a replayed failure. A run that passes does not load this module. */
 import type { Peer } from '../../../contract/peer.ts';
 import { locateConflict } from '../../../project/source/locate.ts';
+import type { ReportOptions } from '../../../record/counterexample/report.ts';
 import { Recording } from '../../../record/recording.ts';
 import { unobserved } from '../../../sim/peer/printing.ts';
 import type { RunResult } from '../../../sim/run.ts';
@@ -15,6 +16,7 @@ export function explainRun(
   peer: Peer,
   schedule: Schedule,
   { violation, events }: RunResult,
+  options: ReportOptions,
 ): readonly string[] {
   if (violation === null || events > MAX_EXPLAINED_EVENTS || peer.states === 'unrepeatable')
     return [];
@@ -23,5 +25,8 @@ export function explainRun(
   );
   // The facts of these failures only repeat the violation.
   const isRepeat = violation.kind === 'liveness' || violation.kind === 'contract';
-  return conflictLines(conflict !== null && isRepeat ? { ...conflict, earlier: null } : conflict);
+  return conflictLines(
+    conflict !== null && isRepeat ? { ...conflict, earlier: null } : conflict,
+    options,
+  );
 }

@@ -13,6 +13,7 @@ export interface InspectOptions {
 }
 
 export interface ReplayFlags extends InspectOptions, TargetFlags {
+  readonly verbose?: true;
   readonly trace?: true;
   readonly from?: number;
   readonly to?: number;

@@ -47,6 +47,7 @@ export function addReplayCommand(
   withTarget(program.command('replay'))
     .option('--lenient', 'skip the decisions of a file that no longer apply, instead of failing')
     .description('repeat the run of a seed or a file')
+    .option('--verbose', 'print every row of the history')
     .option('--trace', 'print every event')
     .option('--from <K>', 'print events from this one on', (text) =>
       parseInteger('--from', text, 0, 10_000_000),

@@ -2,6 +2,7 @@
 import type { Verdict } from '../../../campaign/verdict.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { printable } from '../../../lib/errors.ts';
+import { REPORT_COLUMNS } from '../../../lib/wrap.ts';
 import { describePeer } from '../../../project/config/under-test.ts';
 import { describeExpected, summariseChecks } from '../../../record/format/checks.ts';
 import { formatMicros } from '../../../record/format/format.ts';
@@ -36,7 +37,7 @@ export function printResult(
   { title, peer, schedule, result, verdict }: Replayed,
   diagnosis: readonly string[],
 ): void {
-  const terminal = wrapping(output);
+  const terminal = wrapping(output, REPORT_COLUMNS);
   const row = (name: string, text: string): void => terminal.out(`${label(name)}${text}`);
   // Walks and decisions have no clock, so their virtual times mean nothing.
   const isTimed = schedule.walk === undefined && schedule.decisions === undefined;
@@ -46,8 +47,8 @@ export function printResult(
   row('Verdict', describeVerdict(terminal, result, verdict));
   if (result.violation !== null) {
     const { statement, source, message } = result.violation;
-    row('Invariant', `${printable(statement)} [${printable(source)}]`);
     row('Violation', printable(message));
+    row('Rule', `${printable(statement)} [${printable(source)}]`);
     row('When', describeWhen(result, time));
     for (const line of diagnosis) terminal.out(line);
   }

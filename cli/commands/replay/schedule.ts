@@ -2,6 +2,7 @@
 import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
 import { decide, evidenceOfRun, type Verdict } from '../../../campaign/verdict.ts';
 import { printable } from '../../../lib/errors.ts';
+import { REPORT_COLUMNS } from '../../../lib/wrap.ts';
 import type { RecordedRun } from '../../../project/files/recorded-run.ts';
 import { describeLogLine } from '../../../record/format/events.ts';
 import { unobserved } from '../../../sim/peer/printing.ts';
@@ -44,7 +45,10 @@ export async function replaySchedule(
   const diagnosis =
     result.violation === null
       ? []
-      : (await import('./explain.ts')).explainRun(peer, schedule, result);
+      : (await import('./explain.ts')).explainRun(peer, schedule, result, {
+          columns: wrapping(terminal, REPORT_COLUMNS).columns,
+          verbose: flags.verbose,
+        });
   printResult(terminal, { title, peer, schedule, result, verdict }, diagnosis);
   noteEmptyWindow(terminal, flags, result.events);
   // Verifying the file is the purpose of this command, so --lenient does not excuse a divergence.

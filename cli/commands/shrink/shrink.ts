@@ -2,7 +2,6 @@
 import type { Command } from 'commander';
 import { catchUserError } from '../../../campaign/engine/errors.ts';
 import {
-  rerun,
   shrinkFailure,
   Unexplained,
   type RerunSubject,
@@ -26,7 +25,6 @@ import type { CounterexampleTrace } from '../../../record/counterexample/counter
 import { describeContinuation, isStricterThanSafety } from '../../../record/format/checks.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
 import type { RunResult } from '../../../sim/run.ts';
-import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { printRows } from '../../output/report.ts';
 import { describeBest } from '../fuzz/failure.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -34,7 +32,7 @@ import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/op
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseDuration, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { printDisabled, printPlaces, withoutRepeated } from '../../output/violation.ts';
+import { printDisabled } from '../../output/violation.ts';
 import { nowMs } from '../../output/progress.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
@@ -134,7 +132,7 @@ async function shrinkTarget(
   return withProgress(terminal, display, async (watch) => {
     const subject = { scenario, source, events: original.result.events };
     const request = { schedule, output, runs: maxRuns, timeMs, resume };
-    const places = await announce(terminal, subject, schedule, original.result);
+    announce(terminal, subject, original.result);
     const report = await catchUserError(shrinkFailure(subject, request, watch));
     watch.pause();
     const replay = commandLine(`replay ${output === '-' ? 'FILE' : shellQuote(output)}`);
@@ -150,7 +148,7 @@ async function shrinkTarget(
       return ExitCode.Limit;
     }
     if (report instanceof RaftSimError) throw report;
-    print(terminal, report, places, nowMs() - startMs, watch.interrupt.aborted);
+    print(terminal, report, nowMs() - startMs, watch.interrupt.aborted);
     terminal.out(`${label('Replay')}${terminal.style('cyan', replay)}`);
     if (markdown !== undefined) {
       const text = toMarkdown(report.story, replay);
@@ -161,15 +159,9 @@ async function shrinkTarget(
   });
 }
 
-/** Prints the violation of the original run, and returns the words of {@link printPlaces}. */
-async function announce(
-  terminal: Terminal,
-  subject: RerunSubject,
-  schedule: Schedule,
-  result: RunResult,
-): Promise<string | null> {
-  const { violation } = result;
-  if (violation === null) return null;
+/** Prints the violation of the original run. */
+function announce(terminal: Terminal, subject: RerunSubject, { violation }: RunResult): void {
+  if (violation === null) return;
   const title = terminal.style('red', `VIOLATION of ${violation.property}`);
   terminal.out('');
   terminal.out(`${title} in ${printable(subject.source)}`);
@@ -177,8 +169,6 @@ async function announce(
     ['Peer', describePeer(subject.scenario.peer)],
     ['Violation', printable(violation.message)],
   ]);
-  const conflict = await catchUserError(rerun(subject, 'conflict', { schedule, result }));
-  return conflict instanceof RaftSimError ? null : printPlaces(terminal, conflict);
 }
 
 /** Writes the schedule, unless the file holds one of an earlier shrink that is no longer. */
@@ -199,7 +189,6 @@ function decisionsIn(path: string): number {
 function print(
   terminal: Terminal,
   { result, recorded, story, obstacle, timeIsUp, isEarlier }: ShrinkOutcome,
-  places: string | null,
   elapsedMs: number,
   interrupted: boolean,
 ): void {
@@ -223,8 +212,7 @@ function print(
     terminal.out(label('Continue') + describeContinuation(flag));
   }
   out('');
-  for (const line of withoutRepeated(counterexampleLines(terminal, story), places))
-    out(line === '' ? '' : `  ${line}`);
+  for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
   out('');
 }
 

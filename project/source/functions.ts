@@ -1,0 +1,87 @@
+/** Finds the named functions of a file in JavaScript or TypeScript. */
+import { createRequire } from 'node:module';
+import type * as Parser from '@babel/parser';
+
+/** A function with its first and last line, from 1. */
+export interface NamedFunction {
+  readonly name: string;
+  readonly first: number;
+  readonly last: number;
+}
+
+/** The members of the syntax tree that this module reads. */
+interface Node {
+  readonly type: string;
+  readonly loc: {
+    readonly start: { readonly line: number };
+    readonly end: { readonly line: number };
+  };
+  readonly name?: string;
+  readonly value?: unknown;
+  readonly computed?: boolean;
+  readonly id?: Node | null;
+  readonly key?: Node;
+  readonly left?: Node;
+  readonly property?: Node;
+}
+
+const FUNCTIONS = new Set([
+  'FunctionDeclaration',
+  'FunctionExpression',
+  'ArrowFunctionExpression',
+  'ObjectMethod',
+  'ClassMethod',
+  'ClassPrivateMethod',
+]);
+/** These give their name to a function that is their value. */
+const BINDINGS = new Set([
+  'VariableDeclarator',
+  'AssignmentExpression',
+  'ObjectProperty',
+  'ClassProperty',
+  'ClassPrivateProperty',
+]);
+
+/**
+ * Returns the functions of `text`, each before those that it contains. Whatever is inside a method counts
+ * as that method. Returns null if the file is in another language, or does not parse.
+ */
+export function functionsIn(file: string, text: string): NamedFunction[] | null {
+  if (!/\.[cm]?[jt]sx?$/.test(file)) return null;
+  // Only reports need a parser of TypeScript, so it is loaded on demand.
+  const { parse } = createRequire(import.meta.url)('@babel/parser') as typeof Parser;
+  const found: NamedFunction[] = [];
+  const visit = (node: Node, holder: Node): void => {
+    const named = BINDINGS.has(holder.type) ? holder : node;
+    const name = FUNCTIONS.has(node.type) ? nameOf(named) : undefined;
+    const isMethod = named.type.startsWith('Class');
+    if (name !== undefined)
+      found.push({ name, first: named.loc.start.line, last: node.loc.end.line });
+    if (name !== undefined && isMethod) return;
+    for (const child of Object.values(node).flat() as (Node | null)[]) {
+      if (typeof child?.type === 'string') visit(child, node);
+    }
+  };
+  try {
+    const plugins: Parser.ParserPlugin[] = ['typescript', 'decorators'];
+    const options = {
+      sourceType: 'unambiguous',
+      errorRecovery: true,
+      attachComment: false,
+      plugins,
+    } as const;
+    const program = parse(text, options).program as Node;
+    visit(program, program);
+    return found;
+  } catch {
+    return null;
+  }
+}
+
+function nameOf(node: Node): string | undefined {
+  if (node.computed === true) return undefined;
+  if (node.type === 'PrivateName') return `#${node.id!.name}`;
+  if (node.type === 'StringLiteral') return node.value as string;
+  const part = node.key ?? node.id ?? node.left ?? node.property;
+  return part == null ? node.name : nameOf(part);
+}

@@ -1,0 +1,160 @@
+/** Finds the user's functions for the rows of a history, and the line of a proven cause. */
+import type { SourceLocation } from '../../contract/index.ts';
+import { foldFileRows, readRow } from '../../record/history/file-rows.ts';
+import { selectRows } from '../../record/history/history.ts';
+import {
+  COMMIT,
+  INPUT_KEY,
+  keyOfEffect,
+  LAST_INDEX,
+  matchField,
+  ROLE,
+  TERM,
+  VOTE,
+} from '../../record/history/keys.ts';
+import { isCircumstance, type FoundRow } from '../../record/history/rows.ts';
+import type { Recording } from '../../record/recording.ts';
+import type { FactHistory, Focus, SourceRequest } from '../../record/source.ts';
+import { collectNotes } from './collect.ts';
+import { distinctFunctions, shorten, type SourceText } from './source-text.ts';
+import { eventsUpTo, traceClass } from './trace-class.ts';
+import type { TracedNote } from './traced-notes.ts';
+
+/** A row has its function and two callers. */
+const MAX_FRAMES = 3;
+/** In a long run, only the latest events with rows are traced. */
+const MAX_TRACED_EVENTS = 100;
+/** A class shows a commit or an answer only when its writes are done, at most this many events late. */
+const MAX_DELAY = 8;
+
+type Notes = ReadonlyMap<number, readonly TracedNote[]>;
+
+/**
+ * Returns the history of a run's violation, or null if it has none. `cause` is the action of the proven
+ * cause. This repeats the run.
+ */
+export function traceHistory(
+  recording: Recording,
+  cause: SourceRequest | undefined,
+  text: SourceText,
+): { readonly history: FactHistory; readonly cause: TracedNote | undefined } | null {
+  const selected = selectRows(recording);
+  if (selected === null) return null;
+  let notes: Notes = new Map();
+  try {
+    notes = collect(recording, selected.rows, cause, text);
+  } catch {
+    // Some runtimes have no inspector, and the rows are of use without their lines.
+  }
+  const located = selected.rows.flatMap((row) => {
+    const own = notesAt(notes, row.event, row);
+    const reads =
+      row.kind === 'restart' && row.listsReads
+        ? own.filter((each) => each.readFile !== undefined)
+        : [];
+    return [
+      ...reads.map((note) => ({ row: readRow(row, note.readFile!), note })),
+      { row, note: noteOf(recording, row, notes) },
+    ].map(({ row: each, note }) => ({
+      ...each,
+      stack: distinctFunctions(note?.stack ?? [])
+        .slice(0, MAX_FRAMES)
+        .map(shorten),
+      // An input begins its event, and the outcome of a crash or a restart ends it.
+      order:
+        each.kind === 'input'
+          ? -2
+          : note === undefined || each.kind === 'restart'
+            ? own.length
+            : own.indexOf(note),
+    }));
+  });
+  const changes = selected.rows.filter(({ kind }) => !isCircumstance(kind));
+  const lastChanges = new Map(changes.map(({ node, event }) => [node, event]));
+  const rows = foldFileRows(
+    located.toSorted((a, b) => a.event - b.event || a.node - b.node || a.order - b.order),
+  ).map(({ event, node, text: words, stack, kind, isLoss }) => ({
+    event,
+    node,
+    text: words,
+    stack,
+    isContext: isLoss !== true && isCircumstance(kind) && event < (lastChanges.get(node) ?? 0),
+  }));
+  const isTraced =
+    [...notes.values()].some((each) => each.some(({ key }) => key === INPUT_KEY)) &&
+    rows.some(({ stack }) => stack.some((each: SourceLocation) => each.function !== undefined));
+  return {
+    history: { subject: selected.subject, rows, isTraced },
+    cause: cause?.focus && noteInFocus(notes.get(cause.event) ?? [], cause.focus),
+  };
+}
+
+function collect(
+  recording: Recording,
+  rows: readonly FoundRow[],
+  cause: SourceRequest | undefined,
+  text: SourceText,
+): Notes {
+  const { peer, canResume, sources, size } = recording;
+  const wanted = [...rows.filter(({ keys }) => keys.length > 0), ...(cause ? [cause] : [])];
+  const events = [...new Set(wanted.map(({ event }) => event).toReversed())].slice(
+    0,
+    MAX_TRACED_EVENTS,
+  );
+  const matches = Array.from({ length: size }, (_, at) => matchField(at + 1));
+  const ofCause = [ROLE, TERM, VOTE, COMMIT, LAST_INDEX, ...matches].filter(({ action }) =>
+    cause?.focus?.actions.includes(action),
+  );
+  const all = [...rows.flatMap((row) => row.fields ?? []), ...ofCause];
+  const fields = [...new Map(all.map((field) => [field.name, field])).values()];
+  if (canResume && peer.adapterTraits?.canGlance === true) {
+    const delayed = events.flatMap((event) => eventsUpTo(recording, event, MAX_DELAY));
+    return traceClass(recording, delayed, fields, text);
+  }
+  const found = sources?.(events) ?? collectNotes(recording, events, text, fields);
+  return new Map(events.map((event, at) => [event, found[at] ?? []]));
+}
+
+function notesAt(notes: Notes, event: number, { node }: FoundRow): TracedNote[] {
+  return (notes.get(event) ?? []).filter((each) => (each.node ?? node) === node);
+}
+
+function noteOf(recording: Recording, row: FoundRow, notes: Notes): TracedNote | undefined {
+  const { peer } = recording;
+  const { event, node, kind, keys, action, to } = row;
+  const isClass = peer.adapterTraits?.canGlance === true;
+  const mayBeLate = isClass && kind !== 'input' && kind !== 'restart';
+  const incarnationIn = (number: number): number => recording.touchAt(node, number + 1).incarnation;
+  for (const number of eventsUpTo(recording, event, mayBeLate ? MAX_DELAY : 0, node).toReversed()) {
+    if (incarnationIn(number) !== incarnationIn(event)) break;
+    const own = notesAt(notes, number, row);
+    const found = keys.flatMap((wanted) =>
+      own.filter(({ key, effect }) => (key ?? (effect && keyOfEffect(effect, peer))) === wanted),
+    );
+    if (found.length > 0) return found.find(({ stack }) => stack.length > 0) ?? found[0];
+  }
+  if (isClass) return undefined;
+  // Without keys, a line is certain only if no other took the same action in the step.
+  const alike = notesAt(notes, event, row).filter(
+    (each) => each.action === action && (each.to ?? to) === to && each.key === undefined,
+  );
+  const places = new Set(alike.map(({ stack: [own] }) => `${own?.file}:${own?.line}`));
+  return places.size === 1 && alike[0]!.isPartial !== true ? alike[0] : undefined;
+}
+
+/** The note of the action that a cause is about. Any other line of its step would be a guess. */
+function noteInFocus(
+  notes: readonly TracedNote[],
+  { actions, to, request }: Focus,
+): TracedNote | undefined {
+  const alike = notes.filter(
+    (each) =>
+      each.action === actions[0] &&
+      each.stack.length > 0 &&
+      (each.key ?? each.effect) !== undefined &&
+      (to === undefined || (each.to ?? to) === to) &&
+      (request === undefined || (each.request ?? request) === request),
+  );
+  // A field has the value of its last change, but a log is cut before it is extended.
+  return actions[0] === 'log' || actions[0] === 'send' ? alike[0] : alike.at(-1);
+}

@@ -1,0 +1,129 @@
+/** Repeats the run of a hosted class under a {@link ClassTracer}. */
+import type {
+  AnyInput,
+  Durable,
+  PeerConfig,
+  PeerMessage,
+  SourceLocation,
+  StepResult,
+} from '../../contract/index.ts';
+import { countBelow } from '../../lib/arrays.ts';
+import type { ProbeChannel } from '../../lib/probes.ts';
+import type { Field } from '../../record/history/keys.ts';
+import type { Recording } from '../../record/recording.ts';
+import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { ClassTracer } from './class-tracer.ts';
+import type { SourceText } from './source-text.ts';
+import type { TracedNote } from './traced-notes.ts';
+
+/** The callers of a task are known if it began at most this many events of its server earlier. */
+const FOLLOWED_EVENTS = 40;
+
+class TracedClass extends DecoratedPeer<unknown, PeerMessage> {
+  readonly probes: ProbeChannel = { isConnected: false, listener: null };
+  /** The tracer of the current event, and whether the event's own actions are wanted. */
+  tracer: ClassTracer | null = null;
+  compares = false;
+  readonly notes: TracedNote[] = [];
+
+  override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<unknown> {
+    return this.trace(config, (probed) => this.peer.init(probed, durable, incarnation));
+  }
+
+  override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
+    return this.trace(config, (probed) => this.peer.step(probed, state, input));
+  }
+
+  private trace(
+    config: PeerConfig,
+    step: (config: PeerConfig) => StepResult<unknown>,
+  ): StepResult<unknown> {
+    const { tracer, probes, compares } = this;
+    probes.listener = tracer;
+    tracer?.beginStep(compares);
+    try {
+      const result = step({ ...config, probes });
+      if (tracer !== null && compares)
+        for (const note of tracer.endStep(result.effects))
+          this.notes.push({ ...note, node: config.id });
+      return result;
+    } finally {
+      probes.listener = null;
+    }
+  }
+}
+
+/** Repeats a run with probes, up to the last of `followed`. Returns the event in which it diverged, if any. */
+function repeat(
+  recording: Recording,
+  tracer: ClassTracer,
+  followed: Iterable<number>,
+  notes: ReadonlyMap<number, TracedNote[]>,
+): number | undefined {
+  const peer = new TracedClass(recording.peer);
+  if (notes.has(-1)) [peer.tracer, peer.compares] = [tracer, true];
+  const simulation = simulate({ peer, ...recording.schedule, strict: false });
+  peer.tracer = null;
+  notes.get(-1)?.push(...peer.notes.splice(0));
+  if (!peer.probes.isConnected) return undefined;
+  for (const number of [...new Set(followed)].toSorted((a, b) => a - b)) {
+    if (number < 0) continue;
+    simulation.runTo(number);
+    if (number > 0 && simulation.hash.digest() !== recording.events[number - 1]!.hash)
+      return number - 1;
+    [peer.tracer, peer.compares] = [tracer, notes.has(number)];
+    simulation.runTo(number + 1);
+    peer.tracer = null;
+    for (const note of peer.notes.splice(0)) notes.get(number)!.push(note);
+  }
+  return undefined;
+}
+
+/** Returns event `number` and up to `count` events of its server before it. Event -1 is the first start. */
+export function eventsUpTo(
+  recording: Recording,
+  number: number,
+  count: number,
+  node = recording.events[number]?.node,
+): number[] {
+  if (number < 0 || node === undefined) return [number];
+  const own = recording.historyOf(node);
+  const end = countBelow(own, number + 1);
+  return own.slice(Math.max(0, end - count - 1), end);
+}
+
+/** Returns the notes of `events`, with the changes of `fields`. They are empty unless the peer has probes. */
+export function traceClass(
+  recording: Recording,
+  events: readonly number[],
+  fields: readonly Field[],
+  text: SourceText,
+): Map<number, TracedNote[]> {
+  const notes = new Map(events.map((number) => [number, [] as TracedNote[]]));
+  // A `show` that saves or draws random numbers changes the run, so the later events get a new one.
+  for (let left = [...notes]; left.length > 0;) {
+    const followed = left.flatMap(([number]) => eventsUpTo(recording, number, FOLLOWED_EVENTS));
+    const end =
+      repeat(recording, new ClassTracer(text, fields), followed, new Map(left)) ?? Infinity;
+    const later = left.filter(([number]) => number > end);
+    left = later.length < left.length ? later : [];
+  }
+  return notes;
+}
+
+/** The events after a request in which its task is followed. */
+const MAX_WAITING_EVENTS = 5_000;
+
+/** Returns where the call of `request`, which began in event `asked`, waits at the end of the run. */
+export function traceWait(
+  recording: Recording,
+  asked: number,
+  request: string,
+  text: SourceText,
+): SourceLocation[] {
+  const later = recording.historyOf(recording.events[asked]!.node).filter((each) => each >= asked);
+  if (later.length > MAX_WAITING_EVENTS) return [];
+  const tracer = new ClassTracer(text, []);
+  return repeat(recording, tracer, later, new Map()) === undefined ? tracer.waitOf(request) : [];
+}

@@ -1,0 +1,171 @@
+/**
+ * The short report of a violation, which the command line, a script and a test all print: the violation,
+ * its rule, a proven cause, the history, and the steps of a short counterexample.
+ */
+import { printable } from '../../lib/errors.ts';
+import { REPORT_COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import {
+  describeCause,
+  describeLines,
+  diagnosisRows,
+  type Conflict,
+  type NameEvent,
+} from '../cause/conflict.ts';
+import { plural } from '../format/format.ts';
+import { describeLocation, frameLines } from '../format/source.ts';
+import { printHistory, SHORT_HISTORY_LINES } from '../history/print.ts';
+import type { CounterexampleTrace } from './counterexample.ts';
+import { describeHealing } from './summary.ts';
+
+/** A short report lists the steps of a counterexample only if there are at most this many. */
+const MAX_LISTED_STEPS = 12;
+const INDENT = 13;
+
+export interface ReportOptions {
+  /** Default: {@link REPORT_COLUMNS}. */
+  readonly columns?: number | undefined;
+  /** Whether the history has all its rows. Default: false. */
+  readonly verbose?: boolean | undefined;
+}
+
+/** A conflict or a diagnosis. */
+type Findings = Parameters<typeof diagnosisRows>[0] & Pick<Conflict, 'history'>;
+
+/** Returns a labelled row, wrapped. */
+export function reportRow(label: string, text: string, columns = REPORT_COLUMNS): string[] {
+  return wrapBelow(`  ${label}`.padEnd(INDENT) + printable(text), INDENT, columns);
+}
+
+/** The first line of a report in a script or a test. */
+export function titleOf({ property, kind }: Violation): string {
+  return printable(`${property} violated (${kind})`);
+}
+
+/** The violation and its rule. */
+export function violationLines(
+  { message, statement, source, drawing = [] }: Violation,
+  columns = REPORT_COLUMNS,
+): string[] {
+  return [
+    ...reportRow('Violation', message, columns),
+    ...reportRow('Rule', `${statement} [${source}]`, columns),
+    ...foldDrawing(drawing, columns - 4).map((line) => `    ${line}`),
+  ];
+}
+
+/** Cuts a drawing that is too wide into bands, one below the other, so its rows stay aligned. */
+export function foldDrawing(drawing: readonly string[], width: number): string[] {
+  const rows = drawing.map((row) => printable(row));
+  const widest = Math.max(0, ...rows.map((row) => row.length));
+  const lines: string[] = [];
+  for (let at = 0; at < widest; at += width) {
+    if (at > 0) lines.push('(continued)');
+    lines.push(...rows.map((row) => row.slice(at, at + width)));
+  }
+  return lines;
+}
+
+/** The cause and the history. Where the history names no functions, the suspects precede it. */
+export function findingLines(
+  findings: Findings | null,
+  { columns = REPORT_COLUMNS, verbose = false }: ReportOptions = {},
+  name?: NameEvent,
+): string[] {
+  if (findings === null) return [];
+  const { history } = findings;
+  const lines = history?.isTraced
+    ? causeLines(findings, columns, name)
+    : suspectLines(findings, columns, name);
+  if (history === undefined || history.rows.length === 0) return lines;
+  return [
+    ...lines,
+    '',
+    ...printHistory(history, columns, verbose ? Infinity : SHORT_HISTORY_LINES),
+  ];
+}
+
+function causeLines(findings: Findings, columns: number, name: NameEvent | undefined): string[] {
+  const cause = describeCause(findings, name);
+  const source = findings.misstep?.source;
+  if (cause === null) return [];
+  if (source === undefined) return reportRow('Cause', cause, columns);
+  return [
+    ...reportRow('Cause', `${cause}, at ${describeLocation(source)}`, columns),
+    ...frameLines(source, columns - INDENT, false).map(indented),
+  ];
+}
+
+function suspectLines(findings: Findings, columns: number, name: NameEvent | undefined): string[] {
+  const [verb, places = ''] = describeLines(findings) ?? [];
+  const rows = diagnosisRows(findings, name).flatMap(({ label, text, below }) => [
+    ...reportRow(label, text, columns),
+    ...below(columns - INDENT).map(indented),
+  ]);
+  return verb === 'Look at' ? [...reportRow(verb, places, columns), ...rows] : rows;
+}
+
+function indented(line: string): string {
+  return ' '.repeat(INDENT) + line;
+}
+
+/** Like {@link findingLines}, by the steps of a counterexample. */
+export function diagnosisLinesOf(
+  { diagnosis, header }: CounterexampleTrace,
+  options: ReportOptions,
+): string[] {
+  if (diagnosis == null) return [];
+  const name = (event: number): string => {
+    const places = [
+      ...diagnosis.suspects,
+      diagnosis.lastWrite,
+      ...(diagnosis.files?.crashes ?? []),
+    ];
+    const { step } = places.find((each) => each?.event === event)!;
+    return step === null ? `event #${event}, after the faults stop` : `step ${step}`;
+  };
+  return findingLines({ ...header, ...diagnosis, misstep: diagnosis.cause }, options, name);
+}
+
+/**
+ * The report of a counterexample, without a title or a command. `events` is the length of the original
+ * run, or null if an earlier command has shrunk it.
+ */
+export function printReport(
+  counterexample: CounterexampleTrace,
+  events: number | null,
+  options: ReportOptions = {},
+): string[] {
+  const { columns = REPORT_COLUMNS } = options;
+  const {
+    header: { violation, servers },
+    steps,
+  } = counterexample;
+  // A failed assertion has no violation, so its steps are all that there is to show.
+  const isListed = steps.length <= MAX_LISTED_STEPS || violation === null;
+  const size = `Shrunk ${events === null ? 'earlier' : `from ${plural(events, 'event')}`} to ${plural(steps.length, 'step')} on ${plural(servers, 'server')}`;
+  return [
+    ...(violation === null
+      ? []
+      : [...violationLines(violation, columns), ...diagnosisLinesOf(counterexample, options), '']),
+    ...wrap(size + (isListed && steps.length > 0 ? ':' : '.'), columns),
+    ...(isListed ? stepLines(counterexample, columns) : []),
+    ...describeHealing(counterexample).flatMap((text) => wrap(printable(text), columns)),
+  ];
+}
+
+function stepLines({ steps }: CounterexampleTrace, columns: number): string[] {
+  const digits = String(steps.length).length;
+  return steps.map(
+    ({ number, node, what, brief: { inputs, outcome } = { inputs: [what], outcome: '' } }) => {
+      const lines = inputs.map((input) =>
+        printable(
+          `  ${String(number).padStart(digits)}  n${node}  ${input}${outcome && `: ${outcome}`}`,
+        ),
+      );
+      return (
+        lines.find(({ length }) => length <= columns) ?? `${lines.at(-1)!.slice(0, columns - 3)}...`
+      );
+    },
+  );
+}

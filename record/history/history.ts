@@ -1,0 +1,116 @@
+/**
+ * The history of the fact that a violation is about: the steps that changed it at the servers
+ * involved. Every row states something that happened, and none is ranked or blamed.
+ */
+import type { PeerId } from '../../contract/peer.ts';
+import type { ViolationSubject } from '../../sim/check/finding.ts';
+import { invariantOf, isCustom } from '../../sim/check/invariants/index.ts';
+import { resolveReference } from '../cause/references.ts';
+import { isFromLeader, Steps } from '../cause/steps.ts';
+import { formatList } from '../format/format.ts';
+import type { Recording } from '../recording.ts';
+import { withFileRows } from './file-rows.ts';
+import { inputRow, isCircumstance, rowsOf, sendRow, type FoundRow } from './rows.ts';
+
+/**
+ * Selects the rows of a run's violation, in the order of their events. Returns null if the violation
+ * declares no subject, as one of liveness, of linearizability or of the contract does not.
+ */
+export function selectRows(
+  recording: Recording,
+): { readonly subject: string; readonly rows: readonly FoundRow[] } | null {
+  const { violation, violationAt } = recording;
+  if (violation === null || violationAt < 0 || isCustom(violation.property)) return null;
+  const declared = invariantOf(violation)?.breaches[violation.code]?.subject?.(violation.facts);
+  if (declared === undefined) return null;
+  const subject = { ...declared, entries: [...new Set(declared.entries)].filter((at) => at > 0) };
+  const steps = new Steps(recording);
+  const involved = involvedServers(steps, subject);
+  const referred = new Set(
+    violation.refersTo.flatMap((each) =>
+      resolveReference(recording, each, violationAt).map(({ event }) => event),
+    ),
+  );
+  const rows = steps.ids.flatMap((node) => {
+    const own = rowsOf(steps, node, subject);
+    if (involved.has(node)) return withoutOldContext(withFileRows(steps, node, own));
+    // Another server matters only where the violation refers to it, or it has promised something.
+    return own.filter(({ kind, event, to }) =>
+      to === undefined ? kind === 'change' && referred.has(event) : to === violation.peer,
+    );
+  });
+  rows.push(...closingRows(steps, subject, rows));
+  return { subject: describeSubject(subject, rows), rows: rows.toSorted(byEvent) };
+}
+
+function byEvent(a: FoundRow, b: FoundRow): number {
+  return a.event - b.event;
+}
+
+/** The offender, the servers that the violation names, and those that voted for any of them. */
+function involvedServers(
+  { recording: { violation }, all }: Steps,
+  { matchOf, vote }: ViolationSubject,
+): Set<PeerId> {
+  const referred = violation!.refersTo.flatMap((each) => ('server' in each ? each.server : []));
+  const named = [violation!.peer, ...referred, ...(matchOf === undefined ? [] : [matchOf])];
+  const votes = all.filter(({ after }) => after.term === vote && named.includes(after.votedFor));
+  return new Set([...named, ...votes.map(({ node }) => node)]);
+}
+
+/** A server's history has this many of its latest changes of each configuration. */
+const MAX_CONFIGURATIONS = 3;
+
+/** Of what a server did before it first touched the subject, this keeps only what was still in force. */
+function withoutOldContext(given: readonly FoundRow[]): FoundRow[] {
+  const rows = given.toSorted(byEvent);
+  const old = (['logged configuration', 'used configuration'] as const).flatMap((wanted) =>
+    rows.filter(({ kind }) => kind === wanted).slice(0, -MAX_CONFIGURATIONS),
+  );
+  const recent = rows.filter((row) => !old.includes(row));
+  const first =
+    recent.find((row) => !isCircumstance(row.kind) || row.kind === 'file' || row.isLoss)?.event ??
+    Infinity;
+  const last = recent.findLast(({ event }) => event < first);
+  return recent.filter((row) => row.event >= first || (row === last && row.kind === 'role'));
+}
+
+/** The offending message, the leader's message that the last step handled, and that step itself. */
+function closingRows(
+  steps: Steps,
+  subject: ViolationSubject,
+  rows: readonly FoundRow[],
+): FoundRow[] {
+  const { violation, violationAt, messages } = steps.recording;
+  const at = violation!.offence?.at;
+  const last = steps.at(violationAt);
+  const offending =
+    at?.kind === 'last-send'
+      ? messages.findLast(
+          ({ from, to, message }) => from === at.server && to === at.to && message.type === at.type,
+        )
+      : undefined;
+  const isOrdered = subject.entries?.[0] !== undefined && isFromLeader(last?.meaning ?? null);
+  const added = [offending, isOrdered ? last!.arrived : null].flatMap((message) => {
+    const sender = steps.senderOf(message ?? null);
+    if (message == null || sender === undefined) return [];
+    const isListed = rows.some(({ event, to }) => event === sender.number && to === message.to);
+    return isListed ? [] : sendRow(sender, message);
+  });
+  const hasEnd = [...rows, ...added].some(({ event }) => event === violationAt);
+  return last === undefined || hasEnd ? added : [...added, inputRow(last)];
+}
+
+function describeSubject(subject: ViolationSubject, rows: readonly FoundRow[]): string {
+  const { request, entries = [], vote, term, matchOf } = subject;
+  const parts = [
+    request !== undefined && `request ${request}`,
+    matchOf !== undefined && `the match index for n${matchOf}`,
+    ...entries.map((index) => `entry ${index}`),
+    vote !== undefined && `the votes of term ${vote}`,
+    term === true && 'the term',
+  ].filter((each) => each !== false);
+  const hasChanged = rows.some(({ kind }) => kind.endsWith('configuration'));
+  const isNamed = subject.configuration === true && (hasChanged || parts.length === 0);
+  return formatList(isNamed ? [...parts, 'the configuration'] : parts) || 'the log';
+}

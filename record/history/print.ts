@@ -1,0 +1,84 @@
+/** Prints a history as a table. */
+import type { SourceLocation } from '../../contract/peer.ts';
+import { printable } from '../../lib/errors.ts';
+import { wrap, wrapBelow } from '../../lib/wrap.ts';
+import { plural } from '../format/format.ts';
+import type { FactHistory, HistoryRow } from '../source.ts';
+
+/** The lines that the rows of a short report may take. */
+export const SHORT_HISTORY_LINES = 26;
+
+/**
+ * Returns a heading and the rows, in lines of at most `width` characters. If the rows need more than
+ * `maxLines`, the oldest are omitted, first those that only give context, and the heading counts them.
+ */
+export function printHistory(
+  { subject, rows }: FactHistory,
+  width: number,
+  maxLines = Infinity,
+): string[] {
+  const byValue = rows.toSorted((a, b) => Number(b.isContext) - Number(a.isContext));
+  let omitted = Math.max(0, rows.length - maxLines);
+  const table = (): string[] => {
+    const kept = new Set(byValue.slice(omitted));
+    return tableOf(
+      rows.filter((row) => kept.has(row)),
+      width,
+    );
+  };
+  while (omitted < rows.length - 1 && table().length > maxLines) omitted++;
+  const unit = rows[0]?.step === undefined ? 'event' : 'step';
+  const remarks = [
+    ...(rows.some(({ stack }) => stack.length > 1) ? ['"<" reads "called from"'] : []),
+    ...(omitted > 0 ? [`--verbose adds ${plural(omitted, 'row')}`] : []),
+  ];
+  const heading = `History of ${subject}, by ${unit}${remarks.length > 0 ? ` (${remarks.join('; ')})` : ''}:`;
+  return [...wrapBelow(printable(heading), 2, width), ...table()];
+}
+
+function tableOf(rows: readonly HistoryRow[], width: number): string[] {
+  const files = [...new Set(rows.flatMap(({ stack }) => stack.map(({ file }) => file)))];
+  const heads = rows.map(
+    ({ event, step, node }) =>
+      `${event < 0 || step === null ? 'start' : (step ?? `#${event}`)}  n${node}  `,
+  );
+  const indent = heads.reduce((most, { length }) => Math.max(most, length), 0) + 2;
+  const longest = rows.reduce(
+    (most, { text, stack }) => Math.max(most, stack.length > 0 ? text.length : 0),
+    0,
+  );
+  const column = Math.min(indent + longest + 2, width >> 1);
+  return rows.flatMap(({ text, stack }, at) => {
+    const head = heads[at] === heads[at - 1] ? '' : heads[at]!;
+    const lines = wrapBelow(head.padStart(indent) + printable(text), indent + 2, width);
+    if (stack.length === 0) return lines;
+    const where = printable(describeStack(stack, files));
+    // The functions leave their column rather than take a second line.
+    const start = Math.min(column, width - where.length);
+    const last = `${lines.at(-1)}  `.padEnd(start) + where;
+    if (last.length <= width) return lines.toSpliced(-1, 1, last);
+    const margin = Math.max(start, 2);
+    return [...lines, ...wrap(where, width - margin).map((line) => ' '.repeat(margin) + line)];
+  });
+}
+
+export function baseName(path: string): string {
+  return path.replace(/^.*[/\\]/, '');
+}
+
+/**
+ * Returns `store log.ts:33 < append raft.ts:272 < lead:260`. A file is named where it changes, and has
+ * its whole path if another of `files` has the same name.
+ */
+export function describeStack(
+  stack: readonly SourceLocation[],
+  files: readonly string[] = [],
+): string {
+  const frames = stack.map(({ file, line, function: name }, at) => {
+    const isAmbiguous = files.some((other) => other !== file && baseName(other) === baseName(file));
+    const place = `${isAmbiguous ? file : baseName(file)}:${line}`;
+    if (name === undefined) return place;
+    return file === stack[at - 1]?.file ? `${name}:${line}` : `${name} ${place}`;
+  });
+  return frames.join(' < ');
+}

@@ -1,0 +1,442 @@
+/** Reads from a recording what one server did to the subject of a violation. */
+import {
+  NONE,
+  type Effect,
+  type PeerId,
+  type PeerView,
+  type SourceAction,
+} from '../../contract/peer.ts';
+import { entryFact, entryName } from '../../sim/check/explain.ts';
+import type { ViolationSubject } from '../../sim/check/finding.ts';
+import { describeConfiguration } from '../../sim/node/clients.ts';
+import { isWrite } from '../../sim/node/disk.ts';
+import { ownState } from '../../sim/peer/mutable/replaying-peer.ts';
+import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
+import {
+  inputOf,
+  requestIn,
+  snapshotIndexOf,
+  stepsDown,
+  takesOffice,
+  type ServerStep,
+  type Steps,
+} from '../cause/steps.ts';
+import type { RunCrash, RunMessage } from '../recorder/run-event.ts';
+import {
+  COMMIT,
+  CONFIGURATION,
+  entryField,
+  INPUT_KEY,
+  keyOfApply,
+  keyOfChange,
+  keyOfEffect,
+  keyOfSend,
+  LOAD_KEY,
+  matchField,
+  ROLE,
+  SNAPSHOT,
+  TERM,
+  VOTE,
+  type Field,
+} from './keys.ts';
+
+/** A row whose line has not been looked for yet. */
+export interface FoundRow {
+  readonly event: number;
+  readonly node: PeerId;
+  readonly kind:
+    | 'input'
+    | 'change'
+    | 'send'
+    | 'role'
+    | 'logged configuration'
+    | 'used configuration'
+    | 'file'
+    | 'crash'
+    | 'restart';
+  readonly text: string;
+  /** The keys of the action, best first. */
+  readonly keys: readonly string[];
+  /** The fields that a trace must watch to find those keys. */
+  readonly fields?: readonly Field[];
+  /** The action, for a host that reports its lines without keys. */
+  readonly action?: SourceAction;
+  /** The receiver of a `send`. */
+  readonly to?: PeerId;
+  /** Whether it is a restart that changed the subject, or a file call that failed or was undone. */
+  readonly isLoss?: boolean;
+  /** Whether the files that a restart reads get rows. */
+  readonly listsReads?: boolean;
+  /** For a file call that is nothing but a verb and a file, these two. */
+  readonly call?: { readonly verb: string; readonly file: string };
+}
+
+/** Whether rows of this kind only say under which circumstances the subject changed. */
+export function isCircumstance(kind: FoundRow['kind']): boolean {
+  return kind === 'role' || kind === 'file' || kind === 'crash' || kind === 'restart';
+}
+
+/** Returns the rows of `node`, in the order of their events. */
+export function rowsOf(steps: Steps, node: PeerId, subject: ViolationSubject): FoundRow[] {
+  const { recording } = steps;
+  const reader = new RowReader(steps, node, subject);
+  for (const number of recording.historyOf(node)) {
+    const step = steps.at(number);
+    const [before, after] = [number, number + 1].map((at) => recording.touchAt(node, at));
+    if (step?.node === node) reader.step(step);
+    for (const crash of recording.events[number]!.crashes) {
+      if (crash.node === node) reader.crash(number, crash);
+    }
+    if (after!.incarnation > before!.incarnation) reader.restart(number, before!.view, after!.view);
+  }
+  return reader.rows;
+}
+
+export function sendRow(
+  { number, node }: ServerStep,
+  message: RunMessage,
+  text?: string,
+): FoundRow {
+  const { to, says } = message;
+  text ??= `sends ${nameOf(message)} to n${to}`;
+  return {
+    event: number,
+    node,
+    kind: 'send',
+    text,
+    keys: [keyOfSend(to, says)],
+    action: 'send',
+    to,
+  };
+}
+
+export function inputRow(step: ServerStep, text = describeInput(step)): FoundRow {
+  return { event: step.number, node: step.node, kind: 'input', text, keys: [INPUT_KEY] };
+}
+
+function describeInput(step: ServerStep): string {
+  const { arrived, event } = step;
+  if (arrived !== null) return `receives ${nameOf(arrived)} from n${arrived.from}`;
+  return event.name === 'persisted' ? 'finishes a write' : `handles ${inputOf(step)}`;
+}
+
+/** A message claims a term only where the simulator can tell it. */
+function nameOf({ message, term }: RunMessage): string {
+  return term > 0 ? `${message.type} of term ${term}` : message.type;
+}
+
+function describeVote(node: PeerId, vote: PeerId): string {
+  return vote === NONE ? 'no vote' : `a vote for ${vote === node ? 'itself' : `n${vote}`}`;
+}
+
+/** Names the entry at `index`, or returns null if the log has none there. */
+function entryIn(view: PeerView, index: number): string | null {
+  if (entryField(index).read(view) === undefined) return null;
+  return entryName(entryFact(index, view.log.entryAt(index)));
+}
+
+const OUTCOMES = { acknowledged: 'success', refused: 'a refusal', unknown: 'an error' } as const;
+
+class RowReader {
+  readonly rows: FoundRow[] = [];
+  private readonly steps: Steps;
+  private readonly node: PeerId;
+  private readonly subject: ViolationSubject;
+  private readonly entries: readonly number[];
+  private readonly hasFiles: boolean;
+  /** The promises that have a row, so that their repetitions get none. */
+  private readonly promised = new Set<string>();
+  /** The last known configurations, in words. */
+  private logged: string;
+  private used: string;
+  /** The view before the last crash, until the server shows what it has recovered. */
+  private unrecovered: PeerView | null = null;
+
+  constructor(steps: Steps, node: PeerId, subject: ViolationSubject) {
+    const { recording } = steps;
+    this.steps = steps;
+    this.node = node;
+    this.subject = subject;
+    this.entries = subject.entries ?? [];
+    this.hasFiles = recording.peer.adapterTraits?.files !== undefined;
+    this.logged = describeConfiguration(bootstrapOf(recording.schedule.config));
+    this.used = String(CONFIGURATION.read(recording.touchAt(node, 0).view) ?? this.logged);
+  }
+
+  step(step: ServerStep): void {
+    if (this.unrecovered !== null) {
+      if (this.hasRecovered(step.number)) this.restart(step.number, this.unrecovered, step.after);
+      return;
+    }
+    this.input(step);
+    this.election(step);
+    for (const index of this.entries) this.entry(step, index);
+    this.indices(step);
+    if (this.subject.configuration) this.configuration(step);
+    for (const effect of step.event.effects) this.effect(step, effect);
+    for (const message of this.steps.sentBy(step.number)) this.promise(step, message);
+  }
+
+  crash(event: number, { survival }: RunCrash): void {
+    const how =
+      survival.power === undefined ? 'is killed; its files keep unsynced data' : 'loses power';
+    this.rows.push({
+      event,
+      node: this.node,
+      kind: 'crash',
+      text: this.hasFiles ? how : 'crashes',
+      keys: [],
+    });
+  }
+
+  /** The view of a class with files is empty until the class has started. */
+  private hasRecovered(event: number): boolean {
+    const { recording } = this.steps;
+    const { up, view, state } = recording.touchAt(this.node, event + 1);
+    if (!up || !this.hasFiles || view.term > 0) return up;
+    return recording.peer.adapterTraits!.shownBy!(ownState(state)) !== undefined;
+  }
+
+  restart(event: number, lost: PeerView, after: PeerView): void {
+    const { node, subject, steps } = this;
+    const before = this.unrecovered ?? lost;
+    this.unrecovered = this.hasRecovered(event) ? null : before;
+    if (this.unrecovered !== null)
+      return void this.rows.push({
+        event,
+        node,
+        kind: 'restart',
+        text: 'begins to restart',
+        keys: [],
+      });
+    const holdings = (view: PeerView): string[] => [
+      ...(subject.term || subject.vote !== undefined ? [`in term ${view.term}`] : []),
+      ...(subject.vote === undefined ||
+      steps.recording.peer.adapterTraits?.files?.showsVote === false
+        ? []
+        : [`with ${describeVote(node, view.votedFor)}`]),
+      ...(steps.showsLog ? this.entries : []).map((index) => {
+        if (index <= snapshotIndexOf(view)) return `with entry ${index} in its snapshot`;
+        const entry = entryIn(view, index);
+        return entry === null ? `without entry ${index}` : `with ${entry}`;
+      }),
+    ];
+    const parts = holdings(after);
+    const isLoss =
+      parts.join() !== holdings(before).join() || event === steps.recording.violationAt;
+    if (this.entries.some((index) => index <= after.commitIndex && index > snapshotIndexOf(after)))
+      parts.push(`with commit index ${after.commitIndex}`);
+    const used = CONFIGURATION.read(after) ?? this.used;
+    if (subject.configuration && used !== this.used) parts.push(`with the configuration ${used}`);
+    this.used = String(used);
+    this.logged = this.loggedAfter(event, after) ?? this.logged;
+    const text = `restarts ${parts.join(', ')}`.trimEnd();
+    this.rows.push({ event, node, kind: 'restart', text, keys: [LOAD_KEY, INPUT_KEY], isLoss });
+  }
+
+  /** Adds a row whose line is the one that changed the first of `fields` that the step has changed. */
+  private add(
+    step: ServerStep,
+    text: string,
+    fields: readonly Field[],
+    kind: FoundRow['kind'] = 'change',
+  ): void {
+    const { number, before, after } = step;
+    const changed = fields.filter(({ read }) => read(before) !== read(after));
+    const keys = changed.map((field) => keyOfChange(field, after));
+    const action = changed[0] !== CONFIGURATION && changed[0]?.action;
+    this.rows.push({
+      event: number,
+      node: this.node,
+      kind,
+      text,
+      keys,
+      fields: changed,
+      ...(action && { action }),
+    });
+  }
+
+  private isElectionOf(term: number): boolean {
+    return this.subject.term === true || this.subject.vote === term;
+  }
+
+  private input(step: ServerStep): void {
+    const { request, vote } = this.subject;
+    const { arrived, meaning, before } = step;
+    const asked = request === undefined ? undefined : requestIn(step);
+    if (asked !== undefined && 'id' in asked && asked.id === request)
+      this.rows.push(inputRow(step, `receives request ${request} from a client`));
+    if (arrived === null || before.term !== vote || before.role === 'leader') return;
+    if (arrived.vote === this.node)
+      this.rows.push(
+        inputRow(step, `receives the vote of n${arrived.from} for term ${arrived.term}`),
+      );
+    else if (meaning === 'vote reply') this.rows.push(inputRow(step));
+  }
+
+  private election(step: ServerStep): void {
+    const { before, after, node } = step;
+    const { term, votedFor } = after;
+    if (this.isElectionOf(term) || this.isElectionOf(before.term)) {
+      const whom = votedFor === node ? 'itself' : `n${votedFor}`;
+      const isNew = votedFor !== before.votedFor;
+      if (term !== before.term) {
+        const vote =
+          votedFor === NONE ? '' : isNew ? ` and votes for ${whom}` : ` with a vote for ${whom}`;
+        this.add(step, `enters term ${term}${vote}`, votedFor === NONE ? [TERM] : [VOTE, TERM]);
+      } else if (isNew) {
+        this.add(
+          step,
+          `${votedFor === NONE ? 'clears its vote' : `votes for ${whom}`} in term ${term}`,
+          [VOTE],
+        );
+      }
+    }
+    const kind = this.isElectionOf(term) ? 'change' : 'role';
+    const verb = before.role === 'leader' ? 'goes on leading in' : 'becomes leader of';
+    if (takesOffice(step)) this.add(step, `${verb} term ${term}`, [ROLE, TERM], kind);
+    else if (stepsDown(step)) this.add(step, `stops leading, in term ${term}`, [ROLE], kind);
+  }
+
+  private entry(step: ServerStep, index: number): void {
+    const { before, after } = step;
+    const [old, now] = [entryIn(before, index), entryIn(after, index)];
+    if (old === now || index <= after.log.snapshotIndex) return;
+    const fields = [entryField(index)];
+    // A view without a log has only the entries that the server has applied.
+    if (!this.steps.showsLog) {
+      if (now === null || this.subject.also === 'applied') return;
+      const keys = [keyOfApply(index), keyOfApply(null)];
+      this.rows.push({
+        event: step.number,
+        node: this.node,
+        kind: 'change',
+        text: `applies ${now}`,
+        keys,
+        action: 'apply',
+      });
+    } else if (now === null) this.add(step, `drops ${old}`, fields);
+    else this.add(step, `${old === null ? 'appends' : 'overwrites with'} ${now}`, fields);
+  }
+
+  /** Adds the changes of the match index, and the commits and snapshots that pass an entry. */
+  private indices(step: ServerStep): void {
+    const { before, after } = step;
+    const { matchOf } = this.subject;
+    if (matchOf !== undefined && after.role === 'leader') {
+      const field = matchField(matchOf);
+      const match = field.read(after);
+      // A new leader may have kept the value from an earlier term.
+      const text = takesOffice(step)
+        ? `begins with match index ${match} for n${matchOf}`
+        : `sets the match index for n${matchOf} to ${match}`;
+      if (match !== undefined && match !== (field.read(before) ?? 0)) this.add(step, text, [field]);
+    }
+    if (!this.steps.showsLog) return;
+    const passes = (from: number, to: number): boolean =>
+      this.entries.some((index) => index <= from !== index <= to);
+    if (passes(before.commitIndex, after.commitIndex)) {
+      const verb =
+        after.commitIndex > before.commitIndex
+          ? 'commits up to entry'
+          : 'lowers its commit index to';
+      this.add(step, `${verb} ${after.commitIndex}`, [COMMIT]);
+    }
+    const { snapshotIndex, snapshotTerm } = after.log;
+    if (passes(snapshotIndexOf(before), snapshotIndexOf(after)))
+      this.add(step, `has a snapshot up to entry ${snapshotIndex} of term ${snapshotTerm}`, [
+        SNAPSHOT,
+      ]);
+  }
+
+  private loggedAfter(event: number, { log }: PeerView): string | null {
+    if (!this.subject.configuration || !this.steps.recording.peer.inputs.includes('reconfigure'))
+      return null;
+    const found = this.steps.configurationAt(this.node, event + 1, log.lastIndex);
+    return found && describeConfiguration(found);
+  }
+
+  private configuration(step: ServerStep): void {
+    const { number, before, after } = step;
+    const [old, log] = [before.log, after.log];
+    const isSame = (['lastIndex', 'lastTerm', 'snapshotIndex'] as const).every(
+      (name) => old[name] === log[name],
+    );
+    const logged = (isSame ? null : this.loggedAfter(number, after)) ?? this.logged;
+    if (logged !== this.logged) {
+      const [from, at] = [before, after].map(newestConfigurationIn) as [number, number];
+      const isAppended = at > log.snapshotIndex && entryIn(before, at) !== entryIn(after, at);
+      const text = isAppended
+        ? `appends ${entryIn(after, at)}`
+        : `now has the configuration ${logged} in its ${at > log.snapshotIndex || at === 0 ? 'log' : 'snapshot'}`;
+      if (!isAppended || !this.entries.includes(at))
+        this.add(
+          step,
+          text,
+          isAppended ? [entryField(at)] : [SNAPSHOT, entryField(from)],
+          'logged configuration',
+        );
+    }
+    const used = String(CONFIGURATION.read(after) ?? this.used);
+    if (used !== this.used)
+      this.add(step, `uses the configuration ${used}`, [CONFIGURATION], 'used configuration');
+    [this.logged, this.used] = [logged, used];
+  }
+
+  private effect({ number, node }: ServerStep, effect: Effect): void {
+    const { also, request } = this.subject;
+    const add = (text: string, action: SourceAction, ...keys: string[]): void => {
+      const own = keyOfEffect(effect, this.steps.recording.peer) ?? [];
+      this.rows.push({ event: number, node, kind: 'change', text, keys: keys.concat(own), action });
+    };
+    const within = (first: number, count: number): number[] =>
+      this.entries.filter((index) => index >= first && index < first + count);
+    const applies = (index: number): void =>
+      add(`applies entry ${index}`, 'apply', keyOfApply(index), keyOfApply(null));
+    if ('id' in effect && effect.id === request) {
+      if (effect.type === 'callReturned' && effect.isPending !== true)
+        add(`answers request ${request} with ${OUTCOMES[effect.outcome]}`, 'answer');
+      else if (effect.type === 'readReady')
+        add(`allows the read ${request} at index ${effect.index}`, 'answer');
+    } else if (also === 'applied') {
+      if (effect.type === 'apply') within(effect.first, effect.entries.length).forEach(applies);
+      else if (effect.type === 'storeApplied' && (effect.after ?? 'apply') === 'apply')
+        within(effect.index, 1).forEach(applies);
+      else if (effect.type === 'applySnapshot')
+        add(`restores a snapshot up to entry ${effect.snapshot.index}`, 'apply');
+    } else if (also === 'stored' && isWrite(effect) && !this.hasFiles) {
+      if (effect.type === 'saveHardState' && this.isElectionOf(effect.term))
+        add(
+          `begins to save term ${effect.term} and ${describeVote(node, effect.votedFor)}`,
+          'write',
+        );
+      else if (effect.type === 'appendEntries') {
+        for (const index of within(effect.after + 1, effect.entries.length))
+          add(`begins to save entry ${index}`, 'write');
+      }
+    }
+  }
+
+  /** Adds the first message in a term that gives a vote, or that acknowledges an entry. */
+  private promise(step: ServerStep, message: RunMessage): void {
+    const { from, to, term, vote, match } = message;
+    const isFirst = (what: string): boolean => {
+      const { size } = this.promised;
+      return this.promised.add(`${term} ${to} ${what}`).size > size;
+    };
+    if (from !== this.node) return;
+    // The row of another server's vote also stands for its reply.
+    const isImplied = from !== this.steps.recording.violation!.peer && step.after.votedFor === to;
+    if (vote === to && term === this.subject.vote && !isImplied && isFirst('vote'))
+      this.rows.push(sendRow(step, message, `sends n${to} its vote for term ${term}`));
+    if (this.entries.filter((index) => index <= match && isFirst(String(index))).length > 0)
+      this.rows.push(sendRow(step, message, `acknowledges up to entry ${match} to n${to}`));
+  }
+}
+
+/** The index of the newest configuration in a log, or else that of its snapshot. */
+function newestConfigurationIn({ log }: PeerView): number {
+  let index = log.lastIndex;
+  while (index > log.snapshotIndex && log.entryAt(index)?.kind !== 'config') index--;
+  return index;
+}
