@@ -116,9 +116,16 @@ export interface StateMachine<S = unknown, R = unknown> {
    * generic digest.
    */
   digest?(state: S): number;
+  /** Returns the user's own part of a state, which debuggers show. @internal */
+  withoutSessions?(state: S): unknown;
   /**
    * Whether states are computed only on demand. Replicas are then compared by their entries instead
    * of their states, so the state must depend on nothing else. Default: false.
    */
   readonly lazy?: boolean | undefined;
+}
+
+/** Lets a function that takes a peer infer the types of its service's operations and answers. */
+export interface Serving<I, O> {
+  readonly service?: Pick<Service<unknown, I, O>, 'apply'> | undefined;
 }

@@ -29,7 +29,13 @@ export function allowedAnswers(
   const computes = model.nextStates === undefined;
   const outputs = computes
     ? states.map((state) => model.apply(state, wrong.input)[1])
-    : others.filter(({ input }) => textOf(input) === textOf(wrong.input)).map((o) => o.output);
+    : [
+        ...states.flatMap((state) => model.exampleAnswers?.(state, wrong.input) ?? []),
+        ...(typeof wrong.output === 'boolean' ? [!wrong.output] : []),
+        ...others
+          .filter(({ input }) => textOf(input) === textOf(wrong.input))
+          .map(({ output }) => output),
+      ];
   const candidates = distinct(outputs).filter((output) => output !== undefined);
   const verdicts = candidates
     .slice(0, MAX_CANDIDATES)

@@ -89,7 +89,7 @@ const SERVER: Shape = {
     blobs: { '*': 'number' },
     files: 'open',
   },
-  service: { appliedIndex: 'number', busy: 'boolean' },
+  service: { appliedIndex: 'number', busy: 'boolean', state: 'open' },
   waiting: { '#': 'open' },
   state: 'open',
 };

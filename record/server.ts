@@ -48,7 +48,12 @@ export interface Surroundings {
      */
     readonly files?: Readonly<Record<string, string>>;
   };
-  readonly service: { readonly appliedIndex: number; readonly busy: boolean };
+  readonly service: {
+    readonly appliedIndex: number;
+    readonly busy: boolean;
+    /** The state of the user's service, or what a class last passed to `applied`. */
+    readonly state?: unknown;
+  };
   /** The messages that wait for a write: `n2 RequestVoteReply t3 granted (w7)`. */
   readonly waiting: readonly string[];
 }
@@ -202,7 +207,11 @@ function surroundingsOf<S, M extends PeerMessage>(
       ...(sizes.length === 0 ? {} : { blobs: Object.fromEntries(sizes) }),
       ...(disk.hasFiles && { files: describeFiles(disk.files) }),
     },
-    service: { appliedIndex: service.appliedIndex, busy: service.busy },
+    service: {
+      appliedIndex: service.appliedIndex,
+      busy: service.busy,
+      ...(service.shown !== undefined && { state: service.shown }),
+    },
     waiting: held.map(({ to, message, requires }) => {
       return `n${to} ${peer.describe(message)} (w${requires})`;
     }),

@@ -53,10 +53,25 @@ export interface Condition extends SourceLocation {
   readonly returned: string;
 }
 
+/** @internal A call of the user's state machine in an event. One of the members selects it. */
+export interface ServiceCall {
+  /** Repeats the call of a replica. */
+  readonly repeat?: () => unknown;
+  /** For a class, the place among the calls of the event. A negative one counts from the last. */
+  readonly at?: number;
+  /** The entry that it has applied. */
+  readonly index?: number;
+  /** The request that it has answered, with the answer. */
+  readonly request?: string;
+  readonly output?: unknown;
+}
+
 /** An event whose line is wanted. Without a focus, its most important action is chosen. */
 export interface SourceRequest {
   readonly event: number;
   readonly focus?: Focus | undefined;
+  /** @internal Set if a line of the state machine is wanted, and no other. */
+  readonly call?: ServiceCall | undefined;
   /** @internal The stacks of a file call (see `FileCall`), which then is the line that is wanted. */
   readonly stacks?: readonly (readonly SourceLocation[])[] | undefined;
 }

@@ -7,6 +7,8 @@ import {
   plainMeaning,
   type TimerMeaning,
   type Command,
+  type Operation,
+  type Serving,
   type Peer,
   type PeerId,
   type PeerMessage,
@@ -14,10 +16,18 @@ import {
   type PeerView,
 } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import { store } from '../../linearizability/model/register.ts';
 import { runForTest, SafetyViolation, throwIfFailed } from '../property/failure.ts';
 import { describeReason } from '../../record/format/notes.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
-import { ownerOf } from '../../sim/node/clients.ts';
+import {
+  commandOf,
+  isScriptedCall,
+  MAX_CLIENTS,
+  ownerOf,
+  requestOf,
+  type ScriptedCall,
+} from '../../sim/node/clients.ts';
 import type { ProposalOutcome } from '../../sim/node/step.ts';
 import { isDecision } from '../../sim/scheduler/choice.ts';
 import { ownState } from '../../sim/peer/mutable/replaying-peer.ts';
@@ -59,7 +69,7 @@ const MAX_ELECTION_ROUNDS = 12;
  * cluster.heartbeat(2);
  * cluster.view(1).role; // 'follower'
  */
-export class Cluster<S, M extends PeerMessage> {
+export class Cluster<S, M extends PeerMessage, I = unknown, O = unknown> {
   /** The ids of all servers, from 1. */
   readonly servers: readonly PeerId[];
   /** @internal Called with every message that `settle` or `release` considers. */
@@ -73,7 +83,7 @@ export class Cluster<S, M extends PeerMessage> {
   /** Every action so far, including requests. */
   private readonly history: Decision[] = [];
 
-  constructor(peer: Peer<S, M>, options: ClusterOptions = {}) {
+  constructor(peer: Peer<S, M> & Serving<I, O>, options: ClusterOptions = {}) {
     argumentsOf('Cluster').object('options', options);
     this.peer = peer;
     this.simulation = new Simulation<S, M>({
@@ -159,19 +169,63 @@ export class Cluster<S, M extends PeerMessage> {
   }
 
   /**
-   * Proposes a command. Returns the server's immediate answer, or null if it answers later. Throws
-   * RaftSimError E_USAGE for an adapter with `execute`, which takes only generated operations.
+   * Proposes a command. Returns the server's immediate answer, or null if it answers later. If the peer
+   * has its own service, an object is an operation of that service, whose answer shows in
+   * {@link operations}. An adapter with `execute` takes no other command, and throws RaftSimError E_USAGE.
    */
   propose(server: PeerId, command: Command): ProposalOutcome | null {
-    if (this.peer.adapterTraits?.ownStore !== undefined && ownerOf(command) < 0) {
+    const { name, service = store, adapterTraits } = this.peer;
+    const executes = adapterTraits?.ownStore !== undefined;
+    if (
+      typeof command === 'object' &&
+      command !== null &&
+      (executes || service.name !== store.name)
+    ) {
+      return this.request({ do: 'propose', node: server, command: this.nextCall(command) });
+    }
+    if (executes && ownerOf(command) < 0) {
       throw new RaftSimError('E_USAGE', {
         source: 'Cluster.propose',
-        found: `${this.peer.name}, whose adapter has \`execute\``,
+        found: `${name}, whose adapter has \`execute\``,
         expected: 'a peer that takes any command',
-        hint: 'Test a store with `simulate`, or script its Raft through an adapter with `propose`.',
+        hint: 'Pass an operation of its service to `call`.',
       });
     }
     return this.request({ do: 'propose', node: server, command });
+  }
+
+  /**
+   * Sends an operation to the service at a server, and settles. Returns the answer, or undefined if the
+   * server has refused the operation or not answered it yet. A pure peer puts even a read in its log.
+   * Throws RaftSimError E_USAGE if the peer has no service.
+   */
+  call(server: PeerId, operation: I): O | undefined {
+    const { name, service } = this.peer;
+    argumentsOf('Cluster.call')
+      .that('peer', name, service !== undefined, 'a peer with a `service`')
+      .that('operation', operation, operation !== undefined, 'an operation of the service');
+    const command = this.nextCall(operation);
+    this.request({ do: 'propose', node: server, command });
+    this.settle();
+    return this.operations().find(({ process }) => process === requestOf(command))?.output;
+  }
+
+  /** The operations of the service so far, as in the `history` of a simulated run. */
+  operations(): readonly Operation<I, O>[] {
+    return (this.simulation.ledger.history?.operations ?? []) as readonly Operation<I, O>[];
+  }
+
+  /** The state of a custom service at a server, or what a class last passed to `applied`. */
+  serviceState(server: PeerId): unknown {
+    return this.node(server).service.shown;
+  }
+
+  /** Scripted calls come from the last client, so that they clash with no command of {@link enabled}. */
+  private nextCall(operation: unknown): ScriptedCall {
+    const earlier = this.history.filter(
+      (each) => each.do === 'propose' && isScriptedCall(each.command),
+    );
+    return { scriptedCall: commandOf(MAX_CLIENTS, earlier.length + 1), operation };
   }
 
   /** Makes another request, such as a read or a transfer. Returns the immediate answer, or null. */

@@ -46,16 +46,18 @@ export interface FinalView extends Pick<
 > {
   readonly id: PeerId;
   readonly up: boolean;
+  /** The state of a custom service, or what a class last passed to `applied`. It is not enumerable. */
+  readonly service?: unknown;
 }
 
 /** The result of a run. The members added to `RunResult` are not enumerable. */
-export interface SimulatedRun extends RunResult {
+export interface SimulatedRun<I = unknown, O = unknown> extends RunResult {
   readonly schedule: Schedule;
   /**
    * The operations of the clients, in the order in which they began. One without an answer has the
    * `output` undefined. Those that the peer's own store has refused are left out.
    */
-  readonly history: readonly Operation[];
+  readonly history: readonly Operation<I, O>[];
   /** The servers at the end of the run; n1 comes first. */
   readonly views: readonly FinalView[];
   /** What the peer threw, if it did. */
@@ -141,9 +143,10 @@ export function resultForTest(
   result: RunResult = summarise(simulation),
 ): SimulatedRun {
   origins.set(result, origin);
-  const views = simulation.nodes.slice(1).map(({ id, up, view }): FinalView => {
+  const views = simulation.nodes.slice(1).map(({ id, up, view, service }): FinalView => {
     const { role, term, votedFor, leader, commitIndex, lastApplied, log } = view;
-    return { id, up, role, term, votedFor, leader, commitIndex, lastApplied, log };
+    const final = { id, up, role, term, votedFor, leader, commitIndex, lastApplied, log };
+    return Object.defineProperty(final, 'service', { value: service.shown });
   });
   const { history } = simulation.ledger;
   let operations: readonly Operation[] | undefined;

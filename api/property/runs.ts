@@ -1,6 +1,7 @@
 /** The runs of a campaign as a fast-check arbitrary. */
 import fc from 'fast-check';
 import type { OptionValues, Peer, PeerMessage } from '../../contract/peer.ts';
+import type { Serving } from '../../contract/service.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
 import { UNKNOWN_MODULE } from '../../project/files/recorded-peer.ts';
@@ -64,15 +65,20 @@ const MAX_SEED = 999_999_999;
  * @example
  * fc.assert(fc.property(runs(raft, { peerModule: 'raft.ts#raft' }), expectSafe), { numRuns: 500 });
  */
-export function runs<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
+export function runs<S, M extends PeerMessage, I = unknown, O = unknown>(
+  peer: Peer<S, M> & Serving<I, O>,
   options: RunsOptions = {},
-): fc.Arbitrary<SimulatedRun> {
+): fc.Arbitrary<SimulatedRun<I, O>> {
   checkOptions('runs', options, ['options', 'failures', 'peerModule']);
   checkFailureOptions('runs', options);
   if (options.options !== undefined) argumentsOf('runs').object('options', options.options);
   const subject = subjectOf('runs', peer, { ...options, scenario: options.scenario ?? SCENARIO });
-  return new Runs(subject, options, guardsOf(peer, subject.name, options));
+  const arbitrary: fc.Arbitrary<SimulatedRun> = new Runs(
+    subject,
+    options,
+    guardsOf(peer, subject.name, options),
+  );
+  return arbitrary as fc.Arbitrary<SimulatedRun<I, O>>;
 }
 
 /** What fast-check keeps with a run. */

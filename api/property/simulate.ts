@@ -1,5 +1,6 @@
 /** `simulate` for property tests. A failure that gets reported is also saved for the debugger. */
 import type { OptionValues, Peer, PeerMessage } from '../../contract/peer.ts';
+import type { Serving } from '../../contract/service.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { didYouMean } from '../../lib/errors.ts';
 import { withStaleness } from '../../project/files/stale-schedule.ts';
@@ -47,11 +48,11 @@ const OPTION_NAMES = Object.keys({
  * RAFT_SIM_IGNORED_OPTION for an unknown option, and RAFT_SIM_NO_BUILT_IN_CHECKS if `invariants` lists
  * no built-in one.
  */
-export function simulate<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
+export function simulate<S, M extends PeerMessage, I = unknown, O = unknown>(
+  peer: Peer<S, M> & Serving<I, O>,
   givenSchedule: ScheduleLike,
   options: SimulateOptions = {},
-): SimulatedRun {
+): SimulatedRun<I, O> {
   const check = argumentsOf('simulate').object('options', options);
   checkFailureOptions('simulate', options);
   const tested = resolveTested(peer, 'simulate', options.peerModule);
@@ -70,7 +71,7 @@ export function simulate<S, M extends PeerMessage>(
     commands: (file, violation, _isRepeatable, run) =>
       commandLines(tested.origin, violation, { file, run }),
   };
-  const result = runForTest(tested.peer, schedule, options, reporting);
+  const result = runForTest(tested.peer, schedule, options, reporting) as SimulatedRun<I, O>;
   warnOfOptions(options);
   // The caller's own selection of checks may leave out the recorded one.
   const file = schedule === given && !options.invariants ? fileOf(givenSchedule) : undefined;

@@ -16,10 +16,11 @@ export const model = nondeterministic<Known, LockOperation, LockAnswer, number>(
   initial: { highest: 0, holder: 'nobody', untilMs: 0 },
 
   nextStates(state, operation, answer, { calledMs, answeredMs }) {
-    const untilMs = calledMs + LEASE_MS;
     if (operation.f === 'acquire') {
       if (answer === false) return state.holder === 'nobody' ? [] : [state];
       if (answeredMs < state.untilMs) return [];
+      // The new lease began after the call, and after the end of the old one.
+      const untilMs = Math.max(calledMs, state.untilMs) + LEASE_MS;
       if (answer === undefined) return [{ ...state, holder: 'unknown', untilMs }];
       const isNewToken = typeof answer === 'number' && answer > state.highest;
       return isNewToken ? [{ highest: answer, holder: answer, untilMs }] : [];
@@ -28,7 +29,7 @@ export const model = nondeterministic<Known, LockOperation, LockAnswer, number>(
     if (answer !== undefined && answer !== holds) return [];
     if (!holds || operation.f === 'validate') return [state];
     if (operation.f === 'release') return [{ ...state, holder: 'nobody', untilMs: 0 }];
-    return [{ ...state, untilMs: Math.max(state.untilMs, untilMs) }];
+    return [{ ...state, untilMs: Math.max(state.untilMs, calledMs + LEASE_MS) }];
   },
   changes: ({ f }, answer) => f !== 'validate' && answer !== false,
 
@@ -40,6 +41,7 @@ export const model = nondeterministic<Known, LockOperation, LockAnswer, number>(
     return word % 4 === 2 ? { f: 'renew', token, nowMs } : { f: 'release', token };
   },
 
+  exampleAnswers: ({ highest }) => [true, false, highest + 1],
   describe: (operation, answer) =>
     `${operation.f}${'token' in operation ? ` ${operation.token}` : ''} -> ${answer ?? 'unknown'}`,
 });

@@ -105,6 +105,8 @@ export interface ServerData {
   readonly state?: string;
   /** The sizes of its files by path, as indented JSON, if it is a class that has any. */
   readonly files?: string;
+  /** The state of the user's service, as indented JSON, if it is known. */
+  readonly service?: string;
 }
 
 export interface LogData {
@@ -231,7 +233,7 @@ export interface RunData {
 }
 
 /** The version of the payload format. A page only reads payloads of its own version. */
-export const PAYLOAD_VERSION = 8;
+export const PAYLOAD_VERSION = 9;
 
 /** The JSON header of a payload. */
 export type RunHeader = Pick<

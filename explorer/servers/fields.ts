@@ -30,8 +30,10 @@ export const Field = {
   State: 12,
   /** The number of the list of its files, among the same texts; 0 for none. */
   Files: 13,
+  /** The same for the state of the user's service. */
+  Service: 14,
   /** Whether the server tracks replication progress. */
-  HasProgress: 14,
+  HasProgress: 15,
 } as const;
 
 /** Number of tracks of a server in a cluster of `size`. */

@@ -55,6 +55,7 @@ export class ServerReader {
     const progress = (): ServerData['progress'] => this.progressAt(moment);
     const state = this.valueAt(Field.State, moment);
     const files = this.valueAt(Field.Files, moment);
+    const service = this.valueAt(Field.Service, moment);
     return {
       id: this.node,
       up: this.valueAt(Field.Up, moment) === 1,
@@ -69,6 +70,7 @@ export class ServerReader {
       ...(this.valueAt(Field.PreCandidate, moment) === 1 ? { preCandidate: true } : {}),
       ...(state === 0 ? {} : { state: this.states.at(state - 1)! }),
       ...(files === 0 ? {} : { files: this.states.at(files - 1)! }),
+      ...(service === 0 ? {} : { service: this.states.at(service - 1)! }),
       get log(): LogData {
         return log();
       },

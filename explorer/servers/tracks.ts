@@ -87,7 +87,7 @@ class ServerTracks<S> {
     return this.states.get(text)!;
   }
 
-  private note({ up, incarnation, state, view, files }: Touch<S>, moment: number): void {
+  private note({ up, incarnation, state, view, files, service }: Touch<S>, moment: number): void {
     const { size, tracks } = this;
     const { progress, configuration } = view;
     let place = 0;
@@ -112,6 +112,7 @@ class ServerTracks<S> {
     // A state that is its own view may have an unrelated member of that name.
     put(view === state || view.state === undefined ? 0 : this.numberOf(view.state));
     put(files === undefined ? 0 : this.numberOf(describeFiles(files)));
+    put(service === undefined ? 0 : this.numberOf(service));
     put(progress === null ? 0 : 1);
     if (progress !== null) {
       for (let id = 1; id <= size; id++) {

@@ -7,7 +7,10 @@ import type { Effect, LogEntry, LogView } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { structuralDigest } from '../../sim/node/commands.ts';
 
-type Report = Extract<Effect, { readonly type: 'storeApplied' }>;
+type Report = Extract<Effect, { readonly type: 'storeApplied' }> & {
+  /** A copy of the state, for debuggers. */
+  readonly content: unknown;
+};
 
 export class StoreFollower {
   /** The last index that the adapter has reported as applied. */
@@ -35,8 +38,15 @@ export class StoreFollower {
         `the index that the store has applied is ${describeValue(index)}; expected an integer of at least 1`,
       );
     }
-    const state = content === undefined ? undefined : structuralDigest(comparable(content));
-    this.reports.push({ type: 'storeApplied', index, previous: this.appliedIndex, state });
+    const copy = content === undefined ? undefined : comparable(content);
+    const state = copy === undefined ? undefined : structuralDigest(copy);
+    this.reports.push({
+      type: 'storeApplied',
+      index,
+      previous: this.appliedIndex,
+      state,
+      content: copy,
+    });
     this.appliedIndex = index;
     this.reportsIndices = true;
     this.reportsStates ||= state !== undefined;

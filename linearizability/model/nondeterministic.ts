@@ -9,9 +9,14 @@ import { describeOperation, textOf } from './operation.ts';
 const ANY_TIME: OperationTimes = { calledMs: 0, answeredMs: Infinity };
 
 /** A model that has `nextStates` in place of `apply`. */
-export interface Nondeterministic<S, I, O> extends Omit<Model<S, I, O>, 'apply' | 'nextStates'> {
+export interface Nondeterministic<S, I, O> extends Omit<
+  Model<S, I, O>,
+  'apply' | 'nextStates' | 'exampleAnswers'
+> {
   /** Returns the states that may follow, or none to reject the answer; see {@link Model.nextStates}. */
   nextStates(state: S, input: I, output: O | undefined, times: OperationTimes): readonly S[];
+  /** See {@link Model.exampleAnswers}. */
+  exampleAnswers?(state: S, input: I): readonly O[];
 }
 
 /**

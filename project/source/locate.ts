@@ -13,6 +13,7 @@ import { callSiteOf } from './call-site.ts';
 import { collectNotes } from './collect.ts';
 import { decidingFrame, isUnawaited } from './deciding-frame.ts';
 import { traceHistory } from './locate-history.ts';
+import { serviceLineOf } from './service-lines.ts';
 import { distinctFunctions, shorten, SourceText } from './source-text.ts';
 import { traceWait } from './trace-class.ts';
 import type { TracedNote } from './traced-notes.ts';
@@ -46,8 +47,17 @@ export function locateEvents(
   try {
     const text = new SourceText();
     const events = requests.map(({ event }) => event);
-    const notes = recording.sources?.(events) ?? collectNotes(recording, events, text);
-    return requests.map(({ event, focus, stacks }, at) => {
+    const areReplicas = requests.every(({ call }) => call?.repeat !== undefined);
+    const notes = areReplicas
+      ? []
+      : (recording.sources?.(events) ?? collectNotes(recording, events, text));
+    return requests.map(({ event, focus, stacks, call }, at) => {
+      if (call !== undefined) {
+        const stack = serviceLineOf(call, notes[at] ?? [], text);
+        return stack.length === 0
+          ? null
+          : excerptAt({ action: 'apply', stack }, stack, 0, undefined, text);
+      }
       if (stacks !== undefined) {
         const stack = callSiteOf(stacks, text);
         return stack.length === 0

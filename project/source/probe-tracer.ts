@@ -10,6 +10,7 @@ import { originalLocation } from '../../lib/source-locations.ts';
 import { partText } from '../../sim/node/values.ts';
 import { enterStep, leaveStep, stepUnderWay } from '../../sim/peer/purity-guard.ts';
 import { canonicalPath, type Place } from './scripts.ts';
+import type { Returned } from './service-lines.ts';
 import type { SourceText } from './source-text.ts';
 import { ANONYMOUS, type Call, type TracedLine } from './trace.ts';
 import type { Watcher } from './watcher.ts';
@@ -30,6 +31,9 @@ const BYSTANDERS =
 
 export class ProbeTracer implements ProbeListener {
   readonly lines: TracedLine[] = [];
+  /** The values that functions have returned, and the index that each line has reported as applied. */
+  readonly returns: Returned[] = [];
+  readonly applied = new Map<TracedLine, unknown>();
   /** The guest's script. */
   path = '';
   private readonly text: SourceText;
@@ -144,6 +148,7 @@ export class ProbeTracer implements ProbeListener {
       const actor = this.unwind().open.at(-1)?.line;
       if (actor === undefined) return;
       if (action !== null) this.watcher.observations.push({ action, line: actor });
+      if (method === 'applied') this.applied.set(actor, values[0]);
       this.watcher.scan(values, actor);
     });
   }
@@ -154,6 +159,7 @@ export class ProbeTracer implements ProbeListener {
       isReturn && inner !== null && value !== undefined && Object.is(value, inner.value);
     this.ended = passesOn ? inner.origin : line;
     if (!passesOn && inner !== null) this.results.set(line, inner.origin);
+    if (isReturn && value !== undefined) this.returns.push({ origin: this.ended, value });
     if (isReturn)
       this.returned =
         typeof value === 'object' && value !== null && 'then' in value

@@ -65,7 +65,7 @@ const MAX_PAUSES = 3_000;
 const COPIED_LEVELS = 4;
 /** The simulator's own folders, whose frames are omitted. */
 const SIMULATOR_FOLDERS =
-  /^(?:(?:sim|lib|host|record|campaign|contract|project|deprecated|dist|node_modules[/\\]\.cache)[/\\]|lab[/\\](?!examples))(?!.*(?:\.test\.|testing))/;
+  /^(?:(?:sim|lib|linearizability|host|record|campaign|contract|project|deprecated|dist|node_modules[/\\]\.cache)[/\\]|lab[/\\](?!examples))(?!.*(?:\.test\.|testing))/;
 /** Code that runs a peer in another process or in WebAssembly, and calls no JavaScript of it. */
 const FOREIGN_HOSTS = /^(?:host[/\\](?:lines|wasm|realm[/\\]quickjs)|lab[/\\]go[/\\])/;
 

@@ -19,6 +19,7 @@ import { safeStringify } from '../../sim/node/commands.ts';
 import { inspectorSession, scripts } from './own-inspector.ts';
 import { ProbeTracer } from './probe-tracer.ts';
 import { canonicalPath, IN_REALM } from './scripts.ts';
+import { groupByMachineCall, type MachineCall } from './service-lines.ts';
 import type { SourceText } from './source-text.ts';
 import { ANONYMOUS, callStack, Tracer, type TracedLine } from './trace.ts';
 import { Watcher, type Observation } from './watcher.ts';
@@ -43,6 +44,8 @@ export interface TracedNote extends SourceNote {
   readonly isPartial?: boolean;
   /** Whether the line threw an exception. */
   readonly isThrown?: boolean;
+  /** For the `handle` of a class, the calls of its state machine in the step. */
+  readonly machineCalls?: readonly MachineCall[];
   /** For a step that threw, the stacks of its last lines. */
   readonly ran?: readonly SourceNote['stack'][] | undefined;
 }
@@ -170,7 +173,33 @@ export class StepTrace {
         isPartial,
         condition,
         tested: test && this.locate(test.call.caller!),
-        ...(rest.action === 'handle' && { ran }),
+        ...(rest.action === 'handle' && { ran, machineCalls: this.machineCalls(files) }),
+      };
+    });
+  }
+
+  private machineCalls(files: ReadonlySet<string>): MachineCall[] {
+    const { tracer, text, watcher } = this;
+    if (tracer instanceof Tracer) return [];
+    const isRaft = (file: string): boolean =>
+      watcher.owners.size > 0
+        ? watcher.owners.has(file)
+        : files.has(file) && text.isAboutRaft(file);
+    const stackOf = (line: TracedLine): SourceLocation[] =>
+      callStack(line).map((each) => this.locate(each));
+    const writers = new Set(
+      watcher.observations.flatMap(({ action, line }) => (action === 'write' ? line : [])),
+    );
+    return groupByMachineCall(tracer.lines, isRaft).flatMap((lines) => {
+      const own = lines.filter(({ file }) => files.has(file));
+      const returns = tracer.returns.filter(({ origin }) => own.includes(origin));
+      const line = returns.at(-1)?.origin ?? this.handlerAmong(own);
+      // A Raft also calls its storage.
+      if (line === undefined || lines.some((each) => writers.has(each))) return [];
+      return {
+        index: lines.map((each) => tracer.applied.get(each)).find((each) => each !== undefined),
+        stack: stackOf(line),
+        returns: returns.map(({ origin, value }) => ({ value, stack: stackOf(origin) })),
       };
     });
   }

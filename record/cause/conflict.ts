@@ -27,6 +27,7 @@ import { isAboutReplies } from './replies.ts';
 import { describeConfigurations, traceStall } from './stalls.ts';
 import { inputOf, lead, Steps, takesOffice } from './steps.ts';
 import type { Lead, Recogniser, ServerStep } from './steps.ts';
+import { locateServiceCalls } from './service.ts';
 import { findWaits } from './waits.ts';
 
 export type { Misstep, Side };
@@ -128,6 +129,15 @@ function withSuspectLines(recording: Recording, conflict: Conflict, locate: Loca
   const offence = findOffence(recording, violation!, conflict.detection);
   const steps = new Steps(recording);
   const { files, culprit } = findFileCrashes(recording, conflict.misstep) ?? {};
+  const inService =
+    conflict.misstep || culprit ? [] : locateServiceCalls(steps, conflict.suspects, locate);
+  if (inService.length > 0)
+    return {
+      ...conflict,
+      suspects: inService,
+      cause: inService[0]!.event,
+      ...(files && { files }),
+    };
   const writes = culprit
     ? [culprit.side]
     : findLastWrites(steps, conflict, offence).slice(0, MAX_WRITES);

@@ -17,6 +17,7 @@ import {
   leadAt,
   namesOf,
   stepsDown,
+  requestIn,
   type Lead,
   type Request,
   type ServerStep,
@@ -54,6 +55,11 @@ export function traceStall(steps: Steps, violation: Violation): Lead[] {
     steps.recording.events.findIndex(({ name }) => name === 'heal'),
   );
   if (code === 'call-hangs') return traceHangingCall(steps, violation);
+  if (code === 'follower-not-read') {
+    const asked = steps.of(server!).findLast((step) => requestIn(step)?.type === 'read');
+    const leads = leadAt(asked, 90, 'received-read', () => 'received a read, and did not serve it');
+    return leads.map((each) => ({ ...each, focus: { actions: ['answer', 'handle'] } }));
+  }
   if (code === 'livelock') return traceLivelock(steps, violation);
   if (code === 'not-stepped-down') return traceIsolatedLeader(steps, leader);
   if (code === 'deposed' || code === 'term-raised') {

@@ -58,6 +58,8 @@ export interface Touch<S> {
   readonly state: S;
   /** @internal The files of a hosted class, once it has any. */
   readonly files?: StoredFiles;
+  /** @internal The state of the user's service, if it is known. */
+  readonly service?: unknown;
 }
 
 /** A crash of a server. */

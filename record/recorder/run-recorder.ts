@@ -41,7 +41,7 @@ export interface RecordedWorld<S = unknown> {
   readonly nodes: readonly (Omit<Touch<S>, 'node'> & {
     readonly id: PeerId;
     readonly timers: { readonly names: readonly string[] };
-    readonly service: { readonly appliedIndex: number };
+    readonly service: { readonly appliedIndex: number; readonly shown?: unknown };
     /** @internal */
     readonly disk?: { readonly files: StoredFiles | null };
   })[];
@@ -192,9 +192,10 @@ export abstract class RunRecorder<
     let touches: Touch<S>[] | null = null;
     for (let id = 1; id < nodes.length; id++) {
       const node = nodes[id]!;
-      const { state, up, incarnation, files = null } = newest[id]!;
+      const { state, up, incarnation, files = null, service } = newest[id]!;
       const isSame = node.state === state && node.up === up && node.incarnation === incarnation;
-      if (isSame && (node.disk?.files ?? null) === files) continue;
+      if (isSame && (node.disk?.files ?? null) === files && node.service.shown === service)
+        continue;
       const touch = (newest[id] = touchOf(node));
       if (touches === null) touches = [touch];
       else touches.push(touch);
@@ -234,7 +235,9 @@ function describeRequested(asked: Asked): string {
 
 function touchOf<S>(node: RecordedWorld<S>['nodes'][number]): Touch<S> {
   const { id, up, incarnation, view, state, disk } = node;
-  const touch = { node: id, up, incarnation, view, state };
+  const plain = { node: id, up, incarnation, view, state };
+  const service = node.service.shown;
+  const touch = service === undefined ? plain : { ...plain, service };
   return disk?.files == null ? touch : { ...touch, files: disk.files };
 }
 

@@ -25,14 +25,14 @@ export function wrongAnswerIn(history: History, unexplained: readonly Operation[
 }
 
 /** Returns a sentence such as `c1.3 was answered false, but the model allows only true.` */
-export function describeWrongAnswer(wrong: WrongAnswer): string | undefined {
+export function describeWrongAnswer(wrong: WrongAnswer): string {
   const { request, output, times, allowed, isComplete, rejectedIn } = wrong;
   const clauses: string[] = [];
   if (rejectedIn.length > 0) clauses.push(`rejects that in the state ${alternatives(rejectedIn)}`);
   if (allowed.length > 0) {
     clauses.push(`allows ${isComplete ? 'only' : 'answers such as'} ${alternatives(allowed)}`);
   }
-  if (clauses.length === 0) return undefined;
+  if (clauses.length === 0) clauses.push('cannot reconcile that with the earlier answers');
   const when = times ? ` between ${times.calledMs} and ${times.answeredMs} ms` : '';
   return `${request} was answered ${safeStringify(output)}${when}, but the model ${clauses.join(', and ')}.`;
 }

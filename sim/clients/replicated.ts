@@ -13,11 +13,11 @@ import type {
 } from '../../contract/index.ts';
 import { withMembers } from '../../lib/with-members.ts';
 import { hasStatefulClients, type Callers, type Knowledge } from '../node/callers.ts';
-import { clientOf, ownerOf, sequenceOf } from '../node/clients.ts';
+import { clientOf, ownerOf, requestOf, sequenceOf } from '../node/clients.ts';
 import { enterService, leaveService } from '../peer/purity-guard.ts';
 import { ShapeError } from '../peer/shapes.ts';
 import { hashName, mix32 } from '../random/mix.ts';
-import { replicaIn } from './sessions.ts';
+import { hasSessions, replicaIn, type WithSessions } from './sessions.ts';
 
 /** Separates these hashes from others that are derived from a command. */
 const SALT = 0x73657276;
@@ -54,7 +54,19 @@ interface Transition {
   readonly outcome: readonly [state: unknown, reply: unknown];
 }
 
+/** A call of a replica, with the states before and after it. */
+export interface ReplicaCall {
+  readonly method: 'apply' | 'read' | 'capture';
+  readonly request?: RequestId;
+  readonly before: unknown;
+  readonly after: unknown;
+  readonly output?: unknown;
+  readonly repeat: () => unknown;
+}
+
 export class Replicated implements StateMachine {
+  /** Sees each call of the replica, for a diagnosis. @internal */
+  onCall: ((call: ReplicaCall) => void) | null = null;
   readonly initial: unknown;
   /** Returns the run's current callers, which a restore replaces. */
   readonly #callers: () => Callers;
@@ -84,10 +96,15 @@ export class Replicated implements StateMachine {
     const known = shared.get(command);
     if (known !== undefined && known.from === state) return known.outcome;
     const input = callers.inputOf(command as number);
-    const outcome = this.replica.apply(state, {
-      client,
-      sequence: sequenceOf(command as number),
-      input,
+    const request = { client, sequence: sequenceOf(command as number), input };
+    const outcome = this.replica.apply(state, request);
+    this.onCall?.({
+      method: 'apply',
+      request: requestOf(command),
+      before: state,
+      after: outcome[0],
+      output: outcome[1],
+      repeat: this.replica.apply.bind(this.replica, state, request),
     });
     if (this.lazy && known === undefined && outcome[0] !== state && shared.size < MAX_SHARED) {
       shared.set(command, { from: state, outcome });
@@ -97,11 +114,30 @@ export class Replicated implements StateMachine {
 
   /** Answers a read from the state of one server. */
   read(state: unknown, id: RequestId): unknown {
-    return this.replica.read(state, this.#callers().inputOf(id));
+    const input = this.#callers().inputOf(id);
+    const output = this.replica.read(state, input);
+    this.onCall?.({
+      method: 'read',
+      request: id,
+      before: state,
+      after: state,
+      output,
+      repeat: () => this.replica.read(state, input),
+    });
+    return output;
   }
 
   capture(state: unknown): unknown {
-    return this.replica.capture?.(state) ?? state;
+    const repeat = (): unknown => this.replica.capture?.(state) ?? state;
+    const after = repeat();
+    this.onCall?.({ method: 'capture', before: state, after, repeat });
+    return after;
+  }
+
+  /** @internal */
+  withoutSessions(state: unknown): unknown {
+    const { initial } = this.replica;
+    return hasSessions(initial) ? (state as Partial<WithSessions> | undefined)?.object : state;
   }
 }
 

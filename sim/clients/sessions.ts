@@ -19,6 +19,10 @@ export interface WithSessions {
   readonly sessions: readonly (readonly SessionReply[])[];
 }
 
+export function hasSessions(state: unknown): state is WithSessions {
+  return typeof state === 'object' && state !== null && 'object' in state && 'sessions' in state;
+}
+
 /** The session logic, split up so that a planted bug can replace one piece. */
 export interface SessionRules {
   /** The number of replies kept per client, which bounds its outstanding requests. */

@@ -78,6 +78,7 @@ export class Replies<S, M extends PeerMessage> {
   private storeApplied(node: Node<S, M>, effect: EffectOf<'storeApplied'>): void {
     const { index, previous, state = Number.NaN } = effect;
     const { checker, ledger } = this.world;
+    if ('content' in effect) node.service.reported = effect.content;
     const entry = ledger.committedAt(index) ?? { term: 0, kind: 'noop' };
     const work = { type: 'apply', first: index, entries: [entry] } as const;
     checker.handed(node, work, Math.max(previous, index - 1));

@@ -33,8 +33,8 @@ const THOROUGH: readonly Stage[] = [
 ];
 
 type RequestSpec =
-  /** `client` is the number of the probe that reads. */
-  | { readonly kind: 'read'; readonly client: number }
+  /** `client` is the number of the probe that reads. Each of `servers` must serve a read too. */
+  | { readonly kind: 'read'; readonly client: number; readonly servers?: readonly PeerId[] }
   /**
    * With `lastTerm`, nothing can disturb the election of `to`, so it needs no later term.
    * `isOrdered` is set once the leader has told `to` to take over.
@@ -81,7 +81,8 @@ export function requestAfter<S, M extends PeerMessage>(
 ): RecoveryRequest | null {
   const stages = world.config.recovery === undefined ? BASIC : THOROUGH;
   for (let stage = (last?.stage ?? -1) + 1; stage < stages.length; stage++) {
-    if (stages === THOROUGH && isOmitted(world.seed, stage)) continue;
+    const isPromised = stages[stage] === 'read' && world.peer.followerReads === true;
+    if (stages === THOROUGH && !isPromised && isOmitted(world.seed, stage)) continue;
     const asked = chooseRequest(world, stages[stage]!, last);
     if (asked !== null) {
       const leaderTerm = stages === THOROUGH ? world.ledger.newestLeaderTerm : 0;
@@ -105,9 +106,12 @@ function chooseRequest<S, M extends PeerMessage>(
 ): RequestSpec | null {
   const handles = world.peer.surelyHandles;
   if (stage === 'read') {
-    return handles.includes('read')
-      ? { kind: 'read', client: world.workload.probe('reads', world.config.recovery !== undefined) }
-      : null;
+    if (!handles.includes('read')) return null;
+    const client = world.workload.probe('reads', world.config.recovery !== undefined);
+    if (world.peer.followerReads !== true) return { kind: 'read', client };
+    const { id, configuration } = world.nodes[findLeader(world)]!;
+    const servers = id === NONE ? [] : configuration.voters.filter((each) => each !== id);
+    return { kind: 'read', client, servers };
   }
   if (stage === 'catch-up') {
     const index = world.ledger.committedIndex;
@@ -205,7 +209,25 @@ function operationOf({ stage = 0 }: RecoveryRequest, server: PeerId): number {
   return commandOf(OPERATOR_CLIENT + 1 + server, 3 * stage + 1);
 }
 
-/** Submits the request, for the first time or again. A read is retried by its probe instead. */
+/** The running followers that have not yet served the read that each was asked for. */
+function unservedFollowers<S, M extends PeerMessage>(
+  { ledger, nodes, peer }: World<S, M>,
+  asked: RecoveryRequest & { readonly kind: 'read' },
+): PeerId[] {
+  const isServed = (id: string): boolean =>
+    peer.adapterTraits?.ownStore === undefined
+      ? !ledger.isReadOpen(id)
+      : ledger.history!.operations.some(
+          ({ process, output }) => process === id && output !== undefined,
+        );
+  return (asked.servers ?? []).filter((id) => nodes[id]!.up && !isServed(followerReadOf(id)));
+}
+
+function followerReadOf(server: PeerId): string {
+  return `follower.${server}`;
+}
+
+/** Submits the request, for the first time or again. The probe that reads retries by itself. */
 export function sendRequest<S, M extends PeerMessage>(
   world: World<S, M>,
   asked: RecoveryRequest,
@@ -215,7 +237,12 @@ export function sendRequest<S, M extends PeerMessage>(
   if (leader === NONE) return;
   const ask = (node: PeerId, request: PeerRequest, afterUs = 0): void =>
     intervene(world, { kind: 'ask', node, request }, afterUs);
-  if (asked.kind === 'members' && isFirst) {
+  if (asked.kind === 'read') {
+    const servers = isFirst ? (asked.servers ?? []) : unservedFollowers(world, asked);
+    for (const node of servers) {
+      if (world.nodes[node]!.up) ask(node, { type: 'read', id: followerReadOf(node) });
+    }
+  } else if (asked.kind === 'members' && isFirst) {
     for (const node of asked.servers) {
       const command = operationOf(asked, node);
       intervene(world, { kind: 'propose', node, command });
@@ -268,7 +295,9 @@ export function isDone<S, M extends PeerMessage>(
   const leader = world.nodes[findLeader(world)]!;
   switch (request.kind) {
     case 'read':
-      return world.workload.hasAnswered(request.client);
+      return (
+        world.workload.hasAnswered(request.client) && unservedFollowers(world, request).length === 0
+      );
     case 'transfer':
       return leader.id === request.to;
     case 'members':
@@ -375,7 +404,12 @@ export function unmetRequest<S, M extends PeerMessage>(
   const afterMs = Math.round((world.nowUs - request.sinceUs) / 1000);
   switch (request.kind) {
     case 'read':
-      return { code: 'not-read', facts: { afterMs } };
+      if (!world.workload.hasAnswered(request.client))
+        return { code: 'not-read', facts: { afterMs } };
+      return {
+        code: 'follower-not-read',
+        facts: { afterMs, server: unservedFollowers(world, request)[0]!, operation: 'read' },
+      };
     case 'transfer':
       return { code: 'not-handed-over', facts: { afterMs, to: request.to } };
     case 'reconfigure': {

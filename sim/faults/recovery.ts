@@ -471,7 +471,7 @@ export class Recovery<S, M extends PeerMessage> {
   private fail(missing: Missing): void {
     const { world } = this;
     const offender =
-      missing.code === 'not-answered'
+      missing.code === 'not-answered' || missing.code === 'follower-not-read'
         ? missing.facts.server
         : missing.code === 'livelock'
           ? missing.facts.from

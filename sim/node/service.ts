@@ -48,6 +48,8 @@ export class Service {
   snapshotIndex = 0;
   /** Whether the peer has asked for a snapshot and not received it yet. */
   isSnapshotWanted = false;
+  /** The state that a peer's own store has last reported. @internal */
+  reported: unknown = undefined;
   private readonly machine: StateMachine | null;
   private waiting: ServiceWork[] = [];
   /** The machine's state before the deferred entries, and its last reply. */
@@ -66,6 +68,7 @@ export class Service {
     this.waiting = [];
     this.busy = false;
     this.isSnapshotWanted = false;
+    this.reported = undefined;
     this.appliedIndex = snapshot?.index ?? 0;
     this.snapshotIndex = this.appliedIndex;
     this.load(snapshot);
@@ -75,6 +78,13 @@ export class Service {
   get state(): unknown {
     this.catchUp();
     return this.machineState;
+  }
+
+  /** The state of the user's service. A lazy one has none, because looking would run its code. @internal */
+  get shown(): unknown {
+    const { machine } = this;
+    if (machine === null || machine.lazy === true) return this.reported;
+    return machine.withoutSessions?.(this.machineState);
   }
 
   /** The machine's reply to the last applied entry. */
@@ -172,6 +182,7 @@ export class Service {
     copy.deferred = this.deferred.slice();
     copy.appliedIndex = this.appliedIndex;
     copy.digest = this.digest;
+    copy.reported = this.reported;
     copy.busy = this.busy;
     copy.isSnapshotWanted = this.isSnapshotWanted;
     copy.snapshotIndex = this.snapshotIndex;

@@ -104,6 +104,12 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   }
   if (typeof clockLease !== 'boolean')
     fail('clockLease', describeValue(clockLease), 'true or false');
+  const { followerReads = false } = members;
+  if (typeof followerReads !== 'boolean')
+    fail('followerReads', describeValue(followerReads), 'true or false');
+  if (followerReads && (value as Peer).inputs?.includes('read') !== true) {
+    fail('followerReads', 'true', 'false, because the peer serves no reads');
+  }
   const { acknowledges = 'committed' } = members;
   if (acknowledges !== 'committed') {
     fail('acknowledges', describeValue(acknowledges), "'committed', or nothing");

@@ -102,6 +102,8 @@ export class Traits extends DeprecatedTraits {
   readonly commitQuorum?: Peer['commitQuorum'];
   /** See `Peer.clockLease`. */
   readonly clockLease?: boolean | undefined;
+  /** See `Peer.followerReads`. */
+  readonly followerReads?: boolean | undefined;
   /** See `Peer.minVoters`. */
   readonly minVoters?: number | undefined;
   /** See `Peer.firstServerNumber`. */
@@ -133,6 +135,7 @@ export class Traits extends DeprecatedTraits {
     this.acknowledges = traits.acknowledges;
     this.commitQuorum = traits.commitQuorum;
     this.clockLease = traits.clockLease;
+    this.followerReads = traits.followerReads;
     this.minVoters = traits.minVoters;
     this.firstServerNumber = traits.firstServerNumber;
   }
@@ -167,6 +170,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     acknowledges: peer.acknowledges,
     commitQuorum: peer.commitQuorum?.bind(peer),
     clockLease: peer.clockLease,
+    followerReads: peer.followerReads,
     minVoters: peer.minVoters,
     firstServerNumber: peer.firstServerNumber,
   };

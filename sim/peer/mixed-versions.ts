@@ -99,6 +99,7 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
           ({ adapterTraits }) => adapterTraits?.awaitsTransfers === true,
         ),
       },
+      followerReads: versions.every(({ followerReads }) => followerReads === true),
       // A version that makes no promise does not report that its calls return.
       acknowledges: versions.every(({ acknowledges }) => acknowledges) ? 'committed' : undefined,
       // Use the weakest guarantee of any version, because any server may run it.

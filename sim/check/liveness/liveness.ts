@@ -374,6 +374,10 @@ const MISSING = {
     words: ({ afterMs, server, operation }) =>
       `the cluster had recovered, and ${peerName(server)} received a ${operation}; ${afterMs} ms later it had neither completed nor rejected it`,
   }),
+  'follower-not-read': breach<{ afterMs: number; server: PeerId; operation: 'read' }>({
+    words: ({ afterMs, server }) =>
+      `the cluster had recovered, but in ${afterMs} ms follower ${peerName(server)} served no read, although the peer declares \`followerReads\``,
+  }),
   'not-settled': breach<{ afterMs: number; leader: PeerId; behind: readonly PeerId[] }>({
     words: ({ afterMs, leader, behind }) => {
       const lagging = `${behind.map(peerName).join(', ')} had not caught up`;

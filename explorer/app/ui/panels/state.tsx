@@ -45,6 +45,7 @@ export function StatePanel({ run, at, server }: Props) {
         />
       ))}
       <Cluster run={run} at={at} />
+      <Services run={run} at={at} />
       <Faults run={run} at={at} />
       {server > 0 && <ServerCard server={run.serverAt(server, at)} at={at} />}
       {server === 0 && <p class="muted">Keys 1 to {Math.min(9, run.servers)} select a server.</p>}
@@ -198,6 +199,26 @@ function Cluster({ run, at }: { readonly run: RunData; readonly at: number }) {
               )}
             </td>
             <td>{commitIndex}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+/** Shows the state of the user's service at each running server. */
+function Services({ run, at }: { readonly run: RunData; readonly at: number }) {
+  const servers = Array.from({ length: run.servers }, (_, i) => run.serverAt(i + 1, at));
+  const known = servers.filter(({ up, service }) => up && service !== undefined);
+  if (known.length === 0) return null;
+  return (
+    <table class="plain">
+      <caption>The service {positionText(at)}</caption>
+      <tbody>
+        {known.map(({ id, service }) => (
+          <tr key={id}>
+            <th scope="row">n{id}</th>
+            <td class="values">{service}</td>
           </tr>
         ))}
       </tbody>

@@ -1,0 +1,200 @@
+/**
+ * Finds the calls of the user's state machine behind a wrong answer or a disagreement of replicas.
+ * Nothing here enters the identity of a failure.
+ */
+import { store } from '../../linearizability/model/register.ts';
+import { isAbout } from '../../sim/check/invariants/index.ts';
+import type { ReplicaCall } from '../../sim/clients/replicated.ts';
+import { safeStringify, sameCommand } from '../../sim/node/commands.ts';
+import { simulate } from '../../sim/simulate.ts';
+import type { Recording } from '../recording.ts';
+import type { Locator, ServiceCall } from '../source.ts';
+import type { FindingKind } from './kinds.ts';
+import type { Side } from './references.ts';
+import { sentenceOf } from './sentence.ts';
+import { snapshotIndexOf, type Steps } from './steps.ts';
+
+interface ServiceSuspect {
+  readonly side: Side;
+  readonly call: ServiceCall;
+}
+
+/**
+ * Returns suspects with lines of the state machine, best first, or none if it is not involved. `suspects`
+ * are those of the Raft, which has made no proven mistake.
+ */
+export function locateServiceCalls(
+  steps: Steps,
+  suspects: readonly Side[],
+  locate: Locator,
+): Side[] {
+  const calls = findCalls(steps, suspects);
+  if (calls.length === 0) return [];
+  const sources = locate(
+    steps.recording,
+    calls.map(({ side, call }) => ({ event: side.event, call })),
+  );
+  const located = calls.flatMap(({ side }, at) =>
+    sources[at] ? { ...side, source: sources[at] } : [],
+  );
+  return located.filter(({ kind }, at) => kind !== located[at - 1]?.kind);
+}
+
+function findCalls(steps: Steps, suspects: readonly Side[]): ServiceSuspect[] {
+  const { recording } = steps;
+  const { service, adapterTraits } = recording.peer;
+  const isBuiltIn = service?.name === store.name && service.replica === undefined;
+  if (isBuiltIn || !recording.canResume || !isAbout(recording.violation!, 'service')) return [];
+  return adapterTraits?.ownStore === undefined ? inReplica(recording) : inClass(steps, suspects);
+}
+
+function suspect(
+  { events }: Recording,
+  event: number,
+  kind: FindingKind,
+  words: string,
+  call: ServiceCall,
+): ServiceSuspect {
+  const { node } = events[event]!;
+  return { side: { event, node, kind, text: sentenceOf(node, words) }, call };
+}
+
+function computed({ violation }: Recording): string {
+  const { request, output } = violation!.wrongAnswer!;
+  return `computed the answer ${safeStringify(output)} to ${request}`;
+}
+
+type Observed = ReplicaCall & {
+  readonly event: number;
+  readonly node: number;
+  readonly incarnation: number;
+};
+
+/** Repeats the run of a pure peer, and watches its replicas. */
+function inReplica(recording: Recording): ServiceSuspect[] {
+  const { peer, schedule, violation, violationAt } = recording;
+  const { wrongAnswer, code } = violation!;
+  const simulation = simulate({ peer, ...schedule, strict: false });
+  // Without a replica, servers run the model itself, and a wrong answer is the Raft's.
+  if (simulation.replicated === null || (wrongAnswer && !peer.service!.replica)) return [];
+  const calls: Observed[] = [];
+  simulation.replicated.onCall = (call) => {
+    const event = simulation.position;
+    const { id: node, incarnation } = simulation.nodes[recording.events[event]?.node ?? 0]!;
+    calls.push({ ...call, event, node, incarnation });
+  };
+  simulation.runTo(violationAt + 1);
+  const at = (call: Observed, kind: FindingKind, words: string): ServiceSuspect =>
+    suspect(recording, call.event, kind, words, { repeat: call.repeat });
+  const snapshotBehind = (call: Observed): ServiceSuspect[] => {
+    const lossy = lineageOf(calls, call).findLast(
+      ({ method, before, after }) => method === 'capture' && !sameCommand(before, after),
+    );
+    return lossy
+      ? [at(lossy, 'wrong-snapshot', 'took a snapshot that differs from its state')]
+      : [];
+  };
+  if (wrongAnswer === undefined) {
+    const last = calls.filter(({ event, method }) => event === violationAt && method === 'apply');
+    if (code !== 'other-state' || last.length === 0) return [];
+    // The replica that applied an entry first may be the wrong one.
+    const alike = calls.filter(({ request }) => last.some((each) => each.request === request));
+    const differs = (call: Observed): boolean =>
+      alike.some(
+        (each) =>
+          each.request === call.request &&
+          sameCommand(each.before, call.before) &&
+          !sameCommand(each.after, call.after),
+      );
+    const impure = last.find(differs);
+    if (impure === undefined) return alike.flatMap(snapshotBehind).slice(0, 1);
+    return [
+      at(
+        impure,
+        'applied-differently',
+        `applied ${impure.request} with another result than before`,
+      ),
+    ];
+  }
+  const call = calls.find(
+    ({ request, output }) =>
+      request === wrongAnswer.request && sameCommand(output, wrongAnswer.output),
+  );
+  const isBehind =
+    simulation.nodes[violation!.peer]!.service.appliedIndex < simulation.ledger.answeredIndex;
+  if (call === undefined || (call.method === 'read' && isBehind)) return [];
+  const own = (state: unknown): unknown => simulation.replicated!.withoutSessions(state);
+  const retry = lineageOf(calls, call).findLast(
+    ({ method, request, before, after }, place, all) =>
+      method === 'apply' &&
+      all.findIndex((each) => each.request === request) < place &&
+      !sameCommand(own(before), own(after)),
+  );
+  return [
+    at(call, 'answered-from-wrong-state', computed(recording)),
+    ...snapshotBehind(call),
+    ...(retry
+      ? [at(retry, 'applied-retry', `changed its state for a retry of ${retry.request}`)]
+      : []),
+  ];
+}
+
+/** Returns the calls that have made the state which `call` began with, and then that call. */
+function lineageOf(calls: readonly Observed[], call: Observed): Observed[] {
+  const lineage = [call];
+  for (const each of calls.slice(0, calls.indexOf(call)).toReversed()) {
+    const { before, node, incarnation } = lineage.at(-1)!;
+    // Only a snapshot carries a state from one incarnation to another.
+    const isSource =
+      each.method === 'capture' ||
+      (each.method === 'apply' && each.node === node && each.incarnation === incarnation);
+    if (isSource && each.after === before && each.before !== before) lineage.push(each);
+  }
+  return lineage.toReversed();
+}
+
+/** Chooses the steps in which the Raft of a class has called its state machine. */
+function inClass(steps: Steps, suspects: readonly Side[]): ServiceSuspect[] {
+  const { recording } = steps;
+  const { wrongAnswer, facts, peer: node } = recording.violation!;
+  const restored = suspects.find(
+    ({ kind }) => kind === 'restored-at-restart' || kind === 'restored-from-snapshot',
+  );
+  const snapshot = restored === undefined ? [] : snapshotCalls(steps, restored);
+  // A server that is blocked by a write reports what it has done only when the write is durable.
+  const around = (
+    event: number,
+    kind: FindingKind,
+    words: string,
+    call: ServiceCall,
+  ): ServiceSuspect[] =>
+    steps
+      .of(node, 0, event)
+      .slice(recording.events[event]!.name === 'persisted' ? -2 : -1)
+      .toReversed()
+      .map(({ number }) => suspect(recording, number, kind, words, call));
+  if (wrongAnswer === undefined) {
+    const index = facts['index'] as number;
+    const words = `applied entry ${index} and reached another state`;
+    return [...around(recording.violationAt, 'applied-differently', words, { index }), ...snapshot];
+  }
+  const answered = suspects.find(({ kind }) => kind === 'answered-from-wrong-state');
+  if (answered === undefined) return [];
+  const { output, request } = wrongAnswer;
+  return [
+    ...around(answered.event, answered.kind!, computed(recording), { output, request }),
+    ...snapshot,
+  ];
+}
+
+/** The calls that took and restored the snapshot on which a state rests. */
+function snapshotCalls(steps: Steps, restored: Side): ServiceSuspect[] {
+  const index = snapshotIndexOf(steps.of(restored.node, restored.event)[0]!.after);
+  const taken = steps.all.find(({ event }) =>
+    event.effects.some((each) => each.type === 'saveSnapshot' && each.snapshot.index === index),
+  );
+  const words = `took the snapshot up to ${index}, on which the state of n${restored.node} rests`;
+  const taking =
+    taken && suspect(steps.recording, taken.number, 'took-snapshot', words, { at: -1 });
+  return [...(taking ? [taking] : []), { side: restored, call: { at: 0 } }];
+}

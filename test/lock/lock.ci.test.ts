@@ -1,0 +1,110 @@
+/** The lock and its planted bugs, through the built program, which steps through the service. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { Cluster } from '../../api/cluster/cluster.ts';
+import { model } from '../../examples/lock/model.ts';
+import { outcomeOf, runSeeds } from '../../host/class/testing.ts';
+import { hostRaft } from '../../host/host-raft.ts';
+import { PACKAGE, runProgramAlone, type Ended } from '../program.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { sized } from '../tier.ts';
+import { BUGS, writeLock } from './locks.ts';
+
+const root = temporaryFolder();
+const TIMEOUT_MS = 600_000;
+
+function newProject(name: string): string {
+  const folder = join(root, name.replaceAll(/\W/g, '-'));
+  mkdirSync(join(folder, 'node_modules'), { recursive: true });
+  symlinkSync(PACKAGE, join(folder, 'node_modules/raft-sim'));
+  symlinkSync(resolve('node_modules/fast-check'), join(folder, 'node_modules/fast-check'));
+  return folder;
+}
+
+function fuzz(cwd: string, peer: string, seeds: number): Promise<Ended> {
+  return runProgramAlone(
+    ['fuzz', '--peer', peer, '--seeds', `1..${seeds}`, '--jobs', '1', '--no-shrink'],
+    { cwd },
+  );
+}
+
+describe.each(['pure', 'class'] as const)('the %s lock', (host) => {
+  test(
+    'passes',
+    async () => {
+      const folder = newProject(host);
+      const seeds = sized({ check: 50, nightly: 2_000 });
+      expect(await fuzz(folder, writeLock(folder, host), seeds)).toMatchObject({ code: 0 });
+    },
+    TIMEOUT_MS,
+  );
+
+  test.each(Object.keys(BUGS))(
+    'has its function named for %s',
+    async (bug) => {
+      const [named, ...edits] = BUGS[bug]![host];
+      const folder = newProject(`${host} ${bug}`);
+      const { code, out } = await fuzz(folder, writeLock(folder, host, edits), 300);
+      expect(code).toBe(1);
+      expect(out).toMatch(new RegExp(`lock(-server)?\\.ts:\\d+\\s+in\\s+${named}\\b`));
+    },
+    TIMEOUT_MS,
+  );
+});
+
+test(
+  "the example's own test passes",
+  () => {
+    const folder = newProject('example');
+    writeLock(folder, 'pure');
+    const args = [
+      '--import',
+      'tsx',
+      '--test-reporter=tap',
+      join(folder, 'examples/lock/lock.test.ts'),
+    ];
+    expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toContain('# pass 3');
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'a replica that applies a retry again has its line named',
+  async () => {
+    const folder = newProject('retry');
+    writeFileSync(
+      join(folder, 'counter.mjs'),
+      `import { raft } from 'raft-sim';
+function add(total) {
+  return [total + 1, total + 1];
+}
+const replica = { initial: 0, apply: (total) => add(total), read: (total) => total };
+export default { ...raft, service: { name: 'counter', initial: 0, apply: add, request: () => 1, replica } };
+`,
+    );
+    expect((await fuzz(folder, 'counter.mjs', 100)).out).toMatch(/counter\.mjs:3\s+in\s+add/);
+  },
+  TIMEOUT_MS,
+);
+
+const CLASS = { entry: resolve('test/lock/lock-adapter.ts'), service: model };
+
+test('a script reaches a class through `execute`, and the model gets the time of its clock', async () => {
+  const cluster = new Cluster(await hostRaft(CLASS));
+  cluster.elect(1);
+  expect([1, 1, 2].map((server) => cluster.call(server, { f: 'acquire' }))).toEqual([
+    1,
+    false,
+    undefined,
+  ]);
+  expect(cluster.call(1, { f: 'validate', token: 1 })).toBe(true);
+  const untilMs = cluster.operations()[0]!.times!.calledMs + 200;
+  expect(cluster.serviceState(1)).toEqual({ counter: 1, holder: 1, untilMs });
+});
+
+test('a class whose followers refuse reads fails if it has promised them', async () => {
+  const peer = await hostRaft({ ...CLASS, followerReads: true });
+  expect(outcomeOf(runSeeds(peer, 1, 20))).toBe('Liveness After Heal: follower-not-read');
+});
