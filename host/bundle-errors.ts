@@ -11,6 +11,10 @@ const ADVICE = [
     'Databases are not simulated: give the class a storage that calls `runtime.storage` or `runtime.syncStorage`.',
   ],
   [
+    /^v8$/,
+    'In place of `v8.serialize`, store JSON or use an encoder that is written in JavaScript.',
+  ],
+  [
     /^https?$/,
     'For JSON over HTTP, copy the stub in node_modules/raft-sim/examples/http, which uses `runtime.call`.',
   ],
@@ -19,6 +23,9 @@ const ADVICE = [
     'Sockets are not simulated: give the class a transport that calls `runtime.send` or `runtime.call`.',
   ],
 ] as const;
+
+export const NATIVE_ADVICE =
+  'A native addon cannot run in a realm. Replace it through `stubs`, or give the class a storage on `node:fs` or `runtime.storage`.';
 
 /** Returns the name of Node's module at which an error points, or null. */
 function builtInOf({ location }: Message): string | null {
@@ -50,6 +57,8 @@ export function describeBundleErrors(entry: string, errors: readonly Message[]):
   const advice: string[] = ADVICE.flatMap(([group, text]) =>
     names.some((name) => group.test(name)) ? text : [],
   );
+  if (errors.some(({ text, location }) => /\.node\b/.test(text) && location !== null))
+    advice.push(NATIVE_ADVICE);
   if (names.length > 0) {
     const stubs = names.map((name) => `'${name}': false`).join(', ');
     advice.push(

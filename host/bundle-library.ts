@@ -54,3 +54,43 @@ export async function libraryFor(guest: string, build: typeof esbuild.build): Pr
     : readFile(pathOf(LIBRARY_SCRIPT), 'utf8');
   return script;
 }
+
+/**
+ * The packages of which each server evaluates its own copy, by the names under which substitutes import
+ * them. They ship prebuilt too: as dependencies, they would install packages that hide Node's modules.
+ */
+export const PACKAGES = { streams: 'readable-stream-4', pako: 'pako' } as const;
+export type PackageName = keyof typeof PACKAGES;
+
+/** Where the build of the package puts one of them, relative to this module. */
+export const scriptOf = (name: PackageName): string => `realm/modules/${name}.cjs`;
+
+/** Like {@link buildLibrary}. The result is a CommonJS module. */
+export async function buildModule(
+  name: PackageName,
+  build: typeof esbuild.build,
+): ReturnType<typeof buildLibrary> {
+  const { outputFiles, metafile } = await build({
+    stdin: {
+      contents: `'use strict'; module.exports = require('${PACKAGES[name]}');`,
+      resolveDir: pathOf('.'),
+    },
+    bundle: true,
+    write: false,
+    format: 'cjs',
+    external: ['buffer', 'events', 'process', 'string_decoder'],
+    minifyWhitespace: true,
+    legalComments: 'none',
+    metafile: true,
+    logLevel: 'silent',
+  });
+  const text = outputFiles[0]!.text
+    .replace('require("process/")', 'globalThis.process')
+    .replace('"string_decoder/"', '"string_decoder"');
+  return { text, inputs: Object.keys(metafile.inputs) };
+}
+
+export async function moduleText(name: PackageName, build: typeof esbuild.build): Promise<string> {
+  if (import.meta.url.endsWith('.ts')) return (await buildModule(name, build)).text;
+  return readFile(pathOf(scriptOf(name)), 'utf8');
+}

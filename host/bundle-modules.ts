@@ -5,6 +5,7 @@ import { isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { OnResolveArgs, Plugin, PluginBuild, ResolveResult } from 'esbuild';
 import { EXPLAINED } from './bundle-errors.ts';
+import { moduleText, type PackageName } from './bundle-library.ts';
 
 /**
  * Maps a module to the file or package that replaces it, or to false for an empty module. A key is the
@@ -36,7 +37,8 @@ const BASIC_MODULES: Substitutes = { ...PREFERRED, ...fromFiles('timers') };
 
 const COMMON_MODULES: Substitutes = {
   ...BASIC_MODULES,
-  ...fromFiles('crypto', 'os', 'path', 'querystring', 'stream', 'string_decoder', 'url'),
+  ...fromFiles('crypto', 'os', 'path', 'querystring', 'string_decoder', 'url'),
+  stream: `if (raftSim.hasBehaviour('overlappingCalls')) { ${fromValue("require('raft-sim:package/streams')")} } else { ${fromFile('stream')} }`,
   ...fromFiles('timers/promises'),
   'assert/strict': fromValue("require('assert').strict"),
   console: fromValue('console'),
@@ -50,12 +52,37 @@ const COMMON_MODULES: Substitutes = {
 /** What realm/modules/storage.ts provides. Each server copies the modules, so that it may patch them. */
 export const STORAGE = 'raftSim.storage';
 
-const ALL_MODULES: Substitutes = { ...COMMON_MODULES, zlib: fromValue(`{ ...${STORAGE}.zlib }`) };
+const ALL_MODULES: Substitutes = {
+  ...COMMON_MODULES,
+  zlib: fromValue(`{ ...${STORAGE}.zlib }`),
+  ...fromFiles('readline'),
+  'readline/promises': fromValue("require('readline')"),
+};
 
 const FILE_MODULES: Substitutes = {
   fs: fromValue(`{ ...${STORAGE}.fs, promises: require('fs/promises') }`),
   'fs/promises': fromValue(`{ ...${STORAGE}.fs.promises }`),
+  constants: fromValue(`{ ...${STORAGE}.fs.constants }`),
 };
+
+const FILE_STREAMS = `require('./fs-streams.${EXTENSION}')`;
+
+/** Adds the large parts of `fs` and `zlib`, if the bundled `script` mentions them. */
+export function withLargeParts(substitutes: Substitutes, script: string): Substitutes {
+  const all = { ...substitutes };
+  if (
+    'fs' in all &&
+    /(?:Read|Write)Stream|readLines|ours:stream|[aA]sync(?:Generator|Iterator)/.test(script)
+  ) {
+    all['fs/promises'] += ` raftSim.files().streams = () => ${FILE_STREAMS};`;
+    all['fs'] +=
+      ` for (const name of ['ReadStream', 'WriteStream']) raftSim.defineOnDemand(name, () => ${FILE_STREAMS}[name], module.exports);`;
+  }
+  if ('zlib' in all && /gzip|unzip|flate/i.test(script))
+    all['zlib'] +=
+      ` Object.assign(module.exports, require('./compression.${EXTENSION}').compressionWith(require('raft-sim:package/pako')));`;
+  return all;
+}
 
 /**
  * The sets of substitutes to try. A guest gets the first with which it can be bundled. A package that
@@ -156,6 +183,7 @@ export const substituteModules = (substitutes: Substitutes, directory: string): 
       if (found.errors.length > 0) return ours;
       // The `browser` field of a package may also map a module to a file of its own, or to nothing.
       const isPackage = found.path.includes(`node_modules${sep}${name}${sep}`);
+      if (name === 'process' && found.path.startsWith(OWN_PACKAGES)) return ours;
       if (!isPackage || !Object.hasOwn(PREFERRED, name)) return name === path ? undefined : found;
       if (found.path.startsWith(OWN_PACKAGES)) return ours;
       return { path: found.path, namespace: 'chosen', pluginData: name };
@@ -166,6 +194,14 @@ export const substituteModules = (substitutes: Substitutes, directory: string): 
         ? { path: 'buffer', namespace: 'empty' }
         : { path, namespace: 'buffer' };
     });
+    build.onResolve({ filter: /^raft-sim:package\// }, ({ path }) => ({
+      path: path.split('/')[1]!,
+      namespace: 'package',
+    }));
+    build.onLoad({ filter: /./, namespace: 'package' }, async ({ path }) => ({
+      contents: await moduleText(path as PackageName, build.esbuild.build),
+      resolveDir: DIRECTORY,
+    }));
     build.onLoad({ filter: /./, namespace: 'buffer' }, ({ path }) => ({
       contents: `raftSim.provideBuffer(() => ${adaptedBuffer(path)}.Buffer);`,
       resolveDir: DIRECTORY,

@@ -22,6 +22,7 @@ import {
   moduleSets,
   STORAGE,
   substituteModules,
+  withLargeParts,
   type Stubs,
 } from './bundle-modules.ts';
 import { libraryFor } from './bundle-library.ts';
@@ -130,7 +131,7 @@ function withOwnModule(script: string): string {
 /** Returns the statement that provides `URL`, if `script` uses the global or Node's module. */
 function provisionOfUrl(script: string): string {
   const isGlobal =
-    /\bnew URL(?:SearchParams)?\(|\bURL\.(?:canParse|parse)\(/.test(script) &&
+    /\bnew URL(?:SearchParams)?\(|\binstanceof URL|\bURL\.(?:canParse|parse)\(/.test(script) &&
     mentionedGlobals(script).some((name) => name === 'URL' || name === 'URLSearchParams');
   const isUsed = isGlobal || script.includes('raftSim.library().addresses()');
   return isUsed ? `raftSim.provideUrl(${isGlobal});\n` : '';
@@ -150,10 +151,15 @@ function inStrictMode(script: string): string {
 export interface BundleOptions {
   /** Whether the guest gets `node:fs`, on a simulated volume. */
   readonly files?: boolean;
+  /** Whether packages are taken in their builds for Node, and not in those for browsers. */
+  readonly forNode?: boolean;
 }
 
-const keyOf = (entry: string, stubs: Stubs, { files = false }: BundleOptions): string =>
-  `raft-sim bundle ${JSON.stringify([entry, stubs, files])}`;
+const keyOf = (
+  entry: string,
+  stubs: Stubs,
+  { files = false, forNode = false }: BundleOptions,
+): string => `raft-sim bundle ${JSON.stringify([entry, stubs, files, forNode])}`;
 
 /** In a worker, the bundle that the main thread had made when it started that worker. */
 function inherited(key: string): Bundle | undefined {
@@ -197,6 +203,11 @@ async function buildBundle(entry: string, stubs: Stubs, options: BundleOptions):
       plugins: [applyStubs(stubs, directory, usedStubs), substituteModules(sets[0]!, directory)],
       // Transpile async functions, so that they use the promises of realm/promises.ts.
       supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
+      ...(options.forNode === true && {
+        platform: 'neutral',
+        mainFields: ['main', 'module'],
+        conditions: ['node'],
+      }),
       keepNames: true,
       metafile: true,
       define: DEFINITIONS,
@@ -221,6 +232,7 @@ async function buildBundle(entry: string, stubs: Stubs, options: BundleOptions):
     ]);
     const usesStorage = plain.outputFiles[0]!.text.includes(STORAGE);
     const usesBuffer = usesStorage || /\bBuffer\b/.test(plain.outputFiles[0]!.text);
+    sets[0] = withLargeParts(sets[0]!, plain.outputFiles[0]!.text.split(MAP_COMMENT)[0]!);
     const guest = usesBuffer ? await buildGuest(`import '${BUFFER_GLOBAL}';\n`) : plain;
     const text = [...HELPERS, ...(usesStorage ? [OWN_NAMESPACE] : [])].reduce(
       (all, [old, replacement]) => replaceInCode(all, old, replacement),

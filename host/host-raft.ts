@@ -18,6 +18,7 @@ import type {
   TimerMeaning,
 } from '../contract/index.ts';
 import { DESIGN_CHOICES } from '../contract/index.ts';
+import { RaftSimError } from '../lib/errors.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { bundleGuest, bundleGuestSync, registerBundle, type Bundle, type Stubs } from './bundle.ts';
 import { countedGuest } from './bundle-counters.ts';
@@ -26,6 +27,7 @@ import type { HostedMessage } from './class/opaque-server.ts';
 import { CLASS_DESIGNS, hostedPeer } from './class/peers.ts';
 import type { EntryContent } from './class/storage.ts';
 import { missingNames } from './missing-names.ts';
+import { packagesOf, rejectAddons, rejectRealFile } from './real-machine.ts';
 import { nodeRealms } from './realm/node-realm.ts';
 import { quickJsRealms } from './realm/quickjs-realm.ts';
 import type { Realms } from './realm/realm.ts';
@@ -243,7 +245,26 @@ function entryOf(options: HostOptions): string {
   return typeof entry === 'string' ? resolve(entry) : fileURLToPath(entry);
 }
 
-function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
+/**
+ * Packages are bundled in their builds for browsers, which need the least of Node, but some of those
+ * need a window. Returns null if their builds for Node are no alternative.
+ */
+function bundleForNode(scripts: Bundle, options: HostOptions): Bundle | null {
+  if (options.files === undefined || packagesOf(scripts).length === 0) return null;
+  try {
+    const bundle = bundleGuestSync(entryOf(options), options.stubs ?? {}, {
+      files: true,
+      forNode: true,
+    });
+    registerBundle(entryOf(options), bundle);
+    return bundle;
+  } catch (error) {
+    if (error instanceof RaftSimError) return null;
+    throw error;
+  }
+}
+
+function hostInNode(scripts: Bundle, options: HostOptions, isForNode = false): HostedPeer {
   const missing = missingNames(scripts.guest);
   // A worker need not repeat the trial run that showed the main thread a change of a built-in object.
   const key = `raft-sim isolates ${entryOf(options)} as ${options.name ?? ''}`;
@@ -257,8 +278,17 @@ function hostInNode(scripts: Bundle, options: HostOptions): HostedPeer {
   const trials = sharedTrials(scripts.guest.text, options, isIsolated);
   const learned = learn(realms, options, withTimeout, trials);
   const hasChanged = realms.findChange() !== null;
-  missing.requireNone();
-  if (hasChanged) return hostInNode(scripts, { ...options, isolate: true });
+  const { hasStarted, hasFailed, missingPath } = learned.calibration;
+  try {
+    missing.requireNone();
+  } finally {
+    // An addon is the cause of whatever its loader has missed.
+    if (hasFailed && !hasStarted) rejectAddons(entryOf(options), scripts);
+  }
+  if (missingPath !== undefined) rejectRealFile(entryOf(options), scripts, missingPath);
+  if (hasChanged) return hostInNode(scripts, { ...options, isolate: true }, isForNode);
+  const other = hasFailed && !hasStarted && !isForNode ? bundleForNode(scripts, options) : null;
+  if (other !== null) return hostInNode(other, options, true);
   return createPeer(scripts, realms, learned, options);
 }
 

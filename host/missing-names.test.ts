@@ -22,7 +22,7 @@ const USES = [
   ['process.stdout', "process.stdout.write('a');"],
   ['performance.mark', "performance.mark('a');"],
   ['events.getEventListeners', "require('events').getEventListeners({}, 'x');"],
-  ['stream.Readable.prototype.toArray', "require('stream').Readable.from([]).toArray();"],
+  ['stream.duplexPair', "require('stream').duplexPair();"],
   ['fs.readFileSync', "require('fs').readFileSync('a');"],
 ] as const;
 

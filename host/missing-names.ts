@@ -3,7 +3,7 @@
  * usage error. It says nothing about the Raft, so it must not become a violation.
  */
 import { createRequire, isBuiltin } from 'node:module';
-import { isAbsolute, relative } from 'node:path';
+import { isAbsolute, relative, resolve } from 'node:path';
 import { deferredChecks } from '../lib/deferred-checks.ts';
 import { SetUpError } from '../lib/errors.ts';
 import { originalLocation } from '../lib/source-locations.ts';
@@ -61,13 +61,25 @@ function describePlace({ file, line }: Place): string {
 function remedyFor(path: string): string {
   const [name = ''] = path.split('(');
   if (name === 'require') return 'Import the module by a literal name, or give it a stub';
+  if (/^(?:fs|FileHandle)\b/.test(name))
+    return `Build \`${name}\` from the functions that simulated files have`;
   const action = name === path ? 'Define' : 'Replace';
   return `${action} \`${name}\` in a module that the adapter imports first`;
 }
 
 /** `places` lead outwards from the one that reads `path`. */
-function usageError(entry: string, path: string, places: readonly Place[]): SetUpError {
+function usageError(
+  entry: string,
+  path: string,
+  places: readonly Place[],
+  others: readonly string[],
+): SetUpError {
   const name = path.replace(/^globalThis\./, '');
+  const rest = others
+    .map((each) => each.replace(/^globalThis\./, '').replace('/', '.'))
+    .filter((each) => each !== name);
+  const also =
+    rest.length === 0 ? '' : ` Your files also call these missing members: ${rest.join(', ')}.`;
   const [first] = places;
   const own = places.find(({ packageName }) => packageName === undefined);
   const shown = own ?? first;
@@ -85,12 +97,32 @@ function usageError(entry: string, path: string, places: readonly Place[]): SetU
     found: `a use of ${name} by ${user}`,
     expected: 'only the globals and members that a realm has',
     // The remedy is part of the message, because test runners print nothing else.
-    message: `${source}: ${user} uses \`${name}\`, which Node has and a realm lacks. ${remedyFor(path)}, or ${alternative}.`,
+    message: `${source}: ${user} uses \`${name}\`, which Node has and a realm lacks. ${remedyFor(path)}, or ${alternative}.${also}`,
   });
 }
 
 /** The bundler begins each module with a comment that names it. */
 const isHead = (line: string): boolean => line.startsWith('  // ');
+
+/** The members of Node's modules and of `process` that the user's files in a bundle call. */
+function calledMembers(script: string): string[] {
+  const loaders = script.matchAll(/(require_\w+) = __commonJS\(\{\s+"ours:([\w/]+)"/g);
+  const modules = new Map(Array.from(loaders, ([, loader, name]) => [loader!, name!]));
+  const own = script.split(/^ {2}\/\/ /m).filter((text) => {
+    const file = resolve(text.slice(0, text.indexOf('\n')));
+    return !file.includes('node_modules') && isGuestFile(file);
+  });
+  const code = own.join('');
+  const owners = new Map<string, string | undefined>([['process', 'globalThis.process']]);
+  for (const [, variable, loader] of code.matchAll(
+    /([\w$]+) = (?:__toESM\()?(require_\w+)\(\)[,;)]/g,
+  ))
+    owners.set(variable!, modules.get(loader!));
+  const paths = [...code.matchAll(/(?<![\w$.])([\w$]+)(?:\.default)?((?:\.\w+)+)\)?\(/g)].flatMap(
+    ([, variable, members]) => owners.get(variable!)?.concat(members!) ?? [],
+  );
+  return [...new Set(paths)].filter((path) => memberInNode(path) !== 'none');
+}
 
 /** The source map of `guest` must be registered. */
 export function missingNames(guest: Script): MissingNames {
@@ -148,7 +180,9 @@ export function missingNames(guest: Script): MissingNames {
     if (question === 'exists') return memberInNode(path) === 'none' ? '' : 'yes';
     if (question === 'read') return read(path, stack);
     if (question === 'origin') return placesOf(stack)[0]?.packageName ?? '';
-    error ??= usageError(entry, path, placesOf(stack));
+    if (question === 'mentions') return error === null ? calledMembers(guest.text).join(' ') : '';
+    const [used, ...others] = path.split('\n');
+    error ??= usageError(entry, used!, placesOf(stack), others);
     deferredChecks.add(requireNone);
     return '';
   };

@@ -639,6 +639,8 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     const { id, method, outcome, result } = returned;
     this.returns.push(result === undefined ? returned : { ...returned, result: copyJson(result) });
     const isRefused = outcome !== 'acknowledged';
+    // A write that has met a failing disk may be in the log all the same.
+    if (outcome === 'unknown' && method !== 'read' && this.device.hasFailed) return;
     let isOpen = method === 'read';
     if (isRefused && method === 'propose') {
       for (const [key, each] of this.proposals)

@@ -21,7 +21,7 @@ import { StepRandom, StepTime } from '../../sim/random/step-sources.ts';
 import type { Realms } from '../realm/realm.ts';
 import { EMPTY_DISK, type ClassServer, type Conventions } from './class-server.ts';
 import { leavesOf, type Fields } from './fields.ts';
-import { createServer } from './file-server.ts';
+import { createServer, FileServer } from './file-server.ts';
 import { Form, REPLIES, type ClassMessage, type Kind } from './messages.ts';
 import { FLUSH, type Timer } from './timers.ts';
 
@@ -104,6 +104,8 @@ export class LearningRun {
   hasNoLeader = false;
   /** The path whose absence has ended the run, if any. */
   missingPath: string | undefined;
+  /** The server whose step is under way. */
+  private running: ClassServer | null = null;
   private hasLed = false;
   private readonly realms: Realms;
   private readonly configs: PeerConfig[] = [];
@@ -135,6 +137,7 @@ export class LearningRun {
       this.problem = null;
     } catch (error) {
       this.problem = String((error as Error | null)?.message ?? error);
+      if (this.running instanceof FileServer) this.missingPath = this.running.files.missingPath;
     }
   }
 
@@ -316,6 +319,7 @@ export class LearningRun {
         !this.hasLed && this.steps > LEADERLESS.steps && this.nowMs > LEADERLESS.ms;
       if (++this.steps > MAX_STEPS || isHopeless) throw this.giveUp('no leader sent heartbeats');
       this.clock.advanceTo(this.nowMs * 1_000);
+      this.running = server;
       const effects =
         next === null
           ? server.start(EMPTY_DISK, {
@@ -324,6 +328,7 @@ export class LearningRun {
               awaitsCalls: false,
             })
           : server.step(this.configs[id]!, next);
+      this.running = null;
       for (const effect of effects) {
         if (effect.type === 'send') sent.push(effect);
         else if (!this.isProvoking) this.note(effect);

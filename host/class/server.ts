@@ -208,7 +208,7 @@ export function guestLinesIn(error: Error | undefined): SourceLocation[] {
   return framesOf(error?.stack ?? '')
     .filter((place) => /\.realm:\d+:\d+$/.test(place))
     .map((place) => originalLocation(place))
-    .filter((place) => !/realm[/\\]modules[/\\]|\.realm:/.test(place))
+    .filter((place) => !/realm[/\\]modules[/\\]|\bpackage:|\.realm:/.test(place))
     .map((place) => {
       const [, file = place, line] = /^(.*):(\d+):\d+$/.exec(place) ?? [];
       return { file, line: Number(line) };

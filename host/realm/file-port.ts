@@ -9,4 +9,6 @@ export interface FilePort {
   callAsync(call: Syscall): Promise<Result>;
   /** The tag for all system calls of one function of `fs`. It is taken when the guest calls that. */
   site(): string | undefined;
+  /** Loads modules/fs-streams.ts. Each server has its own, because they extend its `EventEmitter`. */
+  streams?: () => unknown;
 }

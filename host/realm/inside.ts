@@ -67,12 +67,12 @@ function identity(): Identity | null {
   return { pid: 100 * incarnation + id, end: server.loop.fail };
 }
 
-function defineOnDemand(name: string, get: () => unknown): void {
-  Object.defineProperty(globalThis, name, {
+function defineOnDemand(name: string, get: () => unknown, owner: object = globalThis): void {
+  Object.defineProperty(owner, name, {
     configurable: true,
     get,
     set(value: unknown) {
-      Object.defineProperty(globalThis, name, { value, writable: true });
+      Object.defineProperty(owner, name, { value, writable: true });
     },
   });
 }
@@ -195,6 +195,8 @@ const raftSim = {
   watch: missing.watch.bind(missing),
   watchModule: missing.watchModule.bind(missing),
   watchGlobals: missing.watchGlobals.bind(missing),
+  defineOnDemand,
+  refusing: missing.refusing,
   unsupported: missing.unsupported,
   require: missing.require,
   runAsync,

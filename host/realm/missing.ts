@@ -40,6 +40,10 @@ export class Missing {
   readonly #fail: (error: Error) => void;
   /** The prototypes that {@link watch} has inserted. */
   readonly #watchers = new WeakSet<object>();
+  /** The watched objects, by path. */
+  readonly #watched = new Map<string, object>();
+  /** The paths of the functions that exist only to report their use. */
+  readonly #refused = new Set<string>();
   #isLoading = false;
 
   /** `fail` ends the run of the current server. */
@@ -71,6 +75,7 @@ export class Missing {
     };
     const watcher = new Proxy(Object.create(parent) as object, { get });
     this.#watchers.add(watcher);
+    this.#watched.set(path, object);
     return Object.setPrototypeOf(object, watcher) as T;
   }
 
@@ -101,6 +106,24 @@ export class Missing {
   /** Reports a call that Node supports and a substitute does not, such as `createHash('sm3')`. */
   readonly unsupported = (what: string): never => this.#use(what, stackAround(this.unsupported));
 
+  /** Returns a function that code can wrap, and that reports `path` when it is called. */
+  readonly refusing = (path: string): (() => never) => {
+    const { unsupported } = this;
+    this.#refused.add(path);
+    return function () {
+      return unsupported(path);
+    };
+  };
+
+  #lacks(path: string): boolean {
+    const dot = path.lastIndexOf('.');
+    const owner = this.#watched.get(path.slice(0, dot));
+    return (
+      this.#refused.has(path.replace('/', '.')) ||
+      (owner !== undefined && !(path.slice(dot + 1) in owner))
+    );
+  }
+
   /** Stands for a `require` that was not bundled, because it is optional or its argument is computed. */
   readonly require = (name: string): never => {
     const error = new Error(`Cannot find module '${name}'`);
@@ -122,7 +145,12 @@ export class Missing {
 
   #use(path: string, stack: string): never {
     const error = new ReferenceError(`${path.replace(/^globalThis\./, '')} is not defined`);
-    const report = (): unknown => this.#ask?.('report', path, stack);
+    const report = (): unknown => {
+      const others = this.#ask?.('mentions', path, '')
+        .split(' ')
+        .filter((each) => this.#lacks(each));
+      return this.#ask?.('report', [path, ...(others ?? [])].join('\n'), stack);
+    };
     if (this.#isLoading && this.#ask?.('origin', path, stack)) reports.set(error, report);
     else {
       report();

@@ -50,10 +50,12 @@ export const MISSING_GLOBAL = 'raftSimMissing';
 /**
  * `path` is a name such as `util.parseArgs` or `globalThis.Intl`, and `stack` shows where it is read.
  * `exists` returns '' unless Node has it, `read` returns a {@link Reading}, `origin` returns '' unless
- * a package reads it, and `report` makes the simulation throw a usage error.
+ * a package reads it, and `report` makes the simulation throw a usage error. `mentions` returns the
+ * members of Node's modules that the user's files call, with spaces between them. Those that are
+ * missing too follow the path of `report`, each on a line.
  */
 export type MissingHook = (
-  question: 'exists' | 'read' | 'origin' | 'report',
+  question: 'exists' | 'read' | 'origin' | 'mentions' | 'report',
   path: string,
   stack: string,
 ) => string;

@@ -3,7 +3,14 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { APP_SCRIPT, APP_STYLE, bundleApp } from '../../explorer/bundle.ts';
-import { buildLibrary, LIBRARY_SCRIPT } from '../../host/bundle-library.ts';
+import {
+  buildLibrary,
+  buildModule,
+  LIBRARY_SCRIPT,
+  PACKAGES,
+  scriptOf,
+  type PackageName,
+} from '../../host/bundle-library.ts';
 import { bundle, BUNDLED_PACKAGES } from './bundle.ts';
 import { keepLinesOfMaps } from './trim.ts';
 
@@ -19,9 +26,15 @@ export async function buildPackage(root: string, directory: string): Promise<voi
   writeFileSync(join(directory, 'explorer', APP_SCRIPT), script);
   writeFileSync(join(directory, 'explorer', APP_STYLE), style);
   writeFileSync(join(directory, 'host', LIBRARY_SCRIPT), library.text);
+  const inputs = [...library.inputs];
+  for (const name of Object.keys(PACKAGES) as PackageName[]) {
+    const built = await buildModule(name, build);
+    writeFileSync(join(directory, 'host', scriptOf(name)), built.text);
+    inputs.push(...built.inputs);
+  }
   const folders = new Set([
     ...BUNDLED_PACKAGES.map((name) => join(root, 'node_modules', name)),
-    ...library.inputs.flatMap((file) => PACKAGE_FOLDER.exec(resolve(file))?.[0] ?? []),
+    ...inputs.flatMap((file) => PACKAGE_FOLDER.exec(resolve(file))?.[0] ?? []),
   ]);
   const licenses = Array.from(folders, (folder) => licenseIn(folder));
   writeFileSync(join(directory, 'THIRD-PARTY-LICENSES.txt'), licenses.join('\n\n'));

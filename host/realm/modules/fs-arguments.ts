@@ -9,6 +9,7 @@ import { abortError, invalidType, withCode } from './errors.ts';
 export interface Options {
   readonly encoding?: string | null | undefined;
   readonly flag?: unknown;
+  readonly mode?: unknown;
   readonly flush?: boolean;
   readonly signal?: AbortSignal;
   readonly recursive?: boolean;
@@ -38,7 +39,21 @@ export function requireInteger(
 
 export const fdOf = (fd: unknown): number => requireInteger('fd', fd, 0, 0x7fffffff);
 
-const isUtf8 = (encoding: unknown): boolean => encoding === 'utf8' || encoding === 'utf-8';
+/** Takes a number or octal digits. */
+export function modeOf(given: unknown): number {
+  if (typeof given !== 'string') return requireInteger('mode', given, 0, 0xffffffff) & 0o7777;
+  if (!/^[0-7]+$/.test(given)) throw invalidValue('mode', given);
+  return parseInt(given, 8) & 0o7777;
+}
+
+/** Takes a date or seconds, and returns milliseconds. */
+export function timeOf(given: unknown): number {
+  const ms = given instanceof Date ? given.getTime() : Number(given ?? NaN) * 1_000;
+  if (!Number.isFinite(ms)) throw invalidType('time', 'a Date or a time in seconds');
+  return ms;
+}
+
+export const isUtf8 = (encoding: unknown): boolean => encoding === 'utf8' || encoding === 'utf-8';
 const NOT_ASCII = /[\u0080-\uffff]/;
 
 /** A string stands for the encoding. Throws if the signal has been aborted. */

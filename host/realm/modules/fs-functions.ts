@@ -1,8 +1,10 @@
 /**
  * The functions of `fs`, each as the sequence of system calls that Node makes for it. A function yields
  * a call, and is resumed with its value or its error. It checks its arguments before the first.
+ * Where the supported versions of Node differ, it follows the least safe.
  */
-import type { Bytes, DirectoryEntry, Status, Syscall } from '../../files/syscalls.ts';
+import { OPEN } from '../../files/syscalls.ts';
+import type { Attributes, Bytes, DirectoryEntry, Status, Syscall } from '../../files/syscalls.ts';
 import { bytesIn, fillWith } from '../bytes.ts';
 import { invalidType } from './errors.ts';
 import {
@@ -10,17 +12,30 @@ import {
   decode,
   fdOf,
   flagsOf,
+  isUtf8,
+  modeOf,
   optionsOf,
   pathOf,
   positionOf,
   rangeOf,
   requireInteger,
+  timeOf,
   viewOf,
   type Options,
 } from './fs-arguments.ts';
 import { Dirent, Stats } from './fs-stats.ts';
 
 export type Steps<T = unknown> = Generator<Syscall, T, unknown>;
+
+/** How a function is called. It gets this as `this`. */
+export interface Caller {
+  readonly form: 'sync' | 'callback' | 'promise' | 'handle';
+  /** False in stored runs, which keep the calls that their release made. */
+  readonly isExact: boolean;
+}
+
+/** The promise form of `writeFile` writes at most this many bytes with one call. */
+const CHUNK = 512 * 1024;
 
 /** The number of bytes that were read or written, and the caller's buffer. */
 export type Transfer = readonly [count: number, buffer: unknown];
@@ -30,6 +45,8 @@ export class Pieces extends Array<unknown> {}
 
 const codeOf = (error: unknown): unknown => (error as { readonly code?: unknown }).code;
 const inside = (path: string, name: string): string => `${path.replace(/\/+$/, '')}/${name}`;
+const optionalMode = (given: unknown): number | undefined =>
+  given == null ? undefined : modeOf(given);
 const sizeOf = (given: unknown): number =>
   Math.max(0, requireInteger('len', given, Number.MIN_SAFE_INTEGER));
 
@@ -44,9 +61,19 @@ function* tolerating<T>(call: Syscall, ...codes: readonly unknown[]): Steps<T | 
 }
 
 /** `file` is a path, or a descriptor that stays open. */
-function* withFile<T>(file: unknown, flags: unknown, use: (fd: number) => Steps<T>): Steps<T> {
+function* withFile<T>(
+  file: unknown,
+  flags: unknown,
+  use: (fd: number) => Steps<T>,
+  mode?: unknown,
+): Steps<T> {
   if (typeof file === 'number') return yield* use(fdOf(file));
-  const fd = (yield { op: 'open', path: pathOf(file), flags: flagsOf(flags) }) as number;
+  const fd = (yield {
+    op: 'open',
+    path: pathOf(file),
+    flags: flagsOf(flags),
+    mode: optionalMode(mode),
+  }) as number;
   try {
     return yield* use(fd);
   } finally {
@@ -58,30 +85,88 @@ function* withFile<T>(file: unknown, flags: unknown, use: (fd: number) => Steps<
 const isStream = (fd: number): boolean => fd === 1 || fd === 2;
 const print = (bytes: Bytes): void => console.log(decode(bytes.replace(/\n$/, ''), 'utf8'));
 
-function* writeBytes(fd: number, bytes: Bytes, position: unknown, data?: unknown): Steps<Transfer> {
+type Placement = Pick<Extract<Syscall, { op: 'write' }>, 'position' | 'surprise'>;
+
+/** Of all functions with a position, only `fs.read` and `fs.readSync` heed a bigint in Node 20. */
+function placeAt(given: unknown, ignoresBigint: boolean): Placement {
+  if (ignoresBigint && typeof given === 'bigint')
+    return { position: null, surprise: 'position-ignored' };
+  return { position: positionOf(given) };
+}
+
+function* writeBytes(
+  fd: number,
+  source: Bytes | (() => Bytes),
+  place: Placement,
+  data?: unknown,
+): Steps<Transfer> {
+  const [bytes, reread] = typeof source === 'string' ? [source] : [source(), source];
   if (isStream(fd)) print(bytes);
-  else yield { op: 'write', fd, bytes, position: positionOf(position) };
+  else yield { op: 'write', fd, bytes, reread, ...place };
   return [bytes.length, data];
 }
 
-function* writePieces(fd: number, pieces: readonly Bytes[], flush: boolean): Steps<void> {
-  for (const bytes of pieces) {
-    if (bytes === '') continue;
-    if (isStream(fd)) print(bytes);
-    else yield { op: 'write', fd, bytes, position: null };
+function put(
+  { form, isExact }: Caller,
+  file: unknown,
+  data: unknown,
+  options: Options,
+  defaultFlag: string,
+): Steps<void> {
+  const { encoding, flag, mode, flush = false } = options;
+  const isFastPath = isExact && form === 'sync' && typeof data === 'string' && isUtf8(encoding);
+  const surprise = flush && (form === 'handle' || isFastPath) ? 'flush-ignored' : undefined;
+  const limit = isExact && (form === 'promise' || form === 'handle') ? CHUNK : Infinity;
+  const pieces = Array.from(data instanceof Pieces ? data : [data], (each) =>
+    typeof each === 'string' || !isExact ? bytesOf(each, encoding) : viewOf('data', each),
+  );
+  function* write(fd: number): Steps<void> {
+    for (const piece of pieces) {
+      for (let at = 0; at < piece.length; at += limit) {
+        const source =
+          typeof piece === 'string'
+            ? piece.slice(at, at + limit)
+            : () => bytesIn(piece.subarray(at, at + limit));
+        yield* writeBytes(fd, source, { position: null, surprise });
+      }
+    }
+    if (flush && surprise === undefined) yield { op: 'fsync', fd };
   }
-  if (flush) yield { op: 'fsync', fd };
+  return withFile(file, flag || defaultFlag, write, mode);
 }
 
-function put(file: unknown, data: unknown, options: Options, defaultFlag: string): Steps<void> {
-  const { encoding, flag, flush = false } = options;
-  const pieces =
-    data instanceof Pieces
-      ? Array.from(data, (each) => bytesOf(each, encoding))
-      : [bytesOf(data, encoding)];
-  if (typeof file === 'number') return writePieces(fdOf(file), pieces, flush);
-  return withFile(file, flag || defaultFlag, (fd) => writePieces(fd, pieces, flush));
+/** libuv empties the target before it copies, syncs nothing, and removes the target after an error. */
+function* copyTo(source: number, path: string, flags: number): Steps<void> {
+  const { inode, size, mode } = (yield { op: 'fstat', fd: source }) as Status;
+  const fd = (yield { op: 'open', path, flags, mode }) as number;
+  try {
+    if (((yield { op: 'fstat', fd }) as Status).inode === inode) return;
+    yield { op: 'ftruncate', fd, size: 0 };
+    yield { op: 'fchmod', fd, set: { mode } };
+    const bytes = (yield { op: 'read', fd: source, length: size, position: 0 }) as Bytes;
+    yield { op: 'write', fd, bytes, position: null };
+  } catch (error) {
+    yield { op: 'unlink', path };
+    throw error;
+  } finally {
+    yield { op: 'close', fd };
+  }
 }
+
+const ATTRIBUTES = {
+  chmod: (mode: unknown): Attributes => ({ mode: modeOf(mode) }),
+  chown: (uid: unknown, gid: unknown): Attributes => ({
+    ...(uid !== -1 && { uid: requireInteger('uid', uid, 0) }),
+    ...(gid !== -1 && { gid: requireInteger('gid', gid, 0) }),
+  }),
+  utime: (_accessed: unknown, modified: unknown): Attributes => ({ modifiedMs: timeOf(modified) }),
+};
+
+const setter = (op: keyof typeof ATTRIBUTES, takesFd = false) =>
+  function* (file: unknown, first: unknown, second: unknown): Steps<void> {
+    const set = ATTRIBUTES[op](first, second);
+    yield takesFd ? { op: `f${op}`, fd: fdOf(file), set } : { op, path: pathOf(file), set };
+  };
 
 function* readToEnd(fd: number): Steps<Bytes> {
   const { size } = (yield { op: 'fstat', fd }) as Status;
@@ -100,15 +185,15 @@ function* statusOf(call: Syscall, given: unknown): Steps<Stats | undefined> {
 }
 
 /** Returns the first directory that it has made. */
-function* makeWithParents(path: string): Steps<string | undefined> {
+function* makeWithParents(path: string, mode: number | undefined): Steps<string | undefined> {
   const parent = path.replace(/\/*[^/]*\/*$/, '');
   try {
-    yield { op: 'mkdir', path };
+    yield { op: 'mkdir', path, mode };
     return path;
   } catch (error) {
     if (codeOf(error) === 'ENOENT' && parent !== '') {
-      const first = yield* makeWithParents(parent);
-      const last = yield* makeWithParents(path);
+      const first = yield* makeWithParents(parent, mode);
+      const last = yield* makeWithParents(path, mode);
       return first ?? last;
     }
     if (codeOf(error) === 'EEXIST' && ((yield { op: 'stat', path }) as Status).isDirectory)
@@ -127,8 +212,13 @@ function* remove(path: string, isDirectory: boolean): Steps<void> {
 }
 
 export const FUNCTIONS = {
-  *open(path: unknown, flags?: unknown): Steps {
-    return yield { op: 'open', path: pathOf(path), flags: flagsOf(flags ?? 'r') };
+  *open(path: unknown, flags?: unknown, mode?: unknown): Steps {
+    return yield {
+      op: 'open',
+      path: pathOf(path),
+      flags: flagsOf(flags ?? 'r'),
+      mode: optionalMode(mode),
+    };
   },
   *close(fd: unknown): Steps<void> {
     yield { op: 'close', fd: fdOf(fd) };
@@ -144,7 +234,7 @@ export const FUNCTIONS = {
     const size = sizeOf(given);
     return withFile(path, 'r+', (fd) => ftruncate(fd, size));
   },
-  *read(given: unknown, ...args: unknown[]): Steps<Transfer> {
+  *read(this: Caller, given: unknown, ...args: unknown[]): Steps<Transfer> {
     const fd = fdOf(given);
     // The buffer may also be one of the options, or be left out.
     const buffer = ArrayBuffer.isView(args[0])
@@ -154,30 +244,70 @@ export const FUNCTIONS = {
     const { length } = view;
     if (length === 0) return [0, buffer];
     if (typeof at !== 'bigint') requireInteger('position', at ?? -1, -1);
-    const bytes = (yield { op: 'read', fd, length, position: positionOf(at) }) as Bytes;
+    const bytes = (yield {
+      op: 'read',
+      fd,
+      length,
+      ...placeAt(at, this.isExact && this.form === 'handle'),
+    }) as Bytes;
     fillWith(view, bytes);
     return [bytes.length, buffer];
   },
-  write(fd: unknown, data: unknown, ...args: unknown[]): Steps<Transfer> {
+  write(this: Caller, fd: unknown, data: unknown, ...args: unknown[]): Steps<Transfer> {
     if (typeof data === 'string') {
-      return writeBytes(fdOf(fd), bytesOf(data, args[1] as string), args[0], data);
+      return writeBytes(
+        fdOf(fd),
+        bytesOf(data, args[1] as string),
+        placeAt(args[0], this.isExact),
+        data,
+      );
     }
     const [view, position] = rangeOf(data, args);
-    return writeBytes(fdOf(fd), bytesIn(view), position, data);
+    return writeBytes(fdOf(fd), () => bytesIn(view), placeAt(position, this.isExact), data);
   },
-  writev(fd: unknown, buffers: unknown, position?: unknown): Steps<Transfer> {
+  writev(this: Caller, fd: unknown, buffers: unknown, position?: unknown): Steps<Transfer> {
     if (!Array.isArray(buffers)) throw invalidType('buffers', 'an array of views');
-    const bytes = buffers.map((each) => bytesIn(viewOf('buffers', each))).join('');
-    return writeBytes(fdOf(fd), bytes, position, buffers);
+    const views = buffers.map((each) => viewOf('buffers', each));
+    return writeBytes(
+      fdOf(fd),
+      () => views.map(bytesIn).join(''),
+      placeAt(position, this.isExact),
+      buffers,
+    );
+  },
+  *copyFile(from: unknown, to: unknown, mode?: unknown): Steps<void> {
+    const [path, dest] = [pathOf(from), pathOf(to)];
+    const flags =
+      OPEN.O_WRONLY |
+      OPEN.O_CREAT |
+      (requireInteger('mode', mode ?? 0, 0, 7) & 1 ? OPEN.O_EXCL : 0);
+    try {
+      yield* withFile(path, 'r', (source) => copyTo(source, dest, flags));
+    } catch (error) {
+      const message = `${(error as Error).message.split(',')[0]}, copyfile '${path}' -> '${dest}'`;
+      throw Object.assign(error as Error, { message, syscall: 'copyfile', path, dest });
+    }
+  },
+  chmod: setter('chmod'),
+  fchmod: setter('chmod', true),
+  chown: setter('chown'),
+  fchown: setter('chown', true),
+  utimes: setter('utime'),
+  futimes: setter('utime', true),
+  *realpath(given: unknown, options?: unknown): Steps {
+    const { encoding } = optionsOf(options);
+    return decode(bytesOf(yield { op: 'realpath', path: pathOf(given) }), encoding ?? 'utf8');
   },
   *readFile(file: unknown, options?: unknown): Steps {
     const { encoding, flag } = optionsOf(options);
     return decode(yield* withFile(file, flag ?? 'r', readToEnd), encoding);
   },
-  writeFile: (file: unknown, data: unknown, options?: unknown) =>
-    put(file, data, optionsOf(options), 'w'),
-  appendFile: (file: unknown, data: unknown, options?: unknown) =>
-    put(file, data, optionsOf(options), 'a'),
+  writeFile(this: Caller, file: unknown, data: unknown, options?: unknown): Steps<void> {
+    return put(this, file, data, optionsOf(options), 'w');
+  },
+  appendFile(this: Caller, file: unknown, data: unknown, options?: unknown): Steps<void> {
+    return put(this, file, data, optionsOf(options), 'a');
+  },
   stat: (path: unknown, options?: unknown) => statusOf({ op: 'stat', path: pathOf(path) }, options),
   lstat: (path: unknown, options?: unknown) =>
     statusOf({ op: 'lstat', path: pathOf(path) }, options),
@@ -195,14 +325,17 @@ export const FUNCTIONS = {
   },
   *mkdir(given: unknown, options?: unknown): Steps {
     const path = pathOf(given);
-    if ((options as Options | null)?.recursive === true) return yield* makeWithParents(path);
-    return void (yield { op: 'mkdir', path });
+    const mode = optionalMode(
+      typeof options === 'object' ? (options as Options | null)?.mode : options,
+    );
+    if ((options as Options | null)?.recursive === true) return yield* makeWithParents(path, mode);
+    return void (yield { op: 'mkdir', path, mode });
   },
   *mkdtemp(prefix: unknown, options?: unknown): Steps {
     const { encoding } = optionsOf(options);
     for (;;) {
       const path = pathOf(prefix) + crypto.randomUUID().slice(0, 6);
-      if ((yield* tolerating({ op: 'mkdir', path }, 'EEXIST')) === undefined) continue;
+      if ((yield* tolerating({ op: 'mkdir', path, mode: 0o700 }, 'EEXIST')) === undefined) continue;
       return decode(bytesOf(path), encoding ?? 'utf8');
     }
   },

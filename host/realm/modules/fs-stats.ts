@@ -25,17 +25,20 @@ for (const type of ['BlockDevice', 'CharacterDevice', 'FIFO', 'Socket', 'Symboli
 }
 
 export class Stats extends Typed {
-  constructor({ inode, isDirectory, size, createdMs, modifiedMs }: Status, isBig = false) {
+  constructor(
+    { inode, isDirectory, size, mode: permissions, uid, gid, createdMs, modifiedMs }: Status,
+    isBig = false,
+  ) {
     super(isDirectory);
     const fields = this as unknown as Record<string, unknown>;
-    const mode = isDirectory ? FILE_TYPES.S_IFDIR | 0o755 : FILE_TYPES.S_IFREG | 0o644;
+    const mode = (isDirectory ? FILE_TYPES.S_IFDIR : FILE_TYPES.S_IFREG) | permissions;
     const blocks = Math.ceil(size / 4096) * 8;
     const numbers = {
       dev: 1,
       mode,
       nlink: 1,
-      uid: 0,
-      gid: 0,
+      uid,
+      gid,
       rdev: 0,
       blksize: 4096,
       ino: inode,

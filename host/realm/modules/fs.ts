@@ -5,8 +5,9 @@
 import { ERRORS, OPEN, type Result, type Syscall } from '../../files/syscalls.ts';
 import type { Inside } from '../inside.ts';
 import { requireFunction } from './errors.ts';
-import { FUNCTIONS, Pieces, type Steps, type Transfer } from './fs-functions.ts';
+import { FUNCTIONS, Pieces, type Caller, type Steps, type Transfer } from './fs-functions.ts';
 import { Dirent, FILE_TYPES, Stats } from './fs-stats.ts';
+import type * as Streams from './fs-streams.ts';
 
 declare const raftSim: Inside;
 
@@ -14,12 +15,20 @@ type Name = keyof typeof FUNCTIONS;
 type Callback = (...args: unknown[]) => void;
 type Members = Record<string | symbol, unknown>;
 
-const begin = (name: Name, args: readonly unknown[]): Steps =>
-  Reflect.apply(FUNCTIONS[name], undefined, args) as Steps;
+const isExact = (): boolean => raftSim.hasBehaviour('overlappingCalls');
+
+const begin = (name: Name, args: readonly unknown[], form: Caller['form']): Steps =>
+  Reflect.apply(FUNCTIONS[name], { form, isExact: isExact() }, args) as Steps;
 
 const stamped = (call: Syscall, tag: string | undefined): Syscall => Object.assign(call, { tag });
 
-function resume(steps: Steps, call: Syscall, result: Result): IteratorResult<Syscall, unknown> {
+/** An error gets the frames of `origin`, because a call in the background ends with none of the class's. */
+function resume(
+  steps: Steps,
+  call: Syscall,
+  result: Result,
+  origin?: Error,
+): IteratorResult<Syscall, unknown> {
   if ('value' in result) return steps.next(result.value);
   const [errno, description] = ERRORS[result.errno];
   const paths = {
@@ -30,6 +39,7 @@ function resume(steps: Steps, call: Syscall, result: Result): IteratorResult<Sys
     .map((path) => ` '${path}'`)
     .join(' ->');
   const error = new Error(`${result.errno}: ${description}, ${call.op}${named}`);
+  if (origin !== undefined) error.stack = String(origin.stack).replace(/.*/, () => String(error));
   return steps.throw(Object.assign(error, { errno, code: result.errno, syscall: call.op }, paths));
 }
 
@@ -45,11 +55,12 @@ function runSync(steps: Steps): unknown {
 function runAsync(steps: Steps, done: Callback, failed: Callback): void {
   const port = raftSim.files();
   const tag = port.site();
+  const origin = isExact() ? new Error('called here') : undefined;
   const proceed = (next: IteratorResult<Syscall, unknown>): void => {
     if (next.done) return done(next.value);
     void port.callAsync(stamped(next.value, tag)).then((result) => {
       try {
-        return proceed(resume(steps, next.value, result));
+        return proceed(resume(steps, next.value, result, origin));
       } catch (error) {
         return failed(error);
       }
@@ -76,7 +87,7 @@ function withCallback(name: Name, args: unknown[]): void {
     else call(null, ...(value === undefined ? [] : [value]));
   };
   try {
-    runAsync(begin(name, args), done, call);
+    runAsync(begin(name, args, 'callback'), done, call);
   } catch (error) {
     if ((error as Error).name !== 'AbortError') throw error;
     call(error);
@@ -87,9 +98,12 @@ function throwIfError(error: Error | null): void {
   if (error !== null) throw error;
 }
 
+const streams = (): typeof Streams =>
+  (raftSim.files().streams?.() ?? raftSim.unsupported('fs.createReadStream')) as typeof Streams;
+
 const writesFile = (name: Name): boolean => name === 'writeFile' || name === 'appendFile';
 
-/** `settled` runs just before the promise settles. */
+/** Only a handle passes `settled`, which runs just before the promise settles. */
 function withPromise(name: Name, args: unknown[], settled?: () => void): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const fields = TRANSFERS[name];
@@ -110,10 +124,18 @@ function withPromise(name: Name, args: unknown[], settled?: () => void): Promise
         data !== null &&
         !ArrayBuffer.isView(data)
       ) {
-        if (Symbol.asyncIterator in data) raftSim.unsupported(`fs.promises.${name}(file, stream)`);
+        if (Symbol.asyncIterator in data)
+          return void streams()
+            .writeFrom(
+              name === 'writeFile' ? 'w' : 'a',
+              args[0],
+              data as AsyncIterable<Buffer>,
+              args[2],
+            )
+            .then(done, failed);
         if (Symbol.iterator in data) args[1] = Pieces.from(data as Iterable<unknown>);
       }
-      runAsync(begin(name, args), done, failed);
+      runAsync(begin(name, args, settled ? 'handle' : 'promise'), done, failed);
     } catch (error) {
       failed(error);
     }
@@ -150,8 +172,6 @@ export class FileHandle {
       const syscall = name === 'appendFile' ? 'writeFile' : name;
       return Promise.reject(Object.assign(new Error('file closed'), { code: 'EBADF', syscall }));
     }
-    // Node ignores `flush` for a handle.
-    if (writesFile(name) && typeof args[1] === 'object') args[1] = { ...args[1], flush: false };
     handle.#running++;
     return withPromise(name, [handle.#fd, ...args], () => {
       if (--handle.#running === 0) handle.#whenIdle?.();
@@ -160,10 +180,23 @@ export class FileHandle {
 }
 
 const ACCESS = { F_OK: 0, X_OK: 1, W_OK: 2, R_OK: 4 };
-const PERMISSIONS = { S_IRWXU: 0o700, S_IRUSR: 0o400, S_IWUSR: 0o200, S_IXUSR: 0o100 };
+const PERMISSIONS = {
+  S_IRWXU: 0o700,
+  S_IRUSR: 0o400,
+  S_IWUSR: 0o200,
+  S_IXUSR: 0o100,
+  S_IRWXG: 0o70,
+  S_IRGRP: 0o40,
+  S_IWGRP: 0o20,
+  S_IXGRP: 0o10,
+  S_IRWXO: 7,
+  S_IROTH: 4,
+  S_IWOTH: 2,
+  S_IXOTH: 1,
+};
 // A missing flag would count as 0, so its use is reported.
 const constants = raftSim.watch(
-  { ...ACCESS, ...OPEN, ...FILE_TYPES, ...PERMISSIONS },
+  { ...ACCESS, ...OPEN, ...FILE_TYPES, ...PERMISSIONS, COPYFILE_EXCL: 1, COPYFILE_FICLONE: 2 },
   'fs.constants',
 );
 const promises: Members = { constants };
@@ -173,6 +206,9 @@ const methods = FileHandle.prototype as unknown as Members;
 /** The names of the methods of a handle, by function. */
 const METHODS: Partial<Record<Name, string>> = {
   appendFile: 'appendFile',
+  fchmod: 'chmod',
+  fchown: 'chown',
+  futimes: 'utimes',
   fdatasync: 'datasync',
   fstat: 'stat',
   fsync: 'sync',
@@ -188,7 +224,7 @@ for (const name of Object.keys(FUNCTIONS) as Name[]) {
   const method = METHODS[name];
   const isTransfer = name in TRANSFERS;
   fs[`${name}Sync`] = (...args: unknown[]) => {
-    const value = runSync(begin(name, args));
+    const value = runSync(begin(name, args, 'sync'));
     return isTransfer ? (value as Transfer)[0] : value;
   };
   fs[name] = (...args: unknown[]) => withCallback(name, args);
@@ -209,25 +245,34 @@ methods[Symbol.asyncDispose] = function (this: FileHandle) {
   return this.close();
 };
 
+for (const name of ['realpath', 'realpathSync']) (fs[name] as Members)['native'] = fs[name];
+for (const name of ['ReadStream', 'WriteStream'] as const) {
+  const create = (path: unknown, options?: unknown): unknown =>
+    Reflect.construct(streams()[name], [path, options]);
+  fs[`create${name}`] = create;
+  methods[`create${name}`] = function (this: FileHandle, options?: object) {
+    return create(undefined, { ...options, fd: this });
+  };
+}
+methods['readLines'] = function (
+  this: { createReadStream(options: unknown): never },
+  options?: object,
+) {
+  return streams().createInterface({ input: this.createReadStream(options) });
+};
+
 /** These functions exist, so that code can wrap them. Calling one is a set-up error that names it. */
 function refuse(owner: Members, path: string, names: string): void {
   for (const name of names.split(' ')) {
-    owner[name] = function () {
-      raftSim.unsupported(`${path}.${name}`);
-    };
+    owner[name] = raftSim.refusing(`${path}.${name}`);
   }
 }
 
-const ON_PATHS =
-  'chmod chown copyFile cp lchown link lutimes opendir readlink realpath statfs symlink utimes';
-const WITH_SYNC = `${ON_PATHS} fchmod fchown futimes readv`;
+const ON_PATHS = 'cp lchown link lutimes opendir readlink statfs symlink';
+const WITH_SYNC = `${ON_PATHS} readv`;
 refuse(fs, 'fs', `${WITH_SYNC} ${WITH_SYNC.replaceAll(' ', 'Sync ')}Sync`);
-refuse(fs, 'fs', 'createReadStream createWriteStream unwatchFile watch watchFile');
+refuse(fs, 'fs', 'unwatchFile watch watchFile');
 refuse(promises, 'fs.promises', `${ON_PATHS} glob lchmod watch`);
-refuse(
-  methods,
-  'FileHandle',
-  'chmod chown createReadStream createWriteStream readLines readableWebStream readv utimes',
-);
+refuse(methods, 'FileHandle', 'readableWebStream readv');
 
 export default fs;

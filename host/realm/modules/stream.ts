@@ -1,4 +1,4 @@
-/** Node's `stream` for guests: the package `readable-stream`, which follows Node 10, with later additions. */
+/** The `stream` of runs that 0.7.0 or earlier has stored: that of Node 10, with later additions. */
 import stream from 'readable-stream';
 import type { Inside } from '../inside.ts';
 import { promisify } from './util.ts';

@@ -1,4 +1,4 @@
-/** Node's `zlib` for guests. It has only the checksum, which storage code puts in its records. */
+/** The checksum of Node's `zlib`, which storage code puts in its records. */
 import { bytesOf, requireInteger } from './fs-arguments.ts';
 
 /** The remainder of each byte, for the reflected polynomial of RFC 1952. */

@@ -1,4 +1,4 @@
-/** Three correct storages. `save` takes a batch of changes, with the whole state that they lead to. */
+/** Four correct storages. `save` takes a batch of changes, with the whole state that they lead to. */
 import fs from 'node:fs';
 import disk from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
@@ -7,18 +7,25 @@ const EMPTY = { term: 0, votedFor: null, snapshot: null };
 
 function toLine(record) {
   const text = JSON.stringify(record);
-  return `${crc32(text)} ${text}\n`;
+  return `\n${crc32(text)} ${text}\n`;
 }
 
-/** Opens a file for appending, cuts off a torn record, and passes the others to `take`. */
+/**
+ * Opens a file for appending, cuts off a torn end, and passes the other records to `take`. A record may
+ * say in `synced` how much of the file was durable before it. By default, all was.
+ */
 async function openRecords(path, take) {
   const file = await disk.open(path, 'a+');
-  let size = 0;
-  for (const line of (await file.readFile('latin1')).split('\n').slice(0, -1)) {
+  let [size, isTorn] = [0, false];
+  for (const { 1: line, index } of (await file.readFile('latin1')).matchAll(/([^\n]+)\n/g)) {
     const text = line.slice(line.indexOf(' ') + 1);
-    if (`${crc32(text)} ${text}` !== line) break;
-    take(JSON.parse(text));
-    size += line.length + 1;
+    const isWhole = `${crc32(text)} ${text}` === line;
+    const { synced = Infinity, ...record } = isWhole ? JSON.parse(text) : {};
+    if (isWhole && isTorn && synced > size) throw new Error(`${path} is damaged`);
+    isTorn ||= !isWhole;
+    if (isTorn) continue;
+    take(record);
+    size = index + line.length + 1;
   }
   await file.truncate(size);
   await file.sync(); // A killed process may have left these records unsynced.
@@ -67,6 +74,19 @@ export class AppendLog {
   }
 }
 
+/** The same file with a write for each entry, and one sync for all that have gathered. */
+export class GroupCommit extends AppendLog {
+  async save(batch) {
+    const { term, votedFor, first, entries } = batch;
+    if (batch.hasSnapshot) return this.rewrite(batch);
+    const { size: synced } = fs.fstatSync(this.file.fd);
+    const records = entries.map((entry, i) => ({ first: first + i, entries: [entry] }));
+    for (const each of [{ term, votedFor }, ...records])
+      fs.writeSync(this.file.fd, toLine({ synced, ...each }));
+    await this.file.sync();
+  }
+}
+
 /** The whole state in one file, written synchronously to a temporary file that is then renamed. */
 export class Renamed {
   load() {
@@ -84,7 +104,10 @@ export class Renamed {
   }
 }
 
-const read = (path) => disk.readFile(path, 'utf8').then(JSON.parse, () => null);
+const read = (path) =>
+  disk
+    .readFile(path, 'utf8')
+    .then(JSON.parse, (error) => (error.code === 'ENOENT' ? null : Promise.reject(error)));
 
 /** Files for the vote and the snapshot, and short segments that are named after their snapshot. */
 export class Segments {
