@@ -7,6 +7,7 @@ function linesOf(...events) {
   const connected = [
     '0 connect client server-1-0',
     '0 connect own server-2-1',
+    '0 connect other server-2-2',
     '0 server server-2-0',
   ];
   for (const event of [...connected, ...events]) {
@@ -38,5 +39,36 @@ test('a call that a later one overtook says so', () => {
   ).toEqual([
     '0.001s S2.0 to S2.1: A{1} => {}, overtaken by a later call',
     '0.002s S2.0 to S2.1: A{2} => {}',
+  ]);
+});
+
+test('servers share a line only if they got the same calls at the same times', () => {
+  expect(
+    linesOf(
+      '1 call 1 own A {1}',
+      '1 call 2 other A {2}',
+      '2 call 3 own B {}',
+      '3 call 4 other B {}',
+      '4 call 5 own C {}',
+      '4 call 6 other C {}',
+    ),
+  ).toEqual([
+    '0.001s S2.0 to S2.1: A{1} => no reply',
+    '0.001s S2.0 to S2.2: A{2} => no reply',
+    '0.002s S2.0 to S2.1: B{} => no reply',
+    '0.003s S2.0 to S2.2: B{} => no reply',
+    '0.004s S2.0 to S2.1,S2.2: C{} => no reply',
+  ]);
+});
+
+test('repeats are not merged across a call with another result', () => {
+  const calls = ['yes', 'yes', 'no', 'yes'].flatMap((reply, i) => [
+    `${i + 1} call ${i + 1} own A {}`,
+    `${i + 1} reply ${i + 1} ${reply}`,
+  ]);
+  expect(linesOf(...calls)).toEqual([
+    '0.001s S2.0 to S2.1: A{} => yes (2 calls, until 0.002s)',
+    '0.003s S2.0 to S2.1: A{} => no',
+    '0.004s S2.0 to S2.1: A{} => yes',
   ]);
 });

@@ -17,10 +17,12 @@ interface Call {
   isOvertaken?: boolean;
 }
 
-/** One server's calls with the same request and reply, or with the same method and no reply. */
+/** Consecutive calls of one method on one end, with the same request and reply or with no reply. */
 interface Exchange {
   readonly from: string;
-  readonly to: ReadonlySet<string>;
+  readonly to: string;
+  /** What its calls have in common. */
+  readonly key: string;
   /** The latest of them, and its arguments. */
   readonly text: string;
   readonly args: string;
@@ -94,7 +96,24 @@ export class RpcLog {
   /** Returns a heading and a line for each of the last exchanges, or nothing if there was no call. */
   describe(): readonly string[] {
     if (this.total === 0) return [];
-    const exchanges = new Map<string, Exchange>();
+    // Servers share a line only if all that it says is true of each of them.
+    const rows = new Map<string, { exchange: Exchange; to: readonly string[] }>();
+    for (const exchange of this.exchanges().sort((a, b) => a.rankNs - b.rankNs)) {
+      const key = describeExchange(exchange, '');
+      const to = [...(rows.get(key)?.to ?? []), exchange.to];
+      rows.delete(key);
+      rows.set(key, { exchange, to });
+    }
+    const lines = [...rows.values()]
+      .slice(-MAX_LINES)
+      .sort((a, b) => startOf(a.exchange) - startOf(b.exchange))
+      .map(({ exchange, to }) => describeExchange(exchange, to.toSorted().join()));
+    return [`the last of ${this.total} before the failure; repeats share a line`, ...lines];
+  }
+
+  private exchanges(): Exchange[] {
+    const ended: Exchange[] = [];
+    const latest = new Map<string, Exchange>();
     for (const call of this.calls.values()) {
       const { timeNs, end, method, args, reply, returnedNs } = call;
       const from = this.owners.get(end) ?? CLIENT;
@@ -103,11 +122,14 @@ export class RpcLog {
       const text = `${method}${args} => ${reply ?? (isOpen ? 'still open' : 'no reply')}${late}`;
       // A server that is cut off would otherwise fill the list with its requests.
       const isFolded = reply === undefined && from !== CLIENT;
-      const key = `${from} ${isFolded ? method : text}`;
-      const earlier = exchanges.get(key);
-      exchanges.set(key, {
+      const key = isFolded ? method : text;
+      const previous = latest.get(`${end} ${method}`);
+      const earlier = previous?.key === key ? previous : undefined;
+      if (previous !== earlier) ended.push(previous!);
+      latest.set(`${end} ${method}`, {
         from,
-        to: new Set(earlier?.to).add(this.to(end)),
+        to: this.to(end),
+        key,
         text: isFolded ? `${method}${args} => no reply` : text,
         isMixed: earlier !== undefined && (earlier.isMixed || earlier.args !== args),
         args,
@@ -118,9 +140,7 @@ export class RpcLog {
         count: (earlier?.count ?? 0) + 1,
       });
     }
-    const last = [...exchanges.values()].sort((a, b) => a.rankNs - b.rankNs).slice(-MAX_LINES);
-    const lines = last.sort((a, b) => startOf(a) - startOf(b)).map(describeExchange);
-    return [`the last of ${this.total} before the failure; repeats share a line`, ...lines];
+    return [...ended, ...latest.values()];
   }
 }
 
@@ -138,11 +158,11 @@ function startOf({ isMixed, firstNs, lastNs }: Exchange): number {
   return isMixed ? lastNs : firstNs;
 }
 
-function describeExchange(exchange: Exchange): string {
-  const { from, to, text, isMixed, firstNs, lastNs, count } = exchange;
-  const same = count > to.size ? ` (${count} calls, until ${inSeconds(lastNs)})` : '';
+function describeExchange(exchange: Exchange, to: string): string {
+  const { from, text, isMixed, firstNs, lastNs, count } = exchange;
+  const same = count > 1 ? ` (${count} calls, until ${inSeconds(lastNs)})` : '';
   const repeats = isMixed ? ` (the last of ${count} such calls since ${inSeconds(firstNs)})` : same;
-  return `${inSeconds(startOf(exchange))} ${from} to ${[...to].sort().join()}: ${text}${repeats}`;
+  return `${inSeconds(startOf(exchange))} ${from} to ${to}: ${text}${repeats}`;
 }
 
 export function inSeconds(ns: number): string {
