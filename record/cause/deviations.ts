@@ -12,6 +12,7 @@ import { describeConfiguration, describeEntry } from '../../sim/node/clients.ts'
 import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
 import { sentenceOf } from './sentence.ts';
 import type { FindingKind } from './kinds.ts';
+import { mayBlameOtherInput } from './paused.ts';
 import type { Side } from './references.ts';
 import {
   endOf,
@@ -87,7 +88,7 @@ export function findDeviation(steps: Steps, step: ServerStep): Misstep | null {
   for (const [rule, kind, check, invariants] of DEVIATIONS) {
     if (without.length > 0 && invariants?.some(({ name }) => without.includes(name))) continue;
     const words = check(step, steps);
-    if (words !== false)
+    if (words !== false && !mayBlameOtherInput(steps, kind))
       return { event, node, rule, kind, other: step.arrived?.from, text: sentenceOf(node, words) };
   }
   return null;

@@ -6,6 +6,7 @@ import { NONE } from '../../contract/peer.ts';
 import { isQuorum } from '../../sim/check/quorum.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
 import type { FindingKind } from './kinds.ts';
+import { mayBlameOtherInput } from './paused.ts';
 import type { StepRule } from './deviations.ts';
 import {
   actionsOf,
@@ -59,6 +60,7 @@ const IRREGULARITIES: readonly (readonly [
 /** Returns the first irregularity of each kind among `candidates`, which are in order. */
 export function findIrregularities(steps: Steps, candidates: readonly ServerStep[]): Lead[] {
   return IRREGULARITIES.flatMap(([weight, kind, check, blamesSender]) => {
+    if (mayBlameOtherInput(steps, kind)) return [];
     for (const step of candidates) {
       const words = step.event.name !== 'refused' && check(step, steps);
       if (words === false) continue;
