@@ -112,7 +112,9 @@ func (s *shownStore) Apply(index uint64, c Command) {
 
 func (s *shownStore) Snapshot(index uint64) ([]byte, error) {
 	defer sim.Show(sim.AfterSnapshot, index)
-	return s.Store.Snapshot()
+	data, err := s.Store.Snapshot()
+	sim.SnapshotEnded(err)
+	return data, err
 }
 
 func (s *shownStore) Restore(index uint64, snapshot []byte) error {
@@ -137,7 +139,11 @@ func (d *simDisk) Load() (hard *pb.HardState, snapshot *pb.Snapshot, entries []*
 		}
 	}
 	for e, ok := sim.Get(d.commit + 1); ok; e, ok = sim.Get(e.Index + 1) {
-		entries = append(entries, &pb.Entry{Index: proto.Uint64(e.Index), Term: proto.Uint64(e.Term), Data: e.Data})
+		entries = append(entries, &pb.Entry{Index: proto.Uint64(e.Index), Term: proto.Uint64(e.Term), Type: pb.EntryType(e.Tag).Enum(), Data: e.Data})
+		// The entries of raft.StartNode are committed, and a server learns the membership by applying them.
+		if e.Term == 1 && pb.EntryType(e.Tag) == pb.EntryConfChange {
+			d.commit = e.Index
+		}
 	}
 	state := sim.LoadState()
 	return &pb.HardState{Term: &state.Term, Vote: proto.Uint64(uint64(state.Vote)), Commit: proto.Uint64(d.commit)}, snapshot, entries
@@ -173,10 +179,11 @@ func (*simDisk) Compact(snapshot *pb.Snapshot) {
 func fromEntries(entries []*pb.Entry) (converted []sim.Entry) {
 	for _, e := range entries {
 		kind := sim.Command
-		if len(e.GetData()) == 0 {
+		// The membership is fixed, so the entries of raft.StartNode change nothing.
+		if len(e.GetData()) == 0 || e.GetType() != pb.EntryNormal {
 			kind = sim.Noop
 		}
-		converted = append(converted, sim.Entry{Index: e.GetIndex(), Term: e.GetTerm(), Kind: kind, Data: e.GetData()})
+		converted = append(converted, sim.Entry{Index: e.GetIndex(), Term: e.GetTerm(), Kind: kind, Tag: uint8(e.GetType()), Data: e.GetData()})
 	}
 	return converted
 }

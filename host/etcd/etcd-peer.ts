@@ -118,7 +118,8 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   hostedCode.set(command.join(' '), { files: () => files });
   const notes = [describeUncalled(library, ['raft.Node'], 'RawNode', CALLED.split(' '))];
   const recogniser = recogniserFor(minor, config);
-  return { ...peer, adapterTraits: { ...peer.adapterTraits, recogniser, notes } };
+  const caveats = [...(peer.adapterTraits?.caveats ?? []), { what: 'raft.Node' }];
+  return { ...peer, adapterTraits: { ...peer.adapterTraits, recogniser, notes, caveats } };
 }
 
 /** Only the program knows the fields of its `raft.Config`. Without input, it checks them and ends. */

@@ -2,12 +2,14 @@
 import { basename } from 'node:path';
 import type { SourceLocation, SourceNote } from '../../contract/index.ts';
 import { stateLabel } from '../../record/cause/replicas.ts';
-import { USES } from './application.ts';
+import { USES, type Application } from './application.ts';
 import type { Stack } from './symbols.ts';
 
 interface Lines {
   wrote?: Stack;
   returned?: Stack;
+  /** The return of the state machine whose result the goroutine has taken. */
+  used?: Stack | undefined;
 }
 
 /** A note for one request or state. */
@@ -16,6 +18,11 @@ type LabelledNote = SourceNote & { readonly request: string };
 export class ApplicationLines {
   /** What each goroutine has run since its last note. */
   private readonly goroutines = new Map<string, Lines>();
+  private readonly results: Application['results'];
+
+  constructor(results: Application['results'] = new Map()) {
+    this.results = results;
+  }
 
   /** Records an assignment or a return statement, if it is the application's. */
   ran(goroutine: string, kind: 'wrote' | 'returned', whole: Stack): void {
@@ -30,23 +37,28 @@ export class ApplicationLines {
     }
     // The stack ends at the function that the library or the glue has called.
     const end = whole.findIndex((each) => each.owner !== 'application' || isGlue(each));
-    const stack = end < 0 ? whole : whole.slice(0, end);
-    lines[kind] = kind === 'returned' ? stack.slice(-1) : stack;
+    lines[kind] = end < 0 ? whole : whole.slice(0, end);
   }
 
   /** The note for a call of the state machine: its last assignment, or else its return. */
   shown(goroutine: string, use: number, index: number): LabelledNote {
     const { wrote, returned } = this.take(goroutine);
     const after = USES[use]!;
+    if (after === 'apply') this.results.set(index, returned);
     const stack = (after === 'snapshot' ? returned : (wrote ?? returned)) ?? [];
     // A helper that Restore calls usually serves Apply too, where it is right.
     const named = after === 'apply' ? stack : stack.slice(-1);
     return { action: 'apply', request: stateLabel({ after, index }), stack: named };
   }
 
-  /** The note for the end of a client's call. */
+  usesResult(goroutine: string, index: number): void {
+    this.goroutines.set(goroutine, { ...this.take(goroutine), used: this.results.get(index) });
+  }
+
+  /** The note for the end of a client's call: the state machine's return, if it was used, and then the API's. */
   answered(goroutine: string, request: string): LabelledNote {
-    return { action: 'answer', request, stack: this.take(goroutine).returned ?? [] };
+    const { used = [], returned = [] } = this.take(goroutine);
+    return { action: 'answer', request, stack: [...used, ...returned.slice(-1)] };
   }
 
   private take(goroutine: string): Lines {

@@ -4,6 +4,7 @@
  */
 import type { Effect, RequestId, Service, StoreCall } from '../../contract/index.ts';
 import { FreshRandomness } from '../class/fresh-randomness.ts';
+import type { Stack } from './symbols.ts';
 import type { Reader, Writer } from './wire.ts';
 
 /** The kinds of call to the state machine, and the ends of a client's call, in the guest's order. */
@@ -12,6 +13,8 @@ const ENDS = ['nothing', 'text', 'json', 'unknown', 'refused'] as const;
 const FIELDS = ['f', 'key', 'value', 'from', 'to'] as const;
 
 export class Application {
+  /** The last return statement of each traced Apply, by index. A client may take its result in a later step. */
+  readonly results = new Map<number, Stack | undefined>();
   private readonly service: Service;
   /** The calls of this incarnation, by handle. */
   private readonly calls: { readonly id: RequestId; readonly call: StoreCall }[] = [];
@@ -60,4 +63,15 @@ export class Application {
 export function shownState(index: number, use: number, reader: Reader): Effect<never> {
   const state = reader.number();
   return { type: 'storeApplied', index, previous: index - 1, state, after: USES[use] };
+}
+
+/** The length at which the error of a snapshot is cut, in characters. */
+const MAX_ERROR = 300;
+
+/** Reads the end of an attempt to take a snapshot. */
+export function snapshotEnd(hasFailed: boolean, reader: Reader): Effect<never> {
+  const error = reader.bytes('utf8').slice(0, MAX_ERROR) || 'no message';
+  return hasFailed
+    ? { type: 'log', text: `the application's snapshot failed: ${error}`, snapshotError: error }
+    : { type: 'log', text: "the application's snapshot succeeded", snapshotError: null };
 }

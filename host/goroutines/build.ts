@@ -3,7 +3,7 @@
  * Go's own, in a vendor directory, so it changes no file of the user's.
  */
 import { readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
 import { findCached, type Cached } from '../toolchain/cache.ts';
 import { announceBuild, compilationKey, compile, type Compilation } from '../toolchain/compile.ts';
@@ -27,14 +27,16 @@ import {
   WASM,
 } from './compilation.ts';
 import { findApplication, STAGED_GLUE, type Glue } from './glue.ts';
+import { FOREIGN, Ports, type CompileError, type Sources } from './ports.ts';
 import { ADAPTER, type FileNames } from './stacks.ts';
-import { stubFiles } from './stubs.ts';
 import { traceEdits } from './trace-points.ts';
 
 /** What an adapter needs for one version of its library. */
 export interface Preparation {
   /** Files for the library's package, by name, such as one that reads private fields. */
   readonly added?: Readonly<Record<string, string>>;
+  /** Changes the build's copy of each file of that package, without adding a line. @internal */
+  readonly edit?: (source: string) => string;
   /** Build tags. */
   readonly tags?: readonly string[];
 }
@@ -84,7 +86,11 @@ export function buildAdapter(request: BuildRequest): Build {
   const context = { source, directory: request.directory, env: { ...request.env, ...WASM } };
   const found = findGo(context);
   const workspace = findWorkspace({ ...context, env: { ...context.env, ...found.env } });
-  const { added = {}, tags = [] } = request.prepare?.(libraryDirectory(workspace, library)) ?? {};
+  const {
+    added = {},
+    tags = [],
+    edit,
+  } = request.prepare?.(libraryDirectory(workspace, library)) ?? {};
   const allTags = [...(found.tagsFlag.split('=')[1]?.split(',') ?? []), ...tags];
   const toolchain = { ...found, tagsFlag: `-tags=${allTags.join(',')}` };
   const glue =
@@ -97,7 +103,8 @@ export function buildAdapter(request: BuildRequest): Build {
   const roots = new Set([library, ...imports.filter((path) => path !== SIM)]);
   const listed = listPackages(workspace, ['-deps', toolchain.tagsFlag, '--', ...roots]);
   const packages = listed.filter(
-    ({ Standard, GoFiles }) => Standard !== true && GoFiles !== undefined,
+    ({ Standard, GoFiles, IgnoredGoFiles }) =>
+      Standard !== true && (GoFiles ?? (glue && IgnoredGoFiles)) !== undefined,
   );
   const own = packages.find(({ ImportPath }) => stagedPath(ImportPath) === library);
   // This throws if the library is missing.
@@ -109,12 +116,20 @@ export function buildAdapter(request: BuildRequest): Build {
       : each.Module.Path === own?.Module?.Path);
   const glued = packages.find(({ ImportPath }) => ImportPath === glue?.path);
   const isApplication = (each: GoPackage): boolean =>
-    each === glued || (!isOwn(each) && glued !== undefined && each.Module?.Main === true);
+    each === glued ||
+    (!isOwn(each) &&
+      glued !== undefined &&
+      each.Module?.Main === true &&
+      each.GoFiles !== undefined);
   const isNamed = (each: GoPackage): boolean => isOwn(each) || isApplication(each);
   // With this path, the adapter may import internal packages.
   const parent = glue?.path ?? library;
   const main = parent.startsWith('gopkg.in/') ? 'adapter' : `${parent}/raftsim_adapter`;
-  const stubs = new Map<GoPackage, Files>();
+  const ports = new Ports(workspace, toolchain.tagsFlag, listed, SIM);
+  const sourcesOf = (each: GoPackage): Sources =>
+    ports.sourcesOf(each).map(([name, text]) => [name, each === own && edit ? edit(text) : text]);
+  /** The files with all insertions, which each round of porting would otherwise repeat. */
+  const staged = new Map<GoPackage, Files>();
 
   const compilationOf = (insertions: Insertions): Compilation => {
     const tree = new Map<string, string | Uint8Array>(
@@ -123,9 +138,12 @@ export function buildAdapter(request: BuildRequest): Build {
     for (const each of packages) {
       const level = insertions === 'all' && !isNamed(each) ? 'scheduling' : insertions;
       const its = each === glued ? glue : undefined;
-      for (const [name, content] of stubs.get(each) ??
-        packageFiles(each, level, isApplication(each), its))
-        tree.set(`${vendored(each)}/${name}`, content);
+      const isKept = insertions === 'all' && !ports.changed.includes(each);
+      const files =
+        (isKept && staged.get(each)) ||
+        packageFiles(each, sourcesOf(each), level, isApplication(each), its);
+      if (isKept) staged.set(each, files);
+      for (const [name, content] of files) tree.set(`${vendored(each)}/${name}`, content);
     }
     for (const [name, text] of Object.entries(added)) tree.set(`vendor/${library}/${name}`, text);
     for (const [name, text] of [...adapter, ['raftsim_main.go', MAIN] as const])
@@ -135,27 +153,43 @@ export function buildAdapter(request: BuildRequest): Build {
       ...sharedFiles('sim'),
     ])
       tree.set(`vendor/${SIM}/${name}`, text);
-    return guestCompilation({ ...workspace, env: request.env }, toolchain, tree, '.');
+    const guest = guestCompilation({ ...workspace, env: request.env }, toolchain, tree, '.');
+    // Without this flag, the compiler stops after ten errors.
+    const flags = ports.changed.map(({ ImportPath }) => `-gcflags=${ImportPath}=-e`);
+    return { ...guest, command: [...guest.command, ...flags] };
   };
   const key = compilationKey(compilationOf('none'), REVISION);
   const compileNow = (): Cached => {
     announceBuild(glue?.path ?? library, toolchain);
+    for (const each of packages) if (each.GoFiles === undefined) ports.portDependency(each, []);
     let compiled = compile(compilationOf('all'));
     // A package is compiled only once its imports are, so each round may find further ones.
     for (let isRepeated = glue !== undefined; isRepeated && 'messages' in compiled;) {
       const { messages } = compiled;
-      const failed = packages.filter(
-        (each) => !isNamed(each) && !stubs.has(each) && isMentioned(each, messages),
-      );
-      for (const each of failed) stubs.set(each, stubFiles(workspace, each.ImportPath, SIM));
-      isRepeated = failed.length > 0;
+      isRepeated = false;
+      for (const each of packages) {
+        const errors = errorsIn(each, messages);
+        if (errors.length === 0 || (isOwn(each) && each !== glued)) continue;
+        if (
+          isApplication(each)
+            ? ports.portApplication(each, errors)
+            : ports.portDependency(each, errors)
+        )
+          isRepeated = true;
+      }
       if (isRepeated) compiled = compile(compilationOf('all'));
     }
     if ('messages' in compiled) {
       // Without our insertions, the compiler's messages are about the user's own text.
       const unedited = compile(compilationOf('none'));
-      const advice = 'The library and the adapter must compile with GOOS=wasip1 GOARCH=wasm.';
-      if ('messages' in unedited) throw compileError(request, listed, unedited.messages, advice);
+      if ('messages' in unedited) {
+        const failed = packages.find((each) => errorsIn(each, unedited.messages).length > 0);
+        const advice =
+          glue === undefined || failed === undefined
+            ? 'The library and the adapter must compile with GOOS=wasip1 GOARCH=wasm.'
+            : `The package ${ports.describe(failed)} must compile with GOOS=wasip1 GOARCH=wasm. Move code that the simulation does not need to a file with \`//go:build !wasip1\`.`;
+        throw compileError(request, listed, unedited.messages, advice);
+      }
       compiled = compile(compilationOf('scheduling'));
       const hint = 'It compiles without the scheduling points, so this is a bug in raft-sim.';
       if ('messages' in compiled) throw compileError(request, listed, compiled.messages, hint);
@@ -166,7 +200,7 @@ export function buildAdapter(request: BuildRequest): Build {
     return storeGuest(key, compiled.program);
   };
   const namesOf = (each: GoPackage): readonly string[] =>
-    each === glued ? [...each.GoFiles!, glue!.name] : each.GoFiles!;
+    each === glued ? [...each.GoFiles!, glue!.name] : (each.GoFiles ?? []);
   const applicationFiles = packages
     .filter(isApplication)
     .flatMap((each) => namesOf(each).map((name) => join(each.Dir!, name)));
@@ -174,8 +208,11 @@ export function buildAdapter(request: BuildRequest): Build {
     namesOf(each).map((name) => {
       const path = stagedPath(each.ImportPath);
       const [module, version] = moduleOf(path);
-      const staged = each === glued && name === glue!.name ? STAGED_GLUE : name;
-      return [`${module}@${version}${path.slice(module.length)}/${staged}`, join(each.Dir!, name)];
+      const compiled = each === glued && name === glue!.name ? STAGED_GLUE : name;
+      return [
+        `${module}@${version}${path.slice(module.length)}/${compiled}`,
+        join(each.Dir!, name),
+      ];
     }),
   );
   return {
@@ -194,9 +231,11 @@ export function buildAdapter(request: BuildRequest): Build {
   };
 }
 
-/** Whether the compiler's messages are about a file of this package. */
-function isMentioned(each: GoPackage, messages: string): boolean {
-  return messages.split('\n').some((line) => dirname(line.split(':')[0]!) === vendored(each));
+/** Returns the compiler's messages about the files of this package. */
+function errorsIn(each: GoPackage, messages: string): readonly CompileError[] {
+  return [...messages.matchAll(/^(\S+)\/([^\s/:]+):(\d+)(?::\d+)?: (.*)/gm)]
+    .filter(([, folder]) => folder === vendored(each))
+    .map(([, , file = '', line, text = '']) => ({ file, line: Number(line), text }));
 }
 
 function libraryDirectory(workspace: Workspace, library: string): string {
@@ -282,13 +321,13 @@ function moduleFiles(
 
 function packageFiles(
   each: GoPackage,
+  own: Sources,
   insertions: Insertions,
   isApplication: boolean,
   glue: Glue | undefined,
 ): Files {
-  const { Dir = '', GoFiles = [], SFiles = [], HFiles = [], EmbedFiles = [] } = each;
+  const { Dir = '', SFiles = [], HFiles = [], EmbedFiles = [] } = each;
   const { ImportMap = {} } = each as { readonly ImportMap?: Readonly<Record<string, string>> };
-  const own = GoFiles.map((name) => [name, readFileSync(join(Dir, name), 'utf8')] as const);
   const edited = (glue?.join(own) ?? own).map(([name, text]): [string, string] => {
     if (insertions === 'none' && Object.keys(ImportMap).length === 0) return [name, text];
     const tokens = tokenise(text);
@@ -315,15 +354,20 @@ function compileError(
   hint: string,
 ): RaftSimError {
   const missing = listed.find(
-    (each) => each.Error !== undefined && messages.includes(each.ImportPath),
+    (each) =>
+      each.Error !== undefined &&
+      (application === undefined || each.IgnoredGoFiles === undefined) &&
+      messages.includes(each.ImportPath),
   );
   if (missing !== undefined) {
     const found = missing.Error!.Err.replaceAll(/\s+/g, ' ');
+    const importer = listed.findLast(({ Imports }) => Imports?.includes(missing.ImportPath));
+    const by = importer === undefined ? '' : `, which ${importer.ImportPath} imports`;
     return new RaftSimError('E_USAGE', {
       source,
       found,
       expected: 'packages that Go can load for GOOS=wasip1',
-      message: `${source}: cannot load ${missing.ImportPath}: ${found}`,
+      message: `${source}: cannot load ${missing.ImportPath}${by}: ${found}`,
       hint: "Run 'go mod tidy' or 'go mod download' in the module. A package must build for GOOS=wasip1, without cgo.",
     });
   }
@@ -335,7 +379,7 @@ function compileError(
     .replaceAll(/(\S+)\/([^\s/]+\.go)\b/g, (all, folder: string, name: string) => {
       if (name === STAGED_GLUE) return application!;
       const directory = directories.get(folder);
-      return directory === undefined ? all : join(directory, name);
+      return directory === undefined ? all : join(directory, name.replace(FOREIGN, '.go'));
     })
     .replaceAll(/\s*\n\s*/g, '; ');
   return new RaftSimError('E_SYNTAX', {

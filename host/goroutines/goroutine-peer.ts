@@ -21,8 +21,9 @@ import {
   type Kinds,
 } from './messages.ts';
 import { Pool } from './pool.ts';
-import { GoroutineServer, type Library } from './server.ts';
+import { GoroutineServer, timeScale, type Library } from './server.ts';
 import { Symbols } from './symbols.ts';
+import { wallClockMs } from './wall-clock.ts';
 
 export type { CallMessage };
 
@@ -155,9 +156,15 @@ export function buildPeer(options: GoroutineOptions): {
     adapterTraits: {
       isBlocking: true,
       awaitsTransfers: acknowledges !== undefined,
-      ...(service && { ownStore: { isLoggedAs: mayHoldWrite }, hidden: SERVES_READS }),
+      ...(service && {
+        ownStore: { isLoggedAs: mayHoldWrite },
+        hidden: SERVES_READS,
+        sharesClock: true,
+        wallClockMs: (config, sharedUs) => wallClockMs(sharedUs * timeScale(library, config)),
+      }),
     },
-    ...(service && { service }),
+    // Every step counts as a reading of the clock, which must not exempt reads from their check.
+    ...(service && { service, clockLease: false }),
     inputs: service === undefined ? inputs : [...new Set([...inputs, 'read' as const])],
     ...declarationsIn(options),
     design: [...new Set([...design, 'requested-snapshots' as const])],

@@ -12,7 +12,7 @@ export function notesOf(
   application?: Application,
 ): SourceNote[] {
   const notes: SourceNote[] = [];
-  const own = new ApplicationLines();
+  const own = new ApplicationLines(application?.results);
   /** The last line that each goroutine ran, or that sent on a channel since. */
   const last = new Map<string, Stack>();
   let lastSent: Stack = [];
@@ -64,6 +64,9 @@ export function notesOf(
         break;
       case 'shown':
         notes.push(own.shown(goroutine, Number(change), Number(number)));
+        break;
+      case 'uses':
+        own.usesResult(goroutine, Number(number));
         break;
       case 'executed':
         notes.push(own.answered(goroutine, application!.requestOf(Number(number))));

@@ -1,4 +1,5 @@
 /** One incarnation of a library's server. guest/sim/step.go is the other side. */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import {
   NONE,
   ROLES,
@@ -15,7 +16,7 @@ import {
   type SourceNote,
 } from '../../contract/index.ts';
 import { HostedTasks } from '../../lib/hosted-code.ts';
-import { Application, shownState } from './application.ts';
+import { Application, shownState, snapshotEnd } from './application.ts';
 import { Disk } from './disk.ts';
 import { HEADER_BYTES, RECORD_BYTES, TRACED, WARNING, type Machine } from './machine.ts';
 import { Inbox, type CallMessage } from './messages.ts';
@@ -26,6 +27,7 @@ import { Service } from './service.ts';
 import { GoCrash } from './stacks.ts';
 import type { Write } from './store.ts';
 import type { Symbols } from './symbols.ts';
+import { WallClock } from './wall-clock.ts';
 import { Reader, Writer, type Batch, type Values } from './wire.ts';
 
 /** The inputs and the outputs, in the order of step.go. */
@@ -44,6 +46,7 @@ const IN = {
   captured: 11,
   execute: 12,
   callFailed: 13,
+  clock: 14,
 } as const;
 const OUT = {
   view: 0,
@@ -61,6 +64,7 @@ const OUT = {
   returned: 12,
   executed: 13,
   shown: 14,
+  snapshotEnded: 15,
 } as const;
 
 /** What all servers of a peer share. */
@@ -79,6 +83,14 @@ export interface Library {
   readonly reportsReturns: boolean;
   /** The model of the application's store, if the peer has an application. */
   readonly model: Model | undefined;
+}
+
+/** How much faster the library's clock runs than virtual time. */
+export function timeScale(
+  library: Library,
+  { options = {}, electionTimeoutMinUs }: PeerConfig,
+): number {
+  return library.electionTimeoutUs(options) / electionTimeoutMinUs;
 }
 
 /** Entries that a write stores, and the handles of their commands. */
@@ -104,8 +116,8 @@ export class GoroutineServer extends HostedTasks {
   readonly #tenant: Tenant<Machine>;
   #config: PeerConfig;
   #effects: Effect<CallMessage>[] = [];
-  /** What it logged while it started. A recording has no event for a first start. */
-  #startLines: Effect<CallMessage>[] = [];
+  /** The effects of the start that wait for the first step. */
+  #deferred: Effect<CallMessage>[] = [];
   readonly #tick: readonly Effect<never>[];
   /** Commands and the content of snapshots, by handle. Requests have handles too. */
   readonly #values: unknown[] = [null];
@@ -113,6 +125,7 @@ export class GoroutineServer extends HostedTasks {
   readonly #payloads: Values;
   readonly #reader: Reader;
   readonly #application: Application | undefined;
+  readonly #wallClock: WallClock | undefined;
   readonly #disk: Disk;
   readonly #service: Service;
   readonly #requests: Requests;
@@ -146,6 +159,8 @@ export class GoroutineServer extends HostedTasks {
     this.#reader = new Reader(this.#payloads);
     this.#timeoutUs = library.electionTimeoutUs(config.options ?? {});
     this.#tickUs = Math.round(this.#timeoutUs / library.ticks);
+    if (library.model && config.sharedClock && hasBehaviour(config, 'continuousWallClock'))
+      this.#wallClock = new WallClock(timeScale(library, config));
     this.#requests = new Requests(library.reportsReturns);
     this.#tenant = new Tenant(config);
     this.#tenant.servers = config.peers.length;
@@ -177,7 +192,11 @@ export class GoroutineServer extends HostedTasks {
     writer.configuration(bootstrap).number(this.#timeoutUs);
     writer.number(maxEntriesPerMessage).number(diagnostics === true ? 1 : 0);
     writer.number(Number(options['pauses'])).number(this.#library.reportsReturns ? 1 : 0);
-    writer.number(this.#application === undefined ? 0 : 1);
+    const hasApplication = this.#application !== undefined;
+    const bootstraps =
+      hasApplication && store.isEmpty && hasBehaviour(this.#config, 'atomicBootstrap');
+    writer.number(Number(hasApplication)).number(Number(bootstraps));
+    writer.number(Number(hasApplication && hasBehaviour(this.#config, 'bareSnapshots')));
     writer.bytes(this.#library.kinds.join('\n'), 'utf8');
     const lines = Object.entries(options).map(([name, value]) => `\n${name}=${value}`);
     writer.bytes(lines.join(''), 'utf8').number(state.term).number(state.votedFor).bytes(state.own);
@@ -192,9 +211,13 @@ export class GoroutineServer extends HostedTasks {
     const { state: now, entries } = this.#disk.store;
     const isSame = now.term === before.term && now.votedFor === before.votedFor;
     if (!isSame || entries !== loaded.entries) Object.assign(this.view, before);
-    if (diagnostics !== true) return this.#effects;
-    this.#startLines = this.#effects.filter(({ type }) => type === 'log');
-    return this.#effects.filter(({ type }) => type !== 'log');
+    // A recording has no event for a first start, and what a bootstrap has applied is not yet in the view.
+    const waits = ({ type }: Effect<CallMessage>): boolean =>
+      type === 'log'
+        ? diagnostics === true
+        : bootstraps && (type === 'apply' || type === 'storeApplied');
+    this.#deferred = this.#effects.filter(waits);
+    return this.#effects.filter((each) => !waits(each));
   }
 
   /** Throws GoCrash. */
@@ -202,6 +225,7 @@ export class GoroutineServer extends HostedTasks {
     const effects = this.#begin(config);
     if (input.type === 'timer') {
       this.#nowUs += this.#tickUs;
+      if (this.#nowUs < this.#nextUs) this.#wallClock?.end(config.sharedClock!, this.#nowUs);
       // Most ticks do nothing. The first step shows the writes of the start.
       if (this.#nowUs < this.#nextUs && this.#steps > FIRST_STEP && this.#requests.isEmpty)
         return this.#tick;
@@ -260,7 +284,7 @@ export class GoroutineServer extends HostedTasks {
     this.#config = config;
     this.#steps++;
     if (config.sources === true) this.sources = [];
-    return (this.#effects = this.#steps === FIRST_STEP ? this.#startLines : []);
+    return (this.#effects = this.#steps === FIRST_STEP ? this.#deferred : []);
   }
 
   /** The effects of this step, for the parts that send no message. */
@@ -315,11 +339,15 @@ export class GoroutineServer extends HostedTasks {
   /** Runs one step of the guest. */
   #run(kind: number, a = 0, b = 0, data: Uint8Array = NO_BYTES): void {
     const { pool, symbols } = this.#library;
-    const { chance, diagnostics } = this.#config;
+    const { chance, diagnostics, sharedClock } = this.#config;
     const machine = pool.machineOf(this.#tenant);
     const traced = this.sources === undefined ? 0 : TRACED;
     const word = chance!.word();
     const seed = this.#application?.seedOf(word) ?? word;
+    if (this.#wallClock !== undefined) {
+      const firstUs = kind === IN.advance ? this.#nextUs : this.#nowUs;
+      machine.step(IN.clock, this.#wallClock.begin(sharedClock!, firstUs), 0, '', NO_BYTES, 0, 0);
+    }
     try {
       this.#carryOut(machine, machine.step(kind + traced, a, b, '', data, this.#nowUs, seed));
     } catch (error) {
@@ -354,6 +382,7 @@ export class GoroutineServer extends HostedTasks {
     reader.machine = machine;
     const last = header + numbers.getFloat64(header, true);
     this.#nextUs = numbers.getFloat64(header + 8, true) / 1000;
+    this.#wallClock?.end(this.#config.sharedClock!, numbers.getFloat64(header + 16, true) / 1000);
     this.#isPaused = numbers.getFloat64(header + 24, true) !== 0;
     for (let at = header + HEADER_BYTES; at < last;) {
       const kind = numbers.getUint32(at, true);
@@ -402,6 +431,9 @@ export class GoroutineServer extends HostedTasks {
         break;
       case OUT.shown:
         effects.push(shownState(a, b, reader));
+        break;
+      case OUT.snapshotEnded:
+        effects.push(snapshotEnd(a !== 0, reader));
         break;
       case OUT.readReady:
         this.#requests.ready(a, b, effects);

@@ -1,65 +1,90 @@
-/**
- * Stands in for a dependency of an application that does not compile for WebAssembly. Most
- * applications import a database such as BoltDB beside their state machine, but only to open the
- * library's stores, which the adapter replaces. The stub has the package's declarations for Linux, and
- * its functions panic.
- */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { listPackages, type Workspace } from '../toolchain/packages.ts';
-import { HOST, importEdit } from '../toolchain/scheduling-points.ts';
-import { applyEdits, closing, importsOf, tokenise, type Edit } from '../toolchain/tokens.ts';
+/** Removes the parts of a Go file that do not compile for WebAssembly. Every line keeps its number. */
+import {
+  applyEdits,
+  closing,
+  importsOf,
+  isOpening,
+  tokenise,
+  type Edit,
+  type Token,
+} from '../toolchain/tokens.ts';
 import { bodyOfFunction } from './trace-points.ts';
 
-const LINUX = { GOOS: 'linux', GOARCH: 'amd64' };
+/** The name under which a stub imports guest/sim. */
+const SIM = '_raftsimStub';
 
-/** Returns the files of the stub for the package `path`, by name. `sim` is the import path of guest/sim. */
-export function stubFiles(
-  workspace: Workspace,
-  path: string,
-  sim: string,
-): readonly (readonly [string, string])[] {
-  const linux = { ...workspace, env: { ...workspace.env, ...LINUX } };
-  const listed = listPackages(linux, ['-deps', '--', path]);
-  const names = new Map(listed.map(({ ImportPath, Name }) => [ImportPath, Name]));
-  const { Dir = '', GoFiles = [] } = listed.at(-1)!;
-  // A name such as bolt_linux.go would exclude the file.
-  return GoFiles.map((name) => [
-    `${name.replace(/\.go$/, '')}_stub.go`,
-    stubOf(readFileSync(join(Dir, name), 'utf8'), path, sim, names),
-  ]);
+/** The positions of the braces of each function that lies in no other one. */
+function bodiesIn(tokens: readonly Token[]): readonly (readonly [open: number, close: number])[] {
+  const bodies: [number, number][] = [];
+  for (let i = 0; i < tokens.length; i++) {
+    const open = tokens[i]!.text === 'func' ? bodyOfFunction(tokens, i) : null;
+    if (open !== null && (i = closing(tokens, open)) < tokens.length) bodies.push([open, i]);
+  }
+  return bodies;
 }
 
-/** Empties the functions of one file, and drops the imports that only they used. */
-function stubOf(
+/** Replaces the text between two offsets, except for its line breaks. */
+function replacing(source: string, from: number, to: number, text: string): Edit {
+  return {
+    at: from,
+    length: to - from,
+    text: text + source.slice(from, to).replaceAll(/[^\n]/g, ''),
+  };
+}
+
+/**
+ * Makes the functions that contain one of `lines`, or all of them, panic with `reason`. `sim` is the
+ * import path of guest/sim.
+ */
+export function withoutBodies(
   source: string,
-  path: string,
+  lines: readonly number[] | 'all',
+  reason: string,
   sim: string,
-  names: ReadonlyMap<string, string | undefined>,
 ): string {
-  const text = source.replaceAll(/^\/\/(?:go:\w+| \+build) .*/gm, '');
-  const tokens = tokenise(text);
-  const reason = `${path} does not compile for GOOS=wasip1, so a simulation cannot call it; keep the state in memory`;
+  const tokens = tokenise(source);
+  const stub = `{ defer ${SIM}.Stub(); panic(${JSON.stringify(reason)}) `;
+  const edits = bodiesIn(tokens).flatMap(([open, close]) => {
+    const [first, last] = [tokens[open]!, tokens[close]!];
+    const isMeant =
+      lines === 'all' || lines.some((line) => first.line <= line && line <= last.line);
+    return isMeant && tokens[open + 2]?.text !== SIM
+      ? [replacing(source, first.at, last.at, stub)]
+      : [];
+  });
+  if (edits.length > 0 && !source.includes(SIM)) {
+    const { at, text } = tokens[1]!;
+    edits.push({ at: at + text.length, length: 0, text: `; import ${SIM} "${sim}"` });
+  }
+  return applyEdits(source, edits);
+}
+
+/** Removes the declarations, fields and constants that begin on one of `lines`. */
+export function withoutDeclarations(source: string, lines: readonly number[]): string {
+  const tokens = tokenise(source);
   const edits: Edit[] = [];
-  const qualifiers = new Set<string>();
   for (let i = 0; i < tokens.length; i++) {
-    if (tokens[i + 1]?.text === '.' && tokens[i - 1]?.text !== '.') qualifiers.add(tokens[i]!.text);
-    const body = tokens[i]!.text === 'func' ? bodyOfFunction(tokens, i) : null;
-    if (body === null) continue;
-    for (; i < body; i++) if (tokens[i + 1]!.text === '.') qualifiers.add(tokens[i]!.text);
-    const { at } = tokens[body]!;
-    i = closing(tokens, body);
-    const stub = `{ defer ${HOST}.Stub(); panic("${reason}") `;
-    edits.push({ at, length: tokens[i]!.at - at, text: stub });
+    const { at, line } = tokens[i]!;
+    if (!lines.includes(line)) continue;
+    for (; i < tokens.length && !/^[\n)}]/.test(tokens[i]!.text); i++)
+      if (isOpening(tokens[i]!.text)) i = closing(tokens, i);
+    edits.push(replacing(source, at, tokens[i]?.at ?? source.length, ''));
   }
-  if (edits.length > 0) edits.push(importEdit(tokens, sim));
-  for (const quoted of importsOf(tokens)) {
-    const before = tokens[tokens.indexOf(quoted) - 1]!;
-    const isNamed = !/^(?:import|[(\n;])$/.test(before.text);
-    if (qualifiers.has(isNamed ? before.text : (names.get(quoted.text.slice(1, -1)) ?? '')))
-      continue;
-    const { at } = isNamed ? before : quoted;
-    edits.push({ at, length: quoted.at + quoted.text.length - at, text: '_ "unsafe"' });
-  }
-  return applyEdits(text, edits);
+  return applyEdits(source, edits);
+}
+
+/** Removes the imports for whose path and line `isMeant` is true. */
+export function withoutImports(
+  source: string,
+  isMeant: (path: string, line: number) => boolean,
+): string {
+  const tokens = tokenise(source);
+  const edits = importsOf(tokens)
+    .filter(({ text, line }) => isMeant(text.slice(1, -1), line))
+    .map((quoted) => {
+      const before = tokens[tokens.indexOf(quoted) - 1]!;
+      const { at } = /^(?:import|[(\n;])$/.test(before.text) ? quoted : before;
+      return replacing(source, at, quoted.at + quoted.text.length, '_ "unsafe"');
+    });
+  return applyEdits(source, edits);
 }

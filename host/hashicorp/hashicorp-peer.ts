@@ -9,9 +9,10 @@ import { buildPeer, type CallMessage } from '../goroutines/goroutine-peer.ts';
 import type { Kinds } from '../goroutines/messages.ts';
 import { shippedPath } from '../toolchain/go.ts';
 import { findLibrary, findWorkspace, listPackages } from '../toolchain/packages.ts';
+import { tokenise } from '../toolchain/tokens.ts';
 import { describeUncalled } from '../toolchain/uncalled.ts';
 import { defectRecogniser, unfixedDefects } from './defects.ts';
-import { addedFile, LATER_FEATURES, readDeclarations, SOURCE } from './library.ts';
+import { addedFile, LATER_FEATURES, readDeclarations, reportResponses, SOURCE } from './library.ts';
 import type { Declarations } from './library.ts';
 import {
   declarationsIn,
@@ -221,7 +222,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     application,
     service,
     library: LIBRARY,
-    prepare: () => ({ added, tags: hasPreVote ? ['raftsim_prevote'] : [] }),
+    prepare: () => ({ added, edit: reportResponses, tags: hasPreVote ? ['raftsim_prevote'] : [] }),
     ...declarationsIn(options),
     kinds: KINDS,
     options: optionsOf(features, declared, isApplication),
@@ -237,9 +238,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
       ELECTION_TIMEOUT_MS[defaultTimeouts === true ? 'default' : 'usual'],
     ticks: TICKS,
   });
-  const verifies = applicationFiles.some((file) =>
-    readFileSync(file, 'utf8').includes('.VerifyLeader('),
-  );
+  const verifies = applicationFiles.some(callsVerifyLeader);
   const adapterTraits = {
     ...peer.adapterTraits,
     ...(verifies && {
@@ -247,15 +246,34 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     }),
     recogniser: defectRecogniser(hasPreVote),
     ...(isApplication && { countedDefects: unfixedDefects(hasPreVote) }),
+    caveats: [{ what: 'NetworkTransport and FileSnapshotStore' }],
+    ...(isApplication && {
+      caveats: [
+        ...(verifies ? [{ what: 'Read Quorum (your code calls VerifyLeader)' }] : []),
+        ...(hasPreVote && features.preVote !== true
+          ? [
+              {
+                what: 'pre-vote (it is off)',
+                remedy: 'pass `features: { preVote: true }` to hashicorpPeer',
+              },
+            ]
+          : []),
+        { what: 'your stores, transport and raft.Config' },
+        { what: 'membership changes and transfers' },
+      ],
+    }),
     notes: isApplication
-      ? [
-          `runs your application on the library in ${origin}`,
-          'not tested: your stores, transport and raft.Config, changes of membership, and transfers',
-          ...(verifies ? [`not checked: Read Quorum (${VERIFIES})`] : []),
-        ]
+      ? [`runs your application on the library in ${origin}`]
       : [`tests the library in ${origin}`, describeUnused(library, features)],
   };
   return { ...peer, adapterTraits };
+}
+
+function callsVerifyLeader(file: string): boolean {
+  return tokenise(readFileSync(file, 'utf8')).some(
+    ({ text }, i, all) =>
+      text === 'VerifyLeader' && all[i - 1]?.text === '.' && all[i + 1]?.text === '(',
+  );
 }
 
 function toPath(path: string | URL): string {

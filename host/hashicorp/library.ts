@@ -79,6 +79,8 @@ const (
 	SimHasMonotonicLogStore = ${declared.has(LATER_FEATURES.monotonicLogs)}
 )
 
+var SimOnResponse = func(index uint64) {}
+
 func SimConfigure(c *Config, has func(feature string) bool) {
 	${settings.join('\n\t')}
 }
@@ -110,6 +112,14 @@ func (r *Raft) SimProgress(id ServerID) (match, next uint64) {
 	return match, match + 1
 }
 `;
+}
+
+/** Makes the future of an entry call `SimOnResponse`. In a fork without that method, it changes nothing. */
+export function reportResponses(source: string): string {
+  return source.replace(
+    /^func \((\w+) \*logFuture\) Response\(\).* \{$/m,
+    '$& SimOnResponse($1.Index());',
+  );
 }
 
 function verifyPrivateFields(directory: string, declared: Declarations): void {

@@ -5,16 +5,20 @@ import '../with-stepping.ts';
 import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
+import { fuzz as runCampaign } from '../../api/fuzz.ts';
 import { drawSeed } from '../../host/class/testing.ts';
 import { hashicorpPeer, ownStore } from '../../host/index.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { linesToLookAt } from '../../record/cause/conflict.ts';
-import { identityOf } from '../../record/cause/identity.ts';
+import { findDeviation } from '../../record/cause/deviations.ts';
+import { Steps } from '../../record/cause/steps.ts';
 import { Recording } from '../../record/recording.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { errorOf } from '../error-of.ts';
-import { describeWithHashicorp, goProject, IS_DEBIAN } from '../go-libraries/tools.ts';
+import { describeWithHashicorp, IS_DEBIAN } from '../go-libraries/tools.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, sized } from '../tier.ts';
+import { firstFailure } from './first-failure.ts';
 
 jest.setTimeout(3_600_000);
 
@@ -28,8 +32,18 @@ const EDITS = [
   ['if err := s.Raft.Barrier', 'if bug == "local" { return s.data[key], nil }\n$&'],
   ['s.Raft.Barrier(timeout).Error()', 's.confirm().Error()'],
   ['err = s.Raft.Apply', 'if bug == "early" { s.Raft.Apply(data, timeout); return nil }\n$&'],
-  ['var c command', '$&\nif bug == "database" { database.Open() }'],
-  ['"sync"', '$&\n"example.com/database"'],
+  ['var c command', '$&\nduringApply()'],
+  [
+    'copied := make(',
+    'if bug == "no snapshot" { return nil, errors.New("cannot copy int64") }\n$&',
+  ],
+  [
+    'if err := json.NewEncoder(sink)',
+    `if bug == "no persist" || bug == "some persist" && len(s) == 1 { return errors.New("cannot encode int64") }
+if bug == "cancel" { return sink.Cancel() }
+$&`,
+  ],
+  ['// Get returns', '// TODO: call s.Raft.VerifyLeader() here.\nconst _ = ".VerifyLeader("\n$&'],
   ['package kvstore', 'package main'],
   [
     'type command struct',
@@ -44,13 +58,90 @@ $&`,
   ],
 ];
 
+/** A further file of the store. */
+const EXTRAS = `package main
+
+import (
+	"encoding/json"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"example.com/database"
+	"example.com/database/native"
+	"example.com/database/partial"
+	loggers "raftsim/test/application"
+)
+
+func awaitResize() { signal.Ignore(syscall.SIGUSR1); syscall.Flock(0, 0) }
+
+func duringApply() {
+	switch bug {
+	case "database": database.Open()
+	case "native": native.Open()
+	case "partial": partial.Lock()
+	case "system call": awaitResize()
+	case "logs": loggers.Log(); println(partial.Name())
+	case "times": println("now", time.Now().UnixMicro())
+	}
+}
+
+func (s *Store) inBackground() {
+	println("start", time.Now().UnixMicro())
+	for bug == "times" {
+		s.Delete("wakes between ticks")
+		before := time.Now().UnixMicro()
+		if time.Sleep(2 * time.Second); time.Now().UnixMicro() < before+2e6 { panic("woke early") }
+	}
+	for bug == "busy" {
+		time.Sleep(200 * time.Millisecond)
+		s.Delete("tick")
+	}
+	for bug == "backup" {
+		time.Sleep(30 * time.Second)
+		if future := s.Raft.Snapshot(); future.Error() == nil {
+			_, source, _ := future.Open()
+			println("backup", json.NewDecoder(source).Decode(&map[string]string{}) == nil)
+		}
+	}
+}
+`;
+
+const NATIVE = `package native
+
+// typedef int handle;
+import "C"
+
+type DB struct {
+	handle C.handle
+}
+
+func Open() *DB { return &DB{C.handle(1)} }
+`;
+
+const PARTIAL = `package partial
+
+import "syscall"
+
+func Name() string { return "from partial" }
+
+func Lock() error { return syscall.Flock(0, syscall.LOCK_EX) }
+`;
+
 /** A dependency that compiles only for Linux, and that runs code while it is initialised. */
 const DATABASE = `package database
 
 import (
 	"os"
 	sys "syscall"
+
+	"golang.org/x/sys/unix"
 )
+
+const request = unix.TCGETS
+
+//go:noescape
+func inAssembly(*unix.Termios)
 
 type DB struct{ file *os.File }
 
@@ -61,7 +152,8 @@ func Open() error { return sys.Flock(pageSize, sys.LOCK_EX) }
 
 /** Writes the store as a package `main` in an internal folder, and returns the path of its glue. */
 function writeProject() {
-  const project = goProject();
+  const project = temporaryFolder();
+  cpSync('test/hashicorp/loggers', project, { recursive: true });
   const store = join(project, 'internal/store');
   cpSync('cli/templates/hashicorp/kvstore', store, { recursive: true });
   const edit = (name, edits) => {
@@ -76,9 +168,17 @@ function writeProject() {
   edit('_raftsim.go', [
     ['package kvstore', 'package main'],
     ['s := New()', 'bug = sim.String("bug")\n$&'],
+    [
+      's.Raft = start(s)',
+      '$&\nif bug == "busy" || bug == "times" || bug == "starts" || bug == "backup" { go s.inBackground() }',
+    ],
     ['switch op.F {', 'if bug == "glue" && op.F == "read" { return s.data[op.Key], nil }\n$&'],
   ]);
-  mkdirSync(join(project, 'database'));
+  writeFileSync(join(store, 'extras.go'), EXTRAS);
+  for (const [name, text] of Object.entries({ native: NATIVE, partial: PARTIAL })) {
+    mkdirSync(join(project, 'database', name), { recursive: true });
+    writeFileSync(join(project, 'database', name, 'db.go'), text);
+  }
   writeFileSync(join(project, 'database/go.mod'), 'module example.com/database\n');
   writeFileSync(join(project, 'database/db_linux.go'), DATABASE);
   writeFileSync(join(project, 'database/db.go'), 'package database\n\nvar _ = Open\n');
@@ -99,29 +199,21 @@ else {
       built = hashicorpPeer({ application, service: ownStore({ writes: ['write', 'delete'] }) });
     });
 
-    /** Runs seeds until one fails for another reason than a known defect of the library. */
-    function fuzz(bug, seeds) {
+    function peerWith(bug) {
       // hashicorpPeer hides this if it sees a call of VerifyLeader, which this store avoids.
       const hidden = bug === 'verify' && { 'reads without a lease': 'VerifyLeader' };
       const adapterTraits = {
         ...built.adapterTraits,
         hidden: { ...built.adapterTraits.hidden, ...hidden },
       };
-      const given = {
+      return {
         ...built,
         adapterTraits,
         options: { ...built.options, bug: { default: bug } },
       };
-      const results = [];
-      for (let seed = 1; seed <= seeds; seed++) {
-        const { peer, schedule } = drawSeed(given, seed, 'adaptive-2');
-        const result = runSchedule(peer, schedule);
-        results.push(result);
-        if (result.violation && !identityOf(peer, schedule, result).startsWith('Known defect'))
-          return { results, failure: new Recording(peer, schedule) };
-      }
-      return { results, failure: null };
     }
+
+    const fuzz = (bug, seeds) => firstFailure(peerWith(bug), seeds);
 
     test('the correct store passes, with its states and answers checked', () => {
       const { results, failure } = fuzz('', sized({ check: 4, nightly: 2000 }));
@@ -149,10 +241,114 @@ else {
       expect(first).toMatchObject({ function: name, owner: 'application' });
     });
 
-    test('a call of a dependency that does not compile fails the run, and names it', () => {
-      const { violation } = fuzz('database', 4).failure;
+    test.each([
+      ['database', 'example.com/database,'],
+      ['native', 'example.com/database/native,'],
+      ['partial', 'example.com/database/partial,'],
+      ['system call', 'internal/store'],
+    ])('a call of code that does not compile (%s) names its package and importer', (bug, path) => {
+      const { violation } = fuzz(bug, 4).failure;
       expect(violation.kind).toBe('contract');
-      expect(violation.message).toContain('example.com/database');
+      expect(violation.message).toContain(path);
+      expect(violation.message).toContain('raftsim/test/application/internal/store');
+    });
+
+    /** Records a run that must pass, and returns its printed lines with their events. */
+    function printedBy(bug, seed, checksVersion) {
+      const { peer, schedule } = drawSeed(peerWith(bug), seed, 'adaptive-2');
+      const run = new Recording(peer, {
+        ...schedule,
+        config: { ...schedule.config, checksVersion },
+      });
+      expect(run.violation).toBeNull();
+      return run.events.flatMap(({ effects, node, number }) =>
+        effects
+          .filter(({ type }) => type === 'log')
+          .map(({ text }) => {
+            const { incarnation } = run.touchAt(node, number);
+            return { text, node, incarnation };
+          }),
+      );
+    }
+
+    test('common loggers run, and so does the portable part of a package', () => {
+      const printed = printedBy('logs', 1)
+        .map(({ text }) => text)
+        .join('\n');
+      const names = ['logrus', 'zap', 'zerolog', 'hclog', 'slog', 'partial'];
+      expect(names.filter((name) => printed.includes(`from ${name}`))).toEqual(names);
+    });
+
+    test('wall time never goes back, across servers and restarts, and no timer is early', () => {
+      const all = [1, 2, 3, 4].flatMap((seed) => {
+        const lines = printedBy('times', seed).filter(({ text }) => /^(?:now|start) /.test(text));
+        // What a server prints while it starts appears only with its next step.
+        let latest = 0;
+        const latestOf = new Map();
+        for (const { text, node } of lines) {
+          const [kind, time] = text.split(' ');
+          expect(+time).toBeGreaterThanOrEqual(
+            kind === 'now' ? latest : (latestOf.get(node) ?? 0) + 1,
+          );
+          latestOf.set(node, +time);
+          latest = Math.max(latest, +time);
+        }
+        return lines;
+      });
+      expect(all.some(({ incarnation }) => incarnation > 1)).toBe(true);
+    });
+
+    test('a run that 0.7.0 stored resets the clock at each start', () => {
+      const starts = [1, 2, 3, 4]
+        .flatMap((seed) => printedBy('starts', seed, 4))
+        .filter(({ text }) => text.startsWith('start '));
+      expect(starts.some(({ incarnation }) => incarnation > 1)).toBe(true);
+      expect(new Set(starts.map(({ text }) => text.slice(0, -6)))).toEqual(
+        new Set(['start 1700000001']),
+      );
+    });
+
+    test.each([
+      [undefined, true],
+      [4, false],
+    ])('with checksVersion %s, a backup is readable: %s', (version, isReadable) => {
+      const lines = printedBy('backup', 1, version).map(({ text }) => text);
+      expect(new Set(lines.filter((text) => text.startsWith('backup')))).toEqual(
+        new Set([`backup ${isReadable}`]),
+      );
+    });
+
+    test.each([
+      ['no snapshot', 'violation', 'cannot copy int64'],
+      ['no persist', 'violation', 'cannot encode int64'],
+      ['some persist', 'pass', 'cannot encode int64'],
+      ['cancel', 'violation', 'cancelled'],
+    ])('a campaign with %s is a %s that quotes the error', (bug, verdict, error) => {
+      const peer = peerWith(bug);
+      const options = { ...peer.options, trailingLogs: { default: 10_240 } };
+      const result = runCampaign({ ...peer, options }, { runs: 4, scenario: 'adaptive-2' });
+      expect(result).toMatchObject({ verdict, violations: 0 });
+      expect(result.summary.replaceAll(/\s+/g, ' ')).toContain(error);
+    });
+
+    test("only an identity takes a paused goroutine's change for the result of the step's input", () => {
+      const busy = peerWith('busy');
+      const given = { ...busy, options: { ...busy.options, pauses: { default: 150 } } };
+      const runs = [1, 2, 3, 4]
+        .map((seed) => drawSeed(given, seed, 'adaptive-2'))
+        .map(({ peer, schedule }) => new Recording(peer, schedule));
+      const deviations = (isForIdentity) =>
+        runs
+          .map((run) => new Steps(run, isForIdentity))
+          .flatMap((steps) => steps.all.flatMap((step) => findDeviation(steps, step)?.kind ?? []));
+      expect(deviations(true)).toContain('obeyed-older-term');
+      expect(deviations(false)).toEqual([]);
+    });
+
+    test('a pass says that pre-vote is off, and no comment or string disables a check', () => {
+      const { caveats, hidden } = built.adapterTraits;
+      expect(caveats.map(({ what }) => what)).toContainEqual(expect.stringContaining('pre-vote'));
+      expect(hidden).not.toHaveProperty(['reads without a lease']);
     });
 
     test.each(['store.go', '_missing.go'])('%s is rejected as the glue', (name) => {

@@ -5,11 +5,14 @@ package main
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"io"
 
 	"github.com/hashicorp/raft"
 	"raftsim/sim"
 )
+
+func init() { raft.SimOnResponse = sim.UsesResult }
 
 type ownFSM struct {
 	*progress
@@ -86,35 +89,56 @@ type ownSnapshot struct {
 func (f *ownFSM) Snapshot() (raft.FSMSnapshot, error) {
 	taken, err := f.own.Snapshot()
 	if err != nil {
+		sim.SnapshotEnded(err)
 		return nil, err
 	}
 	sim.Show(sim.AfterSnapshot, f.changed)
 	return ownSnapshot{taken, f.changed}, nil
 }
 
-// Persist writes a header before the application's bytes. It tells apart snapshots with the same
-// content, and names the entry after which the state is to be compared.
-func (s ownSnapshot) Persist(sink raft.SnapshotSink) error {
-	waitToPersist()
-	if _, err := sink.Write(binary.AppendUvarint(appendSized(nil, sink.ID()), s.changed)); err != nil {
-		return err
-	}
-	return s.FSMSnapshot.Persist(sink)
-}
+var errCancelled = errors.New("Persist cancelled its sink, but returned nil")
 
+// Restore has the restored state compared with the one of which the snapshot was taken.
+//
+// The line number of its panic is part of a failure's identity, which baselines hold.
 func (f *ownFSM) Restore(source io.ReadCloser) error {
 	stored, err := f.read(source)
 	if err != nil {
 		return err
 	}
-	idSize, size := binary.Uvarint(stored.Data)
-	rest := stored.Data[size+int(idSize):]
-	changed, size := binary.Uvarint(rest)
-	if err := f.own.Restore(io.NopCloser(bytes.NewReader(rest[size:]))); err != nil {
+	changed, content := lastChanged[snapshotID(stored.Term, stored.Index)], stored.Data
+	if !sim.BareSnapshots {
+		changed, content = splitHeader(content)
+	}
+	if err := f.own.Restore(io.NopCloser(bytes.NewReader(content))); err != nil {
 		// The library would only log this, and a follower would never catch up.
 		panic("Restore has rejected a snapshot that Persist wrote: " + err.Error())
 	}
 	f.restore(stored)
 	f.show(sim.AfterRestore, changed)
 	return nil
+}
+
+func (s ownSnapshot) Persist(sink raft.SnapshotSink) error {
+	waitToPersist()
+	if sim.BareSnapshots {
+		lastChanged[sink.ID()] = s.changed
+	} else if _, err := sink.Write(binary.AppendUvarint(appendSized(nil, sink.ID()), s.changed)); err != nil {
+		return err
+	}
+	err := s.FSMSnapshot.Persist(sink)
+	if own, ok := sink.(*snapshot); ok && own.isCancelled && err == nil {
+		sim.SnapshotEnded(errCancelled)
+	} else {
+		sim.SnapshotEnded(err)
+	}
+	return err
+}
+
+// splitHeader reads the data of a snapshot in a run without sim.BareSnapshots.
+func splitHeader(data []byte) (changed uint64, content []byte) {
+	idSize, size := binary.Uvarint(data)
+	rest := data[size+int(idSize):]
+	changed, size = binary.Uvarint(rest)
+	return changed, rest[size:]
 }

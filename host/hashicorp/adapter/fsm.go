@@ -44,7 +44,7 @@ func (p *progress) read(source io.Reader) (sim.Snapshot, error) {
 	if err != nil {
 		return sim.Snapshot{}, err
 	}
-	return p.snapshots.opened[string(data)].stored, nil
+	return p.snapshots.justRead(data), nil
 }
 
 func (p *progress) restore(stored sim.Snapshot) {

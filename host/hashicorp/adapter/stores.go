@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"slices"
 	"strconv"
 	"sync"
@@ -222,27 +223,52 @@ func (*logStore) GetCommitIndex() (uint64, error) {
 // snapshotStore lists the snapshot with the highest index, and can open all of this incarnation.
 type snapshotStore struct {
 	byID map[string]*snapshot
-	// opened holds the snapshots that were opened, by their data.
-	opened map[string]*snapshot
+	// lastRead has the snapshot that each goroutine has read last. Restore gets only a reader, which
+	// the library may have wrapped, and two snapshots may have the same content.
+	lastRead map[uint64]*snapshot
 }
+
+// lastChanged has, by ID, the index of the last entry that the application got before a snapshot. Its
+// state is compared at that index. The Meta of a sim.Snapshot carries it to the disk and to followers.
+// Creating the map at each start would draw a random number, and so change stored runs.
+var lastChanged = map[string]uint64{}
 
 type snapshot struct {
 	store  *snapshotStore
 	meta   raft.SnapshotMeta
 	stored sim.Snapshot
 	// isDone is set by the first Close or Cancel.
-	isDone bool
+	isDone, isCancelled bool
 }
 
 func newSnapshotStore() *snapshotStore {
-	s := &snapshotStore{byID: map[string]*snapshot{}, opened: map[string]*snapshot{}}
+	s := &snapshotStore{byID: map[string]*snapshot{}, lastRead: map[uint64]*snapshot{}}
 	if stored := sim.LoadSnapshot(); stored != nil {
-		at, size := binary.Uvarint(stored.Meta)
-		loaded := s.newSnapshot(stored.Index, stored.Term, orderedConfiguration(stored.Configuration, stored.Meta[size:]), at)
+		meta := readChanged(stored)
+		at, size := binary.Uvarint(meta)
+		loaded := s.newSnapshot(stored.Index, stored.Term, orderedConfiguration(stored.Configuration, meta[size:]), at)
 		loaded.stored, loaded.meta.Size = *stored, int64(len(stored.Data))
 		s.byID[loaded.meta.ID] = loaded
 	}
 	return s
+}
+
+// withChanged returns given with its entry of lastChanged at the start of its Meta.
+func withChanged(given sim.Snapshot) *sim.Snapshot {
+	if sim.BareSnapshots {
+		given.Meta = append(binary.AppendUvarint(nil, lastChanged[snapshotID(given.Term, given.Index)]), given.Meta...)
+	}
+	return &given
+}
+
+// readChanged records what withChanged has added, and returns the rest of the Meta.
+func readChanged(given *sim.Snapshot) []byte {
+	if !sim.BareSnapshots {
+		return given.Meta
+	}
+	changed, size := binary.Uvarint(given.Meta)
+	lastChanged[snapshotID(given.Term, given.Index)] = changed
+	return given.Meta[size:]
 }
 
 func snapshotID(term, index uint64) string {
@@ -278,9 +304,27 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	if found == nil {
 		return nil, nil, errNotFound
 	}
-	s.opened[string(found.stored.Data)] = found
 	meta := found.meta
-	return &meta, io.NopCloser(bytes.NewReader(found.stored.Data)), nil
+	return &meta, io.NopCloser(snapshotReader{found, bytes.NewReader(found.stored.Data)}), nil
+}
+
+type snapshotReader struct {
+	of   *snapshot
+	data io.Reader
+}
+
+func (r snapshotReader) Read(into []byte) (int, error) {
+	r.of.store.lastRead[runtime.SimGoroutine()] = r.of
+	return r.data.Read(into)
+}
+
+// justRead returns the snapshot from which the calling goroutine has read data.
+func (s *snapshotStore) justRead(data []byte) sim.Snapshot {
+	last := s.lastRead[runtime.SimGoroutine()]
+	if last == nil || !bytes.Equal(data, last.stored.Data) {
+		panic("the library has passed other bytes to Restore than those of a stored snapshot")
+	}
+	return last.stored
 }
 
 func (s *snapshot) ID() string { return s.meta.ID }
@@ -292,7 +336,9 @@ func (s *snapshot) Write(data []byte) (int, error) {
 }
 
 func (s *snapshot) Cancel() error {
-	s.isDone = true
+	if !s.isDone {
+		s.isDone, s.isCancelled = true, true
+	}
 	return nil
 }
 
@@ -301,6 +347,7 @@ func (s *snapshot) Close() error {
 		return nil
 	}
 	s.isDone = true
+	s.stored = *withChanged(s.stored)
 	// List may run as soon as the write is durable, before this goroutine continues.
 	s.store.byID[s.meta.ID] = s
 	return sim.SaveSnapshot(s.stored)

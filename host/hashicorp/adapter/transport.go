@@ -82,12 +82,12 @@ func (*transport) InstallSnapshot(_ raft.ServerID, to raft.ServerAddress, reques
 	if err != nil {
 		return err
 	}
-	return call(snapshotRPC, to, request, response, &sim.Snapshot{
+	return call(snapshotRPC, to, request, response, withChanged(sim.Snapshot{
 		Index:         request.LastLogIndex,
 		Term:          request.LastLogTerm,
 		Configuration: decodeConfiguration(request.Configuration),
 		Data:          data,
-	})
+	}))
 }
 
 // kindOfAppend recognises a heartbeat by the same test as NetworkTransport.
@@ -124,6 +124,7 @@ func (t *transport) serve(from sim.ID, m *sim.Message, stable *stableStore) *sim
 	kind.request.decode(m, command.UnsafePointer())
 	request := raft.RPC{Command: command.Interface(), RespChan: responses}
 	if m.Snapshot != nil {
+		readChanged(m.Snapshot)
 		request.Reader = bytes.NewReader(m.Snapshot.Data)
 	}
 	if kind == heartbeatRPC && t.hasFastPath && t.heartbeat != nil {

@@ -64,6 +64,22 @@ func OpenApplication[Machine, Raft any](start func(Machine) Raft) Application {
 // HasApplication reports whether the peer runs an application. It is set before the server starts.
 var HasApplication bool
 
+// BareSnapshots is set if the Data of a Snapshot must hold only the application's bytes. It is false
+// without an application, and in runs that 0.7.0 stored.
+var BareSnapshots bool
+
+// SnapshotEnded reports the result of an attempt to encode the application's state. A campaign counts
+// the errors, and fails if no attempt has succeeded.
+func SnapshotEnded(err error) {
+	message := ""
+	if err != nil {
+		message = err.Error()
+	}
+	at := begin(outSnapshotEnded, bit(err != nil), 0)
+	putBytes(message)
+	end(at)
+}
+
 // A Use is a kind of call to the application's state machine.
 type Use int
 
@@ -89,6 +105,14 @@ func Show(use Use, index uint64) {
 		return
 	}
 	show(use, index)
+}
+
+// UsesResult says that the calling goroutine has taken the state machine's result for the entry at index.
+// If Execute then answers wrongly, the report names the line that returned this result.
+func UsesResult(index uint64) {
+	if Tracing && HasApplication {
+		record("uses", int(index), "", 0)
+	}
 }
 
 // showAtStart is the index of the state that the application has restored while it started, or 0.

@@ -86,6 +86,9 @@ func LoadState() State { return state }
 
 // SaveState replaces the State atomically.
 func SaveState(s State) error {
+	if s.Vote != 0 {
+		endBootstrap()
+	}
 	at := begin(outState, 0, 0)
 	put(s.Term)
 	put(uint64(s.Vote))
@@ -175,9 +178,11 @@ func SaveSnapshot(s Snapshot) error {
 	// The checks read committed entries from the log after each step, so a snapshot must not replace one
 	// in the step that commits it. Without an application, Capture has waited already.
 	if e, ok := Get(s.Index); HasApplication && hasStarted && ok && e.Term == s.Term && s.Index > shownCommit {
-		nextStep := make(chan struct{})
-		paused = append(paused, nextStep)
-		<-nextStep
+		// The commits of a bootstrap show one step later.
+		if isBootstrapping {
+			awaitNextStep()
+		}
+		awaitNextStep()
 	}
 	at := begin(outSnapshot, 0, 0)
 	putSnapshot(&s)
@@ -188,12 +193,18 @@ func SaveSnapshot(s Snapshot) error {
 	})
 }
 
+func awaitNextStep() {
+	nextStep := make(chan struct{})
+	paused = append(paused, nextStep)
+	<-nextStep
+}
+
 // write ends the output that began at at, and makes the change when it is durable.
 func write(at int, action string, change func()) error {
 	if end(at); Tracing {
 		record(action, 0, "", 0)
 	}
-	if !hasStarted {
+	if !hasStarted || isBootstrapping {
 		change()
 		return nil
 	}

@@ -140,7 +140,8 @@ type View struct {
 
 // Register must be called by an init function. start is called whenever the server starts, and must
 // return without waiting for time or for the network. Its writes return at once, and messages wait
-// until those are durable. The writes of the first start are atomic.
+// until those are durable. The writes of the first start are atomic. For an application, these include
+// what its goroutines write before the server's first input or vote.
 func Register(start func() Server) { startServer = start }
 
 // Paused reports whether a goroutine is stopped at a scheduling point, where a change of several

@@ -26,6 +26,7 @@ const (
 	inCaptured
 	inExecute
 	inCallFailed
+	inClock
 )
 
 const (
@@ -44,6 +45,7 @@ const (
 	outReturned
 	outExecuted
 	outShown
+	outSnapshotEnded
 )
 
 var (
@@ -56,6 +58,12 @@ var (
 	shownCommit uint64
 	// reportsErrors is set if the host wants the messages of failed calls.
 	reportsErrors bool
+	// isBootstrapping extends an application's first start until its goroutines wait or it votes. A Ready
+	// loop stores the entries of raft.StartNode only after the start function has returned.
+	isBootstrapping bool
+	// clockOffset is the part of runtime.SimEpoch that the host has added. See ../../wall-clock.ts.
+	clockOffset int64
+	sharesClock bool
 )
 
 // isBlocked reports whether a change may be half done: a goroutine is paused, or a received snapshot
@@ -66,6 +74,11 @@ func isBlocked() bool {
 
 // step handles one input at the time until, and runs until every goroutine is blocked.
 func step(kind, a, b int, data []byte, until int64, seed uint32) {
+	if kind == inClock {
+		runtime.SimEpoch += 1000*int64(a) - clockOffset
+		clockOffset, sharesClock = 1000*int64(a), true
+		return
+	}
 	runtime.SimSeed(seed)
 	trace = trace[:0]
 	if kind != inAdvance {
@@ -83,8 +96,17 @@ func step(kind, a, b int, data []byte, until int64, seed uint32) {
 	if !hasStarted {
 		panic("sim: the function that was passed to Register does not return")
 	}
+	endBootstrap()
 	noteDeadlines()
 	emitView()
+}
+
+// endBootstrap makes later writes wait for the disk.
+func endBootstrap() {
+	if isBootstrapping && hasStarted {
+		emit(outStarted, 0, 0, nil)
+	}
+	isBootstrapping = false
 }
 
 func dispatch(kind, a, b int, data []byte) {
@@ -92,7 +114,11 @@ func dispatch(kind, a, b int, data []byte) {
 	case inBoot:
 		runtime.SimStart()
 		// Servers that seed a generator with the time must get different seeds.
-		runtime.SimEpoch += int64(runtime.SimUser.Below(1e6))
+		skew := int64(runtime.SimUser.Below(1e6))
+		if sharesClock {
+			skew = skew%60*(MaxServers+1) + int64(a)
+		}
+		runtime.SimEpoch += skew
 		Me, Servers = a, b
 		load(newReader(data))
 		go start()
@@ -146,6 +172,7 @@ func load(r *reader) {
 	ElectionTimeout = time.Duration(r.number()) * time.Microsecond
 	MaxEntries, Verbose, pausesPerMille = int(r.number()), r.number() != 0, uint32(r.number())
 	reportsErrors, HasApplication = r.number() != 0, r.number() != 0
+	isBootstrapping, BareSnapshots = r.number() != 0, r.number() != 0
 	kinds, options = strings.Split(string(r.bytes()), "\n"), string(r.bytes())
 	state = State{Term: r.number(), Vote: ID(r.number()), Own: r.bytes()}
 	if r.number() != 0 {
@@ -172,8 +199,10 @@ func start() {
 		need(server.Propose != nil, "Propose")
 	}
 	need(server.View != nil, "View")
-	hasStarted = true
-	if emit(outStarted, 0, 0, nil); showAtStart != 0 {
+	if hasStarted = true; !isBootstrapping {
+		emit(outStarted, 0, 0, nil)
+	}
+	if showAtStart != 0 {
 		show(AfterRestore, showAtStart)
 	}
 }

@@ -1,0 +1,72 @@
+// @isolated: it waits for Go.
+/** The Ready loop of examples/etcd-node, bootstrapped with `raft.StartNode`. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import { goroutinePeer } from '../../host/index.ts';
+import { etcdTest, IS_DEBIAN } from '../go-libraries/tools.ts';
+import { firstFailure } from '../hashicorp/first-failure.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { sized } from '../tier.ts';
+
+jest.setTimeout(3_600_000);
+
+const EDITS = [
+  ['raft.RestartNode(', 's.startNode(raft.IsEmptyHardState(hard), '],
+  // Only the entries and the snapshots tell the membership.
+  ['Storage:         s.storage,', 'Storage: s.storage.MemoryStorage,'],
+  ['isCommand := len(entry.GetData()) > 0', '$& && !s.changesMembers(entry)'],
+  // The first snapshot covers only entries of the bootstrap.
+  ['if isCommand && s.applied', 'if (isCommand || entry.GetTerm() == 1) && s.applied'],
+];
+
+const ADDED = `
+func (s *Server) startNode(isNew bool, c *raft.Config) raft.Node {
+	if !isNew { return raft.RestartNode(c) }
+	var peers []raft.Peer
+	for _, id := range s.config.Voters { peers = append(peers, raft.Peer{ID: id}) }
+	if sim.Bool("alone") { peers = []raft.Peer{{ID: c.ID}} }
+	return raft.StartNode(c, peers)
+}
+
+func (s *Server) changesMembers(entry *pb.Entry) bool {
+	if entry.GetType() != pb.EntryConfChange { return false }
+	change := &pb.ConfChange{}
+	must(proto.Unmarshal(entry.GetData(), change))
+	s.Node.ApplyConfChange(change)
+	return true
+}
+`;
+
+function buildLoop() {
+  const project = temporaryFolder();
+  cpSync('examples/etcd-node', project, { recursive: true });
+  const [server, application] = ['server.go', '_raftsim.go'].map((name) => join(project, name));
+  const edited = EDITS.reduce(
+    (text, [old, now]) => {
+      expect(text).toContain(old);
+      return text.replace(old, now);
+    },
+    readFileSync(server, 'utf8'),
+  );
+  writeFileSync(server, edited);
+  writeFileSync(application, ADDED, { flag: 'a' });
+  const host = {
+    ...jest.requireActual('../../host/index.ts'),
+    goroutinePeer: (options) => goroutinePeer({ ...options, application }),
+  };
+  jest.doMock('raft-sim/host', () => host, { virtual: true });
+  return jest.requireActual('../../examples/etcd-node/peer.ts').default;
+}
+
+// An application needs a Go module.
+if (IS_DEBIAN) test.todo('StartNode of etcd/raft 3.4');
+else
+  etcdTest('StartNode passes, unless each server starts a cluster of its own', () => {
+    const built = buildLoop();
+    const violation = (alone, seeds) =>
+      firstFailure({ ...built, options: { ...built.options, alone: { default: alone } } }, seeds)
+        .failure?.violation;
+    expect(violation(false, sized({ check: 20, nightly: 1000 }))).toBeUndefined();
+    expect(violation(true, 5)).toMatchObject({ property: 'Commit Durability' });
+  });

@@ -1,0 +1,65 @@
+// @isolated: it waits for Go.
+/** The lock in ./lock, against the model of examples/lock. */
+// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
+import '../with-stepping.ts';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, jest, test } from '@jest/globals';
+import { LEASE_MS } from '../../examples/lock/lock.ts';
+import { hashicorpPeer } from '../../host/index.ts';
+import { locateConflict } from '../../project/source/locate.ts';
+import { linesToLookAt } from '../../record/cause/conflict.ts';
+import { describeWithHashicorp, goProject, IS_DEBIAN } from '../go-libraries/tools.ts';
+import { sized } from '../tier.ts';
+import { firstFailure } from './first-failure.ts';
+
+jest.doMock('raft-sim', () => jest.requireActual('../../index.ts'), { virtual: true });
+const { model } = jest.requireActual('../../examples/lock/model.ts');
+
+jest.setTimeout(3_600_000);
+
+/** The lease in Go lasts a minute, because the election timeout there is 10 s. */
+const FACTOR = 60_000 / LEASE_MS;
+
+const service = {
+  ...model,
+  nextStates: (state, operation, answer, { calledMs, answeredMs }) =>
+    model.nextStates(state, operation, answer, {
+      calledMs: calledMs / FACTOR,
+      answeredMs: answeredMs / FACTOR,
+    }),
+};
+
+// An application needs a Go module.
+if (IS_DEBIAN) test.todo('a lock on hashicorp/raft 1.1.2');
+else {
+  describeWithHashicorp('a lock with leases on hashicorp/raft', () => {
+    let built;
+
+    beforeAll(() => {
+      const project = goProject();
+      cpSync('test/hashicorp/lock', project, { recursive: true });
+      built = hashicorpPeer({ application: join(project, '_raftsim.go'), service });
+    });
+
+    const fuzz = (bug, seeds) =>
+      firstFailure({ ...built, options: { ...built.options, bug: { default: bug } } }, seeds);
+
+    test('the correct lock passes', () => {
+      expect(fuzz('', sized({ check: 8, nightly: 2000 })).failure?.violation).toBeUndefined();
+    });
+
+    test.each([
+      ['early grant', 'Linearizability', 'acquire'],
+      ['any token', 'Linearizability', 'release'],
+      ['repeated token', 'Linearizability', 'acquire'],
+      ['own clock', 'Replica Agreement', 'acquire'],
+      ['no counter', 'Replica Agreement', 'Snapshot'],
+    ])('%s violates %s in %s', (bug, property, name) => {
+      const { failure } = fuzz(bug, 300);
+      const lines = linesToLookAt(locateConflict(failure));
+      expect(failure.violation.property).toBe(property);
+      expect(lines.map((each) => each.function)).toContain(`(*Lock).${name}`);
+    });
+  });
+}
