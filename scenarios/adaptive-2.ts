@@ -121,7 +121,7 @@ function withDirection(run: GeneratedSchedule, direction: Direction): GeneratedS
 }
 
 /** The commands of the seed's long log, or 0. A peer that reads a clock cannot run in a walk. */
-function commandsOf({ states, needs }: Peer, { low }: Seed): number {
+export function commandsOf({ states, needs }: Peer, { low }: Seed): number {
   const isHosted = states === 'mutable' || states === 'unrepeatable';
   const every = LONG_LOG_EVERY[isHosted ? 'hosted' : 'pure'];
   if (low === 0 || low % every !== 0 || needs?.includes('clock') === true) return 0;

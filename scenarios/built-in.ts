@@ -23,6 +23,7 @@ import { peerUnderTest } from './subject.ts';
 import { DEPRECATED_BUGS } from './deprecated.ts';
 import { adaptive } from './adaptive.ts';
 import { adaptive2 } from './adaptive-2.ts';
+import { adaptive3 } from './adaptive-3.ts';
 
 const NOTHING: SwarmOptions = {
   faults: [],
@@ -128,6 +129,7 @@ const chaos = swarm(
 export const BUILT_IN: readonly Scenario[] = [
   adaptive,
   adaptive2,
+  adaptive3,
   everyStrategy,
   chaos,
   modernPortfolio,

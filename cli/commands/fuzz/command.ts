@@ -87,6 +87,9 @@ and stragglers occur only for a library that is built on goroutines. Every 200th
 for a class, a WebAssembly module or a program. The log stops growing once the leader has compacted the entries that the
 absent server needs, and recovery is not checked after more than 2,200 commands.
 
+The scenario adaptive-3 has the same runs, except for one in eight of those with five or more servers. In these, a
+leader's entries or configurations are overwritten, and a later leader sends them back to it.
+
 Each distinct failure is written to a schedule file, shrunk with a fixed effort, and printed as a
 counterexample; its shrunk schedule goes to failures/.shrunk/. Apart from the line on speed, the report depends only on
 the seeds, not on --jobs or the machine.

@@ -6,6 +6,7 @@ import { Ambush } from './ambush.ts';
 import { comeback } from './comeback.ts';
 import type { Delays } from './delays.ts';
 import { interruptedVote } from './interrupted-vote.ts';
+import { returningEntries } from './returning-entries.ts';
 import { Script, type Context, type Step } from './script.ts';
 import { straggler } from './straggler.ts';
 
@@ -19,6 +20,8 @@ export interface Direction {
   readonly commands?: number;
   /** If set, it begins with the script of a straggler instead. */
   readonly hasStraggler?: true;
+  /** If set, it begins with the script of returning entries instead. */
+  readonly returnsEntries?: true;
 }
 
 const FIXED_SCRIPTS = { comeback, 'interrupted vote': interruptedVote };
@@ -39,10 +42,11 @@ export class Director {
   private isOpening: boolean;
 
   constructor(direction: Direction) {
-    const { commands, hasStraggler } = direction;
+    const { commands, hasStraggler, returnsEntries } = direction;
     this.direction = direction;
     if (commands !== undefined) this.script.steps = [absence(commands)];
     if (hasStraggler) this.script.steps = [straggler];
+    if (returnsEntries) this.script.steps = [returningEntries];
     this.isOpening = this.script.isRunning;
   }
 

@@ -1,0 +1,64 @@
+/**
+ * The runs of `adaptive-2`, except that in some large clusters entries return to a leader that lost them.
+ *
+ * A seed of a named scenario keeps its run, so a better mix needs a new name.
+ */
+import type { Peer } from '../contract/peer.ts';
+import { traffic, type TrafficPlan } from '../search/strategies/traffic.ts';
+import { MIN_VOTERS } from '../search/strategies/traffic/returning-entries.ts';
+import { withHealPhase } from '../search/strategies/world.ts';
+import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
+import { Sequence, type Seed } from '../sim/random/choose.ts';
+import { withBootstrap } from '../sim/schedule/bootstrap.ts';
+import { withLost } from '../sim/schedule/lost-for-good.ts';
+import type { GeneratedSchedule } from '../sim/schedule/schedule.ts';
+import { adaptive2, commandsOf, drawAdaptive2 } from './adaptive-2.ts';
+import type { Scenario } from './recipes/scenario.ts';
+import { peerUnderTest } from './subject.ts';
+
+/** The share of the runs of large clusters that begin with returning entries. */
+const RETURNING_PPM = 125_000;
+/** The most random events between that script and the recovery. */
+const MAX_FURTHER_EVENTS = 120;
+
+export const adaptive3: Scenario = {
+  name: 'adaptive-3',
+  description: 'adaptive-2, with entries that return to a former leader',
+  get peer() {
+    return peerUnderTest();
+  },
+  planted: false,
+  faults: adaptive2.faults,
+  thorough: false,
+  sizeWeights: adaptive2.sizeWeights,
+  draw: (seed, peers) => drawAdaptive3(peerUnderTest(), seed, peers),
+};
+
+/** Generates the run of `adaptive-3` for `peer`. */
+export function drawAdaptive3(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {
+  const draw = new Sequence(seed, 'adaptive-3');
+  // A peer that reads a clock cannot run in a walk, and the long logs keep their seeds.
+  const mayReturn =
+    peers >= MIN_VOTERS && peer.needs?.includes('clock') !== true && commandsOf(peer, seed) === 0;
+  const generate = draw.chance(RETURNING_PPM) && mayReturn ? drawReturningEntries : drawAdaptive2;
+  return generate(peer, seed, peers);
+}
+
+function drawReturningEntries(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {
+  const run = adaptToPeer(
+    peer,
+    seed,
+    withHealPhase(traffic.draw(seed, peers), seed, MAX_FURTHER_EVENTS),
+  );
+  const walker: TrafficPlan = {
+    ...(run.walk!.walker as TrafficPlan),
+    direction: { scripts: [], returnsEntries: true },
+  };
+  // Every server must be a voter, and a failed write would end the script early.
+  const config = withBootstrap(withLost(run.config, []), undefined);
+  return {
+    ...run,
+    config: { ...config, recovery: 'thorough' },
+    walk: { ...run.walk!, walker, refusedWritePpm: 0 },
+  };
+}
