@@ -19,7 +19,7 @@ for (const [peerModule, configured] of JSON.parse(process.argv[2])) {
   process.env.CONFIGURED = configured;
   const anyRun = runs(faulty, { peerModule: peerModule ?? undefined });
   const { errorInstance } = fc.check(fc.property(anyRun, expectSafe), { seed: 1 });
-  console.log(/ replay adaptive-2:\\d+(.*)/.exec(errorInstance.message)[1]);
+  console.log(/ replay adaptive-3:\\d+(.*)/.exec(errorInstance.message)[1]);
 }`,
 };
 

@@ -38,7 +38,7 @@ describe('runs', () => {
     const sample = fc.sample(runs(correct), { seed: 1, numRuns: 5 });
     const seeds = sample.map((each) => fc.stringify(each));
     expect(new Set(seeds).size).toBe(5);
-    for (const seed of seeds) expect(seed).toMatch(/^adaptive-2:\d+$/);
+    for (const seed of seeds) expect(seed).toMatch(/^adaptive-3:\d+$/);
     expect(seeds.map((seed) => run(correct, { seed }).hash)).toEqual(sample.map((it) => it.hash));
     const { schedule: _, ...first } = run(correct, { seed: seeds[0]! });
     expect({ ...sample[0] }).toEqual(first);
@@ -76,7 +76,7 @@ describe('a property of a faulty peer fails', () => {
   test('with the report in its counterexample, if it only returns false', () => {
     const failures = temporaryFolder();
     const result = check(votesTwice, ({ violation }) => violation === null, { failures });
-    expect(fc.defaultReportMessage(result)).toMatch(/Vote Once[^]+ replay adaptive-2:\d+/);
+    expect(fc.defaultReportMessage(result)).toMatch(/Vote Once[^]+ replay adaptive-3:\d+/);
     expect(schedulesFrom(failures)[0]!.decisions).toHaveLength(3);
   });
 
@@ -147,7 +147,7 @@ describe('a violation', () => {
     const arbitrary = fc.nat(100).chain((limit) => runs(peer, { options: { limit }, failures }));
     const result = fc.check(fc.property(arbitrary, expectSafe), { seed: 1 });
     const report = `${fc.defaultReportMessage(result)}${errorIn(result).message}`;
-    expect(report).not.toMatch(/adaptive-2|raft-sim -- replay/);
+    expect(report).not.toMatch(/adaptive-3|raft-sim -- replay/);
     // fast-check draws another run when it begins to shrink the first arbitrary, and then keeps it.
     const saved = schedulesFrom(failures).map(({ config }) => config.options);
     expect([saved.length, saved]).toEqual([2, expect.arrayContaining([{ limit: 7 }])]);
@@ -182,7 +182,7 @@ describe('a violation', () => {
     const peer = withInvariant(correct, { name: 'No Answer', holds: () => undefined as never });
     const error = errorOf(() => check(peer, expectSafe));
     expect(error.code).toBe('E_INVARIANT');
-    expect(error.message).toMatch(/ replay adaptive-2:\d+/);
+    expect(error.message).toMatch(/ replay adaptive-3:\d+/);
   });
 
   ciTest('is found in a hosted class', async () => {

@@ -38,7 +38,7 @@ import { guardsOf, type Guards } from './guards.ts';
 import type { Tested } from './recorded.ts';
 import { withOptionValues } from './simulate.ts';
 
-/** The options are those of `fuzz`, but the default scenario is `adaptive-2`. */
+/** The options are those of `fuzz`, but the default scenario is `adaptive-3`. */
 export interface RunsOptions extends ScenarioOptions, FailureOptions {
   /**
    * Values for the options that the peer declares, such as those that fast-check has generated. They
@@ -47,7 +47,7 @@ export interface RunsOptions extends ScenarioOptions, FailureOptions {
   readonly options?: OptionValues | undefined;
 }
 
-const SCENARIO = 'adaptive-2';
+const SCENARIO = 'adaptive-3';
 
 /** Nine digits are short enough to type. */
 const MAX_SEED = 999_999_999;

@@ -22,7 +22,7 @@ const RUN_ELSEWHERE: readonly (readonly [command: RegExp, file: string])[] = [
 ];
 
 /** Campaigns that would take a minute or more get a second. */
-const TIME_LIMITED = /^fuzz(?:$| --resume$| --since | --scenario adaptive-2$)/;
+const TIME_LIMITED = /^fuzz(?:$| --resume$| --since | --scenario adaptive-\d$)/;
 
 /** Commands that are meant to fail, with their exit codes. */
 const FAILING: readonly (readonly [command: RegExp, code: number])[] = [
