@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { MEMBERSHIP } from '../../test/guests/files/membership.ts';
+import { hostWal } from '../../test/guests/files/mistakes.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
@@ -23,6 +24,27 @@ test.each([
     expect([outcomeOf(results), results.length]).toEqual([null, SEEDS]);
     for (const check of ['Recovery Truth', 'Snapshot Configuration', 'One Change at a Time'])
       expect(evaluationsOf(results, check)).toBeGreaterThan(0);
+  },
+  SEEDS * 5_000,
+);
+
+const FAULTY = { files: 'power', diskErrors: true, diskDamage: true };
+const BATCHING = ['adapter', 'raft', 'storages'].map((name) => `test/guests/files/${name}.js`);
+
+test.each(['the template', 'GroupCommit', 'Renamed', 'Segments'])(
+  '%s passes with errors and damage, on one to five servers',
+  async (name) => {
+    const peer = await (name === 'the template'
+      ? hostWal([], FAULTY)
+      : hostEdited(temporaryFolder(), BATCHING, [], {
+          ...FAULTY,
+          options: { storage: { default: name } },
+        }));
+    for (let seed = 1; seed <= SEEDS; seed++)
+      expect([seed, outcomeOf(runSeeds(peer, seed, seed, 'adaptive-1', 1 + (seed % 5)))]).toEqual([
+        seed,
+        null,
+      ]);
   },
   SEEDS * 5_000,
 );

@@ -180,11 +180,16 @@ export class FileSystem implements FileCalls {
   }
 
   /** Counts a change. Files whose names differ only in numbers are of one kind. */
-  private rarityOf({ op, path }: Done): number {
-    const kind = op + (DIGIT.test(path) ? path.replace(/\d[^/]*/g, '') : path);
+  private rarityOf(change: Done): number {
+    const { op, path } = change;
+    const straddles = this.process.overlapsCalls && this.open.volume.straddles(change);
+    const kind =
+      (straddles ? 'straddle' : op) + (DIGIT.test(path) ? path.replace(/\d[^/]*/g, '') : path);
     const count = (this.counts.get(kind) ?? 0) + 1;
     this.counts.set(kind, count);
-    return Math.floor(++this.changes / count);
+    const rarity = Math.floor(++this.changes / count);
+    // Only a few of the crashes in such a write fall before its sync and separate its sectors.
+    return straddles ? rarity * rarity : rarity;
   }
 
   private describe(call: Syscall): Begun {

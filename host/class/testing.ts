@@ -56,22 +56,32 @@ export default function boot(io) {
   return hostRaft({ entry });
 }
 
-/** The peer and the schedule with which a campaign runs seed `low` on three servers. */
+/** The peer and the schedule with which a campaign runs seed `low`. */
 export function drawSeed(
   given: Peer,
   low: number,
   scenario = 'adaptive-1',
+  servers = 3,
 ): { readonly peer: Peer; readonly schedule: Schedule } {
   const subject = resolveSubject({ source: 'test', peer: given, scenario });
   const seed = { high: 0, low };
-  return { peer: subject.peer, schedule: { scenario: 'test', seed, ...subject.draw(seed, 3) } };
+  return {
+    peer: subject.peer,
+    schedule: { scenario: 'test', seed, ...subject.draw(seed, servers) },
+  };
 }
 
 /** Runs seeds from `first` to `last`, and stops after the first violation. */
-export function runSeeds(given: Peer, first: number, last = first, scenario?: string): RunResult[] {
+export function runSeeds(
+  given: Peer,
+  first: number,
+  last = first,
+  scenario?: string,
+  servers?: number,
+): RunResult[] {
   const results: RunResult[] = [];
   for (let low = first; low <= last && !results.at(-1)?.violation; low++) {
-    const { peer, schedule } = drawSeed(given, low, scenario);
+    const { peer, schedule } = drawSeed(given, low, scenario, servers);
     results.push(runSchedule(peer, schedule));
   }
   return results;

@@ -91,6 +91,18 @@ export class Volume {
     } else this.changeName(change);
   }
 
+  /** Whether a write replaces synced bytes and changes several sectors, so that it is not atomic. */
+  straddles(change: Change): boolean {
+    if (change.op !== 'write') return false;
+    const { at, bytes, inode } = change;
+    const { durable, current } = this.inodes[inode] as File;
+    if (at >= durable.size) return false;
+    let changed = 0;
+    for (let start = at - (at % SECTOR); start < at + bytes.length && changed < 2; start += SECTOR)
+      if (durable.read(start, SECTOR) !== current.read(start, SECTOR)) changed++;
+    return changed > 1;
+  }
+
   /** Lists the files in the order of their paths. */
   list(): ListedFile[] {
     return this.files().map(([path, { current, unsynced }]) => {

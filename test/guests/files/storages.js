@@ -5,7 +5,7 @@ import { crc32 } from 'node:zlib';
 
 const EMPTY = { term: 0, votedFor: null, snapshot: null };
 
-function toLine(record) {
+export function toLine(record) {
   const text = JSON.stringify(record);
   return `\n${crc32(text)} ${text}\n`;
 }
