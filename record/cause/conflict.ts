@@ -27,7 +27,7 @@ import { isAboutReplies } from './replies.ts';
 import { describeConfigurations, traceStall } from './stalls.ts';
 import { inputOf, lead, Steps, takesOffice } from './steps.ts';
 import type { Lead, Recogniser, ServerStep } from './steps.ts';
-import { locateServiceCalls } from './service.ts';
+import { withServiceLines } from './service.ts';
 import { findWaits } from './waits.ts';
 
 export type { Misstep, Side };
@@ -110,6 +110,8 @@ export function suspectRequests(recording: Recording): SourceRequest[] {
 export function withSources(recording: Recording, locate: Locator): Conflict | null {
   const conflict = conflictOf(recording);
   if (conflict === null) return null;
+  const inService = withServiceLines(recording, conflict, locate);
+  if (inService !== null) return inService;
   const cause = conflict.misstep === null ? undefined : suspectRequests(recording)[0];
   const { history, cause: source, last } = locate.history?.(recording, cause) ?? {};
   if (history?.isTraced !== true || last === undefined)
@@ -129,15 +131,6 @@ function withSuspectLines(recording: Recording, conflict: Conflict, locate: Loca
   const offence = findOffence(recording, violation!, conflict.detection);
   const steps = new Steps(recording);
   const { files, culprit } = findFileCrashes(recording, conflict.misstep) ?? {};
-  const inService =
-    conflict.misstep || culprit ? [] : locateServiceCalls(steps, conflict.suspects, locate);
-  if (inService.length > 0)
-    return {
-      ...conflict,
-      suspects: inService,
-      cause: inService[0]!.event,
-      ...(files && { files }),
-    };
   const writes = culprit
     ? [culprit.side]
     : findLastWrites(steps, conflict, offence).slice(0, MAX_WRITES);

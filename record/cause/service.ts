@@ -9,10 +9,12 @@ import { safeStringify, sameCommand } from '../../sim/node/commands.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Recording } from '../recording.ts';
 import type { Locator, ServiceCall } from '../source.ts';
+import type { Conflict } from './conflict.ts';
+import { findFileCrashes } from './file-crashes.ts';
 import type { FindingKind } from './kinds.ts';
 import type { Side } from './references.ts';
 import { sentenceOf } from './sentence.ts';
-import { snapshotIndexOf, type Steps } from './steps.ts';
+import { snapshotIndexOf, Steps } from './steps.ts';
 
 interface ServiceSuspect {
   readonly side: Side;
@@ -20,32 +22,39 @@ interface ServiceSuspect {
 }
 
 /**
- * Returns suspects with lines of the state machine, best first, or none if it is not involved. `suspects`
- * are those of the Raft, which has made no proven mistake.
+ * Replaces the suspects with lines of the state machine. Returns null if it is not involved, or if a
+ * mistake of the Raft or a lost file explains the violation.
  */
-export function locateServiceCalls(
-  steps: Steps,
-  suspects: readonly Side[],
+export function withServiceLines(
+  recording: Recording,
+  conflict: Conflict,
   locate: Locator,
-): Side[] {
-  const calls = findCalls(steps, suspects);
-  if (calls.length === 0) return [];
+): Conflict | null {
+  const calls = conflict.misstep === null ? findCalls(recording, conflict.suspects ?? []) : [];
+  if (calls.length === 0) return null;
+  const { files, culprit } = findFileCrashes(recording, null) ?? {};
+  if (culprit) return null;
   const sources = locate(
-    steps.recording,
+    recording,
     calls.map(({ side, call }) => ({ event: side.event, call })),
   );
-  const located = calls.flatMap(({ side }, at) =>
-    sources[at] ? { ...side, source: sources[at] } : [],
-  );
-  return located.filter(({ kind }, at) => kind !== located[at - 1]?.kind);
+  const suspects = calls
+    .flatMap(({ side }, at) => (sources[at] ? { ...side, source: sources[at] } : []))
+    .filter(({ kind }, at, all) => kind !== all[at - 1]?.kind);
+  if (suspects.length === 0) return null;
+  return { ...conflict, suspects, cause: suspects[0]!.event, ...(files && { files }) };
 }
 
-function findCalls(steps: Steps, suspects: readonly Side[]): ServiceSuspect[] {
-  const { recording } = steps;
+function findCalls(recording: Recording, suspects: readonly Side[]): ServiceSuspect[] {
   const { service, adapterTraits } = recording.peer;
+  const { code } = recording.violation!;
   const isBuiltIn = service?.name === store.name && service.replica === undefined;
-  if (isBuiltIn || !recording.canResume || !isAbout(recording.violation!, 'service')) return [];
-  return adapterTraits?.ownStore === undefined ? inReplica(recording) : inClass(steps, suspects);
+  const isAboutStates =
+    isAbout(recording.violation!, 'service') && ['no-order', 'other-state'].includes(code);
+  if (isBuiltIn || !recording.canResume || !isAboutStates) return [];
+  return adapterTraits?.ownStore === undefined
+    ? inReplica(recording)
+    : inClass(new Steps(recording), suspects);
 }
 
 function suspect(
@@ -73,7 +82,7 @@ type Observed = ReplicaCall & {
 /** Repeats the run of a pure peer, and watches its replicas. */
 function inReplica(recording: Recording): ServiceSuspect[] {
   const { peer, schedule, violation, violationAt } = recording;
-  const { wrongAnswer, code } = violation!;
+  const { wrongAnswer } = violation!;
   const simulation = simulate({ peer, ...schedule, strict: false });
   // Without a replica, servers run the model itself, and a wrong answer is the Raft's.
   if (simulation.replicated === null || (wrongAnswer && !peer.service!.replica)) return [];
@@ -96,7 +105,6 @@ function inReplica(recording: Recording): ServiceSuspect[] {
   };
   if (wrongAnswer === undefined) {
     const last = calls.filter(({ event, method }) => event === violationAt && method === 'apply');
-    if (code !== 'other-state' || last.length === 0) return [];
     // The replica that applied an entry first may be the wrong one.
     const alike = calls.filter(({ request }) => last.some((each) => each.request === request));
     const differs = (call: Observed): boolean =>
