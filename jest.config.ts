@@ -15,6 +15,8 @@ const config: Config = {
   // By default Jest leaves one core idle, which is half of a two-core machine.
   maxWorkers: '100%',
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/test/compatibility/(stored|projects)/'],
+  // Examples import the package by its name, which would otherwise lead to dist/.
+  moduleNameMapper: { '^raft-sim$': '<rootDir>/index.ts' },
   // Some examples fail on purpose, and some use other test runners. The tests of api/property/
   // and cli/commands/init/ run them.
   testPathIgnorePatterns: [

@@ -75,8 +75,6 @@ export interface AdapterTraits {
    * `sharedUs`. Without it, the model of the code's own store gets no times.
    */
   readonly wallClockMs?: ((config: PeerConfig, sharedUs: Us) => number) | undefined;
-  /** Set if clock faults make the servers' wall clocks differ from `wallClockMs`. */
-  readonly clocksDrift?: boolean | undefined;
   /**
    * Set if the code executes the operations of `Peer.service` itself. Its inputs then have a `call`,
    * which it ends with `callReturned`.

@@ -68,7 +68,7 @@ test('the search and the shrinker agree with a brute-force search', () => {
     if (result.verdict !== 'not-linearizable') return bruteForce(model, 0, history);
     return !bruteForce(model, 0, history) && !bruteForce(model, 0, smallest(model, result.part));
   });
-  fc.assert(property, { seed: 1, numRuns: sized({ check: 500, nightly: 50_000 }) });
+  fc.assert(property, { seed: 1, numRuns: sized({ check: 500, ci: 10_000, nightly: 50_000 }) });
   expect([...verdicts].toSorted()).toEqual(['linearizable', 'not-linearizable']);
 });
 

@@ -228,10 +228,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       (isConnected
         ? new ConnectionNetwork(this)
         : new Network(config.network, config.peers, peer, seed));
-    this.ledger = new Ledger(
-      config.peers,
-      service && createHistory(this, service, supplies, options.faults),
-    );
+    this.ledger = new Ledger(config.peers, service && createHistory(this, service, supplies));
     if (reportsAcknowledgements(peer)) this.ledger.calls = new Calls();
     this.arrivals = new Arrivals(config.peers);
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);

@@ -24,13 +24,13 @@ type Generate = (asked: OperationId, retries: number, knowledge?: Knowledge) => 
 /** The clock of a run, as its service sees it. */
 export interface ServiceClock {
   nowMs(): number;
-  /** Whether the servers' clocks agree with it, within their declared bound. */
-  isTrusted(): boolean;
+  /** Whether the servers' clocks agree with it. */
+  readonly isTrusted: boolean;
   /** Whether servers read it themselves. Otherwise they know only the times in their operations. */
   readonly isReadByServers: boolean;
 }
 
-const NO_CLOCK: ServiceClock = { nowMs: () => 0, isTrusted: () => false, isReadByServers: false };
+const NO_CLOCK: ServiceClock = { nowMs: () => 0, isTrusted: false, isReadByServers: false };
 
 /** Whether the clients of a service see their memory and the time. */
 export function hasStatefulClients(service: Service | undefined): boolean {
@@ -77,7 +77,7 @@ export class Callers {
     if (this.service.nextStates === undefined) return undefined;
     const { clock } = this;
     // A script writes times of its own into its operations.
-    if (clock.isTrusted() && (clock.isReadByServers || this.scriptOf(asked) === undefined)) {
+    if (clock.isTrusted && (clock.isReadByServers || this.scriptOf(asked) === undefined)) {
       return { calledMs: clock.nowMs(), answeredMs: Infinity };
     }
     this.lacksTimes = true;
