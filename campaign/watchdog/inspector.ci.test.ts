@@ -15,12 +15,12 @@ afterEach(async () => {
 });
 
 /** Starts a worker that counts in an endless loop, and gives `place` as its location. */
-async function busyWorker(place: string) {
+async function busyWorker(place: string, loop = 'for (;;) Atomics.add(workerData, 0, 1);') {
   const counter = new Int32Array(new SharedArrayBuffer(4));
   const code = `const { parentPort, workerData } = require('node:worker_threads');
 process.on('${LOCATION_QUERY}', (_, answers) => answers.push({ place: '${place}' }));
 parentPort.postMessage('busy');
-for (;;) Atomics.add(workerData, 0, 1);`;
+${loop}`;
   const worker = new Worker(code, { eval: true, workerData: counter });
   workers.push(worker);
   await once(worker, 'message');
@@ -59,4 +59,16 @@ test('the inspector sends nothing once a worker is terminated, and resumes the o
   expect(places).toEqual(new Set(['kept', 'lost']));
   expect(callsAtTermination).toBeGreaterThan(0);
   expect(calls()).toBe(callsAtTermination);
+});
+
+test("the query does not use a realm's `process`", async () => {
+  const realm =
+    "{ workerData, raftSim: {}, process: { emit: (_, __, answers) => answers.push({ place: 'realm' }) } }";
+  const loop = `require('node:vm').runInNewContext('for (;;) Atomics.add(workerData, 0, 1);', ${realm});`;
+  const { worker, count } = await busyWorker('host', loop);
+  while (count() === 0) await sleep(10);
+  const location = await new Promise((resolve) =>
+    locateWorker(worker.threadId, (found) => () => resolve(found)),
+  );
+  expect(location).toEqual({ place: 'host' });
 });

@@ -1,10 +1,12 @@
 /** Classes whose messages, entries and snapshots hold bytes and bigints. */
 import { expect } from '@jest/globals';
+import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
+  drawSeed,
   evaluationsOf,
   hostEdited,
   outcomeOf,
@@ -103,5 +105,23 @@ nightlyTest(
       return [outcomeOf(results), results.map(({ hash }) => hash)];
     };
     expect(await hashes('file.log')).toEqual(await hashes(''));
+  },
+);
+
+ciTest(
+  'a Buffer has the members of its JSON, and is only that in a run that 0.6.0 stored',
+  async () => {
+    const hosted = await hostEdited(temporaryFolder(), ASYNC_CLASS, [
+      ['rpc: call,', "rpc: (to, request) => call(to, { ...request, mark: Buffer.from('a') }),"],
+      [
+        'raft.handle(from, request),',
+        '{ throw new Error(`${Buffer.isBuffer(request.mark)} ${request.mark.data}`); },',
+      ],
+    ]);
+    const { peer, schedule } = drawSeed(hosted, 1, 'calm');
+    const errorIn = (checksVersion) =>
+      runSchedule(peer, { ...schedule, config: { ...schedule.config, checksVersion } }).violation
+        .facts.error;
+    expect([errorIn(3), errorIn(4)]).toEqual(['Error: false 97', 'Error: true 97']);
   },
 );

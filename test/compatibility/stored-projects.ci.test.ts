@@ -29,6 +29,7 @@ beforeAll(() => {
   cpSync('test/compatibility/stored/cd654d90/projects', root, { recursive: true });
   cpSync('test/compatibility/stored/57d5cfd6/projects', root, { recursive: true });
   cpSync('test/compatibility/stored/0.6.0/projects', root, { recursive: true });
+  cpSync('test/compatibility/stored/0.8.0/projects/disk', join(root, 'disk'), { recursive: true });
   cpSync('test/compatibility/stored/0.7.0/projects/files', join(root, 'files'), {
     recursive: true,
   });
@@ -127,6 +128,11 @@ test('a result of 0.6.0 keeps its refusals', async () => {
 nightlyTest('a power loss is reproduced from its schedule and from its trace', async () => {
   await expectReproduced('files', 'power.json', '--peer wal-peer.ts');
   await expectRepeated('files', 'power.trace.jsonl', '--peer wal-peer.ts');
+});
+
+test('a failed sync is reproduced from its schedule and from its trace', async () => {
+  await expectReproduced('disk', 'error.json', '--peer wal-peer.ts');
+  await expectRepeated('disk', 'error.trace.jsonl', '--peer wal-peer.ts');
 });
 
 // The seeds of such a class may change with its clock, but its stored runs may not.
