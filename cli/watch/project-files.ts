@@ -1,5 +1,6 @@
 /** Finds the places that `fuzz --watch` observes, without loading any of the user's code. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { parse } from 'jsonc-parser';
 import { findUpwards } from '../../project/files/find-upwards.ts';
@@ -32,7 +33,13 @@ function isDirectory(path: string): boolean {
 /** The nearest directory with a manifest of npm or Go, or else `folder` itself. */
 function packageOf(folder: string): string {
   const found = ['package.json', 'go.mod'].flatMap((name) => findUpwards(folder, name) ?? []);
-  return found.map((file) => dirname(file)).toSorted((a, b) => b.length - a.length)[0] ?? folder;
+  // A stray manifest does not make the whole home directory a project.
+  return (
+    found
+      .map((file) => dirname(file))
+      .filter((each) => !isWithin(each, homedir()))
+      .toSorted((a, b) => b.length - a.length)[0] ?? folder
+  );
 }
 
 function linkedPackages(folder: string): readonly string[] {

@@ -14,7 +14,8 @@ export class RoundProcess {
   private readonly child: ChildProcess;
 
   constructor(args: readonly string[], onFacts: (facts: RoundFacts) => void) {
-    const temporary = mkdtempSync(join(tmpdir(), 'raft-sim-'));
+    // The name is hidden, so that its bundles start no round if it lies within the project.
+    const temporary = mkdtempSync(join(tmpdir(), '.raft-sim-'));
     const variable = JSON.stringify({ parent: process.pid, temporary });
     this.child = fork(process.argv[1]!, args, {
       env: { ...process.env, TMPDIR: temporary, TEMP: temporary, [ROUND_VARIABLE]: variable },

@@ -125,7 +125,7 @@ export class Saves {
     if (!this.isInput(path)) {
       if (this.outputs.some((output) => isWithin(output, path))) return;
       // Editors and builds create and delete temporary files.
-      if (!existsSync(path)) return void this.pending.delete(path);
+      if (!existsSync(path)) return;
       if (this.isOfRound(path)) return void this.written.add(path);
     }
     this.pending.add(path);
@@ -136,6 +136,7 @@ export class Saves {
   private flush(): void {
     const saved = [...this.pending].filter((path) => {
       const [before, now] = [this.digests.get(path), digestOf(path)];
+      if (now === null && !this.isInput(path)) return false;
       this.digests.set(path, now);
       return now !== before || !this.isOfRound(path);
     });

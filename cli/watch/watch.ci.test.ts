@@ -106,7 +106,8 @@ test('a prepared round gives a class the hash of a cold command', async () => {
 
 test('survives a syntax error, a missing import, an exit and a hang', async () => {
   const project = new Project({ 'raft.ts': '(' });
-  start(project, PEER);
+  // The temporary files of a round must not count as saves.
+  start({ cwd: project.cwd, env: { ...project.env, TMPDIR: project.cwd } }, PEER);
   expect(await watch.read()).toContain('E_SYNTAX');
   expect(await save(project, 'raft.ts', `import './new/module.ts';\n${REPAIRED}`)).toContain(
     'E_SYNTAX',
