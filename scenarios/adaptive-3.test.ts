@@ -9,6 +9,7 @@ import type { Observer } from '../sim/world/observer.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { ciTest } from '../test/tiered-test.ts';
+import { drawAdaptive2 } from './adaptive-2.ts';
 import { adaptive3, drawAdaptive3 } from './adaptive-3.ts';
 import { defaultSize } from './recipes/sizes.ts';
 import { resolvePeer } from './resolve-subject.ts';
@@ -70,4 +71,17 @@ ciTest('commands return to a leader that is a class', async () => {
   expect(runs.filter((each) => returnedIn(peer, each).length > 0).length).toBeGreaterThan(
     runs.length / 2,
   );
+});
+
+test('the other runs are those of adaptive-2, except that a class with files gets more busy ones', () => {
+  const changedFor = (peer: Peer): Schedule[] =>
+    firstRuns(peer, 100).filter((run) => {
+      const earlier = drawAdaptive2(peer, run.seed, run.config.peers);
+      return !isScripted(run) && JSON.stringify({ ...run, ...earlier }) !== JSON.stringify(run);
+    });
+  expect(changedFor(raft)).toEqual([]);
+  const busy = changedFor({ ...raft, adapterTraits: { files: {} } } as Peer);
+  expect(busy.length).toBeGreaterThan(4);
+  for (const { config } of busy)
+    expect(config.adversaries).toMatchObject([{ name: 'crash-mid-write' }]);
 });

@@ -1,5 +1,6 @@
 /**
- * The runs of `adaptive-2`, except that in some large clusters entries return to a leader that lost them.
+ * The runs of `adaptive-2`, except that in some large clusters entries return to a leader that lost them,
+ * and that a class with files more often writes enough to cross the ends of sectors.
  *
  * A seed of a named scenario keeps its run, so a better mix needs a new name.
  */
@@ -13,6 +14,7 @@ import { withBootstrap } from '../sim/schedule/bootstrap.ts';
 import { withLost } from '../sim/schedule/lost-for-good.ts';
 import type { GeneratedSchedule } from '../sim/schedule/schedule.ts';
 import { adaptive2, commandsOf, drawAdaptive2 } from './adaptive-2.ts';
+import { drawBusyFiles } from './adaptive.ts';
 import type { Scenario } from './recipes/scenario.ts';
 import { peerUnderTest } from './subject.ts';
 
@@ -20,10 +22,12 @@ import { peerUnderTest } from './subject.ts';
 const RETURNING_PPM = 125_000;
 /** The most random events between that script and the recovery. */
 const MAX_FURTHER_EVENTS = 120;
+/** For a class with files, the share of the other runs in which busy clients fill several sectors. */
+const LARGE_FILES_PPM = 100_000;
 
 export const adaptive3: Scenario = {
   name: 'adaptive-3',
-  description: 'adaptive-2, with entries that return to a former leader',
+  description: 'adaptive-2, with entries that return to a former leader, and larger files',
   get peer() {
     return peerUnderTest();
   },
@@ -36,12 +40,15 @@ export const adaptive3: Scenario = {
 
 /** Generates the run of `adaptive-3` for `peer`. */
 export function drawAdaptive3(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {
+  // The long logs keep their seeds.
+  if (commandsOf(peer, seed) > 0) return drawAdaptive2(peer, seed, peers);
   const draw = new Sequence(seed, 'adaptive-3');
-  // A peer that reads a clock cannot run in a walk, and the long logs keep their seeds.
-  const mayReturn =
-    peers >= MIN_VOTERS && peer.needs?.includes('clock') !== true && commandsOf(peer, seed) === 0;
-  const generate = draw.chance(RETURNING_PPM) && mayReturn ? drawReturningEntries : drawAdaptive2;
-  return generate(peer, seed, peers);
+  // A peer that reads a clock cannot run in a walk.
+  const mayReturn = peers >= MIN_VOTERS && peer.needs?.includes('clock') !== true;
+  if (draw.chance(RETURNING_PPM) && mayReturn) return drawReturningEntries(peer, seed, peers);
+  return draw.chance(LARGE_FILES_PPM) && peer.adapterTraits?.files !== undefined
+    ? adaptToPeer(peer, seed, drawBusyFiles(seed, peers))
+    : drawAdaptive2(peer, seed, peers);
 }
 
 function drawReturningEntries(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {

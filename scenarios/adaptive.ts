@@ -217,7 +217,7 @@ function drawDeposedLeaders(seed: Seed, peers: number): GeneratedSchedule {
 }
 
 /** Clients keep writing, and servers crash between their system calls and soon restart. */
-function drawBusyFiles(seed: Seed, peers: number): GeneratedSchedule {
+export function drawBusyFiles(seed: Seed, peers: number): GeneratedSchedule {
   const draw = new Sequence(seed, 'busy files');
   const [chancePpm, forUs] = [draw.pick([1_000, 3_000]), draw.pick([5, 100]) * MS];
   const clients = { count: 2, thinkMaxUs: 30 * MS };

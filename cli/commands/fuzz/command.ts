@@ -88,7 +88,8 @@ for a class, a WebAssembly module or a program. The log stops growing once the l
 absent server needs, and recovery is not checked after more than 2,200 commands.
 
 The scenario adaptive-3 has the same runs, except for one in eight of those with five or more servers. In these, a
-leader's entries or configurations are overwritten, and a later leader sends them back to it.
+leader's entries or configurations are overwritten, and a later leader sends them back to it. For a class with
+files, another tenth of the runs have busy clients, whose writes cross sectors, and crashes during those writes.
 
 Each distinct failure is written to a schedule file, shrunk with a fixed effort, and printed as a
 counterexample; its shrunk schedule goes to failures/.shrunk/. Apart from the line on speed, the report depends only on
