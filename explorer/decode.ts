@@ -43,6 +43,7 @@ export function unpackRun(bytes: Uint8Array): RunData {
 class PackedRun implements RunData {
   readonly scenario: string;
   readonly seed: string;
+  readonly isDerived: boolean | undefined;
   readonly peer: string;
   readonly servers: number;
   readonly length: number;
@@ -72,6 +73,7 @@ class PackedRun implements RunData {
   constructor(header: RunHeader, unpacker: Unpacker) {
     this.scenario = header.scenario;
     this.seed = header.seed;
+    this.isDerived = header.isDerived;
     this.peer = header.peer;
     this.servers = header.servers;
     this.length = header.length;

@@ -4,7 +4,6 @@ import { raft, type RaftMessage, type RaftState } from '../raft/index.ts';
 import { Causality } from '../record/causality.ts';
 import { discardReason, eventSubject, wordsOf, changeLabel } from '../record/format/events.ts';
 import { changesOf } from '../record/changes.ts';
-import { classifyReplies } from '../record/replies.ts';
 import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { fatesOf } from '../record/message-fate.ts';
 import type { Recording } from '../record/recording.ts';
@@ -202,7 +201,6 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
       },
     );
     expect(shown).toEqual(expected);
-    expect(run.messages.map(({ answer }) => answer)).toEqual(classifyReplies(recording));
   });
 
   ciTest('has the state of every server at any position', () => {
@@ -329,10 +327,10 @@ describe('payload', () => {
   test('of another version or damaged is rejected', () => {
     const bytes = packRun(recordScenario('canary', 2), NOTHING);
     const text = new TextDecoder('latin1').decode(bytes);
-    const other = Uint8Array.from(text.replace('"version":8', '"version":2'), (c) =>
+    const other = Uint8Array.from(text.replace('"version":9', '"version":2'), (c) =>
       c.charCodeAt(0),
     );
-    expect(() => unpackRun(other)).toThrow('found a run in format 2, expected format 8');
+    expect(() => unpackRun(other)).toThrow('found a run in format 2, expected format 9');
     const longer = new Uint8Array(bytes.length + 1);
     longer.set(bytes);
     expect(() => unpackRun(longer)).toThrow('damaged');

@@ -13,11 +13,11 @@ import {
   changeLabel,
 } from '../record/format/events.ts';
 import { changesOf, type Change } from '../record/changes.ts';
-import { classifyReplies, isReply } from '../record/replies.ts';
 import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { describeStretch } from '../record/format/notes.ts';
 import { fatesOf } from '../record/message-fate.ts';
 import type { Recording } from '../record/recording.ts';
+import type { FactHistory } from '../record/source.ts';
 import { describeChanges, unseenIn } from '../record/format/unseen.ts';
 import type { PeerMessage } from '../contract/peer.ts';
 import { formatSeed } from '../sim/random/choose.ts';
@@ -39,7 +39,7 @@ import { formatJson, shorten } from './data/shorten.ts';
 
 /** What the page displays in addition to the recording. */
 export type RunAnnotations = Pick<RunData, 'story' | 'commands'> &
-  Partial<Pick<RunData, 'opensAt' | 'sources'>>;
+  Partial<Pick<RunData, 'opensAt' | 'sources'>> & { readonly history?: FactHistory | undefined };
 
 const SAYS_LENGTH = 1_000;
 const BODY_LENGTH = 4_000;
@@ -68,22 +68,31 @@ function conflictWithCall(recording: Recording): Conflict | null {
   return { ...conflict, lastWrite: side, ...(conflict.misstep === null && { cause: side.event }) };
 }
 
+/** As in a report, a history that names functions replaces the suspects. */
+function withHistory(conflict: Conflict | null, history: FactHistory | undefined): Conflict | null {
+  if (conflict === null || history === undefined) return conflict;
+  if (!history.isTraced || conflict.misstep !== null) return { ...conflict, history };
+  const { event } = conflict.lastWrite ?? history.rows.findLast(({ stack }) => stack.length > 0)!;
+  return { ...conflict, history, suspects: [], cause: event };
+}
+
 function buildHeader<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  { story, commands, opensAt = 'cause', sources = null }: RunAnnotations,
+  { story, commands, opensAt = 'cause', sources = null, history }: RunAnnotations,
 ): RunHeader {
   const { schedule, peer, size, length, result } = recording;
   return {
     version: PAYLOAD_VERSION,
     scenario: schedule.scenario,
     seed: formatSeed(schedule.seed),
+    isDerived: schedule.decisions !== undefined,
     peer: peer.name,
     servers: size,
     length,
     hash: result.hash,
     verdict: result.verdict,
     violation: violationData(recording),
-    conflict: conflictWithCall(recording),
+    conflict: withHistory(conflictWithCall(recording), history),
     opensAt,
     timedFrom: timedFrom(recording),
     invariants: invariantData(recording),
@@ -189,9 +198,7 @@ function labelData(change: Change): LabelData[] {
 
 function packMessages<S, M extends PeerMessage>(packer: Packer, recording: Recording<S, M>): void {
   const { messages, peer } = recording;
-  const meanings = new Map(peer.messageKinds.map((kind, i) => [kind, peer.meanings[i]]));
-  const kinds = [...new Set(messages.map(({ kind }) => kind))];
-  const replies = new Set(kinds.filter((kind) => isReply(kind, meanings.get(kind))));
+  const replies = new Set(peer.messageKinds.filter((_, i) => peer.meanings[i]?.endsWith(' reply')));
   const fates = fatesOf(recording);
   packer.numbers(messages.map(({ from }) => from));
   packer.numbers(messages.map(({ to }) => to));
@@ -204,6 +211,5 @@ function packMessages<S, M extends PeerMessage>(packer: Packer, recording: Recor
   packer.texts(fates.map(({ outcome }) => outcome));
   packer.numbers(fates.map(({ overtaken }) => (overtaken ? 1 : 0)));
   packer.numbers(messages.map(({ kind }) => (replies.has(kind) ? 1 : 0)));
-  packer.numbers(classifyReplies(recording));
   packer.texts(messages.map(({ message }) => shorten(formatJson(message, 2), BODY_LENGTH)));
 }

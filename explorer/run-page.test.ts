@@ -44,7 +44,8 @@ describe("the explorer's page", () => {
   test('makes no network requests', () => {
     const { script } = { script: between(html, '<script type="module">', '</script>') };
     expect(html.replace(script, '')).not.toMatch(/ (?:src|href|srcset)=|@import|url\(/);
-    expect(script).not.toMatch(/https?:\/\/(?!www\.w3\.org\/)/);
+    // These are XML namespaces, and addresses in the highlighter's warnings.
+    expect(script).not.toMatch(/https?:\/\/(?!www\.w3\.org\/|github\.com\/highlightjs\/)/);
   });
 
   test('has three elements with code or data, whatever the texts of the run are', () => {

@@ -13,7 +13,7 @@ import { PAYLOAD_VERSION, type RunData } from './data/run-data.ts';
 import type { TestRunData } from './data/test-run.ts';
 import { digest, escapeHtml } from './html.ts';
 import { packRun } from './payload.ts';
-import { sourcesOf } from './sources.ts';
+import { evidenceOf } from './sources.ts';
 
 /** Rendering takes about 5 kB of memory per event, so longer runs would exhaust the heap. */
 export const MAX_PAGE_EVENTS = 1_000_000;
@@ -38,13 +38,12 @@ export async function runPage<S, M extends PeerMessage>(
   { commands = [], story, opensAt = 'cause', code }: PageOptions = {},
 ): Promise<string> {
   argumentsOf('runPage').recording('recording', recording);
-  const sources = code === undefined ? null : sourcesOf(recording);
   const payload = zip(
     packRun(recording, {
       story: counterexampleLines(recording, story),
       commands,
       opensAt,
-      sources,
+      ...evidenceOf(recording, code !== undefined),
     }),
   );
   const [app, engine] = await Promise.all([loadApp(), engineScript(recording, code)]);

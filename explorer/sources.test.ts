@@ -4,7 +4,7 @@ import { conflictOf } from '../record/cause/conflict.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { decodeRun } from './decode.ts';
 import { runPage } from './run-page.ts';
-import { sourcesOf } from './sources.ts';
+import { evidenceOf } from './sources.ts';
 import { recordScenario } from './testing.ts';
 
 /** The canary, which reports a line of `file` for every step as a program does. */
@@ -22,7 +22,9 @@ function reporting(file: string): Peer {
 const recording = recordScenario('canary', 2, { peer: reporting('/elsewhere/private/raft.go') });
 
 test('a program has lines for the conflict and many events, without foreign directories', () => {
-  const sources = sourcesOf(recording);
+  const evidence = evidenceOf(recording, true);
+  expect(JSON.stringify(evidence)).not.toContain('/elsewhere');
+  const sources = evidence.sources!;
   const { cause, earlier } = conflictOf(recording)!;
   expect(sources.map(({ event }) => event)).toEqual(
     expect.arrayContaining([cause, earlier!.event]),
@@ -33,5 +35,7 @@ test('a program has lines for the conflict and many events, without foreign dire
 
 test('a page without code has no lines', async () => {
   const [, payload] = /id="run">([^<]*)/.exec(await runPage(recording))!;
-  expect((await decodeRun(payload!)).sources).toBeNull();
+  const { sources, conflict } = await decodeRun(payload!);
+  expect(sources).toBeNull();
+  expect(new Set(conflict!.history!.rows.map(({ stack }) => stack.length))).toEqual(new Set([0]));
 });

@@ -105,7 +105,6 @@ export class MessageColumns {
   readonly outcomes: TextColumn;
   readonly overtaken: Float64Array;
   readonly replies: Float64Array;
-  readonly answers: Float64Array;
   readonly bodies: TextColumn;
   /** The event in which each message was sent. */
   readonly sentIn: Int32Array;
@@ -124,7 +123,6 @@ export class MessageColumns {
     this.outcomes = unpacker.texts();
     this.overtaken = unpacker.numbers();
     this.replies = unpacker.numbers();
-    this.answers = unpacker.numbers();
     this.bodies = unpacker.texts();
     this.events = events;
     const count = this.from.length;
@@ -221,10 +219,6 @@ export class PackedMessage implements MessageData {
 
   get isReply(): boolean {
     return this.#columns.replies[this.number] === 1;
-  }
-
-  get answer(): MessageData['answer'] {
-    return this.#columns.answers[this.number]! as MessageData['answer'];
   }
 
   get body(): string {

@@ -63,10 +63,8 @@ export interface MessageData {
   readonly outcome: 'delivered' | 'discarded' | 'lost' | 'cut' | 'held-back' | 'in-flight';
   /** Whether a later message of its link arrived before it. */
   readonly overtaken: boolean;
-  /** Whether it answers another message, according to the peer's `kinds` or else its name. */
+  /** Whether it answers another message, according to the peer's `kinds`. */
   readonly isReply: boolean;
-  /** 1 if its claims show a positive reply, -1 if they show a negative one, otherwise 0. */
-  readonly answer: 1 | 0 | -1;
   /** Its fields as indented JSON. */
   readonly body: string;
 }
@@ -182,6 +180,8 @@ export interface RunData {
   readonly scenario: string;
   /** Decimal. */
   readonly seed: string;
+  /** Set if the run is a list of decisions, such as a shrunk run, which its seed does not repeat. */
+  readonly isDerived?: boolean | undefined;
   readonly peer: string;
   readonly servers: number;
   readonly length: number;
@@ -199,7 +199,7 @@ export interface RunData {
   readonly unwatched: readonly DisabledCheck[];
   /** The counterexample. Empty if there is no violation or it is too long to list. */
   readonly story: readonly CounterexampleLine[];
-  /** The lines of some events, by event. Null if the page has no code, and for a branch. */
+  /** The lines of some events, by event, with an event's main line first. Null if the page has no code, and for a branch. */
   readonly sources: readonly EventSource[] | null;
   /** Command lines that open the run elsewhere. `{at}` stands for the current position. */
   readonly commands: readonly { readonly label: string; readonly text: string }[];
@@ -240,6 +240,7 @@ export type RunHeader = Pick<
   RunData,
   | 'scenario'
   | 'seed'
+  | 'isDerived'
   | 'peer'
   | 'servers'
   | 'length'

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { APP_SCRIPT, APP_STYLE, bundleApp } from '../../explorer/bundle.ts';
+import { APP_PACKAGES, APP_SCRIPT, APP_STYLE, bundleApp } from '../../explorer/bundle.ts';
 import {
   buildLibrary,
   buildModule,
@@ -33,7 +33,7 @@ export async function buildPackage(root: string, directory: string): Promise<voi
     inputs.push(...built.inputs);
   }
   const folders = new Set([
-    ...BUNDLED_PACKAGES.map((name) => join(root, 'node_modules', name)),
+    ...[...BUNDLED_PACKAGES, ...APP_PACKAGES].map((name) => join(root, 'node_modules', name)),
     ...inputs.flatMap((file) => PACKAGE_FOLDER.exec(resolve(file))?.[0] ?? []),
   ]);
   const licenses = Array.from(folders, (folder) => licenseIn(folder));

@@ -68,7 +68,7 @@ describe('messages', () => {
     expect(texts(shapes)).toContain('RequestVote t1 last 0/0');
   });
 
-  test('a reply has a hollow head, and shows only yes or no when space is tight', () => {
+  test('a reply has a hollow head, and shows only its kind and term when space is tight', () => {
     const events = Array.from({ length: 12 }, () => ({ node: 2 }));
     const shapes = shapesOf({
       servers: 9,
@@ -79,7 +79,6 @@ describe('messages', () => {
           to: 2,
           kind: 'RequestVoteReply',
           says: 'RequestVoteReply t3 granted',
-          answer: 1,
           arrivals: [1],
           term: 3,
         },
@@ -87,16 +86,16 @@ describe('messages', () => {
           from: 1,
           to: 2,
           sentIn: 4,
-          kind: 'RequestVoteReply',
-          says: 'RequestVoteReply t3 denied',
-          answer: -1,
+          kind: 'Appended',
+          isReply: true,
+          says: 'Appended term 3, success true, matchIndex 0',
           arrivals: [5],
           term: 3,
         },
       ],
     });
     expect(heads(shapes).map(({ hollow }) => hollow)).toEqual([true, true]);
-    expect(texts(shapes)).toEqual(expect.arrayContaining(['RVR t3 +', 'RVR t3 −']));
+    expect(texts(shapes)).toEqual(expect.arrayContaining(['RVR t3', 'Appended t3']));
   });
 
   test.each([

@@ -57,7 +57,7 @@ export const LEGEND: Readonly<Record<string, readonly (readonly [Shape[], string
   ],
   Messages: [
     [arrow({}), 'a request'],
-    [arrow({ isReply: true }), 'a reply; + is positive, − negative'],
+    [arrow({ isReply: true }), 'a reply'],
     [arrow({ outcome: 'lost' }), 'lost, cut off or held back; at a lane: discarded'],
     [arrow({ outcome: 'in-flight' }), 'still in flight when the run ends'],
     [arrow({}, BLUE, true), 'a duplicate'],

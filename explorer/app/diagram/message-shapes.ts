@@ -416,19 +416,19 @@ function candidateLabels(message: MessageData): string[] {
     ...(overtaken ? [' (overtaken)'] : []),
   ].join('');
   const inTerm = term === 0 ? '' : ` t${term}`;
-  const sign = { '1': ' +', '0': '', '-1': ' −' }[message.answer];
   return [
     `${says}${remark}`,
     `${says.replace(kind, short)}${remark}`,
     says.replace(kind, short),
-    `${kind}${inTerm}${sign}`,
-    `${short}${inTerm}${sign}`,
+    `${kind}${inTerm}`,
+    `${short}${inTerm}`,
+    short,
   ];
 }
 
-/** Abbreviates a message kind to its capitals: `AE` for `AppendEntries`. */
+/** Abbreviates a message kind to its capitals: `AE` for `AppendEntries`. Part of a word could name another kind. */
 function shortKind({ kind }: MessageData): string {
   if (kind === 'Heartbeat') return 'HB';
   const capitals = kind.replaceAll(/[^A-Z]/g, '');
-  return capitals.length > 1 ? capitals : kind.slice(0, 6);
+  return capitals.length > 1 ? capitals : kind;
 }

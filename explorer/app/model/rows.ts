@@ -192,8 +192,19 @@ export function zoomAround(
   };
 }
 
-/** The zoom at which `range` fills a pane of `height`. */
-export function zoomToFit(rows: Rows, height: number, [first, last]: Range): Zoom {
+/** The zoom at which `range` fills a pane of `height`, with rows of at most `maxPitch` pixels. */
+export function zoomToFit(
+  rows: Rows,
+  height: number,
+  [first, last]: Range,
+  maxPitch = MAX_PITCH,
+): Zoom {
   const [from, to] = [rows.rowOf(first), rows.rowOf(last) + 1];
-  return zoomAround(rows, height, (height - 2 * ROW) / (to - from), (from + to) / 2, height / 2);
+  return zoomAround(
+    rows,
+    height,
+    Math.min(maxPitch, (height - 2 * ROW) / (to - from)),
+    (from + to) / 2,
+    height / 2,
+  );
 }

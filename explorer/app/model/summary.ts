@@ -11,7 +11,8 @@ import type { Range } from './view.ts';
 export function conflictPins({ conflict, length }: RunData): ReadonlyMap<number, string> {
   if (conflict === null) return new Map();
   const { cause, earlier, later } = conflict;
-  const pins = new Map([[cause, '!']]);
+  const isBlamed = conflict.misstep !== null || conflict.history?.isTraced !== true;
+  const pins = new Map(isBlamed ? [[cause, '!']] : []);
   if (earlier !== null) pins.set(earlier.event, 'A');
   pins.set(later.event, earlier === null ? 'A' : 'B');
   return new Map([...pins].filter(([event]) => event >= 0 && event < length));

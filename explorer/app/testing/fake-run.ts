@@ -136,7 +136,6 @@ function fakeMessage(message: Partial<MessageData>, number: number): MessageData
     outcome: 'delivered',
     overtaken: false,
     isReply: message.kind?.endsWith('Reply') ?? false,
-    answer: 0,
     body: '{}',
     ...message,
   };

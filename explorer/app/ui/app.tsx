@@ -1,5 +1,6 @@
 /** The root component: the layout of the page and the state that its components share. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { SourceLocation } from '../../../contract/peer.ts';
 import type { RunData } from '../../data/run-data.ts';
 import type { Scene } from '../diagram/scene.ts';
 import { countText, sentenceText } from '../model/text.ts';
@@ -7,6 +8,8 @@ import { clampView, tabsOf, type View } from '../model/view.ts';
 import { Diagram, ZoomBar } from './diagram.tsx';
 import { EventList, FilterBar } from './event-list.tsx';
 import { Help } from './help.tsx';
+import { History } from './outcome/history.tsx';
+import { LogStrip } from './outcome/log-strip.tsx';
 import { Outcome } from './outcome/outcome.tsx';
 import { TestOutcome } from './outcome/test-outcome.tsx';
 import { Overview } from './overview.tsx';
@@ -47,6 +50,11 @@ export function App({ trunk }: { readonly trunk: Scene }) {
   // The outcome starts collapsed, to leave the space to the diagram. A branch opens it.
   const [outcomeOpen, setOutcomeOpen] = useState(false);
   useEffect(() => setOutcomeOpen((open) => open || origin !== null), [origin]);
+  const [line, setLine] = useState<SourceLocation>();
+  const showSource = (event: number, location?: SourceLocation): void => {
+    setLine(location);
+    change({ at: event + 1, tab: 'source' });
+  };
   const matches = useMatches(run, filter);
   const camera = useCamera(scene, at - 1, matches.found);
   const goToInput = useRef<HTMLInputElement>(null);
@@ -103,9 +111,24 @@ export function App({ trunk }: { readonly trunk: Scene }) {
             at={at}
             open={outcomeOpen}
             go={go}
-            onSource={(event) => change({ at: event + 1, tab: 'source' })}
+            onSource={showSource}
             commands={commands}
           />
+        )}
+        {run.test === undefined && (
+          <section class="evidence" aria-label="History and logs">
+            {run.conflict?.history !== undefined && !outcomeOpen && (
+              <History
+                history={run.conflict.history}
+                pins={scene.pins}
+                at={at}
+                onRow={({ event, stack }) =>
+                  stack.length > 0 ? showSource(event, stack[0]) : go(event + 1)
+                }
+              />
+            )}
+            <LogStrip run={run} at={at} />
+          </section>
         )}
         <Overview scene={scene} camera={camera} at={at} theme={theme} go={go} />
         <div class="panes">
@@ -139,7 +162,14 @@ export function App({ trunk }: { readonly trunk: Scene }) {
             onTab={(next) => change({ tab: next })}
             onToggle={commands.details}
           >
-            <Panel branches={branches} view={view} go={go} onMessage={follow} commands={commands} />
+            <Panel
+              branches={branches}
+              view={view}
+              line={line}
+              go={go}
+              onMessage={follow}
+              commands={commands}
+            />
           </Tabs>
         </div>
       </main>

@@ -234,7 +234,7 @@ function LaneHead({ server, name, isSelected, left, spacing, onServer }: LaneHea
           </span>
           <span class="detail">
             <span class={spacing > 84 ? '' : 'unseen'}>{role}</span> <Term term={term} />
-            {spacing > 120 && ` c${commitIndex}`}
+            {spacing > 140 && ` commit ${commitIndex}`}
           </span>
         </>
       )}

@@ -34,6 +34,7 @@ export function TopBar({ run, replay, at, theme, place, go, commands }: Props) {
   return (
     <header class="top-bar">
       <h1>
+        {run.isDerived === true && <span class="muted">derived from </span>}
         {run.scenario} <span class="muted">seed</span> {run.seed}
       </h1>
       {run.test === undefined && (

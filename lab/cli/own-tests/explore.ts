@@ -166,7 +166,7 @@ class Network {
     const isReply = kind === 'leave';
     if (kind === 'call' || (isReply && last !== undefined)) {
       const message: Message = {
-        ...({ arrivals: [], outcome: 'in-flight', overtaken: false, answer: 0 } as const),
+        ...({ arrivals: [], outcome: 'in-flight', overtaken: false } as const),
         number: this.messages.length,
         from: node,
         to: isReply ? last!.from : this.names.indexOf(call!.to) + 1,

@@ -1,8 +1,8 @@
 /** The scroll offset and zoom that the list and the diagram share. */
-import { useMemo, useState, useCallback, useRef } from 'preact/hooks';
+import { useMemo, useState, useCallback, useLayoutEffect, useRef } from 'preact/hooks';
 import type { Scene, Viewport } from '../../diagram/scene.ts';
 import { ROW, topToShow, zoomAround, zoomToFit, TALL_ROW, type Zoom } from '../../model/rows.ts';
-import { clamp, type Range } from '../../model/view.ts';
+import { clamp, openingView, type Range } from '../../model/view.ts';
 import type { Size } from './hooks.ts';
 
 export interface Camera {
@@ -40,6 +40,12 @@ export function useCamera(whole: Scene, selected: number, only: readonly number[
     setPitch(zoom.pitch);
     setTop(zoom.top);
   };
+  // Once its size is known, a page that no link has moved shows both facts of the conflict.
+  useLayoutEffect(() => {
+    if (height === 0 || scene.pins.size < 2 || selected !== openingView(run).at - 1) return;
+    const events = [selected, ...scene.pins.keys()];
+    take(zoomToFit(rows, height, [Math.min(...events), Math.max(...events)], defaultPitch));
+  }, [height === 0]);
   const own = rows.yOf(selected) - top;
   return {
     scene,

@@ -81,7 +81,11 @@ export function Outcome({ branches, at, open, go, onSource, commands }: Props) {
           {conflict !== null && (
             <div class="switch" role="group" aria-label="Go to">
               {goToButton(
-                conflict.misstep === null ? 'Suspect' : 'Cause',
+                conflict.misstep !== null
+                  ? 'Cause'
+                  : conflict.history?.isTraced
+                    ? 'History'
+                    : 'Suspect',
                 conflict.cause,
                 causePosition(run),
                 commands.cause,

@@ -129,7 +129,10 @@ function Head({
         {servers.map(({ id, role, commitIndex }) => (
           <span key={id} class={id === server ? 'focus' : ''} role="columnheader" title={role}>
             {ROLE_SIGNS[role]} n{id}
-            <small>c{commitIndex}</small>
+            <small title="commit index">
+              {servers.length <= 4 && 'commit '}
+              {commitIndex}
+            </small>
           </span>
         ))}
       </div>
@@ -186,7 +189,10 @@ function Row({ row: { index, cells, differs }, matrix: { servers }, mark, y, ser
   );
 }
 
-function cellText({ kind, term, command, committed, isMatch, isNext }: Cell, id: number): string {
+export function cellText(
+  { kind, term, command, committed, isMatch, isNext }: Cell,
+  id: number,
+): string {
   const words =
     kind === 'none'
       ? [`n${id} has no entry`]

@@ -1,24 +1,28 @@
 /** The Source panel: the line of the peer's code that acted in the selected event. */
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { SourceLocation } from '../../../../contract/peer.ts';
 import type { EventSource, RunData } from '../../../data/run-data.ts';
+import { highlight } from '../../model/highlight.ts';
 import { locationText } from '../../model/text.ts';
 import { EventLink, EventSummary } from '../common/components.tsx';
 
 interface Props {
   readonly run: RunData;
   readonly at: number;
+  /** The line to show, if the event has several. */
+  readonly line: SourceLocation | undefined;
   readonly go: (at: number) => void;
 }
 
 /** The number of links to other events that have a line. */
 const MAX_LINKS = 8;
 
-export function SourcePanel({ run, at, go }: Props) {
+export function SourcePanel({ run, at, line, go }: Props) {
   const selected = at - 1;
   const { sources } = run;
-  const source = sources?.find(({ event }) => event === selected);
-  const nearest = (sources ?? [])
-    .map(({ event }) => event)
+  const own = sources?.filter(({ event }) => event === selected) ?? [];
+  const source = own.find((each) => each.file === line?.file && each.line === line.line) ?? own[0];
+  const nearest = [...new Set(sources?.map(({ event }) => event))]
     .toSorted((a, b) => Math.abs(a - selected) - Math.abs(b - selected))
     .slice(0, MAX_LINKS)
     .toSorted((a, b) => a - b);
@@ -54,13 +58,22 @@ function whyNone(run: RunData, selected: number): string {
   if (run.sources.length === 0) return 'No source lines are known for this peer.';
   if (selected < 0 || run.nodes[selected] === 0)
     return 'No server took a step, so there is no line.';
-  return 'Lines are recorded only around the cause.';
+  return 'Lines are recorded only for the history and around the cause.';
 }
 
 function Excerpt({ source }: { readonly source: EventSource }) {
   const { line, code, text, helpers, callers, condition } = source;
   const lines = code?.lines.map((each) => each.replaceAll('\t', '  ').trimEnd()) ?? [];
   const indent = Math.min(...lines.filter(Boolean).map((each) => each.search(/\S/)));
+  const list = useRef<HTMLOListElement>(null);
+  useLayoutEffect(() => {
+    const [pane, row] = [
+      list.current,
+      list.current?.querySelector<HTMLElement>('[aria-current="true"]'),
+    ];
+    // `scrollIntoView` would scroll the whole page too.
+    if (pane && row) pane.scrollTop = row.offsetTop - pane.offsetTop - pane.clientHeight / 2;
+  }, [source]);
   return (
     <>
       <h2>
@@ -68,11 +81,20 @@ function Excerpt({ source }: { readonly source: EventSource }) {
       </h2>
       {text !== undefined && helpers.length === 0 && <p>This line {text}.</p>}
       {code !== null && (
-        <ol class="code" aria-label="Code" tabIndex={0}>
-          {lines.map((each, i) => (
+        <ol ref={list} class="code" aria-label="Code" tabIndex={0}>
+          {highlight(
+            source.file,
+            lines.map((each) => each.slice(indent)),
+          ).map((tokens, i) => (
             <li key={i} aria-current={code.first + i === line}>
               <span class="muted">{code.first + i}</span>
-              <code>{each.slice(indent)}</code>
+              <code>
+                {tokens.map((token, at) => (
+                  <span key={at} class={token.kind}>
+                    {token.text}
+                  </span>
+                ))}
+              </code>
             </li>
           ))}
         </ol>

@@ -1,6 +1,7 @@
 /** The details pane: its tabs and the selected panel. Collapsed, it is a narrow strip of tabs. */
 import type { ComponentChildren } from 'preact';
 import { useRef, useMemo } from 'preact/hooks';
+import type { SourceLocation } from '../../../../contract/peer.ts';
 import { serverInFocus, type Tab, type View } from '../../model/view.ts';
 import type { Branches } from '../common/branches.ts';
 import type { Commands } from '../common/commands.ts';
@@ -86,6 +87,8 @@ export function Tabs({ tabs, tab, open, onTab, onToggle, children }: Props) {
 interface PanelProps {
   readonly branches: Branches;
   readonly view: View;
+  /** The line of the history's row that was chosen last. */
+  readonly line: SourceLocation | undefined;
   readonly go: (at: number) => void;
   readonly onMessage: (message: number) => void;
   readonly commands: Commands;
@@ -94,7 +97,7 @@ interface PanelProps {
 /**
  * Renders the selected panel. It is memoised so that scrolling the diagram does not rerender it.
  */
-export function Panel({ branches, view, go, onMessage, commands }: PanelProps) {
+export function Panel({ branches, view, line, go, onMessage, commands }: PanelProps) {
   const { scene } = branches.current;
   const { run } = scene;
   return useMemo(() => {
@@ -106,7 +109,7 @@ export function Panel({ branches, view, go, onMessage, commands }: PanelProps) {
       case 'message':
         return <MessagePanel run={run} at={at} followed={message} go={go} onMessage={onMessage} />;
       case 'source':
-        return <SourcePanel run={run} at={at} go={go} />;
+        return <SourcePanel run={run} at={at} line={line} go={go} />;
       case 'log':
         return (
           <LogsPanel run={run} at={at} server={server} index={view.index} commands={commands} />
@@ -120,5 +123,5 @@ export function Panel({ branches, view, go, onMessage, commands }: PanelProps) {
       case 'what-if':
         return <WhatIfPanel branches={branches} at={at} server={server} />;
     }
-  }, [scene, view, branches.replay, branches.isBusy]);
+  }, [scene, view, line, branches.replay, branches.isBusy]);
 }

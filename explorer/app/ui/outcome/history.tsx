@@ -1,0 +1,54 @@
+/** The history of the violated fact, as in a report. Each row leads to its event and its line. */
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { plural } from '../../../../record/format/format.ts';
+import type { FactHistory, HistoryRow } from '../../../../record/source.ts';
+import { describeStack } from '../../../../record/history/print.ts';
+import type { Scene } from '../../diagram/scene.ts';
+import { Pin } from '../common/components.tsx';
+
+interface Props {
+  readonly history: FactHistory;
+  readonly pins: Scene['pins'];
+  readonly at: number;
+  readonly onRow: (row: HistoryRow) => void;
+}
+
+export function History({ history: { subject, rows }, pins, at, onRow }: Props) {
+  const list = useRef<HTMLOListElement>(null);
+  // The last rows are the closest to the violation.
+  useLayoutEffect(() => list.current?.scrollTo(0, list.current.scrollHeight), [rows]);
+  const files = [...new Set(rows.flatMap(({ stack }) => stack.map(({ file }) => file)))];
+  return (
+    <details class="history" open>
+      <summary>
+        History of {subject} <span class="muted">({plural(rows.length, 'row')})</span>
+      </summary>
+      <ol ref={list}>
+        {rows.map((row, i) => {
+          const { event, node, text, stack } = row;
+          const where = describeStack(stack, files);
+          return (
+            <li key={i}>
+              <button type="button" aria-current={event === at - 1} onClick={() => onRow(row)}>
+                <span class="number">
+                  {event !== rows[i - 1]?.event && (
+                    <>
+                      <Pin sign={pins.get(event)} />
+                      {event < 0 ? 'start' : `#${event}`}
+                    </>
+                  )}
+                </span>
+                <span>
+                  <b>n{node}</b> {text}
+                </span>
+                <code class="muted" title={where.replaceAll(' < ', ', called from ')}>
+                  {where}
+                </code>
+              </button>
+            </li>
+          );
+        })}
+      </ol>
+    </details>
+  );
+}
