@@ -119,7 +119,7 @@ function calledMembers(script: string): string[] {
   ))
     owners.set(variable!, modules.get(loader!));
   const paths = [...code.matchAll(/(?<![\w$.])([\w$]+)(?:\.default)?((?:\.\w+)+)\)?\(/g)].flatMap(
-    ([, variable, members]) => owners.get(variable!)?.concat(members!) ?? [],
+    ([, variable, rest]) => owners.get(variable!)?.concat(rest!) ?? [],
   );
   return [...new Set(paths)].filter((path) => memberInNode(path) !== 'none');
 }

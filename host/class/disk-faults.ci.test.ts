@@ -98,7 +98,7 @@ test('with `storage`, a swallowed error is found and shrinks to one fault', asyn
   expect(outcomeOf(results)).toBe('Effect Ordering: unsaved-vote');
   expect(outcomeOf(runSeeds(await host([]), 1, results.length))).toBeNull();
   const { peer, schedule } = drawSeed(careless, results.length);
-  const { decisions } = shrink(peer, schedule, 600).schedule;
+  const { decisions } = shrink(peer, schedule, 600).best.schedule;
   expect(decisions.filter((each) => each.do === 'fail-disk')).toMatchObject([
     { fault: { count: 1 } },
   ]);

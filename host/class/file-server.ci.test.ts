@@ -167,7 +167,7 @@ describe('a power loss', () => {
       expect.stringContaining('unsynced'),
       expect.stringContaining('"command":1'),
     ]);
-    expect(after.text).toMatch(/\n\d{5}\0+$/);
+    expect(after.text).toMatch(/\n\d{4}\0+$/);
     expect(page.conflict.lastWrite).toMatchObject({ event: crash, kind: 'lost-file-call' });
     const call = recording.events.findLastIndex(({ name }) => name === 'persisted');
     for (const text of [sentenceOf(recording, call), page.event(call).what])

@@ -85,7 +85,8 @@ export class FileServer extends ClassServer {
   private get isAlone(): boolean {
     if (!this.overlapsCalls) return false;
     const { log } = this.previous === null ? this.storage : this.formerStorage(this.previous);
-    return (log.configurationAt(log.lastIndex) ?? this.config.bootstrap).voters.length === 1;
+    const { voters } = log.configurationAt(log.lastIndex) ?? this.config.bootstrap;
+    return voters.length === 1 && voters[0] === this.config.id;
   }
 
   private formerStorage(previous: Durable): Storage {

@@ -72,7 +72,10 @@ export class ShownLog {
     const { lastIndex } = storage;
     let log: Indexed;
     try {
-      log = indexed(show()!);
+      const shown = show()!;
+      // Only a leader is sure to have replaced none of the earlier entries.
+      if (shown.role.toLowerCase() !== 'leader') return;
+      log = indexed(shown);
     } catch {
       // The end of the step reports a state that is still malformed.
       return;

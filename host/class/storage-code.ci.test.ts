@@ -120,6 +120,11 @@ test('the error of an asynchronous call names the line that made it', async () =
   expect(runSeeds(peer, 1)[0].violation.place).toMatch(/wal\.ts:\d+/);
 });
 
+test('the follower of a sole voter may replace and append entries in one step', async () => {
+  const peer = await hostStorage('Renamed', [], { diskErrors: true, diskDamage: true });
+  expect(outcomeOf(runSeeds(peer, 406, 406, 'adaptive-1', 2))).toBeNull();
+});
+
 describe('a set-up error names', () => {
   test.each([
     ["fs.readFileSync(new URL('./limits.json', import.meta.url))", '/limits.json'],

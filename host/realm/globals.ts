@@ -78,9 +78,7 @@ export function createProcess(
 ): object {
   const ending = (name: string) => (): never => {
     const own = identity();
-    const error = new Error(
-      `process.${name} was called${own ? '' : '; to end this server, throw an error'}`,
-    );
+    const error = new Error(`process.${name} was called; to end this server, throw an error`);
     own?.end(error);
     throw error;
   };

@@ -325,9 +325,7 @@ export const FUNCTIONS = {
   },
   *mkdir(given: unknown, options?: unknown): Steps {
     const path = pathOf(given);
-    const mode = optionalMode(
-      typeof options === 'object' ? (options as Options | null)?.mode : options,
-    );
+    const mode = optionalMode(typeof options === 'object' ? optionsOf(options).mode : options);
     if ((options as Options | null)?.recursive === true) return yield* makeWithParents(path, mode);
     return void (yield { op: 'mkdir', path, mode });
   },

@@ -2,6 +2,7 @@
  * The streams of `fs`. Their constructors are plain functions, because packages such as graceful-fs
  * apply them to objects of their own.
  */
+/* oxlint-disable oxc/no-this-in-exported-function, no-underscore-dangle -- these are Node's constructors and hooks */
 import fs from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { Readable, Writable } from 'node:stream';
@@ -154,8 +155,8 @@ export function WriteStream(this: Stream, path: unknown, given?: unknown): void 
 
 extend(WriteStream, Writable, {
   _writev(chunks: readonly { readonly chunk: Buffer }[], written: Done): void {
-    const done = transferring(this, (error, count = 0) => {
-      this.bytesWritten += count;
+    const done = transferring(this, (error, count) => {
+      if (error === null) this.bytesWritten += count;
       written(error);
     });
     fs.writev(

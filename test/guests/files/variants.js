@@ -18,9 +18,10 @@ const appending = (append) =>
     }
   };
 
-export class Compressed extends Renamed {
+export class Compressed {
   load() {
-    super.load();
+    this.directory = fs.openSync('/', 'r');
+    fs.fsyncSync(this.directory);
     return JSON.parse(fs.existsSync('/gz') ? gunzipSync(fs.readFileSync('/gz')) : EMPTY);
   }
 
@@ -67,7 +68,9 @@ export const IgnoredPosition = appending((_, line) => {
 
 export const ReusedBuffer = appending(async (file, line) => {
   const buffer = Buffer.from(line);
-  await Promise.all([file.write(buffer), buffer.fill(' ')]);
+  const writing = file.write(buffer);
+  buffer.fill(' ');
+  await writing;
   await file.sync();
 });
 
