@@ -41,6 +41,8 @@ func Restore(s Snapshot) {
 	at := begin(outRestore, 0, 0)
 	putSnapshot(&s)
 	if end(at); Tracing {
+		// The adapter's view may count the snapshot as committed, which no later assignment has done.
+		noteChanges(0)
 		record("apply", 0, "", 0)
 	}
 }

@@ -6,7 +6,7 @@ package sim
 
 import "strconv"
 
-// tracedView is the view at the last call of Wrote.
+// tracedView is the view at the last call of noteChanges.
 var tracedView View
 
 // Made wraps each expression that allocates a Raft.
@@ -25,6 +25,11 @@ func Sent(channel any, line int) {
 // Wrote follows each statement that may change the view.
 func Wrote(line int) {
 	record("wrote", 0, "", line)
+	noteChanges(line)
+}
+
+// noteChanges records how the view has changed since its last call.
+func noteChanges(line int) {
 	if !hasStarted || !tryObserve() {
 		return
 	}
