@@ -1,6 +1,14 @@
-/** Reads Go's stack traces, and describes them by the lines of the user's files. */
+/** Describes the crashes and the waits of a guest by the lines of the user's files. */
 import type { SourceNote } from '../../contract/index.ts';
 import { findCrash, splitLines } from '../lines/crash-report.ts';
+import {
+  belowPanic,
+  describeFrames,
+  goroutinesIn,
+  namedFrames,
+  printedFrames,
+  type NamedFrame,
+} from '../../lib/go-stacks.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
 
 /** What reports call the user's files, by their paths in stack traces. */
@@ -13,56 +21,17 @@ export const ADAPTER = 'adapter/';
 export class GoCrash extends PlacedError {
   override readonly name: string;
   /** The user's frames, innermost first. */
-  readonly frames: readonly Frame[];
+  readonly frames: readonly NamedFrame[];
   /** The same for reports, if the guest is traced. */
   sources: readonly SourceNote[] | undefined;
 
-  constructor(name: string, message: string, frames: readonly Frame[] = []) {
+  constructor(name: string, message: string, frames: readonly NamedFrame[] = []) {
     super(message, describeFrames(frames));
     this.frames = frames;
     this.name = name;
     // Without a place, reports would otherwise show a line of the host.
     this.stack = `${name}: ${message}`;
   }
-}
-
-interface Frame {
-  /** Such as `(*Raft).ticker`. */
-  readonly function: string;
-  /** Such as `raft.go:120`. */
-  readonly place: string;
-  /** The file's path in stack traces. */
-  readonly path: string;
-  readonly line: number;
-}
-
-/** `(*Raft).run`, for `github.com/hashicorp/raft.(*Raft).run`. */
-export function withoutPackage(symbol: string): string {
-  return symbol.replace(/^(?:[^([]*\/)?[^./]+\./, '');
-}
-
-/** Returns the user's frames in the trace of one goroutine, innermost first. */
-function ownFrames(lines: readonly string[], names: FileNames): readonly Frame[] {
-  return lines.flatMap((line, i): Frame[] => {
-    const [, path = '', number] = /^(.+\.go):(\d+)/.exec(line) ?? [];
-    const call = lines[i - 1] ?? '';
-    if (!Object.hasOwn(names, path) || call.startsWith('created by ')) return [];
-    const name = withoutPackage(call).replace(/\([^()]*\)$/, '');
-    return [{ function: name, place: `${names[path]}:${number}`, path, line: Number(number) }];
-  });
-}
-
-function goroutinesIn(lines: readonly string[]): readonly (readonly string[])[] {
-  const starts = lines.flatMap((line, i) => (/^goroutine \d+ .*\]:$/.test(line) ? [i] : []));
-  return starts.map((start, i) => lines.slice(start, starts[i + 1]));
-}
-
-/** The innermost callers that a description names. */
-const MAX_FRAMES = 4;
-
-function describeFrames(frames: readonly Frame[]): string {
-  const shown = frames.slice(0, MAX_FRAMES);
-  return shown.map((frame) => `${frame.place} in ${frame.function}`).join(', called from ');
 }
 
 /** Explains why a guest stopped, from what it has printed and from the engine's error. */
@@ -73,11 +42,7 @@ export function toGoCrash(printed: string, error: unknown, names: FileNames): Go
   if (crash === null) return engineCrash(error, names);
   const [name = '', ...rest] = crash.reason.split(': ');
   const trace = goroutinesIn(lines.slice(crash.start))[0] ?? [];
-  // The frames above a panic belong to a deferred function.
-  const frames = ownFrames(
-    trace.slice(trace.findLastIndex((line) => line.startsWith('panic(')) + 1),
-    names,
-  );
+  const frames = namedFrames(belowPanic(printedFrames(trace)), names);
   const isExit = crash.reason.endsWith('os.Exit was called') && crash.start > 0;
   const said = isExit ? ` after printing "${lines[crash.start - 1]}"` : '';
   return new GoCrash(name, `${rest.join(': ')}${said}`, frames);
@@ -110,7 +75,7 @@ function suspicion(state: string, depth: number): number {
 export function describeWaits(dump: string, names: FileNames): readonly string[] {
   const groups = new Map<string, { count: number; readonly rank: number }>();
   for (const trace of goroutinesIn(splitLines(dump))) {
-    const all = ownFrames(trace, names);
+    const all = namedFrames(printedFrames(trace), names);
     if (all.length === 0) continue;
     // An adapter's frames matter only if the library has none.
     const ofLibrary = all.filter(({ place }) => !place.startsWith(ADAPTER));

@@ -1,4 +1,5 @@
 /** Finds the reason and the source line in what a runtime prints when a program crashes. */
+import { belowPanic, goroutinesIn, printedFrames } from '../../lib/go-stacks.ts';
 import { framesOf } from '../../sim/peer/thrown.ts';
 
 export interface Crash {
@@ -30,21 +31,12 @@ function go(lines: readonly string[]): Crash | null {
 }
 
 /** Functions that raise a panic on behalf of their caller. */
-const GO_RELAY = /^(?:runtime[./]|log\.|go\.uber\.org\/zap[./])|\.(?:Panic|Fatal)(?:f|ln|w)?\(/;
+const GO_RELAY = /^(?:runtime[./]|log\.|go\.uber\.org\/zap[./])|\.(?:Panic|Fatal)(?:f|ln|w)?$/;
 
 /** Returns the line that panicked in the first goroutine of a Go stack trace, or ''. */
 export function goSource(lines: readonly string[]): string {
-  const goroutine = lines.findIndex((line) => line.startsWith('goroutine '));
-  let source = '';
-  for (let i = goroutine + 1; i < lines.length && !lines[i]!.startsWith('goroutine '); i++) {
-    const place = /^(.+\.(?:go|s):\d+)(?: .*)?$/.exec(lines[i]!)?.[1];
-    if (place === undefined) continue;
-    const call = lines[i - 1] ?? '';
-    // The frames above a `panic` belong to a deferred function.
-    if (call.startsWith('panic(')) source = '';
-    else if (source === '' && !GO_RELAY.test(call)) source = place;
-  }
-  return source;
+  const frames = belowPanic(printedFrames(goroutinesIn(lines)[0] ?? lines, true));
+  return frames.find((frame) => !GO_RELAY.test(frame.function))?.place ?? '';
 }
 
 function rust(lines: readonly string[]): Crash | null {

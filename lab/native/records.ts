@@ -1,13 +1,11 @@
 /** Reads what a test binary writes, and decides the verdict. guest/runtime/report.go is the writer. */
+import { belowPanic, describeFrames, printedFrames, type GoFrame } from '../../lib/go-stacks.ts';
 import { followsCourse } from './course.ts';
 import {
   describeBlocked,
-  describeFrames,
   explainHang,
   ownFrames,
-  printedFrames,
   recordedFrames,
-  type Frame,
   type Goroutines,
 } from './stacks.ts';
 import {
@@ -214,7 +212,7 @@ export class RunReader {
     }
   }
 
-  private framesOf(field: string): readonly Frame[] {
+  private framesOf(field: string): readonly GoFrame[] {
     return ownFrames(recordedFrames(field), this.build.names);
   }
 
@@ -231,7 +229,7 @@ export class RunReader {
     else this.failure ??= failureAt('assertion', [], 'the test failed');
   }
 
-  private readAssertion(frames: readonly Frame[], at: string): TestFailure {
+  private readAssertion(frames: readonly GoFrame[], at: string): TestFailure {
     const logged = this.logged?.at === at ? this.logged : null;
     // Since 2025 the tester has a Fatalf of its own, which prints the message.
     const printed = this.recent.findLast((line) => line.startsWith('Fatal: '))?.slice(7);
@@ -241,7 +239,7 @@ export class RunReader {
     return failureAt('assertion', frames.slice(Math.max(start, 0)), message);
   }
 
-  private readExit(frames: readonly Frame[], status: number): void {
+  private readExit(frames: readonly GoFrame[], status: number): void {
     this.hasExited = status === 0;
     if (this.result !== null && status === 0) return;
     const last = this.line || (this.recent.at(-1) ?? '');
@@ -265,10 +263,8 @@ export class RunReader {
       .find(Boolean);
     const starts = lines.flatMap((line, i) => (/^goroutine [1-9].*:$/.test(line) ? [i] : []));
     const all = printedFrames(lines.slice(starts[0], starts[1]));
-    // The frames above a panic belong to a deferred function.
-    const below = all.slice(all.findLastIndex((frame) => frame.function === 'panic') + 1);
     const message = (head ?? 'the program crashed').replace(/ \[recovered.*\]$/, '');
-    return failureAt('panic', ownFrames(below, this.build.names), message);
+    return failureAt('panic', ownFrames(belowPanic(all), this.build.names), message);
   }
 
   /** Returns null if the accesses are those of different processes. */
@@ -302,7 +298,11 @@ export class RunReader {
 /** Functions that fail on behalf of their caller. */
 const RELAY = /(?:^|\.)(?:fatal|panic|assert)(?:f|ln)?$/i;
 
-function failureAt(kind: TestFailure['kind'], frames: readonly Frame[], text: string): TestFailure {
+function failureAt(
+  kind: TestFailure['kind'],
+  frames: readonly GoFrame[],
+  text: string,
+): TestFailure {
   const callers = frames.slice(
     Math.max(
       frames.findIndex((frame) => !RELAY.test(frame.function)),

@@ -1,18 +1,12 @@
 /** Describes Go's stacks by the lines of the user's files. */
+import { describeFrames, namedFrames, type GoFrame } from '../../lib/go-stacks.ts';
 import type { TestBuild, TestFailure } from './types.ts';
 
 type Names = TestBuild['names'];
 
-export interface Frame {
-  /** Such as `6.5840/raft.(*Raft).ticker`. */
-  readonly function: string;
-  /** An absolute path and a line. */
-  readonly place: string;
-}
-
 /** Goroutines with the same stack. */
 export interface Goroutines {
-  readonly frames: readonly Frame[];
+  readonly frames: readonly GoFrame[];
   /** `busy`, `runnable`, or Go's reason for the wait, such as `chan send`. */
   readonly state: string;
   readonly count: number;
@@ -21,39 +15,17 @@ export interface Goroutines {
 }
 
 /** Reads the frames in a record. */
-export function recordedFrames(field: string): readonly Frame[] {
+export function recordedFrames(field: string): readonly GoFrame[] {
   return [...field.matchAll(/^(.*)\t(.*)$/gm)].map(([, name = '', place = '']) => ({
     function: name,
     place,
   }));
 }
 
-/** Reads the frames that the runtime or the race detector has printed. */
-export function printedFrames(lines: readonly string[]): readonly Frame[] {
-  return lines.flatMap((line, i) => {
-    const place = /^\s+(.+\.\w+:\d+)(?: \+0x\w+| fp=.*)*$/.exec(line)?.[1];
-    const name = lines[i - 1]?.trim().replace(/\([^()]*\)$/, '') ?? '';
-    return place === undefined || name.startsWith('created by ') ? [] : [{ function: name, place }];
-  });
-}
-
 /** Keeps the frames in the user's files, with short names such as `(*Raft).ticker` and `raft.go:9`. */
-export function ownFrames(frames: readonly Frame[], names: Names): readonly Frame[] {
-  return frames.flatMap((frame) => {
-    const [, path = '', line] = /^(.*):(\d+)$/.exec(frame.place) ?? [];
-    // The compiler wraps the call in a go statement.
-    if (!Object.hasOwn(names, path) || /\.gowrap\d+$/.test(frame.function)) return [];
-    const name = frame.function.replace(/^(?:[^[(]*\/)?[^.]*\./, '');
-    return [{ function: name, place: `${names[path]}:${line}` }];
-  });
-}
-
-/** The innermost callers that a description names. */
-const MAX_FRAMES = 4;
-
-export function describeFrames(frames: readonly Frame[]): string {
-  const shown = frames.slice(0, MAX_FRAMES);
-  return shown.map((frame) => `${frame.place} in ${frame.function}`).join(', called from ');
+export function ownFrames(frames: readonly GoFrame[], names: Names): readonly GoFrame[] {
+  // The compiler wraps the call in a go statement.
+  return namedFrames(frames, names).filter((frame) => !/\.gowrap\d+$/.test(frame.function));
 }
 
 /** The groups of goroutines that a report lists. */

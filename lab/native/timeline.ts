@@ -1,7 +1,8 @@
 /** Repeats a run with guest/labrpc/watch.go turned on, and lists what each server did, with its line. */
+import type { GoFrame } from '../../lib/go-stacks.ts';
 import { CLIENT, RpcLog, shortName } from './rpcs.ts';
 import { runTest } from './run.ts';
-import { ownFrames, recordedFrames, type Frame } from './stacks.ts';
+import { ownFrames, recordedFrames } from './stacks.ts';
 import type { PrintedLine, RunEvent, TestBuild, TestRun } from './types.ts';
 
 /** One Raft, service or clerk. A server that restarts has new ones. */
@@ -25,7 +26,7 @@ export interface TestStep {
   /** Whether the tester had killed the actor. */
   readonly isKilled: boolean;
   /** The user's frames, innermost first. */
-  readonly frames: readonly Frame[];
+  readonly frames: readonly GoFrame[];
   /** The value that was sent, the printed line, or the number of bytes saved. Empty for a failed call. */
   readonly text: string;
   readonly changes: readonly FieldChange[];
@@ -67,7 +68,7 @@ export class Timeline {
 
   private readonly names: TestBuild['names'];
   private readonly rpcs = new RpcLog();
-  private readonly sites = new Map<string, readonly Frame[]>();
+  private readonly sites = new Map<string, readonly GoFrame[]>();
   private readonly killed = new Set<Actor | null>();
   /** The actors that were made since the tester last added a server. */
   private readonly unnamed = new Set<Actor>();
@@ -76,7 +77,7 @@ export class Timeline {
   private readonly travelling = new Set<Call | undefined>();
   private readonly handlers = new Map<string, Call>();
   /** The actor's number and the frames of the next record. */
-  private here = { number: '', frames: [] as readonly Frame[] };
+  private here = { number: '', frames: [] as readonly GoFrame[] };
   private isPrinting = false;
   private readonly isWatched: boolean;
 
@@ -118,7 +119,7 @@ export class Timeline {
       this.push('print', Math.max(timeUs * 1000, this.steps.at(-1)?.timeNs ?? 0), text);
   }
 
-  private framesOf(stack: string, line: string): readonly Frame[] {
+  private framesOf(stack: string, line: string): readonly GoFrame[] {
     return ownFrames(recordedFrames(stack), this.names)
       .filter(({ place }) => !/(?:^|\/)(?:labrpc\/\w+|persister)\.go:/.test(place))
       .map((frame, i) =>
