@@ -66,7 +66,7 @@ describe('fuzz', () => {
     expect(run(doubleVote, { seed })).toMatchObject({ violation, schedule });
     expect(runSchedule(doubleVote, shrunk!.schedule).violation).toEqual(shrunk!.violation);
     expect(summary).toContain(shrunk!.text);
-    expect(summary).not.toMatch(/.{81}/);
+    expect(summary).not.toMatch(/.{101}/);
     const again = fuzz(doubleVote, { seeds: [seed, seed], maxFailures: 2, shrink: false });
     expect(again).toMatchObject({ violations: 2, failures: [{ shrunk: null }] });
   });

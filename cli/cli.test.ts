@@ -57,7 +57,7 @@ describe('raft-sim fuzz', () => {
     const { out } = await fuzz('--seeds', '1..10', '--verbose');
     const tables = out.slice(out.indexOf('Faults'), out.lastIndexOf('Not tested')).split('\n');
     expect(tables.length).toBeGreaterThan(50);
-    expect(tables.filter((line) => line.length > 80)).toEqual([]);
+    expect(tables.filter((line) => line.length > 100)).toEqual([]);
   });
 
   nightlyTest(

@@ -63,6 +63,8 @@ export interface PeerView {
    * `PeerConfig.diagnostics`.
    */
   readonly state?: unknown;
+  /** @internal The server's own commit index, while `commitIndex` waits for a blocking write. */
+  readonly hiddenCommit?: number | undefined;
   /**
    * For an adapter that checks the invariants in `Peer.rules` from messages, because the view or the
    * disk shows too little: the first finding of one of them, or null. Absent for any other peer.

@@ -169,7 +169,7 @@ describe('a scripted cluster', () => {
     cluster.timeout(1);
     cluster.timeout(2);
     expect(() => cluster.settle()).toThrow(
-      /^Vote Once violated: n\d voted for .*[\s\S]*Shrunk from/,
+      /^Vote Once violated.*\n.* n\d voted for .*[\s\S]*Shrunk from/,
     );
     const { violation } = simulate(forgetful, cluster.schedule());
     expect(violation?.property).toBe('Vote Once');

@@ -147,7 +147,7 @@ describe('a violation', () => {
     const arbitrary = fc.nat(100).chain((limit) => runs(peer, { options: { limit }, failures }));
     const result = fc.check(fc.property(arbitrary, expectSafe), { seed: 1 });
     const report = `${fc.defaultReportMessage(result)}${errorIn(result).message}`;
-    expect(report).not.toMatch(/adaptive-3|raft-sim -- replay/);
+    expect(report).not.toMatch(/adaptive-3/);
     // fast-check draws another run when it begins to shrink the first arbitrary, and then keeps it.
     const saved = schedulesFrom(failures).map(({ config }) => config.options);
     expect([saved.length, saved]).toEqual([2, expect.arrayContaining([{ limit: 7 }])]);

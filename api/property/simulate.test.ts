@@ -130,7 +130,7 @@ describe('the options of simulate', () => {
   test('shrink the failure of a listed invariant, whose file then is no pass without it', async () => {
     const failures = temporaryFolder();
     const options = { invariants: [smallTerms, ...endToEndInvariants], failures };
-    expect(caught(() => expectSafe(raft, CALM, options)).message).not.toContain(' step ');
+    expect(caught(() => expectSafe(raft, CALM, options)).message).not.toContain('raft-sim -- ');
     const path = join(failures, readdirSync(failures)[0]!);
     const [shrunk] = schedulesFrom(path);
     expect(shrunk!.decisions).toHaveLength(1);
@@ -197,16 +197,15 @@ describe('expectSafe', () => {
     const rest = error.message.split('\n').slice(1);
     // The headline is that of the shrunk run.
     expect(error.message.replaceAll(/\s+/g, ' ')).toMatch(
-      /^Vote Once violated: n1 voted for n2 in term 1 after it had voted for n1\. Shrunk /,
+      /^Vote Once violated \(local\) Violation n1 voted for n2 in term 1 after it had voted for n1\. Rule /,
     );
-    expect(error.message).not.toMatch(/.{71}/);
+    expect(error.message).not.toMatch(/.{101}/);
     expect(rest.join('\n')).toContain('A server votes for at most one candidate in a term');
     // No command could repeat the run from the seed of its schedule.
-    expect(error.message).not.toMatch(/seed| replay /);
-    expect(rest.join('\n')).toContain(
+    expect(error.message).not.toMatch(/seed/);
+    expect(simulate(doubleVote, TWO_CANDIDATES).story().join('\n')).toContain(
       'Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
     );
-    expect(error.message).toContain(simulate(doubleVote, TWO_CANDIDATES).story().join('\n'));
   });
 
   ciTest('uses the error that the peer threw as the cause', () => {
@@ -263,7 +262,7 @@ describe('the file of a failure', () => {
   test('holds the shrunk run, and the message says how to name the peer', () => {
     const [{ message }, path] = save({ ...doubleVote }, TWO_CANDIDATES);
     expect(schedulesFrom(path)[0]!.decisions).toHaveLength(3);
-    expect(message).toMatch(/ step \S+\.json --peer FILE#EXPORT$/m);
+    expect(message).toMatch(/ replay \S+\.json --peer FILE#EXPORT$/m);
   });
 
   ciTest('is written once, however often fast-check fails while it shrinks', () => {

@@ -7,7 +7,7 @@ import { unpackRun } from '../../explorer/decode.ts';
 import { packRun } from '../../explorer/payload.ts';
 import { sourcesOf } from '../../explorer/sources.ts';
 import { locateConflict } from '../../project/source/locate.ts';
-import { linesToLookAt } from '../../record/cause/conflict.ts';
+import { findFileCrashes } from '../../record/cause/file-crashes.ts';
 import { traceOf } from '../../record/exports/trace/from-recording.ts';
 import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { printTrace } from '../../record/exports/trace/print.ts';
@@ -80,10 +80,11 @@ describe('a mistake in a write-ahead log', () => {
     const { peer, schedule } = drawSeed(await hostWal([MISTAKES[name]]), seed, 'adaptive-2');
     const recording = new Recording(peer, schedule);
     expect(recording.violation).toMatchObject({ property: 'Recovery Truth', code });
-    const conflict = locateConflict(recording);
-    const fates = conflict.files.crashes.flatMap(({ calls }) => calls.map((call) => call.fate));
-    expect([conflict.files.needs, linesToLookAt(conflict)[0].function]).toEqual([needs, culprit]);
-    expect(fates).toContain(fate);
+    const { files } = findFileCrashes(recording, null);
+    expect(files.needs).toBe(needs);
+    expect(files.crashes.flatMap(({ calls }) => calls.map((call) => call.fate))).toContain(fate);
+    const { rows } = locateConflict(recording).history;
+    expect(rows.flatMap(({ stack }) => stack.map((each) => each.function))).toContain(culprit);
   });
 
   nightlyTest.each(['tornTailKept', 'notSyncedAtLoad', 'inPlaceOnConflict', 'staleTail'])(

@@ -89,6 +89,8 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'callReturned.isDeferred': null,
       'callReturned.isPending': null,
       'callReturned.isWrite': null,
+      'stop.exit': null,
+      'log.incident': null,
       'log.snapshotError': null,
       'readReady.isPending': null,
       // Only a hosted class runs its own store.
@@ -136,7 +138,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
     'PeerView',
     objectsOf('PeerView'),
     listFields($defs.view),
-    { lastApplied: null, countedCommit: null, finding: null },
+    { lastApplied: null, countedCommit: null, finding: null, hiddenCommit: null },
   ],
   [
     'ProgressView',

@@ -152,7 +152,7 @@ describe('applied entries', () => {
     const { feed } = watched();
     const sent = leaves(appendEntries(1, 1, [0, 0], [1]));
     expect(feed(sent, applies(1, 1, 1), applies(2, 1, 9))).toBe(
-      'State Machine Safety: n2 applied 1 9, but 1/1 1 was committed there by n1 in term 5.',
+      'State Machine Safety: n2 applied entry 1 (9), but entry 1 of term 1 (1) was committed there by n1 in term 5.',
     );
   });
 });
@@ -164,7 +164,9 @@ describe('the logs of leaders', () => {
       leaves(appendEntries(1, 2, [0, 0], [1, 2])),
       leaves(appendEntries(2, 3, [1, 2], [2])),
     );
-    expect(found).toMatch(/^Log Matching: n2 wrote 2\/2 2 after term 2, but 2\/2 2 after term 1/);
+    expect(found).toMatch(
+      /^Log Matching: n2 wrote entry 2 of term 2 \(2\) after term 2, but entry 2 of term 2 \(2\) after term 1/,
+    );
   });
 
   test('must contain what was committed in earlier terms', () => {
@@ -174,7 +176,7 @@ describe('the logs of leaders', () => {
       applies(1, 1, 77),
       leaves(appendEntries(2, 6, [0, 0], [6])),
     );
-    expect(found).toMatch(/^Leader Completeness: n2 leads term 6 without 1\/5 77/);
+    expect(found).toMatch(/^Leader Completeness: n2 leads term 6 without entry 1 of term 5 \(77\)/);
   });
 
   test('are not compared with applied indexes if the peer hides its no-ops', () => {

@@ -66,6 +66,7 @@ export class ClassTracer implements ProbeListener, TaskListener {
   private noted: Noted[] = [];
   private changes: FieldChanges | null = null;
   private glances = 0;
+  private hasReturnedPromise = false;
   private effects = 0;
   /** The last statement of the Raft's own files that began or ended. */
   private last: { readonly at: Stack; readonly hasEnded: boolean } | undefined;
@@ -141,7 +142,14 @@ export class ClassTracer implements ProbeListener, TaskListener {
       );
       if (kind === 'return' && isObject(value) && !this.origins.has(value))
         this.origins.set(value, this.here(0, line));
-      if (this.isAdapter(place) && this.last !== undefined) return;
+      // An adapter that returns the Raft's result has decided nothing, but one that does not wait for it has.
+      if (
+        this.isAdapter(place) &&
+        this.last !== undefined &&
+        (kind !== 'return' || !this.hasReturnedPromise)
+      )
+        return;
+      this.hasReturnedPromise = kind === 'return' && isObject(value) && 'then' in value;
       if (!this.ran.has(line)) this.ran.set(line, this.here(0, line));
       this.last = { at: { frames: [frame], below: undefined }, hasEnded };
     });

@@ -92,15 +92,16 @@ describe('a peer that reports its own lines', () => {
 
 test.each([
   ['function vote(a) {\n  if (a) {\n    HERE\n  }\n}', 'vote'],
-  ['class A {\n  async #vote(a: B): Promise<C> {\n    a.then((b) => {\n      HERE', '#vote'],
-  ['class A {\n  append({\n    term,\n  }: Args): Reply {\n    HERE', 'append'],
-  ['Node.prototype.vote = function (a) {\n  setTimeout(function () {\n    HERE', 'vote'],
-  ['const vote = async (a) => {\n  send({\n    HERE', 'vote'],
-  ['const persist = async (save: () => Promise<void>) => {\n  HERE', 'persist'],
+  ['class A {\n  async #vote(a: B): Promise<C> {\n    a.then((b) => {\n      HERE\n})}}', '#vote'],
+  ['class A {\n  append({\n    term,\n  }: Args): Reply {\n    HERE\n}}', 'append'],
+  ['Node.prototype.vote = function (a) {\n  setTimeout(function () {\n    HERE\n})}', 'vote'],
+  ['const vote = async (a) => {\n  send({\n    HERE\n})}', 'vote'],
+  ['const persist = async (save: () => Promise<void>) => {\n  HERE\n}', 'persist'],
+  ['class A {\n  put(): Promise<B> {\n    return new Promise<B>((done) => {\n HERE\n})}}', 'put'],
   ['func (rf *Raft) Vote(a int) {\n\tgo func() {\n\t\tHERE', 'Vote'],
   ['function done() {\n}\nHERE', undefined],
 ])('the function around a line of %j is %s', (text, name) => {
-  const file = join(temporaryFolder(), 'raft.ts');
+  const file = join(temporaryFolder(), name === 'Vote' ? 'raft.go' : 'raft.ts');
   writeFileSync(file, text);
   const line = text.split('\n').findIndex((each) => each.includes('HERE')) + 1;
   expect(new SourceText().functionAt({ file, line })?.name).toBe(name);

@@ -47,7 +47,11 @@ jest.doMock('./steps.ts', () => ({
 }));
 jest.doMock('./conflict.ts', () => ({
   recognise: ({ recording }) => recording.run.recogniser?.() ?? null,
-  conflictOf: ({ run: { rule, suspect } }) => ({
+  explain: ({
+    recording: {
+      run: { rule, suspect },
+    },
+  }) => ({
     misstep: rule === undefined ? null : { rule },
     suspects: suspect === null ? [] : [{ event: 0, kind: 'suspect', text: 'acted', ...suspect }],
   }),

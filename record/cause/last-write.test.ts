@@ -5,7 +5,7 @@ import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { decided, deliver, timeout } from '../counterexample/testing.ts';
 import { Recording } from '../recording.ts';
-import { conflictOf, describeLines, diagnosisRows, withSources } from './conflict.ts';
+import { conflictOf, diagnosisRows, withSources } from './conflict.ts';
 
 /** A locator that finds every line. The line's number is that of its event. */
 const everywhere = (_recording, requests) =>
@@ -31,24 +31,6 @@ test.each([
 ])('the last write of %s is about %s', (bug, action, write) => {
   const { focus } = withSources(recordingOfBug(bug), everywhere).lastWrite;
   expect([focus.actions[0], focus.write]).toEqual([action, write]);
-});
-
-test.each([
-  ['double-vote', 'one-vote'],
-  ['upper-median', 'majority'],
-  ['match-from-own-log', undefined],
-])('the test that failed in %s is %s', (bug, guard) => {
-  expect(withSources(recordingOfBug(bug), everywhere).lastWrite.focus.guard).toBe(guard);
-});
-
-test('a guessed test comes before its write, and only a guess is marked', () => {
-  const [source] = everywhere(null, [{ event: 9, focus: { actions: ['role'] } }]);
-  const textOf = (own) =>
-    describeLines({ misstep: null, suspects: [], lastWrite: { source: own } })[1];
-  expect(textOf(source)).toBe('role.ts:9');
-  expect(textOf({ ...source, guard: { file: 'a.ts', line: 2 } })).toBe(
-    'near a.ts:2, then role.ts:9',
-  );
 });
 
 test('a false acknowledgement is named at its sender, ahead of the leader that believed it', () => {

@@ -18,12 +18,25 @@ export function releasedDiagnosis(steps: Steps, fingerprint: Fingerprint): strin
   const says = step ? [inputOf(step), ...steps.sentBy(step.number).map((each) => each.says)] : [];
   const text = says.reduce((rest, each) => rest.replace(each, ''), finding?.text ?? '');
   const words = [
-    firstClause(text),
+    firstClause(asReleased(text)),
     input && `on a ${input}`,
     truncates && 'and truncated its log',
     rule && `[${rule}]`,
   ];
   return words.filter(Boolean).join(' ');
+}
+
+/** Version 0.5.0 wrote `5/2` where these sentences now have words, and had a shorter name for a match index. */
+function asReleased(text: string): string {
+  return text
+    .replaceAll(/\bentry (\d+)(?: of term \d+)? \(([^)]*)\)/g, '$1 $2')
+    .replaceAll(
+      /\b(from|to|own|at|holds|of|appended) (?:entry |index )?(\d+) of term \d+/g,
+      '$1 $2',
+    )
+    .replaceAll(/\b(ends at|its log up to) index /g, '$1 ')
+    .replaceAll(/(its entry \d+) of term \d+/g, '$1')
+    .replaceAll('its match index for', 'match of');
 }
 
 /** The words of a sentence's first clause, without servers, values, roles and configurations. */

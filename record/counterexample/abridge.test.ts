@@ -23,7 +23,7 @@ test('a long counterexample keeps its diagnosis and the steps that it names', ()
   const [whole, short] = [print(decisions), print(decisions, 12)];
   const head = whole.findIndex((line) => line.startsWith('63 steps'));
   expect(short.slice(0, head)).toEqual(whole.slice(0, head));
-  expect(short.slice(0, head).join('\n')).toContain('Cause: step 63: n1 voted for n2');
+  expect(short.slice(0, head).join('\n')).toContain('Cause      step 63: n1 voted for n2');
   expect(stepsIn(whole)).toHaveLength(63);
   expect(stepsIn(short)).toEqual([1, 2, 3, 30, 31, 57, 58, 59, 60, 61, 62, 63]);
   expect(short.filter((line) => line.startsWith(' ...'))).toEqual([

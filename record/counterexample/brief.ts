@@ -38,10 +38,9 @@ function changesOf(
   { decision, node, before, after, down }: RecordedStep,
   showsLog: boolean,
 ): string[] {
-  if (down !== null) return [];
+  // A start that throws leaves the view from before the crash.
+  if (down !== null || decision.do === 'restart') return [];
   const { role, term, votedFor, log, commitIndex } = after;
-  if (decision.do === 'restart')
-    return [`has term ${term}`, ...(showsLog ? [`last index ${log.lastIndex}`] : [])];
   const isNewTerm = term !== before.term;
   let kept = Math.min(log.lastIndex, before.log.lastIndex);
   const floor = Math.max(log.snapshotIndex, before.log.snapshotIndex);

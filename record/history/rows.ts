@@ -387,6 +387,12 @@ class RowReader {
     const { also, request } = this.subject;
     const add = (text: string, action: SourceAction, ...keys: string[]): void => {
       const own = keyOfEffect(effect, this.steps.recording.peer) ?? [];
+      // An application reports an entry both as passed on and as applied.
+      if (
+        effect.type === 'storeApplied' &&
+        this.rows.some((row) => row.event === number && row.text === text)
+      )
+        return;
       this.rows.push({ event: number, node, kind: 'change', text, keys: keys.concat(own), action });
     };
     const within = (first: number, count: number): number[] =>

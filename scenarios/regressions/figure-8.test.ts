@@ -1,5 +1,5 @@
 // Saved by raft-sim: a run that violated Leader Completeness.
-// n3 leads term 5 without 1/1 c1.1, committed in term 4; it holds 1/2 c1.1 there.
+// n3 leads term 5 without entry 1 of term 1 (c1.1), committed in term 4; it holds entry 1 of term 2 (c1.1) there.
 //
 // What happens in it, step by step (figure-8.json):
 //   n1's election timer fires

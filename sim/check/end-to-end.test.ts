@@ -103,7 +103,7 @@ describe('Log Matching', () => {
     cluster.elect(1, 1, write(0, x));
     cluster.follow(2, 1, 1, write(0, y));
     expect(cluster.checker.violation?.message).toBe(
-      'n2 wrote 1/1 "y" after the start of the log, but 1/1 "x" after the start of the log was written there before.',
+      'n2 wrote entry 1 of term 1 ("y") after the start of the log, but entry 1 of term 1 ("x") after the start of the log was written there before.',
     );
   });
 
@@ -122,7 +122,7 @@ describe('Log Matching', () => {
     const log = cluster.node(1).memory.clone();
     cluster.snapshot(1, 1, 2, undefined, { term: 2, log });
     expect(cluster.checker.violation?.message).toBe(
-      'n1 stored a snapshot up to 1/2 and kept 2/1 "y", which was written after another entry.',
+      'n1 stored a snapshot up to entry 1 of term 2 and kept entry 2 of term 1 ("y"), which was written after another entry.',
     );
   });
 
@@ -153,7 +153,8 @@ describe('Leader Completeness', () => {
     cluster.elect(3, 2);
     expect(cluster.checker.violation).toMatchObject({
       property: 'Leader Completeness',
-      message: 'n3 leads term 2 without 1/1 "x", committed in term 1; it holds nothing there.',
+      message:
+        'n3 leads term 2 without entry 1 of term 1 ("x"), committed in term 1; it holds nothing there.',
     });
   });
 
@@ -212,7 +213,7 @@ describe('State Machine Safety', () => {
     cluster.elect(3, 2, write(0, entry(2)));
     cluster.commit(3, 1);
     expect(cluster.checker.violation?.message).toBe(
-      'n3 committed 1/2 no-op, but 1/1 "x" was committed there by n1 in term 1.',
+      'n3 committed entry 1 of term 2 (no-op), but entry 1 of term 1 ("x") was committed there by n1 in term 1.',
     );
   });
 

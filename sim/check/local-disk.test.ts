@@ -79,7 +79,7 @@ describe('Commit Durability', () => {
     cluster.commit(1, 2);
     expect(cluster.checker.violation).toMatchObject({
       property: 'Commit Durability',
-      message: 'n1 committed 2/1 "y" in term 1 while 1 of 3 disks held it.',
+      message: 'n1 committed entry 2 of term 1 ("y") in term 1 while 1 of 3 disks held it.',
     });
   });
 
@@ -129,7 +129,7 @@ describe('Match Truth', () => {
     expect(cluster.checker.violation).toMatchObject({
       property: 'Match Truth',
       message:
-        'n1, leader of term 1, set match of n2 to 1, where it holds 1/1 "x" itself and the disk of n2 holds nothing.',
+        'n1, leader of term 1, set its match index for n2 to 1, where it holds entry 1 of term 1 ("x") itself and the disk of n2 holds nothing.',
     });
   });
 
@@ -339,7 +339,7 @@ describe('Restart Truth', () => {
     other.step(2, {}, write(1, z));
     other.restart(1, { log: other.node(2).view.log });
     expect(other.checker.violation?.message).toBe(
-      'n1 restarted with 2/2 "z", but its disk holds 2/1 "y".',
+      'n1 restarted with entry 2 of term 2 ("z"), but its disk holds entry 2 of term 1 ("y").',
     );
 
     const same = spread(new FakeCluster(3));
@@ -404,7 +404,7 @@ describe('Snapshot Truth', () => {
     const cluster = spread(new FakeCluster(3, [snapshotTruth]));
     cluster.snapshot(1, 1, 1);
     expect(cluster.checker.violation?.message).toBe(
-      'n1 stored a snapshot up to 1/1, but only 0 was the highest index ever committed.',
+      'n1 stored a snapshot up to entry 1 of term 1, but only 0 was the highest index ever committed.',
     );
   });
 

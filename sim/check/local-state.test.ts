@@ -85,7 +85,7 @@ describe('Monotone Match', () => {
     const cluster = settled(new FakeCluster(3, [monotoneMatch]));
     cluster.match(1, { 1: 2, 2: 1 });
     expect(cluster.checker.violation?.message).toBe(
-      'n1, leader of term 1, lowered match of n2 from 2 to 1.',
+      'n1, leader of term 1, lowered its match index for n2 from 2 to 1.',
     );
   });
 
@@ -122,7 +122,7 @@ describe('Log As Written', () => {
     log.append(2, [entry(1, 'z')], 1);
     cluster.step(3, { log });
     expect(cluster.checker.violation?.message).toBe(
-      'n3 shows a log with entries up to 3/1, but has written entries up to 2/1.',
+      'n3 shows a log with entries up to 3 of term 1, but has written entries up to 2 of term 1.',
     );
   });
 
@@ -235,7 +235,7 @@ describe('Committed Never Truncated', () => {
     cluster.commit(2, 2);
     cluster.snapshot(2, 1, 9);
     expect(cluster.checker.violation?.message).toBe(
-      'n2 stored a snapshot up to 1/9, which drops its entries after it, below its commit index 2.',
+      'n2 stored a snapshot up to entry 1 of term 9, which drops its entries after it, below its commit index 2.',
     );
   });
 

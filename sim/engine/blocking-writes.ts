@@ -58,7 +58,7 @@ function hidesCommit<S, M extends PeerMessage>(node: Node<S, M>, before: PeerVie
   }
   const commitIndex = before?.commitIndex ?? snapshotIndex;
   if (view.commitIndex <= Math.max(commitIndex, lastIndex)) return false;
-  node.view = withMembers(node.view, { commitIndex });
+  node.view = withMembers(node.view, { commitIndex, hiddenCommit: view.commitIndex });
   return true;
 }
 

@@ -101,7 +101,9 @@ describe('permanently failed servers', () => {
     const [lost] = schedule.config.lostForGood!;
     expect(result).toMatchObject({ verdict: 'violation', recovery: 'stuck' });
     expect(result.violation!.message).toContain(`n${lost} lost for good`);
-    expect(result.violation!.message.match(/last \d+\/\d+ commit \d+/g)).toHaveLength(2);
+    expect(
+      result.violation!.message.match(/last index \d+( of term \d+)?, commit \d+/g),
+    ).toHaveLength(2);
   });
 
   test('do not excuse a failure to recover unless too few servers are up', () => {

@@ -47,11 +47,16 @@ test.each(readdirSync(RELEASED))('everything in released/%s still exists', (file
   const released = JSON.parse(readFileSync(`${RELEASED}/${file}`, 'utf8')) as Surface;
   const removed = Object.entries(released).flatMap(([group, names]) =>
     names
-      // A flag may gain a short form, and an argument may become repeatable.
+      // A flag may gain a short form, and an argument may become repeatable or optional.
       .filter(
         (name) =>
           !surface[group]?.some((now) =>
-            [now, now.replace(/^-\w, /, ''), now.replace('...>', '>')].includes(name),
+            [
+              now,
+              now.replace(/^-\w, /, ''),
+              now.replace('...>', '>'),
+              now.replace(/^(argument \d) \[value\]/, '$1 <value>'),
+            ].includes(name),
           ),
       )
       .map((name) => `${group}: ${name}`),

@@ -38,7 +38,7 @@ describe('a Raft that never grants a vote', () => {
     use({ mayVoteFor: () => false }, withMembers(calm, { name: 'brief', draw }));
   }
   const BRIEF = '--scenario brief --seeds 1..12';
-  const reason = /no entry was committed in\s+a\s+cluster of several voters/;
+  const reason = /no entry was committed in\s+a\s+cluster\s+of\s+several\s+voters/;
   const incomplete = { code: 6, out: expect.stringMatching(reason) };
 
   test('does not pass because a single server has elected itself', async () => {

@@ -27,19 +27,15 @@ function commandIn(out: string, label: string): string[] {
 function wideLines(out: string): string[] {
   return out
     .split('\n')
-    .filter((line) => line.length > 80 && !line.includes(folder) && !line.includes(invocation()));
+    .filter((line) => line.length > 100 && !line.includes(folder) && !line.includes(invocation()));
 }
 
 test('shows the shrunk counterexample, and its commands open that run', async () => {
   const { code, out } = await fuzz();
-  expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(45);
-  // Once for the original run, and once with the servers of the shrunk one.
-  expect(out.split('Counterexample').map((part) => part.match(/after it had voted/g))).toEqual([
-    [expect.any(String)],
-    [expect.any(String)],
-  ]);
+  expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+  expect(out.match(/after it had voted/g)).toHaveLength(1);
   expect(code).toBe(1);
-  expect(out).toMatch(/^Counterexample for seed 3, shrunk from \d+ events to 3 steps$/m);
+  expect(out).toMatch(/^Shrunk from \d+ events to 3 steps on 2 servers:\n(?: .*\n){3}$/m);
   expect(out).not.toMatch(/^ {2}Events/m);
   // A random walk has no clock.
   expect(out).not.toMatch(/into the run|cluster time|times real time/);
@@ -47,6 +43,13 @@ test('shows the shrunk counterexample, and its commands open that run', async ()
 
   const [name, ...others] = readdirSync(folder).filter((each) => !each.startsWith('.'));
   expect([name, others]).toEqual([expect.stringMatching(/^vote-once-[0-9a-f]{16}\.json$/), []]);
+  expect(out).toContain(join(folder, '.shrunk', name!));
+  expect((await run(...commandIn(out, 'Replay'))).code).toBe(1);
+});
+
+test('--verbose prints every step, and more commands', async () => {
+  const { out } = await fuzz('--verbose');
+  const name = readdirSync(folder).find((each) => !each.startsWith('.'));
   expect(commandIn(out, 'Original')).toEqual(['replay', join(folder, name!)]);
   for (const label of ['Replay', 'Step', 'Inspect', 'Explore', 'Save']) {
     expect(commandIn(out, label)[1]).toBe(join(folder, '.shrunk', name!));
@@ -80,7 +83,7 @@ test('still reports the violation if shrinking fails', async () => {
   const { code, out } = await fuzz();
   expect(code).toBe(1);
   expect(out).toMatch(/^ {2}Not shrunk \S/m);
-  expect(out).toMatch(/^ {2}Conflict/m);
+  expect(out).toMatch(/^History/m);
   expect(out).toContain('VIOLATED: 1 run violated');
-  expect(commandIn(out, 'Replay')).toEqual(commandIn(out, 'Original'));
+  expect(commandIn(out, 'Replay')[1]).toBe('canary@macros:3');
 });

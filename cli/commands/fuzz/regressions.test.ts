@@ -51,7 +51,7 @@ async function replay(scenario: Scenario): Promise<{ code: number; text: string 
 
 test('a regression is reported like any failure, by its name (exit code 1)', async () => {
   const { code, text } = await replay({ ...chaos, peer: canary.peer });
-  const origin = 'regression two-votes-in-a-term, scenario chaos, 2 servers';
+  const origin = 'regression two-votes-in-a-term, scenario chaos';
   expect(text).toContain(`VIOLATION of Vote Once (local) in ${origin}`);
   expect(text).toContain('Violation  n1 voted for n2 in term 1 after it had voted for n1.');
   expect(text).toMatch(/Original +.* replay .*\/vote-once-[0-9a-f]{16}\.json\n +Cause /);
