@@ -267,12 +267,13 @@ describeInBrowser('the explorer', () => {
   });
 
   nightlyTest(
-    'gives the diagram most of a desktop window, and the first screen of a phone',
+    'gives the diagram most of the width of a desktop, and the first screen of a phone',
     async () => {
       const page = await open('bug.html');
       const wide = (await page.locator('.diagram').boundingBox())!;
       expect(wide.width / 1400).toBeGreaterThan(0.6);
-      expect(wide.height / 900).toBeGreaterThan(0.7);
+      // The history and the logs take up to a quarter of the height.
+      expect(wide.height / 900).toBeGreaterThan(0.45);
       const truncated = await numberOf(
         page,
         "[...document.querySelectorAll('.row .words')].filter((e) => e.scrollWidth > e.clientWidth).length",

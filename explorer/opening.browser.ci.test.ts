@@ -58,10 +58,6 @@ describeInBrowser('the first screen', () => {
         expect(await inView(page, '.log-strip tr')).toEqual(logs);
         expect(await inView(page, LINE)).toEqual([expect.stringContaining('commitIndex = index')]);
         expect(await inView(page, '.code .hljs-keyword')).toContain('function');
-        // A reply is described by its own fields.
-        expect(await inView(page, '.row')).toContainEqual(
-          expect.stringMatching(/AppendEntries t3 prev/),
-        );
         await page.click('#tab-state');
         await page.keyboard.press('y');
         await page.waitForSelector('.steps');

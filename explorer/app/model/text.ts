@@ -55,7 +55,7 @@ export function eventText(event: EventData): string {
 
 /**
  * The few words of an event's row: its input, and the change that matters most, or ''. For example,
- * `AppendEntries` and `commits 5`. A message that changes nothing has room for its fields.
+ * `AppendEntries` and `commits 5`. A reply that changes nothing shows its own fields.
  */
 export function rowText(run: RunData, event: EventData): readonly [what: string, result: string] {
   const { what, subject, labels, note, node } = event;
@@ -65,7 +65,7 @@ export function rowText(run: RunData, event: EventData): readonly [what: string,
     return [what, what.includes(result) ? '' : result];
   const name = /^[A-Z]\w*/.exec(subject)?.[0] ?? message.kind;
   if (note !== null) return [name, 'discarded'];
-  return [result === '' ? subject : name, result];
+  return [result === '' && message.isReply ? subject : name, result];
 }
 
 /** `raft.ts:120`. */
