@@ -1,7 +1,15 @@
 /** The scroll offset and zoom that the list and the diagram share. */
 import { useMemo, useState, useCallback, useLayoutEffect, useRef } from 'preact/hooks';
 import type { Scene, Viewport } from '../../diagram/scene.ts';
-import { ROW, topToShow, zoomAround, zoomToFit, TALL_ROW, type Zoom } from '../../model/rows.ts';
+import {
+  MIN_TEXT_PITCH,
+  ROW,
+  topToShow,
+  zoomAround,
+  zoomToFit,
+  TALL_ROW,
+  type Zoom,
+} from '../../model/rows.ts';
 import { clamp, openingView, type Range } from '../../model/view.ts';
 import type { Size } from './hooks.ts';
 
@@ -40,12 +48,20 @@ export function useCamera(whole: Scene, selected: number, only: readonly number[
     setPitch(zoom.pitch);
     setTop(zoom.top);
   };
+  const openingPitch = useRef(defaultPitch);
   // Once its size is known, a page that no link has moved shows both facts of the conflict.
   useLayoutEffect(() => {
     if (height === 0 || scene.pins.size < 2 || selected !== openingView(run).at - 1) return;
     const events = [selected, ...scene.pins.keys()];
-    take(zoomToFit(rows, height, [Math.min(...events), Math.max(...events)], defaultPitch));
+    const zoom = zoomToFit(rows, height, [Math.min(...events), Math.max(...events)], defaultPitch);
+    openingPitch.current = zoom.pitch;
+    take(zoom);
   }, [height === 0]);
+  // If that left no room for the text of rows, the first move zooms in again.
+  useLayoutEffect(() => {
+    if (pitch === openingPitch.current && pitch < MIN_TEXT_PITCH)
+      take(zoomToFit(rows, height, [selected, selected], defaultPitch));
+  }, [selected, run]);
   const own = rows.yOf(selected) - top;
   return {
     scene,
