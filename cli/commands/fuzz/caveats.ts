@@ -71,7 +71,9 @@ export function findCaveats(
   const successor = SUCCESSORS.get(scenario);
   const major = [
     ...gaps.map(({ caveat }) => caveat),
-    isOff &&
+    // Commit Progress does not suit the libraries, whose adapters bring a recogniser.
+    traits?.recogniser === undefined &&
+      isOff &&
       totals.excusedLateCommits > 0 && {
         what: `${commitKeepsUp.name} (a timer excused a late commit in ${plural(totals.excusedLateCommits, 'run')})`,
         remedy: stricter,
