@@ -14,9 +14,11 @@ cd "$work/disk"
 # Exit code 1 is a violation, which the first command is meant to find.
 sim() { node "$clone/dist/cli/main.js" "$@" --peer wal-peer.ts || [ $? = 1 ]; }
 
-# The peer is the class template on its write-ahead log, which here ignores a failed sync.
+# The peer is the class template on its write-ahead log, which here ignores a failed sync and stops
+# reading at the first bad line.
 cp "$clone"/examples/class/{raft,wal,wal-adapter,wal-peer}.ts .
-sed -i 's/this.file!.sync()/&.catch(() => {})/' wal.ts
+sed -i 's/this.file!.sync()/&.catch(() => {})/; s/isTorn = true;/break;/' wal.ts
+sed -i '/diskDamage/d' wal-peer.ts
 sim fuzz --servers 3 --jobs 1
 cp failures/.shrunk/*.json error.json
 sim export trace error.json -o error.trace.jsonl

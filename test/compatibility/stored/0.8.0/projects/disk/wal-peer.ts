@@ -7,5 +7,4 @@ export const wal = await hostRaft({
   acknowledges: 'committed',
   files: 'power',
   diskErrors: true,
-  diskDamage: true,
 });

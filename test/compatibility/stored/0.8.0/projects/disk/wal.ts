@@ -61,7 +61,7 @@ export class Wal implements Storage {
     for (const line of text.split('\n').filter((each) => each !== '')) {
       const json = line.slice(line.indexOf(' ') + 1);
       if (line !== `${crc32(json)} ${json}`) {
-        isTorn = true;
+        break;
         continue;
       }
       if (isTorn) throw new Error(`${this.path} is damaged`);
