@@ -166,10 +166,11 @@ describe('a scripted cluster', () => {
       step: (config, state, input) => raft.step(config, { ...state, votedFor: 0 }, input),
     };
     const cluster = new Cluster(forgetful);
-    cluster.timeout(1);
+    cluster.timeout(3);
     cluster.timeout(2);
+    // The counterexample keeps the numbers of the script.
     expect(() => cluster.settle()).toThrow(
-      /^Vote Once violated.*\n.* n\d voted for .*[\s\S]*Shrunk from/,
+      /^Vote Once violated[^]*Shrunk from.*\n +1 +n3 .*\n +2 +n2 /,
     );
     const { violation } = simulate(forgetful, cluster.schedule());
     expect(violation?.property).toBe('Vote Once');

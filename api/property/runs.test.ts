@@ -233,3 +233,23 @@ describe("a test's own assertion", () => {
     expect([limit, shrunk.views.length]).toEqual([0, 1]);
   });
 });
+
+test('expectSafe checks every run of a property', () => {
+  const [good, bad] = [correct, votesTwice].map((peer) => runs(peer, { failures: null }));
+  const result = fc.check(fc.property(good, bad, expectSafe), { seed: 1, endOnFailure: true });
+  expect(errorIn(result).property).toBe('Vote Once');
+});
+
+ciTest('a peer without progress fails even if each run has a new one', () => {
+  const options = { servers: 3, without: ['Liveness After Heal'] };
+  const idle = { ...correct, step: (_config, state) => ({ state, effects: [] }) };
+  const property = (peer) =>
+    fc.property(
+      fc.nat().chain(() => runs({ ...peer }, options)),
+      expectSafe,
+    );
+  expect(() => fc.assert(property(idle), { seed: 1 })).toThrow(
+    expect.objectContaining({ name: 'NothingProven' }),
+  );
+  expect(fc.check(property(correct), { seed: 1 }).failed).toBe(false);
+});

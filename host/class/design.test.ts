@@ -1,9 +1,17 @@
 /** A class declares its design to `hostRaft`, and the checks of leaders read its messages. */
 import { describe, expect, test } from '@jest/globals';
+import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
-import { ASYNC_CLASS, evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
+import {
+  ASYNC_CLASS,
+  drawSeed,
+  evaluationsOf,
+  hostEdited,
+  outcomeOf,
+  runSeeds,
+} from './testing.ts';
 
 const host = (edits, options) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits, options);
 
@@ -145,5 +153,43 @@ describe('a deposed leader that sends in the new term', () => {
     ];
     const peer = await host([...lastWord(rpc(message)), ignores]);
     expect(outcomeOf(runSeeds(peer, 1, 6))).toBeNull();
+  });
+});
+
+describe('the configuration that a class shows', () => {
+  const STORE = 'await this.options.storage.saveEntries(entries, first);';
+  const NEWEST =
+    '[...this.log.slice(0, first - 1), ...entries].findLast((it) => it.configuration)?.configuration ?? this.initial';
+  /** The class uses the newest configuration in its log, once it has stored that. */
+  const logged = (newest = NEWEST) => [
+    ...APPLIED,
+    SHOWS,
+    ['this.members = configuration;\n', ''],
+    [STORE, `${STORE}\nthis.members = ${newest};`],
+    [
+      'raft.members = runtime.bootstrap;',
+      'raft.initial = runtime.bootstrap;\nraft.members = runtime.storage.entries().findLast((it) => it.configuration)?.configuration ?? raft.initial;',
+    ],
+  ];
+  const seeds = Array.from({ length: 8 }, (_, at) => at + 1);
+
+  ciTest('may follow the log after an await', async () => {
+    const peer = await host(logged());
+    const results = seeds.flatMap((seed) => runSeeds(peer, seed));
+    expect(results.map(({ violation }) => violation?.property)).not.toContain(
+      'Configuration Truth',
+    );
+    expect(evaluationsOf(results, 'Configuration Truth')).toBeGreaterThan(0);
+  });
+
+  ciTest('must not stay behind the log, except in a stored run', async () => {
+    const hosted = await host(logged('this.members'));
+    const checkOf = ({ peer, schedule }, checksVersion?) =>
+      runSchedule(peer, { ...schedule, config: { ...schedule.config, checksVersion } }).violation
+        ?.property;
+    const failing = seeds
+      .map((seed) => drawSeed(hosted, seed))
+      .find((run) => checkOf(run) === 'Configuration Truth');
+    expect(checkOf(failing, 4)).not.toBe('Configuration Truth');
   });
 });

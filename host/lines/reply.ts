@@ -212,7 +212,7 @@ const source: Shape<SourceNote> = named(
 export const reply = named(
   'reply',
   record({
-    effects: optional(list(named('effect', variants('type', EFFECTS)))),
+    effects: optional(list<unknown>(named('effect', variants('type', EFFECTS)))),
     view: optional(viewChange),
     sources: optional(list(source)),
     quietTicks: optional(count),

@@ -246,3 +246,10 @@ test('a wrong match index is named at its own line, and not at that of the next 
   const [wanted] = suspectRequests(recording);
   expect(locateEvents({ events: [], sources: () => [notes] }, [wanted])[0].line).toBe(1);
 });
+
+ciTest('the history of a pure peer has the line that made each new state', () => {
+  const { history, misstep } = locateConflict(record(doubleVote, TWO_VOTES));
+  const { stack } = history.rows.findLast(({ text }) => text.startsWith('votes for'));
+  expect([history.isTraced, stack.length, stack[0].line]).toEqual([true, 3, misstep.source.line]);
+  expect(textOf(misstep.source)).toContain('votedFor');
+});

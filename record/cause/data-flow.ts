@@ -96,7 +96,9 @@ function traceInput(steps: Steps, step: ServerStep): Lead[] {
       'rebuilt-state',
       () => 'restarted, and rebuilt from its disk the state that it then used',
     ),
-    ...leadAt(lastSnapshot(steps, node, number - 1), 41, 'rests-on-snapshot', describeSnapshot),
+    ...leadAt(lastSnapshot(steps, node, number - 1), 41, 'rests-on-snapshot', (each) =>
+      describeSnapshot(each, steps),
+    ),
     ...leadAt(
       steps.of(node, 0, number).findLast(({ event }) => event.name === 'refused'),
       52,
@@ -111,7 +113,9 @@ function traceRestart(steps: Steps, { node, event: number }: Side): Lead[] {
   if (node === NONE) return [];
   const own = steps.of(node, 0, number);
   return [
-    ...leadAt(lastSnapshot(steps, node, number), 50, 'rests-on-snapshot', describeSnapshot),
+    ...leadAt(lastSnapshot(steps, node, number), 50, 'rests-on-snapshot', (each) =>
+      describeSnapshot(each, steps),
+    ),
     ...leadAt(
       own.findLast(writes),
       46,
@@ -139,8 +143,12 @@ function lastSnapshot(steps: Steps, node: number, to: number): ServerStep | unde
     .findLast(({ before, after }) => snapshotIndexOf(after) !== snapshotIndexOf(before));
 }
 
-function describeSnapshot({ event, after }: ServerStep): string {
-  const verb = event.name === 'snapshot' ? 'took' : 'installed';
+function describeSnapshot({ event, after }: ServerStep, { isForIdentity }: Steps): string {
+  // A class takes its snapshots in any step, and restores only those of a leader.
+  const isOwn = isForIdentity
+    ? event.name === 'snapshot'
+    : event.effects.every(({ type }) => type !== 'applySnapshot');
+  const verb = isOwn ? (event.name === 'snapshot' ? 'took' : 'stored') : 'installed';
   return `${verb} the snapshot up to ${after.log.snapshotIndex} that its state rests on`;
 }
 
@@ -161,7 +169,7 @@ function traceService(steps: Steps, { node, event: number }: Side): Lead[] {
       'took-snapshot',
       () => `took the snapshot up to ${index} that n${node}'s service rests on`,
     ),
-    ...leadAt(restored, 55, 'rests-on-snapshot', describeSnapshot),
+    ...leadAt(restored, 55, 'rests-on-snapshot', (each) => describeSnapshot(each, steps)),
     ...leadAt(accepted, 47, 'last-request', () => 'accepted its last request before the violation'),
   ];
 }
