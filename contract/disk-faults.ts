@@ -29,7 +29,7 @@ export interface FlippedBit {
 /** A fault lasts for one process: the running one, or the next if the server is down. */
 export type DiskFault = FailingCalls | FlippedBit;
 
-/** A way in which Node does less than a call seems to ask for. @internal */
+/** A way in which Node does less than a call seems to ask for. */
 export type Surprise = 'flush-ignored' | 'position-ignored' | 'buffer-changed' | 'sync-overtaken';
 
 /** Something unusual at the disk of a class. It is attached to a `log` effect. @internal */

@@ -4,6 +4,7 @@
  */
 import type { Operation, Peer, PeerId, PeerMessage, PeerView } from '../../contract/index.ts';
 import { printable } from '../../lib/errors.ts';
+import { prepareReport } from '../../lib/on-demand.ts';
 import { withMembers } from '../../lib/with-members.ts';
 import { REPORT_COLUMNS as WIDTH, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { locateEvents } from '../../project/source/locate.ts';
@@ -227,6 +228,7 @@ const frames = new WeakMap<Error, { readonly stack?: string | undefined }>();
 function explainWhenRead(error: Error, describe: () => string): void {
   if (typeof process !== 'undefined' && !process.listeners(UNCAUGHT).includes(readMessages))
     process.on(UNCAUGHT, readMessages);
+  prepareReport();
   let text: string | undefined;
   frames.set(error, { stack: error.stack });
   const message = (): string => (text ??= describe());

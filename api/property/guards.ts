@@ -28,6 +28,8 @@ const NO_FIRST_SEED = { firstSeed: 0n };
 const RUNS_PER_PROGRESS_CHECK = 10;
 /** Each commit begins a new series of peers, so a long property has many, and each must be unlikely by chance. */
 const PEERS_PER_PROGRESS_CHECK = 60;
+/** A run without an election is much rarer than one without a commit. */
+const PEERS_PER_ELECTION_CHECK = 20;
 
 /** The guards outlive an arbitrary, because `chain` creates one for each run. */
 const known = new WeakMap<object, Map<string, Guards>>();
@@ -98,6 +100,11 @@ export class Guards {
       this.idlePeers === PEERS_PER_PROGRESS_CHECK
     )
       this.requireProgress(peer, run);
+    else if (
+      this.idlePeers === PEERS_PER_ELECTION_CHECK &&
+      fuzzEvidence(this.running!.totals(), []).isLeaderless
+    )
+      this.requireProgress(peer, run);
     return run;
   }
 
@@ -112,6 +119,8 @@ export class Guards {
       if (evidence.progress?.committed === true && !mayFail) this.running = null;
       return;
     }
+    // The next property begins a series of its own.
+    newest.clear();
     const message = `${reason} in ${totals.runs} runs`;
     throw new NothingProven(last, { code: 'stale', message }, `Nothing proven: ${message}.`);
   }

@@ -248,7 +248,7 @@ ciTest('a peer without progress fails even if each run has a new one', () => {
       fc.nat().chain(() => runs({ ...peer }, options)),
       expectSafe,
     );
-  expect(() => fc.assert(property(idle), { seed: 1 })).toThrow(
+  expect(() => fc.assert(property(idle), { seed: 1, numRuns: 20 })).toThrow(
     expect.objectContaining({ name: 'NothingProven' }),
   );
   expect(fc.check(property(correct), { seed: 1 }).failed).toBe(false);

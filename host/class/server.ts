@@ -64,9 +64,10 @@ export abstract class HostedServer<M extends PeerMessage> {
   protected abstract afterStep(): void;
 
   start(
-    { blobs = {}, process }: Durable,
+    durable: Durable,
     settings: Pick<Start, 'isTyped' | 'callTimeoutMs' | 'awaitsCalls'>,
   ): Effect<M>[] {
+    const { blobs = {}, process } = durable;
     const { id, peers, bootstrap, options = {}, sharedClock } = this.config;
     const { isTyped, callTimeoutMs, awaitsCalls } = settings;
     const startedMs = sharedClock === undefined ? null : this.sharedMs;

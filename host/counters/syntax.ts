@@ -1,11 +1,11 @@
 /** Reads and checks the syntax of a bundle, for the code that rewrites it. */
-import { createRequire } from 'node:module';
+import { loadOnDemand } from '../../lib/on-demand.ts';
 import { Script } from 'node:vm';
 import type * as Acorn from 'acorn';
 
 /** Most commands do not need the parser, so it is loaded on demand. */
 export function acorn(): typeof Acorn {
-  return createRequire(import.meta.url)('acorn') as typeof Acorn;
+  return loadOnDemand('acorn') as typeof Acorn;
 }
 
 /** The nodes directly below `node`. */

@@ -154,6 +154,8 @@ const EFFECTS: { readonly [T in Exclude<Effect['type'], 'storeApplied'>]: Shape<
   log: record({ type: tag('log'), text }),
 };
 
+const effects: Shape<Effect[]> = list(named('effect', variants('type', EFFECTS)));
+
 /** A change to the log in memory that no write has caught up with. */
 const logChange = converted(
   record({
@@ -212,7 +214,7 @@ const source: Shape<SourceNote> = named(
 export const reply = named(
   'reply',
   record({
-    effects: optional(list<unknown>(named('effect', variants('type', EFFECTS)))),
+    effects: optional(effects),
     view: optional(viewChange),
     sources: optional(list(source)),
     quietTicks: optional(count),

@@ -4,7 +4,7 @@
  */
 import type * as Inspector from 'node:inspector';
 import type { Runtime, Session } from 'node:inspector';
-import { createRequire } from 'node:module';
+import { loadOnDemand } from '../../lib/on-demand.ts';
 import { held, HELD_GLOBAL } from '../../lib/held.ts';
 import { fieldsOf, readRaftFields } from '../../lib/raft-fields.ts';
 
@@ -226,7 +226,7 @@ let session: Session | undefined;
 
 function inspect<T>(value: object, read: (properties: Properties) => T): T {
   if (session === undefined) {
-    const inspector = createRequire(import.meta.url)('node:inspector') as typeof Inspector;
+    const inspector = loadOnDemand('node:inspector') as typeof Inspector;
     Reflect.defineProperty(globalThis, HELD_GLOBAL, { value: held, configurable: true });
     session = new inspector.Session();
     session.connect();

@@ -1,5 +1,5 @@
 /** Finds the named functions of a file in JavaScript or TypeScript. */
-import { createRequire } from 'node:module';
+import { loadOnDemand } from '../../lib/on-demand.ts';
 import type * as Parser from '@babel/parser';
 
 /** A function with its first and last line, from 1. */
@@ -49,7 +49,7 @@ const BINDINGS = new Set([
 export function functionsIn(file: string, text: string): NamedFunction[] | null {
   if (!/\.[cm]?[jt]sx?$/.test(file)) return null;
   // Only reports need a parser of TypeScript, so it is loaded on demand.
-  const { parse } = createRequire(import.meta.url)('@babel/parser') as typeof Parser;
+  const { parse } = loadOnDemand('@babel/parser') as typeof Parser;
   const found: NamedFunction[] = [];
   const visit = (node: Node, holder: Node): void => {
     const named = BINDINGS.has(holder.type) ? holder : node;

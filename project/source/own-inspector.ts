@@ -1,7 +1,7 @@
 /** A client of this thread's own V8 inspector, whose requests complete synchronously. */
 import type * as Inspector from 'node:inspector';
 import type { Debugger, Runtime, Session } from 'node:inspector';
-import { createRequire } from 'node:module';
+import { loadOnDemand } from '../../lib/on-demand.ts';
 import { held, HELD_GLOBAL } from '../../lib/held.ts';
 import { enterStep, leaveStep, stepUnderWay } from '../../sim/peer/purity-guard.ts';
 import { Scripts } from './scripts.ts';
@@ -24,7 +24,7 @@ export function inspectorSession(): Session {
 
 /** The module is slow to load, and some runtimes lack it. */
 function loadInspector(): typeof Inspector {
-  return createRequire(import.meta.url)('node:inspector') as typeof Inspector;
+  return loadOnDemand('node:inspector') as typeof Inspector;
 }
 
 function exposeHeld(): void {

@@ -117,7 +117,9 @@ export function inputRow(step: ServerStep, text = describeInput(step)): FoundRow
 function describeInput(step: ServerStep): string {
   const { arrived, event } = step;
   if (arrived !== null) return `receives ${nameOf(arrived)} from n${arrived.from}`;
-  return event.name === 'persisted' ? 'finishes a write' : `handles ${inputOf(step)}`;
+  if (event.name !== 'persisted') return `handles ${inputOf(step)}`;
+  const releases = event.sent.length > event.effects.filter(({ type }) => type === 'send').length;
+  return releases ? 'finishes the write that held its message back' : 'finishes a write';
 }
 
 /** A message claims a term only where the simulator can tell it. */

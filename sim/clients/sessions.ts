@@ -107,12 +107,20 @@ export function replicaOf<S, I, O>(machine: {
   capture?(state: S): S;
 }): Replica<unknown, I, O> {
   argumentsOf('replicaOf').object('machine', machine, 'apply');
-  return withSessions(machine, {
-    capture: (state) => ({
-      ...state,
-      object: machine.capture?.(state.object as S) ?? state.object,
-    }),
-  }) as Replica<unknown, I, O>;
+  // To the checker, undefined is no answer at all, which would hide a wrong one.
+  const apply = (state: S, input: I): readonly [S, O | null] => {
+    const [next, output] = machine.apply(state, input);
+    return [next, output ?? null];
+  };
+  return withSessions(
+    { initial: machine.initial, apply },
+    {
+      capture: (state) => ({
+        ...state,
+        object: machine.capture?.(state.object as S) ?? state.object,
+      }),
+    },
+  ) as Replica<unknown, I, O>;
 }
 
 /** Returns what servers run for a service. Throws RaftSimError E_USAGE if it has no implementation. */

@@ -106,6 +106,8 @@ export function findCaveats(
     isUsers && nameChecks(skipped(lacking('progress')), 'no `progress`', lacking('progress')[1]),
     untriggered && { ...untriggered, hasOwnRow: true },
     isUsers &&
+      // The answers of a replica are checked without the declaration.
+      peer.service?.replica === undefined &&
       peer.acknowledges === undefined && {
         what: traits?.ownStore === undefined ? 'replies to clients' : 'whether every call returns',
         remedy:

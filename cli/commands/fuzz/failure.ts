@@ -169,6 +169,9 @@ function printShrunk(
 ): void {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
   const { columns } = terminal;
+  const { property } = story.header.violation ?? report.violation;
+  if (property !== report.violation.property)
+    terminal.out(`${label('Rerun')}it violates ${printable(property)} instead`);
   const lines = verbose
     ? printCounterexample(story, (part, text) => terminal.style(colours[part], text), columns).map(
         (line) => line && `  ${line}`,

@@ -1,0 +1,25 @@
+/**
+ * Loads the slow modules that only some commands need. They are kept, because Jest reads the message of
+ * an error after it has torn down the test's environment, where `require` no longer works.
+ */
+// oxlint-disable-next-line no-restricted-imports -- pure code never imports this module
+import { createRequire } from 'node:module';
+
+type Name = 'acorn' | '@babel/parser' | 'node:inspector';
+
+const loaded = new Map<Name, unknown>();
+
+/** Throws if the runtime lacks the module. */
+export function loadOnDemand(name: Name): unknown {
+  if (!loaded.has(name)) loaded.set(name, createRequire(import.meta.url)(name));
+  return loaded.get(name);
+}
+
+/** Loads what a report needs to find the user's lines. */
+export function prepareReport(): void {
+  try {
+    for (const name of ['acorn', '@babel/parser', 'node:inspector'] as const) loadOnDemand(name);
+  } catch {
+    // Some runtimes have no inspector, and their reports have no lines.
+  }
+}
