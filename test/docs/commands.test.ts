@@ -1,5 +1,5 @@
 // @isolated: it waits for processes, which would hold up a batch.
-/** Runs the `sh` blocks of the manual. test/installed/tutorial.ts runs those of the tutorial. */
+/** Runs the `sh` blocks of the manual. test/installed/tutorial.ts runs those that need a project. */
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
@@ -8,6 +8,7 @@ import { runProgramAlone, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { tierOf } from '../tier.ts';
 import { ciTest } from '../tiered-test.ts';
+import { expectExcerpt } from './excerpt.ts';
 import { commandsIn, PAGES, read } from './pages.ts';
 
 const PREFIX = /^(?:npm ci && )?(?:npm run -s raft-sim --|raft-sim) /;
@@ -31,7 +32,8 @@ const FAILING: readonly (readonly [command: RegExp, code: number])[] = [
   [/^check-history .*stale-read/, 1],
 ];
 
-const commandsOn = (page: string) => commandsIn(read(page));
+/** The README's commands run in a project up to the heading "Try it", and then in a clone. */
+const commandsOn = (page: string) => commandsIn(read(page).split('\n## Try it\n').at(-1)!);
 const runElsewhere = (command: string) => RUN_ELSEWHERE.find(([each]) => each.test(command))?.[1];
 
 function argumentsOf(command: string): string[] {
@@ -58,7 +60,7 @@ async function follow(page: string): Promise<(Ended | null)[]> {
   return outcomes;
 }
 
-const pages = PAGES.filter((page) => page !== 'docs/tutorial.md');
+const pages = PAGES.filter((page) => !page.endsWith('tutorial.md'));
 
 test('the manual has commands, and shows the output of some', () => {
   const all = pages.flatMap(commandsOn);
@@ -104,6 +106,6 @@ describe('commands', () => {
       code: expected,
       output: '',
     });
-    if (shown !== null) expect(out + err).toContain(shown);
+    if (shown !== null) expectExcerpt(page, shown, out + err);
   });
 });

@@ -1,6 +1,6 @@
 /** Runs the manual's programs, each in a separate process, and compares what they print. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { transform } from 'esbuild';
@@ -39,7 +39,7 @@ beforeAll(async () => {
 });
 
 /** These shrink a failure, which takes many seconds. */
-const SLOW = new Set(['testing-3', 'testing-4']);
+const SLOW = new Set(['testing-2']);
 
 ciTest.each(programs.filter(({ name }) => !SLOW.has(name)))('$name', expectOutput);
 nightlyTest.each(programs.filter(({ name }) => SLOW.has(name)))('$name', expectOutput);
@@ -62,31 +62,11 @@ test('the reference covers every entry', () => {
 
 test('the tutorial shows the adapter that init writes', () => {
   const code = read('examples/class/adapter.ts').replace(/^.*\n/, '');
-  expect(read('docs/tutorial.md')).toContain(code);
+  expect(read('docs/class-tutorial.md')).toContain(code);
 });
 
-test("the README shows the store's adapter", () => {
-  const code = read('examples/class/store-adapter.ts');
-  expect(read('README.md')).toContain(code.slice(code.indexOf('export default')));
-});
-
-ciTest("the README's mistake gives the README's report", async () => {
-  const [, line, report] = /```diff\n-(.*\n)```[^]*?```text\n([^`]*)```/.exec(read('README.md'))!;
-  const cwd = temporaryFolder();
-  cpSync('examples/class', cwd, { recursive: true });
-  const store = join(cwd, 'store.ts');
-  writeFileSync(store, read(store).replace(line!, ''));
-  const args = ['fuzz', '--peer', 'store-peer.ts', '--scenario', 'adaptive-2', '--seeds', '1..1'];
-  expect(await runProgramAlone(args, { cwd })).toMatchObject({
-    code: 1,
-    out: expect.stringContaining(report!.replaceAll(/^(?=.)/gm, '    ')),
-  });
-});
-
-test('the tutorial shows the store test that init writes, and the `execute` of its adapter', () => {
-  const page = read('docs/tutorial.md');
-  expect(page).toContain(read('cli/templates/class/store.test.ts').replace(/^.*\n/, ''));
-  const [, execute] = /```text\n(async execute[^`]*)```/.exec(page)!;
+test("the tutorial shows the `execute` of the store's adapter", () => {
+  const [, execute] = /```text\n(async execute[^`]*)```/.exec(read('docs/class-tutorial.md'))!;
   expect(read('examples/class/store-adapter.ts').replaceAll(/^ {4}/gm, '')).toContain(execute);
 });
 

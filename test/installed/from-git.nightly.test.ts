@@ -5,23 +5,23 @@ import { pathToFileURL } from 'node:url';
 import { expect, jest, test } from '@jest/globals';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { User } from './installed.ts';
-import { expectTutorialToWork } from './tutorial.ts';
+import { followClassTutorial } from './tutorial.ts';
 
 jest.setTimeout(600_000);
 
-test('npm installs it from git, and the tutorial works', () => {
+test('npm installs it from git, and the tutorial works', async () => {
   const user = new User(temporaryFolder());
   user.succeed(`npm install --prefer-offline git+${pathToFileURL(resolve('.')).href}`);
   expect(user.succeed('npx --no raft-sim list tests')).toContain('TestFigure82C');
-  expectTutorialToWork(user);
+  await followClassTutorial(user);
 });
 
-test('the tutorial works with a checkout from which lab/ was deleted', () => {
+test('the tutorial works with a checkout from which lab/ was deleted', async () => {
   const [user, checkout] = [new User(temporaryFolder()), temporaryFolder()];
   user.succeed(`git clone -q ${resolve('.')} ${checkout}`);
   user.succeed('git rm -qr lab', checkout);
   user.succeed('git -c user.name=test -c user.email=test@example.com commit -qm deleted', checkout);
   user.succeed(`npm install --prefer-offline git+${pathToFileURL(checkout).href}`);
   expect(existsSync(join(user.folder, 'node_modules/raft-sim/lab'))).toBe(false);
-  expectTutorialToWork(user);
+  await followClassTutorial(user);
 });

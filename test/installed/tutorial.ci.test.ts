@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { newUser } from './installed.ts';
-import { expectTutorialToWork } from './tutorial.ts';
+import { followClassTutorial } from './tutorial.ts';
 
 jest.setTimeout(600_000);
 
-test('the tutorial and the shipped examples work from the tarball', async () => {
+test('the tutorial for classes and the shipped examples work from the tarball', async () => {
   const user = await newUser();
-  expectTutorialToWork(user);
+  await followClassTutorial(user);
   expect(existsSync(join(user.folder, 'scenarios/regressions/early-vote.test.ts'))).toBe(true);
 
   const [cli, shipped] = ['npx --no -- raft-sim', 'node_modules/raft-sim'];

@@ -1,0 +1,46 @@
+/** Follows the README and the first tutorial, with the packed package in a Jest project. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, jest, test } from '@jest/globals';
+import { commandsIn, read } from '../docs/pages.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { newUser, type User } from './installed.ts';
+import { follow, withFixedSeed } from './tutorial.ts';
+
+jest.setTimeout(600_000);
+
+const TUTORIAL = { page: 'docs/tutorial.md', columns: 100 };
+const PROPERTY = '## Test a property';
+
+let user: User;
+let generatedTest: string;
+
+beforeAll(async () => {
+  // The project's Jest leaves its cache there.
+  process.env['TMPDIR'] = temporaryFolder();
+  // Another version of fast-check may draw other seeds than the pages show.
+  const { devDependencies } = JSON.parse(read('package.json'));
+  user = await newUser(...['jest', 'fast-check'].map((it) => `-DE ${it}@${devDependencies[it]}`));
+  await follow(user, { ...TUTORIAL, from: '## Create', to: PROPERTY, exitCodes: [0, 0] });
+  generatedTest = read(join(user.folder, 'raft.test.ts'));
+});
+
+test('the README creates the same project as the tutorial', () => {
+  const commands = commandsIn(read(TUTORIAL.page)).map(({ command }) => command);
+  const setUp = commands.slice(0, commands.indexOf('npm test') + 1).join('\n');
+  expect(read('README.md')).toContain(`${setUp.replace(/[\d.]+(?=\.tgz)/, '*')}\n\`\`\``);
+});
+
+test("the README's property fails, replays and steps as shown", async () => {
+  const readme = { page: 'README.md', from: PROPERTY, to: '## Try it', columns: 100 };
+  await follow(user, { ...readme, exitCodes: [1, 1, 0] });
+  const [, printed, hash] = /Replay +(npx .*)[^]*?Hash +(\w+)/.exec(read('README.md'))!;
+  expect(user.run(printed!).stdout).toContain(hash);
+});
+
+test('the tutorial leads from that failure to a project that passes', async () => {
+  rmSync(join(user.folder, 'failures'), { recursive: true, force: true });
+  writeFileSync(join(user.folder, 'raft.test.ts'), withFixedSeed(generatedTest));
+  await follow(user, { ...TUTORIAL, from: PROPERTY, exitCodes: [1, 1, 0, 0, 0, 1, 0, 0, 0] });
+  expect(read(join(user.folder, 'scenarios/regressions/two-votes.json'))).toContain('Vote Once');
+});
