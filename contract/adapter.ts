@@ -59,6 +59,11 @@ export interface AdapterTraits {
   readonly isBlocking?: boolean | undefined;
   /** Set if the code never learns that a write or an apply is complete. Debuggers leave those events out. */
   readonly hidesCompletions?: boolean | undefined;
+  /**
+   * Returns what the hosted code put into a message, decoded and without the adapter's own fields.
+   * The liveness checks read the whole message if this is absent or returns undefined.
+   */
+  readonly contentOf?: ((message: object) => unknown) | undefined;
   /** Returns the term that a recorded message carries, or 0 if unknown, where its claims do not tell. */
   readonly termOf?: ((message: object) => number) | undefined;
   /**

@@ -119,6 +119,18 @@ describe('in another language', () => {
     },
   );
 
+  test.each(FAILURES)(
+    '%s, %s seed %i: %s does not depend on `describe`',
+    (bug, strategy, low, _) => {
+      const peer = quietPeerOf(bug);
+      const [own, blank] = [peer, { ...peer, describe: () => '' }].map((each) => {
+        const { hash, violation } = runSchedule(each, scheduleOf(bug, strategy, low));
+        return [hash, signatureOf(violation!)];
+      });
+      expect(blank).toEqual(own);
+    },
+  );
+
   test('sentences do differ', () => {
     const [bug, strategy, low] = FAILURES[0];
     const told = (): string[] => {

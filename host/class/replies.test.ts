@@ -4,7 +4,7 @@ import { fuzz } from '../../api/fuzz.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   BY_INDEX,
@@ -108,16 +108,24 @@ ciTest('a class that batches commands is told to use `execute`', async () => {
   expect(runSeeds(peer, 1, 3).at(-1)!.violation?.message).toContain('holds a list of commands');
 });
 
-nightlyTest('a livelock ends the run, and its exchange is named', async () => {
-  const retry = `if (success) return this.advanceCommit();
+ciTest(
+  'a livelock ends the run whatever `describe` returns, and its exchange is named',
+  async () => {
+    const retry = `if (success) return this.advanceCommit();
       this.nextIndex.set(to, Math.max(2, this.nextIndex.get(to)!));
       void this.replicate(to);`;
-  const stuck = await hostEdited(folder, ASYNC_CLASS, [
-    ['if (success) await this.advanceCommit();', retry],
-  ]);
-  const { peer, schedule } = drawSeed(stuck, 13);
-  const { violation, events } = runSchedule(peer, schedule);
-  expect(violation).toMatchObject({ property: 'Liveness After Heal', code: 'livelock' });
-  expect(violation!.message).toMatch(/sends "AppendEntries .*prevLogIndex 1.*success false/);
-  expect(events).toBeLessThan(10_000);
-});
+    const stuck = await hostEdited(folder, ASYNC_CLASS, [
+      ['if (success) await this.advanceCommit();', retry],
+    ]);
+    const { peer, schedule } = drawSeed(stuck, 13);
+    const { violation, events, hash } = runSchedule(peer, schedule);
+    expect(violation).toMatchObject({ property: 'Liveness After Heal', code: 'livelock' });
+    expect(violation!.message).toMatch(/sends "AppendEntries .*prevLogIndex 1.*success false/);
+    expect(events).toBeLessThan(10_000);
+    let text = '';
+    for (const describe of [() => '', () => (text += 'x')]) {
+      const other = drawSeed({ ...stuck, describe }, 13).peer;
+      expect(runSchedule(other, schedule)).toMatchObject({ hash, violation: { code: 'livelock' } });
+    }
+  },
+);

@@ -11,7 +11,7 @@ import { describeUncalled } from '../toolchain/uncalled.ts';
 import { buildAdapter } from './build.ts';
 import { recogniserFor } from './defects.ts';
 import { checkFeatures, optionsFor, type EtcdFeatures } from './features.ts';
-import { claims, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
+import { claims, contentOf, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
 import {
   declarationsIn,
   DESIGN_MEMBERS,
@@ -119,7 +119,10 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   const notes = [describeUncalled(library, ['raft.Node'], 'RawNode', CALLED.split(' '))];
   const recogniser = recogniserFor(minor, config);
   const caveats = [...(peer.adapterTraits?.caveats ?? []), { what: 'raft.Node' }];
-  return { ...peer, adapterTraits: { ...peer.adapterTraits, recogniser, notes, caveats } };
+  return {
+    ...peer,
+    adapterTraits: { ...peer.adapterTraits, recogniser, notes, caveats, contentOf },
+  };
 }
 
 /** Only the program knows the fields of its `raft.Config`. Without input, it checks them and ends. */

@@ -49,6 +49,11 @@ export function claims(message: EtcdMessage, from: PeerId, to: PeerId): Claims |
   return { term, vote, match: type === 'MsgAppResp' && !reject ? index : 0 };
 }
 
+/** Omits the encoded form, which repeats the other fields. */
+export function contentOf(message: object): object {
+  return { ...message, wire: null };
+}
+
 export function describe(message: EtcdMessage): string {
   const { type, term, context } = message;
   // Of the part that makes a read's context unique, only the number of the attempt is of interest.

@@ -25,7 +25,15 @@ export function bridgedPeer(
     name: solution.name,
     states: 'mutable',
     storage,
-    adapterTraits: { hidden, earlier: traitsOf(earlier), hidesCompletions: true, termOf: termIn },
+    adapterTraits: {
+      hidden,
+      earlier: traitsOf(earlier),
+      hidesCompletions: true,
+      termOf: termIn,
+      // A user's wrapper may add messages of its own, which the solution cannot decode.
+      contentOf: (message) =>
+        'ballot' in message ? solution.decode((message as CallMessage).body) : undefined,
+    },
     needs: ['chance'],
     kinds: KINDS,
     firstServerNumber: 0,

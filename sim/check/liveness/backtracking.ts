@@ -3,13 +3,14 @@
  * the paper lets it step back by one index per heartbeat, which on a long log takes longer than any
  * heal phase, and changes nothing that a server shows.
  *
- * The evidence is in the leader's appends: one of their numbers keeps reaching new lows, while the
+ * The evidence is that the previous index of the leader's appends keeps reaching new lows, while the
  * follower's log stands still. A leader that is stuck, or that goes round in circles, has no new lows.
  */
 import type { PeerId, PeerView, Us } from '../../../contract/peer.ts';
 import type { Envelope } from '../../node/envelope.ts';
 import { peerName } from '../explain.ts';
 import { findLeader, longestElectionUs, type RecoveringWorld } from './liveness.ts';
+import { fieldsIn, type Field } from './message-fields.ts';
 
 /** This many new lows in a term count as a search. */
 const MIN_STEPS = 3;
@@ -17,13 +18,16 @@ const MIN_STEPS = 3;
 /** A search has ended once it has had no new low for this many election timeouts. */
 const MAX_PAUSE_ELECTIONS = 2;
 
+/** Matches paths such as `.prevLogIndex`, `.prev.index` and `.prefix_len`. */
+const PREVIOUS_INDEX = /\.(?:prev|previous|prefix)[._]?(?:log|entry)?[._]?(?:index|idx|len)/i;
+
 /** What the leader of `term` has sent to one follower. */
 interface Search {
   readonly term: number;
   /** The end of the follower's log, and since when it has been there. */
   readonly end: string;
   readonly sinceUs: Us;
-  /** The lowest number so far after each word of an append's description. */
+  /** The lowest value so far of each number that may be the position of the search. */
   readonly lows: Readonly<Record<string, number>>;
   /** How many appends had a new low, and when the last of them was sent. */
   readonly steps: number;
@@ -54,16 +58,16 @@ export function followSearches(
   const end = endOf(theirs);
   const last = searches[to];
   if (last?.term !== term || last.end !== end) {
-    // The steps are kept, because a search that has only just ended still explains a delay.
+    // The follower's log has changed, so the search is over. Its count of steps stays, because the
+    // follower still needs time to catch up.
     const { steps = 0, stepUs = 0 } = last?.term === term ? last : {};
     return { ...searches, [to]: { term, end, sinceUs: nowUs, lows: {}, steps, stepUs } };
   }
-  // Most followers catch up at once, and describing their messages would slow down every run.
+  // Most followers catch up at once, and reading their messages would slow down every run.
   if (nowUs - last.sinceUs < longestElectionUs(world)) return searches;
   const lows = { ...last.lows };
   let isLower = false;
-  for (const [name, value] of numbersIn(peer!.describe!(message))) {
-    if (value > log.lastIndex + 1) continue;
+  for (const [name, value] of positionsIn(fieldsIn(world, message), nodes[from]!.view, to)) {
     isLower ||= value < (lows[name] ?? value);
     lows[name] = Math.min(value, lows[name] ?? value);
   }
@@ -71,13 +75,24 @@ export function followSearches(
   return { ...searches, [to]: { ...last, lows, ...step } };
 }
 
-/** Returns the first number after each word of `text`. Negative numbers are no indices. */
-function numbersIn(text: string): Map<string, number> {
-  const numbers = new Map<string, number>();
-  for (const [, word, digits] of text.matchAll(/([a-z_]*)[^\w]*?(-?\d+)/gi)) {
-    if (!numbers.has(`#${word}`)) numbers.set(`#${word}`, Math.max(0, Number(digits)));
-  }
-  return numbers;
+/**
+ * Returns the numbers that may tell how far `leader` has stepped back for the follower `to`. If neither
+ * a field's name nor the leader's next index identifies the position, every possible index counts.
+ */
+function positionsIn(append: readonly Field[], leader: PeerView, to: PeerId): [string, number][] {
+  const { lastIndex } = leader.log;
+  const indices = append.flatMap(([path, value]): [string, number][] =>
+    typeof value === 'number' && value <= lastIndex + 1 ? [[path, Math.max(0, value)]] : [],
+  );
+  const named = indices.filter(([path]) => PREVIOUS_INDEX.test(path));
+  if (named.length > 0) return named;
+  const { nextIndex = 0, matchIndex = 0 } = leader.progress?.[to] ?? {};
+  // A leader that pipelines moves its next index past its log as it sends, which hides the search.
+  const isPosition =
+    nextIndex > matchIndex + 1 &&
+    nextIndex <= lastIndex &&
+    indices.some(([, value]) => value === nextIndex - 1 || value === nextIndex);
+  return [['nextIndex', nextIndex], ...(isPosition ? [] : indices)];
 }
 
 /** Says which follower the present leader is still searching for, or returns null. */

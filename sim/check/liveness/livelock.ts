@@ -17,6 +17,7 @@ import {
   type Exchange,
   type RecoveringWorld,
 } from './liveness.ts';
+import { fieldsIn } from './message-fields.ts';
 
 /** A server is busy if it receives this many messages within an election timeout. */
 const WINDOW = 64;
@@ -36,7 +37,7 @@ interface Watch {
   received: number;
   windowUs: Us;
   state: string;
-  /** The texts of the messages so far. It is null unless the server is busy and unchanged. */
+  /** The keys of the messages so far. It is null unless the server is busy and unchanged. */
   seen: Set<string> | null;
   count: number;
   sinceUs: Us;
@@ -75,15 +76,15 @@ export class LivelockDetector {
     if (watch.senders[from]?.[0] !== state) {
       watch.senders = { ...watch.senders, [from]: [state, nowUs] };
     }
-    const text = withoutCounters(world, request);
+    const key = keyOf(world, request);
     const isSenderSettled = nowUs - watch.senders[from]![1] > 2 * longestRoundUs(config);
-    if (watch.seen.size === 0 || (isSenderSettled && !watch.seen.has(text))) {
+    if (watch.seen.size === 0 || (isSenderSettled && !watch.seen.has(key))) {
       watch.count = 0;
       watch.sinceUs = nowUs;
     }
     if (watch.seen.size === 0) watch.request = null;
     if (world.peer!.meanings?.[request.kind] !== 'heartbeat') watch.request = request;
-    watch.seen.add(text);
+    watch.seen.add(key);
     const count = ++watch.count;
     // The server's state is compared at the end of a window, so only then is the count certain.
     if (watch.received !== 0) return null;
@@ -157,15 +158,15 @@ function createWatch(): Watch {
 }
 
 /**
- * The text of a message without its ids and times, which differ in every retry. They are the numbers
- * beyond its sender's log and term. The offsets in a snapshot are large too, but they show progress.
+ * Returns a key that a message shares with its retries. It omits ids and times, which are the numbers
+ * beyond the sender's log and term. The offsets in a snapshot are large too, but they show progress.
  */
-function withoutCounters({ nodes, peer }: RecoveringWorld, request: Envelope): string {
-  const text = peer!.describe!(request.message);
-  if (peer!.meanings?.[request.kind] === 'snapshot') return text;
-  const { term, log } = nodes[request.from]!.view;
-  const most = Math.max(term, log.lastIndex) + 1;
-  return text.replaceAll(/\b[\da-f]{8}[\da-f-]*|\d+/g, (word) =>
-    Number(word) <= most ? word : '#',
+function keyOf(world: RecoveringWorld, { from, kind, message }: Envelope): string {
+  const { term, log } = world.nodes[from]!.view;
+  const isSnapshot = world.peer!.meanings?.[kind] === 'snapshot';
+  const most = isSnapshot ? Infinity : Math.max(term, log.lastIndex) + 1;
+  const values = fieldsIn(world, message).map(([, value]) =>
+    typeof value === 'number' && Math.abs(value) > most ? '#' : String(value),
   );
+  return `${kind} ${values.join()}`;
 }
