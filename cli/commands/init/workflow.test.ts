@@ -1,9 +1,11 @@
-/** What the generated workflow says. test/installed/workflow.nightly.test.ts runs it. */
+/** What the generated workflow says. test/installed/workflow.ci.test.ts runs it. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { createLinter } from 'actionlint';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 import { stepsOf } from '../../../test/workflow.ts';
 import { TEMPLATES } from './templates.ts';
 
@@ -51,6 +53,22 @@ test('for a subfolder, it is at the root and works in that folder', async () => 
   expect(new Set(steps.map(({ directory }) => directory))).toEqual(new Set(['packages/raft']));
   expect(read(WORKFLOW)).toContain(' path: packages/raft/failures\n');
 });
+
+ciTest.each(['${{ github.sha }}', 'a${{b', "$${{{ '${{"])(
+  'the folder %s stays text',
+  async (name) => {
+    const { read } = await initIn('pure', `${name}/sim`, { [`${name}/package-lock.json`]: '' });
+    expect((await createLinter())(read(WORKFLOW), 'raft.yml')).toEqual([]);
+    const dollar = "${{ '$' }}";
+    expect(new Set(read(WORKFLOW).match(/\$\{\{.*?(?:\}\}|$)/gm))).toEqual(
+      new Set([dollar, '${{ !cancelled() }}']),
+    );
+    const folders = stepsOf(read(WORKFLOW)).map(({ directory }) =>
+      directory.split(dollar).join('$'),
+    );
+    expect(new Set(folders)).toEqual(new Set([name, `${name}/sim`]));
+  },
+);
 
 test('the campaigns run even if the type check or a test has failed', async () => {
   const { read } = await initIn('class', '.');

@@ -47,7 +47,9 @@ export function workflowOf(
     defaults:
       run:
         working-directory: ${quoted(fromRoot(project))}`;
-  const content = `name: ${quoted(project === root ? 'raft' : `raft in ${fromRoot(project)}`)}
+  // A workflow's name cannot hold an expression, not even one that escapes another.
+  const title = `raft in ${fromRoot(project).replaceAll('${{', '$ {{')}`;
+  const content = `name: ${project === root ? 'raft' : quoted(title)}
 on: [push, pull_request]
 
 jobs:
@@ -93,8 +95,11 @@ function freePath(folder: string, number = 1): string {
   return existsSync(path) ? freePath(folder, number + 1) : path;
 }
 
-/** A string in YAML. A bare word might be read as a number, a boolean or null. */
+/**
+ * Writes `text` so that it stays text. YAML may read a bare word as a number, a boolean or null, and
+ * GitHub evaluates `${{` even inside quotes.
+ */
 function quoted(text: string): string {
   const isPlain = /^(?!(?:true|false|null)$)[a-z][\w ./-]*(?<! )$/i.test(text);
-  return isPlain ? text : JSON.stringify(text);
+  return isPlain ? text : JSON.stringify(text.replaceAll('${{', () => "${{ '$' }}{{"));
 }

@@ -1,0 +1,26 @@
+name: CI
+on: [push, pull_request]
+
+permissions:
+  contents: read
+
+jobs:
+  ci:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    # The script installs Debian 12's packages as root. Tests of signals need an init process.
+    container:
+      image: buildpack-deps:bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - uses: actions/setup-go@v7
+        with:
+          go-version: '1.26'
+          cache: false
+      # The checkout belongs to another user than the container's.
+      - run: git config --system --add safe.directory '*'
+      - run: .ci/run

@@ -1,0 +1,14 @@
+/** Checks the GitHub workflows of this repository. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { createLinter } from 'actionlint';
+import { stepsOf } from './workflow.ts';
+
+test.each([
+  ['ci.yml', '.ci/run'],
+  ['nightly.yml', '.ci/nightly ${{ matrix.part }}'],
+])('%s passes actionlint and runs %s', async (name, command) => {
+  const workflow = readFileSync(`.github/workflows/${name}`, 'utf8');
+  expect((await createLinter())(workflow, name)).toEqual([]);
+  expect(stepsOf(workflow).at(-1)!.command).toBe(command);
+});
