@@ -18,15 +18,41 @@ export interface RaftField {
 /** By path from the object that was read. */
 export type RaftFields = ReadonlyMap<string, RaftField>;
 
-/** Matched against names in lower case, without `_` and `#`. */
-const NAMES: readonly (readonly [pattern: RegExp, action: Variable])[] = [
-  [/^(?:cur|curr|current)?term$/, 'term'],
-  [/^(?:vote|voted|votedfor|votefor|votedto)$/, 'votedFor'],
-  [/^(?:current|node|server|raft)?(?:role|state|status|mode)$/, 'role'],
-  [/^(?:raft)?(?:log|logs|entries|logentries)$/, 'log'],
-  [/^(?:last)?(?:commit|committed|commited)(?:index|idx|length)?$/, 'commitIndex'],
-  [/^(?:(?:next|match)(?:index|idx|indexes|indices)?|(?:acked|sent)length|progress)$/, 'progress'],
+/** What a field holds: one of Raft's variables, or something that implementations keep beside them. */
+export type FieldTopic = Variable | 'timer' | 'applied' | 'snapshot' | 'election';
+
+/**
+ * The first matching row counts. `name` recognises a variable in any object, so it is strict; it is
+ * matched in lower case, without `_` and `#`. `path` sorts the fields of a known Raft, so it is loose.
+ */
+const FIELDS: readonly (
+  | readonly [topic: Variable, path: RegExp, name: RegExp]
+  | readonly [topic: FieldTopic, path: RegExp]
+)[] = [
+  ['timer', /(?:time|tick|elapsed|deadline|heartbeat)[^.]*$/i],
+  ['applied', /appl[^.]*$/i],
+  ['votedFor', /vote?d?_?(?:for|to)[^.]*$|\bvoted?$/i, /^(?:vote|voted|votedfor|votefor|votedto)$/],
+  ['commitIndex', /commit[^.]*$/i, /^(?:last)?(?:commit|committed|commited)(?:index|idx|length)?$/],
+  [
+    'progress',
+    /next|match|progress|tracker/i,
+    /^(?:(?:next|match)(?:index|idx|indexes|indices)?|(?:acked|sent)length|progress)$/,
+  ],
+  ['snapshot', /snap|includ|(?:offset|base|first|start)_?(?:log|index|idx|term|$)/i],
+  ['log', /log(?!ger)|entr(?:y|ies)/i, /^(?:raft)?(?:log|logs|entries|logentries)$/],
+  ['term', /\b(?:cur|my)?\w{0,5}term$/i, /^(?:cur|curr|current)?term$/],
+  [
+    'role',
+    /(?:role|state|status|identity|is_?leader|leads)$/i,
+    /^(?:current|node|server|raft)?(?:role|state|status|mode)$/,
+  ],
+  ['election', /vote|leader/i],
 ];
+
+/** Returns what the field of a Raft at `path`, such as `log.entries`, holds, or null if it is unknown. */
+export function topicOfField(path: string): FieldTopic | null {
+  return FIELDS.find(([, pattern]) => pattern.test(path))?.[0] ?? null;
+}
 
 /** By default, of a larger collection only this many of the last elements are read. */
 const MAX_FIELDS = 64;
@@ -38,7 +64,8 @@ export function variableNamed(name: string): Variable | null {
   let action = actions.get(name);
   if (action === undefined) {
     const plain = name.replaceAll(/[_#]/g, '').toLowerCase();
-    action = NAMES.find(([pattern]) => pattern.test(plain))?.[1] ?? null;
+    action =
+      FIELDS.filter((row) => row.length === 3).find((row) => row[2].test(plain))?.[0] ?? null;
     if (actions.size < 10_000) actions.set(name, action);
   }
   return action;

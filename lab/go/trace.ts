@@ -2,6 +2,7 @@
 import type { SourceAction, SourceLocation, SourceNote } from '../../contract/index.ts';
 import type { GoCrash } from '../../host/goroutines/stacks.ts';
 import type { Stack, Symbols } from '../../host/goroutines/symbols.ts';
+import { topicOfField } from '../../lib/raft-fields.ts';
 import type { GuestInput, Layout } from '../api/guest.ts';
 
 /** The student's code, by the paths of the staged module. It omits the persister's file. */
@@ -19,17 +20,6 @@ const ENTRY_POINTS: Partial<Record<GuestInput['kind'], string>> = {
   snapshot: 'Snapshot',
   condInstall: 'CondInstallSnapshot',
 };
-
-/** What a field holds, by its path in the server. The first match counts. */
-const FIELD_ACTIONS: readonly (readonly [RegExp, SourceAction | null])[] = [
-  [/(?:time|tick|elapsed|appl)[^.]*$/i, null],
-  [/vote?d?_?(?:for|to)[^.]*$|\.voted?$/i, 'votedFor'],
-  [/commit[^.]*$/i, 'commitIndex'],
-  [/next|match|progress|tracker/i, 'progress'],
-  [/log(?!ger)|entr(?:y|ies)|snap|includ/i, 'log'],
-  [/\.(?:cur|my)?[^.]{0,5}term$/i, 'term'],
-  [/(?:role|state|status|identity|is_?leader|leads)$/i, 'role'],
-];
 
 /** A write to a reply that is further than this before the `return` only sets a default. */
 const MAX_LINES_TO_RETURN = 8;
@@ -125,7 +115,9 @@ export class Tracer {
     const { vote, log, offset } = this.watch ?? {};
     if (path === `.${vote}`) return 'votedFor';
     if (path === `.${log}` || path === `.${offset}`) return 'log';
-    return FIELD_ACTIONS.find(([pattern]) => pattern.test(path))?.[1] ?? null;
+    const topic = topicOfField(path);
+    if (topic === 'timer' || topic === 'applied' || topic === 'election') return null;
+    return topic === 'snapshot' ? 'log' : topic;
   }
 }
 

@@ -1,5 +1,11 @@
 /** Reads what a test binary writes, and decides the verdict. guest/runtime/report.go is the writer. */
-import { belowPanic, describeFrames, printedFrames, type GoFrame } from '../../lib/go-stacks.ts';
+import {
+  belowPanic,
+  describeFrames,
+  goroutinesIn,
+  printedFrames,
+  type GoFrame,
+} from '../../lib/go-stacks.ts';
 import { followsCourse } from './course.ts';
 import {
   describeBlocked,
@@ -261,8 +267,9 @@ export class RunReader {
     const head = lines
       .map((line) => /(?:panic|fatal error|^SIG\w+): .*/.exec(line)?.[0])
       .find(Boolean);
-    const starts = lines.flatMap((line, i) => (/^goroutine [1-9].*:$/.test(line) ? [i] : []));
-    const all = printedFrames(lines.slice(starts[0], starts[1]));
+    // Goroutine 0 is the runtime's own, which comes first after a signal.
+    const crashed = goroutinesIn(lines).find(([heading]) => !heading!.startsWith('goroutine 0 '));
+    const all = printedFrames(crashed ?? lines);
     const message = (head ?? 'the program crashed').replace(/ \[recovered.*\]$/, '');
     return failureAt('panic', ownFrames(belowPanic(all), this.build.names), message);
   }

@@ -3,38 +3,29 @@
  * suspect is a place to start reading, and may well be correct.
  */
 import { readFileSync } from 'node:fs';
+import { topicOfField, type FieldTopic } from '../../lib/raft-fields.ts';
 import { inSeconds } from './rpcs.ts';
 import { describeStep, type TestStep } from './timeline.ts';
 import type { TestBuild, TestFailure } from './types.ts';
 
-/** What a Raft's field holds, by its path. The first match counts. */
-const FIELDS = {
-  timer: /time|tick|elapsed|deadline|heartbeat/i,
-  applied: /appl/i,
-  commit: /commit/i,
-  progress: /next|match|progress/i,
-  snapshot: /snap|includ|offset|base|first|start/i,
-  log: /log|entr(?:y|ies)/i,
-  vote: /vote/i,
-  term: /term/i,
-  role: /role|state|status|identity|leader/i,
-};
-
 /** `service` is a field of the tested service, and `request` one of its clerks or helpers, or an early return. */
-type Topic = keyof typeof FIELDS | 'service' | 'request' | 'send' | 'save' | 'return' | 'other';
+type Topic = FieldTopic | 'service' | 'request' | 'send' | 'save' | 'return' | 'other';
 
 /** The topics of the course's complaints, most relevant first. The first match counts. */
 const COMPLAINTS: readonly (readonly [RegExp, readonly Topic[]])[] = [
-  [/out of order/, ['commit', 'applied', 'send', 'snapshot', 'log']],
+  [/out of order/, ['commitIndex', 'applied', 'send', 'snapshot', 'log']],
   [/size too large|not trimmed|snapshot/i, ['snapshot', 'save', 'service', 'log', 'applied']],
-  [/commit|apply|index/i, ['commit', 'log', 'progress', 'send', 'role', 'vote', 'save']],
-  [/leader|term/i, ['role', 'vote', 'term', 'timer', 'return']],
+  [
+    /commit|apply|index/i,
+    ['commitIndex', 'log', 'progress', 'send', 'role', 'votedFor', 'election', 'save'],
+  ],
+  [/leader|term/i, ['role', 'votedFor', 'election', 'term', 'timer', 'return']],
 ];
 /** Other complaints say only that the cluster is stuck, or that a service gave a wrong answer. */
 const OF_RAFT: readonly Topic[] = [
   'progress',
   'log',
-  'commit',
+  'commitIndex',
   'role',
   'applied',
   'return',
@@ -47,11 +38,11 @@ const OF_SERVICE: readonly Topic[] = [
   'send',
   'snapshot',
   'applied',
-  'commit',
+  'commitIndex',
 ];
 
 /** These numbers normally only grow while a server runs. */
-const GROWING: ReadonlySet<Topic> = new Set(['commit', 'applied', 'term']);
+const GROWING: ReadonlySet<Topic> = new Set(['commitIndex', 'applied', 'term']);
 
 /** The indices and commands in a complaint or a panic. The tests of kvraft append `x 0 1 y`. */
 const VALUES = /(?<=index[ =]|order |got |one\(|range \[:?)\d+|x \d+ \d+ y/g;
@@ -138,17 +129,13 @@ function topicsOf({ kind, actor, changes, frames }: TestStep): readonly Topic[] 
   if (kind !== 'change') return [];
   // The controller of a sharded service is in another directory, and has had its own tests.
   const isTested = actor!.type !== 'Clerk' && !frames[0]!.place.startsWith('../');
-  return changes.map(([path]) => (isRaft ? topicOfField(path) : isTested ? 'service' : 'request'));
+  return changes.map(([path]) => (isRaft ? topicAt(path) : isTested ? 'service' : 'request'));
 }
 
 const topicsByPath = new Map<string, Topic>();
 
-/** What the field of a Raft at `path` holds, going by its name. */
-function topicOfField(path: string): Topic {
-  if (!topicsByPath.has(path)) {
-    const found = Object.entries(FIELDS).find(([, pattern]) => pattern.test(path));
-    topicsByPath.set(path, (found?.[0] ?? 'other') as Topic);
-  }
+function topicAt(path: string): Topic {
+  if (!topicsByPath.has(path)) topicsByPath.set(path, topicOfField(path) ?? 'other');
   return topicsByPath.get(path)!;
 }
 
