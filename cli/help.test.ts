@@ -2,14 +2,14 @@
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { run } from '../test/command-line.ts';
-import { createProgram } from './program.ts';
+import { createProgram } from './testing.ts';
 import { invocation } from './output/format.ts';
 
 test('no line of any help is wider than a terminal', async () => {
   const main = await run('--help');
   const names = (await createProgram()).commands.map((command) => command.name());
   expect(names.length).toBeGreaterThan(10);
-  const pages = await Promise.all(names.map((name) => run(name, '--help')));
+  const pages = await Promise.all([...names, 'all'].map((name) => run('help', name)));
   const wide = [main, ...pages]
     // Commands are never wrapped, so allow for a prefix longer than this one.
     .flatMap(({ out }) =>
@@ -19,8 +19,27 @@ test('no line of any help is wider than a terminal', async () => {
   expect(wide).toEqual([]);
 });
 
-test('commands are grouped by task, and the first four are those to start with', async () => {
+test('the main help fits 40 lines, and leads to the other commands', async () => {
   const { out } = await run('--help');
+  expect(out.split('\n').length).toBeLessThanOrEqual(40);
+  expect(out).toContain('help all');
+  expect((await run('shrnk')).err).toContain('shrink');
+});
+
+test('--peer is the first option of every command that has it, and --peers is hidden', async () => {
+  const { commands } = await createProgram();
+  const flags = commands.map((command) => command.helpInformation().match(/(?<=^ {2})-[\w-]+/gm)!);
+  const firsts = flags.filter((each) => each.includes('--peer')).map(([first]) => first);
+  expect(new Set(firsts)).toEqual(new Set(['--peer']));
+  expect(flags.flat()).not.toContain('--peers');
+});
+
+test('the list of scenarios begins with the recommended one', async () => {
+  expect((await run('list', 'scenarios')).out.split('\n')[1]).toMatch(/^ +adaptive-3 +recommended/);
+});
+
+test('commands are grouped by task, and the first four are those to start with', async () => {
+  const { out } = await run('help', 'all');
   expect(out.match(/^\w+:$/gm)).toEqual([
     'Options:',
     'Start:',

@@ -238,7 +238,7 @@ describe('the lab', () => {
 });
 
 test('help and version are not errors', async () => {
-  const [help, version] = [await run('--help'), await run('--version')];
+  const [help, version] = [await run('help', 'all'), await run('--version')];
   expect(help.out).toContain('Exit codes');
   expect(version.out).toMatch(/^[0-9]+\.[0-9]+\.[0-9]+$/);
   expect([help.code, version.code]).toEqual([0, 0]);

@@ -1,5 +1,5 @@
 /** The command line: loads a command and the user's modules, then parses and runs it. */
-import { Command } from 'commander';
+import { Command, Help } from 'commander';
 import { packageVersion } from '../project/files/package-version.ts';
 import { ExitCode } from './output/exit-codes.ts';
 import { printableLines } from '../lib/errors.ts';
@@ -11,26 +11,32 @@ import { usage } from './options/parse.ts';
 import { addPeersAlias } from './options/servers.ts';
 import { writesFileToStdout } from './options/output.ts';
 import { printError } from './output/errors.ts';
-import { createTerminal, type Terminal } from './output/terminal.ts';
+import type { Terminal } from './output/terminal.ts';
 import { fillHelp } from './output/help.ts';
 import { invocation } from './output/format.ts';
 import { TAKE_NEWEST } from './options/target.ts';
 import { watchRound } from './output/round.ts';
 
+/** The main help lists only these commands, and `help all` lists every one. */
+const MAIN_COMMANDS = new Set(['init', 'fuzz', 'replay', 'step', 'explore', 'save', 'lab']);
+
 const MAIN_HELP = fillHelp(`
-Examples
-  ${invocation()} init pure                start a project with a Raft
-  ${invocation()} fuzz --time 30s          look for violations
-  ${invocation()} fuzz --scenario canary   see a failure (a planted bug)
-  ${invocation()} replay 42 --trace        print every event of one run
-  ${invocation()} step 42                  step through it
-  ${invocation()} fuzz --help              see the options of a command
+Getting started
+  ${invocation()} init pure         write a Raft and its property test
+  ${invocation()} fuzz --time 30s   look for violations
+  ${invocation()} replay            repeat the newest failure
+  ${invocation()} step              step through it
 
 A seed determines the whole run: the same seed gives the same events on every machine.
 
 Commands test the peer named by --peer FILE[#NAME] or by the nearest raft-sim.config.ts, and otherwise the built-in
 Raft. See docs/tutorial.md.
 
+More help
+  ${invocation()} help fuzz         the options of a command
+  ${invocation()} help all          all commands, and the exit codes`);
+
+const EXIT_CODES = fillHelp(`
 Exit codes
   0  everything passed
   1  an invariant was violated, or a test failed
@@ -64,7 +70,7 @@ export async function runProgram(
     const program = assembleProgram(terminal, commands, (code) => (exitCode = code), args);
     // The flag was another option's value, and the command would run without the user's peer.
     if (asksForHelp) program.hook('preAction', rejectHelpAsValue);
-    await program.parseAsync(args, { from: 'user' });
+    await program.parseAsync(asksForAll(args) ? ['help'] : args, { from: 'user' });
     return exitCode;
   } catch (error) {
     const code = printError(terminal, error);
@@ -76,30 +82,38 @@ function rejectHelpAsValue(): never {
   throw usage('the command line', HELP_FLAGS.join(', '), 'none of these as a value');
 }
 
-/** Returns the program with all its commands, for tools that inspect it instead of running it. */
-export async function createProgram(terminal: Terminal = createTerminal()): Promise<Command> {
-  return assembleProgram(terminal, await loadCommands(), () => {});
+function asksForAll([first, second]: readonly string[]): boolean {
+  return first === 'help' && second === 'all';
 }
 
-function assembleProgram(
+/** Builds the parser of the command line `args`. A command passes its exit code to `finish`. */
+export function assembleProgram(
   terminal: Terminal,
   commands: readonly AddCommand[],
   finish: (code: ExitCode) => void,
   args: readonly string[] = [],
 ): Command {
+  const listsAll = asksForAll(args);
   const program = new Command('raft-sim')
     .description(
       'Deterministic simulator for Raft: runs whole clusters from a seed, under faults, and checks them.',
     )
     .version(packageVersion(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
-    .addHelpText('after', MAIN_HELP)
+    .addHelpText('after', listsAll ? EXIT_CODES : MAIN_HELP)
     .configureHelp({
       helpWidth: COLUMNS,
       // By default, commander stops wrapping when long options leave fewer than 40 columns.
       minWidthToWrap: 20,
       // Arguments would take half of each line. The help of each command shows them.
       subcommandTerm: (command) => command.name(),
+      formatHelp(command, help) {
+        // Commander suggests only visible commands for a misspelt one, so they are hidden only here.
+        if (!listsAll)
+          help.visibleCommands = () =>
+            command.commands.filter((each) => MAIN_COMMANDS.has(each.name()));
+        return Help.prototype.formatHelp.call(help, command, help);
+      },
     })
     .exitOverride()
     .configureOutput({
@@ -115,7 +129,7 @@ function assembleProgram(
   for (const add of commands) add(program, reports, finish);
   for (const command of program.commands) {
     addPeersAlias(command);
-    command.helpGroup(helpHeading(command.name()));
+    if (listsAll) command.helpGroup(helpHeading(command.name()));
   }
   program
     .commandsGroup(helpHeading('help'))

@@ -17,5 +17,5 @@ export function addPeersAlias(command: Command): void {
   const servers = command.options.find((option) => option instanceof ServersOption);
   if (servers === undefined) return;
   const alias = new ServersOption('N', 'the former name of --servers', '--peers');
-  command.addOption(alias.argParser(servers.parseArg!));
+  command.addOption(alias.argParser(servers.parseArg!).hideHelp());
 }

@@ -129,8 +129,11 @@ export function addSetupOptions(program: Command): void {
       new Option(
         `${PEER} <file>`,
         'the module that exports the peer (FILE or FILE#NAME), or the directory of a 6.824 lab in Go',
-      ),
+      ).helpGroup(command.options[0]!.helpGroupHeading ?? 'Options:'),
     );
+    // The help lists options in this order, and the peer matters most.
+    const options = command.options as Option[];
+    options.unshift(options.pop()!);
   }
   program.hook('preAction', (_, command) => applyConfig(command));
 }

@@ -1,8 +1,8 @@
 /** Exports, flags and names. The lists in released/ were read from releases and never change. */
-import { run } from '../command-line.ts';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from '@jest/globals';
+import { createProgram } from '../../cli/testing.ts';
 import { PACKAGE } from '../program.ts';
 import { commandSurface, type Surface } from './surface.ts';
 
@@ -35,7 +35,7 @@ beforeAll(async () => {
   });
   surface = {
     ...(JSON.parse(library) as Surface),
-    ...(await commandSurface(async (...command) => (await run(...command, '--help')).out)),
+    ...commandSurface(await createProgram()),
   };
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { createProgram } from '../../cli/program.ts';
+import { createProgram } from '../../cli/testing.ts';
 import { COLUMNS, WITHOUT_VERDICT } from './commands.ts';
 
 test('every command is in the table of bad peers, or gives no verdict', async () => {

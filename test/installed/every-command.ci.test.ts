@@ -153,8 +153,8 @@ describe.each([
   beforeAll(() => mkdirSync(folder()));
 
   test('the table has every command', () => {
-    const [, help] = run('--help');
-    const [, commands = ''] = /^Start:\n([^]*?)\nExamples\n/m.exec(help) ?? [];
+    const [, help] = run('help all');
+    const [, commands = ''] = /^Start:\n([^]*?)\nExit codes\n/m.exec(help) ?? [];
     const names = [...commands.matchAll(/^ {2}([a-z-]+)/gm)].map(([, name]) => name);
     const known = table === LOADING ? PURE : { ...table, ...WITHOUT_PEER };
     expect(new Set(Object.keys(known))).toEqual(new Set(names));

@@ -143,7 +143,7 @@ describe('the cached build', () => {
       run(CACHED, 'lab TestInitialElection2A --seeds 1..2 --shard 1/1 --results of-lab').status,
     ).toBe(0);
     fs.rmSync(join(root, 'lab'), { recursive: true });
-    expect(run(CACHED, '--help')).toEqual(ended(0, 'crash-points'));
+    expect(run(CACHED, '--help')).toEqual(ended(0, 'explore'));
     expect(run(CACHED, 'list')).toEqual(ended(0, 'list invariants'));
     for (const line of ['lab', 'list tests', 'merge of-lab'])
       expect(run(CACHED, line)).toEqual(noLab);

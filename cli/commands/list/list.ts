@@ -1,6 +1,7 @@
 /** `raft-sim list`: the names of scenarios, strategies, planted bugs, invariants and lab tests. */
 import { Argument, type Command } from 'commander';
 import { LAB, unlessLabMissing } from '../../../project/extension/lab.ts';
+import { adaptive3 } from '../../../scenarios/adaptive-3.ts';
 import { scenarios } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
@@ -53,7 +54,10 @@ const LISTS = {
 
 /** The canary is the planted bug that the examples use, so it is listed with the scenarios. */
 function mainScenarios(): readonly Scenario[] {
-  return scenarios.filter(({ name, planted }) => !planted || name === 'canary');
+  const main = scenarios.filter(({ name, planted }) => !planted || name === 'canary');
+  return main.toSorted(
+    (a, b) => Number(b.name === adaptive3.name) - Number(a.name === adaptive3.name),
+  );
 }
 
 async function listOverview(terminal: Terminal): Promise<void> {
@@ -104,7 +108,7 @@ function listScenarios(terminal: Terminal): void {
     'Scenarios, for --scenario',
     mainScenarios().map(({ name, description, planted }) => [
       name,
-      planted ? `planted bug: ${description}` : description,
+      `${planted ? 'planted bug: ' : name === adaptive3.name ? 'recommended: ' : ''}${description}`,
     ]),
   );
 }
