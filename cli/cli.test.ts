@@ -60,7 +60,7 @@ describe('raft-sim fuzz', () => {
     expect(tables.filter((line) => line.length > 100)).toEqual([]);
   });
 
-  nightlyTest(
+  ciTest(
     'finds the canary (exit code 1), with the same output for one and two workers',
     async () => {
       const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--servers', '3..5'];

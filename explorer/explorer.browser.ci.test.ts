@@ -167,7 +167,7 @@ describeInBrowser('the explorer', () => {
     expect(await page.textContent('pre.values')).toBe('Raft.commitIndex: 4');
   });
 
-  nightlyTest('opens at the cause, with both facts, each linked to its event', async () => {
+  test('opens at the cause, with both facts, each linked to its event', async () => {
     const page = await open('bug.html');
     const length = await numberOf(page, 'window.__explorer.run.length');
     expect((await press(page)).at).toBe(185);
@@ -237,7 +237,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, 'v')).tab).toBe('message');
   });
 
-  nightlyTest('follows a message from its arrival to its send and back', async () => {
+  test('follows a message from its arrival to its send and back', async () => {
     const page = await open('bug.html');
     const arrival = await numberOf(
       page,
@@ -329,7 +329,7 @@ describeInBrowser('the explorer', () => {
     expect(await page.locator('.row').count()).toBeGreaterThan(10);
   });
 
-  nightlyTest('a link restores the view, and the view is in the link', async () => {
+  test('a link restores the view, and the view is in the link', async () => {
     const hash = '#event=99&sel=n2&f=kind:timer&tab=log&causes=1';
     const page = await open('bug.html', hash);
     expect(await viewOf(page)).toEqual({

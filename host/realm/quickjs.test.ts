@@ -7,7 +7,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../../test/tier.ts';
 import { hostRaft } from '../index.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 500 });
 
@@ -21,7 +21,7 @@ function drawn(strategy: string, low: number, peers: number): Schedule {
   return { scenario: 'hosted', seed, ...strategyNamed(strategy)!.draw(seed, peers) };
 }
 
-nightlyTest('runs take the same steps as in a Node realm', async () => {
+ciTest('runs take the same steps as in a Node realm', async () => {
   const node = await hosted('glue', 'node');
   const quickjs = await hosted('glue', 'quickjs');
   for (let low = 1; low <= SEEDS; low++) {

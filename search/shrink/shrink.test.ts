@@ -88,7 +88,7 @@ describe('shrinking', () => {
     expect(best.decisions.length).toBeLessThan(30);
   });
 
-  nightlyTest('is deterministic', () => {
+  ciTest('is deterministic', () => {
     expect(shrinkAnew('bug-early-ack', '3', 500)).toEqual(shrinkAnew('bug-early-ack', '3', 500));
   });
 

@@ -78,8 +78,8 @@ for (const [subject, files, mistakes, options] of [
 }
 
 describeWithGo('a lab solution in Go', () => {
-  for (const [name, low, ...edits] of IN_GO) {
-    nightlyTest(
+  for (const [name, low, ...edits] of leading(IN_GO, 0, 1)) {
+    test(
       name,
       async () => {
         const solution = solutionOf(await goLab(writeSolution(temporaryFolder(), edits)))!;

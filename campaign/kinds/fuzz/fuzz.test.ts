@@ -129,7 +129,7 @@ describe('the seeds of a campaign', () => {
 });
 
 describe('a campaign', () => {
-  nightlyTest(
+  ciTest(
     'gives the same result with any number of workers, in whatever order they answer',
     async () => {
       const request = { scenario: short('chaos'), spec: spec(1n, 22n) };

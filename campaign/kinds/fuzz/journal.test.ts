@@ -44,7 +44,7 @@ function essence({ failures: _failures, elapsedMs: _time, ...rest }: FuzzOutcome
 }
 
 describe('an interrupted campaign', () => {
-  nightlyTest('gives the same result wherever it resumes, with all its files', async () => {
+  ciTest('gives the same result wherever it resumes, with all its files', async () => {
     const states: FuzzState[] = [];
     const whole = await campaign((state) => states.push(state), directory);
     expect(whole.found).toHaveLength(whole.failures.length);

@@ -11,7 +11,7 @@ import { edit } from '../../../test/journals.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 interface Campaign {
   readonly command: string;
@@ -114,7 +114,7 @@ describe.each(Object.entries(CAMPAIGNS))(
     );
     afterAll(() => testPeer());
 
-    nightlyTest(
+    (kind === 'fuzz' ? ciTest : nightlyTest)(
       'matches one machine for any number and order of shards, even if they are restarted',
       async () => {
         const unsplit = temporaryFolder();

@@ -16,7 +16,7 @@ function runLine(line: string): Promise<Outcome> {
 const directory = temporaryFolder();
 
 describe('raft-sim shrink', () => {
-  nightlyTest('shrinks a failing seed and writes a file that replays', async () => {
+  ciTest('shrinks a failing seed and writes a file that replays', async () => {
     const file = join(directory, 'seed', 'small.json');
     const { code, out } = await run('shrink', '11', '--scenario', 'canary', '--output', file);
     expect(code).toBe(0);

@@ -64,21 +64,18 @@ test('a session from its cause to its violation, as it goes over the wire', asyn
   expect(transcript()).toMatchSnapshot();
 });
 
-nightlyTest(
-  'branches from step-in targets and from the console, as they go over the wire',
-  async () => {
-    await editor.open({ run: fileOfBug('double-vote') });
-    const { targets } = (await editor.stepInTargetsRequest({ frameId: 0 })).body;
-    await editor.go('stepIn', { targetId: targets.find(({ label }) => label === 'drop m0')!.id });
-    await editor.frames();
-    await editor.completionsRequest({ text: 'cra', column: 4 });
-    await editor.go('evaluate', { expression: 'br 0', context: 'repl' });
-    await editor.go('evaluate', { expression: 'crash n2', context: 'repl' });
-    await editor.setExceptionBreakpointsRequest({ filters: ['divergence'] });
-    await editor.go('reverseContinue');
-    expect(transcript()).toMatchSnapshot();
-  },
-);
+test('branches from step-in targets and from the console, as they go over the wire', async () => {
+  await editor.open({ run: fileOfBug('double-vote') });
+  const { targets } = (await editor.stepInTargetsRequest({ frameId: 0 })).body;
+  await editor.go('stepIn', { targetId: targets.find(({ label }) => label === 'drop m0')!.id });
+  await editor.frames();
+  await editor.completionsRequest({ text: 'cra', column: 4 });
+  await editor.go('evaluate', { expression: 'br 0', context: 'repl' });
+  await editor.go('evaluate', { expression: 'crash n2', context: 'repl' });
+  await editor.setExceptionBreakpointsRequest({ filters: ['divergence'] });
+  await editor.go('reverseContinue');
+  expect(transcript()).toMatchSnapshot();
+});
 
 nightlyTest('breakpoints and the end of the configuration may come before the run', async () => {
   const { exceptionBreakpointFilters } = (await editor.initializeRequest()).body!;
@@ -93,7 +90,7 @@ nightlyTest('breakpoints and the end of the configuration may come before the ru
   expect(await at('continue')).toBe(170);
 });
 
-nightlyTest('steps by server, along a message, to a line, and never past an end', async () => {
+test('steps by server, along a message, to a line, and never past an end', async () => {
   await editor.open(CANARY);
   expect((await editor.frames(3, 5)).map(({ name }) => name)).toEqual([
     '#184 n4 <- n1 RequestVote t3 last 4/1',
@@ -216,7 +213,7 @@ async function stopAfter(command: string, args: object = {}): Promise<string> {
   return `${frames[0]!.source!.name}:${frames[0]!.line} ${event}`;
 }
 
-nightlyTest('breakpoints in the files of a TypeScript peer stop in both directions', async () => {
+test('breakpoints in the files of a TypeScript peer stop in both directions', async () => {
   const cwd = temporaryFolder();
   writeFileSync(
     join(cwd, 'vote.ts'),

@@ -49,7 +49,7 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
     );
   });
 
-  nightlyTest('replays as decisions with the same hash, whatever the peer', () => {
+  ciTest('replays as decisions with the same hash, whatever the peer', () => {
     const peers: Peer[] = [raft, ...PLANTED_BUGS.map(({ peer }) => peer)];
     fc.assert(
       fc.property(seeds, fc.constantFrom(...peers), (seed, peer) => {

@@ -5,6 +5,7 @@ import { MEMBERSHIP } from '../../test/guests/files/membership.ts';
 import { hostWal } from '../../test/guests/files/mistakes.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 import { evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
 
 const CLASS = ['examples/class/wal-adapter.ts', 'examples/class/raft.ts'];
@@ -25,13 +26,13 @@ test.each([
     for (const check of ['Recovery Truth', 'Snapshot Configuration', 'One Change at a Time'])
       expect(evaluationsOf(results, check)).toBeGreaterThan(0);
   },
-  SEEDS * 5_000,
+  SEEDS * 30_000,
 );
 
 const FAULTY = { files: 'power', diskErrors: true, diskDamage: true };
 const BATCHING = ['adapter', 'raft', 'storages'].map((name) => `test/guests/files/${name}.js`);
 
-test.each(['the template', 'GroupCommit', 'Renamed', 'Segments'])(
+nightlyTest.each(['the template', 'GroupCommit', 'Renamed', 'Segments'])(
   '%s passes with errors and damage, on one to five servers',
   async (name) => {
     const peer = await (name === 'the template'

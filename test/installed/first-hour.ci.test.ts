@@ -50,7 +50,7 @@ test('the project type-checks, its unit test passes, and its property finds the 
   }
 });
 
-nightlyTest('a failure that is saved has a test, which fails until the bug is fixed', () => {
+test('a failure that is saved has a test, which fails until the bug is fixed', () => {
   const [file] = readdirSync(join(folder, 'failures/.shrunk'));
   const printed = user.succeed(`npx --no raft-sim save failures/.shrunk/${file} --as two-votes`);
   const saved = /^ {2}Run +(.+)$/m.exec(printed)![1]!;
@@ -67,7 +67,7 @@ nightlyTest('a failure that is saved has a test, which fails until the bug is fi
   expect(user.succeed('npx --no raft-sim fuzz --seeds 1..500')).toContain('PASS');
 });
 
-test('the skeleton of the lab compiles, and fails the lab until it is written', () => {
+nightlyTest('the skeleton of the lab compiles, and fails the lab until it is written', () => {
   const lab = join(folder, 'lab');
   user.succeed('npx --no raft-sim init lab --directory lab');
   user.succeed('node ../node_modules/typescript/bin/tsc', lab);
@@ -75,7 +75,7 @@ test('the skeleton of the lab compiles, and fails the lab until it is written', 
   expect([status, stdout]).toEqual([1, expect.stringContaining('expected a leader, found none')]);
 });
 
-test('a CommonJS project keeps working, and can run the template', () => {
+nightlyTest('a CommonJS project keeps working, and can run the template', () => {
   const old = join(folder, 'old');
   mkdirSync(old);
   writeFileSync(join(old, 'package.json'), '{"name":"old","main":"a.js"}');

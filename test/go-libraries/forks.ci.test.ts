@@ -6,7 +6,8 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
 import { PACKAGE, runProgramAlone } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { sized } from '../tier.ts';
+import { leading, sized } from '../tier.ts';
+import { nightlyTest } from '../tiered-test.ts';
 import { describeWithHashicorp, ETCD, HASHICORP, IS_DEBIAN, projectWithFork } from './tools.ts';
 
 jest.setTimeout(3_600_000);
@@ -37,48 +38,69 @@ function fuzzFork(template, edits, seeds, flags = '--known baseline.json --max-f
 }
 
 (IS_DEBIAN ? describe.skip : describeWithHashicorp)('with the pinned libraries', () => {
-  test.each([
-    ['a wrong result', ['fsm.go', 'req.future.response = resp', '$&; req.future.response = 0']],
-    ['a barrier that does not wait', ['raft.go', 'case LogBarrier:', '$& return nil']],
-  ])('hashicorp/raft fails with %s', async (_, change) => {
+  test.each(
+    leading(
+      [
+        ['a wrong result', ['fsm.go', 'req.future.response = resp', '$&; req.future.response = 0']],
+        ['a barrier that does not wait', ['raft.go', 'case LogBarrier:', '$& return nil']],
+      ],
+      1,
+      1,
+    ),
+  )('hashicorp/raft fails with %s', async (_, change) => {
     const { code, checks } = await fuzzFork('hashicorp', [change], 100);
     expect([code, checks[0]]).toEqual([1, 'Peer Contract']);
   });
 
-  test('hashicorp/raft fails if a restore overtakes queued entries, as before fe8cdcd', async () => {
-    const edits = [
-      ['api.go', '\tfsmMutateCh chan interface{}\n', '$&fsmRestoreCh chan *restoreFuture\n'],
-      ['api.go', '\t\tfsmSnapshotCh: ', 'fsmRestoreCh: make(chan *restoreFuture),\n$&'],
-      [
-        'fsm.go',
-        'case req := <-r.fsmSnapshotCh:',
-        'case req := <-r.fsmRestoreCh: restore(req)\n$&',
-      ],
-      ['raft.go', 'case r.fsmMutateCh <- future:', 'case r.fsmRestoreCh <- future:'],
-    ];
-    const { code, checks } = await fuzzFork('hashicorp', edits, 1000);
-    expect([code, checks[0]]).toEqual([1, 'Apply Order']);
+  nightlyTest(
+    'hashicorp/raft fails if a restore overtakes queued entries, as before fe8cdcd',
+    async () => {
+      const edits = [
+        ['api.go', '\tfsmMutateCh chan interface{}\n', '$&fsmRestoreCh chan *restoreFuture\n'],
+        ['api.go', '\t\tfsmSnapshotCh: ', 'fsmRestoreCh: make(chan *restoreFuture),\n$&'],
+        [
+          'fsm.go',
+          'case req := <-r.fsmSnapshotCh:',
+          'case req := <-r.fsmRestoreCh: restore(req)\n$&',
+        ],
+        ['raft.go', 'case r.fsmMutateCh <- future:', 'case r.fsmRestoreCh <- future:'],
+      ];
+      const { code, checks } = await fuzzFork('hashicorp', edits, 1000);
+      expect([code, checks[0]]).toEqual([1, 'Apply Order']);
+    },
+  );
+
+  nightlyTest(
+    "hashicorp/raft's entries keep their extensions and a fork's own fields",
+    async () => {
+      const marks = 'l.Extensions == nil || l.Marks["a"] != 1 || l.AppendedAt.IsZero()';
+      const edits = [
+        ['log.go', '\tExtensions []byte\n', '$&Marks map[string]int\n'],
+        [
+          'raft.go',
+          'applyLog.log.Term = term',
+          '$&; applyLog.log.Extensions = []byte{1}; applyLog.log.Marks = map[string]int{"a": 1}',
+        ],
+        [
+          'raft.go',
+          'future *logFuture) *commitTuple {',
+          `$& if l.Type == LogCommand && (${marks}) { panic("lost") }`,
+        ],
+      ];
+      expect((await fuzzFork('hashicorp', edits, 20)).code).toBe(0);
+    },
+  );
+
+  test('etcd/raft fails if it votes twice in a term', async () => {
+    const { code, checks } = await fuzzFork(
+      'etcd',
+      [['raft.go', 'canVote := ', '$&true || ']],
+      100,
+    );
+    expect([code, checks[0]]).toEqual([1, 'Vote Once']);
   });
 
-  test("hashicorp/raft's entries keep their extensions and a fork's own fields", async () => {
-    const marks = 'l.Extensions == nil || l.Marks["a"] != 1 || l.AppendedAt.IsZero()';
-    const edits = [
-      ['log.go', '\tExtensions []byte\n', '$&Marks map[string]int\n'],
-      [
-        'raft.go',
-        'applyLog.log.Term = term',
-        '$&; applyLog.log.Extensions = []byte{1}; applyLog.log.Marks = map[string]int{"a": 1}',
-      ],
-      [
-        'raft.go',
-        'future *logFuture) *commitTuple {',
-        `$& if l.Type == LogCommand && (${marks}) { panic("lost") }`,
-      ],
-    ];
-    expect((await fuzzFork('hashicorp', edits, 20)).code).toBe(0);
-  });
-
-  test('a pass of etcd/raft says that raft.Node never ran', async () => {
+  nightlyTest('a pass of etcd/raft says that raft.Node never ran', async () => {
     const { code, out } = await fuzzFork(
       'etcd',
       [['node.go', 'func (n *node) run() {', '$& panic(0)']],
@@ -88,7 +110,7 @@ function fuzzFork(template, edits, seeds, flags = '--known baseline.json --max-f
     expect(out).toContain('raft.Node');
   });
 
-  test("etcd/raft's entries keep a fork's own field through a restart", async () => {
+  nightlyTest("etcd/raft's entries keep a fork's own field through a restart", async () => {
     const isLost = 'len(e.Data) > 0 && e.Mark == 0';
     const edits = [
       [
@@ -123,10 +145,22 @@ function fuzzFork(template, edits, seeds, flags = '--known baseline.json --max-f
       expect(await fuzzLoop(sized({ check: 20, nightly: 2000 }))).toMatchObject({ code: 0 });
     });
 
-    test.each([
-      ['sends first', 'Effect Ordering', 'server.go', SAVE, 's.send(ready.Messages); $&'],
-      ['merges a snapshot', 'Replica Agreement', 'store.go', 's.data = map[string]string{}\n', ''],
-    ])('fails if it %s', async (_, check, ...change) => {
+    test.each(
+      leading(
+        [
+          ['sends first', 'Effect Ordering', 'server.go', SAVE, 's.send(ready.Messages); $&'],
+          [
+            'merges a snapshot',
+            'Replica Agreement',
+            'store.go',
+            's.data = map[string]string{}\n',
+            '',
+          ],
+        ],
+        1,
+        1,
+      ),
+    )('fails if it %s', async (_, check, ...change) => {
       expect((await fuzzLoop(500, ...change)).checks).toEqual([check]);
     });
   });

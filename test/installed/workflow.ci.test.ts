@@ -1,14 +1,16 @@
 /** Follows the manual in a repository, and runs the generated workflow in a fresh clone of it. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { createLinter } from 'actionlint';
 import { read } from '../docs/pages.ts';
 import { describeWithHashicorp, etcdTest } from '../go-libraries/tools.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { sized } from '../tier.ts';
+import { sized, tierOf } from '../tier.ts';
 import { stepsOf } from '../workflow.ts';
 import { tarball, User } from './installed.ts';
+
+jest.setTimeout(3_600_000);
 
 /** The commands of a page that install packages or write the project. */
 function setUpIn(page: string, kind: string): string[] {
@@ -80,8 +82,10 @@ async function expectLibraryToPass(kind: string): Promise<void> {
   expect(await failureOfWorkflow(clone)).toBeNull();
 }
 
-etcdTest('it passes for etcd/raft', () => expectLibraryToPass('etcd'));
+(tierOf() === 'nightly' ? describe : describe.skip)('with Go', () => {
+  etcdTest('it passes for etcd/raft', () => expectLibraryToPass('etcd'));
 
-describeWithHashicorp('hashicorp/raft', () => {
-  test('it passes', () => expectLibraryToPass('hashicorp'));
+  describeWithHashicorp('hashicorp/raft', () => {
+    test('it passes', () => expectLibraryToPass('hashicorp'));
+  });
 });
