@@ -1,28 +1,125 @@
 /**
  * Tells code that tests for a missing name from code that needs it. A getter cannot see the
- * difference, so this reads the line. It relies on the layout of esbuild's output, in which an
- * expression has no line breaks outside functions and literals, and operators have single spaces.
+ * difference, so this reads the syntax of the bundle.
  */
+import type { AnyNode } from 'acorn';
+import { acorn, calls, childrenOf, isUnreadable } from './counters/syntax.ts';
 import type { Reading } from './realm/realm.ts';
 
-/** The owners in an expression such as `a.b().name`. */
-const OWNERS = String.raw`(?:[\w$]+(?:\([^()]*\))?\??\.)*`;
-/** The names under which code knows the global object. */
-const GLOBAL = String.raw`(?:globalThis|self|window)\??\.`;
-const START = String.raw`(?<![\w$.])`;
-/** What follows a value that is called, or whose member is read. */
-const USED = String.raw`(?:[.([\x60]|\)\()`;
+/** A node of the syntax tree, with the way up from it. */
+export interface Site {
+  readonly node: AnyNode;
+  readonly parent: Site | null;
+  /** The line of the bundle, from 1, that has the node's name or else its end. */
+  readonly line: number;
+}
 
-const escaped = (text: string): string => text.replaceAll(/[$.]/g, '\\$&');
+/** One source file in a bundle. */
+export interface BundledModule {
+  readonly file: string;
+  readonly firstLine: number;
+  /** Parses the file at the first call. The result is empty if the parser cannot read it. */
+  readonly sites: () => readonly Site[];
+}
 
-/** Whether `text` has a condition on a value that the pattern `value` matches. */
-function tests(text: string, value: string): boolean {
-  const whole = String.raw`${value}(?![\w$]|${USED})`;
-  const forms = [
-    String.raw`(?:typeof \(?|!|&& |[!=]==? |\b(?:if|while|Boolean) ?\(|\bif \(.*\|\| )${whole}`,
-    String.raw`${START}${value}(?:\?\.|\)* (?:\?|&&|\|\||[!=]=|instanceof ))`,
-  ];
-  return new RegExp(forms.join('|')).test(text);
+/** The bundler begins each module with a comment that names it. */
+const HEAD = '  // ';
+
+export function modulesIn(script: string): BundledModule[] {
+  const lines = script.split('\n');
+  const starts = lines.flatMap((text, at) => (at === 0 || text.startsWith(HEAD) ? [at] : []));
+  let whole: readonly Site[] | undefined;
+  return starts.map((start, i) => {
+    const end = starts[i + 1] ?? lines.lastIndexOf('})();');
+    let sites: readonly Site[] | undefined;
+    // A large bundle takes a second to parse, so that is done only for a part that is incomplete.
+    const parse = (): readonly Site[] =>
+      sitesIn(lines.slice(start, end).join('\n'), start) ??
+      (whole ??= sitesIn(script, 0) ?? []).filter(
+        ({ line }) => line > start && (end < 0 || line <= end),
+      );
+    return {
+      file: lines[start]!.slice(HEAD.length),
+      firstLine: start + 1,
+      sites: () => (sites ??= parse()),
+    };
+  });
+}
+
+function sitesIn(code: string, linesBefore: number): Site[] | null {
+  const sites: Site[] = [];
+  const visit = (node: AnyNode, parent: Site | null): void => {
+    const { line } = (node.type === 'Property' ? node.key : node).loc!.end;
+    const site = { node, parent, line: linesBefore + line };
+    sites.push(site);
+    for (const child of childrenOf(node)) visit(child, site);
+  };
+  try {
+    visit(
+      acorn().parse(code, {
+        ecmaVersion: 'latest',
+        locations: true,
+        allowReturnOutsideFunction: true,
+      }),
+      null,
+    );
+    return sites;
+  } catch (error) {
+    if (isUnreadable(error)) return null;
+    throw error;
+  }
+}
+
+/** Returns the name that a variable, a member or a property has, or null if it is computed. */
+function nameOf(node: AnyNode): string | null {
+  if (node.type === 'Identifier') return node.name;
+  if (node.type !== 'MemberExpression' && node.type !== 'Property') return null;
+  const key = node.type === 'Property' ? node.key : node.property;
+  if (key.type === 'Literal') return String(key.value);
+  return !node.computed && 'name' in key ? key.name : null;
+}
+
+/** Returns `a.b.c` for that expression. A part that is not a name becomes `?`. */
+export function pathOf(node: AnyNode): string {
+  if (node.type === 'SequenceExpression') return pathOf(node.expressions.at(-1)!);
+  return `${node.type === 'MemberExpression' ? `${pathOf(node.object)}.` : ''}${nameOf(node) ?? '?'}`;
+}
+
+/** Says whether a value is part of a condition, or is used in a way that throws if it is undefined. */
+function roleOf({ node, parent }: Site): 'tested' | 'used' | null {
+  if (parent === null) return null;
+  const outer = parent.node;
+  if ('test' in outer && outer.test === node) return 'tested';
+  if (calls(outer, 'Boolean')) return 'tested';
+  if (['object', 'callee', 'tag'].some((key) => Reflect.get(outer, key) === node))
+    return 'optional' in outer && outer.optional ? 'tested' : 'used';
+  if (outer.type === 'ChainExpression' || outer.type === 'SequenceExpression')
+    return roleOf(parent);
+  // A member may go to a helper that tests it, as in `isTerminal(process.stdout) ? a : b`.
+  if (!('operator' in outer))
+    return node.type === 'MemberExpression' && roleOf(parent) === 'tested' ? 'tested' : null;
+  const isLeft = 'left' in outer && outer.left === node;
+  if (['typeof', '!', '&&', '==', '!=', '===', '!=='].includes(outer.operator)) return 'tested';
+  if (isLeft)
+    return ['||', '??', '||=', '??=', 'instanceof'].includes(outer.operator) ? 'tested' : null;
+  return ['||', '??', '='].includes(outer.operator) ? roleOf(parent) : null;
+}
+
+/** Whether a site reads a variable or a member, or takes a member in a pattern. */
+function isRead({ node, parent }: Site): boolean {
+  const outer = parent?.node;
+  if (node.type === 'Property') return outer?.type === 'ObjectPattern';
+  if (node.type !== 'Identifier') return node.type === 'MemberExpression';
+  if (outer?.type === 'Property') return outer.value === node && !isRead(parent!);
+  return !['property', 'id', 'key'].some((key) => Reflect.get(outer!, key) === node);
+}
+
+/** Returns the variable or pattern in which the statement of a site stores its value, if any. */
+function targetOf({ node, parent }: Site): AnyNode | null {
+  if (node.type === 'Property' && parent!.node.type === 'ObjectPattern') return node.value;
+  if (node.type === 'VariableDeclarator') return node.id;
+  if (node.type === 'AssignmentExpression' || node.type === 'AssignmentPattern') return node.left;
+  return parent === null || node.type.endsWith('Statement') ? null : targetOf(parent);
 }
 
 export interface Read {
@@ -31,41 +128,48 @@ export interface Read {
   /** Whether the member is a function in Node. */
   readonly isFunction: boolean;
   readonly isInPackage: boolean;
-  /** The line that reads the name, and the text of its module. */
-  readonly line: string;
-  readonly module: () => string;
+  /** The line of the bundle that reads the name, from 1. */
+  readonly line: number;
 }
 
-export function readingOf({
-  name: given,
-  isGlobal,
-  isFunction,
-  isInPackage,
-  line,
-  module,
-}: Read): Reading {
-  const name = escaped(given);
-  const has = (pattern: string, text = line): boolean => new RegExp(pattern).test(text);
-  const isNamed = has(String.raw`(?<![\w$])${name}(?![\w$])`);
+const GLOBAL_PREFIXES = ['', 'globalThis.', 'self.', 'window.'];
+
+export function readingOf(
+  modules: readonly BundledModule[],
+  { name, isGlobal, isFunction, isInPackage, line }: Read,
+): Reading {
+  const module = modules.findLast(({ firstLine }) => firstLine <= line)!;
+  const all = module.sites().filter(isRead);
+  const onLine = all.filter((site) => site.line === line);
+  const named = onLine.filter(({ node }) => nameOf(node) === name);
+  if (named.length === 0) {
+    const isTested = onLine.some((site) => nameOf(site.node) === null && roleOf(site) === 'tested');
+    return isInPackage || isTested ? 'tested' : 'taken';
+  }
   // With `options.fetch ?? fetch`, only the second is the global.
-  const global = `(?:${GLOBAL})?${name}`;
-  const isDirect = isGlobal && has(String.raw`${START}(?<!["'])${global}(?![\w$]|: )`);
-  const value = isDirect ? global : String.raw`${OWNERS}(?:${name}|[\w$]+\["${name}"\])`;
+  const globals = named.filter(({ node }) =>
+    GLOBAL_PREFIXES.some((each) => pathOf(node) === each + name),
+  );
+  const reads = isGlobal && globals.length > 0 ? globals : named;
+  const roles = new Set(reads.map(roleOf));
+  const targets = reads
+    .flatMap((site) => targetOf(site) ?? [])
+    .filter(({ loc }) => loc!.start.line === reads[0]!.node.loc!.start.line);
   // A name in a pattern may have a default, as in `const { name = other } = util`.
-  if (tests(line, value) || has(String.raw`(?:^ *|[{,] )${name}(?:: [\w$]+)? = `)) return 'tested';
-  if (has(`${START}${value}${USED}`)) return isGlobal ? 'needed' : 'taken';
-  const [, renamed, own] =
-    new RegExp(String.raw`(?:^ *|[{,] )${name}(?:: ([\w$]+)|())(?:,?$|(?:,.*)? \} = )`).exec(
-      line,
-    ) ?? [];
-  const isInPattern = (renamed ?? own) !== undefined;
+  if (roles.has('tested') || targets.some(({ type }) => type === 'AssignmentPattern'))
+    return 'tested';
+  if (roles.has('used')) return isGlobal ? 'needed' : 'taken';
   // Reading an undeclared variable throws.
-  if (isDirect && !isInPattern && !has(GLOBAL + name)) return 'needed';
-  const variable = isInPattern ? (renamed ?? given) : /([\w$.]+) = /.exec(line)?.[1];
-  if (variable !== undefined && tests(module(), escaped(variable))) return 'tested';
-  if (!isInPackage)
-    return isNamed || !tests(line, String.raw`${OWNERS}[\w$]+\[[^\]]*\]`) ? 'taken' : 'tested';
-  // Packages pass globals, plain values and computed members to helpers that test them.
-  const isUsed = variable !== undefined && has(START + escaped(variable) + USED, module());
-  return isNamed && (isUsed || (isFunction && !isGlobal)) ? 'taken' : 'tested';
+  if (isGlobal && reads.every(({ node }) => node.type === 'Identifier')) return 'needed';
+  const variables = new Set(targets.map(pathOf));
+  const later = new Set(all.filter(({ node }) => variables.has(pathOf(node))).map(roleOf));
+  if (later.has('tested')) return 'tested';
+  // A package may keep a member for a use that never comes, as in `(argv = process.argv) => ...`.
+  if (
+    isInPackage &&
+    reads.some(({ parent }) => 'left' in parent!.node && pathOf(parent!.node.left) === name)
+  )
+    return 'tested';
+  // Packages pass globals and plain values to helpers that test them.
+  return !isInPackage || later.has('used') || (isFunction && !isGlobal) ? 'taken' : 'tested';
 }

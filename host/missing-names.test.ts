@@ -11,6 +11,7 @@ const USES = [
   ['fetch', "const send = ({}).fetch ?? fetch; send('/');"],
   ['fetch', "const send = ({}).fetch ?? globalThis.fetch; send('/');"],
   ['fetch', "const { fetch: send } = globalThis; send('/');"],
+  ['fetch', "fetch('typeof fetch');"],
   ['WeakRef', 'class Weak extends WeakRef {}'],
   ['util.parseArgs', 'util.parseArgs({}) ? 1 : 2;'],
   ['util.parseArgs', 'const { parseArgs } = util; parseArgs({});'],
@@ -32,6 +33,7 @@ const TESTS = [
   '(globalThis.fetch ?? true)',
   "!('Blob' in globalThis)",
   '!globalThis.WeakRef',
+  '!Object(Object(util)).parseArgs',
   'globalThis.navigator?.userAgent === undefined',
   '(util.parseArgs ? false : true)',
   "!('parseArgs' in util)",
@@ -82,6 +84,13 @@ describe.each([
 
 const loading = async (main: string, code = ''): Promise<unknown> =>
   (await evaluator({ 'sim/main.ts': main, 'node_modules/some/index.js': code }))();
+
+ciTest("the error names the other missing members that the user's files call", async () => {
+  const main = `import util from 'node:util'; import { createHmac } from 'node:crypto';
+    export const value = () => [createHmac(), util.parseArgs(), util.inspect('process.chdir()'), \`\n  // \${1}\`];
+    new Intl.Locale();`;
+  await expect(loading(main)).rejects.toThrow(': crypto.createHmac, util.parseArgs.');
+});
 
 test('a package may try a feature while it loads', async () => {
   const code = 'try { exports.value = new Intl.Locale(); } catch { exports.value = 7; }';

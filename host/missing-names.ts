@@ -8,7 +8,8 @@ import { deferredChecks } from '../lib/deferred-checks.ts';
 import { SetUpError } from '../lib/errors.ts';
 import { originalLocation } from '../lib/source-locations.ts';
 import { IN_REALM, isGuestFile } from './bundle.ts';
-import { readingOf } from './feature-tests.ts';
+import { calls } from './counters/syntax.ts';
+import { modulesIn, pathOf, readingOf, type BundledModule } from './feature-tests.ts';
 import type { MissingHook, Reading, Script } from './realm/realm.ts';
 
 export interface MissingNames {
@@ -40,7 +41,7 @@ function memberInNode(path: string): Member {
 interface Place {
   readonly file: string;
   readonly line: string;
-  /** Absent in a file of the user's. */
+  /** The package that contains the file, or undefined if the file is the user's own. */
   readonly packageName: string | undefined;
 }
 
@@ -101,26 +102,30 @@ function usageError(
   });
 }
 
-/** The bundler begins each module with a comment that names it. */
-const isHead = (line: string): boolean => line.startsWith('  // ');
-
 /** The members of Node's modules and of `process` that the user's files in a bundle call. */
-function calledMembers(script: string): string[] {
-  const loaders = script.matchAll(/(require_\w+) = __commonJS\(\{\s+"ours:([\w/]+)"/g);
-  const modules = new Map(Array.from(loaders, ([, loader, name]) => [loader!, name!]));
-  const own = script.split(/^ {2}\/\/ /m).filter((text) => {
-    const file = resolve(text.slice(0, text.indexOf('\n')));
-    return !file.includes('node_modules') && isGuestFile(file);
-  });
-  const code = own.join('');
+function calledMembers(modules: readonly BundledModule[]): string[] {
+  // This maps the loader of each of Node's modules, and each variable that holds its result, to the module.
   const owners = new Map<string, string | undefined>([['process', 'globalThis.process']]);
-  for (const [, variable, loader] of code.matchAll(
-    /([\w$]+) = (?:__toESM\()?(require_\w+)\(\)[,;)]/g,
-  ))
-    owners.set(variable!, modules.get(loader!));
-  const paths = [...code.matchAll(/(?<![\w$.])([\w$]+)(?:\.default)?((?:\.\w+)+)\)?\(/g)].flatMap(
-    ([, variable, rest]) => owners.get(variable!)?.concat(rest!) ?? [],
-  );
+  const paths: string[] = [];
+  for (const { file, sites } of modules) {
+    const isOwn = !file.includes('node_modules') && isGuestFile(resolve(file));
+    if (!isOwn && !file.startsWith('ours:')) continue;
+    for (const { node, parent } of sites()) {
+      if (node.type !== 'CallExpression' && node.type !== 'NewExpression') continue;
+      const holder = (calls(parent!.node, '__toESM') ? parent!.parent : parent)!.node;
+      const variable =
+        holder.type === 'VariableDeclarator' ? holder.id : 'left' in holder ? holder.left : null;
+      if (variable && file.startsWith('ours:') && calls(node, '__commonJS'))
+        owners.set(pathOf(variable), file.slice('ours:'.length));
+      const [root, ...names] = pathOf(node.callee)
+        .split('.')
+        .filter((name) => name !== 'default');
+      const owner = owners.get(root!);
+      if (!isOwn || owner === undefined) continue;
+      if (names.length > 0) paths.push([owner, ...names].join('.'));
+      else if (variable && node.type === 'CallExpression') owners.set(pathOf(variable), owner);
+    }
+  }
   return [...new Set(paths)].filter((path) => memberInNode(path) !== 'none');
 }
 
@@ -128,7 +133,8 @@ function calledMembers(script: string): string[] {
 export function missingNames(guest: Script): MissingNames {
   const entry = guest.path.slice(0, -IN_REALM.length);
   const readings = new Map<string, Reading>();
-  let lines: readonly string[] | undefined;
+  let parsed: readonly BundledModule[] | undefined;
+  const modules = (): readonly BundledModule[] => (parsed ??= modulesIn(guest.text));
   let error: SetUpError | null = null;
 
   /** The line of the guest's script in each frame, or null. Counters and probes move no line. */
@@ -141,28 +147,20 @@ export function missingNames(guest: Script): MissingNames {
   const placesOf = (stack: string): Place[] =>
     framesOf(stack).flatMap((frame) => (frame && placeOf(frame.at)) ?? []);
 
-  function moduleAround(at: number): string {
-    const start = lines!.slice(0, at).findLastIndex(isHead);
-    const end = lines!.findIndex((text, index) => index > at && isHead(text));
-    return lines!.slice(Math.max(0, start), end).join('\n');
-  }
-
   function read(path: string, stack: string): Reading {
     const [frame] = framesOf(stack);
     // The realm's own packages and the host test for what they need.
     if (frame == null) return 'tested';
     const key = `${path} ${frame.line}`;
     if (!readings.has(key)) {
-      lines ??= guest.text.split('\n');
       const place = placeOf(frame.at);
       const names = path.split('.');
-      const reading = readingOf({
+      const reading = readingOf(modules(), {
         name: names.at(-1)!,
         isGlobal: names[0] === 'globalThis' && names.length === 2,
         isFunction: memberInNode(path) === 'function',
         isInPackage: place === null || place.packageName !== undefined,
-        line: lines[frame.line - 1] ?? '',
-        module: () => moduleAround(frame.line - 1),
+        line: frame.line,
       });
       readings.set(key, reading);
     }
@@ -180,7 +178,7 @@ export function missingNames(guest: Script): MissingNames {
     if (question === 'exists') return memberInNode(path) === 'none' ? '' : 'yes';
     if (question === 'read') return read(path, stack);
     if (question === 'origin') return placesOf(stack)[0]?.packageName ?? '';
-    if (question === 'mentions') return error === null ? calledMembers(guest.text).join(' ') : '';
+    if (question === 'mentions') return error === null ? calledMembers(modules()).join(' ') : '';
     const [used, ...others] = path.split('\n');
     error ??= usageError(entry, used!, placesOf(stack), others);
     deferredChecks.add(requireNone);
