@@ -14,6 +14,9 @@ const config: Config = {
   testTimeout: { check: 120_000, ci: 300_000, nightly: 3_600_000 }[tierOf()],
   // By default Jest leaves one core idle, which is half of a two-core machine.
   maxWorkers: '100%',
+  // A worker that has run a batch has a large heap, and may need more than Jest's 500 ms to exit.
+  // A test that leaks a handle still causes Jest's warning.
+  workerGracefulExitTimeout: 20_000,
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/test/compatibility/(stored|projects)/'],
   // Examples import the package by its name, which would otherwise lead to dist/.
   moduleNameMapper: { '^raft-sim$': '<rootDir>/index.ts' },
