@@ -2,11 +2,12 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { runSchedule } from '../sim/run.ts';
+import { withDecisions } from '../sim/to-decisions.ts';
 import { clocksOf, type CausalStep } from './causality.ts';
 import { recordSteps } from './counterexample/record.ts';
 import { normalise } from './counterexample/settle.ts';
 import { decided, deliver, drawn, timeout, TWO_VOTES } from './counterexample/testing.ts';
-import { withoutUnrelated, findWitnesses } from './counterexample/witnesses.ts';
+import { findWitnesses, pastOfViolation } from './counterexample/witnesses.ts';
 import { leading } from '../test/tier.ts';
 
 const SERVERS = 4;
@@ -69,11 +70,12 @@ describe('the causal past', () => {
     const stray = [timeout(3), ...TWO_VOTES];
     const record = recordSteps(peer, normalise(peer, decided(stray)));
     expect(record.steps.map(({ cause }) => cause)).toEqual([-1, -1, -1, 2]);
-    expect(withoutUnrelated(peer, decided(stray))!.decisions).toEqual(
-      record.settled.decisions.slice(1),
-    );
-    expect(withoutUnrelated(peer, decided(TWO_VOTES))).toBeNull();
-    expect(withoutUnrelated(peer, decided([timeout(3)]))).toBeNull();
+    expect(pastOfViolation(record, findWitnesses(record))!.inside).toEqual([
+      false,
+      true,
+      true,
+      true,
+    ]);
   });
 
   test('a message that arrives twice has the same cause both times', () => {
@@ -102,9 +104,15 @@ describe('the causal past', () => {
       const settled = normalise(scenario.peer, drawn(scenario, seed));
       const { violation, schedule, decisions } = settled;
       expect(violation).not.toBeNull();
-      const { roots } = findWitnesses(recordSteps(scenario.peer, settled));
-      const cut = withoutUnrelated(scenario.peer, schedule);
-      if (cut === null || roots === null) continue;
+      const record = recordSteps(scenario.peer, settled);
+      const witnesses = findWitnesses(record);
+      const past = pastOfViolation(record, witnesses);
+      if (past === null || witnesses.roots === null) continue;
+      const cut = withDecisions(
+        schedule,
+        decisions.filter((_, at) => past.inside[at]),
+        settled.heals,
+      );
       left += decisions.length - cut.decisions!.length;
       const result = runSchedule(scenario.peer, cut);
       expect([seed, result.violation]).toEqual([seed, violation]);

@@ -121,7 +121,7 @@ describe('in another language', () => {
 
   test.each(FAILURES)(
     '%s, %s seed %i: %s does not depend on `describe`',
-    (bug, strategy, low, _) => {
+    (bug, strategy, low, _property) => {
       const peer = quietPeerOf(bug);
       const [own, blank] = [peer, { ...peer, describe: () => '' }].map((each) => {
         const { hash, violation } = runSchedule(each, scheduleOf(bug, strategy, low));

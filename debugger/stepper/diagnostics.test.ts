@@ -4,7 +4,7 @@ import type { Effect, Peer, PeerConfig } from '../../contract/index.ts';
 import { raft } from '../../raft/index.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
-import { searchExhaustively } from '../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { simulate } from '../../sim/simulate.ts';

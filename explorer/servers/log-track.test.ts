@@ -71,7 +71,7 @@ describe('log track', () => {
       return logOf(0, terms.slice());
     });
     const reader = expectSame(logs);
-    expect(reader.keptBy(119)).toBe(1_190);
+    expect(reader.kept[119]).toBe(1_190);
   });
 
   ciTest('detects a change far from the end of the log, even if the peer does not write it', () => {
@@ -83,9 +83,9 @@ describe('log track', () => {
       return logOf(0, terms.slice());
     });
     const reader = expectSame(logs);
-    expect(reader.keptBy(39)).toBe(1_039);
-    expect(reader.keptBy(40)).toBe(2);
-    expect(reader.keptBy(41)).toBe(1_041);
+    expect(reader.kept[39]).toBe(1_039);
+    expect(reader.kept[40]).toBe(2);
+    expect(reader.kept[41]).toBe(1_041);
   });
 
   test('handles a log that is replaced from its first entry', () => {

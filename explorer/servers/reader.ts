@@ -198,17 +198,6 @@ export class LogReader {
     return countUpTo(this.moments, moment) - 1;
   }
 
-  /** Whether a version begins at `moment`. */
-  changesAt(moment: number): boolean {
-    const version = this.versionAt(moment);
-    return version >= 0 && this.moments[version] === moment;
-  }
-
-  /** Returns the last index that a version shares with its predecessor. */
-  keptBy(version: number): number {
-    return this.kept[version]!;
-  }
-
   /** Consecutive calls for the same version return the same object. */
   log(version: number): LogData {
     if (version < 0) return EMPTY;

@@ -123,8 +123,8 @@ ciTest(
     expect(violation!.message).toMatch(/sends "AppendEntries .*prevLogIndex 1.*success false/);
     expect(events).toBeLessThan(10_000);
     let text = '';
-    for (const describe of [() => '', () => (text += 'x')]) {
-      const other = drawSeed({ ...stuck, describe }, 13).peer;
+    for (const wording of [() => '', () => (text += 'x')]) {
+      const other = drawSeed({ ...stuck, describe: wording }, 13).peer;
       expect(runSchedule(other, schedule)).toMatchObject({ hash, violation: { code: 'livelock' } });
     }
   },

@@ -1,7 +1,7 @@
 /** The key/value tests on the built-in Raft and on a lab-style one, and the bugs that they find. */
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
-import { LAB_BUGS } from '../../scenarios/bugs/index.ts';
+import { CATALOGUE } from '../../scenarios/bugs/index.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { make } from '../examples/complete/raft.ts';
 import makeFigure2 from '../examples/figure-2-raft.ts';
@@ -68,7 +68,7 @@ const FOUND: Readonly<Record<string, string>> = {
 };
 
 ciTest.each(TESTS)('%s finds a planted bug without the invariants', async (name, each) => {
-  const bug = LAB_BUGS.find((planted) => planted.name === (FOUND[name] ?? 'index-from-zero'))!;
+  const bug = CATALOGUE.find((planted) => planted.name === (FOUND[name] ?? 'index-from-zero'))!;
   const peer = bug.lab.peer ?? bug.peer;
   const { report } = await runLab(each, { peer, seed: { high: 0, low: 1 }, invariants: [] });
   expect(report.failure).toMatch(/^expected /);

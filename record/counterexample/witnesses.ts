@@ -3,14 +3,10 @@
  * leader of a term. A reader looks for them next, and their causal pasts are part of the
  * violation's.
  */
-import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { withDecisions } from '../../sim/to-decisions.ts';
 import { conflictOf, type Conflict, type Side } from '../cause/conflict.ts';
 import { resolveReference } from '../cause/references.ts';
 import { clocksOf, type Cone } from '../causality.ts';
-import { recordSteps, type RunRecord } from './record.ts';
-import { normalise } from './settle.ts';
+import type { RunRecord } from './record.ts';
 
 /** An earlier step that the violation refers to. */
 export interface Witness {
@@ -92,21 +88,4 @@ export function pastOfViolation(record: RunRecord, { roots }: Witnesses): Violat
   if (violation === null || violation.kind === 'liveness' || last < 0) return null;
   const cone = clocksOf(record.steps, record.servers).coneOf(roots ?? [last]);
   return { ...cone, of: roots === null ? 'last step' : 'violation' };
-}
-
-/**
- * Removes the decisions outside the causal past of the violation. This takes two runs and often
- * removes much of a long schedule. Returns null if there is no violation or nothing to remove. The
- * caller must run the result, because another check may now fail first.
- */
-export function withoutUnrelated<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
-  schedule: Schedule,
-): Schedule | null {
-  const settled = normalise(peer, schedule);
-  const record = recordSteps(peer, settled);
-  const past = pastOfViolation(record, findWitnesses(record));
-  if (past === null || past.outside.length === 0) return null;
-  const kept = settled.decisions.filter((_, at) => past.inside[at] === true);
-  return withDecisions(settled.schedule, kept, settled.heals);
 }

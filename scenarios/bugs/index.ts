@@ -11,7 +11,7 @@ import { ELECTION_BUGS } from './elections.ts';
 import { LEADERSHIP_BUGS } from './leadership.ts';
 import { MEMBERSHIP_BUGS } from './membership.ts';
 import { PERSISTENCE_BUGS } from './persistence.ts';
-import type { CatalogueEntry, LabBug, PlantedBug } from './planting.ts';
+import type { CatalogueEntry, PlantedBug } from './planting.ts';
 import { PROGRESS_BUGS } from './progress.ts';
 import { READ_BUGS } from './reads.ts';
 import { SESSION_BUGS } from './sessions.ts';
@@ -37,10 +37,3 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
 
 /** The bugs that the invariants must find. */
 export const PLANTED_BUGS: readonly PlantedBug[] = CATALOGUE.filter((bug) => 'breaks' in bug);
-
-/** The bugs that a lab test must find. */
-export const LAB_BUGS: readonly LabBug[] = CATALOGUE.filter(foundInLab);
-
-function foundInLab(bug: CatalogueEntry): bug is LabBug & CatalogueEntry {
-  return bug.lab !== undefined;
-}

@@ -4,7 +4,7 @@ import { runLab, type LabRun } from '../../lab/run.ts';
 import { LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
 import { raft } from '../../raft/index.ts';
 import type { Peer } from '../../contract/peer.ts';
-import { CATALOGUE, LAB_BUGS, type LabBug } from './index.ts';
+import { CATALOGUE, type LabBug } from './index.ts';
 import { sendingWithHeartbeats } from './planting.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -31,6 +31,8 @@ async function firstFailure(
   }
   return { low: 0, run: undefined };
 }
+
+const LAB_BUGS = CATALOGUE.filter(({ lab }) => lab !== undefined) as readonly LabBug[];
 
 const pairs = LAB_BUGS.flatMap(({ name: planted, peer, lab }) =>
   lab.tests.map((name) => ({ planted, test: name, peer: lab.peer ?? peer, lab })),

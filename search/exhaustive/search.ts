@@ -67,20 +67,6 @@ export interface SearchProgress {
 /** States expanded between two reports of progress. */
 const BATCH = 500;
 
-/**
- * Runs a search to completion, deterministically. Throws what the peer's `init` throws, and
- * RaftSimError E_USAGE if the peer's states cannot be compared.
- */
-export function searchExhaustively<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
-  config: SimulationConfig,
-  options: SearchOptions,
-): SearchResult {
-  const search = new ExhaustiveSearch(peer, config, options);
-  while (search.result === null) search.advance();
-  return search.result;
-}
-
 export class ExhaustiveSearch<S, M extends PeerMessage> {
   /** Null until the search has finished. */
   result: SearchResult | null = null;

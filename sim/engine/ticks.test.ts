@@ -6,7 +6,7 @@ import { sentenceOf } from '../../record/format/events.ts';
 import { Recording } from '../../record/recording.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
-import { searchExhaustively } from '../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { portfolio } from '../../search/strategies/portfolio.ts';
 import { alarmsOf } from '../../test/metamorphic/alarms.ts';
 import { isTimer, layered, type AnyPeer } from '../../test/metamorphic/layer.ts';

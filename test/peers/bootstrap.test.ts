@@ -5,7 +5,7 @@ import { crashBase } from '../../search/crash-points/base.ts';
 import { findCrashPoints } from '../../search/crash-points/find.ts';
 import { CrashTrials } from '../../search/crash-points/trials.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
-import { searchExhaustively } from '../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { withPeers } from '../../search/shrink/rename.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { firstVoters, withBootstrap } from '../../sim/schedule/bootstrap.ts';

@@ -6,7 +6,7 @@ import { crashBase } from '../../search/crash-points/base.ts';
 import { findCrashPoints, sampleEvenly } from '../../search/crash-points/find.ts';
 import { CrashTrials } from '../../search/crash-points/trials.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
-import { searchExhaustively } from '../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import type { Timers } from '../../sim/node/timers.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { onConnections } from '../../scenarios/recipes/connections.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
-import { searchExhaustively } from '../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';

@@ -5,7 +5,7 @@ import { describe, expect } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { raft } from '../../raft/index.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
-import { searchExhaustively } from '../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import {
   addReports,

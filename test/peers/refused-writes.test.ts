@@ -13,7 +13,7 @@ import { Recording } from '../../record/recording.ts';
 import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { decided } from '../../record/counterexample/testing.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
-import { searchExhaustively } from '../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { adaptToPeer } from '../../sim/faults/adapt-to-peer.ts';

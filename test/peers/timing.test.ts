@@ -4,7 +4,7 @@
  */
 import { expect, test } from '@jest/globals';
 import { plainConfig } from '../../search/exhaustive/options.ts';
-import { searchExhaustively } from '../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { ownState } from '../../sim/peer/mutable/replaying-peer.ts';
 import { runSchedule } from '../../sim/run.ts';

@@ -5,7 +5,7 @@ import { createModernRaftPeer, modernRaft, type RaftMessage } from '../../../raf
 import { readAtFollower, unconfirmedRead } from '../../../scenarios/bugs/reads.ts';
 import { resolvePeer } from '../../../scenarios/resolve-subject.ts';
 import type { SafetyViolation } from '../../../api/property/index.ts';
-import { searchExhaustively } from '../../../search/exhaustive/search.ts';
+import { searchExhaustively } from '../../../search/exhaustive/testing.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { runSchedule } from '../../run.ts';
 import { CALM_CONFIG, withRules, type RuleChoice } from '../../schedule/config.ts';
