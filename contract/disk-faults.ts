@@ -22,7 +22,7 @@ export interface FailingCalls {
 /** Flips one synced bit of a server that is down. It needs the option `diskDamage` of `hostRaft`. */
 export interface FlippedBit {
   readonly kind: 'damage';
-  /** Its position among the bits that may be damaged, modulo their number. */
+  /** The position of the damaged bit among those that may be damaged, modulo their number. */
   readonly bit: number;
 }
 

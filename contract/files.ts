@@ -31,7 +31,7 @@ export interface StoredFiles {
   typicalLosses(): readonly PowerLoss[];
   /** The files after a crash. `interrupted` is the first {@link FileWrite.call} that is lost, if any. */
   crashed(loss: PowerLoss | undefined, interrupted: unknown): StoredFiles;
-  /** For each crash so far, the calls since the previous one and any others that it has undone. */
+  /** Returns a list for each crash: the file calls since the crash before, and older calls that it undid. */
   crashes(): readonly (readonly FileCall[])[];
   /** The files in the order of their paths. It is fast for the moments of a run in their order. */
   list(): readonly ListedFile[];

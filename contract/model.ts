@@ -61,7 +61,7 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
     output: O | undefined,
     times: OperationTimes,
   ): readonly unknown[];
-  /** For a model with `nextStates`, suggests answers. A report lists those that the model allows. */
+  /** Suggests answers for a model with `nextStates`. A report lists those that the model allows. */
   exampleAnswers?(state: unknown, input: I): readonly O[];
   /**
    * Returns the partition that an operation uses, such as its key. Partitions are checked

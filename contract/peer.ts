@@ -150,7 +150,7 @@ export interface PeerConfig {
    * effects and `PeerView.state` cost. Nothing else may depend on it.
    */
   readonly diagnostics?: boolean;
-  /** With `diagnostics`: the costly ones that nobody will read. @internal */
+  /** A peer may skip these costly diagnostics even if `diagnostics` is set. @internal */
   readonly unread?: readonly CostlyDiagnostic[];
   /**
    * True if the run is repeated to find the lines that a report names. A peer whose code is not
@@ -325,7 +325,7 @@ export interface Peer<
   claims?(message: M, from: PeerId, to: PeerId): Claims | null;
   /**
    * Formats a message as one line, without sender and receiver, such as `AppendEntries t3 prev 5/2
-   * [6/3] c4`. Default: its fields.
+   * [6/3] c4`. Default: its fields. No check reads this text.
    */
   describe?(message: M): string;
   /**

@@ -65,7 +65,7 @@ export type PackageName = keyof typeof PACKAGES;
 /** Where the build of the package puts one of them, relative to this module. */
 export const scriptOf = (name: PackageName): string => `realm/modules/${name}.cjs`;
 
-/** Like {@link buildLibrary}. The result is a CommonJS module. */
+/** Builds a CommonJS module in the way that {@link buildLibrary} builds a library. */
 export async function buildModule(
   name: PackageName,
   build: typeof esbuild.build,

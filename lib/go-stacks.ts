@@ -1,7 +1,7 @@
 /** Reads the stacks that Go's runtime and its race detector print. */
 
 export interface GoFrame {
-  /** Such as `6.5840/raft.(*Raft).ticker`. */
+  /** The full name of the function, such as `6.5840/raft.(*Raft).ticker`. */
   readonly function: string;
   /** A file and a line, such as `/src/raft.go:120`. */
   readonly place: string;

@@ -14,7 +14,7 @@ export interface ProbedServer {
   effectCount(): number;
 }
 
-/** It follows the promises of a guest. */
+/** A tracer implements this to follow the promises of a guest. */
 export interface TaskListener {
   /** The guest has called the constructor of `promise`. */
   created(promise: object): void;
@@ -47,7 +47,7 @@ export interface ProbeListener {
   ): void;
   /** The guest has called a method of its port or disk. */
   call(method: string, values: readonly unknown[]): void;
-  /** That method has returned. */
+  /** Reports that a call of `method` has returned. */
   afterCall?(method: string, values: readonly unknown[]): void;
   /** The guest begins a system call. The effects of the call refer to this object. */
   fileCall?(call: { readonly op: string; readonly path: string }): void;

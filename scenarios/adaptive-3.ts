@@ -22,7 +22,7 @@ import { peerUnderTest } from './subject.ts';
 const RETURNING_PPM = 125_000;
 /** The most random events between that script and the recovery. */
 const MAX_FURTHER_EVENTS = 120;
-/** For a class with files, the share of the other runs in which busy clients fill several sectors. */
+/** In this share of the other runs, busy clients make a class with files fill several sectors. */
 const LARGE_FILES_PPM = 100_000;
 
 export const adaptive3: Scenario = {

@@ -82,12 +82,12 @@ export interface FailedRun {
   /** The peer with the checks of the test. */
   readonly peer: Peer;
   readonly schedule: Schedule;
-  /** Null if the run failed only the test's own assertion. */
+  /** The violation is null if the run failed only the test's own assertion. */
   readonly violation: Violation | null;
 }
 
 export interface Saved {
-  /** They say where the file is, or why there is none. */
+  /** These lines say where the file is, or why there is none. */
   readonly lines: readonly string[];
   /** The file as an argument of a command; null if the command line would not reproduce the failure. */
   readonly target: string | null;
@@ -416,7 +416,7 @@ function describeRun(result: RunResult): string[] {
   ];
 }
 
-/** `3 servers, 1 client, 2 faults`. It omits the schedule's seed, from which no command could repeat it. */
+/** Returns text such as `3 servers, 1 client, 2 faults`, without the seed, which cannot repeat the run. */
 export function summariseSchedule({ config, faults, decisions }: Schedule): string {
   const contents =
     decisions === undefined ? plural(faults.length, 'fault') : plural(decisions.length, 'decision');

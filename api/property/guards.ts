@@ -33,7 +33,7 @@ const PEERS_PER_ELECTION_CHECK = 20;
 
 /** The guards outlive an arbitrary, because `chain` creates one for each run. */
 const known = new WeakMap<object, Map<string, Guards>>();
-/** By selection, the guards of the latest peer. */
+/** Holds the guards of the latest peer for each selection. */
 const newest = new Map<string, Guards>();
 
 /** Returns the guards of all the runs of `given` with this selection. */

@@ -85,7 +85,7 @@ export function runs<S, M extends PeerMessage, I = unknown, O = unknown>(
 interface Context {
   /** How the run was derived from the generated one. */
   readonly trail: Trail;
-  /** It is shared by all the runs that are derived from one. */
+  /** A generated run shares this object with all the runs that are derived from it. */
   readonly family: { readonly generated: SimulatedRun; hasFile: boolean };
 }
 

@@ -25,7 +25,7 @@ export interface Score {
   readonly isHit: boolean;
 }
 
-/** The candidate runs with which `fuzz` shrinks a failure. */
+/** This benchmark shrinks each failure with at most this many runs. */
 const SHRINK_RUNS = 400;
 
 /** Shrinks a failing schedule and scores its explanation. Returns null if it depends on timing. */

@@ -144,11 +144,11 @@ function checksOnlySnapshots(rule: Invariant): boolean {
 
 /** One kind of gap. */
 export interface Gap {
-  /** `2 situations`. */
+  /** The size of the gap, such as `2 situations`. */
   readonly count: string;
   /** A sentence that names them. */
   readonly text: string;
-  /** Set if even a short summary must name the gap, and not only count it. */
+  /** A gap has a caveat if even a short summary must name it, and not only count it. */
   readonly caveat?: Caveat;
 }
 

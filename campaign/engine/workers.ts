@@ -38,7 +38,7 @@ export interface Task {
   readonly form: 'job' | 'frozen' | 'batches';
   readonly spec: unknown;
   readonly job: unknown;
-  /** Present in the first task of a thread that was started before the user's code was loaded. */
+  /** A thread that started before the user's code was loaded gets this data with its first task. */
   readonly inherited?: Inheritance;
 }
 

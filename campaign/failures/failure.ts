@@ -32,7 +32,7 @@ export interface FailureReport {
   readonly seed: bigint;
   /** The name of the regression that failed; undefined for a generated run. */
   readonly regression?: string | undefined;
-  /** Set if this is a stored run of the last campaign. One that is `shrunk` is not shrunk again. */
+  /** Says which stored run of the last campaign this is, if any. A `shrunk` one is not shrunk again. */
   readonly replays?: 'shrunk' | 'original' | undefined;
   /** Names the run in errors. */
   readonly source: string;

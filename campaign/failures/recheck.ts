@@ -1,4 +1,4 @@
-/** In a worker: runs a failure of the last campaign with the current code. */
+/** Runs a failure of the last campaign with the current code, in a worker. */
 import { recordRun } from '../../project/files/recorded-run.ts';
 import { adaptedFailure, whyInapplicable } from '../../project/files/stale-schedule.ts';
 import { identityOf } from '../../record/cause/identity.ts';
@@ -21,7 +21,7 @@ export interface Rechecked {
   /** If it fails, it has only decisions that apply to the current code. */
   readonly schedule: Schedule;
   readonly result: RunResult;
-  /** Present for a violation, if it was asked for. */
+  /** The identity of the violation, if there is one and the task asked for it. */
   readonly identity?: string;
   /** Why a pass says nothing about the earlier violation. */
   readonly inapplicable?: string | null;

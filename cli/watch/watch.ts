@@ -46,7 +46,7 @@ export async function runWatch(args: readonly string[]): Promise<number> {
 }
 
 interface RoundRequest {
-  /** Null for the first round. */
+  /** Says why the round began. The first round has no reason. */
   readonly reason: string | null;
   readonly replaysFailures: boolean;
 }

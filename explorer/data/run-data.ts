@@ -180,7 +180,7 @@ export interface RunData {
   readonly scenario: string;
   /** Decimal. */
   readonly seed: string;
-  /** Set if the run is a list of decisions, such as a shrunk run, which its seed does not repeat. */
+  /** Whether the run is a list of decisions, such as a shrunk run, which its seed does not repeat. */
   readonly isDerived?: boolean | undefined;
   readonly peer: string;
   readonly servers: number;

@@ -27,7 +27,7 @@ class ServerTracks<S> {
   /** The event before each moment, from moment 1 on. */
   readonly events: number[] = [];
   private readonly own = new PrivateChangeColumns();
-  /** The distinct free-form states and lists of files as text, and their numbers. */
+  /** Maps the text of each state or list of files to a number, so that the page stores it only once. */
   private readonly states = new Map<string, number>();
   private readonly tracks: readonly Track[];
   private readonly log: LogTrack;

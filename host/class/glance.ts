@@ -51,7 +51,7 @@ export function glanceAt(
   };
 }
 
-/** Of each entry, it has only the term. */
+/** Returns a view of the shown log, whose entries have only their terms. */
 function logOf(shown: ClassShown): LogView {
   const { last, at } = indexed(shown);
   const { index = 0, term = 0 } = shown.snapshot ?? {};

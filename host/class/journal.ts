@@ -27,7 +27,7 @@ export interface Begun {
   readonly op: Syscall['op'];
   readonly path: string;
   readonly site: Site | undefined;
-  /** Its error and its surprise, if any. They are set when it ends. */
+  /** The error and the surprise of the call, if any. Both are set when the call ends. */
   readonly outcome: Outcome;
 }
 

@@ -78,7 +78,7 @@ export class Ports {
     return this.useJs(each, errors) || this.emptyFunctions(each, errors) || this.stub(each);
   }
 
-  /** Like {@link portDependency}. Any other error than that of a system call is the user's to correct. */
+  /** Ports a package as {@link portDependency} does, but corrects only errors about system calls. */
   portApplication(each: GoPackage, errors: readonly CompileError[]): boolean {
     const isOurs = ({ text }: CompileError): boolean =>
       UNUSED_IMPORT.test(text) ? this.ported.has(each) : SYSTEM_CALL.test(text);

@@ -15,7 +15,7 @@ export function wallClockMs(elapsedUs: number): number {
   return EPOCH_MS + Math.floor(elapsedUs / 1000);
 }
 
-/** Its methods take and return microseconds of the application's time. */
+/** The methods of this clock take and return microseconds of the application's time. */
 export class WallClock {
   private readonly scale: number;
   private offsetUs = 0;

@@ -30,7 +30,7 @@ export function addProbes(text: string): string {
   return `{ const ${PROBE} = ${PROBE_GLOBAL}; ${withInsertions(script, ordered)}\n}`;
 }
 
-/** A call of a probe for the statement `at`, up to its values. */
+/** Returns the start of a probe's call for the statement `at`. The caller adds the values and `)`. */
 function probe(kind: ProbeKind, at: AnyNode): string {
   const { line, column } = at.loc!.start;
   return `${PROBE}("${kind}",${line},${column + 1},()=>this,`;

@@ -36,7 +36,7 @@ export const origins = {
   locate: null as ((mayHaveEnded: boolean) => unknown) | null,
   /** The line behind the promise whose handler is running. */
   current: undefined as unknown,
-  /** It is undefined unless a tracer follows callers across an `await`. */
+  /** This listener is set only while a tracer follows callers across an `await`. */
   tasks: undefined as TaskListener | undefined,
 };
 

@@ -192,7 +192,7 @@ export interface Port extends Actions {
   print?(values: readonly unknown[]): void;
   /** Present if the guest has probes; see `ProbeListener.locate`. */
   readonly locate?: (mayHaveEnded: boolean) => unknown;
-  /** Present while a tracer follows the guest's promises. */
+  /** This listener is set only while a tracer follows the guest's promises. */
   readonly tasks?: TaskListener | undefined;
   /** These two implement `ProbedServer`. */
   glance?(shown: ClassShown): unknown;

@@ -14,7 +14,7 @@ export interface Transitions {
   readonly isHopeless: boolean;
   /** Returns the state after an operation, or IMPOSSIBLE if its output does not match. */
   after(state: number, operation: number): number;
-  /** For a model that allows several states after an operation, the one after `next`, or IMPOSSIBLE. */
+  /** Returns the state that follows `next` among those that an operation may lead to, or IMPOSSIBLE. */
   alternative?(state: number, operation: number, next: number): number;
   /** Pending operations with equal names are interchangeable. Null if this one can never help. */
   groupName(operation: number): string | null;

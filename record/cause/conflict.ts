@@ -106,7 +106,7 @@ export function suspectRequests(recording: Recording): SourceRequest[] {
   }));
 }
 
-/** Like {@link conflictOf}, with the history and the user's lines. */
+/** Returns the result of {@link conflictOf}, with the history and the user's lines added. */
 export function withSources(recording: Recording, locate: Locator): Conflict | null {
   const conflict = conflictOf(recording);
   if (conflict === null) return null;

@@ -109,7 +109,7 @@ function indented(line: string): string {
   return ' '.repeat(INDENT) + line;
 }
 
-/** Like {@link findingLines}, by the steps of a counterexample. */
+/** Returns the lines of {@link findingLines}, but refers to the steps of a counterexample. */
 export function diagnosisLinesOf(
   { diagnosis, header }: CounterexampleTrace,
   options: ReportOptions,

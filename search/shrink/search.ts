@@ -26,7 +26,7 @@ export interface ShrinkEffort {
 /** A part of a search. It yields after every run. */
 export type Stage<Result = void> = Generator<ShrinkProgress, Result>;
 
-/** The original is run about this often to record and preview it. That is free of charge. */
+/** Recording and previewing the original failure takes about this many runs, which the budget omits. */
 const ORIGINAL_RUNS = 2;
 
 export class Search {

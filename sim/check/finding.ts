@@ -180,7 +180,7 @@ export interface Finding<C extends string = string, F extends Facts = Facts> {
    * Unlike the facts, it has no part in deciding whether two failures are the same.
    */
   readonly advice?: string | undefined;
-  /** Like `advice`, it has no part in comparing failures. @internal */
+  /** The answer at fault. Like `advice`, it has no part in comparing failures. @internal */
   readonly wrongAnswer?: WrongAnswer | undefined;
 }
 

@@ -33,9 +33,9 @@ class Entry {
   output: unknown = undefined;
   ended = Infinity;
   times: OperationTimes | undefined = undefined;
-  /** Its position in the history. */
+  /** The position of the operation in the history. */
   number = 0;
-  /** For a model with `nextStates`, the index at which it was first applied, or 0. */
+  /** The index at which the operation was first applied, or 0. A model with `nextStates` needs it. */
   index = 0;
 
   constructor(asked: OperationId, input: unknown, began: number) {
@@ -68,7 +68,7 @@ export class History {
   readonly inputOf: (asked: OperationId) => unknown;
   /** @internal */
   readonly callers: Callers;
-  /** It replaces `states` for a model with `nextStates`. */
+  /** A model with `nextStates` uses this instead of `states`. */
   private logOrder: LogOrder | null;
   private readonly entries: Entry[] = [];
   /** The latest entry for each operation, which the next answer completes. */

@@ -35,7 +35,7 @@ type NamedHooks = { readonly [K in HookName]: readonly Hook<K>[] };
 export type HooksByName = NamedHooks & {
   /** By a mask of {@link VIEW_CHANGES}, the `onStep` hooks that can find something in such a step. */
   readonly onStepWith: readonly (readonly Hook<'onStep'>[])[];
-  /** By invariant, the positions of the counters of its hooks. */
+  /** Holds, for each invariant, the positions of the counters of its hooks. */
   readonly numbersOf: readonly (readonly number[])[];
 };
 

@@ -7,7 +7,7 @@ const MAX_PENDING = 200_000;
 
 /** Why a run stopped early, other than a violation. */
 export interface LimitReached {
-  /** `stale`: a saved schedule, or the runs of a property, did not reach what they should test. */
+  /** The code is `stale` if a saved schedule, or a property's runs, did not reach what they should test. */
   readonly code: 'events' | 'zeno' | 'pending' | 'stale';
   readonly message: string;
 }

@@ -118,7 +118,7 @@ const COUNTERS = {
   }),
   /** The snapshots that a Go application has encoded. */
   ownSnapshots: count((_, { ledger }) => ledger.ownSnapshots),
-  /** Its other attempts, by their errors. */
+  /** Counts the attempts at a snapshot that failed, by their errors. */
   snapshotErrors: {
     zero: NO_REFUSALS,
     measure: (_, { ledger }) => ledger.snapshotErrors,

@@ -24,7 +24,7 @@ export interface FailureStatus {
 }
 
 interface Finding extends FailureStatus {
-  /** Present if the status is `still fails`. */
+  /** The repeated run, if the status is `still fails`. */
   readonly run?: Rechecked & Pick<FailureReport, 'replays'>;
 }
 

@@ -23,7 +23,7 @@ import { label, plural } from '../../output/format.ts';
 import type { Row } from '../../output/report.ts';
 
 interface MinorCaveat extends Caveat {
-  /** Set if the long summary has another row that says more. */
+  /** Whether the long summary has another row that says more. */
   readonly hasOwnRow?: boolean;
 }
 

@@ -68,7 +68,7 @@ interface DetailOptions {
   readonly shrinker: Shrinker;
   /** False: explain the original runs instead. */
   readonly shrink: boolean;
-  /** Also print the original run, every step with its messages, and more commands. */
+  /** Whether to print the original run too, with every step, its messages and more commands. */
   readonly verbose: boolean;
 }
 

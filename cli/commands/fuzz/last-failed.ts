@@ -37,7 +37,7 @@ export class FailureRecorder {
   private readonly terminal: Terminal;
   private readonly isReplayed: boolean;
   private readonly before: LastCampaign | null;
-  /** Null if no record can be written. */
+  /** The path of the record, or null if none can be written. */
   private path: string | null;
   /** The earlier failures that are not known to be fixed. */
   private readonly open: Set<LastFailure>;

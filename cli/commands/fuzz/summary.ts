@@ -195,7 +195,7 @@ export function summariseFuzz(outcome: FuzzOutcome, options: SummaryOptions): Fu
   };
 }
 
-/** For example `my-raft (peer.ts): 34 checks, 98% of 147 lines, 2 regressions`. */
+/** Returns text such as `my-raft (peer.ts): 34 checks, 98% of 147 lines, 2 regressions`. */
 function describeTested(
   { peer }: Scenario,
   checks: readonly CheckResult[],

@@ -17,7 +17,7 @@ export interface Project {
   readonly directory: string;
   /** The version range of each dependency. */
   readonly packages: Readonly<Record<string, string>>;
-  /** Undefined if there is none, apart from the placeholder of `npm init`. */
+  /** The project's `test` script, if it has one. The placeholder of `npm init` does not count. */
   readonly testScript: string | undefined;
   /** Whether package.json has the key `jest`, or an enclosing project runs tests. */
   readonly isConfigured: boolean;

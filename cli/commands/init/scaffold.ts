@@ -34,7 +34,7 @@ interface Layout {
   readonly sharesFolder: boolean;
   /** Whether tests are named `*.sim.ts`, because another runner would run `*.test.ts`. */
   readonly hidesTests: boolean;
-  /** Null if the tests run with `node:test`. */
+  /** The project's test runner, or null if the tests run with `node:test`. */
   readonly runner: Runner | null;
 }
 

@@ -8,7 +8,7 @@ import { createLowlight } from 'lowlight';
 
 export interface Token {
   readonly text: string;
-  /** Its class in highlight.js, such as `hljs-keyword`, or '' for plain text. */
+  /** The class that highlight.js gives the text, such as `hljs-keyword`, or '' for plain text. */
   readonly kind: string;
 }
 

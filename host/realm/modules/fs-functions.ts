@@ -30,7 +30,7 @@ export type Steps<T = unknown> = Generator<Syscall, T, unknown>;
 /** How a function is called. It gets this as `this`. */
 export interface Caller {
   readonly form: 'sync' | 'callback' | 'promise' | 'handle';
-  /** False in stored runs, which keep the calls that their release made. */
+  /** Whether the calls follow Node exactly. Older stored runs keep the calls that their release made. */
   readonly isExact: boolean;
 }
 

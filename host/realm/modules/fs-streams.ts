@@ -29,7 +29,7 @@ const OWN = Symbol('file');
 interface OnFile {
   fd: number | null;
   path?: string;
-  /** Undefined for the descriptor's own position. */
+  /** The position in the file, or undefined to use the descriptor's own. */
   pos: number | undefined;
   bytesRead: number;
   bytesWritten: number;
@@ -168,7 +168,7 @@ extend(WriteStream, Writable, {
   },
 });
 
-/** `fs.promises.writeFile` for a stream. `file` is a path, or the descriptor of a handle. */
+/** Implements `fs.promises.writeFile` for a stream. `file` is a path, or the descriptor of a handle. */
 export async function writeFrom(
   defaultFlag: string,
   file: unknown,

@@ -147,7 +147,7 @@ const FAULT_KINDS =
 
 const count = int(0, 1_000_000_000);
 
-/** Since version 8. */
+/** Version 8 of the format added disk faults. */
 const diskFault = z.discriminatedUnion(
   'kind',
   [
@@ -278,7 +278,7 @@ export const powerLoss = z.strictObject({
       lost: count,
       keptBytes: count.exactOptional(),
       zeros: z.boolean().exactOptional(),
-      /** Since version 8. */
+      /** Version 8 of the format added stale sectors. */
       stale: list(
         z.tuple([int(0, Number.MAX_SAFE_INTEGER), int(0, Number.MAX_SAFE_INTEGER)]),
       ).exactOptional(),

@@ -184,7 +184,7 @@ func raftsimList(path []byte, v reflect.Value, depth int) {
 	case kind == reflect.Slice || kind == reflect.Array:
 		raftsimListItems(path, v, depth)
 	case kind == reflect.String && v.Len() > raftsimMaxText:
-		// Services append to their values, so the end says most.
+		// A long string is shown by its end, because that is where a service's Append changes it.
 		raftsimPut(path, "..."+strconv.Quote(v.String()[v.Len()-raftsimMaxText:])+" #"+strconv.Itoa(v.Len()))
 	default:
 		raftsimPut(path, raftsimText(v, 0))
