@@ -80,7 +80,7 @@ for (const [subject, files, mistakes, options] of [
 describeWithGo('a lab solution in Go', () => {
   for (const [name, low, ...edits] of leading(IN_GO, 0, 1)) {
     test(
-      name,
+      `mistake: ${name}`,
       async () => {
         const solution = solutionOf(await goLab(writeSolution(temporaryFolder(), edits)))!;
         const peer = resolvePeer(bridgedPeer(solution, calibrate(solution)), 'test');

@@ -9,9 +9,9 @@ import { createRaftPeer } from '../../../raft/index.ts';
 import { testPeer } from '../../../scenarios/subject.ts';
 import { edit } from '../../../test/journals.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { sized } from '../../../test/tier.ts';
+import { leading, sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 interface Campaign {
   readonly command: string;
@@ -105,7 +105,7 @@ async function told(words: string, results: string, written = ''): Promise<Told>
   return { code, out: timeless(out), files: Object.fromEntries(files) };
 }
 
-describe.each(Object.entries(CAMPAIGNS))(
+describe.each(leading(Object.entries(CAMPAIGNS), 1, 1))(
   '%s',
   (kind, { command, alone = '', inShard = '', files }) => {
     // Votes twice in a term, so that the lab finds something. The others run planted bugs.
@@ -114,7 +114,7 @@ describe.each(Object.entries(CAMPAIGNS))(
     );
     afterAll(() => testPeer());
 
-    (kind === 'fuzz' ? ciTest : nightlyTest)(
+    ciTest(
       'matches one machine for any number and order of shards, even if they are restarted',
       async () => {
         const unsplit = temporaryFolder();
