@@ -62,7 +62,11 @@ export class Log {
 
 test('in a subfolder of a project, it passes, and then points at a bug in the store', async () => {
   const files = { 'package.json': '{ "private": true }', '.gitignore': 'node_modules\n' };
-  const clone = await cloneAfter(setUpIn('docs/tutorial.md', 'class'), 'packages/raft', files);
+  const clone = await cloneAfter(
+    setUpIn('docs/class-tutorial.md', 'class'),
+    'packages/raft',
+    files,
+  );
   writeFileSync(join(clone.folder, 'packages/raft/log.ts'), ORDINARY_TYPESCRIPT);
   expect(await failureOfWorkflow(clone)).toBeNull();
 
