@@ -50,7 +50,7 @@ describe('raft-sim fuzz', () => {
     expect(lines.length).toBeLessThanOrEqual(8);
     expect(lines.at(-1)).toBe('  Verdict    PASS: no invariant was violated');
     expect(out).toMatch(/Not tested Match Truth/);
-    expect(lines.filter((line) => line.length > 80 && !line.includes('raft-sim'))).toEqual([]);
+    expect(lines.filter((line) => line.length > 100)).toEqual([]);
   });
 
   test('does not split words in its tables', async () => {

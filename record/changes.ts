@@ -140,8 +140,8 @@ export function changesOf<S, M extends PeerMessage>(
     return statusChanges(touch.node, recording.touchAt(touch.node, number), after);
   });
   if (node === NONE) return stateChanges;
-  const lastIndex = recording.viewAt(node, number)?.log.lastIndex ?? 0;
-  return [...stateChanges, ...dropRedundant(stateChanges, effectChanges(node, lastIndex, effects))];
+  const log = recording.viewAt(node, number)?.log;
+  return [...stateChanges, ...dropRedundant(stateChanges, effectChanges(node, log, effects))];
 }
 
 /**
@@ -223,7 +223,10 @@ const ROLE_CODES = { leader: 'leads', candidate: 'stands', follower: 'steps-down
  */
 export function effectChanges<M extends PeerMessage>(
   node: PeerId,
-  lastIndex: number,
+  { lastIndex, lastTerm }: { readonly lastIndex: number; readonly lastTerm: number } = {
+    lastIndex: 0,
+    lastTerm: 0,
+  },
   effects: readonly Effect<M>[],
 ): Change[] {
   let last = lastIndex;
@@ -237,7 +240,9 @@ export function effectChanges<M extends PeerMessage>(
       }
       case 'appendEntries': {
         const { after, entries } = effect;
-        const cut: Change[] = after < last ? [{ code: 'cuts-log', node, after }] : [];
+        // An instant write only copies what a class shows, and a view may have shown it earlier.
+        const isShown = effect.isInstant && entries[last - after - 1]?.term === lastTerm;
+        const cut: Change[] = after < last && !isShown ? [{ code: 'cuts-log', node, after }] : [];
         last = after + entries.length;
         return [...cut, { code: 'writes-entries', node, first: after + 1, entries, token }];
       }

@@ -243,7 +243,7 @@ describe('the peer contract checks', () => {
     ],
   ])('%s: a peer that breaks this fails the case', (name, peer) => {
     const { check } = contractCases(peer, { runs: 5 }).find((each) => each.name === name)!;
-    expect(check).toThrow(/violated: n\d|gave another run/);
+    expect(check).toThrow(/Violation +n\d|gave another run/);
   });
 
   test('can each be made to fail', () => {

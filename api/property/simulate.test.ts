@@ -324,7 +324,7 @@ describe('a protocol with custom messages', () => {
     const error = caught(() => {
       fc.assert(fc.property(calmish, (schedule) => expectSafe(simulate(hasty, schedule))));
     });
-    expect(error.message).toMatch(/SafetyViolation: .+ violated: /);
+    expect(error.message).toMatch(/SafetyViolation: Effect Ordering violated/);
     expect(error.message).toMatch(
       /Shrunk from \d+ events to \d+ steps[^]+ship timer (?:runs out|fires)/,
     );

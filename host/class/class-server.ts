@@ -210,8 +210,24 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
       kind: 'stopped',
       call: { site },
     });
-    const lines = this.effects.filter((effect) => effect?.type === 'log');
-    this.lastEffects = [...lines, { type: 'stop', exit: this.leave() }];
+    const exit = this.leave();
+    const lines = this.effects.flatMap((effect): Effect<ClassMessage> | [] => {
+      if (effect?.type === 'log') return effect;
+      if (
+        effect?.type !== 'saveBlob' ||
+        effect.append ||
+        effect.file?.after == null ||
+        exit.files === undefined
+      )
+        return [];
+      // The exit keeps this change of the files, so reports must still tell of it.
+      return {
+        type: 'log',
+        text: effect.says!,
+        incident: { kind: 'changed', call: effect.file.call, version: effect.file.after.version },
+      };
+    });
+    this.lastEffects = [...lines, { type: 'stop', exit }];
   }
 
   protected leave(): Exit {

@@ -1,6 +1,8 @@
 /** Errors and damage at the disk of a class: who may stop, and how a fault is stored and shrunk. */
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
+import { locateConflict } from '../../project/source/locate.ts';
+import { Recording } from '../../record/recording.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { decisionSchema } from '../../sim/schedule/file/schema.ts';
@@ -19,13 +21,17 @@ const startWith = (node, fault) => [
   { do: 'restart', node },
 ];
 
-/** Runs `decisions` after three servers have committed an entry. */
-function after(peer, decisions, config = {}) {
+function withOneEntry(peer) {
   const cluster = new Cluster(peer, { servers: 3 });
   cluster.elect(1);
   cluster.propose(1, 1);
   cluster.settle();
-  const base = cluster.schedule();
+  return cluster.schedule();
+}
+
+/** Runs `decisions` after three servers have committed an entry. */
+function after(peer, decisions, config = {}) {
+  const base = withOneEntry(peer);
   const incidents = [];
   const onStep = ({ effects }) =>
     incidents.push(...effects.flatMap(({ incident }) => incident?.kind ?? []));
@@ -38,7 +44,11 @@ function after(peer, decisions, config = {}) {
   });
   run.run();
   const down = run.nodes.filter(({ id, up }) => id > 0 && !up).map(({ id }) => id);
-  return { code: run.violation?.code, down, incidents };
+  return {
+    code: run.violation?.code,
+    down,
+    incidents: incidents.filter((kind) => kind !== 'changed'),
+  };
 }
 
 let template;
@@ -110,4 +120,27 @@ test.each([
   [{ diskDamage: true, files: undefined }, 'files'],
 ])('%j is a usage error', async (options, path) => {
   await expect(hostWal([], options)).rejects.toMatchObject({ code: 'E_USAGE', path });
+});
+
+test('a start that throws is explained by the calls of the start that the disk ended', async () => {
+  const peer = await hostWal([["}.new`, 'w')", "}.new`, 'wx')"]], ALL);
+  const base = withOneEntry(peer);
+  const decisions = [
+    ...base.decisions,
+    ...startWith(2, failing('sync')),
+    { do: 'restart', node: 2 },
+  ];
+  const { history } = locateConflict(
+    new Recording(peer, { ...base, decisions }, { strict: false }),
+  );
+  const stop = history.rows.findIndex(({ text }) => text.includes('EIO'));
+  const start = history.rows
+    .slice(0, stop + 1)
+    .filter(({ event }) => event === history.rows[stop].event);
+  expect(start.flatMap(({ stack }) => stack[0]?.function ?? [])).toEqual([
+    'read',
+    'rewrite',
+    'rewrite',
+    'rewrite',
+  ]);
 });

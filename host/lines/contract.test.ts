@@ -133,7 +133,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
   ],
   ['StepResult', objectsOf('StepResult'), listFields($defs.reply), { state: null }],
   ['Clock', objectsOf('Clock'), listFields($defs.clock), {}],
-  ['Durable', objectsOf('Durable'), listFields($defs.durable), { files: null }],
+  ['Durable', objectsOf('Durable'), listFields($defs.durable), { files: null, process: null }],
   [
     'PeerView',
     objectsOf('PeerView'),

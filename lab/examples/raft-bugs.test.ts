@@ -58,7 +58,7 @@ const FOUND: readonly (readonly [
     'storedTooEarly',
     'TestPersist32C',
     1,
-    /^Leader Completeness: n\d leads term \d without 2\/1 102, committed in term 1/,
+    /^Leader Completeness: n\d leads term \d without entry 2 of term 1 \(102\), committed in term 1/,
   ],
   [
     'voteResetByAppendEntries',

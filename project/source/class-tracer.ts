@@ -64,9 +64,12 @@ export class ClassTracer implements ProbeListener, TaskListener {
   private isBusy = false;
   // The rest belongs to the current step.
   private noted: Noted[] = [];
+  /** How many notes there were when each file call began. */
+  private readonly positions = new Map<object | undefined, number>();
   private changes: FieldChanges | null = null;
   private glances = 0;
   private hasReturnedPromise = false;
+  private isRequest = false;
   private effects = 0;
   /** The last statement of the Raft's own files that began or ended. */
   private last: { readonly at: Stack; readonly hasEnded: boolean } | undefined;
@@ -82,12 +85,14 @@ export class ClassTracer implements ProbeListener, TaskListener {
   beginStep(compares: boolean): void {
     [this.noted, this.glances, this.server] = [[], 0, undefined];
     this.changes = compares ? new FieldChanges(this.fields) : null;
+    this.isRequest = false;
     this.ran.clear();
+    this.positions.clear();
   }
 
   /** Returns the notes of the step, in the order of execution. */
   endStep(effects: readonly Effect[]): TracedNote[] {
-    const notes = this.noted.flatMap(({ at, place, ...note }): TracedNote | [] => {
+    const notes = this.inOrder(effects).flatMap(({ at, place, ...note }): TracedNote | [] => {
       if (place === undefined)
         return { ...note, stack: this.resolve(at, note.readFile !== undefined) };
       const effect = effects[place];
@@ -99,6 +104,23 @@ export class ClassTracer implements ProbeListener, TaskListener {
       return { action, effect: effect!, stack, ...(effect!.type === 'send' && { to: effect.to }) };
     });
     return [{ action: 'handle', key: INPUT_KEY, stack: this.handler() }, ...notes];
+  }
+
+  /** An exit drops most effects of its step, so the others take the positions of their file calls. */
+  private inOrder(effects: readonly Effect[]): readonly Noted[] {
+    const { noted, positions } = this;
+    const last = effects.at(-1);
+    if (last?.type !== 'stop' || last.exit === undefined) return noted;
+    const calls = effects.map((effect, place) => ({
+      note: { action: 'handle', place, at: undefined } as const,
+      position: positions.get(fileCallIn(effect)) ?? (effect === effects.at(-2) ? noted.length : 0),
+    }));
+    return [
+      ...calls,
+      ...noted.flatMap((note, position) => (note.place === undefined ? { note, position } : [])),
+    ]
+      .toSorted((a, b) => a.position - b.position)
+      .map(({ note }) => note);
   }
 
   /** The line that created the promise for which a request still waits, with its callers. */
@@ -184,6 +206,7 @@ export class ClassTracer implements ProbeListener, TaskListener {
       this.origins.set(call, at);
       this.compare(() => at);
       if (call.op === 'read') this.noted.push({ action: 'handle', readFile: call.path, at });
+      this.positions.set(call, this.noted.length);
     });
   }
 
@@ -202,6 +225,7 @@ export class ClassTracer implements ProbeListener, TaskListener {
   }
 
   requested(id: string, promise: object): void {
+    this.isRequest = true;
     this.requests.set(id, promise);
   }
 
@@ -247,7 +271,10 @@ export class ClassTracer implements ProbeListener, TaskListener {
   private handler(): SourceLocation[] {
     const roots = new Map<string, SourceLocation[]>();
     for (const stack of this.ran.values()) {
-      const root = this.resolve(stack && { ...stack, below: undefined }).at(-1);
+      // A request is received by the function that the adapter calls, even if that awaits a lock.
+      const root = this.resolve(
+        this.isRequest ? stack : stack && { ...stack, below: undefined },
+      ).at(-1);
       if (root?.function === undefined) continue;
       const name = `${root.file} ${root.function}`;
       roots.set(name, [...(roots.get(name) ?? []), root]);

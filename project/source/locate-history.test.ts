@@ -89,6 +89,14 @@ ciTest('a lost file call and the calls of recovery have rows', async () => {
   expect(recovery.at(-1).text).toMatch(/^restarts/);
 });
 
+ciTest('a term and a vote that different functions change have a row each', async () => {
+  const { history } = await explain('Effect Ordering', [
+    ['await this.options.storage.saveVote(this.term, from);', ''],
+  ]);
+  const changes = history.rows.filter(({ text }) => /^(?:enters|votes)/.test(text)).slice(-2);
+  expect(changes.map((row) => namesIn(row)[0])).toEqual(['observe', 'onRequestVote']);
+});
+
 ciTest('a call that hangs is shown at the promise for which it waits', async () => {
   const wait = 'await new Promise(() => {});';
   const found = await explain('Calls Return', [

@@ -12,7 +12,7 @@ import {
   TERM,
   VOTE,
 } from '../../record/history/keys.ts';
-import { isCircumstance, type FoundRow } from '../../record/history/rows.ts';
+import { isCircumstance, joinVotes, type FoundRow } from '../../record/history/rows.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { FactHistory, Focus, SourceRequest } from '../../record/source.ts';
 import { collectNotes } from './collect.ts';
@@ -47,40 +47,51 @@ export function traceHistory(
     // Some runtimes have no inspector, and the rows are of use without their lines.
   }
   const located = selected.rows.flatMap((row) => {
-    const own = notesAt(notes, row.event, row);
+    const { event, note: found } = noteOf(recording, row, notes) ?? { event: row.event };
+    const own = notesAt(notes, event, row);
     const reads =
       row.kind === 'restart' && row.listsReads
         ? own.filter((each) => each.readFile !== undefined)
         : [];
     return [
       ...reads.map((note) => ({ row: readRow(row, note.readFile!), note })),
-      { row, note: noteOf(recording, row, notes) },
+      { row: { ...row, event }, note: found },
     ].map(({ row: each, note }) => ({
       ...each,
       stack: distinctFunctions(note?.stack ?? [])
         .slice(0, MAX_FRAMES)
         .map(shorten),
       // An input begins its event, and the outcome of a crash or a restart ends it.
-      order:
-        each.kind === 'input'
-          ? -2
-          : note === undefined || each.kind === 'restart'
-            ? own.length
-            : own.indexOf(note),
+      order: each.isFirst
+        ? -1
+        : note === undefined || each.kind === 'restart'
+          ? own.length
+          : own.indexOf(note),
     }));
   });
   const changes = selected.rows.filter(({ kind }) => !isCircumstance(kind));
+  const lastLoss =
+    selected.rows.findLast(({ kind, isLoss }) => kind === 'file' && isLoss)?.event ?? 0;
   const lastChanges = new Map(changes.map(({ node, event }) => [node, event]));
   const rows = foldFileRows(
-    located.toSorted((a, b) => a.event - b.event || a.node - b.node || a.order - b.order),
+    joinVotes(
+      located.toSorted((a, b) => a.event - b.event || a.node - b.node || a.order - b.order),
+    ),
   ).map(({ event, node, text: words, stack, kind, isLoss }) => ({
     event,
     node,
     text: words,
     stack,
-    isContext: isLoss !== true && isCircumstance(kind) && event < (lastChanges.get(node) ?? 0),
+    isContext:
+      isLoss !== true &&
+      isCircumstance(kind) &&
+      (kind === 'file'
+        ? event !== lastChanges.get(node)
+        : event < (lastChanges.get(node) ?? lastLoss)),
   }));
+  // A violation of the contract keeps its own line, which a traced history would replace.
   const isTraced =
+    recording.violation!.kind !== 'contract' &&
     [...notes.values()].some((each) => each.some(({ key }) => key === INPUT_KEY)) &&
     rows.some(({ stack }) => stack.some((each: SourceLocation) => each.function !== undefined));
   return {
@@ -119,11 +130,17 @@ function notesAt(notes: Notes, event: number, { node }: FoundRow): TracedNote[] 
   return (notes.get(event) ?? []).filter((each) => (each.node ?? node) === node);
 }
 
-function noteOf(recording: Recording, row: FoundRow, notes: Notes): TracedNote | undefined {
+/** Finds the note of a row, and the event in which its statement ran. */
+function noteOf(
+  recording: Recording,
+  row: FoundRow,
+  notes: Notes,
+): { readonly event: number; readonly note: TracedNote } | undefined {
   const { peer } = recording;
   const { event, node, kind, keys, action, to } = row;
   const isClass = peer.adapterTraits?.canGlance === true;
-  const mayBeLate = isClass && kind !== 'input' && kind !== 'restart';
+  const isUnchanged = row.continuation !== undefined && action === undefined;
+  const mayBeLate = isClass && kind !== 'input' && kind !== 'restart' && !isUnchanged;
   const incarnationIn = (number: number): number => recording.touchAt(node, number + 1).incarnation;
   for (const number of eventsUpTo(recording, event, mayBeLate ? MAX_DELAY : 0, node).toReversed()) {
     if (incarnationIn(number) !== incarnationIn(event)) break;
@@ -131,7 +148,8 @@ function noteOf(recording: Recording, row: FoundRow, notes: Notes): TracedNote |
     const found = keys.flatMap((wanted) =>
       own.filter(({ key, effect }) => (key ?? (effect && keyOfEffect(effect, peer))) === wanted),
     );
-    if (found.length > 0) return found.find(({ stack }) => stack.length > 0) ?? found[0];
+    if (found.length > 0)
+      return { event: number, note: found.find(({ stack }) => stack.length > 0) ?? found[0]! };
   }
   if (isClass) return undefined;
   // Without keys, a line is certain only if no other took the same action in the step.
@@ -139,7 +157,7 @@ function noteOf(recording: Recording, row: FoundRow, notes: Notes): TracedNote |
     (each) => each.action === action && (each.to ?? to) === to && each.key === undefined,
   );
   const places = new Set(alike.map(({ stack: [own] }) => `${own?.file}:${own?.line}`));
-  return places.size === 1 && alike[0]!.isPartial !== true ? alike[0] : undefined;
+  return places.size === 1 && alike[0]!.isPartial !== true ? { event, note: alike[0]! } : undefined;
 }
 
 /** The note of the action that a cause is about. Any other line of its step would be a guess. */

@@ -7,6 +7,7 @@ import { NONE, type SourceLocation } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { printable } from '../../lib/errors.ts';
 import { wrap } from '../../lib/wrap.ts';
+import { isCustom } from '../../sim/check/invariants/index.ts';
 import { replicaAgreement } from '../../sim/check/invariants/state-machine.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Recording } from '../recording.ts';
@@ -112,6 +113,11 @@ export function withSources(recording: Recording, locate: Locator): Conflict | n
   if (conflict === null) return null;
   const inService = withServiceLines(recording, conflict, locate);
   if (inService !== null) return inService;
+  // Nothing is known about what a user's invariant means, so an earlier step would be a guess.
+  if (isCustom(recording.violation!.property) && conflict.misstep === null) {
+    const suspects = conflict.suspects?.filter(({ kind }) => !hasEvidence(kind)) ?? [];
+    if (suspects.length > 0) return withSuspectLines(recording, { ...conflict, suspects }, locate);
+  }
   const cause = conflict.misstep === null ? undefined : suspectRequests(recording)[0];
   const { history, cause: source, last } = locate.history?.(recording, cause) ?? {};
   if (history?.isTraced !== true || last === undefined)

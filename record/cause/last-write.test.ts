@@ -5,7 +5,7 @@ import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { decided, deliver, timeout } from '../counterexample/testing.ts';
 import { Recording } from '../recording.ts';
-import { conflictOf, diagnosisRows, withSources } from './conflict.ts';
+import { conflictOf, describeLines, diagnosisRows, withSources } from './conflict.ts';
 
 /** A locator that finds every line. The line's number is that of its event. */
 const everywhere = (_recording, requests) =>

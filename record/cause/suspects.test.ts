@@ -74,7 +74,7 @@ describe('a cause', () => {
       node: 3,
     });
     expect(printCounterexample(buildCounterexample(peer, schedule)).join('\n')).toContain(
-      `Cause: event #${refusal.number}, after the faults stop: n3 did not install`,
+      `Cause      event #${refusal.number}, after the faults stop: n3 did not install`,
     );
   });
 

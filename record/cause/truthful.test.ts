@@ -226,5 +226,5 @@ ciTest('a liveness report says what repeats', () => {
   };
   const schedule = drawn('calm', 1, 3).schedule;
   const { repeats } = conflictOf(new Recording(deaf, schedule, { strict: false }))!;
-  expect(repeats).toMatch(/^n\d handles .*AppendEntries .* from n\d .*its log ends at 0\/0/);
+  expect(repeats).toMatch(/^n\d handles .*AppendEntries .* from n\d .*its log ends at index 0/);
 });

@@ -246,11 +246,13 @@ describe('a long counterexample', () => {
       ...schedule,
       config,
     });
-    const [, index, term] = / without (\d+)\/(\d+) /.exec(header.violation!.message)!.map(Number);
+    const [, index, term] = / without entry (\d+) of term (\d+) /
+      .exec(header.violation!.message)!
+      .map(Number);
     const { step, text } = references[0]!;
     const { node, state, changes } = steps[step - 1]!;
     expect(text).toMatch(
-      new RegExp(`^n${node} committed ${index}/${term} \\S+ in term ${state.term}$`),
+      new RegExp(`^n${node} committed entry ${index} of term ${term} \\S+ in term ${state.term}$`),
     );
     expect(state.commit!).toBeGreaterThanOrEqual(index!);
     expect(changes.join()).toContain('commits');

@@ -74,9 +74,11 @@ export function findingLines(
 ): string[] {
   if (findings === null) return [];
   const { history } = findings;
+  // A history has the file calls too.
+  const { files: _, ...withoutFiles } = findings;
   const lines = history?.isTraced
     ? causeLines(findings, columns, name)
-    : suspectLines(findings, columns, name);
+    : suspectLines(history === undefined || verbose ? findings : withoutFiles, columns, name);
   if (history === undefined || history.rows.length === 0) return lines;
   return [
     ...lines,

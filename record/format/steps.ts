@@ -207,7 +207,7 @@ export function describeStepChanges({
     { up: true, incarnation: 0, view: before },
     { up: true, incarnation, view: after },
   );
-  const did = effectChanges(node, before.log.lastIndex, effects);
+  const did = effectChanges(node, before.log, effects);
   const changes = [...became.filter((each) => !isCommit(each)), ...did, ...became.filter(isCommit)];
   return changes.flatMap(describeLongChange);
 }

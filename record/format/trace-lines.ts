@@ -50,6 +50,7 @@ type TracedNode = TraceSource['nodes'][number];
 /** A server's state after the previous event. */
 interface Remembered<M> extends ServerStatus {
   readonly lastIndex: number;
+  readonly lastTerm: number;
   /** Messages that wait for a write. */
   readonly waiting: readonly { readonly to: PeerId; readonly message: M }[];
 }
@@ -156,7 +157,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     // Crashes and restarts get separate lines.
     const isSame = node.incarnation === before?.incarnation;
     const became = isSame ? statusChanges(subject, before, { ...node, up: true }) : [];
-    const did = effectChanges(subject, before?.lastIndex ?? 0, event.effects);
+    const did = effectChanges(subject, before, event.effects);
     const left = event.sent.filter(({ from }) => from === subject || subject === NONE);
     const sends = [
       ...left.map(sentText),
@@ -213,7 +214,14 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     // Copy the fields, because a mutable peer changes its view in place.
     const { role, term, votedFor, commitIndex, configuration, preCandidate, log } = shown;
     const view = { role, term, votedFor, commitIndex, configuration, preCandidate };
-    this.memory[id] = { incarnation, up, view, lastIndex: log.lastIndex, waiting };
+    this.memory[id] = {
+      incarnation,
+      up,
+      view,
+      lastIndex: log.lastIndex,
+      lastTerm: log.lastTerm,
+      waiting,
+    };
   }
 }
 

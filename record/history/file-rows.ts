@@ -41,7 +41,7 @@ export function withFileRows(
 }
 
 /** The calls that the disk of `node` has failed, and the damage to it. */
-function incidentsOf({ recording }: Steps, node: PeerId): FoundRow[] {
+export function incidentsOf({ recording }: Steps, node: PeerId): FoundRow[] {
   return recording.historyOf(node).flatMap((event) =>
     recording.effectsOf(node, event).flatMap((effect): FoundRow | [] => {
       if (
@@ -56,7 +56,8 @@ function incidentsOf({ recording }: Steps, node: PeerId): FoundRow[] {
         kind: 'file',
         text: effect.text,
         keys: [keyOfEffect(effect, recording.peer)!],
-        isLoss: true,
+        isLoss: effect.incident.kind !== 'changed',
+        isFirst: effect.incident.kind === 'damaged',
       };
     }),
   );

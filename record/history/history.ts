@@ -9,20 +9,27 @@ import { resolveReference } from '../cause/references.ts';
 import { isFromLeader, Steps } from '../cause/steps.ts';
 import { formatList } from '../format/format.ts';
 import type { Recording } from '../recording.ts';
-import { withFileRows } from './file-rows.ts';
+import { incidentsOf, withFileRows } from './file-rows.ts';
 import { inputRow, isCircumstance, rowsOf, sendRow, type FoundRow } from './rows.ts';
+
+interface Selection {
+  readonly subject: string;
+  readonly rows: readonly FoundRow[];
+}
 
 /**
  * Selects the rows of a run's violation, in the order of their events. Returns null if the violation
- * declares no subject, as one of liveness, of linearizability or of the contract does not.
+ * declares no subject, as one of liveness or of linearizability does not. A violation of the contract
+ * has rows only if the server's disk has failed.
  */
-export function selectRows(
-  recording: Recording,
-): { readonly subject: string; readonly rows: readonly FoundRow[] } | null {
+export function selectRows(recording: Recording): Selection | null {
   const { violation, violationAt } = recording;
   if (violation === null || violationAt < 0 || isCustom(violation.property)) return null;
   const declared = invariantOf(violation)?.breaches[violation.code]?.subject?.(violation.facts);
-  if (declared === undefined) return null;
+  if (declared === undefined)
+    return violation.kind === 'contract'
+      ? rowsOfFailedDisk(new Steps(recording), violation.peer)
+      : null;
   const subject = { ...declared, entries: [...new Set(declared.entries)].filter((at) => at > 0) };
   const steps = new Steps(recording);
   const involved = involvedServers(steps, subject);
@@ -41,6 +48,15 @@ export function selectRows(
   });
   rows.push(...closingRows(steps, subject, rows));
   return { subject: describeSubject(subject, rows), rows: rows.toSorted(byEvent) };
+}
+
+function rowsOfFailedDisk(steps: Steps, node: PeerId): Selection | null {
+  if (!steps.ids.includes(node) || incidentsOf(steps, node).length === 0) return null;
+  const lives = rowsOf(steps, node, {}).filter(({ kind }) => kind !== 'role');
+  return {
+    subject: `the disk of n${node}`,
+    rows: withoutOldContext(withFileRows(steps, node, lives)),
+  };
 }
 
 function byEvent(a: FoundRow, b: FoundRow): number {

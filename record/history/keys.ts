@@ -79,7 +79,7 @@ export function keyOfEffect(
     case 'saveBlob':
       return effect.file?.after == null ? undefined : `file ${effect.file.after.version}`;
     case 'log':
-      return effect.incident && `incident ${effect.text}`;
+      return effect.incident && `incident ${effect.incident.version ?? effect.text}`;
     case 'apply':
       return keyOfApply(effect.first);
     case 'applySnapshot':

@@ -5,6 +5,7 @@ import {
   type PeerId,
   type PeerView,
   type SourceAction,
+  type SourceLocation,
 } from '../../contract/peer.ts';
 import { entryFact, entryName } from '../../sim/check/explain.ts';
 import type { ViolationSubject } from '../../sim/check/finding.ts';
@@ -65,6 +66,10 @@ export interface FoundRow {
   readonly to?: PeerId;
   /** Whether it is a restart that changed the subject, or a file call that failed or was undone. */
   readonly isLoss?: boolean;
+  /** Whether it precedes the code that runs in its event, as an input or a damaged byte does. */
+  readonly isFirst?: boolean;
+  /** For a vote, the words that it adds to the row of its term if one function changed both. */
+  readonly continuation?: string;
   /** Whether the files that a restart reads get rows. */
   readonly listsReads?: boolean;
   /** For a file call that is nothing but a verb and a file, these two. */
@@ -111,15 +116,29 @@ export function sendRow(
 }
 
 export function inputRow(step: ServerStep, text = describeInput(step)): FoundRow {
-  return { event: step.number, node: step.node, kind: 'input', text, keys: [INPUT_KEY] };
+  // The simulator, not a line of the peer, releases a message that waited for its write.
+  const keys = releasesMessage(step) ? [] : [INPUT_KEY];
+  return {
+    event: step.number,
+    node: step.node,
+    kind: 'input',
+    text,
+    keys,
+    isFirst: true,
+  };
 }
 
 function describeInput(step: ServerStep): string {
   const { arrived, event } = step;
   if (arrived !== null) return `receives ${nameOf(arrived)} from n${arrived.from}`;
   if (event.name !== 'persisted') return `handles ${inputOf(step)}`;
-  const releases = event.sent.length > event.effects.filter(({ type }) => type === 'send').length;
-  return releases ? 'finishes the write that held its message back' : 'finishes a write';
+  return releasesMessage(step)
+    ? 'finishes the write that held its message back'
+    : 'finishes a write';
+}
+
+function releasesMessage({ event: { name, sent, effects } }: ServerStep): boolean {
+  return name === 'persisted' && sent.length > effects.filter(({ type }) => type === 'send').length;
 }
 
 /** A message claims a term only where the simulator can tell it. */
@@ -202,6 +221,14 @@ class RowReader {
   restart(event: number, lost: PeerView, after: PeerView): void {
     const { node, subject, steps } = this;
     const before = this.unrecovered ?? lost;
+    if (
+      steps.recording.events[event]!.asides.some(
+        (each) => each.kind === 'restart' && each.node === node && each.empty,
+      )
+    ) {
+      const text = 'gets a new, empty disk after its removal';
+      this.rows.push({ event, node, kind: 'change', text, keys: [], isFirst: true });
+    }
     this.unrecovered = this.hasRecovered(event) ? null : before;
     if (this.unrecovered !== null)
       return void this.rows.push({
@@ -210,6 +237,8 @@ class RowReader {
         kind: 'restart',
         text: 'begins to restart',
         keys: [],
+        isFirst: true,
+        isLoss: event === steps.recording.violationAt,
       });
     const holdings = (view: PeerView): string[] => [
       ...(subject.term || subject.vote !== undefined ? [`in term ${view.term}`] : []),
@@ -283,9 +312,20 @@ class RowReader {
       const whom = votedFor === node ? 'itself' : `n${votedFor}`;
       const isNew = votedFor !== before.votedFor;
       if (term !== before.term) {
-        const vote =
-          votedFor === NONE ? '' : isNew ? ` and votes for ${whom}` : ` with a vote for ${whom}`;
-        this.add(step, `enters term ${term}${vote}`, votedFor === NONE ? [TERM] : [VOTE, TERM]);
+        this.add(step, `enters term ${term}`, [TERM]);
+        // An equal vote was either cast again, which a trace shows, or kept from the earlier term.
+        if (votedFor !== NONE) {
+          this.rows.push({
+            event: step.number,
+            node,
+            kind: 'change',
+            text: `${isNew ? 'votes' : 'has a vote'} for ${whom} in term ${term}`,
+            continuation: `${isNew ? 'and votes' : 'with a vote'} for ${whom}`,
+            keys: [keyOfChange(VOTE, after)],
+            fields: [VOTE],
+            ...(isNew && { action: VOTE.action }),
+          });
+        }
       } else if (isNew) {
         this.add(
           step,
@@ -328,10 +368,11 @@ class RowReader {
     if (matchOf !== undefined && after.role === 'leader') {
       const field = matchField(matchOf);
       const match = field.read(after);
-      // A new leader may have kept the value from an earlier term.
-      const text = takesOffice(step)
-        ? `begins with match index ${match} for n${matchOf}`
-        : `sets the match index for n${matchOf} to ${match}`;
+      // A leader may have kept the value from an earlier term, or from before it removed the follower.
+      const text =
+        takesOffice(step) || field.read(before) === undefined
+          ? `has match index ${match} for n${matchOf}`
+          : `sets the match index for n${matchOf} to ${match}`;
       if (match !== undefined && match !== (field.read(before) ?? 0)) this.add(step, text, [field]);
     }
     if (!this.steps.showsLog) return;
@@ -447,4 +488,24 @@ function newestConfigurationIn({ log }: PeerView): number {
   let index = log.lastIndex;
   while (index > log.snapshotIndex && log.entryAt(index)?.kind !== 'config') index--;
   return index;
+}
+
+/** Joins the row of a term with that of its vote, unless different functions changed the two. */
+export function joinVotes<T extends FoundRow & { readonly stack: readonly SourceLocation[] }>(
+  rows: readonly T[],
+): T[] {
+  const actorOf = ({ event, node, stack }: T): string =>
+    `${event} ${node} ${stack.map((each) => each.function ?? each.line).join()}`;
+  const joined: T[] = [];
+  for (const row of rows) {
+    const last = joined.at(-1);
+    if (
+      row.continuation !== undefined &&
+      last?.action === TERM.action &&
+      actorOf(last) === actorOf(row)
+    )
+      joined[joined.length - 1] = { ...last, text: `${last.text} ${row.continuation}` };
+    else joined.push(row);
+  }
+  return joined;
 }

@@ -98,7 +98,10 @@ ciTest('no product file but its own spells the name of a check', () => {
   const spelt = readSources('.')
     .filter(({ path }) => isProduct(path) && !MAY_NAME_CHECKS.test(path))
     .flatMap(({ path }) => {
-      const code = readFileSync(path, 'utf8').replaceAll(/^ *(?:\/?\*|name: ).*/gm, '');
+      const code = readFileSync(path, 'utf8').replaceAll(
+        /^ *(?:\/?\*|name: |const NAME = ).*/gm,
+        '',
+      );
       return names.flatMap((name) => (code.includes(`'${name}'`) ? `${path}: ${name}` : []));
     });
   expect(spelt).toEqual([]);

@@ -35,8 +35,7 @@ export type Intervention =
    * only after its removal (see sim/world/empty-disk.ts).
    */
   | { readonly kind: 'boot'; readonly node: PeerId; readonly empty?: true }
-  /** Gives the disk of a hosted class a fault, if the class has asked for such faults. */
-  | { readonly kind: 'fail-disk'; readonly node: PeerId; readonly fault: DiskFault }
+  | InternalInterventions[keyof InternalInterventions]
   /** Cuts a link in one direction. Cuts are counted, so each needs its own `mend`. */
   | { readonly kind: 'cut'; readonly from: PeerId; readonly to: PeerId }
   /** Undoes one cut of a link. */
@@ -82,4 +81,10 @@ export function perform<S, M extends PeerMessage>(
 /** The server at which an intervention happens, or NONE. */
 export function interventionNode(action: Intervention): PeerId {
   return 'node' in action ? action.node : NONE;
+}
+
+/** The published types omit these members, because a released union must not grow. */
+interface InternalInterventions {
+  /** Gives the disk of a hosted class a fault, if the class has asked for such faults. @internal */
+  readonly disk: { readonly kind: 'fail-disk'; readonly node: PeerId; readonly fault: DiskFault };
 }

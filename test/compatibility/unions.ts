@@ -5,7 +5,7 @@ import { parseSync, type BindingIdentifier, type TsType, type TsTypeElement } fr
 export type Unions = Record<string, string[]>;
 
 /** The properties that tell the members of a union of objects apart. */
-const TAGS = ['type', 'kind', 'code', 'name'];
+const TAGS = ['type', 'kind', 'code', 'name', 'do'];
 
 /** The report adds a number to a name that two modules use. */
 const unnumbered = (name: string): string => name.replace(/_\d+$/, '');

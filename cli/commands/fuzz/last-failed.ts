@@ -88,7 +88,7 @@ export class FailureRecorder {
   private async replay(campaign: FuzzCampaign, host: RegressionHost): Promise<RegressionOutcome> {
     const { terminal, open } = this;
     if (!this.isReplayed) return replayRegressions(campaign, host);
-    if (open.size === 0)
+    if (open.size === 0 && campaign.regressions.length === 0)
       printRows(terminal, [[LINE, 'No failure of this peer is left to replay.', 'dim']]);
     const last = await replayLastFailed(campaign, [...open], {
       interrupt: host.interrupt,

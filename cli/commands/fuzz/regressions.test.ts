@@ -54,7 +54,7 @@ test('a regression is reported like any failure, by its name (exit code 1)', asy
   const origin = 'regression two-votes-in-a-term, scenario chaos';
   expect(text).toContain(`VIOLATION of Vote Once (local) in ${origin}`);
   expect(text).toContain('Violation  n1 voted for n2 in term 1 after it had voted for n1.');
-  expect(text).toMatch(/Original +.* replay .*\/vote-once-[0-9a-f]{16}\.json\n +Cause /);
+  expect(text).toMatch(/Cause [^]+Replay +.* replay .*\/vote-once-[0-9a-f]{16}\.json\n/);
   expect(text).toContain('Scenario chaos, no seeds: ended by failing regressions');
   expect(text).toContain('VIOLATED: 1 regression violated an invariant');
   expect(text).not.toMatch(/^ {2}(?:Peer|Checks) /m);

@@ -50,7 +50,7 @@ ciTest('no stored file changes, and the printed files hold what was printed', as
   const before = contents();
   const { code, out } = await run('merge', stored, ...reporters);
   expect([code, files.length, contents()]).toEqual([1, 4, before]);
-  const [, shrunk] = / replay (\S+\.shrunk\S+)/.exec(out)!;
+  const [, shrunk] = / (\S+\.shrunk\S+)/.exec(out)!;
   expect(files).not.toContain(shrunk);
   expect((await run('replay', shrunk!)).code).toBe(1);
 });
