@@ -7,6 +7,7 @@ import { conflictOf, suspectRequests } from '../record/cause/conflict.ts';
 import { findFileCrashes } from '../record/cause/file-crashes.ts';
 import { foldFileRows } from '../record/history/file-rows.ts';
 import { selectRows } from '../record/history/history.ts';
+import { joinVotes } from '../record/history/rows.ts';
 import type { Recording } from '../record/recording.ts';
 import type { FactHistory, HistoryRow, SourceExcerpt, SourceRequest } from '../record/source.ts';
 import type { EventSource } from './data/run-data.ts';
@@ -48,7 +49,7 @@ export function evidenceOf(recording: Recording, hasCode: boolean): Evidence {
 function untracedHistory(recording: Recording): FactHistory | undefined {
   const selected = selectRows(recording);
   if (selected === null) return undefined;
-  const rows = foldFileRows(selected.rows.map((row) => ({ ...row, stack: [] }))).map(
+  const rows = foldFileRows(joinVotes(selected.rows.map((row) => ({ ...row, stack: [] })))).map(
     ({ event, node, text }) => ({ event, node, text, stack: [], isContext: false }),
   );
   return { subject: selected.subject, rows, isTraced: false };

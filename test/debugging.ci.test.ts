@@ -36,9 +36,12 @@ beforeAll(async () => {
     copyFileSync(join('cli/templates/class', name), join(cwd, name));
   writeFileSync(RAFT, FAULTY);
   report = (
-    await runProgramAlone(['fuzz', '--scenario', 'adaptive-2', '--seeds', '1..1', '--jobs', '1'], {
-      cwd,
-    })
+    await runProgramAlone(
+      ['fuzz', '--scenario', 'adaptive-2', '--seeds', '1..1', '--jobs', '1', '--verbose'],
+      {
+        cwd,
+      },
+    )
   ).out;
   run = /failures\/\.shrunk\/\S+\.json/.exec(report)![0];
 }, 120_000);
@@ -50,8 +53,8 @@ afterEach(() => {
 });
 
 describe('printing', () => {
-  test('a campaign shows a line only in its counterexample', () => {
-    expect([count(report, 'granting 1'), count(report, `> ${LINE}`)]).toEqual([1, 1]);
+  test('a verbose campaign shows a line in its counterexample, and never as raw output', () => {
+    expect([count(report, '\ngranting'), count(report, `> ${LINE}`)]).toEqual([0, 1]);
   });
 
   test('replay shows it once, with its event', async () => {

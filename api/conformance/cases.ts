@@ -5,6 +5,7 @@ import { describeValue, didYouMean, RaftSimError, printable } from '../../lib/er
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { serverIds } from '../../sim/schedule/bootstrap.ts';
 import { contractCases } from '../cluster/index.ts';
+import { SafetyViolation } from '../property/failure.ts';
 import { FactCluster, NotReached } from './facts/fact-cluster.ts';
 import { FACTS, type Fact } from './facts/index.ts';
 import { whatIsMissing, type Feature } from './facts/features.ts';
@@ -281,7 +282,11 @@ function checkCase(each: ConformanceCase): Pick<ConformanceOutcome, 'outcome' | 
     return { outcome: each.expected, why: each.why };
   } catch (error) {
     const [first = ''] = String(error instanceof Error ? error.message : error).split('\n');
-    return { outcome: 'fails', why: printable(first, 300) };
+    const why =
+      error instanceof SafetyViolation
+        ? `${error.property} violated: ${error.violation.message}`
+        : first;
+    return { outcome: 'fails', why: printable(why, 300) };
   }
 }
 

@@ -77,10 +77,10 @@ describe('the examples with a buggy peer fail with a counterexample', () => {
     for (const part of [
       /\{ seed: 1, path: "[0-9:]+", endOnFailure: true \}/,
       /Counterexample: \[adaptive-3:\d+, /,
-      /SafetyViolation: Vote Once violated: n\d voted for n\d in term 1\s/,
-      /Shrunk from \d+ events to 3 steps:/,
+      /SafetyViolation: Vote Once violated/,
+      /Shrunk from \d+ events to 3 steps/,
       / election timer (?:runs out|fires): becomes\s/,
-      /Step 3: n\d voted for n\d in term 1 after it had voted for n\d\./,
+      /Violation +n\d voted for n\d in term 1 after it had voted for n\d\./,
     ]) {
       expect(output).toMatch(part);
     }

@@ -74,9 +74,9 @@ nightlyTest('a signal ends a rerun that hangs, and all reports are written', asy
   const outcome = ended(child);
   child.stdout.on('data', (text: string) => text.includes('stuck\n') && child.kill('SIGINT'));
   const { code, out } = await outcome;
-  expect(out).toMatch(/^Counterexample .*^ +Stopped /ms);
-  // The line was known before shrinking began.
-  expect(out).toMatch(/^ +Look at .*^stuck$/ms);
+  expect(out).toMatch(/^ +Violation .*^ +Stopped /ms);
+  // The failure was announced before shrinking began.
+  expect(out).toMatch(/^VIOLATION .*^stuck$/ms);
   expectReports(cwd, out);
   expect(code).toBe(130);
 });
@@ -140,9 +140,7 @@ nightlyTest.each([FUZZ, 'shrink 1 --peer peer.mjs --strategy macros --servers 3'
     const text = `import { existsSync, writeFileSync } from 'node:fs';\n${readFileSync(path, 'utf8')}`;
     writeFileSync(path, text);
     const { out } = await runProgramAlone(`${command} --patience 2s`.split(' '), { cwd });
-    const [, file] = /^ +Look at .*^ +Best .*^ +Replay .*? replay (\S+shrunk\S+)/ms.exec(out) ?? [
-      out,
-    ];
+    const [, file] = /^ +Best .*? (\S+shrunk\S+)/ms.exec(out) ?? [out];
     writeFileSync(path, text.replace('for (;;);', ';'));
     const replayed = await runProgramAlone(['replay', file!, '--peer', 'peer.mjs'], { cwd });
     expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('Vote Once')]);

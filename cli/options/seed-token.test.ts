@@ -84,11 +84,12 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
     try {
       const result = fc.check(fc.property(runs(peer, options), expectSafe), { seed: 1 });
       const { message } = result.errorInstance as Error;
-      const [replay, step] = Array.from(message.matchAll(/raft-sim -- (.*)/g), ([, words]) =>
+      const [, file] = /^ +File +(.*)/m.exec(message)!;
+      const [replay] = Array.from(message.matchAll(/raft-sim -- (.*)/g), ([, words]) =>
         words!.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", '')),
       );
       const inProject = (...args: string[]) => runProgramAlone(args, { cwd: folder });
-      return { folder, inProject, replay: replay!, step: step!, run: result.counterexample![0] };
+      return { folder, inProject, replay: replay!, file: file!, run: result.counterexample![0] };
     } finally {
       process.chdir(before);
     }
@@ -99,10 +100,12 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
     async (hasConfig) => {
       const peer = createRaftPeer({ mayVoteFor: () => true }) as Peer;
       const options = { peerModule: 'peer.ts#votesTwice', servers: 4, without: ['Monotone Term'] };
-      const { folder, inProject, replay, step, run: failed } = fail(peer, options, hasConfig);
+      const { folder, inProject, replay, file, run: failed } = fail(peer, options, hasConfig);
       const replayed = await inProject(...replay);
       expect([replayed.code, hashIn(replayed)]).toEqual([1, failed.hash]);
-      expect((await inProject('replay', ...step.slice(1))).code).toBe(1);
+      expect(
+        (await inProject('replay', file, '--peer', options.peerModule, '--no-config')).code,
+      ).toBe(1);
       await inProject('explore', ...replay.slice(1), '-o', 'page.html');
       const [, data] = /id="run">([^<]*)/.exec(readFileSync(join(folder, 'page.html'), 'utf8'))!;
       expect(gunzipSync(Buffer.from(data!, 'base64')).includes(failed.hash)).toBe(true);
@@ -111,12 +114,12 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
 
   ciTest('open its file after the repair, if the configuration imports its peer', async () => {
     const peer = createRaftPeer({ mayVoteFor: () => true }) as Peer;
-    const { folder, inProject, step } = fail(peer, { peerModule: 'peer.ts#votesTwice' }, false);
+    const { folder, inProject, file } = fail(peer, { peerModule: 'peer.ts#votesTwice' }, false);
     writeFileSync(join(folder, 'peer.ts'), SOURCE.replace('{ mayVoteFor: () => true }', ''));
     const codes = ['votesTwice', 'plain'].map(async (name) => {
       const config = `import { ${name} } from './peer.ts'; export default { peer: ${name} };`;
       writeFileSync(join(folder, `${name}.config.ts`), config);
-      return (await inProject('replay', step[1]!, '--config', `${name}.config.ts`)).code;
+      return (await inProject('replay', file, '--config', `${name}.config.ts`)).code;
     });
     expect(await Promise.all(codes)).toEqual([0, 3]);
   });

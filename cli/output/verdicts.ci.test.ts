@@ -60,7 +60,13 @@ async function fuzzed(words: string, ...more: readonly string[]): Promise<Campai
     ),
   );
   expect(report.exitCode).toBe(code);
-  for (const text of [out, read('junit'), read('github'), read('index.html')]) {
+  // The short report of a violation has a command in place of the peer's name.
+  for (const text of [
+    ...(code === 1 ? [] : [out]),
+    read('junit'),
+    read('github'),
+    read('index.html'),
+  ]) {
     expect(text).toContain(`${report.peer.name} (`);
   }
   return report;

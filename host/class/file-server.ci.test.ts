@@ -5,7 +5,7 @@ import { Session } from '../../debugger/session.ts';
 import { Stepper } from '../../debugger/stepper/stepper.ts';
 import { unpackRun } from '../../explorer/decode.ts';
 import { packRun } from '../../explorer/payload.ts';
-import { sourcesOf } from '../../explorer/sources.ts';
+import { evidenceOf } from '../../explorer/sources.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { findFileCrashes } from '../../record/cause/file-crashes.ts';
 import { traceOf } from '../../record/exports/trace/from-recording.ts';
@@ -175,7 +175,9 @@ describe('a power loss', () => {
       expect(text).toMatch(/file call w\d+ returns/);
     stepper.execute('servers');
     expect(lines.at(-1)).toContain('.disk.files');
-    expect(sourcesOf(recording).find(({ event }) => event === crash).function).toBe('saveEntries');
+    expect(evidenceOf(recording, true).sources.find(({ event }) => event === crash).function).toBe(
+      'saveEntries',
+    );
   });
 });
 

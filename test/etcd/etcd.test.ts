@@ -85,7 +85,11 @@ const OLD_FINDINGS: readonly Finding[] = [
   ],
   ['repeated-read-index', 30, /answered read .* but clients had seen/],
   ['repeated-read-index-history', 30, /No order of these operations explains their answers/],
-  ['silent-node-with-newer-term', 20, /not committed .* n1 leader t1 .* n3 follower t2/],
+  [
+    'silent-node-with-newer-term',
+    20,
+    /not committed .* n1 leader in term 1, .* n3 follower in term 2/,
+  ],
   ['snapshot-overtakes-change', 31, /panicked: can't leave a non-joint config/],
 ];
 

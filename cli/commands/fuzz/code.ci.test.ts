@@ -177,7 +177,7 @@ test('an annotation names the suspect by its path from the root of the repositor
   const cwd = join(root, 'sim');
   cpSync('cli/templates/pure', cwd, { recursive: true });
   const { out } = await run(cwd, 'fuzz --jobs 1 --no-shrink --reporter console --reporter github');
-  const [, line] = /Look at +(?:near )?raft\.ts:(\d+)/.exec(out)!;
+  const [, line] = /^ +Cause .*?raft\.ts:(\d+)/ms.exec(out)!;
   expect(out).toContain(`\n::error file=sim/raft.ts,line=${line},title=`);
 });
 

@@ -23,7 +23,14 @@ function payloadIn(path: string): string {
 describe('raft-sim fuzz --report', () => {
   nightlyTest('writes the failure as found and shrunk, its schedules and an index', async () => {
     const report = join(directory, 'found');
-    const { code, out } = await fuzz(report, '--scenario', 'canary', '--seeds', '1..5');
+    const { code, out } = await fuzz(
+      report,
+      '--scenario',
+      'canary',
+      '--seeds',
+      '1..5',
+      '--verbose',
+    );
     expect(code).toBe(1);
     const file = String.raw`\S+/vote-once-[0-9a-f]{16}\.json`;
     expect(out).toMatch(new RegExp(`Step +.* step ${file} --at-cause\n`));

@@ -46,7 +46,7 @@ events(file.createWriteStream({ flush: true }), 'x')
 new Promise((done) => fs.createWriteStream('a', { flush: true, autoClose: false }).end('x', () => done()))
 events(new fs.ReadStream('a', { start: 1, end: 4, highWaterMark: 3 }))
 events(fs.createReadStream('none'))
-all(createInterface({ input: fs.createReadStream('a', { highWaterMark: 1 }), crlfDelay: Infinity }))
+closing(fs.createReadStream('a', { highWaterMark: 1 }), (input) => all(createInterface({ input, crlfDelay: Infinity })))
 all(createInterface(fs.createReadStream('none')))
 all(file.readLines())
 pipeline(fs.createReadStream('a'), zlib.createGzip(), zlib.createGunzip(), (chunks) => all(chunks)).then(String)
@@ -61,6 +61,8 @@ const PROGRAM = String.raw`import fs from 'node:fs'; import zlib from 'node:zlib
 import { createInterface } from 'node:readline'; import { Readable } from 'node:stream'; import { pipeline } from 'node:stream/promises';
 const bytes = Buffer.from('xy');
 const all = async (items) => { const list = []; for await (const each of items) list.push(each); return list; };
+// The last line may arrive before or after the file is closed.
+const closing = (stream, use) => Promise.all([use(stream), new Promise((done) => stream.on('close', done))]);
 const events = (stream, ...chunks) => new Promise((done) => {
   const seen = [];
   for (const name of ['open', 'ready', 'data', 'end', 'finish', 'error']) stream.on(name, (data) => seen.push(name === 'data' ? data.toString('hex') : name));
