@@ -59,7 +59,7 @@ function expectNamed({ peer, schedule }, files: readonly string[], [old]: Edit):
     ...linesToLookAt(conflict),
     ...(conflict.history?.rows ?? []).flatMap(({ stack }) => stack),
   ];
-  expect(named.map((each) => each.function)).toContain(
+  expect(named.map((each) => each.function?.replace('(*Raft).', ''))).toContain(
     new SourceText().functionAt({ file, line })!.name,
   );
 }
@@ -87,7 +87,9 @@ describeWithGo('a lab solution in Go', () => {
         const seed = { high: 0, low };
         const drawn = withPeerUnderTest(peer, () => LAB_SCENARIOS[1]!.draw(seed, 3));
         const schedule = { scenario: 'test', seed, ...drawn };
-        expectNear({ peer, schedule }, ['lab/go/testing/solution/raft.go'], edits[0]!);
+        // Reports do not guess where a condition is missing, but their history names its function.
+        const expectFound = name === 'vote of an earlier term counted' ? expectNamed : expectNear;
+        expectFound({ peer, schedule }, ['lab/go/testing/solution/raft.go'], edits[0]!);
       },
       BUILD_MS,
     );
