@@ -14,7 +14,7 @@ import { withCountedCode } from '../lib/code-counters.ts';
 import { printable, RaftSimError } from '../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
 import type { CodeCoverage, UnreachedCode } from '../project/config/reporter.ts';
-import { locateEvents } from '../project/source/locate.ts';
+import type { Locator } from '../record/source.ts';
 import { printReport, titleOf } from '../record/counterexample/report.ts';
 import { summariseChecks } from '../record/format/checks.ts';
 import { listRefusals, type RefusalCount } from '../record/format/refusals.ts';
@@ -286,8 +286,15 @@ export function checksOfCampaign(
   return checkResults(complete, counts, rulesFor(choice, complete).unwatched, choice.without);
 }
 
+let locate: Locator | undefined;
+
+/** Lets counterexamples name source lines. That needs Node, and this module also runs in a browser. @internal */
+export function useLocator(locator: Locator): void {
+  locate = locator;
+}
+
 function shrinkFailure(peer: Peer, failing: Schedule, runs?: number): Counterexample | null {
-  const shrunk = shrinkIfPossible(peer, failing, { runs, locate: locateEvents });
+  const shrunk = shrinkIfPossible(peer, failing, { runs, ...(locate && { locate }) });
   if (shrunk === null) return null;
   const { schedule, violation } = shrunk.result.best;
   return {

@@ -67,7 +67,7 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
 
   test('the counterexample and the reporters name its line', async () => {
     const { out } = await fuzz('console', 'lcov=lcov', 'json=json', 'junit=junit');
-    expect(out.replaceAll(/\s+/g, ' ')).toContain(`at ${file}:${line}`);
+    expect(out).toContain(`${name}.ts:${line}`);
     expect(read(join(cwd, 'lcov')).split('\n')).toEqual(
       expect.arrayContaining([`SF:${file}`, `DA:${line},1`]),
     );

@@ -40,6 +40,13 @@ test('every entry of the package loads without fast-check, except that for prope
   user.succeed('node all.mjs');
 });
 
+test('fuzz() in a script names the function that acted', () => {
+  const script = `import { fuzz } from 'raft-sim'; import { raft } from './raft.ts';
+    console.log(fuzz(raft, { without: ['Liveness After Heal'] }).summary);`;
+  writeFileSync(join(folder, 'script.mjs'), script);
+  expect(user.succeed(`${NODE_24} node script.mjs`)).toMatch(/ vote raft\.ts:\d+/);
+});
+
 test('the project type-checks, its unit test passes, and its property finds the bug', () => {
   symlinkSync(resolve('node_modules/fast-check'), join(folder, 'node_modules/fast-check'));
   user.succeed('node node_modules/typescript/bin/tsc');
