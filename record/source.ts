@@ -57,7 +57,7 @@ export interface Condition extends SourceLocation {
 export interface ServiceCall {
   /** Repeats the call of a replica. */
   readonly repeat?: () => unknown;
-  /** For a class, the place among the calls of the event. A negative one counts from the last. */
+  /** The position among the calls that a class made in the event. A negative one counts from the last. */
   readonly at?: number;
   /** The entry that it has applied. */
   readonly index?: number;
@@ -99,7 +99,7 @@ export interface LocatedHistory {
 export interface HistoryRow {
   /** The number of the event, from 0, or -1 for the first start of the server. */
   readonly event: number;
-  /** In a counterexample, the step that contains the event, from 1. */
+  /** The step of the counterexample that contains the event, from 1. */
   readonly step?: number | null;
   readonly node: PeerId;
   /** What the server did, such as `appends entry 2 of term 1 (no-op)`. */
@@ -114,7 +114,7 @@ export interface HistoryRow {
 export interface FactHistory {
   /** What the rows are about, such as `request c1.1 and entry 2`. */
   readonly subject: string;
-  /** In the order in which they happened. */
+  /** The rows are in the order in which they happened. */
   readonly rows: readonly HistoryRow[];
   /** Whether the rows name the functions of a peer in JavaScript. A report then names no suspect. */
   readonly isTraced: boolean;

@@ -12,7 +12,7 @@ export interface DamagedByte {
   readonly mask: number;
 }
 
-/** Its times are those of `Volume.clock`. */
+/** The times of a write are readings of `Volume.clock`. */
 interface Written {
   readonly at: number;
   readonly end: number;

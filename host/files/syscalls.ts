@@ -125,7 +125,7 @@ export type DataChange = Origin & { readonly path: string; readonly inode: numbe
         readonly op: 'write';
         readonly at: number;
         readonly bytes: Bytes;
-        /** `Volume.clock` when the call began, if that was earlier. */
+        /** The reading of `Volume.clock` at which the call began, if it began earlier. */
         readonly began?: number;
       }
     | { readonly op: 'truncate'; readonly size: number }

@@ -39,7 +39,7 @@ export interface Damage {
   readonly keptBytes: number;
   /** Whether the rest of the write reads as zeros. */
   readonly zeros: boolean;
-  /** Set if it has lost some of its sectors, whatever became of later writes. */
+  /** Whether the write has lost some of its sectors, whatever became of later writes. */
   readonly isOvertaken?: true;
 }
 

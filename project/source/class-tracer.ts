@@ -52,7 +52,7 @@ export class ClassTracer implements ProbeListener, TaskListener {
   private path = '';
   private adapter: string | null = null;
   private server: ProbedServer | undefined;
-  /** By line of the script. A probe tells the column that the source map knows. */
+  /** Maps a line of the script to the column of its probe, which the source map knows. */
   private readonly columns = new Map<number, number>();
   private readonly places = new Map<string, Place | null>();
   /** Where each promise was created, each file call was made, and each other object was first returned. */

@@ -44,7 +44,7 @@ export interface TracedNote extends SourceNote {
   readonly isPartial?: boolean;
   /** Whether the line threw an exception. */
   readonly isThrown?: boolean;
-  /** For the `handle` of a class, the calls of its state machine in the step. */
+  /** The `handle` note of a class lists the calls of its state machine in the step. */
   readonly machineCalls?: readonly MachineCall[];
   /** For a step that threw, the stacks of its last lines. */
   readonly ran?: readonly SourceNote['stack'][] | undefined;

@@ -60,7 +60,7 @@ export class Watcher {
   /** For each class with `#private` fields, an object that holds them; null for other classes. */
   private readonly hidden = new Map<string, Record<string, unknown> | null>();
 
-  /** It compares the views of a pure peer's states for a history. */
+  /** A history uses these copies to compare the views of a pure peer's states. */
   readonly copies: StateCopies | undefined;
 
   constructor(copies?: StateCopies) {

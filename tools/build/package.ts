@@ -61,7 +61,7 @@ function embeddedEntries(root: string): readonly string[] {
     'explorer/engine/host.ts',
     'host/realm/inside.ts',
     'host/bundle-main.ts',
-    'api/node.ts',
+    'node.ts',
     'api/property/jest-transformer.ts',
     ...standIns,
   ];

@@ -2,9 +2,9 @@
  * The root entry point as Node loads it, with which `fuzz()` reports the user's functions. The package
  * selects it by the condition `node-addons`, because bundlers for a realm or a server also set `node`.
  */
-import { locateEvents } from '../project/source/locate.ts';
-import { useLocator } from './fuzz.ts';
+import { locateEvents } from './project/source/locate.ts';
+import { useLocator } from './api/fuzz.ts';
 
-export * from '../index.ts';
+export * from './index.ts';
 
 useLocator(locateEvents);
