@@ -36,7 +36,7 @@ nightlyTest(
       '--failures',
       temporaryFolder(),
     ];
-    const { out } = await run('fuzz', ...args);
+    const { out } = await run('fuzz', ...args, '--verbose');
     expect(out).toContain('Scenario bug-read-in-limbo, 3 servers');
     expect(out).toContain('  Replay  ');
     expect(out).toContain('  Shrink  ');

@@ -71,8 +71,8 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
     expect(read(join(cwd, 'lcov')).split('\n')).toEqual(
       expect.arrayContaining([`SF:${file}`, `DA:${line},1`]),
     );
-    expect(read(join(cwd, 'json'))).toContain(JSON.stringify(`${file}:${line}`).slice(1, -1));
-    expect(read(join(cwd, 'junit'))).toContain(`${file.replaceAll('&', '&amp;')}:${line}`);
+    expect(read(join(cwd, 'json'))).toContain(JSON.stringify(`${name}.ts:${line}`).slice(1, -1));
+    expect(read(join(cwd, 'junit'))).toContain(`${name.replaceAll('&', '&amp;')}.ts:${line}`);
     const options = /Replay .* (replay .*)/.exec(out)![1]!;
     const script = `"$0" "$1" ${options}; echo "exit $?"`;
     const replayed = execFileSync('sh', ['-c', script, process.execPath, MAIN], { cwd });

@@ -63,7 +63,7 @@ export async function openNewestFailure(
   const options = isSelected || newest.record === undefined ? [] : optionsToLoad(newest.record);
   const words = [path, ...options];
   terminal.err(
-    `raft-sim: using the newest failure: ${printable(words.map((word) => shellQuote(word)).join(' '))}`,
+    `raft-sim: using the newest failure: ${printable(words.map((word, at) => (at > 0 && /^--[a-z-]+$/.test(word) ? word : shellQuote(word))).join(' '))}`,
   );
   if (options.length > 0 || isTestRunFile(path)) await loadSetup([command!, ...words, ...args]);
   return path;

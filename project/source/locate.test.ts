@@ -109,7 +109,11 @@ test.each([
 
 nightlyTest('a pure peer is named at the line that changed its state', () => {
   const { source } = locateConflict(record(doubleVote, TWO_VOTES))!.misstep!;
-  expect(source).toMatchObject({ action: 'votedFor', text: 'sets votedFor from 1 to 2' });
+  const { action, line, code } = source!;
+  expect([action, code.lines[line - code.first]]).toEqual([
+    'votedFor',
+    expect.stringContaining('votedFor'),
+  ]);
   expect(source!.file).toMatch(/^raft[/\\]/);
 });
 

@@ -5,6 +5,9 @@ import { keyOfEffect } from './keys.ts';
 import { baseName } from './print.ts';
 import type { FoundRow } from './rows.ts';
 
+/** This many calls are listed from a failed one on, because they show how its error was handled. */
+const MAX_REACTIONS = 3;
+
 /**
  * Adds the file calls of `node` to its rows, if a restart changed the subject. They are the calls from
  * the task of its first row to that restart, each call that a crash undid, and those of each restart since.
@@ -31,11 +34,14 @@ export function withFileRows(
   const restarts = rows.filter(
     ({ kind, event }) => kind === 'restart' && event >= since && event <= end,
   );
+  const reactions = incidents.flatMap(({ event }) =>
+    calls.filter((row) => row.event >= event).slice(0, MAX_REACTIONS),
+  );
   const isListed = ({ event, isLoss }: FoundRow): boolean =>
     isLoss === true || event >= start || restarts.some((each) => each.event === event);
   return [
     ...incidents,
-    ...calls.filter(isListed),
+    ...calls.filter((row) => isListed(row) || reactions.includes(row)),
     ...rows.map((row) => (restarts.includes(row) ? { ...row, listsReads: true } : row)),
   ];
 }

@@ -337,7 +337,7 @@ class RowReader {
     const kind = this.isElectionOf(term) ? 'change' : 'role';
     const verb = before.role === 'leader' ? 'goes on leading in' : 'becomes leader of';
     if (takesOffice(step)) this.add(step, `${verb} term ${term}`, [ROLE, TERM], kind);
-    else if (stepsDown(step)) this.add(step, `stops leading, in term ${term}`, [ROLE], kind);
+    else if (stepsDown(step)) this.add(step, `stops leading term ${before.term}`, [ROLE], kind);
   }
 
   private entry(step: ServerStep, index: number): void {

@@ -85,6 +85,8 @@ async function expectRepeated(project: string, name: string, flags = ''): Promis
   const body = (file: string): string[] =>
     read(project, file)
       .replaceAll(/,"digest":"\w+"/g, '')
+      // The wording of a violation may change between releases.
+      .replace(/^(\{"violation".*?),"message":"(?:[^"\\]|\\.)*"/m, '$1')
       .trim()
       .split('\n')
       .slice(1);

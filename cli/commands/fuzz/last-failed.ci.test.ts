@@ -124,6 +124,10 @@ test.each([
   expect(await run(...args)).toMatchObject({ code, err: expect.stringContaining(shrunk) });
 });
 
+test('the recorded options are printed as a shell would take them', async () => {
+  expect((await run('replay')).err).toContain('.json --peer ');
+});
+
 test('without a record, a failure file does not load the peer that it names', async () => {
   rmSync(join(state, 'raft-sim'), { recursive: true });
   expect(await run('replay')).toMatchObject({ code: 3, err: expect.stringContaining('E_SCHEMA') });
