@@ -114,7 +114,7 @@ nightlyTest.each([
   expect(out.replaceAll(/\s+/g, ' ')).toMatch(
     new RegExp(`seed ${seed}: n\\d ${words}.*, at .*lost\\.mjs:2:`),
   );
-  expect(out).toMatch(new RegExp(`\n +npx .* replay ${seed} --scenario portfolio`));
+  expect(out).toMatch(new RegExp(`\n +npx .* replay portfolio:${seed} `));
   expect(ended).toBe(5);
 });
 

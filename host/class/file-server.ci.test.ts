@@ -68,13 +68,13 @@ describe('a mistake in a write-ahead log', () => {
       [
         ['inPlace', 4, 'forgot-term', 'kill', 'rewrite', 'interrupted'],
         ['directoryNotSynced', 3, 'forgot-term', 'power loss', 'rewrite', 'lost'],
+        ['notAwaited', 3, 'forgot-entries', 'kill', 'append', 'interrupted'],
         ['voteNotSynced', 6, 'forgot-term', 'power loss', 'saveVote', 'lost'],
         ['renamedUnsynced', 6, 'forgot-term', 'power loss', 'rewrite', 'lost'],
         ['entriesNotSynced', 2, 'lost-committed', 'power loss', 'saveEntries', 'lost'],
-        ['notAwaited', 3, 'forgot-entries', 'kill', 'append', 'interrupted'],
       ],
-      2,
-      2,
+      3,
+      3,
     ),
   )('%s fails at seed %i', async (name, seed, code, needs, culprit, fate) => {
     const { peer, schedule } = drawSeed(await hostWal([MISTAKES[name]]), seed, 'adaptive-2');
@@ -91,7 +91,9 @@ describe('a mistake in a write-ahead log', () => {
     '%s is found within 200 seeds',
     async (name) => {
       const peer = await hostWal([MISTAKES[name]]);
-      expect(outcomeOf(runSeeds(peer, 1, 200, 'adaptive-2'))).toMatch(/^Recovery Truth: /);
+      // A torn line before a good one looks like damage, so that log refuses to start.
+      const outcome = name === 'tornTailKept' ? /^Peer Contract: threw/ : /^Recovery Truth: /;
+      expect(outcomeOf(runSeeds(peer, 1, 200, 'adaptive-2'))).toMatch(outcome);
     },
     200_000,
   );

@@ -92,6 +92,11 @@ export class ClassTracer implements ProbeListener, TaskListener {
 
   /** Returns the notes of the step, in the order of execution. */
   endStep(effects: readonly Effect[]): TracedNote[] {
+    // The effects of asynchronous file calls are added only after the step's code has run.
+    for (; this.changes !== null && this.effects < effects.length; this.effects++) {
+      if (fileCallIn(effects[this.effects]!))
+        this.noted.push({ action: 'handle', place: this.effects, at: undefined });
+    }
     const notes = this.inOrder(effects).flatMap(({ at, place, ...note }): TracedNote | [] => {
       if (place === undefined)
         return { ...note, stack: this.resolve(at, note.readFile !== undefined) };

@@ -81,8 +81,16 @@ function callsOf({ recording }: Steps, node: PeerId, end: number): FoundRow[] {
   const events = [-1, ...recording.historyOf(node)].filter((number) => number <= end);
   return events.flatMap((event) =>
     recording.effectsOf(node, event).flatMap((effect): FoundRow | [] => {
-      if (effect.type !== 'saveBlob' || effect.file?.after == null) return [];
-      const { call, change } = effect.file;
+      if (effect.type !== 'saveBlob' || effect.file === undefined) return [];
+      const { call, change, after } = effect.file;
+      const keys = [keyOfEffect(effect, recording.peer)!];
+      // An asynchronous call has its row where it ends, unless a crash came first.
+      if (after === null) {
+        const cut = done.find((each) => each.call === call && each.isInterrupted && each.harm > 0);
+        return cut === undefined
+          ? []
+          : { event, node, kind: 'file', keys, text: `begins to ${cut.text} (${cut.fate})` };
+      }
       // The failed sync has a row of its own.
       if (change?.op === 'discard') return [];
       const records = done.filter((each) => each.call === call);
@@ -91,7 +99,6 @@ function callsOf({ recording }: Steps, node: PeerId, end: number): FoundRow[] {
       const { fate, isInterrupted }: Partial<FileCall> =
         records.find((each) => each.fate !== undefined) ?? {};
       const row = callRow({ event, node }, change!);
-      const keys = [keyOfEffect(effect, recording.peer)!];
       const { surprise } = records[0] ?? {};
       // Many syncs are overtaken by a write, and only the last before a loss matters.
       const isLast = crashes.some(

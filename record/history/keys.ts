@@ -77,7 +77,7 @@ export function keyOfEffect(
     case 'saveSnapshot':
       return `${effect.type} ${effect.token}`;
     case 'saveBlob':
-      return effect.file?.after == null ? undefined : `file ${effect.file.after.version}`;
+      return effect.file && `file ${effect.file.after?.version ?? `call ${effect.token}`}`;
     case 'log':
       return effect.incident && `incident ${effect.incident.version ?? effect.text}`;
     case 'apply':

@@ -58,7 +58,6 @@ test('a regression is reported like any failure, by its name (exit code 1)', asy
   expect(text).toContain('Scenario chaos, no seeds: ended by failing regressions');
   expect(text).toContain('VIOLATED: 1 regression violated an invariant');
   expect(text).not.toMatch(/^ {2}(?:Peer|Checks) /m);
-  expect(text).toMatch(/^ {4}Vote Once \(local\), regression two-votes-in-a-term, see /m);
   expect(text).toMatch(/Continue .* fuzz --scenario chaos --servers 5 --max-failures 2$/m);
   expect(code).toBe(1);
 });

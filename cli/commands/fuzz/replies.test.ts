@@ -147,13 +147,13 @@ describe('unchecked replies', () => {
   });
 });
 
-nightlyTest('the diagnosis of a stalled class comes before its shrink', async () => {
+nightlyTest('the report of a stalled class has a line and a counterexample', async () => {
   const folder = temporaryFolder();
   await hostEdited(folder, ASYNC_CLASS, [['success: true', 'success: false']]);
   writeFileSync(join(folder, 'peer.ts'), readFileSync('examples/class/peer.ts'));
   const args = 'fuzz --peer peer.ts --seeds 1..40 --servers 3 --jobs 1'.split(' ');
   const { out } = await runProgramAlone(args, { cwd: folder });
-  expect(out).toMatch(/VIOLATION of.*raft\.ts:\d.*Counterexample for seed/s);
+  expect(out).toMatch(/VIOLATION of.*raft\.ts:\d.*Shrunk from/s);
   // The runs before the failure say nothing about coverage.
   expect(out).not.toMatch(/Never ran|Unchecked|Not tested/);
 });
