@@ -43,6 +43,8 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
   pausesLeft: number;
   /** The pauses that are kept for later events. */
   reserved = 0;
+  /** The keys after whose changes the trace of the current event may end. */
+  goal: readonly string[] | undefined;
 
   constructor({ peer }: Recording, text: SourceText, fields: readonly Field[] | undefined) {
     super(peer);
@@ -58,7 +60,8 @@ class Collector extends DecoratedPeer<unknown, PeerMessage> {
     this.watched = null;
     for (const [step, state] of this.deferred.splice(0)) {
       const copies =
-        this.fields && new StateCopies(this.fields, state, (each) => this.peer.view(each));
+        this.fields &&
+        new StateCopies(this.fields, state, (each) => this.peer.view(each), this.goal);
       try {
         // The guard keeps a step that exits from ending the process, as it did in the run.
         enterStep(node, 'trace');
@@ -142,13 +145,14 @@ function sourcesIn(error: unknown): TracedNote[] | null {
 /**
  * Returns the notes of each of `events`. They are empty if the run cannot be repeated exactly. The
  * first three events are traced even if the others use up the budget. For a history, the notes of a pure
- * peer also have the changes of `fields`.
+ * peer also have the changes of `fields`, and end once those with the keys of `goalOf` are found.
  */
 export function collectNotes(
   recording: Recording,
   events: readonly number[],
   text: SourceText,
   fields?: readonly Field[],
+  goalOf?: (event: number) => readonly string[] | undefined,
 ): (readonly TracedNote[])[] {
   if (!recording.canResume) return [];
   const collector = new Collector(recording, text, fields);
@@ -161,6 +165,7 @@ export function collectNotes(
       .slice(0, Math.min(3, events.indexOf(number)))
       .filter((each) => each > number);
     collector.reserved = (waiting.length * MAX_PAUSES) / 4;
+    collector.goal = goalOf?.(number);
     simulation.runTo(number);
     const notes = collector.watch(event.node, event.ticks, () => simulation.runTo(number + 1));
     if (simulation.hash.digest() !== event.hash) break;

@@ -43,13 +43,26 @@ export class StateCopies {
   private readonly copies: { readonly state: object; readonly changes: FieldChanges }[] = [];
   private readonly seen = new Set<string>();
   private readonly fields: readonly Field[];
+  private readonly goal: readonly string[] | undefined;
   private readonly before: unknown;
   private readonly view: (state: unknown) => PeerView;
 
-  constructor(fields: readonly Field[], before: unknown, view: (state: unknown) => PeerView) {
+  /** `goal` has the keys of the changes that are wanted, if nothing else in the step is. */
+  constructor(
+    fields: readonly Field[],
+    before: unknown,
+    view: (state: unknown) => PeerView,
+    goal?: readonly string[],
+  ) {
+    this.goal = goal;
     this.fields = fields;
     this.before = before;
     this.view = view;
+  }
+
+  /** Whether the rest of the step need not be traced. */
+  get isDone(): boolean {
+    return this.goal?.every((key) => this.seen.has(key)) ?? false;
   }
 
   /** Returns the values that any copy has for the first time. `fresh` are the objects that a line has just made. */

@@ -122,7 +122,14 @@ function collect(
     const delayed = events.flatMap((event) => eventsUpTo(recording, event, MAX_DELAY));
     return traceClass(recording, delayed, fields, text);
   }
-  const found = sources?.(events) ?? collectNotes(recording, events, text, fields);
+  // Each pause of the inspector takes milliseconds, so a step is traced only as far as its rows need.
+  const goalOf = (event: number): string[] | undefined => {
+    const own = rows.filter((row) => row.event === event && row.keys.length > 0);
+    const coversCause =
+      cause?.event !== event || own.some(({ action }) => action === cause.focus?.actions[0]);
+    return coversCause ? own.map(({ keys }) => keys[0]!) : undefined;
+  };
+  const found = sources?.(events) ?? collectNotes(recording, events, text, fields, goalOf);
   return new Map(events.map((event, at) => [event, found[at] ?? []]));
 }
 

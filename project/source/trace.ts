@@ -120,6 +120,8 @@ export interface TracerOptions {
   /** Sees each pause in the peer's code, and each call from there into the simulator. */
   readonly watch?: (pause: Pause) => void;
   readonly maxPauses?: number;
+  /** The trace ends early once this returns true. */
+  readonly isDone?: () => boolean;
   /**
    * Whether each line that a hosted class will execute has a breakpoint, so that the trace need not step. Its host
    * executes fifty statements for each of the class, and V8 is slow to step through them.
@@ -165,7 +167,7 @@ export class Tracer {
 
   /** Whether the trace ended before the step. */
   get isCut(): boolean {
-    return this.pauses > (this.options.maxPauses ?? MAX_PAUSES);
+    return this.pauses > (this.options.maxPauses ?? MAX_PAUSES) || this.options.isDone?.() === true;
   }
 
   /** Runs `body`, and traces from its first pause until the function that paused is back. */

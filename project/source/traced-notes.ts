@@ -93,6 +93,7 @@ export class StepTrace {
   private stepper(maxPauses: number): Tracer {
     return new Tracer(inspectorSession(), {
       maxPauses,
+      isDone: () => this.watcher.copies?.isDone === true,
       watch: (pause) => {
         const { line, source, frame } = pause;
         if (line !== null) this.start ??= frame.location;
