@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { chooseDamage } from './damage.ts';
 import { OpenFiles } from './open-files.ts';
-import { applyPowerLoss, drawPowerLoss } from './power-loss.ts';
+import { drawPowerLoss } from './power-loss.ts';
 import { OPEN } from './syscalls.ts';
 import { Volume } from './volume.ts';
 
@@ -22,7 +22,7 @@ function fileWith(synced: string) {
     new Set(
       Array.from({ length: 300 }, (_, word) => {
         const volume = new Volume(journal);
-        applyPowerLoss(volume, drawPowerLoss(volume, word, reordering));
+        volume.apply({ op: 'power', loss: drawPowerLoss(volume, word, reordering) });
         return volume
           .list()[0]
           .contents()

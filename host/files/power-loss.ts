@@ -2,7 +2,7 @@
 import { another, below } from '../../sim/random/choose.ts';
 import type { FileLoss, PowerLoss } from './syscalls.ts';
 import { SECTOR } from './contents.ts';
-import type { Damage, File, Volume } from './volume.ts';
+import type { File, Volume } from './volume.ts';
 
 /**
  * Which unsynced sectors of a file reach the disk in any order. With `overwritten`, the file grows only
@@ -81,15 +81,6 @@ function drawStale(
 
 function outcome(names: number, files: readonly FileLoss[]): PowerLoss {
   return { ...(names > 0 && { names }), ...(files.length > 0 && { files }) };
-}
-
-/**
- * Applies any outcome, and returns what it destroyed. Counts that are too large are clamped, and
- * paths that do not exist are ignored. The journal's item for this is `{ op: 'power', loss }`.
- */
-export function applyPowerLoss(volume: Volume, loss: PowerLoss): readonly Damage[] {
-  volume.apply({ op: 'power', loss });
-  return volume.damage;
 }
 
 const fewer = (count: number): number[] =>

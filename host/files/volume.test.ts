@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { sized } from '../../test/tier.ts';
 import { OpenFiles } from './open-files.ts';
-import { applyPowerLoss, drawPowerLoss, simplerPowerLosses } from './power-loss.ts';
+import { drawPowerLoss, simplerPowerLosses } from './power-loss.ts';
 import { OPEN, type Change, type PowerLoss, type Syscall } from './syscalls.ts';
 import { Volume } from './volume.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -173,11 +173,11 @@ describe('a power loss', () => {
       journalOf(...OLD, 'append /a 12', 'append /a 345', 'append /a 6', 'rename /a /b'),
     );
     expect(volume.list()).toMatchObject([{ path: '/b', size: 9, unsyncedBytes: 6 }]);
-    const damage = applyPowerLoss(volume, {
-      names: 1,
-      files: [{ path: '/a', lost: 2, keptBytes: 99 }],
+    volume.apply({
+      op: 'power',
+      loss: { names: 1, files: [{ path: '/a', lost: 2, keptBytes: 99 }] },
     });
-    expect(damage.map(({ change, keptBytes }) => [change.tag, keptBytes])).toEqual([
+    expect(volume.damage.map(({ change, keptBytes }) => [change.tag, keptBytes])).toEqual([
       ['rename /a /b', 0],
       ['append /a 345', 2],
       ['append /a 6', 0],
@@ -206,7 +206,8 @@ ciTest('any outcome fits any volume, and simplifies to the one that loses nothin
       for (let steps = 0; Object.keys(loss).length > 0; steps++) {
         expect(steps).toBeLessThan(100);
         const volume = new Volume(journal);
-        const isUnchanged = applyPowerLoss(volume, loss).length === 0;
+        volume.apply({ op: 'power', loss });
+        const isUnchanged = volume.damage.length === 0;
         if (isUnchanged) expect(textOf(volume)).toBe(textOf(new Volume(journal)));
         expect(drawPowerLoss(volume, word)).toEqual({});
         loss = simplerPowerLosses(loss).at(-1)!;
