@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { decidingFrame } from './deciding-frame.ts';
+import { decidingFrame, isUnawaited } from './deciding-frame.ts';
 import { SourceText } from './source-text.ts';
 
 const FILLER = '  work();\n'.repeat(8);
@@ -21,6 +21,10 @@ test.each([
     'if value > rf.commitIndex {\n    rf.commitIndex = value // HERE\n  }',
   ],
   ['commitIndex', 'wrong', 'helper', 'this.commitIndex = sorted[half]; // HERE'],
+  ['term', 'wrong', 'caller', 'this.term = // HERE\n    value;'],
+  ['term', 'wrong', 'caller', 'skip(/term > 1/);\n  this.term = value; // HERE'],
+  ['term', 'wrong', 'caller', 'if (this.term <\n    value) this.term = value; // HERE'],
+  ['votedFor', 'wrong', 'helper', 'if (value) this.votedFor = null; // HERE'],
   ['progress', 'wrong', 'helper', 'this.matchIndex.set(value, match); // HERE'],
   ['log', 'wrong', 'caller', 'this.log.splice(value); // HERE'],
   ['log', 'wrong', 'helper', 'if (old.term !== entry.term)\n    this.log.splice(value); // HERE'],
@@ -41,4 +45,18 @@ test.each([
     new SourceText(),
   );
   expect(['helper', 'caller'][at]).toBe(expected);
+});
+
+test.each([
+  ['this.save();', true],
+  ['await this.save();', false],
+  ['await Promise.all([\n this.save(),\n]);', false],
+  ['this.save(); // There is no need to await it.', true],
+  ['return void this.save();', true],
+])('%j leaves a write unawaited: %s', (code, expected) => {
+  const file = join(temporaryFolder(), 'raft.ts');
+  const text = `async function vote() {\n${code}\n}\n`;
+  writeFileSync(file, text);
+  const line = text.split('\n').findIndex((each) => each.includes('save')) + 1;
+  expect(isUnawaited({ file, line }, new SourceText())).toBe(expected);
 });

@@ -7,10 +7,11 @@ export interface NamedFunction {
   readonly name: string;
   readonly first: number;
   readonly last: number;
+  readonly node: Node;
 }
 
-/** The members of the syntax tree that this module reads. */
-interface Node {
+/** The members of the syntax tree that raft-sim reads. */
+export interface Node {
   readonly type: string;
   readonly loc: {
     readonly start: { readonly line: number };
@@ -22,7 +23,15 @@ interface Node {
   readonly id?: Node | null;
   readonly key?: Node;
   readonly left?: Node;
+  readonly right?: Node;
+  readonly operator?: string;
+  readonly object?: Node;
   readonly property?: Node;
+  readonly callee?: Node;
+  readonly arguments?: readonly Node[];
+  readonly async?: boolean;
+  readonly params?: readonly Node[];
+  readonly body?: Node;
 }
 
 const FUNCTIONS = new Set([
@@ -56,11 +65,9 @@ export function functionsIn(file: string, text: string): NamedFunction[] | null 
     const name = FUNCTIONS.has(node.type) ? nameOf(named) : undefined;
     const isMethod = named.type.startsWith('Class');
     if (name !== undefined)
-      found.push({ name, first: named.loc.start.line, last: node.loc.end.line });
+      found.push({ name, first: named.loc.start.line, last: node.loc.end.line, node });
     if (name !== undefined && isMethod) return;
-    for (const child of Object.values(node).flat() as (Node | null)[]) {
-      if (typeof child?.type === 'string') visit(child, node);
-    }
+    for (const child of childrenOf(node)) visit(child, node);
   };
   try {
     const plugins: Parser.ParserPlugin[] = ['typescript', 'decorators'];
@@ -70,7 +77,7 @@ export function functionsIn(file: string, text: string): NamedFunction[] | null 
       attachComment: false,
       plugins,
     } as const;
-    const program = parse(text, options).program as Node;
+    const program = parse(text, options).program as unknown as Node;
     visit(program, program);
     return found;
   } catch {
@@ -78,7 +85,13 @@ export function functionsIn(file: string, text: string): NamedFunction[] | null 
   }
 }
 
-function nameOf(node: Node): string | undefined {
+export function childrenOf(node: Node): Node[] {
+  const members = Object.values(node).flat() as (Node | null)[];
+  return members.filter((each): each is Node => typeof each?.type === 'string');
+}
+
+/** Returns the name of a declaration, variable or member, unless it is computed. */
+export function nameOf(node: Node): string | undefined {
   if (node.computed === true) return undefined;
   if (node.type === 'PrivateName') return `#${node.id!.name}`;
   if (node.type === 'StringLiteral') return node.value as string;

@@ -3,6 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import type { SourceLocation } from '../../contract/index.ts';
 import { functionsIn, type NamedFunction } from './functions.ts';
+import { outlineOfText, outlineOfTree, type Outline } from './outline.ts';
 
 /** A larger file is generated, or no source code. */
 const MAX_FILE_BYTES = 2_000_000;
@@ -32,7 +33,7 @@ export class SourceText {
   }
 
   /** The lines of a file without comments and strings. */
-  codeOf(file: string): readonly string[] {
+  private codeOf(file: string): readonly string[] {
     if (!this.code.has(file)) {
       const text = this.linesOf(file).join('\n');
       const code = text.replaceAll(COMMENT_OR_STRING, (each) => each.replaceAll(/./g, ''));
@@ -68,6 +69,30 @@ export class SourceText {
     return (
       this.functions.get(file)?.filter(({ first, last }) => first <= line && line <= last) ?? null
     );
+  }
+
+  /** Outlines the function that {@link functionAt} finds, or returns null if it finds none. */
+  outlineAt(location: SourceLocation): Outline | null {
+    const parsed = this.functionsAround(location)?.at(-1);
+    if (parsed !== undefined) return outlineOfTree(parsed.node);
+    const own = this.functionAt(location);
+    if (own === null) return null;
+    const code = this.codeOf(location.file).slice(own.first - 1, own.first - 1 + own.body.length);
+    return outlineOfText(code, own.name, own.first);
+  }
+
+  /** Counts the places in the file of `location` that define or call the function `name`. */
+  countUses(location: SourceLocation, name: string): number {
+    if (this.functionsAround(location) === null)
+      return this.codeOf(location.file).filter((line) => line.includes(`${name}(`)).length;
+    let end = 0;
+    const uses = this.functions.get(location.file)!.flatMap((each) => {
+      // The outline of a function includes the calls of those inside it.
+      if (each.last <= end) return [each.name];
+      end = each.last;
+      return [each.name, ...outlineOfTree(each.node).calls];
+    });
+    return uses.filter((each) => each === name).length;
   }
 
   /** Whether a file names Raft's variables, which tells a Raft's package from those that it uses. */
