@@ -157,7 +157,7 @@ export interface PeerConfig {
    * JavaScript may then return `StepResult.sources`. Nothing else may depend on it.
    */
   readonly sources?: boolean;
-  /** Present with `sources`. A hosted class connects the probes in its code to it. @internal */
+  /** This is present together with `sources`. A hosted class connects the probes in its code to it. @internal */
   readonly probes?: ProbeChannel;
 }
 

@@ -161,7 +161,7 @@ const keyOf = (
   { files = false, forNode = false }: BundleOptions,
 ): string => `raft-sim bundle ${JSON.stringify([entry, stubs, files, forNode])}`;
 
-/** In a worker, the bundle that the main thread had made when it started that worker. */
+/** In a worker, this returns the bundle that the main thread had made when it started that worker. */
 function inherited(key: string): Bundle | undefined {
   return isMainThread ? undefined : (getEnvironmentData(key) as Bundle | undefined);
 }
@@ -290,7 +290,7 @@ function importsOfUser({ inputs }: esbuild.Metafile): string[] {
 /** What the child process of {@link bundleGuestSync} prints. */
 export type BundleOutcome = Bundle | (ErrorDetails & Pick<RaftSimError, 'code'>);
 
-/** Like {@link bundleGuest}. It starts a process, because esbuild's plugins are asynchronous. */
+/** This is like {@link bundleGuest}. It starts a process, because esbuild's plugins are asynchronous. */
 export function bundleGuestSync(entry: string, stubs: Stubs, options: BundleOptions = {}): Bundle {
   const key = keyOf(entry, stubs, options);
   const known = inherited(key);

@@ -8,7 +8,7 @@ export type Variable = 'term' | 'votedFor' | 'role' | 'log' | 'commitIndex' | 'p
 /** A variable, or one element of it. */
 export interface RaftField {
   readonly action: Variable;
-  /** As the program spells it: `votedFor`, `nextIndex[2]`. */
+  /** The name is spelled as in the program, such as `votedFor` or `nextIndex[2]`. */
   readonly name: string;
   /** Its value as text. What follows a `~` is a fingerprint, and not for display. */
   readonly value: string;

@@ -26,7 +26,7 @@ export function wrapRow(head: string, text: string, width = COLUMNS): string[] {
   return wrapBelow(head + text, head.length, width);
 }
 
-/** Like {@link wrap}, but indents every line after the first by `indent`. */
+/** This is like {@link wrap}, but indents every line after the first by `indent`. */
 export function wrapBelow(text: string, indent: number, width: number): string[] {
   const [first = '', ...rest] = wrap(text, width);
   if (rest.length === 0) return [first];

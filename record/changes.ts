@@ -55,7 +55,7 @@ export type Change =
       readonly node: PeerId;
       readonly term: number;
       readonly votedFor: PeerId;
-      /** Absent unless the write stores one. */
+      /** This is absent unless the write stores one. */
       readonly commitIndex?: number;
       readonly token: number;
     }

@@ -286,7 +286,7 @@ function buildHistories<S, M extends PeerMessage>(
 
 export interface RunDecisions {
   readonly decisions: readonly Decision[];
-  /** For each event, the number of decisions taken before it. */
+  /** For each event, this holds the number of decisions taken before it. */
   readonly counts: readonly number[];
   /** The number of decisions before the heal phase, or -1 if there was no heal phase. */
   readonly beforeHeal: number;

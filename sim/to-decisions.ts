@@ -127,7 +127,7 @@ function record<S, M extends PeerMessage>(
   return { simulation, recorder, needsTimes };
 }
 
-/** Also records when each decision happens. */
+/** This recorder also records when each decision happens. */
 class TimedRecorder<M extends PeerMessage> extends DecisionRecorder<M> {
   override onEvent(happening: Happening<M>): void {
     const { decisions } = this;

@@ -21,7 +21,7 @@ interface Verdict {
   readonly message: () => string;
 }
 
-/** For `expect.extend`. A failure is reported and saved as by `expectSafe`. */
+/** These matchers are for `expect.extend`. A failure is reported and saved as by `expectSafe`. */
 export const safetyMatchers: {
   toBeSafe(this: { readonly isNot?: boolean }, received: unknown): Verdict;
 } = {

@@ -31,7 +31,7 @@ export interface Gaps {
   readonly cells: readonly string[];
   /** Cells that were reached although they are declared impossible, by name. */
   readonly contradicted: readonly string[];
-  /** By name. One that was asked for, as with `--with`, is followed by the reason. */
+  /** The invariants are listed by name. One that was asked for, as with `--with`, is followed by the reason. */
   readonly invariants: readonly string[];
   /** Features of the scenario that cannot be exercised on this peer. */
   readonly features: readonly ScenarioFeature[];

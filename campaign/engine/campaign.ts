@@ -46,7 +46,7 @@ export interface CampaignHost<Report = never> {
   /** Requests an early stop. Jobs in flight still count. */
   readonly interrupt: AbortSignal;
   onProgress(progress: Progress): void;
-  /** Called in job order. */
+  /** The campaign calls this in job order. */
   onFailure?(report: Report): void;
   /** Called after `onFailure`, once the report has the details that a rerun gives. */
   onConfirmed?(report: Report): void;

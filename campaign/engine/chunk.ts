@@ -86,7 +86,7 @@ export interface ChunkedKind<S extends FirstSeed, I extends RunId, F extends Run
   readonly isBatched?: boolean;
   /** See `JobKind.measuresCode`. */
   readonly measuresCode?: boolean;
-  /** Called by a worker once per job or batch. */
+  /** A worker calls this once per job or batch. */
   createRunner(spec: S): Runner<I, F, T> | Promise<Runner<I, F, T>>;
   inspect(run: F): RunStatus;
   /**
@@ -114,7 +114,7 @@ export interface RunSum<I, F, T> {
 
 export interface FinishedRun<F> {
   readonly hash: string;
-  /** Null if the run passed. */
+  /** This is null if the run passed. */
   readonly run: F | null;
 }
 

@@ -168,7 +168,7 @@ function write({ peer }: Scenario, report: FailureReport, run: DecidedRun): void
   }
 }
 
-/** For example, `election-safety-0123456789abcdef.json`. The same failure gets the same name. */
+/** Returns a name such as `election-safety-0123456789abcdef.json`. The same failure gets the same name. */
 export function failureFileName(property: string, hash: string, extension = 'json'): string {
   return `${property.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')}-${hash}.${extension}`;
 }

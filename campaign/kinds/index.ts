@@ -19,7 +19,7 @@ const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   'lab-rerun': async () => (await LAB.rerunJobs()).labRerunJobs,
 };
 
-/** In a worker: runs a job, its frozen repeat, or a batch of jobs. */
+/** A worker calls this to run a job, its frozen repeat, or a batch of jobs. */
 export async function perform(task: Task): Promise<object> {
   const { kind: name, setup, form, spec, job, inherited } = task;
   if (inherited !== undefined) inherit(inherited);

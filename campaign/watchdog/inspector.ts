@@ -56,7 +56,7 @@ export function askIfDebugged(onAnswer: (isDebugged: boolean) => void): void {
   });
 }
 
-/** In the monitor thread: locates the main thread, then resumes it. */
+/** The monitor thread calls this to locate the main thread and then resume it. */
 export function locateMainThread(onLocation: LocationListener): void {
   const session = new Session();
   session.connectToMainThread();

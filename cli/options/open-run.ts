@@ -387,7 +387,7 @@ function describeComparison(comparison: Comparison, file: Recorded, result: RunR
   }
 }
 
-/** For example `a violation of Vote Once (local) by n1`. */
+/** Returns a text such as `a violation of Vote Once (local) by n1`. */
 function describeOutcome(outcome: {
   readonly verdict: string;
   readonly property?: string | null;
@@ -467,7 +467,7 @@ export const NamedRun = z.object({
   with: z.array(z.string()).optional().describe('opt-in invariants to enable'),
 });
 
-/** Like {@link openRun}. Each field is validated like the command-line option of its name. */
+/** This is like {@link openRun}. Each field is validated like the command-line option of its name. */
 export function openNamedRun(command: string, named: z.infer<typeof NamedRun>): Promise<OpenedRun> {
   const config = configUnderTest();
   return openRun(String(named.run), {

@@ -114,7 +114,7 @@ export function parseDuration(text: string): number {
   return parseDurationOf('--time', text, 1);
 }
 
-/** Like {@link parseDuration}, for any option. Every number but a lone 0 needs a unit. */
+/** This is like {@link parseDuration}, for any option. Every number but a lone 0 needs a unit. */
 export function parseDurationOf(option: string, text: string, minMs: number): number {
   let total = 0;
   const rest = text.toLowerCase().replaceAll(TERM, (_, amount: string, unit: string) => {

@@ -82,7 +82,7 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
   return `${xml.end({ prettyPrint: true })}\n`;
 }
 
-/** In characters. Parsers limit the size of a node; libxml2's default is 10 MB. */
+/** This limit is in characters. Parsers limit the size of a node; libxml2's default is 10 MB. */
 const MAX_CONTENT = 1_000_000;
 const MAX_ATTRIBUTE = 10_000;
 

@@ -97,7 +97,7 @@ export interface ServerData {
   readonly progress:
     | readonly ({ readonly matchIndex: number; readonly nextIndex: number } | null)[]
     | null;
-  /** Present while the server collects pre-votes, if the peer shows that. */
+  /** This is present while the server collects pre-votes, if the peer shows that. */
   readonly preCandidate?: true;
   /** The free-form `state` of the peer's view as indented JSON, if it has one. */
   readonly state?: string;

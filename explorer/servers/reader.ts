@@ -247,7 +247,7 @@ class PrivateChangeReader {
     this.afterKinds = new Uint8Array(count);
     this.before = new Float64Array(count);
     this.after = new Float64Array(count);
-    /** For each path, its latest value and its latest integer value. */
+    /** These arrays hold the latest value and the latest integer value of each path. */
     const newestKinds = new Uint8Array(this.paths.size);
     const newest = new Float64Array(this.paths.size);
     const counted = new Float64Array(this.paths.size);

@@ -443,7 +443,7 @@ export class ClassServer extends HostedServer<ClassMessage> implements Port, Wri
     return true;
   }
 
-  /** Like {@link followMachine}, for a class with its own store. */
+  /** This is like {@link followMachine}, for a class with its own store. */
   private followStore(mayLag: boolean): boolean {
     const { follower, storage } = this;
     const { commitIndex = follower.appliedIndex } = this.shown ?? {};

@@ -21,7 +21,7 @@ export const SURPRISES: Readonly<Record<Surprise, string>> = {
   'sync-overtaken': 'it does not cover the writes that ended after it began',
 };
 
-/** For example `write 40 bytes to /data/wal`. The first word is a verb. */
+/** Returns a text such as `write 40 bytes to /data/wal`. The first word is a verb. */
 export function describeChange(change: Done): string {
   const { op, path } = change;
   if (op === 'write') return `write ${plural(change.bytes.length, 'byte')} to ${path}`;

@@ -80,7 +80,7 @@ export class FileSystem implements FileCalls {
   /** The number of changes so far, and that of each kind. */
   private changes = 0;
   private readonly counts = new Map<string, number>();
-  /** By tag. Null unless the run is recorded. */
+  /** The sites are indexed by tag. The list is null unless the run is recorded. */
   private readonly sites: Site[] | null;
   /** The site of the call whose result the class is handling. */
   private resumed: Site | undefined;

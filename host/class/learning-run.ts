@@ -93,7 +93,7 @@ export class LearningRun {
   /** The acknowledged writes that have changed the class's own store. */
   readonly writes: WriteSample[] = [];
   readonly timers = new Map<Timer, TimerSample>();
-  /** By id, from 1. */
+  /** The servers are indexed by id, from 1. */
   readonly servers: ClassServer[] = [];
   readonly conventions: Conventions;
   /** When a timer first started an election, on the clock of the class. */
@@ -130,7 +130,7 @@ export class LearningRun {
     return this.servers.some(({ usesStorage }) => usesStorage);
   }
 
-  /** Never throws: a real run reports the same error, with a schedule. */
+  /** This never throws, because a real run reports the same error, with a schedule. */
   play(members = ALL_VOTE): void {
     try {
       this.playScript(members);

@@ -45,7 +45,7 @@ export interface OpaqueImage {
   readonly timers: Timers;
 }
 
-/** As many as the simulator allows. */
+/** There are as many timer names as the simulator allows. */
 const TIMER_NAMES = Array.from({ length: 512 }, (_, i) => String(i + 1));
 
 export class OpaqueServer extends HostedServer<HostedMessage> implements Port {

@@ -103,7 +103,7 @@ export function goroutinePeer(options: GoroutineOptions): Peer<unknown, CallMess
   return buildPeer(options).peer;
 }
 
-/** Like {@link goroutinePeer}, with the absolute paths of the application's files. @internal */
+/** This is like {@link goroutinePeer}, with the absolute paths of the application's files. @internal */
 export function buildPeer(options: GoroutineOptions): {
   readonly peer: Peer<unknown, CallMessage>;
   readonly applicationFiles: readonly string[];

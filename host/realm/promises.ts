@@ -19,7 +19,7 @@ interface Reaction {
 }
 
 const [PENDING, FULFILLED, REJECTED] = [0, 1, 2];
-/** In place of an executor, for a promise that this module settles. */
+/** This stands in for the executor for a promise that this module settles. */
 const INTERNAL: Executor = () => undefined;
 
 /** Pairs of a reaction and its settled promise, or of a function and null. */

@@ -181,7 +181,7 @@ export interface ClassShown {
     | undefined;
   /** The index of the first entry of `log`. Default: the one after the snapshot. */
   readonly firstIndex?: number | undefined;
-  /** With `log`: where the newest snapshot ends, if there is one. */
+  /** A view with `log` says here where the newest snapshot ends, if there is one. */
   readonly snapshot?: Omit<StoredSnapshot, 'data'> | null | undefined;
   /** True while the server measures a lease by counting ticks; see `PeerView.tickLease`. */
   readonly tickLease?: boolean | undefined;
@@ -253,7 +253,7 @@ export type ClassBoot<Entry extends StoredEntry = Unchecked> = (
   runtime: ClassRuntime<Entry>,
 ) => ClassGuest | Promise<ClassGuest>;
 
-/** Like {@link ClassBoot}, for an adapter with `execute`. */
+/** This is like {@link ClassBoot}, for an adapter with `execute`. */
 export type StoreBoot<Entry extends StoredEntry = Unchecked> = (
   runtime: ClassRuntime<Entry>,
 ) => StoreGuest | Promise<StoreGuest>;

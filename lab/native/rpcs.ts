@@ -39,7 +39,7 @@ export const CLIENT = 'client';
 
 export class RpcLog {
   private total = 0;
-  /** By the runtime's name for each, oldest first. */
+  /** The calls are keyed by the runtime's names for them, oldest first. */
   private readonly calls = new Map<string, Call>();
   /** The server that each end leads to, and the one that uses it. A client's end has no owner. */
   private readonly targets = new Map<string, string>();

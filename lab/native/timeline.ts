@@ -21,7 +21,7 @@ export type FieldChange = readonly [path: string, before: string, after: string]
 export interface TestStep {
   readonly kind: Exclude<RunEvent['kind'], 'here' | 'connect' | 'server' | 'stall'>;
   readonly timeNs: number;
-  /** Null for the tester. */
+  /** This is null for the tester. */
   readonly actor: Actor | null;
   /** Whether the tester had killed the actor. */
   readonly isKilled: boolean;

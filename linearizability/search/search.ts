@@ -45,11 +45,11 @@ export class Search {
   private readonly visited: Visited;
   /** 1 if an operation may change the state. */
   private readonly changes: Uint8Array;
-  /** In order of their first invocations. */
+  /** The groups are in the order of their first invocations. */
   private readonly groups: PendingGroup[] = [];
   /** The group of each pending operation; -1 for other operations. */
   private readonly groupOf: Int32Array;
-  /** For each observer, the last operation found that could restore its state; or -1. */
+  /** For each observer, this holds the last operation found that could restore its state; or -1. */
   private readonly sourceOf: Int32Array;
   /** The operations linearized so far, and the state before each. */
   private readonly order: number[] = [];

@@ -15,7 +15,7 @@ import { hostedCode, type HostedProgram } from '../../lib/hosted-code.ts';
 import { currentSetup, type Setup } from './under-test.ts';
 
 export interface Inputs {
-  /** By the name of the input. Inputs that the subject does not have are absent. */
+  /** The digests are keyed by the name of the input. Inputs that the subject does not have are absent. */
   readonly digests: Readonly<Record<string, string>>;
   /** Why the digests may be incomplete, such as `raft.ts imports node:fs`; null if they are not. */
   readonly gap: string | null;
@@ -124,7 +124,7 @@ function readInputs({ peer, config, ownTests }: Setup): InputsAndFiles {
 interface Packages {
   readonly files: readonly string[];
   readonly builtins: readonly string[];
-  /** Null if all imports were followed. */
+  /** This is null if all imports were followed. */
   readonly problem: string | null;
 }
 

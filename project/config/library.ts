@@ -16,7 +16,7 @@ declare const CHECKOUT_BUILD: string | undefined;
 export interface ModuleIndex {
   /** The built file of each public entry point, relative to the build. */
   readonly entries: Readonly<Record<string, string>>;
-  /** For each module, its exported names and what `modules.js` calls them. */
+  /** For each module, this holds its exported names and what `modules.js` calls them. */
   readonly modules: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 

@@ -32,7 +32,7 @@ import { acorn } from '../../host/counters/syntax.ts';
 
 /** A transpiled module. It is plain data, so workers can receive it. */
 export interface UserModule {
-  /** As the user wrote it. */
+  /** This is the path as the user wrote it. */
   readonly path: string;
   /** The URL of the bundle. */
   readonly url: string;

@@ -275,7 +275,7 @@ function syncDirectory(directory: string): void {
   try {
     fsyncSync(handle);
   } catch {
-    // Not supported for directories here.
+    // Some platforms cannot sync a directory.
   } finally {
     closeSync(handle);
   }

@@ -119,7 +119,7 @@ function ownRuns(peer: Peer, { scenario: name, seed, config }: Schedule): readon
   );
 }
 
-/** By peer and by the settings of the probes. Most schedules of a corpus share them. */
+/** The results are cached by peer and by the settings of the probes. Most schedules of a corpus share them. */
 const violated = new WeakMap<Peer, Map<string, ReadonlySet<string | undefined>>>();
 
 /** The checks that generated runs with the options and the checks of `schedule` violate. */
@@ -157,7 +157,7 @@ function* probes(peer: Peer, { scenario, config }: Schedule, count: number): Gen
   }
 }
 
-/** For example `timer "election"`. Null for a decision that does not depend on the peer's names. */
+/** Returns a name such as `timer "election"`, or null for a decision that does not depend on the peer's names. */
 function nameOf(decision: Decision): string | null {
   if (decision.do === 'timeout') return `timer ${describeValue(decision.timer)}`;
   return decision.do === 'deliver' ? `message ${describeValue(decision.kind)}` : null;

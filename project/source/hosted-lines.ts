@@ -10,7 +10,7 @@ import { IN_REALM } from './scripts.ts';
 /** The files of our substitutes for Node's modules. */
 export const SUBSTITUTE = /[/\\]realm[/\\]modules[/\\][\w-]+\.[jt]s$/;
 
-/** By script id. */
+/** The lines of each script are cached by script id. */
 const texts = new Map<string, readonly string[]>();
 
 /**

@@ -40,7 +40,7 @@ export class ProbeTracer implements ProbeListener {
   private readonly watcher: Watcher;
   private readonly places = new Map<number, Place | null>();
   private readonly isState = new WeakMap<object, boolean>();
-  /** For a line, the last `return` of the functions that its own function had called. */
+  /** For a line, this holds the last `return` of the functions that its own function had called. */
   private readonly results = new Map<TracedLine, TracedLine>();
   private findState: () => object | null = () => null;
   private count = 0;

@@ -51,7 +51,7 @@ export interface TracedLine extends Place {
 }
 
 export interface CodeTrace {
-  /** Empty if no traceable code ran. */
+  /** This is empty if no traceable code ran. */
   readonly lines: readonly TracedLine[];
   /** Whether the trace was cut off before the end of the step. */
   readonly isCut: boolean;

@@ -46,7 +46,7 @@ export interface TracedNote extends SourceNote {
   readonly isThrown?: boolean;
   /** The `handle` note of a class lists the calls of its state machine in the step. */
   readonly machineCalls?: readonly MachineCall[];
-  /** For a step that threw, the stacks of its last lines. */
+  /** For a step that threw, this holds the stacks of its last lines. */
   readonly ran?: readonly SourceNote['stack'][] | undefined;
 }
 
@@ -77,7 +77,7 @@ export class StepTrace {
   /** The files that were built from others, which are missing. */
   private readonly generated = new Set<string>();
   private start: Debugger.Location | null = null;
-  /** Null if the step threw. */
+  /** This is null if the step threw. */
   private result: StepResult<unknown> | null = null;
 
   /** `budget` is the number of the inspector's pauses, or the channel of the probes in the peer's code. */

@@ -57,7 +57,7 @@ export class Watcher {
   private readonly states = new Map<object, RaftFields>();
   /** The older versions that are no longer compared. */
   private readonly retired = new Set<object>();
-  /** For each class with `#private` fields, an object that holds them; null for other classes. */
+  /** For each class with `#private` fields, this holds an object that holds them; null for other classes. */
   private readonly hidden = new Map<string, Record<string, unknown> | null>();
 
   /** A history uses these copies to compare the views of a pure peer's states. */

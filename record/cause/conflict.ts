@@ -64,11 +64,11 @@ export interface Conflict {
   readonly index: number | null;
   /** For a liveness violation, a sentence on what repeats without progress, if anything does. */
   readonly repeats?: string;
-  /** For a liveness violation, where the goroutines of hosted servers wait. */
+  /** For a liveness violation, this says where the goroutines of hosted servers wait. */
   readonly waits?: readonly string[];
-  /** For a liveness violation of a peer that changes its members, the configuration of each running server. */
+  /** For a liveness violation of a peer that changes its members, this holds the configuration of each running server. */
   readonly configurations?: string;
-  /** For a class with files, what crashes did to them. It is present only if lines have been looked for. */
+  /** For a class with files, this says what crashes did to them. It is present only if lines have been looked for. */
   readonly files?: FileCrashes;
   /** The history of the violated fact. It is present only if lines have been looked for. */
   readonly history?: FactHistory;

@@ -42,7 +42,7 @@ export interface Identification {
   readonly isRegression?: boolean | undefined;
 }
 
-/** Like {@link identityOf}, with the status of a recognised defect. */
+/** This is like {@link identityOf}, with the status of a recognised defect. */
 export function identify(peer: Peer, schedule: Schedule, run: FailedRun): Identification {
   const { kind, facts, place } = run.violation;
   const symptom = symptomOf(run.violation);

@@ -108,9 +108,9 @@ export class Steps {
   private readonly byNumber = new Map<number, ServerStep>();
   private readonly byServer: ServerStep[][];
   private readonly numbers: (readonly number[] | undefined)[] = [];
-  /** By message number: the event in which the peer asked to send it. */
+  /** For each message number, this holds the event in which the peer asked to send it. */
   private readonly requests: number[] = [];
-  /** By event: the messages that it asked to send and that were sent. */
+  /** For each event, this holds the messages that it asked to send and that were sent. */
   private readonly outputs = new Map<number, RunMessage[]>();
   private readonly meanings: ReadonlyMap<string, MessageMeaning | null | undefined>;
   private happensBefore: Causality | undefined;

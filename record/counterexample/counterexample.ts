@@ -30,7 +30,7 @@ import {
 
 export interface CounterexampleHeader {
   readonly scenario: string;
-  /** Null if the run passed. */
+  /** This is null if the run passed. */
   readonly violation: Violation | null;
   readonly servers: number;
   readonly decisions: number;
@@ -77,7 +77,7 @@ export interface CounterexampleMessage {
 }
 
 export interface CounterexampleStep {
-  /** From 1. */
+  /** The steps are numbered from 1. */
   readonly number: number;
   readonly node: PeerId;
   readonly decision: Decision;
@@ -94,7 +94,7 @@ export interface CounterexampleStep {
   readonly sends: readonly number[];
   /** Whether the violation depends on it. */
   readonly necessary: NecessityVerdict;
-  /** For a crash that lost writes, whether the violation depends on that loss. */
+  /** For a crash that lost writes, this says whether the violation depends on that loss. */
   readonly lostWrites: NecessityVerdict | null;
   /** Whether the step is in the causal past named by `past`; true if there is none. */
   readonly inPast: boolean;

@@ -32,15 +32,15 @@ export interface Diagnosis {
   readonly detection: RunPlace;
   /** The step that provably breaks `rule`, or null if none is known. */
   readonly cause: (Pointer & { readonly rule: string }) | null;
-  /** At most three steps, most likely first. If there is a cause, it is the only one. */
+  /** There are at most three steps, most likely first. If there is a cause, it is the only one. */
   readonly suspects: readonly Pointer[];
   /** The last write of the state that the violation is about, if its line has been looked for and found. */
   readonly lastWrite?: Pointer;
-  /** For a liveness failure of a peer that changes its members, the configuration of each running server. */
+  /** For a liveness failure of a peer that changes its members, this holds the configuration of each running server. */
   readonly configurations?: string;
   /** For a liveness failure, a sentence on what repeats without progress, if anything does. */
   readonly repeats?: string;
-  /** For a liveness failure, where the goroutines of hosted servers wait. */
+  /** For a liveness failure, this says where the goroutines of hosted servers wait. */
   readonly waits?: readonly string[];
   /** The history of the violated fact, if lines have been looked for and the violation has one. */
   readonly history?: FactHistory;

@@ -10,7 +10,7 @@ import type { RunRecord } from './record.ts';
 
 /** An earlier step that the violation refers to. */
 export interface Witness {
-  /** From 0. */
+  /** The steps are numbered from 0. */
   readonly step: number;
   /** What happened there, as a main clause: `n1 was elected leader of term 2`. */
   readonly text: string;

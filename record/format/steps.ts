@@ -63,7 +63,7 @@ export interface WriteGroup {
 export interface Stored {
   readonly term: number;
   readonly votedFor: PeerId;
-  /** As {@link compactLog} writes it. */
+  /** This is the log as {@link compactLog} writes it. */
   readonly log: string;
 }
 

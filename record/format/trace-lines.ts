@@ -70,7 +70,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   TraceSource
 > {
   private readonly options: TraceOptions;
-  /** By server id; servers that never started are missing. */
+  /** The list is indexed by server id; servers that never started are missing. */
   private readonly memory: (Remembered<M> | undefined)[] = [];
   private readonly kept: (readonly string[])[] = [];
   private readonly inEffect = new Set<Fault>();

@@ -68,7 +68,7 @@ export interface FoundRow {
   readonly isLoss?: boolean;
   /** Whether it precedes the code that runs in its event, as an input or a damaged byte does. */
   readonly isFirst?: boolean;
-  /** For a vote, the words that it adds to the row of its term if one function changed both. */
+  /** For a vote, this holds the words that it adds to the row of its term if one function changed both. */
   readonly continuation?: string;
   /** Whether the files that a restart reads get rows. */
   readonly listsReads?: boolean;

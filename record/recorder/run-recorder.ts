@@ -37,7 +37,7 @@ export interface RecordedWorld<S = unknown> {
   readonly nowUs: Us;
   readonly position: number;
   readonly hash: { readonly first: number; readonly second: number };
-  /** By peer id; slot 0 is a placeholder. */
+  /** The list is indexed by peer id; slot 0 is a placeholder. */
   readonly nodes: readonly (Omit<Touch<S>, 'node'> & {
     readonly id: PeerId;
     readonly timers: { readonly names: readonly string[] };
@@ -66,7 +66,7 @@ export abstract class RunRecorder<
    */
   protected isOver = false;
   protected readonly peer: MessageNamer<M>;
-  /** By server id: its state after the last event that changed it. */
+  /** For each server id, this holds the server's state after the last event that changed it. */
   protected readonly newest: Touch<S>[] = [];
   /** The effects that the peer has returned since the last event. */
   protected effects: readonly Effect<M>[] = NOTHING;

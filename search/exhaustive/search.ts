@@ -76,7 +76,7 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
   private readonly scenario: string;
   private readonly engine: Engine<S, M>;
   private readonly seen = new Set<string>();
-  /** For each state, in the order of discovery: its predecessor, and the move from there. */
+  /** For each state, in the order of discovery, these arrays hold its predecessor and the move from there. */
   private readonly keys: string[] = [];
   private readonly parents: number[] = [];
   private readonly moves: (Move | null)[] = [];

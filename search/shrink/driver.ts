@@ -43,9 +43,9 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly locate?: Locator;
   /** The result of an earlier shrink. It is kept if it is the same failure, and shorter. */
   readonly earlier?: Failing | null;
-  /** Called between runs. Once it returns true, only the runs that confirm the result remain. */
+  /** The shrinker calls this between runs. Once it returns true, only the runs that confirm the result remain. */
   readonly stops?: () => boolean;
-  /** Called after each run of the search. */
+  /** The shrinker calls this after each run of the search. */
   readonly onProgress?: (progress: SearchProgress) => void;
 }
 

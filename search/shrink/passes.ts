@@ -39,7 +39,7 @@ const removeRanges: Pass<Settled> = {
   offer: (start) => removeRangesFrom(start, 0),
 };
 
-/** Like {@link removeRanges}, but keeps the decisions before the place `first`. */
+/** This is like {@link removeRanges}, but keeps the decisions before the place `first`. */
 export function* removeRangesFrom(start: Settled, first: number): Offers<Settled> {
   let current = start;
   const half = Math.floor((start.decisions.length - first) / 2);

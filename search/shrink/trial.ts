@@ -76,7 +76,7 @@ export class Trials<S, M extends PeerMessage> {
   private readonly recordings: Partial<Record<'first' | 'whole' | 'preview', Recorded>> = {};
   /** The schedule that is being shrunk. */
   private original: Schedule | null = null;
-  /** For each cluster size, whether the liveness failure occurs without any decisions. */
+  /** For each cluster size, this says whether the liveness failure occurs without any decisions. */
   private readonly failsUnprovokedBySize = new Map<number, boolean>();
 
   /** `violation` is the one to reproduce. */

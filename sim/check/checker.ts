@@ -592,7 +592,7 @@ export class Checker {
     else this.violation ??= violation;
   }
 
-  /** Like {@link note}, but never excuses the finding. */
+  /** This is like {@link note}, but never excuses the finding. */
   private noteStrictly(at: number, peer: PeerId, finding: Finding | null): void {
     if (finding !== null) this.violation ??= violationOf(this.invariants[at]!, peer, finding);
   }

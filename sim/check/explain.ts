@@ -26,7 +26,7 @@ export function peerName(id: PeerId): string {
 export interface EntryFact {
   readonly index: number;
   readonly term: number;
-  /** For example `c1.7` or `{"op":"set"}`. */
+  /** The command is given as text, such as `c1.7` or `{"op":"set"}`. */
   readonly command: string;
 }
 

@@ -90,7 +90,7 @@ export interface Hooks<F extends Finding> {
     after: number,
     lastIndex: number,
   ) => F | null;
-  /** Called for each `index` that a peer's commit index passes, with the entry it holds there. */
+  /** The checker calls this for each `index` that a peer's commit index passes, with the entry it holds there. */
   readonly onCommit?: (
     world: InvariantContext,
     node: NodeFacts,
@@ -120,7 +120,7 @@ export interface Hooks<F extends Finding> {
     entry: LogEntry,
     stateDigest: number,
   ) => F | null;
-  /** Called when a message reveals its sender's vote in `term`. */
+  /** The checker calls this when a message reveals its sender's vote in `term`. */
   readonly onVote?: (
     world: InvariantContext,
     node: NodeFacts,
@@ -182,7 +182,7 @@ export interface Hooks<F extends Finding> {
     before: PeerView,
     isStored?: boolean,
   ) => F | null;
-  /** Called when a client reads the state that `node` reached by applying `index`. */
+  /** The checker calls this when a client reads the state that `node` reached by applying `index`. */
   readonly onRead?: (
     world: InvariantContext,
     node: NodeFacts,
@@ -203,7 +203,7 @@ export interface Hooks<F extends Finding> {
     node: NodeFacts,
     write: Acknowledgement,
   ) => F | null;
-  /** Called when `node` accepts or rejects a membership change. `node.view` is after the step. */
+  /** The checker calls this when `node` accepts or rejects a membership change. `node.view` is after the step. */
   readonly onChangeAnswer?: (
     world: InvariantContext,
     node: NodeFacts,
@@ -219,7 +219,7 @@ export interface Hooks<F extends Finding> {
     view: PeerView,
     compacts?: boolean,
   ) => F | null;
-  /** Called when a server shuts down with the effect `stop`. */
+  /** The checker calls this when a server shuts down with the effect `stop`. */
   readonly onStop?: (world: InvariantContext, node: NodeFacts) => F | null;
 }
 

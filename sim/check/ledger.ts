@@ -148,11 +148,11 @@ export class Ledger {
   committedIndex = 0;
   /** The committed configuration entries, in log order. They are never discarded. */
   configurations: readonly CommittedConfiguration[] = [];
-  /** At most one for each server. */
+  /** The list has at most one for each server. */
   provisional: readonly ProvisionalCommit[] = [];
   /** Only those beyond {@link committedIndex} are kept. */
   termEnds: readonly TermEnd[] = [];
-  /** At most one for each server. */
+  /** The list has at most one for each server. */
   unheeded: readonly Unheeded[] = [];
   /** What each check remembers, by its name. See memory.ts. @internal */
   memories = new Map<string, unknown>();
@@ -164,7 +164,7 @@ export class Ledger {
   private retriableReads: Map<RequestId, number> | null = null;
   /** @internal */
   reads = new ReadStarts();
-  /** By peer id; slot 0 unused. */
+  /** The list is indexed by peer id, and slot 0 is unused. */
   revealed: Revealed[];
   /** The history of client operations; null if the peer has no service. */
   history: History | null;

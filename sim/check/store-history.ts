@@ -49,7 +49,7 @@ export function leavesValue(service: Service, input: unknown, output: unknown): 
 export class StoreHistory extends History {
   /** The server whose call returned last. */
   lastServer: PeerId = NONE;
-  /** By the `number` of their calls. */
+  /** The records are indexed by the `number` of their calls. */
   private records: Attempted[] = [];
   /** The number of the latest operation for each request. */
   private latest = new Map<OperationId, number>();

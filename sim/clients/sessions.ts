@@ -146,7 +146,7 @@ export function replicaIn(service: Service): Replica {
 export interface WithExpiry extends WithSessions {
   /** The number of requests applied so far. */
   readonly now: number;
-  /** For each client, the time of its last request and its highest expired sequence number. */
+  /** For each client, this holds the time of its last request and its highest expired sequence number. */
   readonly clients: readonly { readonly askedAt: number; readonly expired: number }[];
 }
 

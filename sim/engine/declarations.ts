@@ -41,7 +41,7 @@ export function requireDeclaredDesign(run: Run, effect: string, design: string):
   refuse(run, 'design', did, `Add '${design}' to \`design\`.`);
 }
 
-/** For a blob of a peer that declares no `storage`. */
+/** The engine calls this when a peer that declares no `storage` writes a blob. */
 export function requireDeclaredStorage(run: Run, key: string): void {
   refuse(
     run,

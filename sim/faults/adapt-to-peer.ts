@@ -83,7 +83,7 @@ function withInputs(
   };
 }
 
-/** In a third of the runs, adds an adversary that strikes during membership changes. */
+/** In a third of the runs, this adds an adversary that strikes during membership changes. */
 function drawMidChange(seed: Seed): AdversaryConfig[] {
   const draw = new Sequence(seed, 'mid-change');
   if (!draw.chance(333_333)) return [];
@@ -115,7 +115,7 @@ function adaptConfig(
   return lostProblem(smaller) === null ? smaller : withLost(smaller, []);
 }
 
-/** In a third of the runs, draws an initial membership. Null means that all servers vote. */
+/** In a third of the runs, this draws an initial membership. Null means that all servers vote. */
 function drawBootstrap(seed: Seed, peers: number): Bootstrap | null {
   const draw = new Sequence(seed, 'bootstrap');
   return draw.chance(333_333) ? drawMembers(draw, peers) : null;

@@ -102,7 +102,7 @@ export interface Survival {
   readonly writes: number;
   /** What survives of the next write; null if nothing does. */
   readonly torn: Tear | null;
-  /** For a class with files, what a power loss then undoes. Absent if only the process is killed. */
+  /** For a class with files, this says what a power loss then undoes. It is absent if only the process is killed. */
   readonly power?: PowerLoss | undefined;
 }
 

@@ -69,7 +69,7 @@ export interface FuzzOutcome
   readonly found: readonly FailureNote[];
   /** The seeds of the failing runs that are not in `found`. */
   readonly counted?: readonly SeedGroup[] | undefined;
-  /** For a merged campaign: the numbers of completed shards and of all shards. */
+  /** A merged campaign has the numbers of completed shards and of all shards. */
   readonly shards?: { readonly done: number; readonly count: number };
 }
 

@@ -12,7 +12,7 @@ import { grouped, label, plural } from '../../output/format.ts';
 import { printRows } from '../../output/report.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 
-/** For example `scenario chaos, 5 servers, 3 faults on the timeline`. */
+/** Returns a text such as `scenario chaos, 5 servers, 3 faults on the timeline`. */
 export function describeSchedule({ scenario, config, faults, decisions, walk }: Schedule): string {
   const content =
     walk !== undefined

@@ -14,7 +14,7 @@ export const ROW = 20;
 /** The height of a row that leaves room for the labels of arrows, in CSS pixels. */
 export const TALL_ROW = 30;
 
-/** Empty rows after the last event, for messages still in flight when the run ended. */
+/** This many empty rows follow the last event, for messages still in flight when the run ended. */
 const TAIL = 3;
 
 /** A gap is folded if it is at least this many times the mean gap, ... */

@@ -52,7 +52,7 @@ export const EFFECTS = {
   saveSnapshot: ['token', 'index', 'term'],
   /** `appended` is 1 if `size` was appended, and 0 if the blob was replaced. */
   saveBlob: ['token', 'key', 'size', 'appended'],
-  /** Only messages that wait for a write. They also appear in `sends` when they are sent. */
+  /** This lists only messages that wait for a write. They also appear in `sends` when they are sent. */
   send: ['to', 'requires', 'says'],
   setTimer: ['timer', 'minUs', 'maxUs'],
   cancelTimer: ['timer'],
@@ -134,7 +134,7 @@ export interface TraceEnd {
 
 export interface Trace {
   readonly header: TraceHeader;
-  /** In order of position. The first precedes the first stored event. */
+  /** The keyframes are in order of position. The first precedes the first stored event. */
   readonly keyframes: readonly TraceKeyframe[];
   readonly events: readonly TraceEvent[];
   readonly violation: TraceViolation | null;

@@ -73,7 +73,7 @@ export const LACK_NAMES = Object.keys(LACKS) as readonly Lack[];
 export interface CheckCounts {
   /** How often each check was evaluated, by name. */
   readonly evaluations: Readonly<Record<string, number>>;
-  /** In the order of {@link LACK_NAMES}. */
+  /** These are in the order of {@link LACK_NAMES}. */
   readonly lacks: readonly Lack[];
 }
 

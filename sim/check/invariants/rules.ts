@@ -268,7 +268,7 @@ export function disabledChecks(
 
 /** An error in a selection of checks. */
 export interface RulesProblem {
-  /** For example `without[0]`. */
+  /** The path locates the name in the options, as in `without[0]`. */
   readonly path: string;
   readonly found: string;
   readonly expected: string;

@@ -54,7 +54,7 @@ function stateOf({ term, commitIndex, log }: PeerView): string {
 }
 
 export class LivelockDetector {
-  /** By server. */
+  /** The list is indexed by server. */
   private readonly watches: (Watch | undefined)[] = [];
 
   /** Counts a message that `node` has handled. Returns what is repeating, or null if nothing is. */

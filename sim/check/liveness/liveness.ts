@@ -53,7 +53,7 @@ export interface RecoveringWorld {
     readonly adapterTraits?: Peer['adapterTraits'];
     readonly meanings?: readonly (string | null)[];
   };
-  /** By peer id; slot 0 is a placeholder. */
+  /** The list is indexed by peer id; slot 0 is a placeholder. */
   readonly nodes: readonly (NodeFacts & {
     readonly service: { readonly appliedIndex: number };
   })[];
@@ -284,7 +284,7 @@ export interface ServerState {
   readonly lastIndex: number;
   readonly lastTerm: number;
   readonly commitIndex: number;
-  /** Set if the view shows only applied entries, and possibly no vote. */
+  /** This is set if the view shows only applied entries, and possibly no vote. */
   readonly isHidden?: true;
 }
 

@@ -53,11 +53,11 @@ const ruleNames = list(label).readonly();
 /** The selection of checks. The schema does not verify that the names exist. */
 export const ruleChoice = z.strictObject({
   checks: oneOf(['end-to-end']).optional(),
-  /** Since version 3. */
+  /** This needs format version 3. */
   without: ruleNames.optional(),
-  /** Since version 3. */
+  /** This needs format version 3. */
   with: ruleNames.optional(),
-  /** Since version 5. */
+  /** This needs format version 5. */
   checksVersion: int(1, 1_000_000).optional(),
 }) satisfies z.ZodType<RuleChoice>;
 
@@ -79,7 +79,7 @@ const config = z.strictObject({
     maxInflight: int(1, 1_000_000),
   }),
   network: z.strictObject({
-    /** Since version 3. */
+    /** This needs format version 3. */
     transport: oneOf(['datagrams', 'connections']).optional(),
     latencyMinUs: us,
     latencyMaxUs: us,
@@ -105,10 +105,10 @@ const config = z.strictObject({
     thinkMaxUs: us,
     timeoutUs: int(1, MAX_TIME_US),
     retryUs: int(1, MAX_TIME_US),
-    /** Since version 3. */
+    /** This needs format version 3. */
     readPpm: ppm.optional(),
     leavePpm: ppm.optional(),
-    /** Since version 4. */
+    /** This needs format version 4. */
     losesAnswers: z.literal(true).optional(),
   }),
   clocks: z.strictObject({
@@ -128,16 +128,16 @@ const config = z.strictObject({
     maxEvents: int(1, MAX_EVENTS),
     maxEventsPerInstant: int(1, MAX_EVENTS),
   }),
-  /** Since version 3. */
+  /** This needs format version 3. */
   options: z.record(label, optionValue).optional(),
-  /** Since version 3. */
+  /** This needs format version 3. */
   bootstrap: z.strictObject({ voters: list(node), learners: list(node) }).optional(),
   lostForGood: list(node).optional(),
-  /** Since version 5. */
+  /** This needs format version 5. */
   uniqueIds: z.literal(true).optional(),
-  /** Since version 4, and `calm` since version 5. */
+  /** This field needs version 4, and `calm` needs version 5. */
   recovery: oneOf(['thorough', 'partial', 'calm']).optional(),
-  /** Since version 6. */
+  /** This needs format version 6. */
   idle: oneOf(['plain', 'compacted']).optional(),
   ...ruleChoice.shape,
 }) satisfies z.ZodType<SimulationConfig>;
@@ -234,7 +234,7 @@ export const scheduleFileSchema = z.strictObject({
   }),
   config,
   faults: z.array(z.unknown()),
-  /** Since version 2. */
+  /** This needs format version 2. */
   decisions: z.array(z.unknown()).nullable().optional(),
   expect: expectation.nullable(),
 });
@@ -308,25 +308,25 @@ export const decisionSchema = z.discriminatedUnion(
     /** `repeat` exists since version 4. */
     timed({ do: z.literal('timeout'), node, timer: label, repeat: onlyTrue.optional() }),
     timed({ do: z.literal('persist'), node }),
-    /** Since version 3. */
+    /** This needs format version 3. */
     timed({ do: z.literal('fail-write'), node, reason: diskError }),
     timed({ do: z.literal('fail-disk'), node, fault: diskFault }),
     timed({ do: z.literal('apply'), node }),
     timed({ do: z.literal('snapshot'), node }),
     timed({ do: z.literal('propose'), node, command }),
-    /** Since version 3. */
+    /** This needs format version 3. */
     timed({ do: z.literal('ask'), node, request }),
     timed({
       do: z.literal('crash'),
       node,
       writes: count,
       torn: z.strictObject({ parts: count, entries: int(-1, 1_000_000_000) }).nullable(),
-      /** Since version 7. */
+      /** This needs format version 7. */
       power: powerLoss.optional(),
     }),
     /** `empty` since version 4. */
     timed({ do: z.literal('restart'), node, empty: z.literal(true).optional() }),
-    /** Since version 3. */
+    /** This needs format version 3. */
     timed({ do: z.literal('disconnect'), node, other: node }),
   ],
   { error: (issue) => (issue.code === 'invalid_union' ? DECISION_KINDS : undefined) },
