@@ -305,3 +305,11 @@ ciTest('requires a kind when there is no terminal', async () => {
   const { code, err } = await runProgramAlone(['init']);
   expect([code, err]).toEqual([2, expect.stringContaining('expected one of class, pure, lab')]);
 });
+
+test('an existing .gitignore stays, and the user learns what to add to it', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, '.gitignore'), 'dist\n');
+  const { out } = await run('init', 'pure', '--directory', folder);
+  expect(readFileSync(join(folder, '.gitignore'), 'utf8')).toBe('dist\n');
+  expect(out).toMatch(/failures\/.*\.gitignore/);
+});

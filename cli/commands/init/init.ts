@@ -86,6 +86,10 @@ function init(terminal: Terminal, template: Template, directory: string): void {
     for (const line of wrapBelow(head + text, head.length, COLUMNS)) terminal.out(line);
   }
   for (const path of updatedConfigs) terminal.out(`${label('Updated')}${printable(path)}: exclude`);
+  // An existing list is left alone, because the project may have its own folders of these names.
+  if (!written.includes(join(directory, '.gitignore'))) {
+    terminal.out(`${label('Note')}runs write to failures/ and results/; list them in .gitignore`);
+  }
   if (repositoryRoot(directory) === null) {
     terminal.out(`${label('Note')}the workflow runs once this folder is the root of a repository`);
   }
