@@ -156,6 +156,8 @@ export class Tracer {
   private wasInPeer = false;
   private readonly tasks: { readonly start: string; readonly call: Call }[] = [];
   private readonly text = new SourceText();
+  /** These breakpoints last until the trace is back in the peer's code. */
+  private readonly returnPoints: string[] = [];
   private readonly drivers = new Set<string>();
   /** Only for a watched trace, whose first pause is in a script that holds nothing else. */
   private blackbox: Blackbox | null = null;
@@ -182,6 +184,7 @@ export class Tracer {
       this.blackbox?.close();
       if (this.isLoading) this.setLoading(false);
       this.removeBreakpoints();
+      this.removeBreakpoints(this.returnPoints);
     }
   }
 
@@ -228,8 +231,36 @@ export class Tracer {
     this.open = this.open.filter(({ start, height }) => start === startOf(frames.at(-height)));
   }
 
-  private removeBreakpoints(): void {
-    for (const breakpointId of this.breakpoints.splice(0)) {
+  /**
+   * Skips the paused script from now on, and returns whether it is new. From a skipped frame, V8 runs to
+   * the next call and not to the caller's next statement, so the caller needs breakpoints.
+   */
+  private skipScript(frames: readonly Debugger.CallFrame[]): boolean {
+    if (this.blackbox?.add(frames[0]!.location.scriptId) !== true) return false;
+    const caller = this.open.findLast(({ height }) => height < frames.length);
+    // A driver has breakpoints already, and V8 refuses a second one at a location.
+    if (caller !== undefined && this.returnPoints.length === 0 && !this.drivers.has(caller.start))
+      this.returnPoints.push(...this.breakFrom(frames.at(-caller.height)!.location));
+    return true;
+  }
+
+  /** Sets breakpoints from `start` to the end of its function, and returns their ids. */
+  private breakFrom(start: Debugger.Location): string[] {
+    const { locations } = request(this.session, 'Debugger.getPossibleBreakpoints', {
+      start,
+      restrictToFunction: true,
+    }) as Debugger.GetPossibleBreakpointsReturnType;
+    const distinct = new Map(
+      locations.map((each) => [`${each.lineNumber}:${each.columnNumber}`, each]),
+    );
+    return [...distinct.values()].map((location) => {
+      const set = request(this.session, 'Debugger.setBreakpoint', { location });
+      return (set as Debugger.SetBreakpointReturnType).breakpointId;
+    });
+  }
+
+  private removeBreakpoints(ids = this.breakpoints): void {
+    for (const breakpointId of ids.splice(0)) {
       request(this.session, 'Debugger.removeBreakpoint', { breakpointId });
     }
   }
@@ -254,8 +285,7 @@ export class Tracer {
     if (this.isOver) return 'resume';
     this.hasEntered = height > this.entry.height;
     // Stepping out would also skip whatever the blackboxed callers go on to call.
-    if (scripts.isOpaque(frame.location))
-      return this.blackbox?.add(scriptId) ? 'stepInto' : 'stepOut';
+    if (scripts.isOpaque(frame.location)) return this.skipScript(frames) ? 'stepInto' : 'stepOut';
     // A realm loads the modules of its guest at every start.
     if (frames.some(({ functionLocation }) => scripts.isRealmBody(functionLocation)))
       return 'stepOut';
@@ -267,7 +297,10 @@ export class Tracer {
     const { actor, wasInPeer } = this;
     const isEntry = this.open.length === 0;
     this.wasInPeer = mapped !== null && !this.isLibrary(mapped.source);
-    this.blackbox?.add(scriptId);
+    if (this.wasInPeer) {
+      this.blackbox?.add(scriptId);
+      this.removeBreakpoints(this.returnPoints);
+    } else this.skipScript(frames);
     if (mapped === null) return 'stepInto';
     if (this.wasInPeer) {
       const line = this.note(frames, mapped.place);
@@ -335,14 +368,7 @@ export class Tracer {
     const isDriver = /^(?:fulfilled|rejected)$/.test(functionName) || !scripts.locate(location);
     if (!isDriver || scripts.isOpaque(location) || this.drivers.has(key)) return;
     this.drivers.add(key);
-    const { locations } = request(this.session, 'Debugger.getPossibleBreakpoints', {
-      start: location,
-      restrictToFunction: true,
-    }) as Debugger.GetPossibleBreakpointsReturnType;
-    for (const each of locations) {
-      const set = request(this.session, 'Debugger.setBreakpoint', { location: each });
-      this.breakpoints.push((set as Debugger.SetBreakpointReturnType).breakpointId);
-    }
+    this.breakpoints.push(...this.breakFrom(location));
   }
 
   private variablesOf(frame: Debugger.CallFrame, isTask: boolean): Record<string, unknown> {
