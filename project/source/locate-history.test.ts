@@ -1,8 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { Cluster } from '../../api/cluster/index.ts';
 import { ASYNC_CLASS, BY_INDEX, drawSeed, hostEdited } from '../../host/class/testing.ts';
+import { raft } from '../../raft/index.ts';
 import { conflictOf } from '../../record/cause/conflict.ts';
 import { findingLines } from '../../record/counterexample/report.ts';
+import { selectRows } from '../../record/history/history.ts';
 import { printHistory } from '../../record/history/print.ts';
 import { Recording } from '../../record/recording.ts';
 import { allInvariants, isCustom } from '../../sim/check/invariants/index.ts';
@@ -122,4 +125,21 @@ test('a short history omits context first, and keeps its last row', () => {
       .map((line) => line.at(-1))
       .join('');
   expect([Infinity, 3, 1].map(kept)).toEqual(['abcd', 'acd', 'd']);
+});
+
+test('a write that was durable before a crash is told from one that was not', () => {
+  const init = (config, durable) => raft.init(config, { ...durable, votedFor: 0 });
+  const cluster = new Cluster(raft);
+  cluster.timeout(1);
+  cluster.crash(1);
+  cluster.restart(1);
+  cluster.timeout(1);
+  cluster.persist(1);
+  cluster.crash(1);
+  cluster.restart(1);
+  const { rows } = selectRows(
+    new Recording({ ...raft, init }, cluster.schedule(), { strict: false }),
+  );
+  const writes = rows.filter(({ action }) => action === 'write');
+  expect(writes.map(({ text }) => text.includes('durable'))).toEqual([false, true]);
 });

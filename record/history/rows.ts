@@ -167,6 +167,8 @@ class RowReader {
   private readonly hasFiles: boolean;
   /** The promises that have a row, so that their repetitions get none. */
   private readonly promised = new Set<string>();
+  /** These rows began a write since the last crash. Each has the name that the write's event will have. */
+  private writes: { readonly row: number; readonly name: string; isDurable: boolean }[] = [];
   /** The last known configurations, in words. */
   private logged: string;
   private used: string;
@@ -189,6 +191,9 @@ class RowReader {
       if (this.hasRecovered(step.number)) this.restart(step.number, this.unrecovered, step.after);
       return;
     }
+    if (step.event.name === 'persisted') {
+      for (const write of this.writes) write.isDurable ||= write.name === step.event.what;
+    }
     this.input(step);
     this.election(step);
     for (const index of this.entries) this.entry(step, index);
@@ -199,6 +204,12 @@ class RowReader {
   }
 
   crash(event: number, { survival }: RunCrash): void {
+    // Without this, a fault in recovery would read like a write that the crash had cut short.
+    for (const { row } of this.writes.filter(({ isDurable }) => isDurable)) {
+      const begun = this.rows[row]!;
+      this.rows[row] = { ...begun, text: `${begun.text} (durable before the crash)` };
+    }
+    this.writes = [];
     const how =
       survival.power === undefined ? 'is killed; its files keep unsynced data' : 'loses power';
     this.rows.push({
@@ -436,6 +447,8 @@ class RowReader {
         this.rows.some((row) => row.event === number && row.text === text)
       )
         return;
+      if (isWrite(effect))
+        this.writes.push({ row: this.rows.length, name: `w${effect.token}`, isDurable: false });
       this.rows.push({ event: number, node, kind: 'change', text, keys: keys.concat(own), action });
     };
     const within = (first: number, count: number): number[] =>
