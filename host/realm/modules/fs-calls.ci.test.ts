@@ -48,8 +48,8 @@ events(new fs.ReadStream('a', { start: 1, end: 4, highWaterMark: 3 }))
 events(fs.createReadStream('none'))
 closing(fs.createReadStream('a', { highWaterMark: 1 }), (input) => all(createInterface({ input, crlfDelay: Infinity })))
 all(createInterface(fs.createReadStream('none')))
-all(file.readLines())
-pipeline(fs.createReadStream('a'), zlib.createGzip(), zlib.createGunzip(), (chunks) => all(chunks)).then(String)
+((lines) => closing(lines.input, () => all(lines)))(file.readLines())
+closing(fs.createReadStream('a'), (input) => pipeline(input, zlib.createGzip(), zlib.createGunzip(), (chunks) => all(chunks)).then(String))
 promisify(zlib.gzip)('é', { level: 1 }).then((packed) => String(zlib.unzipSync(Buffer.concat([packed, packed]))))
 String(zlib.inflateSync(zlib.deflateSync(bytes))) + zlib.inflateRawSync(zlib.deflateRawSync('z'))
 zlib.gunzipSync(zlib.gzipSync('text').subarray(0, -1))
@@ -61,7 +61,7 @@ const PROGRAM = String.raw`import fs from 'node:fs'; import zlib from 'node:zlib
 import { createInterface } from 'node:readline'; import { Readable } from 'node:stream'; import { pipeline } from 'node:stream/promises';
 const bytes = Buffer.from('xy');
 const all = async (items) => { const list = []; for await (const each of items) list.push(each); return list; };
-// The last line may arrive before or after the file is closed.
+// A stream closes its file on another thread, so a case that reads one must wait for that.
 const closing = (stream, use) => Promise.all([use(stream), new Promise((done) => stream.on('close', done))]);
 const events = (stream, ...chunks) => new Promise((done) => {
   const seen = [];
