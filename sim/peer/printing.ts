@@ -30,9 +30,10 @@ let isQuiet = false;
 let isRepetition = false;
 let isWrapped = false;
 
+/** The language does not define `console`, so an embedded engine may have none to intercept. */
 function realConsole(): Console {
   // oxlint-disable-next-line no-restricted-globals -- the peer's output is intercepted here
-  return (globalThis as unknown as { readonly console: Console }).console;
+  return (globalThis as unknown as { readonly console?: Console }).console ?? ({} as Console);
 }
 
 /** Returns the function that restores the console. */

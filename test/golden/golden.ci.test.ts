@@ -1,9 +1,11 @@
-/** Checks the golden hashes in a fresh process. */
+/** Checks the golden hashes in a fresh process, and on an engine without Node's globals. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
+import { quickJs } from './engines.ts';
+import { readGolden } from './golden.ts';
 import { GUEST_RUNS } from './guests.ts';
-import { GOLDEN_RUNS } from './runs.ts';
+import { GOLDEN_RUNS, goldenEvents } from './runs.ts';
 
 const script = fileURLToPath(new URL('golden.ts', import.meta.url));
 
@@ -15,4 +17,11 @@ test('the golden hashes are reproduced in a fresh process', async () => {
     );
   });
   expect(output).toContain(`${all} of ${all} golden hashes agree`);
+});
+
+test('an engine without a console shrinks and records a run', async () => {
+  const run = 'bug-term-not-saved 3 shrunk';
+  const engine = await quickJs();
+  expect(await engine.hash(run)).toBe(readGolden()[run]);
+  expect(engine.events(run)).toEqual(goldenEvents(run));
 });

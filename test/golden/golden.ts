@@ -44,8 +44,9 @@ async function compare(engine: Engine, every: number): Promise<number> {
     const hash = await engine.hash(run);
     if (hash === golden[run]) continue;
     changed++;
-    const where = describeDivergence(eventsInNode(run), engine.events(run));
-    console.log(`${run}: expected ${golden[run]}, got ${hash}${where === '' ? '' : `; ${where}`}`);
+    // This line comes first, because a run that threw will throw again for its events.
+    console.log(`${run}: expected ${golden[run]}, got ${hash} on ${engine.name}`);
+    console.log(describeDivergence(eventsInNode(run), engine.events(run)));
   }
   const same = runs.length - changed;
   console.log(`${same} of ${runs.length} golden hashes agree on ${engine.name}`);
