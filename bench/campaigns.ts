@@ -85,6 +85,23 @@ export function campaignsCost(other?: Build): void {
   }
 }
 
+const WHOLE_COMMAND = 'fuzz --scenario adaptive-2 --seeds 1..3000 --jobs 1';
+const PAIRS = 7;
+
+/**
+ * Prints the CPU time of one campaign relative to `other`. Unlike a benchmark of the engine, it includes
+ * the start of the program and the collection of finished runs.
+ */
+export function wholeCommandCost(other: Build): void {
+  const builds = [buildWorkingTree(), other];
+  const measures = builds.map((build) => (): Cost => costOf(build, WHOLE_COMMAND));
+  const [ours, theirs] = alternate(measures, PAIRS);
+  console.log('| command | build | CPU s | wall s | peak MiB | hash | CPU time, relative |');
+  console.log('| --- | --- | --- | --- | --- | --- | --- |');
+  printRow(WHOLE_COMMAND, builds[0]!, ours!, ratios(cpuOf(ours!), cpuOf(theirs!)));
+  printRow('', other, theirs!, '1');
+}
+
 /** Prints the peak memory of a campaign relative to one with a tenth of the seeds. */
 export function campaignMemory(): void {
   const build = buildWorkingTree();

@@ -21,7 +21,7 @@ const MILLION = 1_000_000;
 export class Punctuality<M extends PeerMessage> implements Observer<M> {
   /** Whether a timer has fired early, or a server has acted after its lease timer was due. */
   isBroken = false;
-  private readonly isLease: (timer: string) => boolean;
+  private readonly peer: Pick<Peer, 'timer'>;
   private readonly driftPpm: number;
   /** Clocks that exceed their bounds promise nothing. */
   private readonly isBounded: boolean;
@@ -30,9 +30,13 @@ export class Punctuality<M extends PeerMessage> implements Observer<M> {
   private steps: Step<M>[] = [];
 
   constructor(peer: Pick<Peer, 'timer'>, config: SimulationConfig) {
-    this.isLease = (timer) => (peer.timer ? peer.timer(timer) : plainMeaning(timer)) === 'lease';
+    this.peer = peer;
     this.driftPpm = driftPpmOf(config);
     this.isBounded = config.clocks.unbounded !== true;
+  }
+
+  private isLease(timer: string): boolean {
+    return (this.peer.timer ? this.peer.timer(timer) : plainMeaning(timer)) === 'lease';
   }
 
   onStep(step: Step<M>): void {
