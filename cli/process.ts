@@ -3,6 +3,8 @@ import { BISECT } from './commands/bisect/exit-code.ts';
 import { readStepTimeoutMs } from './options/setup.ts';
 import { runProgram } from './program.ts';
 import { ExitCode, exitCodeFor } from './output/exit-codes.ts';
+import { protocolDescriptor } from './output/protocol-process.ts';
+import { reserveStdout } from './output/reserved-stdout.ts';
 import { createTerminal, outputLost } from './output/terminal.ts';
 import { watchForHangs } from './output/watchdog.ts';
 import { strayError } from '../campaign/engine/errors.ts';
@@ -56,8 +58,9 @@ export async function runProcess(
   if (args[0] === BISECT) process.on('exit', skipCommit);
 
   quietenPeers();
+  const terminal = createTerminal({ stdout: await ownStdout(args[0]), stderr: process.stderr });
   const stopWatching = watchForHangs(command, stepTimeoutSeconds(args));
-  const code = await runProgram(createTerminal(), (await started) ?? args, process.env);
+  const code = await runProgram(terminal, (await started) ?? args, process.env);
   stopWatching();
   process.off('exit', skipCommit);
   verdict = code;
@@ -69,6 +72,13 @@ export async function runProcess(
   // A user's peer may have left a timer or socket open. Exit anyway, after output has drained.
   setTimeout(() => process.exit(), 1_000).unref();
   return code;
+}
+
+/** The stream for the output of `command`. Those that prompt the user write to `process.stdout` themselves. */
+async function ownStdout(command: string | undefined): Promise<NodeJS.Process['stdout']> {
+  if (command === 'step' || command === 'init') return process.stdout;
+  if (command !== 'export' || protocolDescriptor() === process.stdout.fd) return reserveStdout();
+  return (await import('./output/protocol.ts')).protocolOutput() as NodeJS.Process['stdout'];
 }
 
 function skipCommit(): void {

@@ -11,6 +11,7 @@ import { outputFile, requireOther } from './output.ts';
 import { usage } from './parse.ts';
 import { printUnwritten } from '../output/campaign.ts';
 import type { ExitCode } from '../output/exit-codes.ts';
+import { lendingStdout } from '../output/reserved-stdout.ts';
 import type { Terminal } from '../output/terminal.ts';
 import {
   formatAnnotation,
@@ -203,7 +204,7 @@ export class Reporters {
     let succeeded = true;
     for (const reporter of this.reporters) {
       try {
-        await reporter.onEnd(report);
+        await lendingStdout(() => reporter.onEnd(report));
       } catch (error) {
         succeeded = false;
         this.rewritable.delete(reporter);

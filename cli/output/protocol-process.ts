@@ -1,6 +1,6 @@
 /**
- * Keeps the code under test out of the stream of a protocol server. Loggers, native code and child
- * processes write to descriptor 1 directly, and Node cannot move a descriptor. So the server runs
+ * Keeps the code under test out of the stream of a protocol server or an export. Loggers, native code and
+ * child processes write to descriptor 1 directly, and Node cannot move a descriptor. So the command runs
  * in a child process whose stdout is stderr, and which has the real stdout as another descriptor.
  */
 import { spawn } from 'node:child_process';
