@@ -56,18 +56,32 @@ function replaceIn(cwd: string, file: string, old: string | RegExp, replacement:
 
 const CALM = '--scenario calm@uniform --servers 3 --seeds 1..2';
 
-test('the remedy of a peer without `claims` is to add them', async () => {
+test('a pass names what the peer does not declare, and how to declare it', async () => {
   const cwd = temporaryFolder();
   writeFileSync(
     join(cwd, 'peer.ts'),
-    `import { raft } from 'raft-sim';
+    `import { modernRaft, raft } from 'raft-sim/raft';
+    export const modern = { ...modernRaft, name: 'mine' };
     export const full = { ...raft, name: 'mine', rules: [] };
     export const bare = { ...full, claims: undefined };`,
   );
   expect(await passOf(cwd, `${CALM} --peer peer.ts#bare`)).toMatch(
     /Not tested .*Vote Once.*Effect Ordering.*\n +Remedy .*`claims`/,
   );
-  expect(await passOf(cwd, `${CALM} --peer peer.ts#full`)).toMatch(/Remedy .*`acknowledges/);
+  expect(await passOf(cwd, `${CALM} --peer peer.ts#full`)).toMatch(
+    /Not tested reads, membership changes \(not in `inputs`\).*\n +Remedy .*`acknowledges/,
+  );
+  expect(await passOf(cwd, `${CALM} --peer peer.ts#modern`)).not.toContain('`inputs`');
+});
+
+test('a pass says when only long runs reached snapshots', async () => {
+  const cwd = project('class');
+  const flags = '--seeds 71..80 --servers 3';
+  expect(await passOf(cwd, flags)).not.toContain('long runs');
+  replaceIn(cwd, 'raft.ts', 'EVERY = 20', 'EVERY = 200');
+  expect(await passOf(cwd, flags)).toMatch(
+    /Not tested snapshots, except in long runs.*\n +Remedy +lower the snapshot threshold/,
+  );
 });
 
 test.each([
