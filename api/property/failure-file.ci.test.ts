@@ -8,6 +8,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 
 const FILES = {
   'peer.mjs': `import { createRaftPeer } from 'raft-sim';
+if (process.argv[2] === 'export') console.log('a banner');
 export const faulty = createRaftPeer({ mayVoteFor: () => true });
 export const correct = createRaftPeer({});`,
   'raft-sim.config.mjs': `import * as peers from './peer.mjs';
@@ -17,9 +18,9 @@ import { expectSafe, runs } from 'raft-sim/property';
 import { faulty } from './peer.mjs';
 for (const [peerModule, configured] of JSON.parse(process.argv[2])) {
   process.env.CONFIGURED = configured;
-  const anyRun = runs(faulty, { peerModule: peerModule ?? undefined });
+  const anyRun = runs(faulty, { peerModule: peerModule ?? undefined, failures: null });
   const { errorInstance } = fc.check(fc.property(anyRun, expectSafe), { seed: 1 });
-  console.log(/ replay adaptive-3:\\d+(.*)/.exec(errorInstance.message)[1]);
+  console.log(/ replay adaptive-3:\\d+(.*)/.exec(errorInstance.message)[1], ...(/E_[A-Z]+/.exec(errorInstance.message) ?? []));
 }`,
 };
 
@@ -35,6 +36,7 @@ test('a command that would run another peer has a placeholder in its place', () 
   const cases = [
     ['peer.mjs#faulty', 'correct', " --peer 'peer.mjs#faulty' --no-config"],
     ['peer.mjs#correct', 'faulty', ' --peer FILE#EXPORT --no-config'],
+    ['missing.mjs', 'faulty', ' --peer missing.mjs --no-config E_FILE'],
     [null, 'faulty', ''],
     [null, 'correct', ' --peer FILE#EXPORT --no-config'],
   ];

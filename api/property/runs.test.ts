@@ -153,13 +153,13 @@ describe('a violation', () => {
     expect([saved.length, saved]).toEqual([2, expect.arrayContaining([{ limit: 7 }])]);
   });
 
-  test('has another file than a different violation in the same steps', () => {
+  test('has another file than that of another peer in the same steps', () => {
     const failures = temporaryFolder();
     for (const name of ['one', 'another']) {
       const step = () => {
         throw new Error(name);
       };
-      check({ ...correct, step }, expectSafe, { failures });
+      check({ ...correct, name, step }, expectSafe, { failures });
     }
     expect(readdirSync(failures)).toHaveLength(2);
   });
@@ -241,7 +241,7 @@ test('expectSafe checks every run of a property', () => {
 });
 
 ciTest('a peer without progress fails even if each run has a new one', () => {
-  const options = { servers: 3, without: ['Liveness After Heal'] };
+  const options = { servers: 3, without: ['Liveness After Heal'], failures: null };
   const idle = { ...correct, step: (_config, state) => ({ state, effects: [] }) };
   const property = (peer) =>
     fc.property(

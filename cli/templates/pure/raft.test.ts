@@ -18,6 +18,11 @@ void test('the first candidate becomes the leader', () => {
 // A failure prints the command that replays it. The first one is the planted bug of the peer.
 void test('no run violates an invariant', () => {
   const { scenario, without } = config;
-  const anyRun = runs(raft, { scenario, without, peerModule: 'raft.ts#raft' });
+  const anyRun = runs(raft, {
+    scenario,
+    without,
+    peerModule: 'raft.ts#raft',
+    untested: ['reads', 'membership changes'],
+  });
   fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
 });

@@ -1,0 +1,136 @@
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import fc from 'fast-check';
+import { createRaftPeer, raft } from '../../raft/index.ts';
+import { errorOf } from '../../test/error-of.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import { expectSafe } from './expect-safe.ts';
+import { schedulesFrom } from './recorded.ts';
+import { runOfSeed, runs } from './runs.ts';
+
+const votesTwice = createRaftPeer({ mayVoteFor: () => true });
+const withOptions = {
+  ...votesTwice,
+  options: { limit: { default: 0 }, extra: { default: false } },
+};
+
+function check(arbitrary, parameters = {}) {
+  return fc.check(fc.property(arbitrary, expectSafe), { seed: 1, numRuns: 40, ...parameters });
+}
+
+/** Fails a property, reads its report as a test runner does, and returns its options. */
+function failed(peer, given = {}) {
+  const options = { failures: temporaryFolder(), ...given };
+  expect(check(runs(peer, options)).errorInstance.message).toContain('File ');
+  return options;
+}
+
+/** Whether the first run differs from the one that is generated without stored failures. */
+function retries(peer, options) {
+  const [first, generated] = [options, { ...options, failures: null }].map(
+    (each) => fc.sample(runs(peer, each), { seed: 2, numRuns: 1 })[0],
+  );
+  return first.hash !== generated.hash;
+}
+
+const filesIn = (folder) =>
+  readdirSync(folder).map((name) => [name, statSync(join(folder, name)).mtimeMs]);
+
+test('a property fails at once until its peer is repaired, and writes nothing more', () => {
+  const options = failed(votesTwice);
+  const files = filesIn(options.failures);
+  const reused = runs(votesTwice, options);
+  for (let seed = 2; seed < 12; seed++) {
+    const result = check(seed % 2 === 0 ? reused : runs(votesTwice, options), { seed, numRuns: 1 });
+    expect(fc.stringify(result.counterexample)).toBe('[a stored run, which violates Vote Once]');
+    if (seed === 2) expect(result.errorInstance.message).toContain(files[0][0]);
+  }
+  expect(filesIn(options.failures)).toEqual(files);
+  expect(retries(raft, options)).toBe(false);
+  expect(check(runs(raft, options), { numRuns: 3 })).toMatchObject({ failed: false, numRuns: 3 });
+});
+
+test('only the same peer with the same options retries a failure', () => {
+  const values = { limit: 7, extra: true };
+  const options = failed(withOptions, { peerModule: 'a.ts', servers: 5, options: values });
+  expect(schedulesFrom(options.failures)[0].config).toMatchObject({ options: values });
+  expect(schedulesFrom(options.failures)[0].config.peers).toBeLessThan(4);
+  const same = [
+    {},
+    { peerModule: './a.ts' },
+    { peerModule: undefined },
+    { without: ['Log Matching'] },
+  ];
+  const others = [
+    { peerModule: 'b.ts' },
+    { servers: 4 },
+    { scenario: 'adaptive-1' },
+    { options: { ...values, limit: 8 } },
+    { options: undefined },
+  ];
+  const retried = [...same, ...others].filter((it) => retries(withOptions, { ...options, ...it }));
+  expect(retried).toEqual(same);
+  expect(retries({ ...withOptions, name: 'other' }, options)).toBe(false);
+});
+
+ciTest('properties that fail in the same steps keep their own files', () => {
+  const { failures } = failed(withOptions, { options: { limit: 1 } });
+  failed(withOptions, { failures, options: { limit: 2 } });
+  const limits = schedulesFrom(failures).map(({ config }) => config.options.limit);
+  expect(new Set(limits)).toEqual(new Set([1, 2]));
+});
+
+ciTest('a property that generates its options tries the stored run with other values', () => {
+  const options = failed(withOptions, { options: { limit: 1_000 } });
+  const arbitrary = fc
+    .nat(99)
+    .chain((limit) => runs(withOptions, { ...options, options: { limit } }));
+  const last = fc.sample(arbitrary, { seed: 3, numRuns: 12 }).at(-1);
+  expect(last.schedule.decisions).toHaveLength(3);
+  expect(last.schedule.config.options.limit).toBeLessThan(100);
+});
+
+ciTest('a failure whose report was never read is shrunk in its file by the next run', () => {
+  const failures = temporaryFolder();
+  check(runs(votesTwice, { failures }));
+  failed(votesTwice, { failures });
+  expect(schedulesFrom(failures).map(({ decisions }) => decisions.length)).toEqual([3]);
+});
+
+ciTest('a mutation, which only a frozen run shows, is remembered', () => {
+  const mutating = {
+    ...raft,
+    step(config, state, input) {
+      if (input.type === 'message') state.commitIndex += 0;
+      return raft.step(config, state, input);
+    },
+  };
+  const options = failed(mutating);
+  expect(retries(mutating, options)).toBe(true);
+  failed(mutating, options);
+  expect(readdirSync(options.failures)).toHaveLength(1);
+});
+
+test('an unreadable file is named once, and hides neither the other files nor a path', () => {
+  const options = failed(votesTwice);
+  const text = readFileSync(join(options.failures, readdirSync(options.failures)[0]), 'utf8');
+  writeFileSync(join(options.failures, 'a-torn.json'), text.slice(0, 200));
+  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  expect(check(runs(votesTwice, options), { seed: 2 }).numRuns).toBe(1);
+  expect(() => check(runs(votesTwice, options), { path: '20:2' })).toThrow('Vote Once');
+  expect(write.mock.calls).toEqual([[expect.stringMatching(/skipped: .*a-torn\.json.*\n$/)]]);
+});
+
+ciTest("the seed in the report of a test's own assertion gives an example that fails alike", () => {
+  const options = { failures: null };
+  const property = fc.property(runs(raft, options), ({ views }) =>
+    views.every(({ term }) => term < 3),
+  );
+  const first = fc.check(property, { seed: 1 });
+  const [, seed] = /Seed +(\S+)/.exec(fc.stringify(first.counterexample));
+  const again = fc.check(property, { numRuns: 1, examples: [[runOfSeed(raft, seed, options)]] });
+  expect(again.counterexample[0].hash).toBe(first.counterexample[0].hash);
+  expect(errorOf(() => runOfSeed(raft, seed, { scenario: 'chaos' })).code).toBe('E_USAGE');
+});
