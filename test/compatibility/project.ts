@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
-export const RELEASES = ['cb26ade', 'f7a05a6', '5dc65f86', '22dacb11'] as const;
+export const RELEASES = ['cb26ade', 'f7a05a6', '5dc65f86', '22dacb11', 'd3c11a21'] as const;
 
 /** Copies a project to a temporary folder, with the package at `root` installed as `raft-sim`. */
 export function copyProject(release: string, root = PACKAGE): string {
@@ -15,6 +15,7 @@ export function copyProject(release: string, root = PACKAGE): string {
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(root, join(folder, 'node_modules/raft-sim'));
   symlinkSync(resolve('node_modules/@types'), join(folder, 'node_modules/@types'));
+  symlinkSync(resolve('node_modules/fast-check'), join(folder, 'node_modules/fast-check'));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   cpSync(`test/compatibility/projects/${release}`, folder, { recursive: true });
   cpSync('test/compatibility/projects/tsconfig.json', join(folder, 'tsconfig.json'));

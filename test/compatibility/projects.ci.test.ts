@@ -51,7 +51,7 @@ describe('the declarations', () => {
     if (status !== 0) throw new Error(stdout);
   });
 
-  test.each(['f7a05a6', '5dc65f86', '22dacb11'])('accept the project of %s', (release) => {
+  test.each(RELEASES.slice(1))('accept the project of %s', (release) => {
     expect(tsc('-p', copyProject(release, root))).toEqual({ status: 0, stdout: '' });
   });
 
