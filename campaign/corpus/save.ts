@@ -1,6 +1,6 @@
 /** Adds a failing schedule to the regression corpus, as decisions and with a small test. */
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -79,7 +79,7 @@ export function saveRegression(request: SaveRequest): SavedRegression {
   }
   return {
     schedulePath: writeArtefact(directory, scheduleName, text, OPTION),
-    testPath: writeArtefact(directory, testName, test, OPTION),
+    testPath: writeArtefact(dirname(paths[1]!), basename(testName), test, OPTION),
     scenario,
     file: saved,
     result,

@@ -2,6 +2,8 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { jestCommand, placeJestTest, type JestTest } from '../../project/files/jest-setup.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { packageManagerOf } from '../../project/files/package-manager.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { describeDecision } from '../../record/format/events.ts';
@@ -29,7 +31,7 @@ export interface RegressionTest {
   readonly config?: string | undefined;
   /** Present if `tested` gives lab-style servers, which the test cannot simply import. */
   readonly lab?: { readonly isConfig: boolean } | undefined;
-  /** The directory of the test. */
+  /** The directory of the schedule. */
   readonly directory: string;
 }
 
@@ -45,24 +47,31 @@ interface Environment {
  * code.
  */
 export function regressionTest(request: RegressionTest): string {
-  const { name, property, planted, tested, config, lab, directory } = request;
-  const { helper, raft, runner } = detectEnvironment(directory);
+  const { name, property, planted, tested, config, lab } = request;
+  const { helper, raft, runner } = detectEnvironment(request.directory);
+  const jest = jestTestOf(name, request.directory);
+  const directory = jest === null ? request.directory : dirname(jest.path);
   // Node reads the specifier of an import as a URL, and the other runners as a path.
   const isUrl = runner === 'node';
+  const importOf = (path: string): string =>
+    specifierOf(path, directory, isUrl).replace(/\.ts(?='$)/, jest?.extension ?? '.ts');
+  const isCommonJs = jest?.isModule === false;
   const addsConfig = config !== undefined && lab === undefined;
   const imports = [
+    ...(isCommonJs ? [`import { join } from 'node:path';`] : []),
     ...RUNNERS[runner],
     ...(planted ? [`import { raft } from '${raft}';`] : []),
     `import { ${lab === undefined ? '' : 'loadLabPeer, '}replayRegression } from '${helper}';`,
-    ...(addsConfig ? [`import config from ${specifierOf(config, directory, isUrl)};`] : []),
-    ...(tested === null ? [] : [importStatement(tested, request, isUrl)]),
+    ...(addsConfig ? [`import config from ${importOf(config)};`] : []),
+    ...(tested === null ? [] : [importStatement(tested, { ...request, directory }, importOf)]),
   ];
   const subject = addsConfig ? '{ ...config, peer: tested }' : 'tested';
   const equals = (actual: string, expected: string): string =>
     runner === 'node'
       ? `  assert.equal(${actual}, ${expected});`
       : `  expect(${actual}).toBe(${expected});`;
-  const schedule = `const schedule = new URL('./${name}.json', import.meta.url);`;
+  const file = specifierOf(join(request.directory, `${name}.json`), directory, !isCommonJs);
+  const schedule = `const schedule = ${isCommonJs ? `join(__dirname, ${file})` : urlOf(file)};`;
   const guard = (title: string, replayed: string): string[] => [
     `test(${literal(title)}, () => {`,
     equals(`replayRegression(${replayed}).report`, `'pass'`),
@@ -80,16 +89,15 @@ export function regressionTest(request: RegressionTest): string {
         `${name}: ${property} is not broken again`,
         tested === null ? 'schedule' : `schedule, ${subject}`,
       );
-  return `${[...headerComment(request), '', ...imports, '', schedule, '', ...tests].join('\n')}\n`;
+  return `${jest?.pragma ?? ''}${[...headerComment(request), '', ...imports, '', schedule, '', ...tests].join('\n')}\n`;
 }
 
 /** The import of the peer, or of the configuration that names it. */
 function importStatement(
   { module, name }: Export,
   { directory, config, lab }: RegressionTest,
-  isUrl: boolean,
+  importOf: (path: string) => string,
 ): string {
-  const specifier = specifierOf(module.path, directory, isUrl || lab !== undefined);
   if (lab !== undefined) {
     const options = [
       ...(lab.isConfig ? ['isConfig: true'] : []),
@@ -97,11 +105,11 @@ function importStatement(
       ...(config === undefined ? [] : [`config: ${urlOf(specifierOf(config, directory, true))}`]),
     ];
     const rest = options.length === 0 ? '' : `, { ${options.join(', ')} }`;
-    return `\nconst tested = await loadLabPeer(${urlOf(specifier)}${rest});`;
+    return `\nconst tested = await loadLabPeer(${urlOf(specifierOf(module.path, directory, true))}${rest});`;
   }
   const named = /^[\w$]+$/.test(name) ? name : literal(name);
   const binding = name === 'default' ? 'tested' : `{ ${named} as tested }`;
-  return `import ${binding} from ${specifier};`;
+  return `import ${binding} from ${importOf(module.path)};`;
 }
 
 function urlOf(specifier: string): string {
@@ -166,8 +174,22 @@ function detectEnvironment(directory: string): Environment {
   return { helper: 'raft-sim/regression', raft: 'raft-sim/raft', runner: detectRunner(root) };
 }
 
-/** In a CommonJS project, Node loads a test as an ES module only if it ends in `.mts`. */
+/** How the project's own Jest configuration takes the test of a schedule; null if it does not. */
+function jestTestOf(name: string, directory: string): JestTest | null {
+  const { runner, helper } = detectEnvironment(directory);
+  if (runner !== 'jest' || helper.startsWith('.')) return null;
+  const root = packageRoot(realPath(directory))!;
+  if (existsSync(join(root, OWN_CONFIGS.jest))) return null;
+  return placeJestTest(root, relative(root, join(realPath(directory), name)));
+}
+
+/**
+ * The path of a schedule's test, from the schedule's `directory`. In a CommonJS project, Node loads a
+ * test as an ES module only if it ends in `.mts`.
+ */
 export function testFileName(name: string, directory: string, tested: Export | null): string {
+  const jest = jestTestOf(name, directory);
+  if (jest !== null) return relative(realPath(directory), jest.path);
   const manifest = manifestText(packageRoot(realPath(directory)));
   const isCommonJs =
     /"type"\s*:\s*"commonjs"/.test(manifest) ||
@@ -183,7 +205,10 @@ export function testCommand(directory: string): string {
   if (runner !== 'node') {
     const root = packageRoot(realPath(directory));
     const own = relative('.', join(root ?? '.', OWN_CONFIGS[runner]));
-    const flag = existsSync(own) ? ` --config ${own}` : '';
+    if (runner === 'jest' && !existsSync(own)) {
+      return jestCommand(root!).replace(/^jest/, `${exec} jest`);
+    }
+    const flag = existsSync(own) ? ` --config ${shellQuote(own)}` : '';
     return `${exec} ${runner === 'jest' ? 'jest' : 'vitest run'}${flag}`;
   }
   if (findUpwards(resolve('.'), 'node_modules/tsx') !== null) return 'node --import tsx --test';

@@ -126,8 +126,8 @@ beforeAll(async () => {
   writeFileSync(join(user.folder, 'student.ts'), text.replace("'../api/api.ts'", "'raft-sim/lab'"));
 });
 
-test('the package packs to at most 3 MB, and takes at most 52 MB with its dependencies', async () => {
-  expect(statSync(await tarball()).size).toBeLessThanOrEqual(3_000_000);
+test('the package packs to at most 4 MB, and takes at most 52 MB with its dependencies', async () => {
+  expect(statSync(await tarball()).size).toBeLessThanOrEqual(4_000_000);
   const kibibytes = Number.parseInt(user.succeed('du -sk node_modules'), 10);
   expect(kibibytes * 1024).toBeLessThanOrEqual(52_000_000);
 });

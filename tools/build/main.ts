@@ -8,7 +8,7 @@
 import { execSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { buildCheckout } from './checkout.ts';
-import { buildPackage } from './package.ts';
+import { buildPackage, declareCommonJs } from './package.ts';
 import { keepPublicDeclarations } from './trim.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -19,4 +19,5 @@ else if (form === 'checkout') console.log(await buildCheckout(root));
 else if (form === 'types') {
   execSync('tsc -p tsconfig.build.json', { cwd: root, stdio: 'inherit' });
   keepPublicDeclarations(root, resolve(root, 'dist'));
+  declareCommonJs(root, resolve(root, 'dist'));
 } else throw new Error(`unknown build '${form}': expected package, types or checkout`);

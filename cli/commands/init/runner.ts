@@ -1,6 +1,9 @@
 /** Fits the tests of a template to a project's Jest or Vitest. They are written for `node:test`. */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, posix, relative, sep } from 'node:path';
+import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { OWN_CONFIGS } from '../../../campaign/corpus/test-file.ts';
+import { jestCommand, placeJestTest, type JestTest } from '../../../project/files/jest-setup.ts';
 
 export interface Runner {
   readonly name: 'jest' | 'vitest';
@@ -11,6 +14,15 @@ export interface Runner {
   readonly devDependencies: Readonly<Record<string, string>>;
   /** The contents of its configuration file, by name, if it needs one. */
   readonly files: Readonly<Record<string, string>>;
+  /** Present if the project's own Jest configuration compiles the tests. */
+  readonly fit?: Fit;
+}
+
+/** The paths are relative to the project, with forward slashes. */
+interface Fit extends Pick<JestTest, 'extension' | 'pragma'> {
+  readonly testPath: string;
+  /** The folder in which `save` will write its tests. */
+  readonly savedTests: string;
 }
 
 export interface Project {
@@ -35,14 +47,23 @@ const WITHOUT_SWCRC = {
 };
 
 /**
- * The runner that a project depends on, or null for `node:test`. An existing configuration may select
- * other folders, another environment or a compiler that cannot load raft-sim, so the tests stay out of it.
+ * The runner that a project depends on, or null for `node:test`. The tests get a configuration of their
+ * own unless the project's is known to find and compile them.
  */
 export function runnerOf(project: Project): Runner | null {
   const { directory, packages, testScript } = project;
   const names = (['jest', 'vitest'] as const).filter((each) => each in packages);
   const name = names.find((each) => testScript?.includes(each) === true) ?? names[0];
   if (name === undefined) return null;
+  // Only some package managers let the compiler see the copy that Jest depends on.
+  const globals = { '@jest/globals': majorOf(packages['jest']) ?? '*' };
+  const fit = name === 'jest' && names.length === 1 ? fitOf(project) : null;
+  if (fit !== null) {
+    // ts-jest needs the compiler's JavaScript API, which TypeScript 7 lacks.
+    const devDependencies = { ...globals, ...('ts-jest' in packages && { typescript: '^5.9.0' }) };
+    const script = jestCommand(realpathSync(directory));
+    return { name, joinsSuite: true, script, devDependencies, files: {}, fit };
+  }
   const present = readdirSync(directory);
   const joinsSuite =
     names.length === 1 &&
@@ -54,8 +75,7 @@ export function runnerOf(project: Project): Runner | null {
   const own = OWN_CONFIGS[name];
   const flag = joinsSuite ? '' : ` --config ${own}`;
   if (name === 'vitest') {
-    const text = `export default { test: { include: ['${OWN_TESTS.join()}'] } };\n`;
-    const files = joinsSuite ? {} : { [own]: text };
+    const files = joinsSuite ? {} : { [own]: vitestConfig(present) };
     return { name, joinsSuite, script: `vitest run${flag}`, devDependencies: {}, files };
   }
   const config = {
@@ -68,8 +88,7 @@ export function runnerOf(project: Project): Runner | null {
     joinsSuite,
     script: `jest${flag}`,
     devDependencies: {
-      // Only some package managers let the compiler see the copy that Jest depends on.
-      '@jest/globals': /(?<=^[~^]?)\d+/.exec(packages[name]!)?.[0] ?? '*',
+      ...globals,
       '@swc/core': '^1.10.0',
       '@swc/jest': '^0.2.37',
     },
@@ -77,19 +96,60 @@ export function runnerOf(project: Project): Runner | null {
   };
 }
 
-const VITEST_TIMEOUT = `// A property may take longer than Vitest's default of five seconds.
-vi.setConfig({ testTimeout: 120_000 });
+const majorOf = (range = ''): string | undefined => /(?<=^[~^]?)\d+/.exec(range)?.[0];
 
+/** Returns null if the project's Jest cannot run a property in TypeScript. */
+function fitOf({ directory, packages }: Project): Fit | null {
+  const root = realpathSync(directory);
+  const test = placeJestTest(root, 'raft');
+  const saved = test && placeJestTest(root, join(CORPUS_DIRECTORY, 'any'));
+  if (test === null || saved === null) return null;
+  const { transformer, isModule, extension, pragma } = test;
+  if (transformer.includes('babel-jest') && !('@babel/preset-typescript' in packages)) return null;
+  const swcrc = join(root, '.swcrc');
+  if (existsSync(swcrc) && !readFileSync(swcrc, 'utf8').includes('"typescript"')) return null;
+  // fast-check 5 is only an ES module.
+  if (!isModule && Number(majorOf(packages['fast-check'])) >= 5) return null;
+  const near = (path: string): string => relative(root, path).replaceAll(sep, '/');
+  return { testPath: near(test.path), savedTests: near(dirname(saved.path)), extension, pragma };
+}
+
+/** A configuration that selects our tests, and keeps the aliases and plugins of the project's. */
+function vitestConfig(present: readonly string[]): string {
+  const include = `include: ['${OWN_TESTS.join()}']`;
+  const base = present
+    .toSorted()
+    .findLast((file) => /^vite(?:st)?\.config\.[cm]?[jt]s$/.test(file));
+  if (base === undefined) return `export default { test: { ${include} } };\n`;
+  return `import project from './${base}';
+
+export default async (env) => {
+  const { root, test, ...shared } = await (typeof project === 'function' ? project(env) : project);
+  return { ...shared, test: { alias: test?.alias, ${include} } };
+};
 `;
+}
 
-/** Rewrites a test for `runner`. Jest gets its timeout from the preset. */
-export function testFor({ name }: Runner, text: string): string {
-  const isJest = name === 'jest';
-  return text
-    .replace(
-      "{ test } from 'node:test'",
-      isJest ? "{ test } from '@jest/globals'" : "{ test, vi } from 'vitest'",
-    )
-    .replace(/^(?=void test\()/m, isJest ? '' : VITEST_TIMEOUT)
+/** Rewrites the relative imports of a template's source, which is written to `path`. */
+export function importsFor({ fit }: Runner, path: string, text: string): string {
+  if (fit === undefined) return text;
+  const up = posix.relative(posix.dirname(path), '.') || '.';
+  return text.replaceAll(/(?<=from ')\.(\/.*)\.ts(?=')/g, `${up}$1${fit.extension}`);
+}
+
+const API = {
+  jest: ["{ expect, jest, test } from '@jest/globals'", 'jest.setTimeout(120_000)'],
+  vitest: ["{ expect, test, vi } from 'vitest'", 'vi.setConfig({ testTimeout: 120_000 })'],
+} as const;
+
+/** Rewrites a test for `runner`. */
+export function testFor({ name, fit }: Runner, text: string): string {
+  const [imported, timeout] = API[name];
+  const reason = '// A property may take longer than the default of five seconds.';
+  return `${fit?.pragma ?? ''}${text}`
+    .replace("import assert from 'node:assert/strict';\n", '')
+    .replace("{ test } from 'node:test'", imported)
+    .replace(/^(?=void test\()/m, `${reason}\n${timeout};\n\n`)
+    .replaceAll(/assert\.equal\((.*), /g, 'expect($1).toBe(')
     .replaceAll('void test(', 'test(');
 }
