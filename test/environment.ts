@@ -23,7 +23,7 @@ export default class IsolatedEnvironment extends TestEnvironment {
     const outer = process.env['TMPDIR'];
     const folder = mkdtempSync(join(tmpdir(), 'raft-sim-tests-'));
     mkdirSync(join(tmpdir(), TSX_CACHE), { recursive: true });
-    symlinkSync(join(tmpdir(), TSX_CACHE), join(folder, TSX_CACHE));
+    symlinkSync(join(tmpdir(), TSX_CACHE), join(folder, TSX_CACHE), 'junction');
     // Must happen before Jest copies `process.env` for the tests.
     process.env['TMPDIR'] = folder;
     super(config, context);

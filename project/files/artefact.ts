@@ -343,7 +343,8 @@ function probeDestination(path: string): void {
 /** Like {@link tryDestination}, for files in a directory that need not exist yet. */
 function probeDirectory(directory: string): void {
   let existing = resolve(directory);
-  while (!existsSync(existing)) existing = dirname(existing);
+  // On Windows, even the root may be missing.
+  while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing);
   rmdirSync(mkdtempSync(join(existing, '.raft-sim-')));
 }
 
