@@ -1,22 +1,22 @@
 /** Run this with `node --test lock.test.ts`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expectSafe, runs, serviceLaws } from 'raft-sim/property';
 import { Cluster } from 'raft-sim/testing';
 import peer from './peer.ts';
 
-void test('the model accepts every answer, and no token is granted twice', () => {
+void test('the model accepts every answer, and no token is granted twice', async () => {
   const property = fc.property(runs(peer), (run) => {
     expectSafe(run);
     const grants = run.history.filter(({ input, output }) => input.f === 'acquire' && output);
     assert.equal(new Set(grants.map(({ output }) => output)).size, grants.length);
   });
-  fc.assert(property, { numRuns: 300, includeErrorInReport: true });
+  await fc.assert(property, { numRuns: 300, includeErrorInReport: true });
 });
 
-void test('a snapshot keeps all that answers depend on', () => {
-  fc.assert(serviceLaws(peer.service));
+void test('a snapshot keeps all that answers depend on', async () => {
+  await fc.assert(serviceLaws(peer.service));
 });
 
 void test('a new leader rejects the token of an expired lease', () => {

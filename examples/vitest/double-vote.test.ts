@@ -1,7 +1,7 @@
 /** Vitest: this test of a buggy peer fails on purpose, to show the report. */
 import { fileURLToPath } from 'node:url';
 import { test } from 'vitest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expectSafe, runs } from 'raft-sim/property';
 import doubleVote from '../double-vote.ts';
 
@@ -13,8 +13,8 @@ const TIMEOUT_MS = 120_000;
 
 test(
   'is safe, whatever happens',
-  () => {
-    fc.assert(fc.property(runs(doubleVote, { peerModule }), expectSafe), { seed: 1 });
+  async () => {
+    await fc.assert(fc.property(runs(doubleVote, { peerModule }), expectSafe), { seed: 1 });
   },
   TIMEOUT_MS,
 );

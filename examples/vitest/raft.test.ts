@@ -1,6 +1,6 @@
 /** Vitest: a correct peer. */
 import { test } from 'vitest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expectSafe, runs } from 'raft-sim/property';
 import { raft } from 'raft-sim/raft';
 
@@ -9,8 +9,8 @@ const TIMEOUT_MS = 120_000;
 
 test(
   'is safe, and recovers, whatever happens',
-  () => {
-    fc.assert(fc.property(runs(raft), expectSafe), { numRuns: 200 });
+  async () => {
+    await fc.assert(fc.property(runs(raft), expectSafe), { numRuns: 200 });
   },
   TIMEOUT_MS,
 );

@@ -1,4 +1,11 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'jsonc-parser';
@@ -8,6 +15,7 @@ import { runProgramAlone } from '../../../test/program.ts';
 import { hasPython } from '../../../test/python.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { writeFiles } from '../../../test/write-files.ts';
 import { TEMPLATES } from './templates.ts';
 
 const FILES = [
@@ -180,6 +188,7 @@ describe("pure: the project's test runner", () => {
   const JEST = { devDependencies: { jest: '^29.7.0' } };
   const VITEST = { type: 'module', devDependencies: { vitest: '^4.0.0' } };
   const BOTH = { ...VITEST, dependencies: JEST.devDependencies, scripts: { test: 'vitest' } };
+  const SWC = { '\\.ts$': '@swc/jest' };
   const OWN_JEST = 'jest --config jest.raft-sim.json';
   const OWN_VITEST = 'vitest run --config vitest.raft-sim.mjs';
 
@@ -214,6 +223,27 @@ describe("pure: the project's test runner", () => {
     const corpus = join(folder, 'scenarios/regressions');
     expect(testFileName('raft', corpus, null)).toBe(name);
     expect(testCommand(corpus).replace(/\S+\//, '')).toBe(`npx ${script}`);
+  });
+
+  describe.each([
+    [{}, 'raft.sim.ts', "from './raft.mts'"],
+    [{ transform: SWC }, 'raft.test.ts', "from './raft'"],
+    [
+      { transform: SWC, testMatch: ['**/unit/**/*.spec.ts'] },
+      'unit/raft.spec.ts',
+      "from '../raft'",
+    ],
+  ])('the installed Jest with %j', (config, name, imported) => {
+    ciTest(`gets ${name}`, async () => {
+      const folder = writeFiles(temporaryFolder(), {
+        'package.json': { ...JEST, scripts: { test: 'jest -c unit.json' } },
+        'unit.json': config,
+        'own.js': '',
+      });
+      symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+      await runProgramAlone(['init', 'pure'], { cwd: folder, env: { TMPDIR: folder } });
+      expect(readFileSync(join(folder, name), 'utf8')).toContain(imported);
+    });
   });
 
   test('Jest gets the preset, and the packages that it needs', async () => {

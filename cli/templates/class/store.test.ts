@@ -1,11 +1,11 @@
 /** A property test of the store: simulated clients call its own `get` and `set`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expectSafe, schedules, simulate } from 'raft-sim/property';
 import { store } from './store-peer.ts';
 
-void test('the store loses no acknowledged write, and answers as one copy would', () => {
+void test('the store loses no acknowledged write, and answers as one copy would', async () => {
   const short = schedules({
     peers: { min: 3, max: 3 },
     clients: { min: 2, max: 4 },
@@ -17,5 +17,5 @@ void test('the store loses no acknowledged write, and answers as one copy would'
     const answered = run.history.filter(({ output }) => output !== undefined);
     assert.ok(answered.length > 0, 'the clients got answers');
   });
-  fc.assert(property, { numRuns: 10, includeErrorInReport: true });
+  await fc.assert(property, { numRuns: 10, includeErrorInReport: true });
 });

@@ -1,7 +1,7 @@
 /** A unit test on a scripted cluster, and a property of all runs. Run them with `npm test`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expectSafe, runs } from 'raft-sim/property';
 import { Cluster } from 'raft-sim/testing';
 import config from './raft-sim.config.ts';
@@ -16,7 +16,7 @@ void test('the first candidate becomes the leader', () => {
 });
 
 // A failure prints the command that replays it. The first one is the planted bug of the peer.
-void test('no run violates an invariant', () => {
+void test('no run violates an invariant', async () => {
   const { scenario, without } = config;
   const anyRun = runs(raft, {
     scenario,
@@ -24,5 +24,5 @@ void test('no run violates an invariant', () => {
     peerModule: 'raft.ts#raft',
     untested: ['reads', 'membership changes'],
   });
-  fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
+  await fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
 });
