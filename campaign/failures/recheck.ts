@@ -7,6 +7,7 @@ import { symptomOf } from '../../sim/check/signature.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
+import { beginNextRun } from '../watchdog/status.ts';
 
 export interface RecheckRequest {
   readonly schedule: Schedule;
@@ -32,9 +33,9 @@ export function recheck({ peer }: Scenario, request: RecheckRequest): Rechecked 
   let { schedule } = request;
   let result = runSchedule(peer, schedule, { strict });
   if (result.verdict === 'pass' && property !== null) {
-    const inapplicable = whyInapplicable(peer, schedule, property, result);
+    const inapplicable = whyInapplicable(peer, schedule, property, result, beginNextRun);
     const mayAdapt = inapplicable === null && result.inapplicable.length > 0;
-    const adapted = mayAdapt ? adaptedFailure(peer, schedule, property) : null;
+    const adapted = mayAdapt ? adaptedFailure(peer, schedule, property, beginNextRun) : null;
     if (adapted === null) return { schedule, result, inapplicable };
     [schedule, result] = [adapted, runSchedule(peer, adapted, { strict })];
   }
