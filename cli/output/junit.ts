@@ -104,6 +104,7 @@ function buildCases({
   checks,
   catalogue = [],
   failures,
+  facts = [],
   gaps,
   verdict,
 }: CampaignReport): readonly Case[] {
@@ -121,6 +122,9 @@ function buildCases({
   // CI services show skipped cases, but few show the properties of a suite.
   if (verdict === 'passed' && gaps.length > 0)
     cases.set('Not tested', { kind: 'coverage', times: 0, skipped: gaps.join('\n') });
+  const warnings = facts.flatMap(([label, text]) => (label === 'Warning' ? text : []));
+  if (warnings.length > 0)
+    cases.set('Warnings', { kind: 'coverage', times: 0, skipped: warnings.join('\n') });
   return [...cases].map(([name, { kind, times, skipped }]) => {
     const own = failures.filter(
       ({ property, brokenCheck }) => property === name || brokenCheck === name,
