@@ -1,0 +1,52 @@
+/** Log Matching and a leader that crashes, and then writes another entry in the same term. */
+import { expect, test } from '@jest/globals';
+import { votersOnly } from '../../contract/index.ts';
+import { logMatching } from './invariants/log.ts';
+import { FakeCluster } from './testing.ts';
+
+const write = (command: string) => ({ after: 0, entries: [{ term: 1, command }] });
+const LEADING = { role: 'leader', term: 1, votedFor: 1, leader: 1 } as const;
+
+function afterFirstEntry(voters = [1]): FakeCluster {
+  const cluster = new FakeCluster(2, [logMatching]);
+  Object.assign(cluster.node(1), { bootstrap: votersOnly(voters) });
+  cluster.step(1, LEADING, write('lost'));
+  return cluster;
+}
+
+function leadAgain(
+  cluster: FakeCluster,
+  role: 'follower' | 'candidate' = 'follower',
+): string | null {
+  cluster.restart(1, { role });
+  cluster.step(1, LEADING, write('new'));
+  return cluster.broken;
+}
+
+test('an entry of a sole voter that no log holds is forgotten, until it arrives somewhere', () => {
+  const cluster = afterFirstEntry();
+  expect(leadAgain(cluster)).toBeNull();
+  cluster.follow(2, 1, 1, write('lost'));
+  expect(cluster.broken).toBe('Log Matching');
+});
+
+test('a sole voter may resume its stored term', () => {
+  const cluster = afterFirstEntry();
+  cluster.node(1).durable.term = 1;
+  expect(leadAgain(cluster, 'candidate')).toBeNull();
+});
+
+test.each<[string, (cluster: FakeCluster) => void]>([
+  ['a learner holds it', (cluster) => cluster.follow(2, 1, 1, write('lost'))],
+  ['it was committed', (cluster) => cluster.commit(1, 1)],
+  ['it is durable', (cluster) => cluster.node(1).durable.log.copyFrom(cluster.node(1).memory)],
+  ['0.8.0 stored the run', (cluster) => Object.assign(cluster, { config: { checksVersion: 5 } })],
+])('the entry counts if %s', (_, prepare) => {
+  const cluster = afterFirstEntry();
+  prepare(cluster);
+  expect(leadAgain(cluster)).toBe('Log Matching');
+});
+
+test('the entry counts if its leader needed other votes', () => {
+  expect(leadAgain(afterFirstEntry([1, 2]))).toBe('Log Matching');
+});
