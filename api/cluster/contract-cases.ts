@@ -10,6 +10,7 @@ import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
+import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -54,6 +55,15 @@ const RULES: Readonly<Record<string, readonly Code[]>> = {
 /** Only a run that commits an entry shows that a peer avoids these. */
 const ABOUT_ENTRIES: readonly Code[] = ['wrote-outside-log', 'applied-again'];
 
+/**
+ * Bounds a run, so that a flood of messages cannot hang a case. A run usually takes some thousand events,
+ * and each server may also tick every millisecond.
+ */
+export function withEventLimit(config: SimulationConfig): SimulationConfig {
+  const maxEvents = 50_000 + config.peers * Math.ceil(config.durationUs / 1_000);
+  return { ...config, limits: { ...config.limits, maxEvents } };
+}
+
 export interface ContractOptions {
   /** Number of runs, of 3 servers each. Default: 20, which take about a second for a quick peer. */
   readonly runs?: number;
@@ -72,11 +82,13 @@ export function contractCases<S, M extends PeerMessage>(
 ): readonly ContractCase[] {
   argumentsOf('contractCases').object('peer', peer).integer('runs', runs, 1);
   completePeer(peer);
-  let results: readonly RunResult[] | null = null;
+  const results: RunResult[] = [];
   const run = (low: number): RunResult =>
     runSchedule(peer, contractSchedule(peer, low), { strict: true });
-  const all = (): readonly RunResult[] =>
-    (results ??= Array.from({ length: runs }, (_, i) => run(i + 1)));
+  const all = (): readonly RunResult[] => {
+    while (results.length < runs && !results.some(isEndless)) results.push(run(results.length + 1));
+    return results;
+  };
   const rules = Object.entries(RULES).map(([name, codes]): ContractCase => {
     const forbids = ({ violation }: RunResult): boolean =>
       violation !== null && (codes as readonly string[]).includes(violation.code);
@@ -133,8 +145,15 @@ export function contractCases<S, M extends PeerMessage>(
   ];
 }
 
-/** Throws unless some run took a step or, with `needsCommit`, committed an entry. */
+function isEndless({ limit }: RunResult): boolean {
+  return limit !== null;
+}
+
+/** Throws unless every run ended, and some run took a step or, with `needsCommit`, committed an entry. */
 function requireProgress(results: readonly RunResult[], needsCommit: boolean): void {
+  const endless = results.find(isEndless);
+  if (endless !== undefined)
+    throw new Error(`not checked, as a run did not end within ${endless.events} events`);
   if (results.some(({ committed, events }) => (needsCommit ? committed : events) > 0)) return;
   const cause = results.find(({ violation }) => violation !== null)?.violation?.message;
   const problem = `not checked, as no run ${needsCommit ? 'committed an entry' : 'took a step'}`;
@@ -144,7 +163,7 @@ function requireProgress(results: readonly RunResult[], needsCommit: boolean): v
 function contractSchedule(peer: Pick<Peer, 'inputs'>, low: number): Schedule {
   const seed = { high: 0, low };
   const drawn = adaptToPeer(peer, seed, drawSwarm(seed, 3, EVERYTHING));
-  return { scenario: 'contract', seed, ...drawn };
+  return { scenario: 'contract', seed, ...drawn, config: withEventLimit(drawn.config) };
 }
 
 /** Runs to the end, returns to `position`, and runs to the end again. */

@@ -9,7 +9,7 @@ import { SafetyViolation } from '../property/failure.ts';
 import { FactCluster, NotReached } from './facts/fact-cluster.ts';
 import { FACTS, type Fact } from './facts/index.ts';
 import { whatIsMissing, type Feature } from './facts/features.ts';
-import { play, SCENARIOS } from './scenarios.ts';
+import { mayBeDisrupted, play, SCENARIOS } from './scenarios.ts';
 
 /**
  * The kind of a case. `contract`: the contract between any peer and the simulator. `facts`: what a
@@ -141,11 +141,15 @@ function listClaims(peer: Peer): readonly Claim[] {
       const check = (): void => playFact(peer, fact);
       if (!hasMajorities(peer, fact)) return { ...claim, check, probe: () => NEEDS_MAJORITIES };
       if (fact.mayMiss !== true) return { ...claim, check };
-      return { ...claim, check, probe: () => whyUnreached(peer, fact) };
+      const attempt = (): void => reach(new FactCluster(peer, fact.cluster), fact);
+      return { ...claim, check, probe: () => whyUnreached(attempt) };
     }),
     ...SCENARIOS.map((scenario): Claim => {
       const { name, source, needs = [] } = scenario;
-      return { title: name, tier: 'scenarios', source, needs, check: () => play(peer, scenario) };
+      const check = (): void => play(peer, scenario);
+      const claim = { title: name, tier: 'scenarios', source, needs, check } as const;
+      if (!mayBeDisrupted(peer, scenario)) return claim;
+      return { ...claim, probe: () => whyUnreached(check) };
     }),
   ];
 }
@@ -178,9 +182,9 @@ function reach(cluster: FactCluster, fact: Fact): void {
   if (fact.needs?.includes('pre-vote') === true) cluster.requireSent('pre-vote request');
 }
 
-function whyUnreached(peer: Peer, fact: Fact): string | null {
+function whyUnreached(attempt: () => void): string | null {
   try {
-    reach(new FactCluster(peer, fact.cluster), fact);
+    attempt();
     return null;
   } catch (error) {
     // The case itself reports any other error.
@@ -281,11 +285,11 @@ function checkCase(each: ConformanceCase): Pick<ConformanceOutcome, 'outcome' | 
     each.check();
     return { outcome: each.expected, why: each.why };
   } catch (error) {
-    const [first = ''] = String(error instanceof Error ? error.message : error).split('\n');
+    // Reading the message of a SafetyViolation would shrink its run.
     const why =
       error instanceof SafetyViolation
         ? `${error.property} violated: ${error.violation.message}`
-        : first;
+        : String(error instanceof Error ? error.message : error).split('\n')[0]!;
     return { outcome: 'fails', why: printable(why, 300) };
   }
 }

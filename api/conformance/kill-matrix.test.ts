@@ -200,7 +200,6 @@ const CAUGHT: Readonly<Record<string, readonly string[]>> = {
   'dead-leader-remembered': [
     'two servers that seek support at once do not refuse each other for ever',
   ],
-  'entry-by-entry': ['entries that a follower has missed travel together'],
   'sent-twice': ['a follower that answers gets each entry once'],
   'snapshot-keeps-conflict': ['a snapshot replaces a log that ends otherwise'],
   'unconfirmed-read': ['a leader that was cut off answers no read from the past'],
@@ -245,10 +244,9 @@ const CAUGHT_BESIDES: Readonly<Record<string, readonly string[]>> = {
     'a majority is counted anew when a server overtakes another',
   ],
   'heartbeats are sent twice': ['a heartbeat is one message to each follower'],
-  'a snapshot is sent with each heartbeat': [
-    'a snapshot that is on its way is not sent again at once',
-  ],
-  'entries are sent ahead without end': [
+  'no snapshot is installed': ['a snapshot that is on its way is not sent again at once'],
+  'the limit of entries is taken for bytes': ['entries that a follower has missed travel together'],
+  'one message too many is sent ahead': [
     'no more messages are sent ahead than the configuration allows',
   ],
   'learners get nothing': [
@@ -275,6 +273,7 @@ const CAUGHT_BESIDES: Readonly<Record<string, readonly string[]>> = {
 
 /** Planted bugs that a Raft may have. */
 const ALLOWED: Readonly<Record<string, string>> = {
+  'entry-by-entry': 'a peer may ignore `maxEntriesPerMessage`; the tests of the lab find it',
   'snapshot-erased': "it erases the bytes of the lab's snapshots, which are data here",
 };
 

@@ -6,7 +6,8 @@ import type { OptionValues, Peer, PeerId } from '../../contract/index.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault, Link } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { handles, Nonconformity } from './facts/fact-cluster.ts';
+import { withEventLimit } from '../cluster/contract-cases.ts';
+import { handles, Nonconformity, NotReached } from './facts/fact-cluster.ts';
 import type { Feature } from './facts/features.ts';
 import { runForTest, throwIfFailed } from '../property/failure.ts';
 
@@ -49,9 +50,14 @@ export function play(peer: Peer, scenario: Scenario): void {
   for (let run = 0; run < RUNS; run++) {
     const schedule = buildSchedule(peer, scenario, run);
     const result = runForTest(peer, schedule);
-    throwIfFailed(result);
     const { recovery, recoveryReason, answered, tally } = result;
     const elected = tally.situations['leader-elected'];
+    const isUnstable =
+      result.violation === null
+        ? elected > elections
+        : ['leaders-change', 'leader-lost'].includes(result.violation.code);
+    if (isUnstable && mayBeDisrupted(peer, scenario)) throw new NotReached('needs `stableLeader`');
+    throwIfFailed(result);
     const problem =
       recovery !== 'recovered'
         ? `a cluster that recovers, found it ${recovery ?? 'still running'}: ${recoveryReason}`
@@ -64,8 +70,13 @@ export function play(peer: Peer, scenario: Scenario): void {
   }
 }
 
+/** Whether a removed server may keep deposing the leader, which only `stableLeader` rules out. */
+export function mayBeDisrupted({ stableLeader = false }: Peer, { needs = [] }: Scenario): boolean {
+  return stableLeader === false && needs.includes('reconfigure');
+}
+
 function buildSchedule(peer: Peer, { config, faults = [] }: Scenario, run: number): Schedule {
-  const all = { ...BASE, ...config };
+  const all = withEventLimit({ ...BASE, ...config });
   // A peer that handles `sendFailed` relies on connections.
   const transport = handles(peer, 'sendFailed') ? 'connections' : all.network.transport;
   return {

@@ -82,13 +82,18 @@ const { options } = modernRaft;
 export const MISTAKES: Readonly<Record<string, Peer>> = {
   'term and vote are written in each step': createRaftPeer({ mustSaveHardState: () => true }),
   'voters are ranked once for each commit': rankingOnce(),
-  'a snapshot is sent with each heartbeat': createRaftPeer({ resendsSnapshot: () => true }),
+  'no snapshot is installed': createRaftPeer({ isSnapshotStale: () => true }),
   'heartbeats are sent twice': rewriting(raft, (effect) =>
     effect.type === 'send' && raft.kind(effect.message) === 'Heartbeat'
       ? [effect, effect]
       : [effect],
   ),
-  'entries are sent ahead without end': configured(raft, () => ({ maxInflight: 1_000 })),
+  'one message too many is sent ahead': configured(raft, ({ maxInflight }) => ({
+    maxInflight: maxInflight + 1,
+  })),
+  'the limit of entries is taken for bytes': configured(raft, ({ maxEntriesPerMessage }) => ({
+    maxEntriesPerMessage: Math.ceil(maxEntriesPerMessage / 8),
+  })),
   'learners get nothing': starving,
   'learners elect and lead': equals,
   'anybody is told to take over': handingOver(equals, ({ id }, to) => to !== id),

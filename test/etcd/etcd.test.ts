@@ -237,7 +237,6 @@ etcdTest('deferring quiet inputs changes no run', () => {
 /** examples/etcd/README.md explains these. */
 const DEVIATIONS = {
   'a leader that is removed goes when the others can do without it': 'it keeps leading',
-  'a follower that answers gets each entry once': 'an empty MsgApp announces each commit index',
   'no more messages are sent ahead than the configuration allows': 'an empty MsgApp is not limited',
 };
 
@@ -248,7 +247,7 @@ nightlyEtcdTest('the conformance facts hold, apart from the deviations', () => {
     ({ tier }) => tier === 'facts',
   );
   for (const { check } of facts) check();
-  expect(facts.filter(({ expected }) => expected === 'missing')).toHaveLength(4);
+  expect(facts.filter(({ expected }) => expected === 'missing')).toHaveLength(5);
 });
 
 etcdTest('`config` reaches raft.Config, and an unknown field or invalid value is named', () => {

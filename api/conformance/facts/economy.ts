@@ -3,7 +3,8 @@
  * or writes more is just as safe, but costs more to run.
  */
 import type { MessageMeaning } from '../../../contract/index.ts';
-import type { FactCluster } from './fact-cluster.ts';
+import type { MessageFilter } from '../../cluster/links.ts';
+import { FactCluster } from './fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 const COMMANDS = ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k'] as const;
@@ -26,6 +27,34 @@ function sentTo3(
 ): number {
   const sent = cluster.count(({ to, meaning }) => to === 3 && purposes.includes(meaning), action);
   cluster.require(sent > 0, `a message to n3 whose kind means ${purposes.join(' or ')}`);
+  return sent;
+}
+
+const isAppendTo3: MessageFilter = ({ to, meaning }) => to === 3 && meaning === 'append';
+
+const MISSED = 30;
+
+/** Counts the appends that n3 needs after it has missed {@link MISSED} entries. */
+function appendsToCatchUp(cluster: FactCluster): number {
+  settled(cluster);
+  cluster.isolate(3);
+  for (let i = 0; i < MISSED; i++) cluster.commit(1, `missed ${i}`);
+  cluster.heal();
+  return sentTo3(cluster, ['append'], () => cluster.commit(1, 'z'));
+}
+
+/** Counts the appends that are sent to n3 while none of them arrives. */
+function appendsAhead(cluster: FactCluster): number {
+  settled(cluster);
+  const held = cluster.hold(isAppendTo3);
+  const sent = sentTo3(cluster, ['append'], () => {
+    for (const command of COMMANDS) {
+      cluster.propose(1, command);
+      cluster.settle();
+    }
+  });
+  cluster.release(held);
+  cluster.commit(1, 'z');
   return sent;
 }
 
@@ -59,14 +88,22 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     mayMiss: true,
     play(cluster) {
       settled(cluster);
+      let afterReplies = 0;
       const sent = sentTo3(cluster, ['append'], () => {
         for (const command of COMMANDS) {
+          const replies = cluster.hold(({ to }) => to === 1);
           cluster.propose(1, command);
           cluster.settle();
+          afterReplies += cluster.count(isAppendTo3, () => cluster.release(replies));
         }
       });
       const most = COMMANDS.length;
-      cluster.expect(sent <= most, `n3 to get ${most} entries in as many messages, not ${sent}`);
+      cluster.expect(
+        sent - afterReplies <= most,
+        `n3 to get ${most} entries in as many messages, not ${sent}`,
+      );
+      // An append that only announces a commit cannot be told from one with entries.
+      cluster.require(sent <= most, 'a leader that sends no further append when it commits');
     },
   },
   {
@@ -74,19 +111,15 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     source: 'Raft §5.3',
     needs: ['kinds of message'],
     cluster: { raft: { maxEntriesPerMessage: 16 } },
+    mayMiss: true,
     play(cluster) {
-      settled(cluster);
-      cluster.isolate(3);
-      const missed = 30;
-      for (let i = 0; i < missed; i++) cluster.commit(1, `missed ${i}`);
-      cluster.heal();
+      const sent = appendsToCatchUp(cluster);
       // Some messages search for the index where the logs agree, which the paper does one entry at
       // a time.
-      const sent = sentTo3(cluster, ['append'], () => cluster.commit(1, 'z'));
-      cluster.expect(
-        sent <= missed / 2,
-        `n3 to get ${missed} entries in ${missed / 2} messages, not ${sent}`,
-      );
+      if (sent <= MISSED / 2) return;
+      const other = new FactCluster(cluster.tested, { raft: { maxEntriesPerMessage: 1 } });
+      cluster.require(appendsToCatchUp(other) !== sent, 'a peer that obeys `maxEntriesPerMessage`');
+      cluster.expect(false, `n3 to get ${MISSED} entries in ${MISSED / 2} messages, not ${sent}`);
     },
   },
   {
@@ -96,17 +129,13 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 2 } },
     mayMiss: true,
     play(cluster) {
-      settled(cluster);
-      const held = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'append');
-      const sent = sentTo3(cluster, ['append'], () => {
-        for (const command of COMMANDS) {
-          cluster.propose(1, command);
-          cluster.settle();
-        }
+      const sent = appendsAhead(cluster);
+      if (sent <= 2) return;
+      const other = new FactCluster(cluster.tested, {
+        raft: { maxEntriesPerMessage: 1, maxInflight: 8 },
       });
-      cluster.expect(sent <= 2, `n3 to be sent 2 messages before it answers, not ${sent}`);
-      cluster.release(held);
-      cluster.commit(1, 'z');
+      cluster.require(appendsAhead(other) !== sent, 'a peer that obeys `maxInflight`');
+      cluster.expect(false, `n3 to be sent 2 messages before it answers, not ${sent}`);
     },
   },
 ];

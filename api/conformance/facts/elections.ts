@@ -228,7 +228,7 @@ export const VOTE_FACTS: readonly Fact[] = [
       cluster.require(votedFor === 2, 'a view that shows the vote of n3 for n2');
       cluster.crash(3);
       cluster.isolate(3);
-      cluster.restartAndSettle(3);
+      cluster.restartInTerm(3);
       const after = cluster.view(3);
       cluster.expect(
         after.term === term && after.votedFor === votedFor,

@@ -12,6 +12,7 @@ import type {
   PeerMessage,
 } from '../../../contract/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
+import type { Decision } from '../../../sim/schedule/decision.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { messageKey, type Hold, type MessageFilter } from '../../cluster/links.ts';
@@ -42,8 +43,12 @@ export class NotReached extends Error {
 /** The number of heartbeats within which every follower must catch up. */
 const CATCH_UP_ROUNDS = 40;
 
+/** A fact fails after this many events. `settle` bounds only its rounds, in which messages may multiply. */
+const MAX_EVENTS = 10_000;
+
 export class FactCluster extends Cluster<unknown, PeerMessage> {
-  private readonly tested: Peer;
+  readonly tested: Peer;
+  private events = 0;
   private readonly idleHolds = new Set<MessageFilter>();
   private readonly meaningsSent = new Set<MessageMeaning | null>();
 
@@ -108,6 +113,11 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
     });
     const problem = `expected ${expected}, found ${states.join('; ')}`;
     throw new Nonconformity(problem, this.tested, this.schedule());
+  }
+
+  override execute(decision: Decision): void {
+    this.expect(++this.events <= MAX_EVENTS, `the case to end within ${MAX_EVENTS} events`);
+    super.execute(decision);
   }
 
   override settle(): void {
@@ -185,6 +195,14 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
     this.settle();
   }
 
+  /** Like {@link restartAndSettle}, for a fact that a new election would spoil. */
+  restartInTerm(...servers: readonly PeerId[]): void {
+    const newest = (): number => Math.max(...this.servers.map((id) => this.view(id).term));
+    const before = newest();
+    this.restartAndSettle(...servers);
+    this.require(newest() <= before, 'a server that begins no election as it starts');
+  }
+
   snapshotAndSettle(server: PeerId): void {
     // A peer that requests snapshots may have taken this one already.
     const isNew = this.enabled().some((each) => each.do === 'snapshot' && each.node === server);
@@ -192,11 +210,9 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
     this.settle();
   }
 
-  /** The servers that `leader` replicates to: all, unless its view has a configuration. */
+  /** The servers that `leader` replicates to. */
   private members(leader: PeerId): readonly PeerId[] {
-    const { configuration } = this.view(leader);
-    if (configuration === undefined) return this.servers;
-    const { voters, outgoing, learners } = configuration;
+    const { voters, outgoing, learners } = this.configuration(leader);
     return [...new Set([...voters, ...outgoing, ...learners])];
   }
 }

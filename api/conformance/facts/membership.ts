@@ -1,5 +1,5 @@
 /** Facts about membership changes (Dissertation, chapter 4; Raft §6). */
-import type { Configuration, PeerId } from '../../../contract/index.ts';
+import type { PeerId } from '../../../contract/index.ts';
 import type { FactCluster } from './fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
@@ -45,10 +45,10 @@ function lead(cluster: FactCluster, leader: PeerId): void {
 }
 
 function expectVoters(cluster: FactCluster, server: PeerId, voters: readonly PeerId[]): void {
-  const found: Partial<Configuration> = cluster.view(server).configuration ?? {};
-  const isRight = found.voters?.toSorted((a, b) => a - b).join() === voters.join();
+  const found = cluster.configuration(server);
+  const isRight = found.voters.toSorted((a, b) => a - b).join() === voters.join();
   cluster.expect(
-    isRight && found.outgoing?.length === 0,
+    isRight && found.outgoing.length === 0,
     `n${server} to know the voters ${voters.join(', ')}, found ${JSON.stringify(found)}`,
   );
 }
@@ -111,7 +111,9 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
   {
     name: 'a leader that is removed goes when the others can do without it',
     source: 'Dissertation §4.2.2',
+    mayMiss: true,
     play(cluster) {
+      cluster.require((cluster.tested.minVoters ?? 1) <= 2, 'a `minVoters` of at most 2');
       lead(cluster, 1);
       change(cluster, 1, [2, 3]);
       cluster.heartbeat(1, 3);
@@ -125,6 +127,7 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     name: 'a commit during a change needs a majority of the old voters',
     source: 'Raft §6',
     cluster: WITH_NON_MEMBERS,
+    mayMiss: true,
     play(cluster) {
       lead(cluster, 1);
       const before = cluster.appliedIndex(1);
@@ -134,6 +137,8 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
       cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit with new voters alone');
       cluster.heal();
       cluster.converge(1);
+      const hasChanged = cluster.configuration(1).voters.some((id) => id > 3);
+      cluster.require(hasChanged, 'a leader that accepts a change of several voters');
       expectVoters(cluster, 1, [1, 4, 5]);
     },
   },
@@ -162,6 +167,7 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     cluster: { servers: 3, bootstrap: { voters: [1], learners: [2, 3] } },
     mayMiss: true,
     play(cluster) {
+      cluster.require((cluster.tested.minVoters ?? 1) <= 1, 'a `minVoters` of 1');
       lead(cluster, 1);
       const before = cluster.appliedIndex(1);
       cluster.isolate(1);
@@ -293,7 +299,7 @@ export const INTERRUPTED_CHANGE_FACTS: readonly Fact[] = [
       cluster.commit(2, 'a');
       cluster.converge(2);
       // With single-server changes, the operator has to request the remainder again.
-      const { outgoing = [] } = cluster.view(2).configuration ?? {};
+      const { outgoing } = cluster.configuration(2);
       cluster.expect(outgoing.length === 0, 'n2 to end the joint change that n1 began');
     },
   },

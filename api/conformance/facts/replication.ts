@@ -157,6 +157,7 @@ export const REPLICATION_FACTS: readonly Fact[] = [
     source: 'Raft figure 2',
     needs: ['datagrams'],
     cluster: FIVE,
+    mayMiss: true,
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
@@ -169,7 +170,7 @@ export const REPLICATION_FACTS: readonly Fact[] = [
       cluster.stall();
       cluster.settle();
       cluster.crashEach(2, 3);
-      cluster.restartAndSettle(2, 3);
+      cluster.restartInTerm(2, 3);
       cluster.commit(1, 'd');
     },
   },
@@ -237,11 +238,11 @@ export const ACKNOWLEDGEMENT_FACTS: readonly Fact[] = [
       cluster.commit(2, 'b');
       cluster.elect(1);
       cluster.partition([1, 2]);
-      const before = cluster.appliedIndex(1);
+      const before = cluster.view(1).log.lastIndex;
       for (let i = 0; i < 8; i++) cluster.propose(1, `new ${i}`);
       cluster.settle();
       cluster.release(held);
-      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit what two of five hold');
+      cluster.expect(cluster.appliedIndex(1) <= before, 'n1 not to commit what two of five hold');
       cluster.heal();
       cluster.commit(1, 'c');
     },

@@ -29,10 +29,20 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
   {
     name: 'a snapshot takes the place of the log',
     source: 'Raft §7',
+    mayMiss: true,
     play(cluster) {
       withCompactedLog(cluster);
+      // A server may wait for a longer log before it compacts.
+      if (!cluster.hasSnapshot(1)) {
+        cluster.heal();
+        for (let i = 0; i < 100; i++) cluster.commit(1, `more ${i}`);
+        cluster.snapshotAndSettle(1);
+      }
       // Some entries may stay for followers that lag behind a little.
       const { snapshotIndex } = cluster.view(1).log;
+      const mayKeep =
+        cluster.declares('trailing-entries') || cluster.declares('requested-snapshots');
+      cluster.require(snapshotIndex > 0 || !mayKeep, 'a server that compacts a short log');
       cluster.expect(snapshotIndex > 0, 'n1 to drop entries that are in its snapshot');
     },
   },
@@ -112,9 +122,10 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
           }
         },
       );
-      cluster.expect(sent <= 1, `n3 to be sent one snapshot, not ${sent}`);
       cluster.release(held);
       catchUp(cluster, 1, 'h');
+      // The paper's leader sends it with every heartbeat, and may send it in chunks.
+      cluster.require(sent <= 1, 'a leader that waits for the answer to a snapshot');
     },
   },
   {
