@@ -3,6 +3,7 @@ import type { Peer } from '../contract/index.ts';
 import type { ClassShown } from '../host/realm/runtime.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { withMembers } from '../lib/with-members.ts';
+import { Freezer } from '../lib/freeze.ts';
 import { allChecks } from '../sim/check/invariants/catalogue.ts';
 import { declareOwnName, type Checked, type StateInvariant } from '../sim/check/invariants/own.ts';
 import { checkPeer } from '../sim/peer/check-peer.ts';
@@ -56,7 +57,9 @@ export function withInvariant<
   check.that('name', name, isFree, 'a name that no other check has');
   check.text('statement', statement);
   if (remember !== undefined || rule.memory !== undefined) check.function('remember', remember);
-  protect(rule.memory);
+  // All runs share the initial memory, so a change would leak from one into the next.
+  const refusal = 'the memory is read-only; return a changed copy from `remember`';
+  new Freezer(() => new TypeError(refusal)).freeze(rule.memory);
   declareOwnName(name);
   const made = new Error(source);
   const own = {
@@ -65,19 +68,4 @@ export function withInvariant<
     visible: adapterTraits?.shownBy ?? ((state: unknown) => state),
   };
   return withMembers(peer as Checked, { ownInvariants: [...ownInvariants, own] }) as P;
-}
-
-/** Makes the initial memory read-only. All runs share it, so a change would leak from one into the next. */
-function protect(value: unknown): void {
-  if (typeof value !== 'object' || value === null) return;
-  if (Object.isFrozen(value) || ArrayBuffer.isView(value)) return;
-  const isCollection = value instanceof Map || value instanceof Set;
-  for (const method of isCollection ? ['set', 'add', 'delete', 'clear'] : [])
-    Object.defineProperty(value, method, { value: refuseChange });
-  Object.freeze(value);
-  for (const item of isCollection ? value.values() : Object.values(value)) protect(item);
-}
-
-function refuseChange(): never {
-  throw new TypeError('the memory is read-only; return a changed copy from `remember`');
 }

@@ -33,7 +33,8 @@ export interface Operation<I = unknown, O = unknown> {
  * can produce the same outputs with each operation taking effect at one instant between its
  * invocation and its response (Herlihy and Wing, 1990).
  *
- * Inputs, outputs and states are plain data.
+ * Inputs, outputs and states are immutable data, which may hold Maps, Sets, bigints, bytes and class
+ * instances. An output that cannot be compared is refused with RaftSimError E_USAGE.
  *
  * @example
  * const counter: Model<number, 'add' | 'get', number> = {

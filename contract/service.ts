@@ -37,7 +37,7 @@ export interface ClientRequest<I = unknown> {
 
 /**
  * The code that each server runs to apply requests in log order. All methods must be pure, and `S`
- * must be plain data.
+ * must be immutable data, as the outputs of a {@link Model} are.
  */
 export interface Replica<S = unknown, I = unknown, O = unknown> {
   readonly initial: S;

@@ -1,8 +1,9 @@
 /** Finds out what the model would have allowed in place of the answer that it rejects. */
 import { check, type Limits } from './check.ts';
-import { stateKey, statesAfter } from './model/nondeterministic.ts';
-import { textOf, type Model, type Operation } from './model/operation.ts';
+import { statesAfter } from './model/nondeterministic.ts';
+import { isSame, type Model, type Operation } from './model/operation.ts';
 import { upTo } from './smallest.ts';
+import { shownText, stateKey } from '../lib/value-text.ts';
 
 /** The budget of each search. A shrinker pays it for every failing candidate. */
 const LIMITS: Limits = { steps: 20_000, places: 20_000 };
@@ -33,7 +34,7 @@ export function allowedAnswers(
         ...states.flatMap((state) => model.exampleAnswers?.(state, wrong.input) ?? []),
         ...(typeof wrong.output === 'boolean' ? [!wrong.output] : []),
         ...others
-          .filter(({ input }) => textOf(input) === textOf(wrong.input))
+          .filter(({ input }) => shownText(input, 'all') === shownText(wrong.input, 'all'))
           .map(({ output }) => output),
       ];
   const candidates = distinct(outputs).filter((output) => output !== undefined);
@@ -69,7 +70,7 @@ function statesBefore(
       if (model.nextStates !== undefined) return statesAfter(model, state, operation);
       const { input, output } = operation;
       const [next, answer] = model.apply(state, input);
-      if (output !== undefined && textOf(answer) !== textOf(output)) return [];
+      if (output !== undefined && !isSame(answer, output)) return [];
       return [model.changes?.(input, output) === false ? state : next];
     },
   };

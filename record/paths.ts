@@ -3,6 +3,7 @@
  * `state.votes`. The stepper, predicates and the explorer all resolve and validate them here.
  */
 import { childrenOf, isLog, LOG_FIELDS } from '../sim/node/values.ts';
+import { isMap, isSet } from '../lib/values.ts';
 
 export type Path = readonly string[];
 
@@ -27,7 +28,7 @@ export function lacks(value: unknown, path: Path): boolean {
     if (at === null || at === undefined) return false;
     const child = childOf(at, name);
     if (child === undefined) {
-      return !Array.isArray(at) && !(at instanceof Map) && !(at instanceof Set) && !isLog(at);
+      return !Array.isArray(at) && !isMap(at) && !isSet(at) && !isLog(at);
     }
     at = child;
   }
@@ -41,7 +42,7 @@ function childOf(value: unknown, name: string): unknown {
     const field = LOG_FIELDS.find((each) => each === name);
     return field && value[field];
   }
-  if (value instanceof Map || value instanceof Set) {
+  if (isMap(value) || isSet(value)) {
     return childrenOf(value).find(([key]) => key === name)?.[1];
   }
   const key = Array.isArray(value) ? name.replace(/^n(?=[0-9])/, '') : name;

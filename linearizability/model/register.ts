@@ -1,6 +1,7 @@
 /** Models of registers and of a key/value store. */
 import { isSame, textOf, type Model } from './operation.ts';
 import { checkByZones } from './zones.ts';
+import { shownText } from '../../lib/value-text.ts';
 
 /** An operation on a register. Omit `key` if there is only one register. */
 export type RegisterInput = { readonly key?: unknown } & (
@@ -88,7 +89,7 @@ function textIn(state: unknown): string {
 }
 
 function valueText(value: unknown): string {
-  return value === null ? 'nothing' : JSON.stringify(value);
+  return value === null ? 'nothing' : shownText(value);
 }
 
 export type Store = Readonly<Record<string, unknown>>;

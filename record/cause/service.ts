@@ -15,6 +15,7 @@ import type { FindingKind } from './kinds.ts';
 import type { Side } from './references.ts';
 import { sentenceOf } from './sentence.ts';
 import { snapshotIndexOf, Steps } from './steps.ts';
+import { diff } from '../diff.ts';
 
 interface ServiceSuspect {
   readonly side: Side;
@@ -95,32 +96,43 @@ function inReplica(recording: Recording): ServiceSuspect[] {
   simulation.runTo(violationAt + 1);
   const at = (call: Observed, kind: FindingKind, words: string): ServiceSuspect =>
     suspect(recording, call.event, kind, words, { repeat: call.repeat });
+  const own = (state: unknown): unknown => simulation.replicated!.withoutSessions(state);
+  const inField = (a: unknown, b: unknown): string => {
+    const path = diff(own(a), own(b), { most: 1 }).leaves[0]?.path;
+    return path ? ` in \`${path}\`` : '';
+  };
   const snapshotBehind = (call: Observed): ServiceSuspect[] => {
     const lossy = lineageOf(calls, call).findLast(
       ({ method, before, after }) => method === 'capture' && !sameCommand(before, after),
     );
     return lossy
-      ? [at(lossy, 'wrong-snapshot', 'took a snapshot that differs from its state')]
+      ? [
+          at(
+            lossy,
+            'wrong-snapshot',
+            `took a snapshot that differs from its state${inField(lossy.before, lossy.after)}`,
+          ),
+        ]
       : [];
   };
   if (wrongAnswer === undefined) {
     const last = calls.filter(({ event, method }) => event === violationAt && method === 'apply');
     // The replica that applied an entry first may be the wrong one.
     const alike = calls.filter(({ request }) => last.some((each) => each.request === request));
-    const differs = (call: Observed): boolean =>
-      alike.some(
+    const rivalOf = (call: Observed): Observed | undefined =>
+      alike.find(
         (each) =>
           each.request === call.request &&
           sameCommand(each.before, call.before) &&
           !sameCommand(each.after, call.after),
       );
-    const impure = last.find(differs);
+    const impure = last.find(rivalOf);
     if (impure === undefined) return alike.flatMap(snapshotBehind).slice(0, 1);
     return [
       at(
         impure,
         'applied-differently',
-        `applied ${impure.request} with another result than before`,
+        `applied ${impure.request} with another result than before${inField(rivalOf(impure)!.after, impure.after)}`,
       ),
     ];
   }
@@ -131,7 +143,6 @@ function inReplica(recording: Recording): ServiceSuspect[] {
   const isBehind =
     simulation.nodes[violation!.peer]!.service.appliedIndex < simulation.ledger.answeredIndex;
   if (call === undefined || (call.method === 'read' && isBehind)) return [];
-  const own = (state: unknown): unknown => simulation.replicated!.withoutSessions(state);
   const retry = lineageOf(calls, call).findLast(
     ({ method, request, before, after }, place, all) =>
       method === 'apply' &&

@@ -5,6 +5,7 @@
 import type { Operation as Answered } from '../../contract/index.ts';
 import { NONE } from '../../contract/peer.ts';
 import { jsonText } from '../../lib/errors.ts';
+import { isMap, isSet } from '../../lib/values.ts';
 import type { RegisterInput } from '../../linearizability/model/register.ts';
 import {
   windowOf,
@@ -12,6 +13,7 @@ import {
   type ExportFormat,
   type ExportOptions,
 } from './format/options.ts';
+import { plainOf } from './format/plain.ts';
 import { operationsOf, type Operation, type OperationEnd } from './operations.ts';
 
 export const history: ExportFormat = {
@@ -62,7 +64,7 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
       index,
       type,
       process,
-      ...call,
+      ...(JSON.parse(JSON.stringify(call, withMarkers)) as object),
       command: text,
       time: (events[at]?.timeUs ?? result.simulatedUs) * 1_000,
       event: at,
@@ -71,6 +73,12 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
     });
   });
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Encodes what JSON would lose as a trace does, such as `{"#set":[1]}`. */
+function withMarkers(_key: string, part: unknown): unknown {
+  const isLost = typeof part === 'number' ? !Number.isFinite(part) : typeof part === 'bigint';
+  return isLost || isMap(part) || isSet(part) ? plainOf(part) : part;
 }
 
 /** Returns those of `earlier` that may affect the value of a key from event `from` on. */

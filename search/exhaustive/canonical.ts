@@ -4,6 +4,7 @@
  */
 import type { LogView } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import { kindOf, tagOf } from '../../lib/values.ts';
 
 /**
  * Returns the canonical text of plain data, maps, sets and bytes, independent of key order. A class
@@ -60,12 +61,15 @@ function writeObject(value: object, ofPeer: boolean): string {
     for (const item of value) text += `${write(item, ofPeer)},`;
     return `${text}]`;
   }
-  if (value instanceof Map) {
-    const items = [...value].map(([key, item]) => `${write(key, ofPeer)}>${write(item, ofPeer)}`);
+  const kind = kindOf(value);
+  if (kind === 'Map') {
+    const items = [...(value as Map<unknown, unknown>)].map(
+      ([key, item]) => `${write(key, ofPeer)}>${write(item, ofPeer)}`,
+    );
     return `M{${items.sort().join(',')}}`;
   }
-  if (value instanceof Set) {
-    return `S{${[...value]
+  if (kind === 'Set') {
+    return `S{${[...(value as Set<unknown>)]
       .map((item) => write(item, ofPeer))
       .sort()
       .join(',')}}`;
@@ -73,7 +77,8 @@ function writeObject(value: object, ofPeer: boolean): string {
   if (ArrayBuffer.isView(value)) {
     return `B[${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join()}]`;
   }
-  if (ofPeer && !isPlain(value)) {
+  if (kind === 'instance' && tagOf(value) === 'Date') return `D${Number(value)}`;
+  if (ofPeer && kind !== 'record') {
     if (isLog(value)) return writeLog(value);
     throw opaque(`an instance of ${value.constructor?.name ?? 'a class'}`);
   }
@@ -81,11 +86,6 @@ function writeObject(value: object, ofPeer: boolean): string {
   let text = '{';
   for (const key of Object.keys(fields).sort()) text += `${key}:${write(fields[key], ofPeer)},`;
   return `${text}}`;
-}
-
-function isPlain(value: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
 }
 
 function isLog(value: object): value is LogView {

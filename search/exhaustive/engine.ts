@@ -43,7 +43,8 @@ export class Engine<S, M extends PeerMessage> {
   constructor(peer: Peer<S, M>, given: SimulationConfig, options: SearchOptions) {
     const config = endless(given);
     const { invariants } = options;
-    const start = { peer, config, faults: [], seed: SEED, invariants };
+    // States share their parts, so a peer that changed one would corrupt the search.
+    const start = { peer, config, faults: [], seed: SEED, invariants, strict: true };
     // Boot the servers once, so that an error in `init` is thrown here.
     const order = (world: World<S, M>): Scheduler => new OneMove(world);
     void new Simulation<S, M>({ ...start, order });

@@ -191,7 +191,7 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
     const schedule = scheduleOf(peer, config, path, messageAt, options, scenario);
     const { invariants } = options;
     const chosen = invariants === undefined ? {} : { invariants };
-    const { verdict, violation: again } = runSchedule(peer, schedule, chosen);
+    const { verdict, violation: again } = runSchedule(peer, schedule, { ...chosen, strict: true });
     if (again === null || again.property !== violation.property) {
       throw new Error(`a search found ${violation.message} where a run gives ${verdict}`);
     }

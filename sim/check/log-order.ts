@@ -3,7 +3,8 @@
  * that order is a linearization, and no search is needed.
  */
 import type { Model, Operation } from '../../contract/index.ts';
-import { stateKey, statesAfter } from '../../linearizability/model/nondeterministic.ts';
+import { stateKey } from '../../lib/value-text.ts';
+import { statesAfter } from '../../linearizability/model/nondeterministic.ts';
 
 /** Further states are dropped, which can only cause a needless search. */
 const MAX_STATES = 32;

@@ -256,7 +256,7 @@ describe('the contract', () => {
   });
 
   test.each<[unknown, string]>([
-    [{ term: Number.NaN }, '{"term":null}'],
+    [{ term: Number.NaN }, '{"term":NaN}'],
     [{ term: 1, vote: 'n2' }, '{"term":1,"vote":"n2"}'],
     [{ term: 1, vote: true }, '{"term":1,"vote":true}'],
     [{ term: 1, match: true }, '{"term":1,"match":true}'],

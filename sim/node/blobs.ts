@@ -54,6 +54,10 @@ function isBytes(content: unknown): content is Uint8Array {
 
 /** The size of a write in characters, bytes or records. Other data is measured as JSON. */
 export function sizeOf(content: unknown): number {
-  if (kindOf(content) === 'data') return JSON.stringify(content)?.length ?? 0;
+  if (kindOf(content) === 'data') return JSON.stringify(content, withDigits)?.length ?? 0;
   return (content as BlobPiece).length;
+}
+
+function withDigits(_key: string, part: unknown): unknown {
+  return typeof part === 'bigint' ? String(part) : part;
 }

@@ -13,6 +13,7 @@ import type {
   StepResult,
 } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
+import { ValueError } from '../../lib/values.ts';
 import { safeStringify } from '../node/commands.ts';
 
 /** Thrown when a peer returns a value of the wrong shape. */
@@ -266,9 +267,9 @@ function isServer(id: unknown, size: number): boolean {
 }
 
 /** Returns `error` if it is a ShapeError, otherwise null. It is safe on revoked proxies. */
-export function asShapeError(error: unknown): ShapeError | null {
+export function asShapeError(error: unknown): ShapeError | ValueError | null {
   try {
-    return error instanceof ShapeError ? error : null;
+    return error instanceof ShapeError || error instanceof ValueError ? error : null;
   } catch {
     return null;
   }

@@ -15,14 +15,18 @@ const MAX_EXPLAINED_EVENTS = 200_000;
 export function explainRun(
   peer: Peer,
   schedule: Schedule,
-  { violation, events }: RunResult,
+  { violation, events, hash }: RunResult,
   options: ReportOptions,
 ): readonly string[] {
   if (violation === null || events > MAX_EXPLAINED_EVENTS || peer.states === 'unrepeatable')
     return [];
-  const conflict = unobserved(() =>
-    locateConflict(new Recording(peer, schedule, { strict: false })),
-  );
+  const conflict = unobserved(() => {
+    const unfrozen = new Recording(peer, schedule, { strict: false });
+    // If only freezing has exposed the violation, the unfrozen run is another run.
+    return violation.kind === 'contract' && unfrozen.result.hash !== hash
+      ? null
+      : locateConflict(unfrozen);
+  });
   // The facts of these failures only repeat the violation.
   const isRepeat = violation.kind === 'liveness' || violation.kind === 'contract';
   return conflictLines(

@@ -3,6 +3,7 @@
  * equal text. A value that JSON cannot hold becomes an object with a single key that begins with
  * `#`. JSON numbers are integers; other numbers are encoded as text.
  */
+import { isMap, isSet } from '../../../lib/values.ts';
 
 export type Plain =
   | null
@@ -55,12 +56,12 @@ function textOf(text: string): Plain {
 
 function objectOf(value: object, depth: number): Plain {
   if (Array.isArray(value)) return Array.from(value, (item) => plainOf(item, depth));
-  if (value instanceof Map) {
+  if (isMap(value)) {
     return {
       '#map': sorted(Array.from(value, ([a, b]) => [plainOf(a, depth), plainOf(b, depth)])),
     };
   }
-  if (value instanceof Set) return { '#set': sorted(Array.from(value, (a) => plainOf(a, depth))) };
+  if (isSet(value)) return { '#set': sorted(Array.from(value, (a) => plainOf(a, depth))) };
   const keys = Object.keys(value).sort(byCodeUnits);
   const field = (key: string): Plain =>
     plainOf((value as Readonly<Record<string, unknown>>)[key], depth);
