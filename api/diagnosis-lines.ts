@@ -14,10 +14,11 @@ export function diagnosisLines(
   peer: Peer,
   schedule: Schedule,
   { events, hash }: RunResult,
+  peerModule?: string,
 ): string[] {
   if (events > MAX_RECORDED_EVENTS || peer.states === 'unrepeatable') return [];
   const recording = new Recording(peer, schedule, { strict: false });
-  const conflict = recording.result.hash === hash ? locateConflict(recording) : null;
+  const conflict = recording.result.hash === hash ? locateConflict(recording, peerModule) : null;
   const lines = findingLines(conflict);
   return lines.length === 0 ? [] : [...lines, ''];
 }

@@ -1,6 +1,6 @@
 /** The page in a real browser. */
 // oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
-import '../test/with-stepping.ts';
+import '../test/with-tracing.ts';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -14,7 +14,7 @@ import type { EventSource } from './data/run-data.ts';
 
 /** A program reports its own lines, so its page covers the length of a shrunk counterexample. */
 const MAX_EVENTS = 60;
-/** JavaScript is traced with the inspector, which takes a second or two for each event. */
+/** JavaScript is traced statement by statement, so its page covers only the first events. */
 const MAX_TRACED = 3;
 const JAVASCRIPT = /\.[cm]?[jt]sx?$/;
 

@@ -43,7 +43,7 @@ function isInstalling({ path }) {
 function runsAlone({ path }) {
   return (
     /\.(?:ci|nightly)\.test\.ts$/.test(path) ||
-    /@isolated|with-stepping\.ts|Match(?:ing)?Snapshot\(/.test(readFileSync(path, 'utf8'))
+    /@isolated|with-tracing\.ts|Match(?:ing)?Snapshot\(/.test(readFileSync(path, 'utf8'))
   );
 }
 

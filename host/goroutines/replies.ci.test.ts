@@ -1,6 +1,4 @@
 // @isolated: it waits for Go.
-// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
-import '../../test/with-stepping.ts';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';

@@ -35,9 +35,9 @@ function moduleIndex(cache: string): ModuleIndex {
   return index;
 }
 
-/** The URL of the module that a worker thread starts with. */
-export function workerUrl(): string {
-  const file = `campaign/kinds/worker.${HAS_SOURCES && CACHE === null ? 'ts' : 'js'}`;
+/** The URL of the module that a worker thread or a child process starts with. */
+export function workerUrl(entry = 'campaign/kinds/worker'): string {
+  const file = `${entry}.${HAS_SOURCES && CACHE === null ? 'ts' : 'js'}`;
   return new URL(file, CACHE ?? pathToFileURL(libraryDirectory())).href;
 }
 

@@ -1,13 +1,11 @@
-/** @isolated The inspector steps through code, which undoes V8's optimisation of it. */
+/** @isolated It uses the inspector, which undoes V8's optimisation. */
 // oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
-import '../../test/with-stepping.ts';
+import '../../test/with-tracing.ts';
 import { describe, expect, test } from '@jest/globals';
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
 import type { Peer, SourceNote } from '../../contract/index.ts';
 import { hostRaft } from '../../host/index.ts';
-import { wrap } from '../../lib/wrap.ts';
 import { crash, decided, deliver, restart } from '../../record/counterexample/testing.ts';
 import { timeout, TWO_VOTES } from '../../record/counterexample/testing.ts';
 import { Recording } from '../../record/recording.ts';
@@ -258,25 +256,4 @@ ciTest('the history of a pure peer has the line that made each new state', () =>
   const { stack } = history.rows.findLast(({ text }) => text.startsWith('votes for'));
   expect([history.isTraced, stack.length, stack[0].line]).toEqual([true, 3, misstep.source.line]);
   expect(textOf(misstep.source)).toContain('votedFor');
-});
-
-test('the statements after the first call into a script of the simulator are traced', () => {
-  const file = join(temporaryFolder(), 'peer.cjs');
-  const code = `exports.wrap = (peer, helper) => function step(config, state, input) {
-    const result = peer.step(config, state, input);
-    const next = { ...result, lines: helper('a', 9) };
-    const saved = save({
-      ...next,
-      votes: [],
-    });
-    return saved;
-  };
-  function save({ state }) {
-    return { state, effects: [{ type: 'saveHardState', token: 1, term: 1, votedFor: 1 }] };
-  }`;
-  writeFileSync(file, code);
-  const step = createRequire(file)(file).wrap(doubleVote, wrap);
-  const recording = record({ ...doubleVote, step }, [timeout(1)]);
-  const [source] = locateEvents(recording, [{ event: 0, focus: { actions: ['write'] } }]);
-  expect([...source.helpers, source, ...source.callers].map(({ line }) => line)).toEqual([11, 4]);
 });

@@ -13,7 +13,7 @@ import type { Field } from '../../record/history/keys.ts';
 import type { Recording } from '../../record/recording.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { ClassTracer } from './class-tracer.ts';
+import { ClassTracer, kindOfInput } from './class-tracer.ts';
 import type { SourceText } from './source-text.ts';
 import type { TracedNote } from './traced-notes.ts';
 
@@ -32,16 +32,17 @@ class TracedClass extends DecoratedPeer<unknown, PeerMessage> {
   }
 
   override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
-    return this.trace(config, (probed) => this.peer.step(probed, state, input));
+    return this.trace(config, (probed) => this.peer.step(probed, state, input), input);
   }
 
   private trace(
     config: PeerConfig,
     step: (config: PeerConfig) => StepResult<unknown>,
+    input?: AnyInput,
   ): StepResult<unknown> {
     const { tracer, probes, compares } = this;
     probes.listener = tracer;
-    tracer?.beginStep(compares);
+    tracer?.beginStep(compares, kindOfInput(this, input));
     try {
       const result = step({ ...config, probes });
       if (tracer !== null && compares)

@@ -95,7 +95,7 @@ function inReplica(recording: Recording): ServiceSuspect[] {
   };
   simulation.runTo(violationAt + 1);
   const at = (call: Observed, kind: FindingKind, words: string): ServiceSuspect =>
-    suspect(recording, call.event, kind, words, { repeat: call.repeat });
+    suspect(recording, call.event, kind, words, { replica: calls.indexOf(call) });
   const own = (state: unknown): unknown => simulation.replicated!.withoutSessions(state);
   const inField = (a: unknown, b: unknown): string => {
     const path = diff(own(a), own(b), { most: 1 }).leaves[0]?.path;

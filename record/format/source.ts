@@ -2,7 +2,7 @@
 import type { SourceLocation } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { wrapBelow } from '../../lib/wrap.ts';
-import type { SourceExcerpt } from '../source.ts';
+import type { Condition, SourceExcerpt } from '../source.ts';
 
 /** The lines of a code frame before and after its own. */
 const BEFORE = 2;
@@ -16,6 +16,10 @@ const OWNERS = { application: ' (your code)', library: " (the library's code)" }
 /** Formats a line as `raft.go:12 in vote`, with its owner if the peer is an application on a library. */
 export function describeLocation({ file, line, function: name, owner }: SourceLocation): string {
   return `${file}:${line}${name ? ` in ${name}` : ''}${owner ? OWNERS[owner] : ''}`;
+}
+
+export function describeCondition(condition: Condition): string {
+  return `after ${describeLocation(condition)} returned ${condition.returned}`;
 }
 
 /** Whether the line only received the input of its step, so that the fault may be in anything that it calls. */
@@ -32,9 +36,7 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
   const did = text === undefined ? '' : `: ${text}`;
   const others = [
     ...(helpers.length === 0 ? [] : [`through ${describeLocation(helpers.at(-1)!)}${did}`]),
-    ...(condition === undefined
-      ? []
-      : [`after ${describeLocation(condition)} returned ${condition.returned}`]),
+    ...(condition === undefined ? [] : [describeCondition(condition)]),
     ...callers
       .slice(0, text === 'throws' ? MAX_STACK : MAX_CALLERS)
       .map((each) => `from ${describeLocation(each)}`),

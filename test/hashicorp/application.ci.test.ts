@@ -1,7 +1,5 @@
 // @isolated: it waits for Go.
 /** The store of `init hashicorp`, with mistakes that an option of the run selects. */
-// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
-import '../with-stepping.ts';
 import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';

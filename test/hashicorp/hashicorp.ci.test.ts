@@ -1,7 +1,5 @@
 // @isolated: it waits for Go.
 /** hashicorp/raft under the simulator. ../go-libraries/tools.ts selects the version. */
-// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
-import '../with-stepping.ts';
 import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';

@@ -1,7 +1,5 @@
 // @isolated: it waits for Go.
 /** The lock in ./lock, against the model of examples/lock. */
-// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
-import '../with-stepping.ts';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { runInNewContext } from 'node:vm';
 import { addProbes } from './add-probes.ts';
-import { PROBE_GLOBAL } from './instrument.ts';
+import { PROBE_GLOBAL } from '../../lib/probes.ts';
 
 /** In the layout of esbuild's output. Every line that ends with a number must have a probe. */
 const SCRIPT = `(() => {

@@ -1,18 +1,10 @@
 /**
- * Adds probes to the statements of a guest's script. A statement that shares its line with the one
+ * Adds probes to the statements of a bundle. A statement that shares its line with the one
  * that holds it, as in `if (a) b();`, is probed as part of that one. No line moves.
  */
 import type { AnyNode, IfStatement } from 'acorn';
-import type { ProbeKind } from '../../lib/probes.ts';
-import {
-  acorn,
-  calls,
-  childrenOf,
-  marked,
-  withInsertions,
-  type Insertion,
-} from '../counters/syntax.ts';
-import { PROBE_GLOBAL } from './instrument.ts';
+import { PROBE_GLOBAL, type ProbeKind } from '../../lib/probes.ts';
+import { acorn, calls, childrenOf, marked, withInsertions, type Insertion } from './syntax.ts';
 
 /** A variable is faster to read than a property of a context's global object. */
 const PROBE = '$raftSimProbe';
@@ -20,14 +12,16 @@ const PROBE = '$raftSimProbe';
 const SIMPLE = /^(?:VariableDeclaration|(?:Expression|Return|Throw|Break|Continue)Statement)$/;
 
 /** Returns the script with probes. Throws if the parser cannot read it. */
-export function addProbes(text: string): string {
+export function addProbes(text: string, isModule = false): string {
   // The map's columns no longer fit, and debuggers must not use it.
-  const script = text.replace(/\n\/\/# sourceMappingURL=\S*\s*$/, '');
-  const program = acorn().parse(script, { ecmaVersion: 'latest', locations: true });
+  const script = text.replace(/\n\/\/# sourceMappingURL=\S*\s*$/, '').replace(/^#!.*/, '');
+  const sourceType = isModule ? 'module' : 'script';
+  const program = acorn().parse(script, { ecmaVersion: 'latest', sourceType, locations: true });
   // The bundler's helpers come before the comment that names the first module.
   const { insertions } = new ProbeFinder(program, script.search(/^ *\/\/ /m));
   const ordered = insertions.map(marked).toSorted((a, b) => a.offset - b.offset);
-  return `{ const ${PROBE} = ${PROBE_GLOBAL}; ${withInsertions(script, ordered)}\n}`;
+  const probed = `const ${PROBE} = ${PROBE_GLOBAL}; ${withInsertions(script, ordered)}`;
+  return isModule ? probed : `{ ${probed}\n}`;
 }
 
 /** Returns the start of a probe's call for the statement `at`. The caller adds the values and `)`. */
@@ -67,7 +61,7 @@ class ProbeFinder {
     this.visit(program, program);
   }
 
-  /** `line` is the statement under which a `return` in `node` is reported. */
+  /** `line` is the statement under which a `return` or an expression in `node` is reported. */
   private visit(node: AnyNode, holder: AnyNode, line = node): void {
     const loopBody = loopBodyOf(node);
     if (node.start < this.first) {
@@ -80,16 +74,35 @@ class ProbeFinder {
     } else if (node.type === 'IfStatement') {
       this.condition(node, line);
     } else if (node.type === 'ReturnStatement' && node.argument != null) {
-      const isProbed = !calls(node.argument, '__async');
-      if (isProbed) this.insert(node.argument.start, `${probe('return', line)}(`);
-      this.visit(node.argument, node);
-      if (isProbed) this.insert(node.argument.end, '))');
+      this.enclose('return', node.argument, node, line);
+    } else if (node.type === 'ArrowFunctionExpression' && node.expression) {
+      for (const parameter of node.params) this.visit(parameter, node);
+      const entry = `${probe('arrow', node.body)}${namesOf(node.params)}),`;
+      this.enclose('result', node.body, node, node.body, entry);
+    } else if (node.type === 'SpreadElement' && holder.type === 'ObjectExpression') {
+      this.enclose('spread', node.argument, node, line);
     } else {
+      if (node.type === 'ObjectExpression') this.insert(node.start, probe('literal', line));
       for (const child of childrenOf(node)) {
         if (child === loopBody) this.branch(child, node, line);
-        else this.visit(child, node);
+        else this.visit(child, node, node.type === 'ClassBody' ? child : line);
       }
+      if (node.type === 'ObjectExpression') this.insert(node.end, ')');
     }
+  }
+
+  /** The code `first` runs before the expression `node`. */
+  private enclose(
+    kind: ProbeKind,
+    node: AnyNode,
+    holder: AnyNode,
+    line: AnyNode,
+    first = '',
+  ): void {
+    const isProbed = !calls(node, '__async');
+    if (isProbed) this.insert(node.start, `${probe(kind, line)}(${first}`);
+    this.visit(node, holder, line);
+    if (isProbed) this.insert(node.end, '))');
   }
 
   private condition(node: IfStatement, line: AnyNode): void {
@@ -104,7 +117,7 @@ class ProbeFinder {
   }
 
   private branch(node: AnyNode, holder: AnyNode, line: AnyNode): void {
-    if (node.type === 'BlockStatement' || isInLineOf(holder, node)) {
+    if (node.type === 'BlockStatement' || isSingle(line)) {
       return this.visit(node, holder, line);
     }
     this.insert(node.start, '{');

@@ -1,0 +1,10 @@
+/**
+ * Keeps reports in a test's process from starting the child that finds the lines of a pure peer. From the
+ * sources, it takes seconds to start.
+ *
+ * Jest loads this file before each test file, so a test runs the same code alone and in a batch. A
+ * file that needs those lines imports with-tracing.ts. The built program always looks for them.
+ */
+import { jest } from '@jest/globals';
+
+jest.mock('../project/source/trace-in-child.ts', () => ({ traceInChild: () => [] }));
