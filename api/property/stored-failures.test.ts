@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
 import { createRaftPeer, raft } from '../../raft/index.ts';
+import { runSchedule } from '../../sim/run.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { expectSafe } from './expect-safe.ts';
-import { schedulesFrom } from './recorded.ts';
+import { fileOf, schedulesFrom } from './recorded.ts';
 import { runOfSeed, runs } from './runs.ts';
 
 const votesTwice = createRaftPeer({ mayVoteFor: () => true });
@@ -97,6 +98,25 @@ ciTest('a failure whose report was never read is shrunk in its file by the next 
   check(runs(votesTwice, { failures }));
   failed(votesTwice, { failures });
   expect(schedulesFrom(failures).map(({ decisions }) => decisions.length)).toEqual([3]);
+});
+
+ciTest('after an edit that keeps the bug, the one file records the new run', () => {
+  const options = failed(votesTwice);
+  const edited = {
+    ...votesTwice,
+    step(config, before, input) {
+      const first = votesTwice.step(config, before, input);
+      if (input.timer !== 'election') return first;
+      // Each election now skips a term.
+      const { state, effects } = votesTwice.step(config, first.state, input);
+      return { state, effects: [...first.effects, ...effects] };
+    },
+  };
+  const hashes = () => schedulesFrom(options.failures).map((each) => fileOf(each).expect.hash);
+  const before = hashes();
+  failed(edited, options);
+  expect(hashes()).not.toEqual(before);
+  expect(hashes()).toEqual([runSchedule(edited, schedulesFrom(options.failures)[0]).hash]);
 });
 
 ciTest('a mutation, which only a frozen run shows, is remembered', () => {
