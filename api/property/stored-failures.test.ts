@@ -109,12 +109,15 @@ ciTest('after an edit that keeps the bug, the one file records the new run', () 
       if (input.timer !== 'election') return first;
       // Each election now skips a term.
       const { state, effects } = votesTwice.step(config, first.state, input);
-      return { state, effects: [...first.effects, ...effects] };
+      return {
+        state,
+        effects: [...first.effects.filter(({ type }) => type !== 'send'), ...effects],
+      };
     },
   };
   const hashes = () => schedulesFrom(options.failures).map((each) => fileOf(each).expect.hash);
   const before = hashes();
-  failed(edited, options);
+  expect(check(runs(edited, options)).errorInstance.message).toMatch(/^Vote Once/);
   expect(hashes()).not.toEqual(before);
   expect(hashes()).toEqual([runSchedule(edited, schedulesFrom(options.failures)[0]).hash]);
 });
