@@ -100,9 +100,10 @@ class ProbeFinder {
     first = '',
   ): void {
     const isProbed = !calls(node, '__async');
-    if (isProbed) this.insert(node.start, `${probe(kind, line)}(${first}`);
+    // The array prevents a tail call, for which Bun would drop the function's frame.
+    if (isProbed) this.insert(node.start, `[${probe(kind, line)}(${first}`);
     this.visit(node, holder, line);
-    if (isProbed) this.insert(node.end, '))');
+    if (isProbed) this.insert(node.end, '))][0]');
   }
 
   private condition(node: IfStatement, line: AnyNode): void {
