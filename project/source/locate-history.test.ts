@@ -143,3 +143,21 @@ test('a write that was durable before a crash is told from one that was not', ()
   const writes = rows.filter(({ action }) => action === 'write');
   expect(writes.map(({ text }) => text.includes('durable'))).toEqual([false, true]);
 });
+
+ciTest('a frozen state that a class replaces has the statement that made its copy', async () => {
+  const found = await explain('Acknowledged Means Committed', [
+    BY_INDEX,
+    [
+      '  commitIndex = 0;',
+      `state = Object.freeze({ commit: 0 });
+      get commitIndex() { return this.state.commit; }
+      set commitIndex(index) {
+        this.state = this.advanced(this.state, index);
+      }
+      advanced(state, commit) {
+        return Object.freeze({ ...state, commit });
+      }`,
+    ],
+  ]);
+  expect(namesIn(lastRow(found, /^commits/))[0]).toBe('advanced');
+});

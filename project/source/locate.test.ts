@@ -257,3 +257,9 @@ ciTest('the history of a pure peer has the line that made each new state', () =>
   expect([history.isTraced, stack.length, stack[0].line]).toEqual([true, 3, misstep.source.line]);
   expect(textOf(misstep.source)).toContain('votedFor');
 });
+
+ciTest('a row that receives a message names its handler, and not the dispatcher', () => {
+  const { history } = locateConflict(recordingOfBug('votes-counted-not-collected'));
+  const { stack } = history.rows.findLast(({ text }) => text.startsWith('receives the vote'));
+  expect(stack.map((each) => each.function)).toContainEqual(expect.stringMatching(/^on.*Vote/));
+});

@@ -1,11 +1,14 @@
 // Fails with the report of the case that its argument names.
 import { appendFileSync } from 'node:fs';
+import { Session } from 'node:inspector';
 import { Cluster } from 'raft-sim/testing';
 import { expectSafe, simulate } from 'raft-sim/property';
 import { peerOf } from './glue.js';
 import * as peers from './peers.js';
 
 appendFileSync('loads.txt', 'script\n');
+// A connection to the inspector would keep the sandbox of a Jest file alive.
+Session.prototype.connect = () => process.exit(9);
 
 const { wrapped, forgetful } = peers;
 export const local = { ...peerOf('local'), view: (state) => peerOf('').view({ ...state }) };
