@@ -5,6 +5,26 @@ permissions:
   contents: read
 
 jobs:
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    env:
+      TIER: ci
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: node tools/build/run-cached.js fuzz --scenario adaptive-3 --seeds 1..1000
+      - run: npm run check:static
+      - run: node --import tsx test/golden/golden.ts --every 11
+      - run: npx jest test/installed/set-ups
+
   ci:
     runs-on: ubuntu-latest
     timeout-minutes: 60

@@ -1,21 +1,12 @@
 /** Adds the installed package to projects that have their own compiler and test runner. */
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { temporaryFolder } from '../temporary-folder.ts';
+import { writeFiles } from '../write-files.ts';
 import { newUser } from './installed.ts';
 
 const TOOLS = ['typescript@5.9', '@types/node@20', 'tsx@4', 'fast-check@4'];
 const TIMEOUT_MS = 600_000;
-
-function write(folder: string, files: Readonly<Record<string, string | object>>): string {
-  for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    const text = typeof content === 'string' ? content : JSON.stringify(content, null, 2);
-    writeFileSync(join(folder, name), text);
-  }
-  return folder;
-}
 
 /** Without `include`, the compiler takes every file, and rejects those outside `rootDir`. */
 const OPTIONS = {
@@ -48,7 +39,7 @@ test(
   'CommonJS with ts-jest: `init` breaks nothing, and a property test runs',
   async () => {
     const user = await newUser(...TOOLS, 'jest@30', 'ts-jest@29', '@swc/jest', '@swc/core');
-    const project = write(join(user.folder, 'project'), {
+    const project = writeFiles(join(user.folder, 'project'), {
       'package.json': { scripts: { test: 'jest', build: 'tsc' } },
       'jest.config.json': { preset: 'raft-sim', transform: { '\\.tsx?$': 'ts-jest' } },
       'tsconfig.json': {
@@ -77,7 +68,7 @@ test(
   'ES modules with Vitest: `init --directory` breaks nothing',
   async () => {
     const user = await newUser(...TOOLS, 'vitest@4');
-    const project = write(join(user.folder, 'project'), {
+    const project = writeFiles(join(user.folder, 'project'), {
       'package.json': { type: 'module', scripts: { test: 'vitest run', build: 'tsc --noEmit' } },
       'tsconfig.json': { compilerOptions: { ...OPTIONS, module: 'nodenext' } },
       'src/own.test.ts': "import { test } from 'vitest';\ntest('own', () => {});\n",
@@ -85,52 +76,6 @@ test(
     user.succeed('npx --no raft-sim init class --directory sim', project);
     expect(user.succeed('npm run build && npm test', project)).toMatch(/Files +1 passed \(1\)/);
     user.succeed('npm run typecheck && npm test', join(project, 'sim'));
-  },
-  TIMEOUT_MS,
-);
-
-const OWN_TEST = "test('own', () => {});\n";
-
-test.each([
-  ['a new CommonJS project with Jest', ['jest@29'], { type: 'commonjs' }, {}, 'raft.mts'],
-  [
-    'ts-jest',
-    ['jest@30', 'ts-jest@29'],
-    { scripts: { test: 'jest' }, jest: { preset: 'ts-jest' } },
-    { 'own.test.js': OWN_TEST },
-    'raft.mts',
-  ],
-  [
-    'swc for JavaScript',
-    ['jest@30'],
-    { type: 'module', scripts: { test: 'jest' } },
-    { '.swcrc': { jsc: { parser: { syntax: 'ecmascript' } } }, 'own.test.js': OWN_TEST },
-    'raft.ts',
-  ],
-  ['Vitest', ['vitest@4'], { type: 'module' }, {}, 'raft.ts'],
-])(
-  '%s: the property of `init pure` fails, replays, is saved, and passes after the repair',
-  async (_, packages, manifest, files, peer) => {
-    const user = await newUser(...TOOLS, ...packages);
-    const read = (name: string): string => readFileSync(join(user.folder, name), 'utf8');
-    const installed = JSON.parse(read('package.json')) as object;
-    write(user.folder, { ...files, 'package.json': { ...installed, ...manifest } });
-    const [tests] = /npm (?:run )?test.*/.exec(user.succeed('npx --no raft-sim init pure'))!;
-    user.succeed('npm install --prefer-offline --no-audit --no-fund && npm run typecheck');
-    // The runners leave their caches in the temporary folder.
-    const isolated = `export TMPDIR=${temporaryFolder()};`;
-    const failure = (command: string): string => {
-      const { status, stdout } = user.run(`${isolated} ${command} 2>&1`);
-      expect([status, stdout]).toEqual([1, expect.stringContaining('Vote Once')]);
-      return stdout;
-    };
-    const report = failure(tests);
-    failure(/npx .* replay .*/.exec(report)![0]);
-    const [file] = /failures\/\S+\.json/.exec(report)!;
-    const saved = /^ {2}Run +(.+)$/m.exec(user.succeed(`npx --no raft-sim save ${file} --as it`))!;
-    failure(saved[1]!);
-    write(user.folder, { [peer]: read(peer).replace(/\/\/ (const isFree .*)\n.*/, '$1') });
-    user.succeed(`${isolated} ${saved[1]} && ${tests} && npm test`);
   },
   TIMEOUT_MS,
 );

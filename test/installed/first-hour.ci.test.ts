@@ -1,4 +1,4 @@
-/** From `init` to a saved regression test, with the packed package installed in an empty folder. */
+/** The first commands, with the packed package installed in an empty folder. */
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
@@ -40,38 +40,18 @@ test('every entry of the package loads without fast-check, except that for prope
   user.succeed('node all.mjs');
 });
 
+test('Node loads one copy for `import` and `require`', () => {
+  const script = `for (const name of ['raft-sim', 'raft-sim/raft'])
+    import(name).then(({ raft }) => console.log(raft === require(name).raft));`;
+  writeFileSync(join(folder, 'both.cjs'), script);
+  expect(user.succeed('node both.cjs')).toBe('true\ntrue\n');
+});
+
 test('fuzz() in a script names the function that acted', () => {
   const script = `import { fuzz } from 'raft-sim'; import { raft } from './raft.ts';
     console.log(fuzz(raft, { without: ['Liveness After Heal'] }).summary);`;
   writeFileSync(join(folder, 'script.mjs'), script);
   expect(user.succeed(`${NODE_24} node script.mjs`)).toMatch(/ vote raft\.ts:\d+/);
-});
-
-test('the project type-checks, its unit test passes, and its property finds the bug', () => {
-  symlinkSync(resolve('node_modules/fast-check'), join(folder, 'node_modules/fast-check'));
-  user.succeed('node node_modules/typescript/bin/tsc');
-  for (const command of ['npm test', `${NODE_24} node run-tests.mjs`]) {
-    const { stdout } = user.run(command);
-    expect(stdout).toMatch(/pass 1\n.*fail 1\n/);
-    expect(stdout).toContain('Vote Once');
-  }
-});
-
-test('a failure that is saved has a test, which fails until the bug is fixed', () => {
-  const [file] = readdirSync(join(folder, 'failures/.shrunk'));
-  const printed = user.succeed(`npx --no raft-sim save failures/.shrunk/${file} --as two-votes`);
-  const saved = /^ {2}Run +(.+)$/m.exec(printed)![1]!;
-  expect(user.run('npm test').stdout).toContain('violation of Vote Once');
-  expect(user.run(saved).stdout).toContain('violation of Vote Once');
-  const path = join(folder, 'raft.ts');
-  const text = readFileSync(path, 'utf8');
-  const corrected = text
-    .replace('// const isFree', 'const isFree')
-    .replace('const isFree = true;', '');
-  expect(corrected).toContain('  const isFree = state.votedFor');
-  writeFileSync(path, corrected);
-  user.succeed(`${saved} && npm test`);
-  expect(user.succeed('npx --no raft-sim fuzz --seeds 1..500')).toContain('PASS');
 });
 
 nightlyTest('the skeleton of the lab compiles, and fails the lab until it is written', () => {
@@ -83,6 +63,7 @@ nightlyTest('the skeleton of the lab compiles, and fails the lab until it is wri
 });
 
 nightlyTest('a CommonJS project keeps working, and can run the template', () => {
+  symlinkSync(resolve('node_modules/fast-check'), join(folder, 'node_modules/fast-check'));
   const old = join(folder, 'old');
   mkdirSync(old);
   writeFileSync(join(old, 'package.json'), '{"name":"old","main":"a.js"}');

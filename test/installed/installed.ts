@@ -12,9 +12,13 @@ const PACKED = join(PACKAGE, 'packed');
 const OF_THE_MACHINE =
   /^(?:PATH|HOME|TMPDIR|NODE_EXTRA_CA_CERTS|SSL_CERT_(?:FILE|DIR)|GOPROXY|(?:HTTPS?|NO)_PROXY)$/i;
 
+const OF_WINDOWS = /^(?:SystemRoot|ComSpec|PATHEXT|TE?MP|USERPROFILE|(?:LOCAL)?APPDATA)$/i;
+
 /** A folder in which the package is installed. */
 export class User {
   readonly folder: string;
+  /** Variables to add or replace in each command. */
+  readonly env: Record<string, string> = {};
 
   constructor(folder: string) {
     this.folder = folder;
@@ -22,8 +26,10 @@ export class User {
 
   /** Runs a shell command without the environment variables of the enclosing npm and Jest. */
   run(command: string, cwd = this.folder): SpawnSyncReturns<string> {
-    const kept = Object.entries(process.env).filter(([name]) => OF_THE_MACHINE.test(name));
-    const env = { ...Object.fromEntries(kept), NO_COLOR: '1' };
+    const kept = Object.entries(process.env).filter(
+      ([name]) => OF_THE_MACHINE.test(name) || OF_WINDOWS.test(name),
+    );
+    const env = { ...Object.fromEntries(kept), NO_COLOR: '1', ...this.env };
     const maxBuffer = 64 * 1024 * 1024;
     return spawnSync(command, { cwd, env, shell: true, encoding: 'utf8', maxBuffer });
   }
