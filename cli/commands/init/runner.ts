@@ -4,6 +4,7 @@ import { dirname, join, posix, relative, sep } from 'node:path';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { OWN_CONFIGS } from '../../../campaign/corpus/test-file.ts';
 import { jestCommand, placeJestTest, type JestTest } from '../../../project/files/jest-setup.ts';
+import { hasFastCheck5 } from './fast-check.ts';
 
 export interface Runner {
   readonly name: 'jest' | 'vitest';
@@ -56,7 +57,7 @@ export function runnerOf(project: Project): Runner | null {
   const name = names.find((each) => testScript?.includes(each) === true) ?? names[0];
   if (name === undefined) return null;
   // Only some package managers let the compiler see the copy that Jest depends on.
-  const globals = { '@jest/globals': majorOf(packages['jest']) ?? '*' };
+  const globals = { '@jest/globals': /(?<=^[~^]?)\d+/.exec(packages[name]!)?.[0] ?? '*' };
   const fit = name === 'jest' && names.length === 1 ? fitOf(project) : null;
   if (fit !== null) {
     // ts-jest needs the compiler's JavaScript API, which TypeScript 7 lacks.
@@ -96,8 +97,6 @@ export function runnerOf(project: Project): Runner | null {
   };
 }
 
-const majorOf = (range = ''): string | undefined => /(?<=^[~^]?)\d+/.exec(range)?.[0];
-
 /** Returns null if the project's Jest cannot run a property in TypeScript. */
 function fitOf({ directory, packages }: Project): Fit | null {
   const root = realpathSync(directory);
@@ -109,7 +108,7 @@ function fitOf({ directory, packages }: Project): Fit | null {
   const swcrc = join(root, '.swcrc');
   if (existsSync(swcrc) && !readFileSync(swcrc, 'utf8').includes('"typescript"')) return null;
   // fast-check 5 is only an ES module.
-  if (!isModule && Number(majorOf(packages['fast-check'])) >= 5) return null;
+  if (!isModule && hasFastCheck5(root, packages['fast-check'])) return null;
   const near = (path: string): string => relative(root, path).replaceAll(sep, '/');
   return { testPath: near(test.path), savedTests: near(dirname(saved.path)), extension, pragma };
 }
