@@ -203,12 +203,14 @@ export class CopyTracer<At> {
 
 /** Calls `read` while the data members of `object` are `values`. It calls no getter or setter. */
 function withValues<T>(object: object, values: ReadonlyMap<string, unknown>, read: () => T): T {
-  const names = new Set([...fieldsOf(object).map(([name]) => name), ...values.keys()]);
-  const saved = [...names]
-    .map((name) => ({ name, old: Object.getOwnPropertyDescriptor(object, name) }))
-    .filter(
-      ({ name, old }) => old === undefined || (old.writable && old.value !== values.get(name)),
-    );
+  const names = Object.keys(object);
+  for (const name of values.keys()) if (!Object.hasOwn(object, name)) names.push(name);
+  const saved: { readonly name: string; readonly old: PropertyDescriptor | undefined }[] = [];
+  for (const name of names) {
+    const old = Object.getOwnPropertyDescriptor(object, name);
+    if (old === undefined || (old.writable && old.value !== values.get(name)))
+      saved.push({ name, old });
+  }
   for (const { name, old = { configurable: true } } of saved)
     Reflect.defineProperty(object, name, { ...old, value: values.get(name) });
   try {
