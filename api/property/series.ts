@@ -29,6 +29,7 @@ export class Series {
   bias: number = NO_BIAS;
   /** The number of runs that have begun. */
   length = 0;
+  hasPass = false;
   /** The totals of the passes since the last progress; null once the property has proven its progress. */
   private running: RunningTotals | null = new RunningTotals();
   /** The seeds of those passes. fast-check repeats a seed while it shrinks the options. */
@@ -44,6 +45,7 @@ export class Series {
   /** Adds a run that has passed. Returns the reason if the runs prove nothing, and otherwise null. */
   add(peer: Peer, simulation: Simulation<unknown, PeerMessage>, run: SimulatedRun): string | null {
     const { seed, config } = run.schedule;
+    this.hasPass = true;
     if (this.running === null || this.seeds.has(seed.low)) return null;
     this.seeds.add(seed.low);
     this.running.add(simulation, run);

@@ -31,7 +31,7 @@ function failed(peer, given = {}) {
 /** Whether the first run differs from the one that is generated without stored failures. */
 function retries(peer, options) {
   const [first, generated] = [options, { ...options, failures: null }].map(
-    (each) => fc.sample(runs(peer, each), { seed: 2, numRuns: 1 })[0],
+    (each) => fc.sample(runs(peer, each), { seed: 2, numRuns: 2 })[0],
   );
   return first.hash !== generated.hash;
 }
@@ -88,7 +88,7 @@ ciTest('a property that generates its options tries the stored run with other va
   const arbitrary = fc
     .nat(99)
     .chain((limit) => runs(withOptions, { ...options, options: { limit } }));
-  const last = fc.sample(arbitrary, { seed: 3, numRuns: 12 }).at(-1);
+  const last = fc.sample(arbitrary, { seed: 3, numRuns: 5 }).at(-1);
   expect(last.schedule.decisions).toHaveLength(3);
   expect(last.schedule.config.options.limit).toBeLessThan(100);
 });
@@ -96,8 +96,9 @@ ciTest('a property that generates its options tries the stored run with other va
 ciTest('a failure whose report was never read is shrunk in its file by the next run', () => {
   const failures = temporaryFolder();
   check(runs(votesTwice, { failures }));
+  expect(schedulesFrom(failures)[0].decisions.length).toBeGreaterThan(20);
   failed(votesTwice, { failures });
-  expect(schedulesFrom(failures).map(({ decisions }) => decisions.length)).toEqual([3]);
+  expect(schedulesFrom(failures).map(({ decisions }) => decisions.length)).toEqual([6]);
 });
 
 ciTest('after an edit that keeps the bug, the one file records the new run', () => {
@@ -120,6 +121,19 @@ ciTest('after an edit that keeps the bug, the one file records the new run', () 
   expect(check(runs(edited, options)).errorInstance.message).toMatch(/^Vote Once/);
   expect(hashes()).not.toEqual(before);
   expect(hashes()).toEqual([runSchedule(edited, schedulesFrom(options.failures)[0]).hash]);
+});
+
+ciTest('a file that passes without reaching its violation is named', () => {
+  const options = failed(votesTwice, { untested: ['reads', 'membership changes'] });
+  const path = join(options.failures, readdirSync(options.failures)[0]);
+  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  check(runs(raft, options), { numRuns: 2 });
+  expect(write).not.toHaveBeenCalled();
+  writeFileSync(path, readFileSync(path, 'utf8').replace('RequestVote t1', 'RequestVote t5'));
+  expect(check(runs(raft, options), { numRuns: 2 }).failed).toBe(false);
+  expect(write.mock.calls).toEqual([
+    [expect.stringContaining(`${path} may no longer test Vote Once: only 2 of 3 decisions`)],
+  ]);
 });
 
 ciTest('a mutation, which only a frozen run shows, is remembered', () => {

@@ -18,9 +18,23 @@ import { hasSameFields } from '../../sim/scheduler/decisions/message-pool.ts';
  */
 export function driftWarning(
   peer: Peer,
+  file: ScheduleFile,
+  outcome: RunOutcome,
+  source: string,
+): string | null {
+  const drift = describeDrift(peer, file, outcome);
+  if (drift === null) return null;
+  const advice = 'If it also passes with the bug put back, save a new failure.';
+  return printable(
+    `${source} may be stale: ${drift}, so it may no longer test ${file.expect!.property}. ${advice}`,
+  );
+}
+
+/** Says how much of the file has applied if that calls for a warning, and otherwise returns null. */
+export function describeDrift(
+  peer: Peer,
   { schedule, expect }: ScheduleFile,
   { verdict }: RunOutcome,
-  source: string,
 ): string | null {
   const { decisions } = schedule;
   if (verdict !== 'pass' || expect?.property == null || decisions === undefined) return null;
@@ -32,11 +46,7 @@ export function driftWarning(
   const inputs = decisions.filter((each) => each.do !== 'persist' && each.do !== 'apply');
   const first = inputs.findIndex((each) => !kept.has(each));
   if (first < 0 || isFinalExchange(peer, inputs.slice(first), executed)) return null;
-  const share = `${kept.size} of ${decisions.length} decisions applied as recorded`;
-  const advice = 'If it also passes with the bug put back, save a new failure.';
-  return printable(
-    `${source} may be stale: only ${share}, so it may no longer test ${expect.property}. ${advice}`,
-  );
+  return `only ${kept.size} of ${decisions.length} decisions applied as recorded`;
 }
 
 /** If no message fits its description, a delivery takes the one at its position. */
