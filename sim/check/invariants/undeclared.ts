@@ -21,14 +21,14 @@ export interface MissingDeclaration {
 const INPUTS = { reads: 'read', 'membership changes': 'reconfigure' } as const;
 
 /** Says where the user declares the inputs of `peer`. */
-export function placeOfInputs({ adapterTraits }: Pick<Peer, 'adapterTraits'>): string {
+export function placeOfInputs({ adapterTraits }: Peer): string {
   return adapterTraits?.hasAdapter === true ? 'the adapter' : '`inputs`';
 }
 
 /** Lists the declarations for whose lack some of `results` are not applicable to `peer`. */
 export function undeclaredIn(
   results: readonly CheckResult[],
-  peer: Pick<Peer, 'adapterTraits'>,
+  peer: Peer,
 ): readonly MissingDeclaration[] {
   return UNDECLARED.flatMap((name) => {
     const input = name === 'claims' ? null : INPUTS[name];
