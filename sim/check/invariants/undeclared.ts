@@ -21,8 +21,8 @@ export interface MissingDeclaration {
 const INPUTS = { reads: 'read', 'membership changes': 'reconfigure' } as const;
 
 /** Says where the user declares the inputs of `peer`. */
-export function placeOfInputs({ adapterTraits }: Peer): string {
-  return adapterTraits?.hasAdapter === true ? 'the adapter' : '`inputs`';
+export function placeOfInputs(peer: Peer): string {
+  return peer.adapterTraits?.hasAdapter === true ? 'the adapter' : '`inputs`';
 }
 
 /** Lists the declarations for whose lack some of `results` are not applicable to `peer`. */
