@@ -56,6 +56,14 @@ test('a restart names the function that lost the vote', () => {
   );
 });
 
+test('a restart blames no helper for a value that none of them has changed', () => {
+  expect(outputOf('script.js', 'restoring')).toContain('with no vote restore core.js:40 < init');
+});
+
+test('a change that a helper makes has the test of its caller', () => {
+  expect(outputOf('script.js', 'delegating')).toMatch(/in withVote .* in isCurrent returned true/);
+});
+
 test('an exception has its callers', () => {
   expect(outputOf('script.js', 'throwing')).toMatch(
     /at core.js:24 in onVote .* core.js:19 in isCurrent: throws from core.js:11 in reduce/,

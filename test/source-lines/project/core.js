@@ -31,3 +31,19 @@ export function change(draft, event) {
   if (event.type === 'Vote') draft.vote = event.from;
   else Object.assign(draft, { role: 'candidate', term: draft.term + 1, vote: draft.id });
 }
+
+// Only the middle step is faulty, and it is the one that changes nothing.
+export function restore({ id, term }) {
+  const blank = create(id, 0, 0);
+  const voted = withVote(blank, 0);
+  const node = withTerm(voted, term);
+  return node;
+}
+
+const withVote = (node, vote) => ({ ...node, vote });
+const withTerm = (node, term) => ({ ...node, term });
+
+export function delegate(node, event) {
+  if (event.type !== 'Vote' || !isCurrent(node, event.term)) return campaign(node);
+  return [withVote(node, event.from), { type: 'Voted', term: node.term }];
+}

@@ -1,4 +1,4 @@
-import { change, reboot, reduce } from './core.js';
+import { change, delegate, reboot, reduce, restore } from './core.js';
 import { peerOf } from './glue.js';
 
 // The answer of the tracer's process must not be mixed with this.
@@ -46,3 +46,11 @@ export const throwing = peerOf('throwing', {
 });
 // Without peerModule, this file is found because it defines `step`.
 export const forwarding = { ...wrapped, step: (...all) => wrapped.step(...all) };
+export const delegating = peerOf('delegating', { next: delegate });
+export const restoring = {
+  ...forgetful,
+  init: ({ id }, { term }) => ({
+    state: restore({ id, term }),
+    effects: [{ type: 'setTimer', timer: 'election', minUs: 150_000, maxUs: 300_000 }],
+  }),
+};
