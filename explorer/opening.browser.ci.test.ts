@@ -16,7 +16,11 @@ async function explore(
   args: readonly string[],
   check: (page: Page) => Promise<void>,
 ): Promise<void> {
-  expect(await runProgramAlone(['explore', ...args, '-o', 'run.html'], { cwd })).toMatchObject({
+  // Only the sources give lines for a built-in Raft.
+  const fromSources = args[0]!.startsWith(resolve('docs/bugs'));
+  expect(
+    await runProgramAlone(['explore', ...args, '-o', 'run.html'], { cwd, fromSources }),
+  ).toMatchObject({
     code: 0,
   });
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });

@@ -78,7 +78,9 @@ describe('recorded schedules as examples', () => {
   test('run before anything is generated', () => {
     const { asked, property } = votes();
     const result = fc.check(property, { examples, seed: 1 });
-    expect(asked.slice(0, 2)).toEqual([emptySchedule(), SHRUNK]);
+    expect(asked.slice(0, 2)).toEqual(
+      [emptySchedule(), SHRUNK].map((each) => ({ ...each, scenario: 'canary' })),
+    );
     expect(result).toMatchObject({ failed: true, numRuns: 2 });
   });
 
