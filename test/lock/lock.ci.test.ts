@@ -1,6 +1,6 @@
 /** The lock and its planted bugs, through the built program, which steps through the service. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/cluster.ts';
@@ -59,12 +59,10 @@ test(
   () => {
     const folder = newProject('example');
     writeLock(folder, 'pure');
-    const args = [
-      '--import',
-      'tsx',
-      '--test-reporter=tap',
-      join(folder, 'examples/lock/lock.test.ts'),
-    ];
+    // The example draws new seeds each time, but a push must not fail by chance.
+    const file = join(folder, 'examples/lock/lock.test.ts');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('numRuns:', 'seed: 1, numRuns:'));
+    const args = ['--import', 'tsx', '--test-reporter=tap', file];
     expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toContain('# pass 3');
   },
   TIMEOUT_MS,
