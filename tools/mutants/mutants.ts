@@ -25,6 +25,8 @@ export interface Instrumented {
   readonly mutants: readonly Mutant[];
   /** The sources with all mutants in them, by path. */
   readonly sources: ReadonlyMap<string, string>;
+  /** Returns the mutant's file with only that change. Every other line keeps its number. */
+  readonly sourceWith: (mutant: Mutant) => string;
 }
 
 /** Emptied strings and objects are skipped: nearly all are messages or type errors. */
@@ -67,11 +69,27 @@ export async function instrument(paths: readonly string[]): Promise<Instrumented
       const line = start.line + 1;
       return { number: Number(id), id: hash.slice(0, 6), file, line, original, replacement };
     });
-  return { mutants, sources: new Map(made.files.map(({ name, content }) => [name, content])) };
+  const sourceWith = ({ number, file, replacement }: Mutant): string => {
+    const { location, mutatorName } = made.mutants.find(({ id }) => Number(id) === number)!;
+    const { start, end } = location;
+    const lines = linesOf.get(file)!;
+    const before = [...lines.slice(0, start.line), lines[start.line]!.slice(0, start.column)];
+    const after = [lines[end.line]!.slice(end.column), ...lines.slice(end.line + 1)];
+    // Another logical operator has another precedence.
+    const code = mutatorName === 'LogicalOperator' ? `(${replacement})` : replacement;
+    const padding = '\n'.repeat(end.line - start.line);
+    return withoutBlocks(before.join('\n') + code + padding + after.join('\n'));
+  };
+  const sources = new Map(made.files.map(({ name, content }) => [name, content]));
+  return { mutants, sources, sourceWith };
+}
+
+function withoutBlocks(code: string): string {
+  return code.replaceAll(OPEN, '').replaceAll(CLOSE, '');
 }
 
 function plain(code: string): string {
-  return code.replaceAll(OPEN, '').replaceAll(CLOSE, '').replaceAll(/\s+/g, ' ').trim();
+  return withoutBlocks(code).replaceAll(/\s+/g, ' ').trim();
 }
 
 interface Syntax {
