@@ -140,6 +140,7 @@ function listClaims(peer: Peer): readonly Claim[] {
       const claim = { title: name, tier: 'facts', source, needs: [...SCRIPTED, ...needs] } as const;
       const check = (): void => playFact(peer, fact);
       if (!hasMajorities(peer, fact)) return { ...claim, check, probe: () => NEEDS_MAJORITIES };
+      if (lacksLearners(peer, fact)) return { ...claim, check, probe: () => 'needs learners' };
       if (fact.mayMiss !== true) return { ...claim, check };
       const attempt = (): void => reach(new FactCluster(peer, fact.cluster), fact);
       return { ...claim, check, probe: () => whyUnreached(attempt) };
@@ -163,6 +164,10 @@ function hasMajorities(peer: Peer, { cluster, needs = [] }: Fact): boolean {
   return sizes.every(
     (size) => (peer.commitQuorum?.(size) ?? majorityOf(size)) === majorityOf(size),
   );
+}
+
+function lacksLearners({ design = [] }: Peer, { cluster }: Fact): boolean {
+  return design.includes('no-learners') && (cluster?.bootstrap?.learners.length ?? 0) > 0;
 }
 
 /** Throws if the peer contradicts the fact, or if the fact has missed its subject. */

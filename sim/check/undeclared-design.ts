@@ -2,6 +2,8 @@
  * Sentences for a violation that a correct Raft of another design would cause too. Each names the
  * declaration with which that design is checked by its own rules.
  */
+import type { Configuration } from '../../contract/index.ts';
+import { isSameConfiguration } from './quorum.ts';
 
 export const APPLIED_CONFIGURATIONS =
   "If configurations take effect only when they are applied, declare `design: ['applied-configurations']`.";
@@ -9,8 +11,23 @@ export const APPLIED_CONFIGURATIONS =
 export const UNSTABLE_LOG =
   "If a leader counts its own entries before they are durable, and applies them only afterwards, declare `design: ['unstable-log']`.";
 
+export const NO_LEARNERS = "If your Raft has no learners, declare `design: ['no-learners']`.";
+
 export const LARGER_COMMIT_QUORUM =
   'If a commit needs more than a majority on purpose, declare `commitQuorum`.';
+
+/** A Raft without learners differs only in that it omits them or lets them vote. */
+export function adviseOnLearners(
+  used: Configuration,
+  { voters, learners }: Configuration,
+): string | undefined {
+  const others = used.voters.filter((id) => !learners.includes(id));
+  const differsOnlyInThem = isSameConfiguration(
+    { ...used, voters: others },
+    { ...used, voters, learners: [] },
+  );
+  return learners.length > 0 && differsOnlyInThem ? NO_LEARNERS : undefined;
+}
 
 /** For a commit by `holders` of `voters`, who are no majority. */
 export function smallerCommitQuorum(holders: number, voters: number): string {

@@ -44,12 +44,13 @@ function led(peer: AnyPeer, servers = 3, without?: string[]): Cluster<unknown, {
 }
 
 test('every design has a variant', () => {
-  // sim/engine/blocking-writes.test.ts has the last one.
+  // The designs that are named here have tests of their own.
   expect([
     ...CORRECT.flatMap(({ design }) => design),
     'blocking-writes',
     'fault-free-progress',
     'unique-ids',
+    'no-learners',
   ]).toEqual(DESIGN_CHOICES);
 });
 
