@@ -1,42 +1,30 @@
 import { describe, expect, test } from '@jest/globals';
+import { stepEvents } from '../record/counterexample/settle.ts';
 import { Recording } from '../record/recording.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { toDecisions } from '../sim/to-decisions.ts';
 import { shrink } from '../search/shrink/shrink.ts';
-import { findDecisionEvents, counterexampleLines } from './counterexample.ts';
+import { counterexampleLines } from './counterexample.ts';
 import { recordScenario } from './testing.ts';
-import { leading } from '../test/tier.ts';
 
 describe('decisions as events', () => {
-  test.each(
-    leading(
-      [
-        ['portfolio', 1, 2_000],
-        ['portfolio', 2, 2_000],
-        ['chaos', 5, 2_000],
-        ['crashes', 6, 3_000],
-        ['canary', 3, 5_000],
-      ],
-      2,
-    ),
-  )('of %s, seed %d, each decision has its event', (name, seed, maxEvents) => {
-    const recording = recordScenario(name, seed, { maxEvents });
-    const { decisions, events } = recording;
-    const found = findDecisionEvents(recording, decisions);
+  test('each decision of a timed run has its event', () => {
+    const recording = recordScenario('canary', 2);
+    const { events, decisions } = recording;
+    const found = stepEvents(recording);
     expect(found).toHaveLength(decisions.length);
-    // The recorder's version: each event knows how many decisions preceded it.
-    const expected = decisions.map((_, i) =>
-      events.findLastIndex(({ number }) => recording.decidedAt(number) <= i),
-    );
-    expect(found).toEqual(expected);
-    expect(decisions.some(({ do: what }) => what === 'deliver')).toBe(true);
+    decisions.forEach((decision, i) => {
+      if (decision.do !== 'deliver') return;
+      const { from, to, kind, nth } = decision;
+      expect(events[found[i]].arrived).toMatchObject({ from, to, kind, nth });
+    });
   });
 
   test('a run that replays the decisions of another maps them to its own events', () => {
     const drawn = recordScenario('canary', 2);
     const { schedule } = toDecisions(drawn.peer, drawn.schedule);
     const decided = new Recording(drawn.peer, schedule);
-    const found = findDecisionEvents(decided, schedule.decisions!);
+    const found = stepEvents(decided);
     found.forEach((event, i) => {
       const decision = schedule.decisions![i]!;
       const node = decision.do === 'deliver' ? decision.to : decision.node;

@@ -2,7 +2,12 @@
  * Decodes the payload (see payload.ts) into a run. It runs in browsers, so it must not use Node.
  * Columns are read eagerly, and strings and objects are built on demand.
  */
-import { eventPhrase, describeSent, describeActor, withReason } from '../record/format/events.ts';
+import {
+  eventPhrase,
+  describeSent,
+  describeActor,
+  describeInput,
+} from '../record/format/events.ts';
 import type { EventName } from '../record/recorder/run-event.ts';
 import { Clocks } from '../record/causality.ts';
 import { EventColumns, MessageColumns, PackedMessage } from './columns/run-columns.ts';
@@ -130,8 +135,9 @@ class PackedRun implements RunData {
       node,
       from,
       message,
-      who: describeActor({ name, node, from }),
-      what: withReason(
+      who: describeActor({ node }),
+      what: describeInput(
+        { name, from },
         eventPhrase(name, subject, hasFiles) + (ticks > 1 ? ` ${ticks} times` : ''),
         note,
       ),

@@ -292,7 +292,7 @@ describeInBrowser('the explorer', () => {
 
   nightlyTest('has a few words in a row, and the rest in the status line', async () => {
     const page = await open('bug.html');
-    expect(await page.textContent('.row.selected .words')).toBe('n4 ← n1 RequestVote');
+    expect(await page.textContent('.row.selected .words')).toBe('n4 receives RequestVote from n1');
     expect(await page.textContent('.status')).toContain(
       'RequestVote t3 last 4/1: writes t3 vote n1',
     );
@@ -364,7 +364,7 @@ describeInBrowser('the explorer', () => {
     const panel = page.locator('[role=tabpanel]');
     const leading = await numberOf(
       page,
-      "Array.from({ length: window.__explorer.run.length }, (_, i) => i).find((i) => window.__explorer.run.event(i).outcome.some((o) => o.startsWith('BECOMES LEADER')))",
+      "Array.from({ length: window.__explorer.run.length }, (_, i) => i).find((i) => window.__explorer.run.event(i).outcome.some((o) => o.startsWith('becomes leader')))",
     );
     await page.evaluate(`location.hash = '#at=${leading + 1}'`);
     await until(page, `window.__explorer.view.at === ${leading + 1}`);

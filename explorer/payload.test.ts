@@ -2,7 +2,13 @@ import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../raft/index.ts';
 import { Causality } from '../record/causality.ts';
-import { discardReason, eventSubject, wordsOf, changeLabel } from '../record/format/events.ts';
+import {
+  describeEvent,
+  discardReason,
+  eventSubject,
+  wordsOf,
+  changeLabel,
+} from '../record/format/events.ts';
 import { changesOf } from '../record/changes.ts';
 import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { fatesOf } from '../record/message-fate.ts';
@@ -155,10 +161,13 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     const heal = recording.events.findIndex((event) => event.name === 'heal');
     const expected = recording.events.map((event) => {
       const { number, timeUs, name: kind, node, from, message, touches } = event;
+      const [who, ...what] = describeEvent(event).split(' ');
       const firstSent = endSent;
       endSent += event.sent.length;
       return {
-        ...wordsOf(recording, number),
+        who,
+        what: what.join(' '),
+        outcome: wordsOf(recording, number).outcome,
         number,
         timeUs,
         isTimed: recording.schedule.walk === undefined || (heal >= 0 && number > heal),
@@ -304,8 +313,9 @@ describe('payload', () => {
       expect(run.messages[number]!.says).toBe(says);
     }
     for (const { number } of recording.events) {
-      const { what, outcome } = wordsOf(recording, number);
-      expect(run.event(number)).toMatchObject({ what, outcome });
+      const { who, what, outcome } = run.event(number);
+      expect(`${who} ${what}`).toBe(describeEvent(recording.events[number]));
+      expect(outcome).toEqual(wordsOf(recording, number).outcome);
     }
   });
 

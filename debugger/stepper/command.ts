@@ -4,6 +4,7 @@ import { didYouMean, RaftSimError } from '../../lib/errors.ts';
 import { wrap } from '../../lib/wrap.ts';
 import { placeOf, type Path } from '../../record/paths.ts';
 import type { Recording } from '../../record/recording.ts';
+import type { Locator } from '../../record/source.ts';
 import type { Session } from '../session.ts';
 
 /** The output and file operations that the stepper needs from its host. */
@@ -17,6 +18,8 @@ export interface StepperIo<S = unknown, M extends PeerMessage = PeerMessage> {
   save(recording: Recording<S, M>, path: string): string;
   /** Writes a run in another format; returns the path. Throws RaftSimError. */
   export(recording: Recording<S, M>, format: string, path: string | undefined): string;
+  /** Finds the history and the user's lines for `cause`. Default: it shows neither. */
+  readonly locate?: Locator | undefined;
   readonly exportFormats: readonly string[];
   /** The line width in characters, or Infinity. */
   readonly width: number;
@@ -137,7 +140,7 @@ const EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['backtrace', NO_STACK],
   ['where', NO_STACK],
   ['continue', "Use 'violation', 'until PREDICATE' or 'goto end'."],
-  ['step', "Use 'next', or 'goto step N' for step N of a counterexample."],
+  ['step', "Use 'next', or 'goto N' for event #N."],
 ]);
 
 /** Like {@link parseNumber} for the first argument, but also accepts `#812`. */

@@ -1,26 +1,23 @@
 /**
  * Formats an event as one line of fixed columns: number, time, one column per server (role and term
- * after the event, shown only for the servers involved), then who, what and the outcome. Modelled
+ * after the event, shown only for the servers involved), then the event's sentence. Modelled
  * on the trace of TigerBeetle's VOPR.
  */
 import type { PeerMessage } from '../../contract/peer.ts';
-import { formatMicros } from '../../record/format/format.ts';
-import { describeSent, isTimed, wordsOf } from '../../record/format/events.ts';
+import { formatMicros, formatRoleMark } from '../../record/format/format.ts';
+import { describeEvent, describeSent, isTimed, wordsOf } from '../../record/format/events.ts';
 import type { Recording } from '../../record/recording.ts';
 import { describeChanges, unseenIn } from '../../record/format/unseen.ts';
 
 const COLUMN = 6;
 
-const ROLE_MARKS = { leader: 'L', candidate: 'C', follower: 'F', down: 'down' } as const;
-
-/** `L5`, `C5` or `F5` for a leader, candidate or follower in term 5; otherwise `down`. */
+/** The role and term of a server at `position`. */
 export function roleMark<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   node: number,
   position: number,
 ): string {
-  const view = recording.viewAt(node, position);
-  return view === null ? ROLE_MARKS.down : `${ROLE_MARKS[view.role]}${view.term}`;
+  return formatRoleMark(recording.viewAt(node, position));
 }
 
 /** Below this width, only the event's own server gets a column, to leave space for the text. */
@@ -42,11 +39,10 @@ export function eventLine<S, M extends PeerMessage>(
   width = Infinity,
 ): string {
   const event = recording.events[number]!;
-  const { who, what, ...words } = wordsOf(recording, number);
   const sent = unseenIn(recording).sent.get(number);
   const outcome = sent
     ? [...describeChanges(recording, number), ...describeSent(event.node, sent)]
-    : words.outcome;
+    : wordsOf(recording, number).outcome;
   const servers: string[] = [];
   for (let id = 1; id <= recording.size; id++) {
     if (width < WIDE && id !== event.node) continue;
@@ -56,6 +52,5 @@ export function eventLine<S, M extends PeerMessage>(
   const marks = servers.join('').padEnd(COLUMN);
   const time = isTimed(recording, number) ? formatMicros(event.timeUs) : '-';
   const head = `${`#${number}`.padStart(8)}  ${time.padStart(12)}  ${marks}`;
-  const text = `${head}${who.padEnd(9)} ${what}`;
-  return outcome.length === 0 ? text : `${text}: ${outcome.join('; ')}`;
+  return head + describeEvent(event, outcome);
 }

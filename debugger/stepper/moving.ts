@@ -49,7 +49,7 @@ function until<S, M extends PeerMessage>(
   go(stepping, move, `no ${where} event matches`);
 }
 
-/** Returns the first event of the counterexample step that `goto step N` names. */
+/** Returns the first event of the counterexample step that `goto step N` names. Earlier releases printed such numbers. */
 function findStep<S, M extends PeerMessage>(
   { recording }: Stepping<S, M>['session'],
   args: readonly string[],
@@ -105,8 +105,8 @@ export const MOVING: readonly StepperCommand[] = [
   },
   {
     names: ['g', 'goto'],
-    usage: 'N|start|end|step N',
-    help: 'go to just before event #N, or before step N of the counterexample',
+    usage: 'N|start|end',
+    help: 'go to just before event #N',
     run: (stepping, args) => {
       const { session } = stepping;
       const { length } = session.recording;
@@ -114,7 +114,7 @@ export const MOVING: readonly StepperCommand[] = [
         ['start', 0],
         ['end', length],
       ]);
-      const expected = `an event from #0 to #${length - 1}, start, end or step N`;
+      const expected = `an event from #0 to #${length - 1}, start or end`;
       const target =
         args[0] === 'step'
           ? findStep(session, args)
@@ -126,11 +126,11 @@ export const MOVING: readonly StepperCommand[] = [
   {
     names: ['c', 'cause'],
     usage: '',
-    help: 'show the conflict, and go to just before the event that caused it',
+    help: 'show the cause with its line and the history, and go to just before it',
     run: (stepping) => {
       const { session } = stepping;
       const conflict = conflictOf(session.recording);
-      printConflict(stepping);
+      printConflict(stepping, stepping.io.locate);
       go(
         stepping,
         () => conflict !== null && session.seek(conflict.cause),

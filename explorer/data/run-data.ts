@@ -21,9 +21,9 @@ export interface EventData {
   readonly from: number;
   /** The delivered message, as an index into `RunData.messages`, or -1. */
   readonly message: number;
-  /** `n2 <- n1`. */
+  /** `n2`. */
   readonly who: string;
-  /** `AppendEntries t3 prev 5/2 [6/3] c4`. */
+  /** `receives AppendEntries t3 prev 5/2 [6/3] c4 from n1`. */
   readonly what: string;
   /** The timer, command or write concerned, or the full description if there is none. */
   readonly subject: string;

@@ -46,7 +46,7 @@ describe('a trace of lab-style servers', () => {
     const { run, lines, positions } = await told('TestBasicAgree2B', polling);
     expect(run.report.passed).toBe(true);
     const text = lines.join('\n');
-    expect(text).toMatch(/ n\d +BECOMES LEADER of t1/);
+    expect(text).toMatch(/ n\d +becomes leader of term 1/);
     expect(text).toMatch(/ n\d +start\(100\) returns index 1 in term 1/);
     expect(text).toMatch(/ n\d <- n\d +appendEntries \{term: 1, .*command: 100/);
     expect(text).toMatch(/ n\d +applies 3: 300/);

@@ -112,7 +112,7 @@ export class ActTrace implements Observer {
   }
 
   private write({ position, nowUs }: Clock, who: string, what: string): void {
-    this.sink(position, formatHead(position, nowUs, who, what).trimEnd(), nowUs);
+    this.sink(position, formatHead(position, nowUs, who.padEnd(9), what).trimEnd(), nowUs);
   }
 }
 

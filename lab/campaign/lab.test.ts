@@ -325,7 +325,7 @@ test('a trace shows server events, groups link changes in one line, and does not
   expect(numbers.length).toBeGreaterThan(traced.events / 2);
   expect(text[5]).toMatch(/^#5 .* world +connects n1-n2 n1-n3 n2-n3$/);
   expect(text.join('\n')).not.toMatch(/is mended|a pause ends/);
-  expect(text.join('\n')).toContain('BECOMES LEADER');
+  expect(text.join('\n')).toContain('becomes leader');
   expect(text.join('\n')).toMatch(/!! n[1-3] was (leader|follower) of t/);
 });
 

@@ -14,7 +14,7 @@ function print(decisions: readonly Decision[], maxSteps?: number): string[] {
 }
 
 const stepsIn = (lines: readonly string[]): number[] =>
-  lines.flatMap((line) => /^ +(\d+) +~? *n\d /.exec(line)?.slice(1).map(Number) ?? []);
+  lines.flatMap((line) => /^ +#(\d+) +~? *n\d /.exec(line)?.slice(1).map(Number) ?? []);
 
 test('a long counterexample keeps its diagnosis and the steps that it names', () => {
   const [first, ...rest] = TWO_VOTES;
@@ -23,18 +23,18 @@ test('a long counterexample keeps its diagnosis and the steps that it names', ()
   const [whole, short] = [print(decisions), print(decisions, 12)];
   const head = whole.findIndex((line) => line.startsWith('63 steps'));
   expect(short.slice(0, head)).toEqual(whole.slice(0, head));
-  expect(short.slice(0, head).join('\n')).toContain('Cause      step 63: n1 voted for n2');
+  expect(short.slice(0, head).join('\n')).toContain('Cause      #124: n1 voted for n2');
   expect(stepsIn(whole)).toHaveLength(63);
-  expect(stepsIn(short)).toEqual([1, 2, 3, 30, 31, 57, 58, 59, 60, 61, 62, 63]);
+  expect(stepsIn(short)).toEqual([0, 2, 4, 58, 60, 112, 114, 116, 118, 120, 122, 124]);
   expect(short.filter((line) => line.startsWith(' ...'))).toEqual([
-    " ... steps 4-29 are omitted; 'step' and 'explore' show them",
-    " ... steps 32-56 are omitted; 'step' and 'explore' show them",
+    " ... #6 to #56 are omitted; 'step' and 'explore' show them",
+    " ... #62 to #110 are omitted; 'step' and 'explore' show them",
   ]);
 });
 
 test('steps that repeat are folded', () => {
   const restarts = Array.from({ length: 10 }, () => [crash(3), restart(3)]).flat();
   const lines = print([...restarts, ...TWO_VOTES], 40);
-  expect(stepsIn(lines)).toEqual([1, 2, 21, 22, 23]);
-  expect(lines).toContain(' ... steps 3-20 repeat steps 1-2 9 times');
+  expect(stepsIn(lines)).toEqual([0, 1, 20, 22, 24]);
+  expect(lines).toContain(' ... #2 to #19 repeat #0 to #1 9 times');
 });

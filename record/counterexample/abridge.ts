@@ -1,5 +1,6 @@
 /** Shortens a long counterexample: folds the steps that repeat, and omits those in the middle. */
 import type { CounterexampleStep, CounterexampleTrace } from './counterexample.ts';
+import { nameOf } from './summary.ts';
 
 /** A step, or a sentence that stands for steps `first` to `last`. */
 export type Row =
@@ -29,10 +30,19 @@ export function abridge(counterexample: CounterexampleTrace, maxSteps: number): 
   return elide(fold(steps, isNamed), isNamed, maxSteps);
 }
 
+/** Names the steps `first` to `last`, which count from 1, by their events. */
+export function nameOfRange(
+  steps: readonly CounterexampleStep[],
+  first: number,
+  last: number,
+): string {
+  return [...new Set([first, last])].map((number) => nameOf(steps[number - 1]!)).join(' to ');
+}
+
 function fold(steps: readonly CounterexampleStep[], isNamed: (row: Row) => boolean): Row[] {
   // Repetitions differ only in their times and in the numbers of the steps that they refer to.
   const keys = steps.map(({ node, what, state }) =>
-    JSON.stringify([node, what.replaceAll(/^at \S+|\(\d+->\)|\(->[\d,]+\)/g, ''), state]),
+    JSON.stringify([node, what.replaceAll(/^at \S+|\(#?\d+->\)|\(->[#\d,]+\)/g, ''), state]),
   );
   const rows: Row[] = [];
   for (let at = 0; at < steps.length;) {
@@ -47,7 +57,7 @@ function fold(steps: readonly CounterexampleStep[], isNamed: (row: Row) => boole
       rows.push(steps[at++]!);
       continue;
     }
-    const model = period === 1 ? `step ${at}` : `steps ${at - period + 1}-${at}`;
+    const model = nameOfRange(steps, at - period + 1, at);
     const times = hidden === period ? 'once' : `${hidden / period} times`;
     rows.push({ first: at + 1, last: at + hidden, text: `repeat ${model} ${times}` });
     at += hidden;

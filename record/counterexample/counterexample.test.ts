@@ -57,22 +57,23 @@ describe('a counterexample', () => {
       'Vote Once is violated (local)',
       '  A server votes for at most one candidate in a term, across restarts. [Raft',
       '  §5.2]',
-      '  Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
-      '  Cause      step 3: n1 voted for n2 in term 1, in which it had voted for n1',
-      '             [Raft §5.2]',
+      '  #5: n1 voted for n2 in term 1 after it had voted for n1.',
+      '  Cause      #4: n1 voted for n2 in term 1, in which it had voted for n1, when',
+      '             it handled RequestVote t1 last 0/0 from n2 [Raft §5.2]',
       '',
       '3 steps, 3 servers, no crashes, no proposals.',
-      '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
+      '(->#N) arrives in event #N, (->x) never arrives, (#N->) was caused by #N.',
       'On the right: role, term, vote, commit index, and the terms of the log.',
-      ' 1 n1  election timer fires: becomes candidate in t1,    | candidate t1 n1 0 -',
-      '         asks n2,n3 (->x) for their votes in t1',
-      '       x RequestVote t1 last 0/0 never reaches n2; had it arrived at once, no',
-      '         check would have failed',
-      ' 2 n2  election timer fires: becomes candidate in t1,    | candidate t1 n2 0 -',
-      '         asks n1 (->3) and n3 (->x) for their votes in t1',
-      ' 3 n1  receives RequestVote t1 last 0/0 from n2 (2->):   | candidate t1 n2 0 -',
-      '         votes for n2 (->x) in t1',
-      'Step 1: n1 voted for n1 in term 1.',
+      ' #0 n1  election timer fires: becomes candidate in term  | candidate t1 n1 0 -',
+      '          1; asks n2,n3 (->x) for their votes in term 1',
+      '        x RequestVote t1 last 0/0 never reaches n2; had it arrived at once, no',
+      '          check would have failed',
+      ' #2 n2  election timer fires: becomes candidate in term  | candidate t1 n2 0 -',
+      '          1; asks n1 (->#4) and n3 (->x) for their votes',
+      '          in term 1',
+      ' #4 n1  receives RequestVote t1 last 0/0 from n2 (#2->): | candidate t1 n2 0 -',
+      '          votes for n2; sends n2 (->x) its vote in term 1',
+      '#0: n1 voted for n1 in term 1.',
       '2 other messages never arrive, which changes nothing.',
       'Every step is necessary: the violation needs each of them (6 runs).',
     ]);
@@ -92,14 +93,14 @@ describe('a counterexample', () => {
     ];
     const { steps } = buildCounterexample(raft, decided(decisions, 1));
     expect(steps.map(({ node, what }) => `n${node} ${what}`)).toEqual([
-      'n1 election timer fires: becomes candidate in t1, writes (t1, vote n1)',
-      'n1 write (t1, vote n1) is durable: asks n2 (->6) and n3 (->x) for their votes in t1',
-      'n1 election timer fires: becomes candidate again in t2, writes (t2, vote n1)',
+      'n1 election timer fires: becomes candidate in term 1; writes (t1, vote n1)',
+      'n1 write (t1, vote n1) is durable: asks n2 (->#5) and n3 (->x) for their votes in term 1',
+      'n1 election timer fires: becomes candidate again in term 2; writes (t2, vote n1)',
       'n1 CRASHES; its unfinished write (t2, vote n1) is lost; 2 waiting messages are never sent',
       'n1 STARTS from its disk: follower t1 vote n1',
-      'n2 receives RequestVote t1 last 0/0 from n1 (2->): enters t1, writes (t1, vote n1)',
-      'n2 write (t1, vote n1) is durable: votes for n1 (->x) in t1',
-      'n3 election timer fires: becomes candidate in t1, writes (t1, vote n3)',
+      'n2 receives RequestVote t1 last 0/0 from n1 (#1->): enters term 1; votes for n1; writes (t1, vote n1)',
+      'n2 write (t1, vote n1) is durable: sends n1 (->x) its vote in term 1',
+      'n3 election timer fires: becomes candidate in term 1; writes (t1, vote n3)',
       'n3 CRASHES; its unfinished write (t1, vote n3) reached the disk; 2 waiting messages are never sent',
     ]);
     expect(steps[3]!.state).toEqual({ role: 'down', term: 1, vote: 1, log: '-', commit: null });
@@ -123,21 +124,23 @@ describe('a counterexample', () => {
     expect(steps[0]!.what).toBe('a client proposes "x": rejects it, leader unknown');
     expect(steps.map(({ changes }) => changes.join(', '))).toEqual([
       'rejects it, leader unknown',
-      'becomes candidate in t1',
-      'enters t1',
-      'BECOMES LEADER of t1, writes entry 1 of t1',
-      'writes entry 2 of t1',
+      'becomes candidate in term 1',
+      'enters term 1, votes for n1',
+      'becomes leader of term 1, writes entry 1 of term 1 (no-op)',
+      'writes entry 2 of term 1 ("y")',
       '',
-      'writes entry 1 of t1',
+      'writes entry 1 of term 1 (no-op)',
       'commits 1',
     ]);
-    expect(steps[6]!.what).toContain('acknowledges the log up to 1 to n1 (->8)');
+    expect(steps[6]!.what).toContain(`acknowledges the log up to 1 to n1 (->#${steps[7]!.event})`);
     expect(steps[7]!.state).toEqual({ role: 'leader', term: 1, vote: 1, log: '1,1', commit: 1 });
   });
 
   test("shows roles and votes even if the simulator cannot interpret the peer's descriptions", () => {
     const { steps } = buildCounterexample(saying(canary, 'gibberish'), decided(TWO_VOTES));
-    expect(steps[2]!.what).toBe('receives gibberish from n2 (2->): votes for n2 (->x) in t1');
+    expect(steps[2]!.what).toBe(
+      'receives gibberish from n2 (#2->): votes for n2; sends n2 (->x) its vote in term 1',
+    );
   });
 
   test('skips decisions that do not apply', () => {
@@ -182,7 +185,7 @@ describe('a counterexample', () => {
     );
     expect(story.steps).toHaveLength(1);
     const text = printCounterexample(story).join('\n');
-    expect(text).toContain('After step 1 the faults stop: all servers run, ');
+    expect(text).toContain('After #0 the faults stop: all servers run, ');
     expect(text).toContain('In the end: no leader ');
     expect(buildCounterexample(raft, schedule).header.violation).toBeNull();
     const sparse = { ...schedule.config, lostForGood: [3] };

@@ -1,7 +1,7 @@
 /** Renders a counterexample as a Mermaid sequence diagram, for example for a GitHub comment. */
 import { mermaidText } from '../format/mermaid-text.ts';
 import { isNecessary } from './necessity.ts';
-import { describeHealing, lostWriteReason, describeSize } from './summary.ts';
+import { describeHealing, lostWriteReason, describeSize, nameOf } from './summary.ts';
 import type { CounterexampleTrace, CounterexampleStep } from './counterexample.ts';
 
 /** Mermaid rejects longer texts (`maxTextSize`, counted as drawn) and more arrows (`maxEdges`). */
@@ -64,18 +64,19 @@ interface StepLines {
 }
 
 function stepLines(counterexample: CounterexampleTrace, step: CounterexampleStep): StepLines {
-  const { number, node } = step;
+  const { node, changes } = step;
+  const name = nameOf(step);
   const lines: string[] = [];
   let arrows = 0;
   const message = counterexample.messages[step.arrival];
-  const label = `${number}. ${step.what}`;
+  const label = `${name} ${step.what}`;
   if (message !== undefined) {
     const { from, to, says } = message;
     arrows++;
-    lines.push(`  n${from}->>n${to}: ${mermaidText(`${number}. ${says}`)}`);
+    lines.push(`  n${from}->>n${to}: ${mermaidText(`${name} ${says}`)}`);
     // The arrow already shows the message.
-    const after = outcome(step);
-    if (after !== '') lines.push(`  Note over n${node}: ${mermaidText(after)}`);
+    const after = `${name} ${changes.join(', ')}`;
+    if (changes.length > 0) lines.push(`  Note over n${node}: ${mermaidText(after)}`);
   } else {
     lines.push(`  Note over n${node}: ${mermaidText(label)}`);
   }
@@ -92,11 +93,6 @@ function stepLines(counterexample: CounterexampleTrace, step: CounterexampleStep
   return { lines, arrows };
 }
 
-/** Describes what a message changed at its receiver; empty if it only caused a reply. */
-function outcome({ changes, number }: CounterexampleStep): string {
-  return changes.length === 0 ? '' : `${number}. ${changes.join(', ')}`;
-}
-
 function ending(
   { header: { violation }, steps, references }: CounterexampleTrace,
   over: string,
@@ -108,7 +104,7 @@ function ending(
     '  rect rgb(255, 225, 225)',
     `  Note over ${place}: ${mermaidText(violation.message)}`,
     ...references.map(
-      ({ step, text }) => `  Note over ${place}: ${mermaidText(`Step ${step}: ${text}`)}`,
+      (each) => `  Note over ${place}: ${mermaidText(`${nameOf(each)}: ${each.text}`)}`,
     ),
     '  end',
   ];

@@ -113,13 +113,14 @@ describe('a printed counterexample', () => {
       '  participant n2',
       '  participant n3',
       '  Note over n1,n3: Vote Once is broken (3 steps, 3 servers, no crashes, no proposals)',
-      '  Note over n1: 1. election timer fires#58; becomes candidate in t1, asks n2,n3 (-#62;x) for their votes in t1',
+      '  Note over n1: #35;0 election timer fires#58; becomes candidate in term 1#59; asks n2,n3 (-#62;x) for their votes in term 1',
       '  n1--xn2: RequestVote t1 last 0/0, which must not arrive',
-      '  Note over n2: 2. election timer fires#58; becomes candidate in t1, asks n1 (-#62;3) and n3 (-#62;x) for their votes in t1',
-      '  n2->>n1: 3. RequestVote t1 last 0/0',
+      '  Note over n2: #35;2 election timer fires#58; becomes candidate in term 1#59; asks n1 (-#62;#35;4) and n3 (-#62;x) for their votes in term 1',
+      '  n2->>n1: #35;4 RequestVote t1 last 0/0',
+      '  Note over n1: #35;4 votes for n2',
       '  rect rgb(255, 225, 225)',
       '  Note over n1: n1 voted for n2 in term 1 after it had voted for n1.',
-      '  Note over n1: Step 1#58; n1 voted for n1 in term 1',
+      '  Note over n1: #35;0#58; n1 voted for n1 in term 1',
       '  end',
       '',
     ]);
@@ -127,7 +128,7 @@ describe('a printed counterexample', () => {
 
   test('marks necessary steps if some are not, and steps outside the causal past', () => {
     const lines = printCounterexample(toldInFull(canary, [timeout(3), ...TWO_VOTES]));
-    const marks = lines.flatMap((line) => /^ \d ([*~ ]) n/.exec(line)?.[1] ?? []);
+    const marks = lines.flatMap((line) => /^ #\d ([*~ ]) n/.exec(line)?.[1] ?? []);
     expect(marks).toEqual(['~', '*', '*', '*']);
     const text = lines.join(' ');
     expect(text).toContain(

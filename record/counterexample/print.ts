@@ -1,7 +1,7 @@
 /** Renders a counterexample as text, one row per step in fixed-width columns, or as Markdown. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { abridge } from './abridge.ts';
+import { abridge, nameOfRange } from './abridge.ts';
 import type {
   CounterexampleTrace,
   CounterexampleState,
@@ -17,6 +17,7 @@ import {
   describeSize,
   closingRemarks,
   legendOf,
+  nameOf,
 } from './summary.ts';
 
 /** Highlights a part of the text. The output must be complete without it. */
@@ -62,7 +63,7 @@ export function printCounterexample(
   lines.push(...heading.flatMap((text) => wrap(text, width)));
   for (const step of abridge(counterexample, maxSteps)) {
     if (!('number' in step)) {
-      const text = `... steps ${step.first}-${step.last} ${step.text}`;
+      const text = `... ${nameOfRange(counterexample.steps, step.first, step.last)} ${step.text}`;
       lines.push(...wrap(text, width - 1).map((line) => style('faint', ` ${line}`)));
       continue;
     }
@@ -108,9 +109,16 @@ function headLines(
   ];
 }
 
-function describeViolation({ header: { violation }, steps }: CounterexampleTrace): string {
-  const where = violation!.kind === 'liveness' ? 'In the end' : `Step ${steps.length}`;
-  return printable(`${where}: ${violation!.message}`);
+function describeViolation({
+  header: { violation },
+  steps,
+  diagnosis,
+}: CounterexampleTrace): string {
+  const { kind, message } = violation!;
+  if (kind === 'liveness') return printable(`In the end: ${message}`);
+  return printable(
+    diagnosis && steps.length > 0 ? `#${diagnosis.detection.event}: ${message}` : message,
+  );
 }
 
 type StateFormat = (state: CounterexampleState) => string;
@@ -144,7 +152,7 @@ function computeLayout(
     (format) =>
       [format, steps.reduce((max, { state }) => Math.max(max, format(state).length), 1)] as const,
   );
-  const number = String(steps.length).length;
+  const number = steps.length === 0 ? 0 : nameOf(steps.at(-1)!).length;
   const node = `n${header.servers}`.length;
   const mark = steps.reduce((max, step) => Math.max(max, markFor(step).length), 0);
   const indent = number + mark + node + (mark === 0 ? 4 : 5);
@@ -161,7 +169,7 @@ function stepLines(
   const { state } = step;
   const marked = markWidth === 0 ? '' : `${mark.padEnd(markWidth)} `;
   const place = `n${step.node}`.padEnd(node);
-  const head = `${String(step.number).padStart(number + 1)} ${marked}${place}  `;
+  const head = `${nameOf(step).padStart(number + 1)} ${marked}${place}  `;
   const columns = states
     .map(([format, size]) => format(state).padEnd(size))
     .join(' ')
@@ -228,10 +236,11 @@ function endLines(
   if (violation !== null) {
     lines.push(...foldDrawing(violation.drawing ?? [], width - 2).map((line) => `  ${line}`));
   }
-  for (const { step, text } of counterexample.references) {
+  for (const reference of counterexample.references) {
     // The violation already describes its own step.
-    if (isViolatingStep(counterexample, { number: step })) continue;
-    lines.push(...wrap(`Step ${step}: ${text}.`, width).map((line) => style('reference', line)));
+    if (isViolatingStep(counterexample, { number: reference.step })) continue;
+    const text = `${nameOf(reference)}: ${reference.text}.`;
+    lines.push(...wrap(text, width).map((line) => style('reference', line)));
   }
   lines.push(...closingRemarks(counterexample).flatMap((text) => wrap(text, width)));
   return lines;

@@ -93,6 +93,8 @@ export function stepsOf<S, M extends PeerMessage>(
     // The next incarnation numbers its writes from 1 again.
     if (isCrash) groups[node]!.clear();
     return {
+      // The writes of the servers' start precede the first decision.
+      event: own.find(({ number }) => stepOf(number) === step)?.number ?? position,
       decision,
       node,
       cause: stepOf(own.find(({ arrived }) => arrived !== null)?.arrived?.sentIn ?? -1),

@@ -12,6 +12,7 @@ import type { RunRecord } from './record.ts';
 export interface Witness {
   /** The steps are numbered from 0. */
   readonly step: number;
+  readonly event: number;
   /** What happened there, as a main clause: `n1 was elected leader of term 2`. */
   readonly text: string;
 }
@@ -36,7 +37,7 @@ export function findWitnesses(record: RunRecord): Witnesses {
     .flatMap((reference) =>
       resolveReference(record.recording, reference, record.recording.violationAt),
     )
-    .map(({ event, text }) => ({ step: record.stepOf(event), text }))
+    .map(({ event, text }) => ({ step: record.stepOf(event), event, text }))
     .filter(
       ({ step }, at, all) => step < last && all.findIndex((each) => each.step === step) === at,
     )

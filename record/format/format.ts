@@ -32,9 +32,14 @@ export function formatMicros(timeUs: Us): string {
   return `${seconds}.${String(timeUs % 1_000_000).padStart(6, '0')}s`;
 }
 
-/** The four columns before the outcome: `#812     12.153200s  n2 <- n1   AppendEntries t3 ...`. */
-export function formatHead(number: number, timeUs: Us, who: string, what: string): string {
-  return `${`#${number}`.padEnd(8)}${formatMicros(timeUs).padStart(12)}  ${who.padEnd(9)}  ${what.padEnd(47)} `;
+/** A line of a trace: `#812     12.153200s  F3    n2 receives ...`. */
+export function formatHead(number: number, timeUs: Us, mark: string, text: string): string {
+  return `${`#${number}`.padEnd(8)}${formatMicros(timeUs).padStart(12)}  ${mark.padEnd(4)}  ${text}`;
+}
+
+/** `L5`, `C5` or `F5` for a leader, candidate or follower in term 5, and `down` for null. */
+export function formatRoleMark(view: PeerView | null): string {
+  return view === null ? 'down' : `${view.role[0]!.toUpperCase()}${view.term}`;
 }
 
 /** Formats a remark on an adjacent event line. */
@@ -84,15 +89,27 @@ export function formatSends(sends: readonly TracedSend[]): string[] {
   return groups.map(({ text, to }) => `-> ${to.join(',')} ${text}`);
 }
 
-/** `6/3 c1.7, 7/3 c2.1`; more than three as `6-20/3`. */
-export function formatEntries(first: number, entries: readonly LogEntry[]): string {
-  if (entries.length <= 3) {
-    return entries
-      .map((entry, i) => `${formatPosition(first + i, entry.term)} ${describeEntry(entry)}`)
-      .join(', ');
-  }
-  const terms = [...new Set(entries.map((entry) => entry.term))];
-  return `${formatRange(first, first + entries.length - 1)}/${terms.join(',')}`;
+/** An event shows the commands of at most this many entries. */
+const MAX_COMMANDS = 3;
+
+/** `entry 6 of term 3 (c1.7)` or `entries 6-20 of terms 2,3`. The `remarks` follow the commands. */
+export function formatEntries(
+  first: number,
+  entries: readonly LogEntry[],
+  remarks: readonly string[] = [],
+): string {
+  const { length } = entries;
+  const terms = [...new Set(entries.map(({ term }) => term))].filter((term) => term > 0);
+  // A server uses a configuration as soon as it appends it, so the reader always needs to see it.
+  const shown = entries.filter(({ kind }) => length <= MAX_COMMANDS || kind === 'config');
+  const details = [...shown.map(describeEntry), ...remarks];
+  return [
+    length === 0
+      ? 'no entries'
+      : `${length === 1 ? 'entry' : 'entries'} ${formatRange(first, first + length - 1)}`,
+    terms.length === 0 ? '' : ` of ${terms.length === 1 ? 'term' : 'terms'} ${terms.join(',')}`,
+    details.length === 0 ? '' : ` (${details.join(', ')})`,
+  ].join('');
 }
 
 export function formatRange(first: number, last: number): string {

@@ -7,12 +7,11 @@ import {
   type DiskError,
   type Effect,
   type FileWrite,
-  type LogEntry,
   type PeerId,
   type PeerView,
 } from '../../contract/peer.ts';
 import { sizeOf } from '../../sim/node/blobs.ts';
-import { describeCommand, describeEntry, describeRequest } from '../../sim/node/clients.ts';
+import { describeCommand, describeRequest } from '../../sim/node/clients.ts';
 import type { Decision, MessageName } from '../../sim/schedule/decision.ts';
 import type { Discarded } from '../../sim/world/observer.ts';
 import { effectChanges, statusChanges, type Change } from '../changes.ts';
@@ -22,8 +21,9 @@ import {
   describeStart,
   describeTimeout,
   eventPhrase,
+  withOutcome,
 } from './events.ts';
-import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
+import { formatBlob, formatEntries, formatList, plural, formatVotedFor } from './format.ts';
 import {
   CRASHES,
   describeDiscarded,
@@ -69,6 +69,8 @@ export interface Stored {
 
 /** One decision and its consequences. All lists are in order. */
 export interface RecordedStep {
+  /** The number of its first event. */
+  readonly event: number;
   readonly decision: Decision;
   readonly node: PeerId;
   /** The step that sent the message received here, or -1. */
@@ -99,24 +101,28 @@ export interface RecordedStep {
 
 /**
  * Describes a step in one sentence, without its server: `election timer fires: becomes candidate in
- * t1, asks n2 (->3) ...`.
+ * term 1; asks n2 (->#3) ...`. `events` holds the first event of each step.
  */
-export function describeStep(step: RecordedStep, messages: readonly SentMessage[]): string {
-  const head = describeTrigger(step);
-  const clauses = step.decision.do === 'crash' ? [] : consequences(step, messages);
+export function describeStep(
+  step: RecordedStep,
+  messages: readonly SentMessage[],
+  events: readonly number[],
+): string {
+  const head = describeTrigger(step, events);
+  const clauses = step.decision.do === 'crash' ? [] : consequences(step, messages, events);
   if (step.discarded !== null && clauses.length === 0) {
     return `${head} (${describeDiscarded(step.discarded)})`;
   }
-  return clauses.length === 0 ? head : `${head}: ${clauses.join(', ')}`;
+  return withOutcome(head, clauses);
 }
 
 /** Describes the input of a step. */
-export function describeTrigger(step: RecordedStep): string {
+function describeTrigger(step: RecordedStep, events: readonly number[]): string {
   const { decision, after, ended } = step;
   switch (decision.do) {
     case 'deliver': {
       const { from, kind, says, again } = decision;
-      const origin = step.cause >= 0 ? ` (${step.cause + 1}->)` : '';
+      const origin = step.cause >= 0 ? ` (#${events[step.cause]}->)` : '';
       return `${describeReceipt(says ?? kind, from, again)}${origin}`;
     }
     case 'timeout':
@@ -146,7 +152,8 @@ export function describeTrigger(step: RecordedStep): string {
   }
 }
 
-function describeOrigin(effects: readonly Effect[]): string {
+/** Says where the timer of an event was set, if that is known. */
+export function describeOrigin(effects: readonly Effect[]): string {
   const lines = effects.flatMap((effect) =>
     effect.type === 'log' ? (timerOriginIn(effect.text) ?? []) : [],
   );
@@ -225,10 +232,10 @@ function describeLongChange(change: Change): string[] {
   switch (change.code) {
     case 'started':
       return [describeStart(change)];
-    case 'writes-entries': {
-      const words = describeEntries(change.first, change.entries);
-      return words === '' ? [] : [`${verb} ${words}`];
-    }
+    case 'writes-entries':
+      return change.entries.length === 0
+        ? []
+        : [`${verb} ${formatEntries(change.first, change.entries)}`];
     case 'writes-snapshot':
       return [`${verb} a snapshot up to ${change.index}`];
     case 'writes-blob':
@@ -244,10 +251,17 @@ function describeLongChange(change: Change): string[] {
 }
 
 /** Describes the consequences, most important first: role, log, commit index, writes, messages. */
-function consequences(step: RecordedStep, messages: readonly SentMessage[]): string[] {
+function consequences(
+  step: RecordedStep,
+  messages: readonly SentMessage[],
+  events: readonly number[],
+): string[] {
   const { begun, sent, waiting } = step;
   const words = describeStepChanges(step);
-  const left = sent.map((place) => messages[place]!);
+  const left = sent.map((place) => {
+    const message = messages[place]!;
+    return { ...message, arrivedIn: message.arrivedIn.map((at) => events[at]!) };
+  });
   const mine = left.filter(({ from }) => from === step.node);
   words.push(...describeMessages(mine));
   // The other end of a broken connection may react to it.
@@ -275,7 +289,7 @@ function describeWrites(groups: readonly WriteGroup[]): string {
   return formatList(groups.map(({ effects }) => describeEffects(effects)));
 }
 
-/** Describes the contents of writes: `(t2, vote n1; entry 1 of t2)`. */
+/** Describes the contents of writes: `(t2, vote n1; entry 1 of term 2)`. */
 function describeEffects(effects: readonly Effect[]): string {
   const words = effects.map((effect) => describeEffect(effect)).filter((each) => each !== '');
   if (effects.length === 0) return '(from start-up)';
@@ -287,9 +301,9 @@ function describeEffect(effect: Effect): string {
     case 'saveHardState':
       return `t${effect.term}, ${formatVotedFor(effect.votedFor)}${effect.commitIndex === undefined ? '' : `, commit ${effect.commitIndex}`}`;
     case 'appendEntries':
-      return (
-        describeEntries(effect.after + 1, effect.entries) || `entries after ${effect.after} deleted`
-      );
+      return effect.entries.length > 0
+        ? formatEntries(effect.after + 1, effect.entries)
+        : `entries after ${effect.after} deleted`;
     case 'saveSnapshot':
       return `snapshot up to ${effect.snapshot.index}`;
     case 'saveBlob': {
@@ -317,17 +331,6 @@ function describeEffect(effect: Effect): string {
   }
 }
 
-/** `entry 3 of t2`, `entries 3-4 of t1,t2`; empty if there are none. */
-function describeEntries(first: number, entries: readonly LogEntry[]): string {
-  if (entries.length === 0) return '';
-  const terms = [...new Set(entries.map(({ term }) => `t${term}`))].join(',');
-  const range = formatRange(first, first + entries.length - 1);
-  // A server uses a configuration as soon as it appends it, so the reader needs to see it here.
-  const changes = entries.filter(({ kind }) => kind === 'config').map(describeEntry);
-  const suffix = changes.length === 0 ? '' : ` (${changes.join('; ')})`;
-  return `${entries.length === 1 ? 'entry' : 'entries'} ${range} of ${terms}${suffix}`;
-}
-
 /** What a message means to its receiver, according to its claims. */
 type MessageIntent = 'vote wanted' | 'vote given' | 'acknowledged' | 'said';
 
@@ -337,12 +340,12 @@ function classifyMessage({ from, to, vote, match }: UnsentMessage): MessageInten
   return match > 0 ? 'acknowledged' : 'said';
 }
 
-/** A message that was sent, or that still waits for a write. */
+/** A message that was sent, with the events of its arrivals, or that still waits for a write. */
 type Message = UnsentMessage & { readonly arrivedIn?: readonly number[] };
 
 /**
- * Describes messages, one clause per group of equal ones: `asks n1 (->4) and n3 (->x) for their
- * votes in t1`.
+ * Describes messages, one clause per group of equal ones: `asks n1 (->#4) and n3 (->x) for their
+ * votes in term 1`.
  */
 function describeMessages(messages: readonly Message[]): string[] {
   const groups = new Map<string, Message[]>();
@@ -361,9 +364,9 @@ function clause(group: readonly Message[]): string {
   const single = group.length === 1;
   switch (classifyMessage(group[0]!)) {
     case 'vote wanted':
-      return `asks ${all} for ${single ? 'its vote' : 'their votes'} in t${term}`;
+      return `asks ${all} for ${single ? 'its vote' : 'their votes'} in term ${term}`;
     case 'vote given':
-      return `votes for ${all} in t${term}`;
+      return `sends ${all} its vote in term ${term}`;
     case 'acknowledged':
       return `acknowledges the log up to ${match} to ${all}`;
     case 'said':
@@ -372,7 +375,7 @@ function clause(group: readonly Message[]): string {
 }
 
 /**
- * Lists the receivers with the 1-based step of each arrival, or `x` for never: `n3 (->7) and n1,n2
+ * Lists the receivers with the event of each arrival, or `x` for never: `n3 (->#7) and n1,n2
  * (->x)`.
  */
 function destinations(group: readonly Message[]): string {
@@ -381,7 +384,7 @@ function destinations(group: readonly Message[]): string {
   for (const { to, arrivedIn } of group) {
     if (arrivedIn === undefined) words.push(`n${to}`);
     else if (arrivedIn.length === 0) never.push(`n${to}`);
-    else words.push(`n${to} (->${arrivedIn.map((step) => step + 1).join(',')})`);
+    else words.push(`n${to} (->${arrivedIn.map((event) => `#${event}`).join(',')})`);
   }
   if (never.length > 0) words.push(`${never.join(',')} (->x)`);
   return formatList(words);

@@ -47,7 +47,7 @@ describe('trace lines', () => {
     const numbered = lines().filter((line) => line.startsWith('#'));
     expect(numbered.length).toBeGreaterThan(100);
     numbered.forEach((line, i) => {
-      expect(line).toMatch(/^#[0-9]+ +[0-9]+\.[0-9]{6}s {2}(n[1-3]|world|c[0-9]+)/);
+      expect(line).toMatch(/^#[0-9]+ +[0-9]+\.[0-9]{6}s {2}[LCF\d ]{6}(n[1-3]|world|c[0-9]+)/);
       expect(line.startsWith(`#${i} `)).toBe(true);
       expect(line.indexOf('s  ')).toBe(19);
     });
@@ -61,21 +61,19 @@ describe('trace lines', () => {
     const all = lines();
     const campaign = all.find((line) => line.includes('becomes candidate'))!;
     expect(campaign).toMatch(
-      /election timer fires .*candidate t1 .*writes t1 vote n[1-3] \(w1\); -> n[1-3],n[1-3] RequestVote t1 last 0\/0 \(once w1 is durable\)/,
+      /C1 +n\d election timer fires: .*writes t1 vote n[1-3] \(w1\); -> n[1-3],n[1-3] RequestVote t1 last 0\/0 \(once w1 is durable\)/,
     );
-    expect(all.find((line) => line.includes('BECOMES LEADER'))).toMatch(
-      /RequestVoteReply t1 granted .*\| leader t1/,
+    expect(all.find((line) => line.includes('becomes leader'))).toMatch(
+      /L1 +n\d receives RequestVoteReply t1 granted from/,
     );
   });
 
   test('show a command from its proposal to its commit', () => {
     const all = lines();
     expect(all.find((line) => line.includes('accepted at'))).toMatch(
-      /n[1-3] +a client proposes c1\.1 .*writes 2\/1 c1\.1 \(w[0-9]+\); accepted at 2\/1/,
+      /n[1-3] +a client proposes c1\.1: writes entry 2 of term 1 \(c1\.1, w[0-9]+\); accepted at 2\/1/,
     );
-    expect(
-      all.some((line) => /AppendEntriesReply t1 match 2 .*\| leader .*commits 2/.test(line)),
-    ).toBe(true);
+    expect(all.some((line) => /AppendEntriesReply t1 match 2 .*: commits 2/.test(line))).toBe(true);
     expect(all.some((line) => /service applies up to 2/.test(line))).toBe(true);
   });
 
@@ -95,7 +93,7 @@ describe('trace lines', () => {
     faults.sort((a, b) => a.atUs - b.atUs);
     const slowDisk = { ...config.disk, writeMinUs: 40_000, writeMaxUs: 80_000 };
     const all = lines({ disk: slowDisk }, faults);
-    expect(all.some((line) => /world +fault: crash n1 for 30 ms/.test(line))).toBe(true);
+    expect(all.some((line) => /n1 fault: crash n1 for 30 ms/.test(line))).toBe(true);
     expect(
       all.some((line) =>
         /!! n[1-3] was (leader|follower|candidate) of t[0-9]+, never sent: -> n/.test(line),

@@ -1,6 +1,6 @@
 /**
- * Prints a run as text, one line per event: what happened where, the server's resulting state, and
- * its effects. The wake-ups of tests are omitted, and simultaneous link changes share a line.
+ * Prints a run as text, one line per event: the server's resulting role and term, and the
+ * event's sentence. The wake-ups of tests are omitted, and simultaneous link changes share a line.
  *
  * People read a failure backwards from its end, so each line repeats what they would otherwise have
  * to look up: the delivery outcome of each message, the write that it waits for, and what a crash
@@ -19,13 +19,14 @@ import { RunRecorder, type RecordedWorld } from '../recorder/run-recorder.ts';
 import { LinkChangeGrouper } from './grouping.ts';
 import {
   describeServerChange,
-  describeEventWithReason,
+  describeEvent,
+  withOutcome,
   sentText,
   waitingText,
   describeActor,
   describeLogLine,
 } from './events.ts';
-import { formatAside, formatHead, formatSends, formatState } from './format.ts';
+import { formatAside, formatHead, formatRoleMark, formatSends, formatState } from './format.ts';
 import { describeNote } from './notes.ts';
 
 /** The parts of a `Simulation` that trace lines read. */
@@ -75,7 +76,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   private readonly kept: (readonly string[])[] = [];
   private readonly inEffect = new Set<Fault>();
   private readonly linkChanges = new LinkChangeGrouper(({ number, timeUs }, words) =>
-    this.print(number, [formatHead(number, timeUs, 'world', words)]),
+    this.print(number, [formatHead(number, timeUs, '', `world ${words}`)]),
   );
 
   constructor(peer: MessageNamer<M>, options: TraceOptions) {
@@ -132,22 +133,19 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     const notes = event.notes.map(describeNote);
     const isNoted = DESCRIBED_BY_NOTE.includes(happened.kind);
     const note = isNoted ? notes.shift() : undefined;
-    const what =
-      note === undefined || event.name === 'propose' ? describeEventWithReason(event) : note;
     const subject = affectedServer(event);
-    const node = this.source.nodes[subject]!;
-    const state = subject !== NONE && node.up ? `| ${this.stateOf(node).padEnd(42)}` : '';
-    const outcome = this.outcome(event, subject);
+    const head =
+      note === undefined || event.name === 'propose'
+        ? describeEvent(event)
+        : `${describePlace(event)} ${note}`;
+    const { up, view } = this.source.nodes[subject]!;
+    const mark = subject === NONE ? '' : formatRoleMark(up ? view : null);
     return [
-      `${formatHead(number, timeUs, describePlace(event, subject), what)}${state}${outcome.length > 0 ? `  ${outcome.join('; ')}` : ''}`,
+      formatHead(number, timeUs, mark, withOutcome(head, this.outcome(event, subject))),
       ...notes.map(formatAside),
       ...event.logs.map((line) => formatAside(describeLogLine(line))),
       ...this.source.nodes.flatMap((each) => this.describeLifecycle(each, event)).map(formatAside),
     ];
-  }
-
-  private stateOf(node: TracedNode): string {
-    return formatState(node.view, node.durable.log);
   }
 
   /** Describes the consequences, most important first: role, commit index, writes, messages. */
@@ -196,7 +194,10 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
       const unsent = this.unsent(waiting);
       words.push(`n${id} was ${role} of t${term}${unsent === '' ? '' : `, never sent: ${unsent}`}`);
     }
-    if (restarted) words.push(`n${id} restarts (start ${incarnation}) as ${this.stateOf(node)}`);
+    if (restarted)
+      words.push(
+        `n${id} restarts (start ${incarnation}) as ${formatState(node.view, node.durable.log)}`,
+      );
     return words;
   }
 
@@ -236,9 +237,9 @@ function affectedServer({ happened, node, effects }: RunEvent): PeerId {
     : NONE;
 }
 
-function describePlace(event: RunEvent, subject: PeerId): string {
-  const { kind, ordinal, node } = event.happened;
-  if (kind !== EventKind.Client) return describeActor({ name: event.name, from: event.from, node });
-  const server = event.name === 'propose' ? event.node : subject;
-  return server === NONE ? `client ${ordinal + 1}` : `n${server}`;
+function describePlace(event: RunEvent): string {
+  const { kind, ordinal } = event.happened;
+  return kind === EventKind.Client && event.node === NONE
+    ? `client ${ordinal + 1}`
+    : describeActor(event);
 }

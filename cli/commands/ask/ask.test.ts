@@ -17,7 +17,7 @@ test('shows the first match, and the command that steps into it', async () => {
     '--seeds',
     '2',
   );
-  const [, event] = /First #(\d+) .*BECOMES LEADER.* #\d+ .*commits 1/.exec(
+  const [, event] = /First #(\d+) .*becomes leader.* #\d+ .*commits 1/.exec(
     out.replaceAll(/\s+/g, ' '),
   )!;
   expect(out).toContain(`step canary:2 --at ${event}`);

@@ -94,9 +94,9 @@ describe('--inspect-at', () => {
       kind: 'a message arrives',
       server: 'n1',
       from: 'n2',
-      sentence: `#114 0.621805s n1 <- n2 ${said}`,
+      sentence: `#114 0.621805s n1 receives ${said} from n2`,
       message: expect.objectContaining({ type: 'AppendEntries', term: 1, prevLogIndex: 3 }),
-      leadsTo: expect.arrayContaining(['writes 4/1 c9.2 (w6)']),
+      leadsTo: expect.arrayContaining(['writes entry 4 of term 1 (c9.2, w6)']),
       stoppedBy: ['--inspect-at 114'],
     });
     expect(await tool.evaluate(frames, 'state.term === before.term')).toBe(true);
@@ -110,7 +110,7 @@ describe('--inspect-at', () => {
     expect(await tool.resume()).toBeNull();
     const { code, out, err } = await ended;
     expect([code, out]).toEqual([1, `${plain.out}\n`]);
-    expect(err).toContain(`Stops      before event #114 0.621805s n1 <- n2 ${said}\n`);
+    expect(err).toContain(`Stops      before event #114 0.621805s n1 receives ${said} from n2\n`);
   });
 
   nightlyTest('with --trace the events are printed as they happen', async () => {

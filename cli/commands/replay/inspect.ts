@@ -9,7 +9,7 @@ import { RaftSimError } from '../../../lib/errors.ts';
 import { withoutStepTimeout } from '../../../lib/program-waits.ts';
 import type { RecordedRun } from '../../../project/files/recorded-run.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
-import { wordsOf } from '../../../record/format/events.ts';
+import { describeEvent, wordsOf } from '../../../record/format/events.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { TraceLines } from '../../../record/format/trace-lines.ts';
 import { parsePredicate, requirePlaces } from '../../../record/predicates/predicate.ts';
@@ -164,7 +164,7 @@ function stopAt(recording: Recording, number: number, stops: Stops, server: Peer
     kind: KIND_DESCRIPTIONS[name],
     server: place === NONE ? 'none' : `n${place}`,
     from: from === NONE ? 'none' : `n${from}`,
-    sentence: describeEvent(recording, number),
+    sentence: eventTitle(recording, number),
     message: recording.messages[message]?.message ?? null,
     leadsTo: outcome,
     stoppedBy,
@@ -195,12 +195,11 @@ const KIND_DESCRIPTIONS = {
   note: 'something else',
 } as const;
 
-/** An event without its outcome: `#812 12.153200s n2 <- n1 AppendEntries t3 ...`. */
-function describeEvent(recording: Recording, number: number): string {
+/** An event without its outcome: `#812 12.153200s n2 receives AppendEntries t3 ...`. */
+function eventTitle(recording: Recording, number: number): string {
   const event = recording.events[number];
   if (event === undefined) return `#${number} in which a peer throws`;
-  const { who, what } = wordsOf(recording, number);
-  return `#${number} ${formatMicros(event.timeUs)} ${who} ${what}`;
+  return `#${number} ${formatMicros(event.timeUs)} ${describeEvent(event)}`;
 }
 
 function allServersAt(recording: Recording, position: number): object {
@@ -213,7 +212,7 @@ function announce(terminal: Terminal, recording: Recording, stops: Stops, wasOpe
   const [first = 0] = stops.keys();
   const err = (name: string, text: string): void => terminal.err(`${label(name)}${text}`);
   const more = stops.size === 1 ? '' : `, the first of ${plural(stops.size, 'stop')}`;
-  err('Stops', `before event ${describeEvent(recording, first)}${more}`);
+  err('Stops', `before event ${eventTitle(recording, first)}${more}`);
   err('Debugger', url);
   if (wasOpen) {
     err('', 'It was already open, so replay does not wait.');

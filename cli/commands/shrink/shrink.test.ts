@@ -26,7 +26,7 @@ describe('raft-sim shrink', () => {
     );
     expect(out).toMatch(/After +3 decisions, 2 servers, 0 crashes/);
     expect(out).toMatch(/leaving out any one decision loses the\s+violation/);
-    expect(out).toContain('Step 3: n1 voted for n2 in term 1 after it had voted for n1.');
+    expect(out).toContain('#5: n1 voted for n2 in term 1 after it had voted for n1.');
     const again = await run('replay', file);
     expect(again.code).toBe(1);
     expect(again.out).toContain('reproduced');
@@ -122,7 +122,7 @@ describe('raft-sim shrink', () => {
     expect(code).toBe(0);
     const text = readFileSync(story, 'utf8');
     expect(text).toMatch(/^## Vote Once is broken\n\n```mermaid\nsequenceDiagram\n/);
-    expect(text).toContain('Step 3: n1 voted for n2');
+    expect(text).toContain('#5: n1 voted for n2');
     for (const bad of [file, directory]) {
       const refused = await run(...told, '--markdown', bad);
       expect(refused.code).toBe(2);

@@ -6,12 +6,13 @@ import { printConflict } from '../../../debugger/stepper/inspecting.ts';
 import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { saveRun } from '../../../project/files/save-run.ts';
+import { locateEvents } from '../../../project/source/locate.ts';
 import { allExports } from '../../../record/exports/index.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { usageError } from '../../options/parse.ts';
 import { exportText, parseFormat } from '../export/format.ts';
 
-/** The file operations behind the stepper's `save` and `export` commands. */
+/** The file operations behind the stepper's `save`, `export` and `cause` commands. */
 export function stepperFiles(): Omit<StepperIo, 'out' | 'width'> {
   return {
     save(recording: Recording, path): string {
@@ -28,6 +29,7 @@ export function stepperFiles(): Omit<StepperIo, 'out' | 'width'> {
       writeArtefactTo(file, exportText(recording, format), 'export');
       return file;
     },
+    locate: locateEvents,
     exportFormats: allExports().map(({ name }) => name),
   };
 }

@@ -43,7 +43,7 @@ describe('navigation', () => {
     expect(answer(await stepped(['nn n4'])).at(-2)).toMatch(/#6 .* n4 /);
     expect(answer(await stepped(['u deliver RequestVote at n5'])).at(-1)).toMatch(/^=> +#16 /);
     expect(answer(await stepped(['g end', 'ru crash'])).at(-1)).toContain('CRASHES');
-    expect(answer(await stepped(['r'])).at(-1)).toContain('becomes candidate in t1');
+    expect(answer(await stepped(['r'])).at(-1)).toContain('becomes candidate in term 1');
     expect(answer(await stepped(['rx m2'])).at(-1)).toMatch(/^nothing|^m2 does not arrive later$/);
     expect(answer(await stepped(['rx m3', 'tx m3'])).at(-1)).toMatch(/^=> +#15 /);
   });
@@ -52,7 +52,8 @@ describe('navigation', () => {
     const card = [
       expect.stringMatching(/^ {2}#\d+ +\| #1491$/),
       '  n4 voted for n4 in term 13 | n4 voted for n3 in term 13',
-      '  Cause: #1491: n4 voted for n3 in term 13, in which it had voted for n4 [Raft §5.2]',
+      '  Cause      #1491: n4 voted for n3 in term 13, in which it had voted for n4, when it handled',
+      '             RequestVote t13 last 26/10 from n3 [Raft §5.2]',
     ];
     const next = expect.stringMatching(/^=> +#1491 /);
     expect((await stepped([], { atCause: true })).slice(2)).toEqual([
@@ -62,6 +63,14 @@ describe('navigation', () => {
     ]);
     expect(answer(await stepped(['g end', 'cause']))).toEqual([
       ...card,
+      '',
+      'History of the votes of term 13:',
+      '   #187  n4  stops leading term 1',
+      '  #1417  n4  enters term 13 with a vote for itself',
+      '  #1421  n4  receives RequestVoteReply of term 13 from n2',
+      '  #1491  n4  votes for n3 in term 13',
+      '             sends n3 its vote for term 13',
+      '  #1493  n4  finishes the write that held its message back',
       '   back to before #1491',
       next,
     ]);
@@ -108,9 +117,9 @@ describe('inspection', () => {
   ciTest('shows servers, logs, messages and causal pasts', async () => {
     expect(answer(await stepped(['g 400', 's']))).toHaveLength(5);
     const logs = answer(await stepped(['g 108', 'log 4'])).join('\n');
-    expect(logs).toMatch(/n4 L1 +1 +1 +1 +\(1\) +commit 4/);
+    expect(logs).toMatch(/n4 L1 +2\/1 +3\/1 +4\/1 +\(5\/1\) +commit 4/);
     expect(logs).toContain('believes n1 holds up to 4, next 5');
-    expect(answer(await stepped(['g 400', 'p n4.log'])).join('\n')).toMatch(/ 5 {2}t1 c1\.2/);
+    expect(answer(await stepped(['g 400', 'p n4.log'])).join('\n')).toMatch(/ 5\/1 {2}c1\.2/);
     expect(answer(await stepped(['p n4.timers']))[0]).toMatch(/^n4\.timers\.election: \d+$/);
     expect(answer(await stepped(['m m3']))).toEqual(
       expect.arrayContaining(['  delivered', '  sent in #15', '  arrives in #16', '  term: 1']),
@@ -203,7 +212,7 @@ describe('branching', () => {
     const place = all.findIndex((line) => line.includes("n1's election timer fires"));
     const lines = await stepped(['g 14', `pick ${place}`, 'b']);
     expect(lines).toContain("branch 1: n1's election timer fires (before #14 of branch 0)");
-    expect(lines.at(-1)).toContain('n1        election timer fires: becomes candidate in t1');
+    expect(lines.at(-1)).toContain('n1 election timer fires: becomes candidate in term 1');
   });
 
   test('lists the next event first, also in a branch with a duplicated message', async () => {

@@ -93,9 +93,9 @@ nightlyTest('breakpoints and the end of the configuration may come before the ru
 test('steps by server, along a message, to a line, and never past an end', async () => {
   await editor.open(CANARY);
   expect((await editor.frames(3, 5)).map(({ name }) => name)).toEqual([
-    '#184 n4 <- n1 RequestVote t3 last 4/1',
+    '#184 n4 receives RequestVote t3 last 4/1 from n1',
     'handled by onRequestVote',
-    '#181 n4 <- n1 RequestVoteReply t3 denied',
+    '#181 n4 receives RequestVoteReply t3 denied from n1',
   ]);
   expect(await at('stepBack', { threadId: 5 })).toBe(181);
   expect(await editor.go('next', { threadId: 5 })).toMatchObject({

@@ -10,7 +10,7 @@ import { eventLine } from '../../../debugger/stepper/event-line.ts';
 import { countBelow } from '../../../lib/arrays.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Recording } from '../../../record/recording.ts';
-import { describeEventWithReason, describeActor } from '../../../record/format/events.ts';
+import { describeEvent } from '../../../record/format/events.ts';
 import { findHandler, callStack, traceCode, type Call } from '../../../project/source/trace.ts';
 import type { Place } from '../../../project/source/scripts.ts';
 import { SCHEDULE_THREAD, type Debuggee, type Frame } from './debuggee.ts';
@@ -24,12 +24,12 @@ export function listThreads({ session: { recording, position } }: Debuggee): Dap
   return [{ id: SCHEDULE_THREAD, name: 'schedule' }, ...servers];
 }
 
-/** `#184 n4 <- n1 RequestVote t3 last 4/1`. */
+/** `#184 n4 receives RequestVote t3 last 4/1 from n1`. */
 export function eventTitle({ events }: Recording, position: number): string {
   const event = events[position];
   return event === undefined
     ? 'the end of the run'
-    : printable(`#${position} ${describeActor(event)} ${describeEventWithReason(event)}`);
+    : printable(`#${position} ${describeEvent(event)}`);
 }
 
 export function buildStackTrace(

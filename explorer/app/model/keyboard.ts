@@ -85,7 +85,7 @@ export const BINDINGS: readonly Binding[] = [
   {
     keys: ['g'],
     command: 'go-to',
-    meaning: 'go to an event (#811), a step (step 8) or a time (12.5s)',
+    meaning: 'go to an event (#811) or a time (12.5s)',
   },
   { keys: ['/'], command: 'filter', meaning: 'filter the events' },
   { keys: ['c'], command: 'causes', meaning: 'causal past and future, on or off' },

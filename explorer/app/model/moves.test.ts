@@ -11,7 +11,6 @@ import {
   stepTerm,
   stepViolation,
 } from './moves.ts';
-import { stepsOf } from './steps.ts';
 
 const violation = { property: 'Vote Once', kind: 'local', node: 2, at: 4 };
 
@@ -96,7 +95,6 @@ describe('moves', () => {
     const told = Object.assign(Object.create(run) as typeof run, { story });
     const typed = ['step 1', 'Step 2', 'step3', 'step 4'];
     expect(typed.map((text) => parseGoTo(told, text))).toEqual([1, 4, 4, null]);
-    expect([0, 1, 3, 4].map((event) => stepsOf(told, event))).toEqual([[1], [], [2, 3], []]);
   });
 
   test('to a typed event number or time', () => {

@@ -2,7 +2,6 @@
 import type { RunData } from '../../data/run-data.ts';
 import type { Lanes } from './lanes.ts';
 import { includes, lastBelow, nextAbove } from './search.ts';
-import { eventOfStep } from './steps.ts';
 import { violationPosition } from './view.ts';
 import { START } from './view.ts';
 
@@ -93,7 +92,10 @@ export function followForward(run: RunData, at: number, preferred: number): Foll
 export function parseGoTo(run: RunData, text: string): number | null {
   if (text.trim() === START) return 0;
   const [, number] = /^\s*step\s*(\d+)\s*$/i.exec(text) ?? [];
-  if (number !== undefined) return eventOfStep(run, Number(number)) + 1 || null;
+  if (number !== undefined) {
+    const line = run.story.find((each) => parseInt(each.step, 10) === Number(number));
+    return (line?.event ?? -1) + 1 || null;
+  }
   const event = /^\s*#?(\d[\d,]*)\s*$/.exec(text);
   if (event !== null) {
     return Math.min(run.length, Number(event[1]!.replaceAll(',', '')) + 1);

@@ -1,5 +1,6 @@
 /** Text formatting shared across the page. Event descriptions come from record/format. */
 import type { SourceLocation } from '../../../contract/peer.ts';
+import { describeInput, withOutcome } from '../../../record/format/events.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import type { EventData, ServerData, MessageData, RunData } from '../../data/run-data.ts';
 
@@ -42,20 +43,19 @@ export function whenText({ number, timeUs, isTimed }: EventData): string {
   return isTimed ? `#${number} ${formatMicros(timeUs)}` : `#${number}`;
 }
 
-/** `#812 12.153200s n2 ← n1 AppendEntries t5 prev 3/4 [4/5] c3: writes 4/5 c1.7 (w9)`. */
+/** `#812 12.153200s n2 receives RequestVote t5 last 3/4 from n1: enters term 5`. */
 export function sentenceText(event: EventData): string {
   return `${whenText(event)} ${eventText(event)}`;
 }
 
 /** The same without the number and the time. */
 export function eventText(event: EventData): string {
-  const head = `${whoText(event)} ${event.what}`;
-  return event.outcome.length === 0 ? head : `${head}: ${event.outcome.join('; ')}`;
+  return withOutcome(`${whoText(event)} ${event.what}`, event.outcome);
 }
 
 /**
  * The few words of an event's row: its input, and the change that matters most, or ''. For example,
- * `AppendEntries` and `commits 5`. A reply that changes nothing shows its own fields.
+ * `receives AppendEntries from n1` and `commits 5`. A reply that changes nothing shows its own fields.
  */
 export function rowText(run: RunData, event: EventData): readonly [what: string, result: string] {
   const { what, subject, labels, note, node } = event;
@@ -64,8 +64,8 @@ export function rowText(run: RunData, event: EventData): readonly [what: string,
   if (message === undefined || run.test !== undefined)
     return [what, what.includes(result) ? '' : result];
   const name = /^[A-Z]\w*/.exec(subject)?.[0] ?? message.kind;
-  if (note !== null) return [name, 'discarded'];
-  return [result === '' && message.isReply ? subject : name, result];
+  if (note !== null) return [describeInput(event, name, note), ''];
+  return [describeInput(event, result === '' && message.isReply ? subject : name), result];
 }
 
 /** `raft.ts:120`. */

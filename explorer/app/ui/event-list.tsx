@@ -5,7 +5,6 @@ import { relationTo, type Relation } from '../diagram/relation.ts';
 import { LINE, labelledEvents, type Scene } from '../diagram/scene.ts';
 import { step } from '../model/moves.ts';
 import { MIN_TEXT_PITCH } from '../model/rows.ts';
-import { stepsOf } from '../model/steps.ts';
 import { countText, durationText, rowText, whoText, sentenceText } from '../model/text.ts';
 import type { View } from '../model/view.ts';
 import type { Camera } from './common/camera.ts';
@@ -79,7 +78,6 @@ function Row({ scene, event, box, selected, relation, go }: RowProps) {
   const { number, node, name } = event;
   const [what, result] = rowText(run, event);
   const term = node === 0 ? 0 : scene.lanes.at(node, number + 1).term;
-  const steps = stepsOf(run, number);
   const broken = run.violation?.at === number;
   const classes = `row kind-${name} ${relation}${selected ? ' selected' : ''}${broken || pins.has(number) ? ' broken' : ''}`;
   return (
@@ -111,7 +109,6 @@ function Row({ scene, event, box, selected, relation, go }: RowProps) {
         <Term term={term} />
       )}
       <span class="words">
-        {steps.length > 0 && <span class="step-number">step {steps.join(', ')} </span>}
         <span class="who">{whoText(event)}</span> <span class="what">{what}</span>
         {result !== '' && <span class="outcome">: {result}</span>}
       </span>

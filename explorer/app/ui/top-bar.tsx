@@ -155,8 +155,8 @@ function GoToBox({ run, at, place, go }: GoToBoxProps) {
       <input
         ref={place}
         class="place"
-        aria-label="Go to an event, such as #811, a step, such as step 8, or a time, such as 12.5s"
-        title="Go to (g): #811, step 8, 12.5s, 80ms, start"
+        aria-label="Go to an event, such as #811, or a time, such as 12.5s"
+        title="Go to (g): #811, 12.5s, 80ms, start"
         aria-invalid={to === null}
         value={text}
         onInput={({ currentTarget }) => setText(currentTarget.value)}
