@@ -1,12 +1,18 @@
 import * as fc from 'fast-check';
+import { unobserved } from '../../sim/peer/printing.ts';
 
 /**
  * Joins `parts` lazily into the result of an arbitrary's `shrink`. fast-check 4 expects its own Stream.
- * Version 5 has no such class, and expects an iterator with the standard helpers.
+ * Version 5 has no such class, and expects an iterator with the standard helpers. Finding a candidate
+ * may run the peer, which must not print.
  */
 export function candidates<T>(...parts: readonly Iterable<T>[]): fc.Stream<T> {
   const all = (function* () {
-    for (const part of parts) yield* part;
+    for (const part of parts) {
+      const iterator = part[Symbol.iterator]();
+      const advance = (): IteratorResult<T> => unobserved(() => iterator.next());
+      for (let next = advance(); next.done !== true; next = advance()) yield next.value;
+    }
   })();
   const { Stream } = fc as Partial<typeof fc>;
   return Stream === undefined ? (all as unknown as fc.Stream<T>) : new Stream(all);

@@ -70,14 +70,15 @@ test('a report that throws gives the violation and the error', () => {
 });
 
 test('a property names once what its peer does not declare, unless its author accepts that', () => {
-  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
   const bare = { ...raft, name: 'bare', claims: undefined, inputs: [], rules: [] };
   const all = ['claims', 'reads', 'membership changes'];
   for (const untested of [all, ['membership changes'], ['membership changes']])
     fc.sample(runs(bare, { untested, failures: null }), { seed: 1, numRuns: 2 });
-  expect(write.mock.calls.flat()).toEqual([
-    "raft-sim: not tested in bare: claims (no `claims`), reads (no 'read' in `inputs`). " +
-      "To accept this, give runs `untested: ['claims', 'reads', 'membership changes']`.\n",
+  expect(warn.mock.calls.flat()).toEqual([
+    "Not tested in bare: claims (no `claims`), reads (no 'read' in `inputs`). " +
+      "To accept this, give runs `untested: ['claims', 'reads', 'membership changes']`.",
+    { type: 'RaftSimWarning', code: 'RAFT_SIM_UNTESTED' },
   ]);
   expect(errorOf(() => runs(bare, { untested: ['read'] })).path).toBe('untested[0]');
 });

@@ -27,7 +27,7 @@ ciTest('a run with a violation fails with its counterexample', () => {
   const result = simulate(doubleVote, VOTES_TWICE);
   expect(result).not.toBeSafe();
   expect(() => expect(result).toBeSafe()).toThrow(
-    /^Vote Once violated[^]+step 3: n1 voted for n2 in term 1[^]+Shrunk from \d+ events to 3 steps/,
+    /^Vote Once violated[^]+#4: n1 voted for n2 in term 1[^]+Shrunk from \d+ events to 3 steps/,
   );
 });
 

@@ -122,7 +122,7 @@ describe('a violation', () => {
     const [whole] = schedulesFrom(failures);
     expect(whole!.decisions!.length).toBeGreaterThan(3);
     expect(simulate(votesTwice, whole!).violation?.property).toBe('Vote Once');
-    const [, seed] = / replay (\S+) --peer mine\.ts$/m.exec(errorIn(result).message)!;
+    const [, seed] = /Original .* replay (\S+) --peer mine\.ts$/m.exec(errorIn(result).message)!;
     expect(schedulesFrom(failures).map(({ decisions }) => decisions!.length)).toEqual([3]);
     expect(run(votesTwice, { seed: seed! }).hash).toBe(result.counterexample![0].hash);
     expect(result.numShrinks).toBe(0);

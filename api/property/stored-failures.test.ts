@@ -126,13 +126,16 @@ ciTest('after an edit that keeps the bug, the one file records the new run', () 
 ciTest('a file that passes without reaching its violation is named', () => {
   const options = failed(votesTwice, { untested: ['reads', 'membership changes'] });
   const path = join(options.failures, readdirSync(options.failures)[0]);
-  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
   check(runs(raft, options), { numRuns: 2 });
-  expect(write).not.toHaveBeenCalled();
+  expect(warn).not.toHaveBeenCalled();
   writeFileSync(path, readFileSync(path, 'utf8').replace('RequestVote t1', 'RequestVote t5'));
   expect(check(runs(raft, options), { numRuns: 2 }).failed).toBe(false);
-  expect(write.mock.calls).toEqual([
-    [expect.stringContaining(`${path} may no longer test Vote Once: only 2 of 3 decisions`)],
+  expect(warn.mock.calls).toEqual([
+    [
+      expect.stringContaining(`${path} may no longer test Vote Once: only 2 of 3 decisions`),
+      expect.objectContaining({ code: 'RAFT_SIM_STALE' }),
+    ],
   ]);
 });
 
@@ -154,10 +157,15 @@ test('an unreadable file is named once, and hides neither the other files nor a 
   const options = failed(votesTwice);
   const text = readFileSync(join(options.failures, readdirSync(options.failures)[0]), 'utf8');
   writeFileSync(join(options.failures, 'a-torn.json'), text.slice(0, 200));
-  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
   expect(check(runs(votesTwice, options), { seed: 2 }).numRuns).toBe(1);
   expect(() => check(runs(votesTwice, options), { path: '20:2' })).toThrow('Vote Once');
-  expect(write.mock.calls).toEqual([[expect.stringMatching(/skipped: .*a-torn\.json.*\n$/)]]);
+  expect(warn.mock.calls).toEqual([
+    [
+      expect.stringMatching(/skipped: .*a-torn\.json/),
+      expect.objectContaining({ code: 'RAFT_SIM_UNREADABLE' }),
+    ],
+  ]);
 });
 
 ciTest("the seed in the report of a test's own assertion gives an example that fails alike", () => {
@@ -166,7 +174,7 @@ ciTest("the seed in the report of a test's own assertion gives an example that f
     views.every(({ term }) => term < 3),
   );
   const first = fc.check(property, { seed: 1 });
-  const [, seed] = /Seed +(\S+)/.exec(fc.stringify(first.counterexample));
+  const [, seed] = /Original +(\S+)/.exec(fc.stringify(first.counterexample));
   const again = fc.check(property, { numRuns: 1, examples: [[runOfSeed(raft, seed, options)]] });
   expect(again.counterexample[0].hash).toBe(first.counterexample[0].hash);
   expect(errorOf(() => runOfSeed(raft, seed, { scenario: 'chaos' })).code).toBe('E_USAGE');

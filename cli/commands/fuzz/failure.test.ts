@@ -35,7 +35,7 @@ test('shows the shrunk counterexample, and its commands open that run', async ()
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
   expect(out.match(/after it had voted/g)).toHaveLength(1);
   expect(code).toBe(1);
-  expect(out).toMatch(/^Shrunk from \d+ events to 3 steps on 2 servers:\n(?: .*\n){3}$/m);
+  expect(out).toMatch(/^Shrunk from \d+ events to 3 steps on 2 servers:\n(?: .*\n){4}$/m);
   expect(out).not.toMatch(/^ {2}Events/m);
   // A random walk has no clock.
   expect(out).not.toMatch(/into the run|cluster time|times real time/);
@@ -43,7 +43,8 @@ test('shows the shrunk counterexample, and its commands open that run', async ()
 
   const [name, ...others] = readdirSync(folder).filter((each) => !each.startsWith('.'));
   expect([name, others]).toEqual([expect.stringMatching(/^vote-once-[0-9a-f]{16}\.json$/), []]);
-  expect(out).toContain(join(folder, '.shrunk', name!));
+  expect(commandIn(out, 'Replay')).toEqual(['replay', join(folder, '.shrunk', name!)]);
+  expect(commandIn(out, 'Original')[1]).toBe('canary@macros:3');
   expect((await run(...commandIn(out, 'Replay'))).code).toBe(1);
 });
 
@@ -57,7 +58,7 @@ test('--verbose prints every step, and more commands', async () => {
   const replayed = await run(...commandIn(out, 'Replay'));
   expect([replayed.code, replayed.out]).toEqual([
     1,
-    expect.stringContaining(/Step 3: (.*)/.exec(out)![1]!),
+    expect.stringContaining(/#5: (.*)/.exec(out)![1]!),
   ]);
   const saved = await run(...commandIn(out, 'Save'), '--directory', join(folder, 'saved'));
   expect(saved.code).toBe(0);
