@@ -17,7 +17,7 @@ import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { describeStretch } from '../record/format/notes.ts';
 import { fatesOf } from '../record/message-fate.ts';
 import type { Recording } from '../record/recording.ts';
-import type { FactHistory } from '../record/source.ts';
+import { untracedHistory } from '../record/history/history.ts';
 import { describeChanges, unseenIn } from '../record/format/unseen.ts';
 import type { PeerMessage } from '../contract/peer.ts';
 import { formatSeed } from '../sim/random/choose.ts';
@@ -39,7 +39,7 @@ import { formatJson, shorten } from './data/shorten.ts';
 
 /** What the page displays in addition to the recording. */
 export type RunAnnotations = Pick<RunData, 'story' | 'commands'> &
-  Partial<Pick<RunData, 'opensAt' | 'sources'>> & { readonly history?: FactHistory | undefined };
+  Partial<Pick<RunData, 'opensAt' | 'sources'>> & { readonly findings?: Partial<Conflict> };
 
 const SAYS_LENGTH = 1_000;
 const BODY_LENGTH = 4_000;
@@ -60,25 +60,39 @@ export function packRun<S, M extends PeerMessage>(
   return packer.finish();
 }
 
-/** The file call that a crash has undone is the last write, as in a report, and the first suspect. */
-function conflictWithCall(recording: Recording): Conflict | null {
-  const conflict = conflictOf(recording);
-  const side = conflict && findFileCrashes(recording, conflict.misstep)?.culprit?.side;
-  if (conflict === null || side == null) return conflict;
-  return { ...conflict, lastWrite: side, ...(conflict.misstep === null && { cause: side.event }) };
-}
-
-/** As in a report, a history that names functions replaces the suspects. */
-function withHistory(conflict: Conflict | null, history: FactHistory | undefined): Conflict | null {
-  if (conflict === null || history === undefined) return conflict;
-  if (!history.isTraced || conflict.misstep !== null) return { ...conflict, history };
-  const { event } = conflict.lastWrite ?? history.rows.findLast(({ stack }) => stack.length > 0)!;
-  return { ...conflict, history, suspects: [], cause: event };
+/**
+ * As in a report, the history of a stall or one that names functions replaces the suspects, and a file call
+ * that a crash has undone comes first.
+ */
+function conflictOnPage(
+  recording: Recording,
+  findings: RunAnnotations['findings'],
+): Conflict | null {
+  const plain = conflictOf(recording);
+  if (plain === null) return null;
+  const history = findings === undefined ? untracedHistory(recording) : findings.history;
+  const lastWrite = findFileCrashes(recording, plain.misstep)?.culprit?.side;
+  const conflict = {
+    ...plain,
+    ...findings,
+    ...(history && { history }),
+    ...(lastWrite && { lastWrite }),
+  };
+  if (conflict.misstep !== null) return conflict;
+  if (conflict.stall !== undefined) return { ...conflict, suspects: [] };
+  const last = history?.isTraced
+    ? history.rows.findLast(({ stack }) => stack.length > 0)
+    : undefined;
+  return {
+    ...conflict,
+    ...(last && { suspects: [] }),
+    cause: (lastWrite ?? last)?.event ?? conflict.cause,
+  };
 }
 
 function buildHeader<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  { story, commands, opensAt = 'cause', sources = null, history }: RunAnnotations,
+  { story, commands, opensAt = 'cause', sources = null, findings }: RunAnnotations,
 ): RunHeader {
   const { schedule, peer, size, length, result } = recording;
   return {
@@ -92,7 +106,7 @@ function buildHeader<S, M extends PeerMessage>(
     hash: result.hash,
     verdict: result.verdict,
     violation: violationData(recording),
-    conflict: withHistory(conflictWithCall(recording), history),
+    conflict: conflictOnPage(recording, findings),
     opensAt,
     timedFrom: timedFrom(recording),
     invariants: invariantData(recording),

@@ -57,7 +57,7 @@ const HOW_TO_READ = [
   '',
   'A counterexample lists _decisions_ as steps, each with the number of its first event: what happens, in which order, at which server. Nothing else happens. Durations do not matter, because a server has no clock and only sees its timers fire. Each page shows the steps twice, as a sequence diagram and as text.',
   '',
-  'The header names the violated invariant and states the violation. `Cause` names a step that provably breaks a rule. If none is known, up to three `Suspect` steps follow. The earlier facts that the violation contradicts are below the steps. A step looks like this:',
+  'The header names the violated invariant and states the violation. `Cause` names a step that provably breaks a rule. If none is known, up to three `Suspect` steps follow. A liveness failure has the final states and one round of its exchange instead. The earlier facts that the violation contradicts are below the steps. A step looks like this:',
   '',
   '```text',
   ' #4 n1  receives RequestVote t1 last 0/0 from n2 (#2->):  | candidate t1 n2 0 1,1',

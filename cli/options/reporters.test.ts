@@ -29,7 +29,7 @@ test('json has everything, and the terminal only the verdict and the files', () 
   expect([ended.code, ended.out]).toEqual([1, '']);
   expect(report).toMatchObject({
     format: 'raft-sim/report',
-    formatVersion: 5,
+    formatVersion: 6,
     scenario: 'canary@uniform',
     verdict: 'failed',
     exitCode: 1,

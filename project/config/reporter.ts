@@ -7,7 +7,7 @@ import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 
 export const REPORT_FORMAT = 'raft-sim/report';
-export const REPORT_VERSION = 5;
+export const REPORT_VERSION = 6;
 
 export interface CampaignReport {
   readonly format: typeof REPORT_FORMAT;
@@ -72,6 +72,8 @@ export interface CampaignReport {
    */
   readonly baseline?: {
     readonly servers: { readonly min: number; readonly max: number };
+    /** How the identities were derived. From format version 6 on, unless 0.8.0 or earlier ran a shard. */
+    readonly identityVersion?: number;
     /** Each kind of failure, known or not, by a digest that only raft-sim interprets. */
     readonly identities: readonly {
       readonly identity: string;

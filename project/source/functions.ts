@@ -7,7 +7,6 @@ export interface NamedFunction {
   readonly name: string;
   readonly first: number;
   readonly last: number;
-  readonly node: Node;
 }
 
 /** The members of the syntax tree that raft-sim reads. */
@@ -65,7 +64,7 @@ export function functionsIn(file: string, text: string): NamedFunction[] | null 
     const name = FUNCTIONS.has(node.type) ? nameOf(named) : undefined;
     const isMethod = named.type.startsWith('Class');
     if (name !== undefined)
-      found.push({ name, first: named.loc.start.line, last: node.loc.end.line, node });
+      found.push({ name, first: named.loc.start.line, last: node.loc.end.line });
     if (name !== undefined && isMethod) return;
     for (const child of childrenOf(node)) visit(child, node);
   };
@@ -85,7 +84,7 @@ export function functionsIn(file: string, text: string): NamedFunction[] | null 
   }
 }
 
-export function childrenOf(node: Node): Node[] {
+function childrenOf(node: Node): Node[] {
   const members = Object.values(node).flat() as (Node | null)[];
   return members.filter((each): each is Node => typeof each?.type === 'string');
 }

@@ -70,10 +70,10 @@ describe('a peer that reports its own lines', () => {
     expect(textOf(source!)).toBe('rf.votedFor = args.Candidate');
   });
 
-  test('is named at the caller of a helper', () => {
+  test('is named at the line that acted, with its callers', () => {
     const recording = record(reporting(NOTES), TWO_VOTES);
     const [source] = locateEvents(recording, [{ event: 0, focus: { actions: ['write'] } }]);
-    expect(source).toMatchObject({ line: 8, helpers: [{ line: 2, function: 'persist' }] });
+    expect(source).toMatchObject({ line: 2, function: 'persist', callers: [{ line: 8 }] });
   });
 
   test('gets no code frame from a missing file, or beyond the end of one', () => {
@@ -204,38 +204,6 @@ describe('a class', () => {
     expect(source).toMatchObject({ function: 'count', text: 'throws' });
     expect(source!.callers[0]).toMatchObject({ function: 'receive' });
   });
-});
-
-test('a report leads with the caller of a short function that many places call', () => {
-  const file = join(temporaryFolder(), 'future.go');
-  const respond = [
-    'func respond(err error) {',
-    ...Array.from({ length: 4 }, () => ['\tif done {', '\t\treturn', '\t}']).flat(),
-    '\tch <- err',
-    '}',
-  ];
-  const lineWith = (calls) => {
-    writeFileSync(
-      file,
-      [
-        ...respond,
-        'func lead() {',
-        ...Array(calls).fill('\trespond(nil)'),
-        ...Array(9).fill('\twork()'),
-        '}',
-      ].join('\n'),
-    );
-    const stack = [
-      { file, line: 14, function: 'respond' },
-      { file, line: 17, function: 'lead' },
-    ];
-    const recording = {
-      events: [],
-      sources: () => [[{ action: 'answer', request: 'c1.1', stack }]],
-    };
-    return locateEvents(recording, [{ event: 0 }])[0].function;
-  };
-  expect([lineWith(1), lineWith(4)]).toEqual(['respond', 'lead']);
 });
 
 test('a wrong match index is named at its own line, and not at that of the next index', () => {

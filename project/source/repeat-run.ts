@@ -37,6 +37,8 @@ export class RepeatedRun extends DecoratedPeer<unknown, PeerMessage> {
   private readonly fields: readonly Field[] | null;
   private readonly shown = createHash('sha256');
   private readonly lastStates = new Map<number, unknown>();
+  /** This collects the notes of the first starts, which are event -1, while they are wanted. */
+  private starts: TracedNote[] | undefined;
   private wanted:
     | { readonly node: number; ticks: number; readonly notes: TracedNote[] }
     | undefined;
@@ -50,9 +52,11 @@ export class RepeatedRun extends DecoratedPeer<unknown, PeerMessage> {
 
   /** Returns the notes of `events`, which must be in order. They end where the hash of the run differs. */
   notesOf(schedule: Schedule, events: readonly WantedEvent[]): TracedNote[][] {
+    const found: TracedNote[][] = events[0]?.number === -1 ? [[]] : [];
+    this.starts = found[0];
     const simulation = simulate({ peer: this, ...schedule, strict: false });
-    const found: TracedNote[][] = [];
-    for (const { number, node, ticks, hash } of events) {
+    this.starts = undefined;
+    for (const { number, node, ticks, hash } of events.slice(found.length)) {
       simulation.runTo(number);
       this.wanted = { node, ticks, notes: [] };
       simulation.runTo(number + 1);
@@ -82,10 +86,10 @@ export class RepeatedRun extends DecoratedPeer<unknown, PeerMessage> {
   private trace({ id }: PeerConfig, step: Step): StepResult<unknown> {
     const { wanted, fields, peer } = this;
     // A tick timer may fire many times in one event, and only the last tick does anything.
-    const result = this.tracer(
-      step,
-      id === wanted?.node && --wanted.ticks <= 0 ? wanted.notes : null,
-    );
+    const isWanted = id === wanted?.node && --wanted.ticks <= 0;
+    const notes = isWanted ? wanted.notes : this.starts ? [] : null;
+    const result = this.tracer(step, notes);
+    this.starts?.push(...notes!.map((note) => ({ ...note, node: id })));
     this.lastStates.set(id, result.state);
     if (fields === null) return result;
     const keys = unlessInconsistent(() => {

@@ -58,7 +58,7 @@ test('a vote that waits for the disk is located where it was cast, not where it 
 `);
   // n1 voted twice in #175, but that is not this violation.
   expect(describeCause(conflict)).toBe(
-    '#184: n4 voted for n1 in term 3, in which it had voted for n4 [Raft §5.2]',
+    '#184: n4 voted for n1 in term 3, in which it had voted for n4, when it handled RequestVote t3 last 4/1 from n1 [Raft §5.2]',
   );
 });
 

@@ -127,17 +127,14 @@ function findPowerLoss(
   return losses.findLast(isNeeded) ?? losses.at(-1);
 }
 
-/** Returns the lines of a report that list the calls. `name` names an event. */
-export function printFileCalls(
-  { crashes }: FileCrashes,
-  name: (event: number) => string,
-): string[] {
+/** Returns the lines of a report that list the calls. */
+export function printFileCalls({ crashes }: FileCrashes): string[] {
   return crashes.flatMap(({ event, kind, calls }) => [
     ...calls.map(({ text, fate, place }) => {
       const at =
         place === undefined ? '' : `, at ${place.file.replace(/^.*[/\\]/, '')}:${place.line}`;
       return fate === undefined ? `  ${text}${at}` : `> ${text}${at}: ${fate}`;
     }),
-    `  -- ${name(event)}: ${kind}`,
+    `  -- #${event}: ${kind}`,
   ]);
 }

@@ -20,8 +20,7 @@ test.each<[FindingKind, string[]]>([
   ['changed-progress', ['progress']],
   ['counted-older-reply', ['progress', 'handle']],
   ['led-without-majority', ['role']],
-  ['sent-unstored', ['send']],
-  ['refused-vote', ['send', 'handle']],
+  ['sent-as-leader', ['send']],
   ['lowered-term', ['term', 'role']],
   ['changed-vote', ['votedFor', 'send']],
   ['stored-incomplete', ['write', 'log']],
@@ -71,7 +70,7 @@ test("the receiver is the violation's only if the actions are too", () => {
   const receiver = (kind: FindingKind, to: unknown) =>
     focus(kind, 'Effect Ordering', { other: 2 }, { facts: { to } }).to;
   expect(receiver('offence', 3)).toBe(3);
-  expect([receiver('sent-unstored', 3), receiver('offence', 'leader')]).toEqual([2, 2]);
+  expect([receiver('sent-as-leader', 3), receiver('offence', 'leader')]).toEqual([2, 2]);
 });
 
 test('a wrong match index is told from the next index', () => {

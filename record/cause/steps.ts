@@ -303,9 +303,9 @@ export function isUpToDate(log: LogView, other: LogView): boolean {
   return (log.lastTerm - other.lastTerm || log.lastIndex - other.lastIndex) >= 0;
 }
 
-/** `index 5 of term 2`: the index and term of a log's last entry, or its index if the term is unknown. */
+/** `entry 5 of term 2`: the index and term of a log's last entry, or its index if the term is unknown. */
 export function endOf({ lastIndex, lastTerm }: LogView): string {
-  return `index ${lastIndex}${lastTerm === 0 ? '' : ` of term ${lastTerm}`}`;
+  return lastTerm === 0 ? `index ${lastIndex}` : `entry ${lastIndex} of term ${lastTerm}`;
 }
 
 /** The effects of a step, without the lines that it logs. */

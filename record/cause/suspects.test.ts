@@ -1,30 +1,18 @@
 /** Bugs whose faulty step is known by construction. */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
-import { createModernRaftPeer, modernRaft, type ModernRaftPeer } from '../../raft/index.ts';
+import { modernRaft, type ModernRaftPeer } from '../../raft/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { withDecisions } from '../../sim/to-decisions.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { ciTest } from '../../test/tiered-test.ts';
-import { buildCounterexample } from '../counterexample/counterexample.ts';
 import { diagnose, diagnosisOf } from '../counterexample/diagnosis.ts';
-import { printCounterexample } from '../counterexample/print.ts';
 import { decided, deliver, timeout } from '../counterexample/testing.ts';
-import { Recording } from '../recording.ts';
 
 function withOptions(schedule: Schedule, options: Record<string, boolean>): Schedule {
   return { ...schedule, config: { ...schedule.config, options } };
-}
-
-/** Continues the decisions with a heal phase. */
-function healing(decisions: readonly Decision[]): Schedule {
-  const schedule = withOptions(decided([]), { preVote: false, checkQuorum: false });
-  const config = { ...schedule.config, raft: CALM_CONFIG.raft, healAtUs: 1, durationUs: 6_100_000 };
-  return withDecisions({ ...schedule, config }, decisions, true);
 }
 
 const N1_COMMITS: readonly Decision[] = [
@@ -63,21 +51,6 @@ describe('a cause', () => {
     expect(detection.step).toBe(6);
   });
 
-  ciTest('of a stuck follower is the first step that refuses the snapshot', () => {
-    const peer = createModernRaftPeer({ isSnapshotStale: () => true }) as Peer;
-    const schedule = healing([...N1_COMMITS, { do: 'snapshot', node: 1 }]);
-    const recording = new Recording(peer, schedule);
-    const refusal = recording.events.find(({ arrived }) => arrived?.kind === 'InstallSnapshot')!;
-    expect(diagnosisOf(recording)!.cause).toMatchObject({
-      event: refusal.number,
-      step: null,
-      node: 3,
-    });
-    expect(printCounterexample(buildCounterexample(peer, schedule)).join('\n')).toContain(
-      `Cause      event #${refusal.number}, after the faults stop: n3 did not install`,
-    );
-  });
-
   test('is not claimed for a step that may only have been misled by its message', () => {
     const { cause, suspects } = diagnosisOf(recordingOfBug('entries-in-place-of-snapshot'))!;
     expect(cause).toBeNull();
@@ -88,24 +61,10 @@ describe('a cause', () => {
 });
 
 describe('the suspects', () => {
-  ciTest(
-    'of rejected proposals include the steps that set and should clear the private field',
-    () => {
-      const recording = recordingOfBug('transfer-without-end');
-      const texts = diagnosisOf(recording)!.suspects.map(({ text }) => text);
-      expect(texts).toEqual([
-        expect.stringMatching(/^n1 rejected the proposal .* times without progress$/),
-        'n1 did nothing when its transfer timer fired',
-        expect.stringContaining('n1 changed `successor` from 0 to 3'),
-      ]);
-    },
-  );
-
   ciTest('of a leader that never backs off start with the rejection that it ignores', () => {
     const recording = recordingOfBug('hint-never-goes-back');
     const [first] = diagnosisOf(recording)!.suspects;
     expect(recording.events[first!.event]!.what).toContain('rejects');
-    expect(first!.text).toContain('kept the next index');
   });
 
   test('are absent from a run that passes', () => {

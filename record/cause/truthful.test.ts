@@ -15,9 +15,8 @@ import { Recording } from '../recording.ts';
 import { drawn } from '../testing.ts';
 import { conflictOf } from './conflict.ts';
 import { carriesVote, findDeviation } from './deviations.ts';
-import { findOwnIrregularities, traceProgress } from './own-state.ts';
-import { replyTo } from './repetition.ts';
-import { isGranted, traceElections } from './stalled-elections.ts';
+import { findOwnIrregularities } from './own-state.ts';
+import { continuationOf } from './rounds.ts';
 import { snapshotIndexOf, Steps } from './steps.ts';
 
 const { peer } = scenarioNamed('bug-double-vote')!;
@@ -88,34 +87,9 @@ test('a handler that pauses gives no cause with its old vote, and is known to an
   expect(steps.finalView(3)).toMatchObject({ term: 2, votedFor: 1 });
   expect(steps.all.flatMap((step) => findDeviation(steps, step) ?? [])).toEqual([]);
   const paused = steps.of(3).findLast(({ arrived }) => arrived !== null)!;
-  expect(isGranted(paused, steps)).toBe(true);
-  expect(replyTo(paused, steps)).toMatchObject({ to: 1, kind: 'RequestVoteReply' });
-});
-
-test('a lone server that never counts its own vote is not said to stay a follower', () => {
-  // Its own vote counts once it is durable, which it never learns.
-  const waiting: Peer = {
-    ...raft,
-    step: (config, state, input) =>
-      input.type === 'persisted' ? { state, effects: [] } : raft.step(config, state, input),
-  };
-  const schedule = decided([timeout(1), timeout(1), timeout(1)]);
-  const config = { ...schedule.config, peers: 1 };
-  const steps = new Steps(new Recording(waiting, { ...schedule, config }));
-  expect(traceElections(steps, 0).map(({ text }) => text)).toEqual([
-    expect.stringContaining('had the votes of n1 in term 1, a majority, and did not take office'),
+  expect(steps.sentBy(continuationOf(steps, paused).number)).toMatchObject([
+    { to: 1, kind: 'RequestVoteReply' },
   ]);
-});
-
-test('a former leader that never campaigns again is a suspect', () => {
-  const elected = [timeout(1), deliver('RequestVote', 1, 2), deliver('RequestVoteReply', 2, 1)];
-  const deposed = [...elected, timeout(2), deliver('RequestVote', 2, 1)];
-  const texts = (decisions: readonly Decision[]): string =>
-    traceElections(new Steps(new Recording(raft, decided(decisions))), 0)
-      .map(({ text }) => text)
-      .join();
-  expect(texts(deposed)).toMatch(/n1 stepped down on .*, and never campaigned again/);
-  expect(texts([...deposed, timeout(1)])).not.toContain('never campaigned');
 });
 
 test('a hidden log has suspects where a follower drops what it acknowledges', () => {
@@ -146,10 +120,6 @@ test('a hidden log has suspects where a follower drops what it acknowledges', ()
       'n2 wrote to its disk and answered n1, but did not hold entry 1 afterwards',
     ]),
   );
-  const last = steps.of(1).at(-1)!;
-  const { number } = steps.all.find(({ meaning }) => meaning === 'append reply')!;
-  expect(traceProgress(steps, last, 2, 50)).toMatchObject([{ event: number }]);
-  expect(traceProgress(steps, last, 3, 50)).toEqual([]);
 });
 
 test('a report on a hidden log prints no term for a server that is down, and no end of its log', () => {
@@ -192,7 +162,7 @@ test.each(['applyCh: expected index 2, found 3', 'panic: boom'])(
     const schedule = decided([timeout(1), timeout(2), ...votes, deliver('RequestVoteReply', 3, 2)]);
     const config = { ...schedule.config, checks: 'end-to-end' } as const;
     const recording = new Recording(failing, { ...schedule, config });
-    const steps = new Steps(recording);
+    const steps = new Steps(recording, true);
     expect(steps.all.some((step) => findDeviation(steps, step) !== null)).toBe(true);
     const { misstep, suspects, detection } = conflictOf(recording)!;
     expect(misstep).toBeNull();
@@ -226,5 +196,5 @@ ciTest('a liveness report says what repeats', () => {
   };
   const schedule = drawn('calm', 1, 3).schedule;
   const { repeats } = conflictOf(new Recording(deaf, schedule, { strict: false }))!;
-  expect(repeats).toMatch(/^n\d handles .*AppendEntries .* from n\d .*its log ends at index 0/);
+  expect(repeats).toMatch(/^n\d receives AppendEntries\w* from n\d \d+ times/);
 });

@@ -84,9 +84,8 @@ export function findTurningPoints(steps: Steps, step: ServerStep, weight: number
 
 /** The steps at which the state that `turn` set up would normally have been cleared. */
 function missedResets(steps: Steps, turn: ServerStep, step: ServerStep, weight: number): Lead[] {
-  const isLasting = steps.recording.violation?.kind === 'liveness';
   const idle = steps
-    .of(step.node, turn.number + 1, isLasting ? Infinity : step.number - 1)
+    .of(step.node, turn.number + 1, step.number - 1)
     .find(
       (each) =>
         each.event.name === 'timer' &&

@@ -47,7 +47,8 @@ test.each(leading([...new Set([...BUGS, ...Object.keys(MARKS)])], 3, 8))(
     const [before, after] = [diagnose(bug, false), diagnose(bug, true)];
     expect(after.texts.filter((text) => before.texts.includes(text))).toEqual([]);
     expect(after.outcome).toEqual(before.outcome);
-    expect(before.outcome.identity).toMatch(/; [a-z]/);
-    expect(before.outcome.lines[0].focus).toBeDefined();
+    expect(before.outcome.identity).toMatch(/; [a-z]/i);
+    if (!before.outcome.identity.startsWith('Liveness'))
+      expect(before.outcome.lines[0].focus).toBeDefined();
   },
 );

@@ -10,6 +10,7 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { withRules } from '../../../sim/schedule/config.ts';
 import { catchUserError } from '../../engine/errors.ts';
 import { FailureLog, identityDigest, portableDigest } from '../../engine/failure-log.ts';
+import { findFormerStall } from '../../failures/deprecated-stalls.ts';
 import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
 import { shrunkFileOf, type LastFailure } from '../../failures/last-campaign.ts';
 import type { Rechecked, RecheckRequest } from '../../failures/recheck.ts';
@@ -178,9 +179,10 @@ async function runAgain(
     return run.inapplicable == null ? { status: 'gone' } : inapplicable(run.inapplicable);
   const digests =
     identity === undefined ? [] : [identityDigest(identity), portableDigest(identity)];
-  const match = known?.find((each) =>
-    digests.some((digest) => digest === each.signature || digest === each.identity),
-  );
+  const match =
+    known?.find((each) =>
+      digests.some((digest) => digest === each.signature || digest === each.identity),
+    ) ?? findFormerStall(known, identity ?? '');
   return match === undefined
     ? { status: 'still fails', run }
     : { status: 'known', detail: `it fails like ${match.name}` };

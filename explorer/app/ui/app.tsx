@@ -120,6 +120,7 @@ export function App({ trunk }: { readonly trunk: Scene }) {
             {run.conflict?.history !== undefined && !outcomeOpen && (
               <History
                 history={run.conflict.history}
+                stall={run.conflict.stall}
                 pins={scene.pins}
                 at={at}
                 onRow={({ event, stack }) =>

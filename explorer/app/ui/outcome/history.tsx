@@ -1,22 +1,27 @@
 /** The history of the violated fact, as in a report. Each row leads to its event and its line. */
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import type { Stall } from '../../../../record/cause/stall.ts';
 import { plural } from '../../../../record/format/format.ts';
 import type { FactHistory, HistoryRow } from '../../../../record/source.ts';
+import { printStates } from '../../../../record/history/print-stall.ts';
 import { describeStack } from '../../../../record/history/print.ts';
 import type { Scene } from '../../diagram/scene.ts';
 import { Pin } from '../common/components.tsx';
 
+const TABLE_COLUMNS = 200;
+
 interface Props {
   readonly history: FactHistory;
+  readonly stall: Stall | undefined;
   readonly pins: Scene['pins'];
   readonly at: number;
   readonly onRow: (row: HistoryRow) => void;
 }
 
-export function History({ history: { subject, rows }, pins, at, onRow }: Props) {
+export function History({ history: { subject, rows }, stall, pins, at, onRow }: Props) {
   const list = useRef<HTMLOListElement>(null);
-  // The last rows are the closest to the violation.
-  useLayoutEffect(() => list.current?.scrollTo(0, list.current.scrollHeight), [rows]);
+  // The last rows are the closest to the violation, but a stall begins with what matters most.
+  useLayoutEffect(() => list.current?.scrollTo(0, stall ? 0 : list.current.scrollHeight), [rows]);
   const files = [...new Set(rows.flatMap(({ stack }) => stack.map(({ file }) => file)))];
   return (
     <details class="history" open>
@@ -24,11 +29,26 @@ export function History({ history: { subject, rows }, pins, at, onRow }: Props) 
         History of {subject} <span class="muted">({plural(rows.length, 'row')})</span>
       </summary>
       <ol ref={list}>
+        {stall !== undefined && (
+          <li>
+            {stall.awaited !== null && (
+              <p>
+                <b>Awaited</b> {stall.awaited}
+              </p>
+            )}
+            <pre>{printStates(stall, TABLE_COLUMNS).join('\n')}</pre>
+          </li>
+        )}
         {rows.map((row, i) => {
           const { event, node, text, stack } = row;
           const where = describeStack(stack, files);
           return (
             <li key={i}>
+              {row.heading !== undefined && (
+                <p>
+                  <b>{row.heading}</b>
+                </p>
+              )}
               <button type="button" aria-current={event === at - 1} onClick={() => onRow(row)}>
                 <span class="number">
                   {event !== rows[i - 1]?.event && (

@@ -83,7 +83,7 @@ export function Outcome({ branches, at, open, go, onSource, commands }: Props) {
               {goToButton(
                 conflict.misstep !== null
                   ? 'Cause'
-                  : conflict.history?.isTraced
+                  : conflict.history?.isTraced || conflict.stall
                     ? 'History'
                     : 'Suspect',
                 conflict.cause,

@@ -1,0 +1,277 @@
+/**
+ * Selects the steps that show a stall: one round of each exchange that goes on without progress. A round
+ * follows messages and writes from its first step, until a step resembles one that is already shown.
+ */
+import type { PeerId } from '../../contract/peer.ts';
+import { fieldsOf } from '../../lib/raft-fields.ts';
+import type { RunMessage } from '../recorder/run-event.ts';
+import { traceCalm } from './calm.ts';
+import { scopeOf, timerFamily, type StallScope } from './stall.ts';
+import { inputOf, requestIn, stepsDown, type ServerStep, type Steps } from './steps.ts';
+
+export interface Round {
+  /** Whether it begins with the awaited request, repeats, or leads to a step that disturbed the cluster. */
+  readonly kind: 'request' | 'repetition' | 'disturbance';
+  /** There is at least one step, and they are in order. */
+  readonly steps: readonly ServerStep[];
+}
+
+const MIN_REPEATS = 3;
+const MAX_ROUND_STEPS = 8;
+/** A round counts as whole if the run shows this many generations of its consequences. */
+const WHOLE_DEPTH = 3;
+/** At most this many rounds are compared in the search for a typical one, and for an early one. */
+const MAX_COMPARED = 30;
+/** A server continues its work after a write or a pause within this many events. */
+const MAX_PAUSE_EVENTS = 200;
+
+/** Returns the rounds of a run that has stalled. The first says most about the violation. */
+export function roundsOf(steps: Steps): Round[] {
+  return new RoundFinder(steps).find();
+}
+
+class RoundFinder {
+  private readonly steps: Steps;
+  private readonly scope: StallScope;
+  private readonly rounds: Round[] = [];
+
+  constructor(steps: Steps) {
+    this.steps = steps;
+    this.scope = scopeOf(steps);
+  }
+
+  find(): Round[] {
+    const { servers, lacksLeader } = this.scope;
+    for (const alike of this.requests().slice(-2)) this.add('request', this.exampleOf(alike));
+    // If no election succeeds, it matters less how the last leader fell.
+    const isElection = ['no-leader', 'leader-lost'].includes(this.steps.recording.violation!.code);
+    if (!isElection) this.addDisturbance();
+    for (const id of servers) {
+      for (const alike of this.repetitionsAt(id).slice(0, lacksLeader ? 2 : 1))
+        this.add('repetition', this.exampleOf(alike));
+    }
+    if (isElection) this.addDisturbance();
+    return this.rounds;
+  }
+
+  private add(kind: Round['kind'], first: ServerStep): void {
+    const shown = this.rounds.flatMap((round) => round.steps);
+    const steps = this.follow(first, shown);
+    // A timer that only begins an exchange which is already shown adds nothing.
+    const isShown = kind === 'repetition' && shown.length > 0 && this.after(first).length > 0;
+    if (steps.length > Number(isShown)) this.rounds.push({ kind, steps });
+  }
+
+  /** The awaited requests, grouped by what became of them. The latest group comes last. */
+  private requests(): ServerStep[][] {
+    const { since, request, asked } = this.scope;
+    const all = this.steps.all.filter(
+      (step) => step.number >= since && request !== undefined && requestIn(step)?.type === request,
+    );
+    const role = this.steps.finalView(asked)?.role;
+    const own = all.filter(({ node, before }) => node === asked && before.role === role);
+    const chosen = own.length > 0 ? own : all.filter(({ before }) => before.role === 'leader');
+    return groupBy(chosen, shapeOf).toSorted((a, b) => a.at(-1)!.number - b.at(-1)!.number);
+  }
+
+  /** Adds the step that ended the last leadership or a calm period, after those whose messages led to it. */
+  private addDisturbance(): void {
+    const { steps, scope } = this;
+    const violation = steps.recording.violation!;
+    const disturbs = (step: ServerStep): boolean =>
+      violation.code === 'term-raised'
+        ? step.node === scope.asked && step.after.term > step.before.term
+        : scope.lacksLeader && stepsDown(step);
+    const [inCalm] = traceCalm(steps, violation) ?? [];
+    let step = inCalm ? steps.at(inCalm.event) : steps.all.findLast(disturbs);
+    const path: ServerStep[] = [];
+    while (step !== undefined && step.number >= scope.since && path.length <= WHOLE_DEPTH) {
+      path.unshift(step);
+      step = steps.senderOf(step.arrived);
+    }
+    const added = path.filter((each) => !this.rounds.some((round) => round.steps.includes(each)));
+    if (added.length > 0) this.rounds.push({ kind: 'disturbance', steps: added });
+  }
+
+  /** The timers of a server that still fire, or its messages in a livelock. Those of a leader come first. */
+  private repetitionsAt(id: PeerId): ServerStep[][] {
+    const { steps, scope } = this;
+    const { events, violation } = steps.recording;
+    const begins = ({ event, arrived }: ServerStep): boolean =>
+      violation!.code === 'livelock'
+        ? id === scope.asked && arrived?.from === violation!.facts['from']
+        : event.name === 'timer';
+    const isRecent = ({ event }: ServerStep): boolean =>
+      2 * event.timeUs >= events[scope.since]!.timeUs + events[steps.end - 1]!.timeUs;
+    const acts = ([first]: ServerStep[]): number => Number(this.after(first!).length > 0);
+    const rank = (alike: ServerStep[]): number =>
+      acts(alike) + (alike[0]!.before.role === 'leader' ? 2 : 0);
+    const groups = groupBy(steps.of(id, scope.since).filter(begins), shapeOf)
+      .filter((alike) => alike.length >= MIN_REPEATS && isRecent(alike.at(-1)!))
+      .toSorted((a, b) => rank(b) - rank(a) || b.length - a.length);
+    // A follower's ticks do nothing while it has a leader.
+    return groups.filter(
+      (alike, at) => acts(alike) > 0 || (at === 0 && (scope.lacksLeader || id === scope.main)),
+    );
+  }
+
+  /**
+   * Returns the first of `alike` after the last progress whose round is like most of the last ones. Lines are
+   * found by repeating the run, which can then stop early.
+   */
+  private exampleOf(alike: readonly ServerStep[]): ServerStep {
+    const isWhole = (step: ServerStep | undefined, depth: number): boolean =>
+      step !== undefined &&
+      (depth === 0 || this.after(step).every((each) => isWhole(each, depth - 1)));
+    const outline = (first: ServerStep): string =>
+      this.follow(first, []).map(shapeOf).toSorted().join();
+    const whole = alike.slice(-MAX_COMPARED).filter((step) => isWhole(step, WHOLE_DEPTH));
+    const [typical = alike] = groupBy(whole.slice(whole.length >> 1), outline).toSorted(
+      (a, b) => b.length - a.length,
+    );
+    const last = typical.at(-1)!;
+    const wanted = outline(last);
+    const { awaitsPartner, partner, lacksLeader } = this.scope;
+    const progress = (awaitsPartner ? this.steps.of(partner!) : this.steps.all).findLast(
+      ({ before, after }) =>
+        before.commitIndex !== after.commitIndex || (!lacksLeader && before.role !== after.role),
+    );
+    const settled = alike.filter(({ number }) => number > (progress?.number ?? -1));
+    return settled.slice(0, MAX_COMPARED).find((step) => outline(step) === wanted) ?? last;
+  }
+
+  private follow(first: ServerStep, shown: readonly ServerStep[]): ServerStep[] {
+    const shapes = new Set(shown.map(shapeOf));
+    const round: ServerStep[] = [];
+    for (const queue = [first]; queue.length > 0 && round.length < MAX_ROUND_STEPS;) {
+      const step = queue.shift()!;
+      if (shapes.has(shapeOf(step))) continue;
+      shapes.add(shapeOf(step));
+      round.push(step);
+      queue.push(...this.after(step).filter((each) => each !== undefined));
+    }
+    return round.toSorted((a, b) => a.number - b.number);
+  }
+
+  /** The steps that receive the messages of a step or continue its work. A lost message gives undefined. */
+  private after(step: ServerStep): (ServerStep | undefined)[] {
+    const { steps, scope } = this;
+    const received = scope.servers
+      .flatMap((id) => steps.sentBy(step.number).filter(({ to }) => to === id))
+      .map((message) => steps.receiverOf(message));
+    const next = continuationOf(steps, step);
+    // A write beside a message needs no row, unless it has effects or a leader fails to count it.
+    const onlyReleases =
+      received.length > 0 && next?.event.effects.length === 0 && !omitsOwnCopy(next);
+    return next === undefined || onlyReleases ? received : [...received, next];
+  }
+}
+
+function omitsOwnCopy({ node, after: { role, progress, log } }: ServerStep): boolean {
+  return role === 'leader' && (progress?.[node]?.matchIndex ?? Infinity) < log.lastIndex;
+}
+
+/** The step in which the last write of `step` finishes, or in which its server sends what it has deferred. */
+export function continuationOf(steps: Steps, step: ServerStep): ServerStep | undefined {
+  const { node, number, event, arrived, meaning } = step;
+  const later = steps.of(node, number + 1, number + MAX_PAUSE_EVENTS);
+  if (!steps.showsLog && meaning !== null && steps.sentBy(number).length === 0) {
+    // The handler of a hosted program may pause, and return in a later step.
+    const isReply = (each: RunMessage): boolean =>
+      each.to === arrived!.from &&
+      steps.meaningOf(each) === `${meaning.replace(/ request$/, '')} reply`;
+    const answer = later.find((each) => steps.sentBy(each.number).some(isReply));
+    if (answer !== undefined) return answer;
+  }
+  const token = event.effects.findLast((each) => 'token' in each)?.token;
+  if (token !== undefined)
+    return later.find(
+      ({ event: { name, happened } }) => name === 'persisted' && happened.ordinal >= token,
+    );
+  return steps.setsTimer(step, 'flush')
+    ? later.find((each) => steps.timerOf(each) === 'flush')
+    : undefined;
+}
+
+/** Two steps resemble each other if they agree in role, and in the types and flags of their input and effects. */
+function shapeOf(step: ServerStep): string {
+  const effects = step.event.effects.flatMap((each) =>
+    each.type === 'log' ? [] : each.type === 'send' ? flagsOf(each.message) : each.type,
+  );
+  return [step.after.role, inputKindOf(step), ...[...new Set(effects)].toSorted()].join('|');
+}
+
+function inputKindOf(step: ServerStep): string {
+  const { arrived, event } = step;
+  if (arrived !== null) return flagsOf(arrived.message);
+  return event.name === 'timer' ? timerFamily(event.what) : (requestIn(step)?.type ?? event.name);
+}
+
+/** A host may wrap the user's message in an envelope. */
+function flagsOf(message: object, depth = 1): string {
+  return fieldsOf(message)
+    .flatMap(([name, value]) => {
+      if (name === 'type' || typeof value === 'boolean') return String(value);
+      const isPart = depth > 0 && typeof value === 'object' && value && !Array.isArray(value);
+      return (isPart && flagsOf(value, depth - 1)) || [];
+    })
+    .join(' ');
+}
+
+function groupBy(all: readonly ServerStep[], keyOf: (step: ServerStep) => string): ServerStep[][] {
+  const groups = new Map<string, ServerStep[]>();
+  for (const step of all) {
+    const key = keyOf(step);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)!.push(step);
+  }
+  return [...groups.values()];
+}
+
+/** Counts the messages like the last one of a round, by sender and kind. Returns null if there are few. */
+export function describeCount(steps: Steps, round: Round): string | null {
+  const last = round.steps.findLast(({ arrived }) => arrived !== null);
+  if (last === undefined) return null;
+  const { from, kind } = last.arrived!;
+  const alike = steps
+    .of(last.node)
+    .filter(({ arrived }) => arrived?.from === from && arrived.kind === kind);
+  if (alike.length < MIN_REPEATS) return null;
+  return `n${last.node} receives ${kind} from n${from} ${alike.length} times, from #${alike[0]!.number} to #${alike.at(-1)!.number}`;
+}
+
+/** Says in one sentence, without a full stop, what repeats. Returns undefined if nothing does. */
+export function describeRepetition(steps: Steps, rounds: readonly Round[]): string | undefined {
+  const first = rounds.find(({ kind }) => kind === 'repetition')?.steps[0];
+  return (
+    rounds.map((round) => describeCount(steps, round)).find((each) => each !== null) ??
+    (first && `n${first.node} keeps handling ${inputOf(first)}`)
+  );
+}
+
+/** The part of a stall's identity that follows its symptom: where the first round ends, and what lags. */
+export function stallKeyOf(steps: Steps): string {
+  const round = roundsOf(steps)[0]?.steps ?? [];
+  const receipts = round.filter(({ arrived }) => arrived !== null);
+  const unanswered = receipts.filter(
+    (step) => steps.sentBy(step.number).length === 0 && continuationOf(steps, step) === undefined,
+  );
+  const ends = unanswered.length > 0 ? unanswered : round.slice(0, 1);
+  const scope = scopeOf(steps);
+  // The order of arrivals differs between the runs of one bug, and so do the flags of replication.
+  const [end = 'silence'] = ends
+    .map((step) => (!scope.lacksLeader && step.arrived?.message.type) || inputKindOf(step))
+    .toSorted();
+  return [end, lagOf(steps, scope)].filter(Boolean).join(', ');
+}
+
+/** The first index of the partner that is behind that of the leader. */
+function lagOf(steps: Steps, { main, partner, lacksLeader }: StallScope): string | null {
+  const [leader, other] = [steps.finalView(main), steps.finalView(partner ?? main)];
+  if (lacksLeader || leader === null || other === null) return null;
+  const { lastIndex, lastTerm } = leader.log;
+  if (other.log.lastIndex < lastIndex || other.log.lastTerm < lastTerm) return 'log lags';
+  if (((partner && leader.progress?.[partner]?.matchIndex) ?? lastIndex) < lastIndex)
+    return 'match lags';
+  return other.commitIndex < leader.commitIndex ? 'commit lags' : null;
+}

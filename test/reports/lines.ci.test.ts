@@ -1,0 +1,53 @@
+/** Whole reports with the user's functions, for a pure peer and for a class. */
+// oxlint-disable-next-line import/no-unassigned-import -- it must precede the other imports
+import '../with-tracing.ts';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { compileFunction } from 'node:vm';
+import { expect, test } from '@jest/globals';
+import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
+import { locateConflict } from '../../project/source/locate.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { expectReport, recordSeed } from './expect-report.ts';
+
+test.each([
+  [
+    'ignored-rejection',
+    'onNack',
+    611175623,
+    'm.rejected !== s.progress',
+    'm.rejected === s.progress',
+  ],
+  ['commit-one-short', 'onAppend', 455000720, 'min(m.commit, match)', 'min(m.commit, match - 1)'],
+  ['no-quorum', 'quorum', 722954236, '2 * s.conf.voters', '2 / s.conf.voters'],
+  ['forgotten-log', 'start', 130516669, 's.entries = disk.entries;', ''],
+  ['no-first-timer', 'start', 2, 'reloadConf(s);\n  armElection(x);', 'reloadConf(s);\n'],
+])('a pure peer with the fault %s is shown in %s', (name, faulty, seed, old, replacement) => {
+  const file = join(temporaryFolder(), 'peer.mjs');
+  const source = readFileSync('test/reports/small-raft.js', 'utf8').replace(old, replacement);
+  writeFileSync(file, source);
+  const peer = compileFunction(source.replace('export default', 'return'))();
+  const recording = recordSeed(peer, seed);
+  const text = expectReport(`pure-${name}`, recording, locateConflict(recording, file)!);
+  expect(text).toMatch(new RegExp(`\\b${faulty}( peer.mjs)?:\\d`));
+});
+
+test('a class that refuses a snapshot is shown where it makes the reply', async () => {
+  const guard = 'if (snapshot.index > this.commitIndex) {';
+  const refusal =
+    'if (this.commitIndex === 0) return { term: this.term, success: false, lastIndex: 0 };';
+  const peer = await hostEdited(temporaryFolder(), ASYNC_CLASS, [[guard, `${guard}\n${refusal}`]]);
+  const recording = recordSeed(peer, 16);
+  const conflict = locateConflict(recording)!;
+  expect(expectReport('class-refused-snapshot', recording, conflict)).toContain(
+    'onInstallSnapshot raft.ts',
+  );
+  // Only the run up to the last row is repeated with probes.
+  expect(Math.max(...conflict.history!.rows.map(({ event }) => event))).toBeLessThan(
+    recording.length / 2,
+  );
+  expect(conflict.lastWrite).toMatchObject({
+    event: conflict.cause,
+    source: conflict.suspects![0]!.source,
+  });
+});
