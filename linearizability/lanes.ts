@@ -1,4 +1,5 @@
 /** Lays out operations as bars on a timeline, with one lane per client. */
+import { wrap } from '../lib/wrap.ts';
 import { describeOperation, type Model, type Operation } from './model/operation.ts';
 
 /** A bar between two columns. `to` is null if the operation never completed. */
@@ -56,7 +57,7 @@ export function layOutLanes(
 
 /**
  * Draws one line of text per client, such as `client 1  |write 1|     |read -> 2|`. If the bars would take
- * more than `maxWidth` columns, they have no labels.
+ * more than `maxWidth` columns, each operation has a line of its own, with its label on the right.
  */
 export function drawLanes(
   model: Model,
@@ -64,10 +65,22 @@ export function drawLanes(
   maxWidth = Infinity,
 ): readonly string[] {
   const labelled = layOutLanes(model, operations);
-  const { lanes, width } =
-    labelled.width <= maxWidth
-      ? labelled
-      : layOutLanes({ ...model, describe: () => '-' }, operations);
+  if (labelled.width <= maxWidth) return drawBars(labelled.lanes, labelled.width);
+  const { lanes, width } = layOutLanes({ ...model, describe: () => '-' }, operations);
+  const rows = lanes.flatMap(({ process, bars }) => bars.map((bar) => ({ process, bars: [bar] })));
+  const lines = drawBars(rows, width);
+  const column = Math.max(...lines.map(({ length }) => length)) + 2;
+  return rows.flatMap(({ bars }, at) =>
+    wrap(
+      describeOperation(model, bars[0]!.operation),
+      Math.max(MIN_LABEL_WIDTH, maxWidth - width),
+    ).map((text, i) => (i === 0 ? lines[at]! : '').padEnd(column) + text),
+  );
+}
+
+const MIN_LABEL_WIDTH = 30;
+
+function drawBars(lanes: readonly Lane[], width: number): string[] {
   const longest = Math.max(...lanes.map(({ process }) => process.length));
   return lanes.map(({ process, bars }) => {
     const line = Array.from({ length: width }, () => ' ');

@@ -137,6 +137,23 @@ describe('a JavaScript debugger', () => {
     expect(await stopsAtPrint([BREAK, MAIN, 'replay', run], evaluate)).toEqual(['[1,1,[1]]']);
   });
 
+  test('stops only in the stored failure of a property', async () => {
+    symlinkSync(resolve('node_modules/fast-check'), join(cwd, 'node_modules/fast-check'));
+    const text = `import fc from 'fast-check';
+      import { createRaftPeer } from 'raft-sim';
+      import { expectSafe, runs } from 'raft-sim/property';
+      const peer = createRaftPeer({ mayVoteFor() { debugger; return true; } });
+      for (globalThis.attempt of ['generated', 'stored'])
+        fc.check(fc.property(runs(peer, { failures: 'own' }), expectSafe), { seed: 1 }).errorInstance.message;`;
+    writeFileSync(join(cwd, 'property.js'), text);
+    const tool = await JsDebugger.attach((await start(BREAK, 'property.js')).url);
+    await tool.stop();
+    const stops = [];
+    for (let frames = await tool.resume(); frames !== null; frames = await tool.resume())
+      stops.push(await tool.evaluate(frames, 'attempt'));
+    expect(stops).toEqual(['stored']);
+  });
+
   test('names the top frame of an async method, and the run keeps its hash', async () => {
     const names = await stopsAtPrint(
       [BREAK, MAIN, 'replay', run],

@@ -170,7 +170,7 @@ describe('a scripted cluster', () => {
     cluster.timeout(2);
     // The counterexample keeps the numbers of the script.
     expect(() => cluster.settle()).toThrow(
-      /^Vote Once violated[^]*Shrunk from.*\n +1 +n3 .*\n +2 +n2 /,
+      /^Vote Once violated[^]*Shrunk from.*\n +#0 +n3 .*\n +#1 +n2 /,
     );
     const { violation } = simulate(forgetful, cluster.schedule());
     expect(violation?.property).toBe('Vote Once');

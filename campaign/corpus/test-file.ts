@@ -6,7 +6,7 @@ import { jestCommand, placeJestTest, type JestTest } from '../../project/files/j
 import { shellQuote } from '../../lib/shell.ts';
 import { packageManagerOf } from '../../project/files/package-manager.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { describeDecision } from '../../record/format/events.ts';
+import { describeDecision, describeReceipt } from '../../record/format/events.ts';
 import { printable } from '../../lib/errors.ts';
 import type { Export } from '../../project/config/load-peer.ts';
 
@@ -129,10 +129,14 @@ const RUNNERS: Readonly<Record<Environment['runner'], readonly string[]>> = {
   node: [`import assert from 'node:assert/strict';`, `import { test } from 'node:test';`],
 };
 
+/** A delivery has the sentence of the report, if the file describes its message. */
+function describeSaved(decision: Decision): string {
+  if (decision.do !== 'deliver' || decision.says === undefined) return describeDecision(decision);
+  return `n${decision.to} ${describeReceipt(decision.says, decision.from, decision.again)}`;
+}
+
 function headerComment({ name, property, message, decisions }: RegressionTest): string[] {
-  const listed = decisions
-    .slice(0, MAX_DECISIONS_LISTED)
-    .map((each) => `  ${describeDecision(each)}`);
+  const listed = decisions.slice(0, MAX_DECISIONS_LISTED).map((each) => `  ${describeSaved(each)}`);
   const more = decisions.length - listed.length;
   const lines = [
     `Saved by raft-sim: a run that violated ${property}.`,

@@ -130,12 +130,11 @@ export const MOVING: readonly StepperCommand[] = [
     run: (stepping) => {
       const { session } = stepping;
       const conflict = conflictOf(session.recording);
+      if (conflict === null) return stepping.io.out('no invariant is violated');
       printConflict(stepping, stepping.io.locate);
-      go(
-        stepping,
-        () => conflict !== null && session.seek(conflict.cause),
-        'no invariant is violated',
-      );
+      session.seek(conflict.cause);
+      // The events on the way would push the history off the screen.
+      stepping.showMove(-1);
     },
   },
   {

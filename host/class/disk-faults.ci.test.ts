@@ -87,6 +87,25 @@ test('a fault that no call has met excuses nothing', async () => {
   expect(after(peer, startWith(2, failing('sync'))).code).toBe('threw');
 });
 
+test('a process that ends after a failed sync is not advised to catch the error', async () => {
+  template ??= await hostWal([], ALL);
+  const cluster = new Cluster(template, { servers: 2 });
+  cluster.settle();
+  const { length } = cluster.schedule().decisions;
+  cluster.elect(1);
+  const schedule = cluster.schedule();
+  const decisions = schedule.decisions.toSpliced(length, 0, {
+    do: 'fail-disk',
+    node: 2,
+    fault: failing('sync'),
+  });
+  const { events } = new Recording(template, { ...schedule, decisions });
+  const lines = events.flatMap(({ logs }) => logs.map(({ text }) => text));
+  expect(lines.filter((line) => line.includes('process ends'))).toEqual([
+    expect.stringMatching(/EIO.*sync$/),
+  ]);
+});
+
 test('a walk with faults has the hash of its decisions, which a file can hold', async () => {
   template ??= await hostWal([], ALL);
   const runs = Array.from({ length: 20 }, (_, low) => drawSeed(template, low));

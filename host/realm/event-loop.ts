@@ -95,14 +95,14 @@ export class EventLoop {
     }
   }
 
-  /** Ends the run with `error`. `hint` is appended to its message. */
+  /** Ends the run with `error`. `hint` is appended to the message of the violation. */
   readonly fail = (error: unknown, hint = '', endsProcess = true): void => {
     reportIfMissing(error);
     const { name, message, stack = '' } = error instanceof Error ? error : new Error(String(error));
     // Reports print a message on one line. That of an assertion has a diff, and a caret below it.
     const text =
       name === 'AssertionError' ? message.replaceAll(/\s*\n[\s^]*/g, ' ').trim() : message;
-    this.port.fail({ name, message: text + hint, stack }, endsProcess);
+    this.port.fail({ name, message: text, hint, stack }, endsProcess);
   };
 
   setTimer(run: Callback, delay: unknown, kind: TimerKind, args: readonly unknown[]): object {

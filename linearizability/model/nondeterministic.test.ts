@@ -109,5 +109,11 @@ test('attempts that share a name and overlap are drawn in lanes of their own', (
 });
 
 test('a diagram that is too wide loses its labels, so that no line has to wrap', () => {
-  expect(drawLanes(plain, [operation('a '.repeat(50), 1, 0, 1)], 64)).toEqual(['client c1  |-|']);
+  expect(
+    drawLanes(plain, [operation('long '.repeat(8), 1, 0, 1), operation('b', 2, 2, 3)], 36),
+  ).toEqual([
+    'client c1  |-|     "long long long long long long',
+    '                   long long " -> 1',
+    'client c1     |-|  "b" -> 2',
+  ]);
 });

@@ -6,6 +6,7 @@ import { store } from '../../linearizability/model/register.ts';
 import { isAbout } from '../../sim/check/invariants/index.ts';
 import type { ReplicaCall } from '../../sim/clients/replicated.ts';
 import { safeStringify, sameCommand } from '../../sim/node/commands.ts';
+import { textOf } from '../../sim/node/values.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Recording } from '../recording.ts';
 import type { Locator, ServiceCall } from '../source.ts';
@@ -74,6 +75,25 @@ function computed({ violation }: Recording): string {
   return `computed the answer ${safeStringify(output)} to ${request}`;
 }
 
+/** Names the first field in which two states differ, with both values. */
+function describeDifference(expected: unknown, found: unknown): string {
+  const [leaf] = diff(expected, found, { most: 1 }).leaves;
+  if (leaf === undefined) return '';
+  return `${leaf.path && ` in \`${leaf.path}\``}: ${textOf(leaf.after)} instead of ${textOf(leaf.before)}`;
+}
+
+/** Compares the two states of a class that have violated Replica Agreement, if the recording holds both. */
+export function describeDisagreement({ events, violation }: Recording): string {
+  const reports = events.flatMap(({ effects }) =>
+    effects.filter((each) => each.type === 'storeApplied'),
+  );
+  const [agreed, found] = ['agreed', 'state'].map((fact) => {
+    const report = reports.find(({ state }) => state === violation!.facts[fact]);
+    return report && 'content' in report ? report.content : undefined;
+  });
+  return agreed === undefined || found === undefined ? '' : describeDifference(agreed, found);
+}
+
 type Observed = ReplicaCall & {
   readonly event: number;
   readonly node: number;
@@ -97,10 +117,7 @@ function inReplica(recording: Recording): ServiceSuspect[] {
   const at = (call: Observed, kind: FindingKind, words: string): ServiceSuspect =>
     suspect(recording, call.event, kind, words, { replica: calls.indexOf(call) });
   const own = (state: unknown): unknown => simulation.replicated!.withoutSessions(state);
-  const inField = (a: unknown, b: unknown): string => {
-    const path = diff(own(a), own(b), { most: 1 }).leaves[0]?.path;
-    return path ? ` in \`${path}\`` : '';
-  };
+  const inField = (a: unknown, b: unknown): string => describeDifference(own(a), own(b));
   const snapshotBehind = (call: Observed): ServiceSuspect[] => {
     const lossy = lineageOf(calls, call).findLast(
       ({ method, before, after }) => method === 'capture' && !sameCommand(before, after),
@@ -194,7 +211,7 @@ function inClass(steps: Steps, suspects: readonly Side[]): ServiceSuspect[] {
       .map(({ number }) => suspect(recording, number, kind, words, call));
   if (wrongAnswer === undefined) {
     const index = facts['index'] as number;
-    const words = `applied entry ${index} and reached another state`;
+    const words = `applied entry ${index} and reached another state${describeDisagreement(recording)}`;
     return [...around(recording.violationAt, 'applied-differently', words, { index }), ...snapshot];
   }
   const answered = suspects.find(({ kind }) => kind === 'answered-from-wrong-state');

@@ -6,7 +6,7 @@
 import { NONE } from '../../contract/peer.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
-import { changesOf, type ChangeCode } from '../changes.ts';
+import { changesOf, type Change } from '../changes.ts';
 import { describeEventWithReason, describeOutcome } from '../format/events.ts';
 import {
   windowOf,
@@ -79,7 +79,7 @@ function renderLastEvents(
 }
 
 /** The changes that the diagram shows. */
-const SHOWN_CHANGES: ReadonlySet<ChangeCode> = new Set<ChangeCode>([
+const SHOWN_CHANGES: ReadonlySet<Change['code']> = new Set<Change['code']>([
   'crashed',
   'started',
   'leads',

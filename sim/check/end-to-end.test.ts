@@ -243,7 +243,7 @@ describe('Replica Agreement', () => {
     cluster.apply(1, 1, 0xabc);
     cluster.apply(2, 1, -1);
     expect(cluster.checker.violation?.message).toBe(
-      'n2 applied index 1 and reached state ffffffff, where the first replica reached 00000abc.',
+      'n2 applied index 1 and reached another state than the first replica.',
     );
   });
 

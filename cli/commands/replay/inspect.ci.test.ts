@@ -165,7 +165,7 @@ nightlyTest('behaves the same from the sources, which are transpiled on load', a
 describe('--break-on', () => {
   nightlyTest('stops before each matching event, and exits with 0 if the run passes', async () => {
     const args = ['3', '--scenario', 'calm', '--servers', '3'];
-    const expected = await traced(args, / election timer fires | RequestVote(Reply)? t\S+ [^|]*\|/);
+    const expected = await traced(args, / election timer fires| receives RequestVote/);
     expect(expected.length).toBeGreaterThan(3);
     const predicate = 'timer election || RequestVote || RequestVoteReply';
     expect(await stopsOf([...args, '--break-on', predicate])).toEqual(expected);

@@ -71,7 +71,6 @@ describe('navigation', () => {
       '  #1491  n4  votes for n3 in term 13',
       '             sends n3 its vote for term 13',
       '  #1493  n4  finishes the write that held its message back',
-      '   back to before #1491',
       next,
     ]);
   });

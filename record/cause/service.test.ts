@@ -1,0 +1,34 @@
+import { expect, test } from '@jest/globals';
+import { drawSeed, hostEdited, runSeeds, STORE_CLASS } from '../../host/class/testing.ts';
+import { raft } from '../../raft/index.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import { replicaOf } from '../../index.ts';
+import { Recording } from '../recording.ts';
+import { withSources } from './conflict.ts';
+import { describeDisagreement } from './service.ts';
+
+function disagreementOf(faulty) {
+  const { peer, schedule } = drawSeed(faulty, runSeeds(faulty, 1, 30).length);
+  const recording = new Recording(peer, schedule, { strict: false });
+  expect(recording.violation.property).toBe('Replica Agreement');
+  return recording;
+}
+
+test('replicas that disagree are shown with the field that differs', () => {
+  const model = { initial: { count: 0 }, apply: ({ count }) => [{ count: count + 1 }, null] };
+  const replica = replicaOf({ ...model, capture: () => ({ count: 0 }) });
+  const service = { ...model, name: 'counter', request: () => 1, replica };
+  const { suspects } = withSources(disagreementOf({ ...raft, service }), (_, requests) =>
+    requests.map(() => ({ file: 'store.ts', line: 1 })),
+  );
+  expect(suspects[0].text).toMatch(/ in `count`: 0 instead of [1-9]\d*$/);
+});
+
+ciTest('the stores of a class are shown with the key that differs', async () => {
+  const peer = await hostEdited(temporaryFolder(), STORE_CLASS, [
+    ['EVERY = 20', 'EVERY = 3'],
+    ['(this.values = new Map(data as [string, string][]))', 'data'],
+  ]);
+  expect(describeDisagreement(disagreementOf(peer))).toMatch(/ in `"[xyz]"`: .+ instead of .+/);
+});
