@@ -3,9 +3,9 @@
 //
 // What happens in it, step by step (acknowledged-before-written.json):
 //   n2's election timer fires
-//   n1 receives the 1st RequestVote from n2
-//   n2 receives the 1st RequestVoteReply from n1
-//   n1 receives the 1st AppendEntries from n2
+//   n1 receives RequestVote t1 last 0/0 from n2
+//   n2 receives RequestVoteReply t1 granted from n1
+//   n1 receives AppendEntries t1 prev 0/0 [1/1] c0 from n2
 
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';

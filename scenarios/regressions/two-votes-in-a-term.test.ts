@@ -4,7 +4,7 @@
 // What happens in it, step by step (two-votes-in-a-term.json):
 //   n2's election timer fires
 //   n1's election timer fires
-//   n1 receives the 1st RequestVote from n2
+//   n1 receives RequestVote t1 last 0/0 from n2
 
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
