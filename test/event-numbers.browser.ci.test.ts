@@ -59,17 +59,40 @@ describeInBrowser('event numbers', () => {
   beforeAll(async () => void (browser = await launchBrowser()));
   afterAll(() => browser.close());
 
-  async function inPage(recording, at) {
+  async function open(recording) {
     const path = join(temporaryFolder(), 'run.html');
     writeFileSync(path, await runPage(recording));
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
     await page.goto(pathToFileURL(path).href);
+    return page;
+  }
+
+  async function inPage(recording, at) {
+    const page = await open(recording);
     await page.fill('input.place', `#${at}`);
     await page.keyboard.press('Enter');
     const sentence = await page.getAttribute(`#event-${at}.selected`, 'title');
     await page.close();
     return sentence;
   }
+
+  test('the page of a stall has the facts of its report, and a row leads to its event', async () => {
+    const [{ file, scenario }] = stalls;
+    const counterexample = buildCounterexample(scenario.peer, file.schedule, {
+      locate: locateEvents,
+    });
+    const report = printReport(counterexample, null, { columns: 300 }).join('\n');
+    const page = await open(new Recording(scenario.peer, file.schedule));
+    const shown = await page.textContent('.history');
+    expect(shown).toContain(/Awaited +(.+)/.exec(report)[1]);
+    expect(shown).toContain(/server +role.*\n.*/.exec(report)[0]);
+    const { rows } = counterexample.diagnosis.history;
+    for (const { text } of rows) expect(shown).toContain(text);
+    for (const at of [0, rows.length - 1]) {
+      await page.locator('.history li button').nth(at).click();
+      await page.waitForSelector(`#event-${rows[at].event}.selected`);
+    }
+  }, 120_000);
 
   test.each(leading(FAILURES, 2, 2))(
     '$path',

@@ -6,7 +6,7 @@ import { ciTest } from '../../test/tiered-test.ts';
 import { replicaOf } from '../../index.ts';
 import { Recording } from '../recording.ts';
 import { withSources } from './conflict.ts';
-import { describeDisagreement } from './service.ts';
+import { untracedHistory } from '../history/history.ts';
 
 function disagreementOf(faulty) {
   const { peer, schedule } = drawSeed(faulty, runSeeds(faulty, 1, 30).length);
@@ -30,5 +30,7 @@ ciTest('the stores of a class are shown with the key that differs', async () => 
     ['EVERY = 20', 'EVERY = 3'],
     ['(this.values = new Map(data as [string, string][]))', 'data'],
   ]);
-  expect(describeDisagreement(disagreementOf(peer))).toMatch(/ in `"[xyz]"`: .+ instead of .+/);
+  expect(untracedHistory(disagreementOf(peer)).rows.at(-1).text).toMatch(
+    / in `"[xyz]"`: .+ instead of .+/,
+  );
 });
