@@ -1,4 +1,5 @@
 /** Makes a value read-only, so that the line which changes it throws. */
+import { commonPrefix, isLongList } from './arrays.ts';
 import { isObject, kindOf, partsOf, tagOf } from './values.ts';
 
 type Collection = Map<unknown, unknown>;
@@ -22,6 +23,8 @@ export class Freezer {
   hasGaps = false;
   /** A frozen object is entered once, because its owner may have frozen only its top. */
   private readonly entered = new WeakSet();
+  /** The items of the last long list that was frozen, by its first item. */
+  private readonly lists = new WeakMap<object, readonly unknown[]>();
   private readonly refusal: (kind: string) => Error;
 
   /** `refusal` makes the error for a change of a Map or a Set. */
@@ -36,6 +39,7 @@ export class Freezer {
       if (this.entered.has(value)) return;
       this.entered.add(value);
     }
+    if (isLongList(value) && isObject(value[0])) return this.freezeList(value, value[0]);
     const kind = kindOf(value);
     const isCollection = kind === 'Map' || kind === 'Set';
     if (isCollection && Object.isExtensible(value)) guardMethods(value, this.refusal);
@@ -45,6 +49,15 @@ export class Freezer {
     // Most values in a state are numbers.
     for (const item of isCollection ? partsOf(value).flat() : Object.values(value))
       if (typeof item === 'object') this.freeze(item);
+  }
+
+  /** A new log mostly repeats an earlier one, whose items are frozen already. */
+  private freezeList(list: readonly unknown[], first: object): void {
+    const items = [...list];
+    this.entered.add(Object.freeze(list));
+    const known = commonPrefix(items, this.lists.get(first) ?? []);
+    for (const item of items.slice(known)) this.freeze(item);
+    if (known < items.length) this.lists.set(first, items);
   }
 }
 

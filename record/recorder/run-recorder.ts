@@ -249,6 +249,8 @@ export class FullRecorder<S, M extends PeerMessage> extends RunRecorder<S, M> {
   beginning: readonly Touch<S>[] = [];
   /** The timer names of all servers. The simulator forgets later ones when it is restored. */
   nodes: RecorderSource['nodes'] = [];
+  /** Releases the states that can be computed again. @internal */
+  sparse: { add(touch: Touch<S>): void; finish(): void } | undefined;
 
   /** The effects of each start, by its server and its event, which is -1 for the first. */
   readonly starts = new Map<`${PeerId} ${number}`, readonly Effect<M>[]>();
@@ -271,6 +273,7 @@ export class FullRecorder<S, M extends PeerMessage> extends RunRecorder<S, M> {
   /** Stops recording. */
   finish(): void {
     this.isOver = true;
+    this.sparse?.finish();
     this.messages.push(...this.sent);
     this.nodes = this.source.nodes.map(({ timers }) => ({
       timers: { names: timers.names.slice() },
@@ -285,6 +288,7 @@ export class FullRecorder<S, M extends PeerMessage> extends RunRecorder<S, M> {
 
   protected override take(event: RunEvent<S, M>): void {
     this.events.push(event);
+    for (const touch of event.touches) this.sparse?.add(touch);
     for (const message of event.sent) this.messages.push(message);
   }
 }

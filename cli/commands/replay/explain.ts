@@ -6,9 +6,10 @@ import { Recording } from '../../../record/recording.ts';
 import { unobserved } from '../../../sim/peer/printing.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { prepareHeapForRecording } from '../../options/recording-heap.ts';
 import { conflictLines } from '../../output/violation.ts';
 
-/** A recording holds every state, so a longer run is not explained. */
+/** A recording holds every event, so a longer run is not explained. */
 const MAX_EXPLAINED_EVENTS = 200_000;
 
 /** The lines that give the conflict of a run and its cause or suspects, if it has any. */
@@ -20,6 +21,7 @@ export function explainRun(
 ): readonly string[] {
   if (violation === null || events > MAX_EXPLAINED_EVENTS || peer.states === 'unrepeatable')
     return [];
+  prepareHeapForRecording();
   const conflict = unobserved(() => {
     const unfrozen = new Recording(peer, schedule, { strict: false });
     // If only freezing has exposed the violation, the unfrozen run is another run.
