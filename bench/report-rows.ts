@@ -344,7 +344,8 @@ export function checkStatements(
     const { event, node, text, stack, heading } = row;
     const add = (words: string, isTrue: boolean): void =>
       void checked.push([`#${event} n${node} ${words}`, isTrue]);
-    const [, tested, result] = /^after (\S+) returned (\w+)$/.exec(text) ?? [];
+    const [, tested, result] =
+      /^(?:after|has called) (\w+)(?:(?:, which)? returned (\S+))?$/.exec(text) ?? [];
     if (heading !== undefined) add(heading, isTrueHeading(run, heading));
     if (tested !== undefined) add(text, code!.hasRun(event, tested, result));
     else if (text.startsWith('> '))

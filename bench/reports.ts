@@ -2,11 +2,12 @@
  * Measures how often a report names the faulty function, on random mutants of the second Raft, and checks
  * every row of each report against its run.
  *
- *   node --import tsx bench/reports.ts DIRECTORY [SEED]
+ *   node --import tsx bench/reports.ts DIRECTORY [SEED] [SKIPPED]
  *
  * It takes the first 30 mutants that violate a safety check within 30 runs, and the first 30 that violate a
  * liveness check. Those that throw or break the contract do not count. The directory keeps each mutant's
- * result and report, so the measurement can be resumed.
+ * result and report, so the measurement can be resumed. SKIPPED leaves out that many mutants at the start
+ * of the random order, so that a later sample has none of an earlier one.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -43,8 +44,8 @@ interface Result {
   readonly story: CounterexampleTrace;
 }
 
-const [directory, seed = '93'] = process.argv.slice(2);
-if (directory === undefined) throw new Error('Usage: bench/reports.ts DIRECTORY [SEED]');
+const [directory, seed = '93', skipped = '0'] = process.argv.slice(2);
+if (directory === undefined) throw new Error('Usage: bench/reports.ts DIRECTORY [SEED] [SKIPPED]');
 mkdirSync(directory, { recursive: true });
 const mutants = await shuffledMutants(Number(seed));
 const samples = { safety: new Map<Subject, Result>(), liveness: new Map<Subject, Result>() };
@@ -89,7 +90,7 @@ async function observe(mutant: Subject, schedule: Schedule): Promise<[Recording,
     export const calls = new Set();
     const noting = (name, body) => (...args) => {
       const result = body(...args);
-      calls.add(name).add(name + (typeof result === 'boolean' ? result : ''));
+      calls.add(name).add(name + (typeof result === 'object' ? '' : result));
       return result;
     };
     ${names.map((name) => `${name} = noting('${name}', ${name});`).join('\n')}
@@ -164,7 +165,7 @@ async function summarise(kind: Result['kind']): Promise<void> {
 
 const tester = new Tester(PATIENCE_MS);
 try {
-  for (const mutant of mutants) {
+  for (const mutant of mutants.slice(Number(skipped))) {
     if (samples.safety.size + samples.liveness.size === 2 * SAMPLE) break;
     const file = resolve(directory, `${mutant.id}.result`);
     if (!existsSync(file)) writeFileSync(file, serialize(await report(tester, mutant)));

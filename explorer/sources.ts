@@ -36,7 +36,11 @@ export function evidenceOf(recording: Recording, hasCode: boolean): Evidence {
       source ? { ...withShortPaths(source), event } : [],
     ),
   ];
-  const quoted = (history?.rows ?? []).toReversed().flatMap((row) => quote(row, text) ?? []);
+  // The page opens an event at its first source.
+  const quoted = (history?.rows ?? [])
+    .toReversed()
+    .toSorted((a, b) => Number(a.isContext) - Number(b.isContext))
+    .flatMap((row) => quote(row, text) ?? []);
   const isProgram = [...reported, ...quoted].some(({ file }) => !JAVASCRIPT.test(file));
   const others = eventsNear(recording, conflict).filter(
     (at) => !reported.some(({ event }) => event === at),

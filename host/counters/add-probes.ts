@@ -130,6 +130,8 @@ class ProbeFinder {
   private statements(nodes: readonly AnyNode[], holder: AnyNode, parameters: string | null): void {
     // A directive must stay first.
     const probed = nodes.filter((node) => !('directive' in node));
+    if (parameters !== null && nodes.length === 0)
+      this.insert(holder.start + 1, `${probe('enter', holder)});`);
     for (const node of probed) {
       const isEntry = parameters !== null && node === probed[0];
       const before = isEntry ? probe('enter', node) + parameters : probe('before', node);

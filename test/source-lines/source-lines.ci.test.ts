@@ -66,7 +66,7 @@ test('a change that a helper makes has the test of its caller', () => {
 
 test('an exception has its callers', () => {
   expect(outputOf('script.js', 'throwing')).toMatch(
-    /at core.js:24 in onVote .* core.js:19 in isCurrent: throws from core.js:11 in reduce/,
+    /at core.js:19 in isCurrent: throws .* from core.js:24 in onVote from core.js:11 in reduce/,
   );
 });
 
