@@ -2,9 +2,9 @@
  * Selects the steps that show a stall: one round of each exchange that goes on without progress. A round
  * follows messages and writes from its first step, until a step resembles one that is already shown.
  */
-import type { PeerId } from '../../contract/peer.ts';
+import type { Effect, PeerId } from '../../contract/peer.ts';
 import { fieldsOf } from '../../lib/raft-fields.ts';
-import type { RunMessage } from '../recorder/run-event.ts';
+import type { EventName, RunMessage } from '../recorder/run-event.ts';
 import { traceCalm } from './calm.ts';
 import { scopeOf, timerFamily, type StallScope } from './stall.ts';
 import { inputOf, requestIn, stepsDown, type ServerStep, type Steps } from './steps.ts';
@@ -16,6 +16,8 @@ export interface Round {
   readonly steps: readonly ServerStep[];
 }
 
+/** In a lab test, the end of a server's sleep is an event of the simulator itself. */
+const WAKING_EVENTS: ReadonlySet<EventName> = new Set(['timer', 'client', 'note']);
 const MIN_REPEATS = 3;
 const MAX_ROUND_STEPS = 8;
 /** A round counts as whole if the run shows this many generations of its consequences. */
@@ -100,7 +102,7 @@ class RoundFinder {
     const begins = ({ event, arrived }: ServerStep): boolean =>
       violation!.code === 'livelock'
         ? id === scope.asked && arrived?.from === violation!.facts['from']
-        : event.name === 'timer';
+        : WAKING_EVENTS.has(event.name);
     const isRecent = ({ event }: ServerStep): boolean =>
       2 * event.timeUs >= events[scope.since]!.timeUs + events[steps.end - 1]!.timeUs;
     const acts = ([first]: ServerStep[]): number => Number(this.after(first!).length > 0);
@@ -193,9 +195,20 @@ export function continuationOf(steps: Steps, step: ServerStep): ServerStep | und
     : undefined;
 }
 
+/** The effects of a step. In a lab test, a server sends its messages without returning any. */
+export function effectsOf({ event: { name, node, effects, sent } }: ServerStep): readonly Effect[] {
+  // A finished write releases the messages of earlier steps.
+  if (name === 'persisted' || effects.some(({ type }) => type === 'send')) return effects;
+  const own = sent.filter(({ from }) => from === node);
+  return [
+    ...effects,
+    ...own.map(({ to, message }): Effect => ({ type: 'send', to, message, requires: 0 })),
+  ];
+}
+
 /** Two steps resemble each other if they agree in role, and in the types and flags of their input and effects. */
 function shapeOf(step: ServerStep): string {
-  const effects = step.event.effects.flatMap((each) =>
+  const effects = effectsOf(step).flatMap((each) =>
     each.type === 'log' ? [] : each.type === 'send' ? flagsOf(each.message) : each.type,
   );
   return [step.after.role, inputKindOf(step), ...[...new Set(effects)].toSorted()].join('|');
@@ -211,7 +224,7 @@ function inputKindOf(step: ServerStep): string {
 function flagsOf(message: object, depth = 1): string {
   return fieldsOf(message)
     .flatMap(([name, value]) => {
-      if (name === 'type' || typeof value === 'boolean') return String(value);
+      if (name === 'type' || name === 'method' || typeof value === 'boolean') return String(value);
       const isPart = depth > 0 && typeof value === 'object' && value && !Array.isArray(value);
       return (isPart && flagsOf(value, depth - 1)) || [];
     })

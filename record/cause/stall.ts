@@ -72,6 +72,8 @@ const REQUEST_NAMES = {
   reconfigure: 'membership change',
 };
 
+const RECENT_STEPS = 500;
+
 /** With these codes, a leader at the end of the run is only the latest of several. */
 const WITHOUT_LASTING_LEADER = new Set(['no-leader', 'leaders-change', 'deposed', 'term-raised']);
 
@@ -103,7 +105,12 @@ export function scopeOf(steps: Steps): StallScope {
       (a, b) => match(a) - match(b) || byLog(a, b) || view(a).commitIndex - view(b).commitIndex,
     );
   const named = [facts.server, facts.follower, facts.from, facts.to, ...(facts.behind ?? [])];
-  const partner = [...named, ...lagging].find((id) => id !== undefined && id !== main);
+  // A lab test may have disconnected a server on purpose.
+  const recent = recording.violation!.peer === NONE ? steps.all.slice(-RECENT_STEPS) : [];
+  const reached = lagging.filter((id) =>
+    recent.some((it) => it.node === id && it.arrived?.from === main),
+  );
+  const partner = [...named, ...reached, ...lagging].find((id) => id !== undefined && id !== main);
   const lacksLeader = leader === undefined || WITHOUT_LASTING_LEADER.has(code);
   return {
     since: startOfWait(steps, facts),

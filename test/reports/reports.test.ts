@@ -1,6 +1,9 @@
 /** A whole report for each kind of history and of stall, as a host without source lines gets it. */
 import { expect, test } from '@jest/globals';
 import { checkStatements } from '../../bench/report-rows.ts';
+import { lateHeartbeats } from '../../lab/examples/testing/raft-bugs.ts';
+import { recordLabClass } from '../../lab/record.ts';
+import { labTestNamed } from '../../lab/suite/index.ts';
 import { conflictOf, withLocalRules } from '../../record/cause/conflict.ts';
 import { untracedHistory } from '../../record/history/history.ts';
 import { printStates } from '../../record/history/print-stall.ts';
@@ -60,6 +63,13 @@ test.each(leading(STALLS, 4))('the stall %s', (name, record) => {
   const recording = record();
   expect(name).toContain(recording.violation!.code);
   expectTrueReport(`stall-${name}`, recording);
+});
+
+test('a failed lab test has the exchange that follows a sleep', async () => {
+  const options = { make: lateHeartbeats, seed: { high: 0, low: 1 } };
+  const { recording } = await recordLabClass(labTestNamed('TestRPCBytes2B')!, options);
+  const conflict = { ...conflictOf(recording)!, history: untracedHistory(recording)! };
+  expect(expectReport('stall-lab-test', recording, conflict)).toContain('What repeats');
 });
 
 test('the check of the rows notices a wrong count, cell and message', () => {
