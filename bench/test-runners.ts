@@ -34,12 +34,12 @@ const testOf = (runner: Runner): string => `import { writeFileSync } from 'node:
 import { test } from '${RUNNERS[runner][0]}';
 import fc from 'fast-check';
 import { expectSafe, runs } from 'raft-sim/property';
-import { raft } from './raft.js';
+import { raft } from './peer.js';
 
 test('safe', () => {
   const before = process.cpuUsage();
   const numRuns = Number(process.env.RUNS);
-  fc.assert(fc.property(runs(raft, { without: ['Liveness After Heal'] }), expectSafe), { seed: 1, numRuns });
+  fc.assert(fc.property(runs(raft), expectSafe), { seed: 1, numRuns });
   const { user, system } = process.cpuUsage(before);
   writeFileSync('seconds', String((user + system) / 1e6));
 });
@@ -50,9 +50,13 @@ function makeProject(installed: string): string {
   const cwd = mkdtempSync(join(tmpdir(), 'raft-sim-test-runners-'));
   symlinkSync(resolve(installed, 'node_modules'), join(cwd, 'node_modules'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }\n');
-  const template = join(cwd, 'node_modules/raft-sim/cli/templates/pure/raft.ts');
-  const source = readFileSync(template, 'utf8').replace(/\/\/ (const isFree .*)\n.*/, '$1');
-  writeFileSync(join(cwd, 'raft.js'), transformSync(source, { loader: 'ts' }).code);
+  for (const name of ['raft', 'peer']) {
+    const template = join(cwd, `node_modules/raft-sim/cli/templates/pure/${name}.ts`);
+    const source = readFileSync(template, 'utf8')
+      .replace(/\/\/ (const isFree .*)\n.*/, '$1')
+      .replace('./raft.ts', './raft.js');
+    writeFileSync(join(cwd, `${name}.js`), transformSync(source, { loader: 'ts' }).code);
+  }
   for (const name of NAMES) writeFileSync(join(cwd, `${name}.test.js`), testOf(name));
   return cwd;
 }

@@ -13,6 +13,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Editor } from '../cli/servers/dap/testing.ts';
 import { decodeRun } from '../explorer/decode.ts';
 import { MAIN, PACKAGE, runProgramAlone } from './program.ts';
+import { ELECTING_RAFT } from './pure-template.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { leading } from './tier.ts';
 import { nightlyTest } from './tiered-test.ts';
@@ -32,7 +33,7 @@ const KINDS = {
     }),
   },
   pure: {
-    raft: read('cli/templates/pure/raft.ts'),
+    raft: read(ELECTING_RAFT),
     mark: 'const saved = voteGranted',
     files: (specifier: string) => ({ 'peer.ts': `export { raft } from ${specifier};` }),
   },

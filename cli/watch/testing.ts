@@ -4,10 +4,11 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ELECTING_RAFT } from '../../test/pure-template.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 
-/** The pure template, which votes twice, and its repair. */
-export const FAULTY = readFileSync('cli/templates/pure/raft.ts', 'utf8');
+/** A peer that votes twice, and its repair. */
+export const FAULTY = readFileSync(ELECTING_RAFT, 'utf8');
 export const REPAIRED = FAULTY.replace(
   'const isFree = true',
   'const isFree = [NONE, candidate].includes(state.votedFor)',

@@ -48,8 +48,8 @@ test('Node loads one copy for `import` and `require`', () => {
 });
 
 test('fuzz() in a script names the function that acted', () => {
-  const script = `import { fuzz } from 'raft-sim'; import { raft } from './raft.ts';
-    console.log(fuzz(raft, { without: ['Liveness After Heal'] }).summary);`;
+  const script = `import { fuzz } from 'raft-sim'; import { raft } from './peer.ts';
+    console.log(fuzz(raft).summary);`;
   writeFileSync(join(folder, 'script.mjs'), script);
   expect(user.succeed(`${NODE_24} node script.mjs`)).toMatch(/ vote raft\.ts:\d+/);
 });
@@ -72,6 +72,6 @@ nightlyTest('a CommonJS project keeps working, and can run the template', () => 
   user.succeed('node a.js && node ../node_modules/typescript/bin/tsc', old);
   const { stdout } = user.run('npm test', old);
   expect(stdout).toMatch(/pass 1\n.*fail 1\n/);
-  expect(stdout).toContain('raft.mts#raft');
+  expect(stdout).toContain('peer.mts#raft');
   expect(user.run('npx --no raft-sim fuzz', old).status).toBe(1);
 });

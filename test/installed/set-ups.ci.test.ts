@@ -72,7 +72,7 @@ function expectFailure(command: string, peer: string): string {
   const { status, stdout, stderr } = user.run(command);
   const output = stdout + stderr;
   expect(output).toContain('Vote Once');
-  expect(output).toContain(`vote ${peer}:136 < handleMessage:105 < receive:98`);
+  expect(output).toContain(`vote ${peer}:175 < receive:117 < step:92`);
   expect(status).toBe(1);
   return output;
 }

@@ -34,13 +34,13 @@ test('the README creates the same project as the tutorial', () => {
 test("the README's property fails, replays and steps as shown", async () => {
   const readme = { page: 'README.md', from: PROPERTY, to: '## Try it', columns: 100 };
   await follow(user, { ...readme, exitCodes: [1, 1, 0] });
-  const [, printed, hash] = /Replay +(npx .*)[^]*?Hash +(\w+)/.exec(read('README.md'))!;
+  const [, printed, hash] = /Original +(npx .*)[^]*?Hash +(\w+)/.exec(read('README.md'))!;
   expect(user.run(printed!).stdout).toContain(hash);
 });
 
 test('the tutorial leads from that failure to a project that passes', async () => {
   rmSync(join(user.folder, 'failures'), { recursive: true, force: true });
   writeFileSync(join(user.folder, 'raft.test.ts'), withFixedSeed(generatedTest));
-  await follow(user, { ...TUTORIAL, from: PROPERTY, exitCodes: [1, 1, 0, 0, 0, 1, 0, 0, 0] });
+  await follow(user, { ...TUTORIAL, from: PROPERTY, exitCodes: [1, 1, 0, 0, 0, 0, 0, 0] });
   expect(read(join(user.folder, 'scenarios/regressions/two-votes.json'))).toContain('Vote Once');
 });

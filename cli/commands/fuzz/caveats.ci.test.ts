@@ -92,11 +92,13 @@ test.each([
   expect(await passOf(project(template), '--seeds 1..4')).toContain(`Warning    ${file} `);
 });
 
-test('a repaired pure template names the check that its configuration disables', async () => {
+test('a repaired pure template disables no check, and names one that its user disables', async () => {
   const cwd = project('pure');
   replaceIn(cwd, 'raft.ts', /\/\/ (const isFree.*)\n.*/, '$1');
+  replaceIn(cwd, 'raft-sim.config.ts', /peer: raft,/, "$& without: ['Log Matching'],");
   const out = await passOf(cwd, '--seeds 1..4');
-  expect(out).toContain('Not tested Liveness After Heal');
+  expect(out).toContain('Not tested Log Matching');
+  expect(out).not.toContain('Liveness');
   expect(out).not.toContain('Warning');
 });
 

@@ -6,6 +6,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { CampaignReport, CodeCoverage } from '../../../project/config/reporter.ts';
 import { AT_MILESTONE, runKilled } from '../../../test/kill.ts';
 import { runProgramAlone } from '../../../test/program.ts';
+import { repairedTemplate } from '../../../test/pure-template.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
 import { nightlyTest } from '../../../test/tiered-test.ts';
@@ -102,18 +103,13 @@ describe('a class', () => {
 describe('a pure peer', () => {
   /** The template, with a table that is built as it loads and a branch for each size of cluster. */
   function project(): string {
-    const cwd = copyOf('cli/templates/pure');
+    const cwd = repairedTemplate();
     const sizes = [1, 2, 3, 4, 5, 6, 7, 8].map(
       (n) => `if (config.peers.length === SIZES[${n}]) Math.abs(${n});`,
     );
-    const text = readFileSync(join(cwd, 'raft.ts'), 'utf8');
     writeFileSync(
-      join(cwd, 'raft.ts'),
-      text.replace(/const isFree = true;/, 'const isFree = state.votedFor === NONE;'),
-    );
-    writeFileSync(
-      join(cwd, 'peer.ts'),
-      `import { raft } from './raft.ts';
+      join(cwd, 'sized.ts'),
+      `import { raft } from './peer.ts';
 function table() {
   return Array.from({ length: 9 }, (_, at) => at);
 }
@@ -126,7 +122,7 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
     return cwd;
   }
   // Each half of these seeds has a size of cluster that the other lacks.
-  const FUZZ = 'fuzz --peer peer.ts --scenario adaptive-1 --seeds 9..16';
+  const FUZZ = 'fuzz --peer sized.ts --scenario adaptive-1 --seeds 9..16';
 
   nightlyTest(
     'has the same coverage with any workers and shards, and next to that of V8',
@@ -134,7 +130,10 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
       const cwd = project();
       const whole = await codeOf(cwd, `${FUZZ} --jobs 2`, { NODE_V8_COVERAGE: join(cwd, 'v8') });
       expect(readdirSync(join(cwd, 'v8'))).not.toEqual([]);
-      expect(whole).toMatchObject({ runs: 8, files: [{ file: 'peer.ts' }, { file: 'raft.ts' }] });
+      expect(whole).toMatchObject({
+        runs: 8,
+        files: [{ file: 'peer.ts' }, { file: 'raft.ts' }, { file: 'sized.ts' }],
+      });
       const names = whole.unreached.map(({ name }) => name);
       expect(names).toContain('describe');
       expect(names).not.toContain('table');
@@ -142,7 +141,7 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
         const part = await codeOf(cwd, `${FUZZ} --jobs 1 --shard ${shard}/2`);
         expect(part.unreached.length).toBeGreaterThan(whole.unreached.length);
       }
-      expect(await codeOf(cwd, 'merge results --peer peer.ts')).toEqual(whole);
+      expect(await codeOf(cwd, 'merge results --peer sized.ts')).toEqual(whole);
     },
   );
 
@@ -157,7 +156,7 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
     const ended = runKilled({ args, cwd, kill: AT_MILESTONE, files, milestone: /\.journal$/ });
     process.env['TMPDIR'] = TMPDIR;
     expect((await ended).signal).toBe('SIGKILL');
-    expect(await codeOf(cwd, 'fuzz --resume --peer peer.ts')).toEqual(await codeOf(cwd, command));
+    expect(await codeOf(cwd, 'fuzz --resume --peer sized.ts')).toEqual(await codeOf(cwd, command));
   });
 });
 

@@ -226,12 +226,12 @@ describe("pure: the project's test runner", () => {
   });
 
   describe.each([
-    [{}, 'raft.sim.ts', "from './raft.mts'"],
-    [{ transform: SWC }, 'raft.test.ts', "from './raft'"],
+    [{}, 'raft.sim.ts', "from './peer.mts'"],
+    [{ transform: SWC }, 'raft.test.ts', "from './peer'"],
     [
       { transform: SWC, testMatch: ['**/unit/**/*.spec.ts'] },
       'unit/raft.spec.ts',
-      "from '../raft'",
+      "from '../peer'",
     ],
   ])('the installed Jest with %j', (config, name, imported) => {
     ciTest(`gets ${name}`, async () => {
@@ -261,7 +261,7 @@ describe("pure: the project's test runner", () => {
   test('in a CommonJS project, the test names the `.mts` files', async () => {
     const folder = await initWith({ ...JEST, type: 'commonjs' });
     const named = readFileSync(join(folder, 'raft.test.ts'), 'utf8').match(/[\w.-]+\.m?ts\b/g);
-    expect(named).toEqual(['raft-sim.config.mts', 'raft.mts', 'raft.mts']);
+    expect(named).toEqual(['raft-sim.config.mts', 'peer.mts', 'peer.mts']);
   });
 });
 
@@ -305,9 +305,9 @@ describe('an existing package.json', () => {
   });
 
   test.each([
-    ['package.json', '{"name":"old"}', undefined, 'raft.mts'],
-    ['../package.json', '{}', undefined, 'raft.mts'],
-    ['../package.json', '{"type":"module"}', 'module', 'raft.ts'],
+    ['package.json', '{"name":"old"}', undefined, 'peer.mts'],
+    ['../package.json', '{}', undefined, 'peer.mts'],
+    ['../package.json', '{"type":"module"}', 'module', 'peer.ts'],
   ])('existing sources keep the module type of %s %s', async (path, text, type, peer) => {
     const folder = join(temporaryFolder(), 'old');
     mkdirSync(join(folder, 'src'), { recursive: true });
@@ -315,7 +315,7 @@ describe('an existing package.json', () => {
     writeFileSync(join(folder, path), text);
     expect((await run('init', 'pure', '--directory', folder)).code).toBe(0);
     expect(packageOf(folder).type).toBe(type);
-    const config = join(folder, peer.replace('raft', 'raft-sim.config'));
+    const config = join(folder, peer.replace('peer', 'raft-sim.config'));
     expect(readFileSync(config, 'utf8')).toContain(`from './${peer}'`);
   });
 

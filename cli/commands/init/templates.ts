@@ -50,7 +50,7 @@ const SPECS = {
   },
   pure: {
     summary:
-      'a peer of pure functions. Leader election works; replication is left to you. It has a property test for your Jest, Vitest or node:test, and one planted bug, which that test finds.',
+      'the Raft of figure 2 in the paper, as pure functions. It has a property test for your Jest, Vitest or node:test, and one planted bug, which that test finds.',
     scripts: { simulate: 'raft-sim fuzz --seeds 1..5000' },
     devDependencies: { 'fast-check': '^4.0.0' },
     usesProjectRunner: true,

@@ -5,14 +5,17 @@ import * as fc from 'fast-check';
 import { expectSafe, runs } from 'raft-sim/property';
 import { Cluster } from 'raft-sim/testing';
 import config from './raft-sim.config.ts';
-import { raft } from './raft.ts';
+import { raft } from './peer.ts';
 
-void test('the first candidate becomes the leader', () => {
+void test('the first candidate becomes the leader, and commits a command', () => {
   const cluster = new Cluster(raft); // three servers, all started
   cluster.timeout(1); // the election timer of n1 fires
   cluster.settle(); // writes complete and messages arrive
   assert.equal(cluster.view(1).role, 'leader');
-  assert.equal(cluster.view(2).leader, 1);
+  cluster.propose(1, 'a command');
+  cluster.settle();
+  const { log, commitIndex } = cluster.view(1);
+  assert.equal(log.entryAt(commitIndex)?.command, 'a command');
 });
 
 // A failure prints the command that replays it. The first one is the planted bug of the peer.
@@ -21,7 +24,7 @@ void test('no run violates an invariant', async () => {
   const anyRun = runs(raft, {
     scenario,
     without,
-    peerModule: 'raft.ts#raft',
+    peerModule: 'peer.ts#raft',
     untested: ['reads', 'membership changes'],
   });
   await fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
