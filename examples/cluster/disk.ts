@@ -1,0 +1,56 @@
+/** A server's disk is one file. Each line holds a batch of writes and their checksum. */
+import { open } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import type { Durable, Effect, LogEntry } from 'raft-sim/raft';
+import { decode, encode, isIntact } from './encoding.ts';
+
+export type Write = Extract<Effect, { type: 'saveHardState' | 'appendEntries' }>;
+
+export interface Disk {
+  /** The file had this content when it was opened. */
+  readonly durable: Durable;
+  /** Resolves once the writes are synced. Calls must not overlap. */
+  append(writes: readonly Write[]): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** Opens or creates the file, and cuts off a torn end. Throws if an intact line follows a bad one. */
+export async function openDisk(path: string): Promise<Disk> {
+  const file = await open(path, 'a+');
+  const lines = (await file.readFile('latin1')).split('\n').slice(0, -1);
+  const durable = { term: 0, votedFor: 0, snapshot: null, entries: [] as LogEntry[] };
+  let validBytes = 0;
+  for (const [i, line] of lines.entries()) {
+    if (!isIntact(line)) {
+      // Each line is synced before the next begins, so a crash can tear only the last.
+      if (!lines.slice(i).some(isIntact)) break;
+      await file.close();
+      throw new Error(`line ${i + 1} of ${path} is damaged`);
+    }
+    validBytes += line.length + 1;
+    for (const write of decode(line) as Write[]) {
+      if (write.type === 'appendEntries')
+        durable.entries.splice(write.after, Infinity, ...write.entries);
+      else Object.assign(durable, { term: write.term, votedFor: write.votedFor });
+    }
+  }
+  await file.truncate(validBytes);
+  // A killed process may have left lines that are only in the page cache.
+  await file.sync();
+  await syncDirectory(dirname(path));
+  return {
+    durable,
+    async append(writes) {
+      await file.appendFile(`${encode(writes)}\n`);
+      await file.sync();
+    },
+    close: () => file.close(),
+  };
+}
+
+/** The name of a new file is durable only once its directory is synced. */
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path);
+  await directory.sync();
+  await directory.close();
+}
