@@ -58,6 +58,12 @@ function valueIn(view: PeerView, name: string, id: string): string {
   return String(values[name] ?? 'none');
 }
 
+const OUTCOMES: Record<string, string> = {
+  success: 'acknowledged',
+  'a refusal': 'refused',
+  'an error': 'unknown',
+};
+
 const ANSWERS: Record<string, string> = {
   accepts: 'proposalAccepted',
   forwards: 'proposalForwarded',
@@ -86,6 +92,10 @@ const RULES: readonly (readonly [RegExp, Rule])[] = [
   [
     /sends nothing( new)?/,
     (f, isNew) => !hasEffect(f, 'send') && f.event.sent.length > 0 === Boolean(isNew),
+  ],
+  [
+    /answers request (.*) with (.*)/,
+    (f, id, words) => hasEffect(f, 'callReturned', { id, outcome: OUTCOMES[words] }),
   ],
   [/sets no timer/, (f) => !hasEffect(f, 'setTimer')],
   [/(set|cancel)s its (.*) timer/, (f, verb, timer) => hasEffect(f, `${verb}Timer`, { timer })],
