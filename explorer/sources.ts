@@ -89,10 +89,9 @@ function eventsNear({ events }: Recording, { cause, later, earlier }: Conflict):
 
 /** A page may be published, so it does not name directories outside the project. */
 function withShortPaths(excerpt: SourceExcerpt): SourceExcerpt {
-  const { helpers, callers, condition } = excerpt;
+  const { callers, condition } = excerpt;
   return {
     ...withShortPath(excerpt),
-    helpers: helpers.map(withShortPath),
     callers: callers.map(withShortPath),
     condition: condition && withShortPath(condition),
   };

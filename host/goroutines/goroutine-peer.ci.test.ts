@@ -86,16 +86,16 @@ describeWithGo('a library that is built on goroutines', () => {
     expect(logging('bootstrapping').number).toBeLessThan(number);
   });
 
-  test('a report names the line that decided to change the view, and its helper', () => {
+  test('a report names the line that changed the view, and its caller', () => {
     const recording = failureOf('minority');
     expect(recording.violation!.property).toBe('Commit Durability');
     const request = { event: recording.violationAt, focus: { actions: ['commitIndex'] } } as const;
     const [source] = locateEvents(recording, [request]);
-    expect(source).toMatchObject({
+    expect(source!.callers[0]).toMatchObject({
       line: lineOf('primary.go', 'minority'),
       function: '(*Server).matched',
     });
-    expect(source!.helpers[0]).toMatchObject({ line: lineOf('primary.go', 'commit') });
+    expect(source).toMatchObject({ line: lineOf('primary.go', 'commit') });
   });
 
   test('a panic names its line', () => {

@@ -172,14 +172,14 @@ describe('a class', () => {
     expect(new Set(files.map(({ file }) => basename(file)))).toEqual(new Set(['timed-raft.ts']));
   });
 
-  ciTest('is named where it writes, and not in its helper or its adapter', async () => {
+  ciTest('is named where it writes, with its caller, and not in its adapter', async () => {
     const run = record(await mistaken(UNSTORED), [stand(1)]);
     const [source] = locateEvents(run, [{ event: 0, focus: { actions: ['write'] } }]);
     expect(source).toMatchObject({
       action: 'write',
-      function: 'stand',
-      helpers: [{ function: 'save' }],
+      function: 'save',
     });
+    expect(source!.callers[0]).toMatchObject({ function: 'stand' });
   });
 
   nightlyTest('keeps its script without probes for debuggers', async () => {

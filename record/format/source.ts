@@ -32,16 +32,15 @@ export function onlyDispatches({ action, text }: SourceExcerpt): boolean {
  * `isFramed` and otherwise the line alone, and the other functions that took part.
  */
 export function printSource(source: SourceExcerpt, width: number, isFramed: boolean): string[] {
-  const { text, helpers, callers, condition } = source;
+  const { text, callers, condition } = source;
   const did = text === undefined ? '' : `: ${text}`;
   const others = [
-    ...(helpers.length === 0 ? [] : [`through ${describeLocation(helpers.at(-1)!)}${did}`]),
     ...(condition === undefined ? [] : [describeCondition(condition)]),
     ...callers
       .slice(0, text === 'throws' ? MAX_STACK : MAX_CALLERS)
       .map((each) => `from ${describeLocation(each)}`),
   ];
-  const head = `${onlyDispatches(source) ? 'noticed in' : 'at'} ${describeLocation(source)}${helpers.length === 0 ? did : ''}`;
+  const head = `${onlyDispatches(source) ? 'noticed in' : 'at'} ${describeLocation(source)}${did}`;
   return [
     // A path must stay in one piece, so that editors and terminals can open it.
     ...wrapWords(head, width),

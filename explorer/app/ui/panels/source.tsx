@@ -62,7 +62,7 @@ function whyNone(run: RunData, selected: number): string {
 }
 
 function Excerpt({ source }: { readonly source: EventSource }) {
-  const { line, code, text, helpers, callers, condition } = source;
+  const { line, code, text, callers, condition } = source;
   const lines = code?.lines.map((each) => each.replaceAll('\t', '  ').trimEnd()) ?? [];
   const indent = Math.min(...lines.filter(Boolean).map((each) => each.search(/\S/)));
   const list = useRef<HTMLOListElement>(null);
@@ -79,7 +79,7 @@ function Excerpt({ source }: { readonly source: EventSource }) {
       <h2>
         <Location location={source} />
       </h2>
-      {text !== undefined && helpers.length === 0 && <p>This line {text}.</p>}
+      {text !== undefined && <p>This line {text}.</p>}
       {code !== null && (
         <ol ref={list} class="code" aria-label="Code" tabIndex={0}>
           {highlight(
@@ -99,12 +99,6 @@ function Excerpt({ source }: { readonly source: EventSource }) {
           ))}
         </ol>
       )}
-      {helpers.map((helper, i) => (
-        <p key={i}>
-          Through <Location location={helper} />
-          {text !== undefined && i === helpers.length - 1 && `, which ${text}`}
-        </p>
-      ))}
       {condition !== undefined && (
         <p>
           After <Location location={condition} /> returned {condition.returned}
