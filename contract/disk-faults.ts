@@ -24,6 +24,8 @@ export interface FlippedBit {
   readonly kind: 'damage';
   /** The position of the damaged bit among those that may be damaged, modulo their number. */
   readonly bit: number;
+  /** If set, those include all bits of a file that is only ever replaced by renaming a synced one. */
+  readonly inRenamed?: true | undefined;
 }
 
 /** A fault lasts for one process: the running one, or the next if the server is down. */

@@ -166,8 +166,8 @@ function hasMajorities(peer: Peer, { cluster, needs = [] }: Fact): boolean {
   );
 }
 
-function lacksLearners({ design = [] }: Peer, { cluster }: Fact): boolean {
-  return design.includes('no-learners') && (cluster?.bootstrap?.learners.length ?? 0) > 0;
+function lacksLearners({ learners }: Peer, { cluster }: Fact): boolean {
+  return learners === false && (cluster?.bootstrap?.learners.length ?? 0) > 0;
 }
 
 /** Throws if the peer contradicts the fact, or if the fact has missed its subject. */

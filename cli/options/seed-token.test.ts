@@ -85,7 +85,7 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
       const result = fc.check(fc.property(runs(peer, options), expectSafe), { seed: 1 });
       const { message } = result.errorInstance as Error;
       const [, file] = /^ +File +(.*)/m.exec(message)!;
-      const [replay] = Array.from(message.matchAll(/raft-sim -- (.*)/g), ([, words]) =>
+      const [, replay] = Array.from(message.matchAll(/raft-sim -- (.*)/g), ([, words]) =>
         words!.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", '')),
       );
       const inProject = (...args: string[]) => runProgramAlone(args, { cwd: folder });

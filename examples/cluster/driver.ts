@@ -30,7 +30,6 @@ const DESIGNS = new Set([
   'pre-candidates',
   'fault-free-progress',
   'unique-ids',
-  'no-learners',
 ]);
 
 /** Throws if the peer declares anything that this driver does not supply. */

@@ -126,9 +126,10 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       chance: 'random',
       sharedClock: null,
       probes: null,
-      // These two concern only a class in a realm, or a lab solution.
+      // These concern only a class in a realm, or a lab solution.
       checksVersion: null,
       unread: null,
+      comparedIndices: null,
     },
   ],
   ['StepResult', objectsOf('StepResult'), listFields($defs.reply), { state: null }],

@@ -331,9 +331,10 @@ describeWithGo('a solution in Go', () => {
         line
           .slice(12)
           .split('commit')[0]!
-          .match(/[?\d]+/g) ?? [],
+          .match(/[/\d]+/g) ?? [],
     );
-    expect(new Set(cells)).toEqual(new Set(['?']));
+    // A cell is `index/term`, or only the index if the term is unknown.
+    expect(new Set(cells.map((cell) => cell.split('/').length))).toEqual(new Set([1]));
   });
 
   nightlyTest.each([

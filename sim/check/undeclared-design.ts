@@ -11,7 +11,7 @@ export const APPLIED_CONFIGURATIONS =
 export const UNSTABLE_LOG =
   "If a leader counts its own entries before they are durable, and applies them only afterwards, declare `design: ['unstable-log']`.";
 
-export const NO_LEARNERS = "If your Raft has no learners, declare `design: ['no-learners']`.";
+export const NO_LEARNERS = 'If your Raft has no learners, declare `learners: false`.';
 
 export const LARGER_COMMIT_QUORUM =
   'If a commit needs more than a majority on purpose, declare `commitQuorum`.';
@@ -33,6 +33,11 @@ export function adviseOnLearners(
 export function smallerCommitQuorum(holders: number, voters: number): string {
   const example = 2 * holders === voters ? '(voters) => Math.ceil(voters / 2)' : `(voters) => …`;
   return `If ${holders} of ${voters} voters may commit because ${voters - holders + 1} must elect, declare \`commitQuorum: ${example}\`.`;
+}
+
+/** For a run in which `server` got a reply that was meant for its earlier process. */
+export function lateReply(server: number): string {
+  return `In this run, n${server} got a reply to a request from before its restart. If your transport prevents that, declare \`lateReplies: false\`.`;
 }
 
 /** For a cluster of `voters` that does not remove one of them. */

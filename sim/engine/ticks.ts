@@ -64,6 +64,7 @@ export function fireTicks<S, M extends PeerMessage>(
     const acts = effects.filter((each) => each !== next && !onlyReports(each));
     const isSame = looksSame(before, view);
     const isQuiet = isSame && acts.length === 0;
+    timers.ticked(slot, isQuiet);
     let isSet = false;
     if (repeats && next?.type === 'setTimer' && isSame && count < MAX_TICKS) {
       leftUs -= Math.max(1, next.minUs);

@@ -14,6 +14,8 @@ export interface Envelope<M extends PeerMessage = PeerMessage> {
   readonly to: PeerId;
   /** The incarnation of the receiver that it is meant for, or ANY_INCARNATION. */
   readonly incarnation: number;
+  /** The incarnation whose request it answers, or ANY_INCARNATION if it is no reply. @internal */
+  readonly answers?: number;
   /** The index of the message's kind in the peer's `messageKinds`. */
   readonly kind: number;
   /**

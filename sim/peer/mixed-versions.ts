@@ -100,6 +100,8 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
         ),
       },
       followerReads: versions.every(({ followerReads }) => followerReads === true),
+      learners: versions.every(({ learners }) => learners !== false),
+      lateReplies: versions.every(({ lateReplies }) => lateReplies !== false),
       // A version that makes no promise does not report that its calls return.
       acknowledges: versions.every(({ acknowledges }) => acknowledges) ? 'committed' : undefined,
       // Use the weakest guarantee of any version, because any server may run it.

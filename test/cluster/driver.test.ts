@@ -82,7 +82,7 @@ test('a message and `persisted` wait for the sync of their own write', async () 
 
 test.each<[string, Partial<Peer>]>([
   ['clock, chance', { needs: ['clock', 'chance'] }],
-  ['blocking-writes', { design: ['no-learners', 'blocking-writes'] }],
+  ['blocking-writes', { design: ['unique-ids', 'blocking-writes'] }],
   ['sendFailed', { inputs: ['read', 'sendFailed'] }],
   ['storage', { storage: 'blobs' }],
   ['service', { service: { name: 'own', initial: 0, apply: () => [0, 0], request: () => 0 } }],

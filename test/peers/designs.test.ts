@@ -50,7 +50,6 @@ test('every design has a variant', () => {
     'blocking-writes',
     'fault-free-progress',
     'unique-ids',
-    'no-learners',
   ]).toEqual(DESIGN_CHOICES);
 });
 

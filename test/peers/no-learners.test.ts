@@ -33,7 +33,7 @@ const hiding: typeof modernRaft = {
   view: (state) => ({ ...modernRaft.view(state), configuration: undefined }),
 };
 
-const declared = (peer: object): Peer => ({ ...(peer as Peer), design: ['no-learners'] });
+const declared = (peer: object): Peer => ({ ...(peer as Peer), learners: false });
 
 describe.each<[string, typeof modernRaft, number]>([
   ['omits them', omitting, 1],

@@ -48,7 +48,8 @@ const MAX_HEARTBEATS = 50;
  * returns, or with `endsWalk` is left to the recovery.
  */
 export function absence(commands: number, endsWalk = false): Step {
-  return withLeader(({ dice }, leader, others) => {
+  return withLeader((context, leader, others) => {
+    const { dice } = context;
     const how = dice.pick(commands > MAX_UNCOMMITTED ? WAYS : [...WAYS, 'deposed', 'deposed']);
     const absent = how === 'deposed' ? leader : dice.pick(others);
     const leave = how === 'down' ? act('crash', absent) : isolate(absent);
@@ -59,12 +60,18 @@ export function absence(commands: number, endsWalk = false): Step {
       leave,
       fill(leader, absent, commands, leave, allowanceFor(commands)),
       ...(isReplaced
-        ? [elect(successor, null, some(dice, 1, 3, [act('propose', successor)]))]
+        ? [elect(successor, null, some(context, 1, 3, [act('propose', successor)]))]
         : []),
       endsWalk ? endWalk : comeHome(absent, dice.below(4) < (how === 'deposed' ? 1 : 3)),
     ];
   });
 }
+
+/** If the leader has compacted its log, it gets as many commands again, and so takes a second snapshot. */
+export const secondSnapshot: Step = (context) => {
+  const { snapshotIndex } = context.moves.node(currentLeader(context)).view.log;
+  return snapshotIndex === 0 ? null : [absence(snapshotIndex + 2 * BURST)];
+};
 
 function isolate(id: PeerId): Step {
   return ({ actions, moves }) => actions.partition(moves, id, 'alone', false);
@@ -101,9 +108,13 @@ function fill(leader: PeerId, absent: PeerId, left: number, leave: Step, allowan
 /** Most messages of a burst are lost, which saves their events. The leader makes up for them. */
 function endBurst(leader: PeerId): Step {
   return ({ moves, script }) => {
-    script.isInBurst = false;
     for (let to = 1; to <= moves.size; to++) moves.loseAllButNewest(leader, to);
-    return [heartbeatUnlessCommitted(leader)];
+    return [
+      // The burst then commits while a later entry is in the log, which a snapshot must keep.
+      ...(script.hasLongTail ? [act('propose', leader)] : []),
+      (later) => void (later.script.isInBurst = false),
+      heartbeatUnlessCommitted(leader),
+    ];
   };
 }
 
@@ -148,7 +159,7 @@ function comeHome(absent: PeerId, compacts: boolean): Step {
         return isNeeded && node !== leader ? 'held' : null;
       }),
       heartbeat,
-      ...some(dice, 2, 6, [heartbeat, propose, propose, act('read', absent)]),
+      ...some(context, 2, 6, [heartbeat, propose, propose, act('read', absent)]),
       releaseLate,
       endStalls,
       catchUp(absent),

@@ -35,9 +35,10 @@ function reconfigure(leader: PeerId, tries = CHANGE_TRIES): Step {
   };
 }
 
-export const returningEntries: Step = withLeader(({ dice, moves: { world } }, first, others) => {
+export const returningEntries: Step = withLeader((context, first, others) => {
   if (1 + others.length < MIN_VOTERS) return [];
-  const { peer } = world;
+  const { dice } = context;
+  const { peer } = context.moves.world;
   const keeper = dice.pick(others);
   const second = dice.pick(others.filter((id) => id !== keeper));
   /** Apart from votes, only these two servers hear each other. */
@@ -53,13 +54,13 @@ export const returningEntries: Step = withLeader(({ dice, moves: { world } }, fi
   const append = (leader: PeerId): Step[] => {
     const propose = act('propose', leader);
     const changes = peer.inputs.includes('reconfigure') && dice.below(2) === 0;
-    const more = some(dice, 0, 2, [propose, act('read', leader)]);
+    const more = some(context, 0, 2, [propose, act('read', leader)]);
     return [changes ? reconfigure(leader) : propose, ...more, timeOut(leader)];
   };
   // A leader may step back by only one entry with each heartbeat.
   const replicate = (leader: PeerId): Step[] => [
     act('propose', leader),
-    ...some(dice, 2, 4, [timeOut(leader)]),
+    ...some(context, 2, 4, [timeOut(leader)]),
   ];
   // A server that leads again uses the entries and the configuration that have returned.
   const ending = dice.below(3) === 0 ? [elect(first, null, append(first))] : [];

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { readJournal } from './journal.ts';
 import { Tester } from './tester.ts';
 
-const SCENARIO = 'adaptive-3';
+const SCENARIO = 'adaptive-4';
 
 const UNSAVED_VOTE = '6f6dad';
 const UNCONFIRMED_READ = '54eff7';
@@ -39,7 +39,7 @@ test('harmful mutants fail, a harmless one passes, and the command line repeats 
 
 test('legal variants pass, and a journal continues where it stopped', () => {
   const journal = join(temporaryFolder(), 'variants.tsv');
-  const ids = ['timers-5x', 'ticks', 'pipelining', 'one-chunk-per-heartbeat', 'no-declarations'];
+  const ids = ['timers-50x', 'ticks', 'pipelining', 'one-chunk-per-heartbeat', 'no-declarations'];
   const args = ['variants', journal, '--scenario', SCENARIO, '--only', ids.join()];
   tool(...args, '--runs', '2', '--shard', '1/5');
   tool(...args, '--runs', '8');
