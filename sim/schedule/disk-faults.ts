@@ -9,10 +9,19 @@ interface Picker {
   pick<T>(items: readonly T[]): T;
 }
 
+// One item of each list is drawn uniformly, so repeats are weights. Changing a list changes the runs of seeds.
+const IS_DAMAGE = [true, false, false, false];
+const IS_AT_START = [true, false, false];
+const CALLS_BEFORE_FAILURE = [0, 0, 0, 1, 1, 2, 3, 4, 7];
+const FAILURES_IN_A_ROW = [1, 1, 1, 2, 20];
+const KEPT_PERCENT = { write: [0, 0, 10, 50, 99], other: [0, 0, 0, 50] };
+const RATE_FACTORS = [0, 0, 1, 4];
 const WHILE_RUNNING = ['write', 'write', 'write', 'sync', 'sync', 'sync', 'name', 'read'] as const;
 const AT_START = ['read', 'read', 'name', 'name', 'sync', 'write'] as const;
 const BYTE_VALUES = Array.from({ length: 256 }, (_, value) => value);
 const MS = 1_000;
+const BASE_RATE_PPM = 6_000;
+const MAX_PAUSE_US = 3_000 * MS;
 
 /** Returns a fault that the class has asked for, and whether it is meant for a start. */
 export function drawDiskFault(
@@ -20,19 +29,19 @@ export function drawDiskFault(
   { diskFaults, files }: AdapterTraits,
 ): { readonly fault: DiskFault; readonly isAtStart: boolean } {
   const { errors, damage } = diskFaults!;
-  if (damage && (!errors || draw.pick([true, false, false, false]))) {
+  if (damage && (!errors || draw.pick(IS_DAMAGE))) {
     const bit = [0, 8, 16].reduce((sum, shift) => sum + (draw.pick(BYTE_VALUES) << shift), 0);
     return { fault: { kind: 'damage', bit }, isAtStart: true };
   }
-  const isAtStart = draw.pick([true, false, false]);
+  const isAtStart = draw.pick(IS_AT_START);
   const drawn = draw.pick(isAtStart ? AT_START : WHILE_RUNNING);
   const kind = files !== undefined || drawn === 'read' ? drawn : 'write';
   const fault: DiskFault = {
     kind,
     code: kind === 'read' ? 'EIO' : draw.pick(['EIO', 'ENOSPC'] as const),
-    after: draw.pick([0, 0, 0, 1, 1, 2, 3, 4, 7]),
-    count: draw.pick([1, 1, 1, 2, 20]),
-    keptPercent: draw.pick(kind === 'write' ? [0, 0, 10, 50, 99] : [0, 0, 0, 50]),
+    after: draw.pick(CALLS_BEFORE_FAILURE),
+    count: draw.pick(FAILURES_IN_A_ROW),
+    keptPercent: draw.pick(kind === 'write' ? KEPT_PERCENT.write : KEPT_PERCENT.other),
   };
   return { fault, isAtStart };
 }
@@ -44,12 +53,13 @@ export function withDiskFaults(
   run: GeneratedSchedule,
 ): GeneratedSchedule {
   const draw = new Sequence(seed, 'disk faults');
-  const strength = draw.pick([0, 0, 1, 4]);
+  const strength = draw.pick(RATE_FACTORS);
   const { config, walk } = run;
   if (strength === 0) return run;
-  if (walk !== undefined) return { ...run, walk: { ...walk, refusedWritePpm: 6_000 * strength } };
+  if (walk !== undefined)
+    return { ...run, walk: { ...walk, refusedWritePpm: BASE_RATE_PPM * strength } };
   const faults: Fault[] = [...run.faults];
-  const pauseUs = (): number => draw.int(MS, (3_000 * MS) / strength);
+  const pauseUs = (): number => draw.int(MS, MAX_PAUSE_US / strength);
   for (
     let atUs = pauseUs();
     atUs < Math.min(config.healAtUs, config.durationUs);
