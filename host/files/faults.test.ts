@@ -30,8 +30,8 @@ function fileWith(synced: string) {
           .replaceAll('\0', '_');
       }),
     );
-  const damaged = () => [
-    ...new Set([0, 8, 16, 24, 32].map((bit) => chooseDamage(journal, bit)?.at)),
+  const damaged = (inRenamed) => [
+    ...new Set([0, 8, 16, 24, 32].map((bit) => chooseDamage(journal, bit, inRenamed)?.at)),
   ];
   return { volume: files.volume, call, write, sync, outcomes, damaged };
 }
@@ -81,4 +81,13 @@ test('damage spares the last synced batch, also after a truncation', () => {
   expect(damaged()).toEqual([0, 1]);
   call({ op: 'ftruncate', size: 2 });
   expect(damaged()).toEqual([undefined]);
+});
+
+test('a file that was synced and then renamed may be damaged, until it is written in place', () => {
+  const { call, write, damaged } = fileWith('ab');
+  expect(damaged(true)).toEqual([undefined]);
+  call({ op: 'rename', path: '/f', to: '/state' });
+  expect([damaged(false), damaged(true)]).toEqual([[undefined], [0, 1]]);
+  write('c');
+  expect(damaged(true)).toEqual([undefined]);
 });

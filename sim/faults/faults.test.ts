@@ -169,7 +169,7 @@ describe('after the chaos phase', () => {
     });
     expect(recovery).toBe('stuck');
     expect(violation).toMatchObject({ property: 'Liveness After Heal', kind: 'liveness' });
-    expect(violation!.message).toMatch(/no leader 8000 ms after all faults had stopped \(n1 /);
+    expect(violation!.message).toMatch(/no leader 80000 ms after all faults had stopped \(n1 /);
   });
 });
 
