@@ -82,3 +82,22 @@ test('a property names once what its peer does not declare, unless its author ac
   ]);
   expect(errorOf(() => runs(bare, { untested: ['read'] })).path).toBe('untested[0]');
 });
+
+test('only the first runs of a property are all repeated with frozen states', () => {
+  let isFrozen = false;
+  const watched = {
+    ...raft,
+    step(config, state, input) {
+      isFrozen ||= Object.isFrozen(state);
+      return raft.step(config, state, input);
+    },
+  };
+  const frozen = [];
+  const property = fc.property(runs(watched, SETTINGS), (run) => {
+    expectSafe(run);
+    frozen.push(isFrozen);
+    isFrozen = false;
+  });
+  fc.assert(property, { seed: 1, numRuns: 5 });
+  expect(frozen).toEqual([true, true, true, false, false]);
+});

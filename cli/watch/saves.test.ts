@@ -43,6 +43,12 @@ test('what a round may have written does not end it, but an extended tsconfig do
   expect(saves.endRound()).toEqual([join(root, 'data.bin')]);
 });
 
+test('an output is no save, even if it is named like a source', async () => {
+  await saves.learn({ outputs: [join(root, 'report.js')] });
+  for (const name of ['report.js', 'raft.ts']) project.write(name, '1');
+  await expectSaves('raft.ts');
+});
+
 test('between rounds, any file counts', async () => {
   saves.endRound();
   await sleep(20);

@@ -141,6 +141,15 @@ test('a wrong command line ends the watch', async () => {
   expect(await watch.closed).toBe(2);
 });
 
+test('a usage error that a save can correct does not end the watch', async () => {
+  const project = new Project({ 'raft-sim.config.ts': 'export default { invariants: [{}] };' });
+  start(project, ['fuzz', '--seeds', '1', '--jobs', '1']);
+  expect(await watch.read()).toContain('E_USAGE');
+  // This configuration loads, so its error comes at the same point as that of a command line.
+  const misspelt = "export default { scenario: 'chaoss' };";
+  expect(await save(project, 'raft-sim.config.ts', misspelt)).toContain('chaoss');
+});
+
 describeOnLinux('its processes', () => {
   test.each(['SIGINT', 'SIGKILL'] as const)(
     'nothing outlives %s, although the round hangs',

@@ -1,6 +1,7 @@
 /** Errors and damage at the disk of a class: who may stop, and how a fault is stored and shrunk. */
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
+import { FAILING_CALLS } from '../../contract/disk-faults.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { Recording } from '../../record/recording.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
@@ -73,6 +74,40 @@ test('damaged and permanently failed servers stay a minority', async () => {
   ).toEqual([]);
   expect(after(template, startWith(2, DAMAGE), { lostForGood: [3] }).incidents).toEqual([]);
 });
+
+test('a disk keeps its first fault', async () => {
+  template ??= await hostWal([], ALL);
+  const [crash, first, restart] = startWith(2, failing('read'));
+  const twice = [crash, first, { ...first, fault: DAMAGE }, restart];
+  expect(after(template, twice).incidents).toEqual(['failed', 'stopped']);
+});
+
+test.each(['walks', 'timed runs'])(
+  'the %s of a campaign apply every kind of fault that the class asks for',
+  async (form) => {
+    template ??= await hostWal([], ALL);
+    const missing = new Set([...FAILING_CALLS, 'EIO', 'ENOSPC', 'damage', 'kill', 'power']);
+    for (let seed = 1; seed <= 200 && missing.size > 0; seed++) {
+      const { peer, schedule } = drawSeed(template, seed, 'adaptive-4');
+      if ((schedule.walk === undefined) === (form === 'walks')) continue;
+      const observer = {
+        onEvent() {},
+        onCrash: (_, { power }) => missing.delete(power === undefined ? 'kill' : 'power'),
+        // A fault counts once the class has met it, and not when it is merely set up.
+        onStep({ node, effects }) {
+          for (const { incident } of effects) {
+            if (incident?.kind === 'damaged') missing.delete('damage');
+            if (incident?.kind !== 'failed') continue;
+            missing.delete(node.disk.fault?.kind);
+            missing.delete(node.disk.fault?.code);
+          }
+        },
+      };
+      simulate({ peer, ...schedule, observer }).run();
+    }
+    expect([...missing]).toEqual([]);
+  },
+);
 
 test('a server that drops what follows the damage has broken a promise', async () => {
   const peer = await hostWal([['isTorn = true;', 'break;']], ALL);

@@ -98,6 +98,16 @@ test('the allowed answers are those that some order explains', () => {
   });
 });
 
+test('a list that omits some allowed answers is not called complete', () => {
+  const writes = [1, 2, 3, 4, 5, 6, 7].map((value) =>
+    operation({ f: 'write', value }, null, value, 10 + value),
+  );
+  const read = operation({ f: 'read' }, 0, 20, 21);
+  const { allowed, isComplete } = allowedAnswers(register, [...writes, read], read);
+  expect(allowed).toHaveLength(6);
+  expect(isComplete).toBe(false);
+});
+
 const plain: Model = { name: 'plain', initial: 0, apply: () => [0, 0] };
 
 test('attempts that share a name and overlap are drawn in lanes of their own', () => {
