@@ -14,23 +14,27 @@ export type Rafts = Readonly<Record<'raft' | 'modernRaft' | 'guardedRaft', RaftP
 /** A step that passes this many switches is assumed to loop forever. */
 const FUEL = 2_000_000;
 
-export const MAX_MUTANTS = 4_096;
-
 export class Switchboard {
   /** Indexed by mutant number. */
-  readonly on = new Uint8Array(MAX_MUTANTS);
+  readonly on: Uint8Array;
   /** The number of switches that the code may still pass. */
   fuel = FUEL;
   /** Indexed by code location, which is identified by the number of its first mutant. */
-  private readonly reached = new Uint8Array(MAX_MUTANTS);
+  private readonly reached: Uint8Array;
   private readonly places = new Map<number, number>();
   private load!: (board: Switchboard) => Rafts;
   rafts!: Rafts;
   private reachedByLoading!: Uint8Array;
 
+  constructor(mutants: readonly Mutant[]) {
+    const size = mutants.reduce((most, { number }) => Math.max(most, number), 0) + 1;
+    this.on = new Uint8Array(size);
+    this.reached = new Uint8Array(size);
+  }
+
   /** Builds raft/ from the instrumented sources. */
-  static async of({ sources }: Instrumented): Promise<Switchboard> {
-    const board = new Switchboard();
+  static async of({ mutants, sources }: Instrumented): Promise<Switchboard> {
+    const board = new Switchboard(mutants);
     const contentsOf = ({ path }: { readonly path: string }) => {
       const code = sources.get(relative('.', path).replaceAll('\\', '/'));
       return code === undefined ? null : { contents: board.rewired(code), loader: 'ts' as const };

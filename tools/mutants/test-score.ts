@@ -4,6 +4,10 @@
  *     npm run mutants:tests -- campaign/verdict.ts campaign/verdict.test.ts
  *     npm run mutants:tests -- --sample 100 --seed 7 SOURCES TESTS
  *     npm run mutants:tests -- --only 3fa2c1,90b7de --reload SOURCES TESTS
+ *     npm run mutants:tests -- --since REVISION --sample 40
+ *
+ * `--since` adds the product's lines that are newer than a revision to the sources. Without test
+ * files, the chosen mutants are only listed.
  *
  * A mutant may survive only because a cache is already full. `--reload` rules that out: it loads
  * each test file afresh for every survivor, which is slow.
@@ -17,9 +21,10 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runCLI } from 'jest';
 import base from '../../jest.config.ts';
+import { addedLines } from './added-lines.ts';
 import type { Trial } from './environment.ts';
 import { instrument, type Mutant } from './mutants.ts';
-import { MAX_MUTANTS, Switchboard } from './switchboard.ts';
+import { Switchboard } from './switchboard.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -27,6 +32,7 @@ const { values, positionals } = parseArgs({
     only: { type: 'string' },
     reload: { type: 'boolean', default: false },
     sample: { type: 'string', default: 'Infinity' },
+    since: { type: 'string' },
     seed: { type: 'string', default: '1' },
   },
 });
@@ -35,13 +41,11 @@ const targets = positionals
   .filter((path) => !tests.includes(path))
   .map((target) => /^(.*?)(?::(\d+)-(\d+))?$/.exec(target)!)
   .map(([, path, from = 0, to = Infinity]) => ({ path: path!, from: +from, to: +to }));
+if (values.since !== undefined) targets.push(...addedLines(values.since));
 const { mutants: all, sources } = await instrument([...new Set(targets.map(({ path }) => path))]);
 const mutants = all.filter(({ file, line }) =>
   targets.some(({ path, from, to }) => file === path && line >= from && line <= to),
 );
-if (all.some(({ number }) => number >= MAX_MUTANTS)) {
-  throw new Error(`There are more than ${MAX_MUTANTS} mutants: give fewer sources`);
-}
 
 // Ranking by a hash keeps most of a sample in place when the sources change a little.
 const rankOf = ({ id }: Mutant): number =>
@@ -50,14 +54,19 @@ const chosen = mutants
   .filter(({ id }) => values.only?.split(',').includes(id) ?? true)
   .sort((a, b) => rankOf(a) - rankOf(b))
   .slice(0, Number(values.sample));
-if (chosen.length === 0 || tests.length === 0) {
-  throw new Error('Give sources, test files, and options that select at least one mutant');
+if (chosen.length === 0)
+  throw new Error('Give sources and options that select at least one mutant');
+
+function describe({ id, file, line, original, replacement }: Mutant): string {
+  return `${id} ${file}:${line}: ${original.slice(0, 100)} => ${replacement.slice(0, 100)}`;
 }
 
-const board = new Switchboard();
+const board = new Switchboard(all);
+// Switches slow the code down, so a file without a chosen mutant stays as it is.
+const mutated = [...sources].filter(([path]) => chosen.some(({ file }) => file === path));
 const trial: Trial = {
   board,
-  sources: new Map([...sources].map(([path, code]) => [resolve(path), board.rewired(code)])),
+  sources: new Map(mutated.map(([path, code]) => [resolve(path), board.rewired(code)])),
   alive: new Set(chosen),
   cold: new Set(),
   queue: [],
@@ -96,12 +105,14 @@ for (const path of tests) {
   console.error(`${path}: ${trial.alive.size} left, after ${reloads} reloads`);
 }
 
-for (const { id, file, line, original, replacement } of mutants.filter((each) =>
-  trial.alive.has(each),
-)) {
+const survivors = mutants.filter((each) => trial.alive.has(each));
+if (tests.length === 0) {
+  for (const each of survivors) console.log(describe(each));
   console.log(
-    `SURVIVES ${id} ${file}:${line}: ${original.slice(0, 100)} => ${replacement.slice(0, 100)}`,
+    `These are ${chosen.length} of ${mutants.length} mutants. Give test files to try them.`,
   );
+} else {
+  for (const each of survivors) console.log(`SURVIVES ${describe(each)}`);
+  const noticed = chosen.length - survivors.length;
+  console.log(`The tests notice ${noticed} of ${chosen.length} mutants, out of ${mutants.length}.`);
 }
-const noticed = chosen.length - trial.alive.size;
-console.log(`The tests notice ${noticed} of ${chosen.length} mutants, out of ${mutants.length}.`);
