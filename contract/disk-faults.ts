@@ -38,17 +38,8 @@ export type Surprise = 'flush-ignored' | 'position-ignored' | 'buffer-changed' |
 export interface DiskIncident {
   /** `changed` is a call that succeeded in the step in which the process stopped. */
   readonly kind: 'failed' | 'damaged' | 'surprise' | 'changed' | 'stopped';
-  /** The system call, or the method of the storage. */
-  readonly op?: string;
-  readonly path?: string;
-  readonly code?: FailingCalls['code'] | Surprise;
-  /** What a failed write has stored, and whether a failed sync has discarded data. */
-  readonly keptBytes?: number;
-  readonly discards?: boolean;
   /** The version of the files after a change. */
   readonly version?: string;
-  /** The offset of a damaged byte. */
-  readonly at?: number;
   /** See `FileWrite.call`. For a call of the storage or an exit, it has only the member `site`. */
   readonly call?: unknown;
 }
