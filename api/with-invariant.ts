@@ -26,8 +26,8 @@ type StateOf<P extends AnyPeer> = VisibleState<Parameters<P['view']>[0]>;
  * returns. Annotate the parameter to type those. They may be live objects, so `remember` must copy them.
  *
  * Throws RaftSimError E_USAGE if the rule is invalid, its name is taken or the peer is another kind of
- * adapter, and E_SCHEMA for an invalid
- * peer. A run throws E_INVARIANT if `holds` or `remember` throws, or if `holds` returns no boolean.
+ * adapter, and E_SCHEMA for an invalid peer. A run throws E_INVARIANT if `holds` or `remember` throws,
+ * or if `holds` returns no boolean.
  *
  * @example
  * const checked = withInvariant(raft, {

@@ -64,7 +64,7 @@ function needs(check: Check): string {
 }
 
 /** A Markdown table without its empty columns. */
-function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string => {
     const used = cells.filter((_, i) => rows.some((row) => row[i] !== ''));
     return `| ${used.map((cell) => cell.replaceAll(/\s+/g, ' ').replaceAll('|', '\\|')).join(' | ')} |`;

@@ -15,12 +15,10 @@ interface Manifest {
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8')) as Manifest;
 
-/** The sources behind each entry of the package, by the name that users import. */
-const entries = Object.entries(exports).flatMap(([name, target]) => {
-  if (typeof target === 'string') return [];
-  const source = target.default.replace('./dist/', '').replace(/\.js$/, '.ts');
-  return [[`raft-sim${name.slice(1)}`, resolve(source)] as const];
-});
+/** The names that users import. */
+const entries = Object.entries(exports).flatMap(([name, target]) =>
+  typeof target === 'string' ? [] : [`raft-sim${name.slice(1)}`],
+);
 
 const programs = PAGES.flatMap((page) =>
   [...read(page).matchAll(/```ts\n((?:(?!```)[\s\S])*)```\n\n```text\n([\s\S]*?)```/g)].map(
@@ -53,11 +51,10 @@ function expectOutput({ name, shown }) {
 }
 
 test('the reference covers every entry', () => {
-  const { entryPoints } = JSON.parse(readFileSync('typedoc.json', 'utf8')) as {
-    readonly entryPoints: readonly string[];
-  };
-  const sources = entries.map(([, path]) => path);
-  expect(entryPoints.map((path) => resolve(path)).toSorted()).toEqual(sources.toSorted());
+  const page = read('docs/reference/api.md');
+  const missing = entries.filter((name) => !page.includes(`\n## \`${name}\`\n`));
+  // Only Jest imports the preset.
+  expect(missing).toEqual(['raft-sim/jest-preset']);
 });
 
 test('the tutorial shows the adapter that init writes', () => {
@@ -75,8 +72,8 @@ const ELSEWHERE = ['raft-sim/host', 'raft-sim/property/jest', 'raft-sim/jest-pre
 
 test('every entry has a program', () => {
   const imported = programs.map(({ code }) => code).join('');
-  const named = entries.filter(([name]) => !imported.includes(`from '${name}'`));
-  expect(named.map(([name]) => name)).toEqual(ELSEWHERE);
+  const named = entries.filter((name) => !imported.includes(`from '${name}'`));
+  expect(named).toEqual(ELSEWHERE);
 });
 
 nightlyTest('the custom invariant of the reference can fail a campaign', async () => {

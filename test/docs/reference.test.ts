@@ -22,19 +22,3 @@ test('every error code of the public type has a row', () => {
 test('an error code without a comment is not left out silently', () => {
   expect(() => printErrorCodes("  /** Wrong. */\n  | 'E_USAGE'\n  | 'E_FILE';")).toThrow('E_FILE');
 });
-
-test('every name of the main API is exported', () => {
-  // The report has a namespace per entry point, and CI keeps it equal to the declarations.
-  const report = read('test/compatibility/api-report.txt');
-  const rows = [...read('docs/reference/api.md').matchAll(/^\| `(raft-sim[\w/]*)` +\|([^|]*)\|/gm)];
-  expect(rows.length).toBeGreaterThan(12);
-  const missing = rows.flatMap(([, entry, names]) => {
-    const namespace = `declare namespace ${entry!.replaceAll(/\W/g, '_')} {`;
-    const exported = report
-      .split(namespace)[1]!
-      .split('}')[0]!
-      .match(/\w+(?=,?\n)/g)!;
-    return names!.match(/\w+/g)!.filter((name) => !exported.includes(name));
-  });
-  expect(missing).toEqual([]);
-});

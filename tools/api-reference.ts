@@ -1,0 +1,125 @@
+/** Generates docs/reference/api.md from the package's declarations. tools/api-report.ts calls it. */
+import { table } from './reference.ts';
+
+/** Each task, with its guide and the one export to use. */
+const TASKS: readonly (readonly [task: string, guide: string, name: string])[] = [
+  ['Generate runs in a property test', '../testing.md#property-tests', 'runs'],
+  ['Assert that a run has passed', '../testing.md#a-failure', 'expectSafe'],
+  ['Run many seeds without fast-check', '../testing.md#run-and-fuzz', 'fuzz'],
+  ['Repeat one seed', '../testing.md#run-and-fuzz', 'run'],
+  ['Repeat one seed in a property', '../testing.md#your-own-assertions', 'runOfSeed'],
+  ['Repeat a saved failure', '../testing.md#regression-tests', 'replayRegression'],
+  ['Generate chosen kinds of fault', '../testing.md#schedules', 'schedules'],
+  ['Run a given schedule in a test', '../testing.md#schedules', 'simulate'],
+  ['Script each event', '../testing.md#a-scripted-cluster', 'Cluster'],
+  ["Test the paper's rules one by one", '../testing.md#conformance', 'testConformance'],
+  ['Add a rule about states', 'invariants.md#invariants-over-states', 'withInvariant'],
+  ['Add a rule about events', 'invariants.md#invariants-over-events', 'invariant'],
+  ['Test your own state machine', '../services.md#one-right-answer', 'replicaOf'],
+  ['Model several right answers', '../services.md#several-right-answers', 'nondeterministic'],
+  ['Connect a class', '../adapters.md#a-javascript-class', 'hostRaft'],
+  ['Connect a program', '../adapters.md#a-program', 'processPeer'],
+  ['Connect WebAssembly', '../adapters.md#webassembly', 'wasmPeer'],
+  ['Connect etcd/raft', '../go-libraries.md', 'etcdPeer'],
+  ['Connect hashicorp/raft', '../go-libraries.md', 'hashicorpPeer'],
+  ['Connect another library in Go', '../go-libraries.md', 'goroutinePeer'],
+  ['Configure the commands', 'cli.md#configuration-file', 'defineConfig'],
+  ['Step through a run', '../debugging.md#from-code', 'Session'],
+  ['Write a run as HTML', '../debugging.md#from-code', 'runPage'],
+  ["Check any system's history", '../histories.md#from-code', 'check'],
+];
+
+/** The recommended exports of each entry point, separated by spaces. */
+const RECOMMENDED: Readonly<Record<string, string>> = {
+  'raft-sim/property':
+    'runs RunsOptions FailureOptions SimulatedRun expectSafe runOfSeed schedules ScheduleOptions simulate SimulateOptions recordSchedule schedulesFrom serviceLaws',
+  'raft-sim/property/jest': 'safetyMatchers',
+  'raft-sim':
+    'run SeedOptions ScenarioOptions fuzz FuzzOptions FuzzResult withInvariant StateInvariant StateContext nondeterministic replicaOf defineConfig Config scenarioNamed RaftSimError',
+  'raft-sim/raft': 'Peer Input Effect RaftLog Service ClientTurn raft modernRaft createRaftPeer',
+  'raft-sim/sim': 'Schedule runSchedule RunResult shrink invariant Invariant breach',
+  'raft-sim/host':
+    'hostRaft HostOptions RaftStorage ownStore wasmPeer WasmOptions processPeer ProcessOptions LineOptions etcdPeer EtcdOptions hashicorpPeer HashicorpOptions goroutinePeer',
+  'raft-sim/testing': 'Cluster contractCases',
+  'raft-sim/conformance': 'testConformance checkConformance',
+  'raft-sim/regression': 'replayRegression',
+  'raft-sim/linearizability': 'check readHistory Model Operation',
+  'raft-sim/debugger': 'Session Recording diagnose parseTrace verifyTrace',
+  'raft-sim/explorer': 'runPage',
+  'raft-sim/lab': 'goLab runLab runLabClass labTestNamed MakeRaft',
+};
+
+const HEAD = `# Library API
+
+<!-- npm run docs:api generates this page from tools/api-reference.ts and the declarations. -->`;
+
+const CONVENTIONS = `This page has the recommended exports. The others keep working across releases, but mostly expose the simulator's internals. \`raft-sim\` also re-exports all of \`raft-sim/raft\` and \`raft-sim/sim\`.
+
+A seed is an integer from 0 to 2^64-1, given as a number, a bigint or a decimal string. \`run\` and \`fuzz\` also take one with its scenario, such as \`'chaos:42'\`. An invalid argument throws [\`RaftSimError\`](errors.md), except in the helpers that a peer calls in every step.`;
+
+/** The parts of the compiler's API that are used here. API Extractor bundles its own compiler, without types. */
+export interface Program {
+  getSourceFile(path: string): SyntaxNode;
+  getTypeChecker(): {
+    getSymbolAtLocation(node: SyntaxNode): CompilerSymbol;
+    getExportsOfModule(module: CompilerSymbol): readonly CompilerSymbol[];
+    getAliasedSymbol(alias: CompilerSymbol): CompilerSymbol;
+  };
+}
+
+interface CompilerSymbol {
+  readonly name: string;
+  readonly flags: number;
+  readonly declarations: readonly SyntaxNode[];
+}
+
+interface SyntaxNode {
+  readonly parent?: SyntaxNode;
+  readonly jsDoc?: readonly SyntaxNode[];
+  getText(): string;
+}
+
+/** This is the compiler's `SymbolFlags.Alias`. */
+const ALIAS = 1 << 21;
+
+/**
+ * Returns the unformatted page. `entries` has the absolute path of each entry point's declarations.
+ * Throws if a recommended export is missing or has no comment.
+ */
+export function printReference(program: Program, entries: ReadonlyMap<string, string>): string {
+  const checker = program.getTypeChecker();
+  const sections = Object.entries(RECOMMENDED).flatMap(([entry, names]) => {
+    const file = program.getSourceFile(entries.get(entry)!);
+    const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(file));
+    const items = names.split(' ').map((name) => {
+      const symbol = exported.find((each) => each.name === name);
+      if (symbol === undefined) throw new Error(`${entry} does not export ${name}`);
+      const { declarations } = symbol.flags & ALIAS ? checker.getAliasedSymbol(symbol) : symbol;
+      const code = declarations.map(printDeclaration).join('\n');
+      if (!code.includes('/**')) throw new Error(`${name} of ${entry} needs a doc comment`);
+      return `### \`${name}\`\n\n\`\`\`ts\n${code}\n\`\`\``;
+    });
+    return [`## \`${entry}\``, ...items];
+  });
+  return [HEAD, printTasks(), CONVENTIONS, ...sections].join('\n\n');
+}
+
+function printTasks(): string {
+  const rows = TASKS.map(([task, guide, name]) => {
+    const entry = Object.entries(RECOMMENDED).find(([, names]) => names.split(' ').includes(name));
+    if (entry === undefined) throw new Error(`${name} is not among the recommended exports`);
+    return [`[${task}](${guide})`, `[\`${name}\`](#${name.toLowerCase()})`, `\`${entry[0]}\``];
+  });
+  return table(['Task', 'Use', 'From'], rows);
+}
+
+/** Prints the whole top-level statement with its comment, and without the private members of a class. */
+function printDeclaration(node: SyntaxNode): string {
+  if (node.parent?.parent !== undefined) return printDeclaration(node.parent);
+  const code = node
+    .getText()
+    .replace(/^(?:export )?(?:declare )?/, '')
+    .replaceAll(/^(?: *\/\*\*(?:(?!\*\/)[^])*\*\/\n)? *(?:private .*|#private);\n/gm, '');
+  const comment = node.jsDoc?.at(-1)?.getText();
+  return comment === undefined ? code : `${comment}\n${code}`;
+}
