@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../api/run.ts';
 import { modernRaft } from '../../raft/index.ts';
+import { Calls } from '../../sim/check/calls.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { ciTest } from '../tiered-test.ts';
 import { CLASSES } from './classes.ts';
@@ -9,7 +10,7 @@ import { BUGS, LEASE_MS, leasing, second } from './peers.ts';
 
 const runOf = (peer, seed) => run(peer, { scenario: 'adaptive-4', seed });
 
-test.each([
+ciTest.each([
   ['counts a vote after a restart', 'late-replies', 240, 'written-otherwise-before', second],
   ['handles a rejection after a restart', 'late-replies', 5, 'threw', second],
   ['appends no no-op', 'early-read', 48, 'not-read', second],
@@ -18,11 +19,12 @@ test.each([
   [
     'postpones its quorum check with each proposal',
     'busy-clients',
-    197,
+    154,
     'not-stepped-down',
     () => modernRaft,
   ],
   ['steps down at its second quorum check', 'lasting-leader', 67, 'leaders-change', second],
+  ['postpones its election with each read', 'busy-clients', 47, 'no-leader', second],
   ['never ends a lease of a minute', 'clock-jumps', 4, 'no-order', () => leasing(LEASE_MS)],
 ])('a peer that %s fails only with %s', (bug, extra, seed, code, correct) => {
   const peer = BUGS[bug]();
@@ -43,19 +45,27 @@ describe('late replies', () => {
     expect(runOf({ ...peer, lateReplies: false }, 5).verdict).toBe('pass');
   });
 
-  test('are not named by a run that had none', () => {
-    expect(runOf(leasing(Infinity), 4).violation.message).not.toContain('lateReplies');
+  ciTest('are not named if the peer has ignored them', () => {
+    expect(runOf(BUGS['appends no no-op'](), 43).violation.message).not.toContain('lateReplies');
   });
 });
 
 ciTest.each([
   ['follows a hint from its earlier, longer log', 133, 'threw'],
+  ['stores old data in its second snapshot', 400, 'other-state'],
   ['revives truncated entries after a failed write', 159, 'changed-entry'],
   ['forgets its offset at the second snapshot', 80, 'written-otherwise-before'],
 ])('a Raft that %s fails a seed that it passes in adaptive-3', async (bug, seed, code) => {
   const peer = await { ...BUGS, ...CLASSES }[bug]();
   expect(runOf(peer, seed).violation?.code).toBe(code);
   expect(run(peer, { scenario: 'adaptive-3', seed }).verdict).toBe('pass');
+});
+
+test('a repeated answer to a change is not taken for that of a later write with its id', () => {
+  const calls = new Calls();
+  calls.begin({ server: 1, id: 'a', kind: 'membership change' });
+  for (const id of ['a', 'b']) calls.begin({ server: 2, id, kind: 'write' });
+  expect(['a', 'b'].map((id) => calls.clone().wasWrite(id))).toEqual([false, true]);
 });
 
 ciTest('a crash reveals an entry that was kept although its write failed', async () => {

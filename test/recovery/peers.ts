@@ -70,6 +70,21 @@ export const BUGS = {
     ),
   'steps down at its second quorum check': () =>
     second(replace('{ active: true, round', '{ round')),
+  'postpones its election with each read': () =>
+    second(
+      redefine(
+        'onRead(server, id)',
+        "original(server, id); if (server.state.role === 'follower') resetElectionTimer(server);",
+      ),
+    ),
+  'stores old data in its second snapshot': () =>
+    second(
+      redefine(
+        'compact(server, index, data)',
+        `const { snapshot } = server.state;
+        if (index >= snapshot.index + 500) original(server, index, snapshot.data ?? data);`,
+      ),
+    ),
   'postpones its quorum check with each proposal': () => busyLeader as Peer,
   'never ends a lease of a minute': () => leasing(Infinity),
 };
@@ -82,7 +97,9 @@ const busyLeader: typeof modernRaft = {
   step(config, before, input) {
     const { state, effects } = modernRaft.step(config, before, input);
     const postpones =
-      input.type === 'propose' && state.role === 'leader' && config.options['checkQuorum'] === true;
+      input.type === 'propose' &&
+      state.role === 'leader' &&
+      config.options?.['checkQuorum'] === true;
     const us = config.electionTimeoutMinUs;
     const timer = { type: 'setTimer', timer: 'quorum', minUs: us, maxUs: us } as const;
     return { state, effects: postpones ? [...effects, timer] : effects };
@@ -93,7 +110,7 @@ export const LEASE_MS = 60_000;
 
 /** A Raft whose service grants a lease for `lastsMs`. Its model expects {@link LEASE_MS}. */
 export function leasing(lastsMs: number): Peer {
-  const service = nondeterministic<number, number, boolean>({
+  const service = nondeterministic<number, number, boolean, unknown>({
     name: 'lease',
     initial: 0,
     request: ({ nowMs }) => nowMs,
@@ -105,5 +122,5 @@ export function leasing(lastsMs: number): Peer {
         nowMs < endMs ? [endMs, false] : [nowMs + lastsMs, true],
     }),
   });
-  return { ...raft, service } as Peer;
+  return { ...raft, service };
 }

@@ -67,11 +67,16 @@ export function absence(commands: number, endsWalk = false): Step {
   });
 }
 
-/** If the leader has compacted its log, it gets as many commands again, and so takes a second snapshot. */
-export const secondSnapshot: Step = (context) => {
-  const { snapshotIndex } = context.moves.node(currentLeader(context)).view.log;
-  return snapshotIndex === 0 ? null : [absence(snapshotIndex + 2 * BURST)];
-};
+const offerSnapshot: Step = (context) => [act('snapshot', currentLeader(context))];
+
+/** If the leader compacts its log, it gets as many commands again, and so takes a second snapshot. */
+export const secondSnapshot: Step = withLeader((_context, leader) => [
+  offerSnapshot,
+  ({ moves }) => {
+    const { snapshotIndex } = moves.node(leader).view.log;
+    return snapshotIndex === 0 ? null : [absence(snapshotIndex + 2 * BURST), offerSnapshot];
+  },
+]);
 
 function isolate(id: PeerId): Step {
   return ({ actions, moves }) => actions.partition(moves, id, 'alone', false);
