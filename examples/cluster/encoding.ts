@@ -11,6 +11,11 @@ export function isIntact(text: string): boolean {
   return text === withChecksum(text.split(' ')[0]!);
 }
 
+/** Whether more than a line break follows the first checksum in the text, be it right or wrong. */
+export function continuesAfterChecksum(text: string): boolean {
+  return / [\w+/]{43}=../s.test(text);
+}
+
 /** Throws unless the text is a result of `encode`. */
 export function decode(text: string): unknown {
   if (!isIntact(text)) throw new Error('wrong checksum');

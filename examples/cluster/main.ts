@@ -9,16 +9,15 @@ import { requireSupported } from './driver.ts';
 import { HOST } from './network.ts';
 import { serve } from './server.ts';
 
-const { values } = parseArgs({
-  options: {
-    peer: { type: 'string', default: 'peer.ts#raft' },
-    ports: { type: 'string', default: '7001,7002,7003' },
-    data: { type: 'string', default: 'data' },
-    id: { type: 'string' },
-  },
-});
-
 async function main(): Promise<void> {
+  const { values } = parseArgs({
+    options: {
+      peer: { type: 'string', default: 'peer.ts#raft' },
+      ports: { type: 'string', default: '7001,7002,7003' },
+      data: { type: 'string', default: 'data' },
+      id: { type: 'string' },
+    },
+  });
   const [file = '', name = 'default'] = values.peer.split('#');
   const peer: Peer | undefined = (await import(pathToFileURL(file).href))[name];
   if (typeof peer?.step !== 'function') throw new Error(`${file} exports no peer as ${name}`);

@@ -23,10 +23,12 @@ export async function serve(
   const links = ports.map(linkTo);
   const send = (to: number, message: PeerMessage): void =>
     links[to - 1]!({ from: id, message: encode(message) });
-  const driver = new Driver(peer, id, ports.length, await openDisk(path), send);
+  const disk = await openDisk(path);
+  if (disk.tornBytes > 0) console.error(`n${id} dropped a torn write of ${disk.tornBytes} bytes`);
+  const driver = new Driver(peer, id, ports.length, disk, send);
 
   function parse(json: unknown): Input | Operation {
-    const { from, message, f, key, value } = json as Record<string, unknown>;
+    const { from, message, f, key, value } = (json ?? {}) as Record<string, unknown>;
     if (
       typeof from === 'number' &&
       from !== id &&

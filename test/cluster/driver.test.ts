@@ -39,10 +39,25 @@ test.each<[string, (line: string) => string]>([
   expect(await reopen(path)).toEqual({ ...stored, entries: entriesOf(1n, 'é') });
 });
 
-test('damage before the last write is an error, and the file stays as it is', async () => {
+test('a disk tells how many bytes it dropped', async () => {
+  const path = join(temporaryFolder(), 'log');
+  await reopen(path, VOTE);
+  writeFileSync(path, 'torn', { flag: 'a' });
+  const disk = await openDisk(path);
+  await disk.close();
+  expect(disk.tornBytes).toBe(4);
+});
+
+test.each<[string, (text: string) => string]>([
+  ['before an intact write', (text) => `?${text.slice(1)}`],
+  ['before a torn write', (text) => `?${text.slice(1, -5)}`],
+  ['to the last two writes', (text) => text.replaceAll(/^./gm, '?')],
+  ['to a checksum', (text) => text.replace('=\n', '?\n')],
+  ['to a line break', (text) => text.replace('\n', '?')],
+])('damage %s is an error, and the file stays as it is', async (_, damage) => {
   const path = join(temporaryFolder(), 'log');
   await reopen(path, VOTE, appending(0, 'a'));
-  const damaged = `?${readFileSync(path, 'utf8').slice(1)}`;
+  const damaged = damage(readFileSync(path, 'utf8'));
   writeFileSync(path, damaged);
   await expect(openDisk(path)).rejects.toThrow(`line 1 of ${path} is damaged`);
   expect(readFileSync(path, 'utf8')).toBe(damaged);
