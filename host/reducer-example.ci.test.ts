@@ -13,7 +13,7 @@ async function violatedBy(
   servers: number,
   seeds: number,
 ): Promise<string | null> {
-  const peer = await hostEdited(temporaryFolder(), FILES, edits);
+  const peer = await hostEdited(temporaryFolder(), FILES, edits, { acknowledges: 'committed' });
   for (let seed = 1; seed <= seeds; seed++) {
     const { verdict, violation } = run(peer, { scenario: 'adaptive-4', seed, servers });
     if (verdict !== 'pass') return violation?.property ?? verdict;

@@ -6,7 +6,7 @@ const nameOf = (id: number): string => `node-${id}`;
 
 export default function boot(runtime: ClassRuntime<Entry>): StoreGuest {
   const disk = runtime.syncStorage;
-  const waiting = new Map<string, () => void>();
+  const waiting = new Map<string, { answer(): void; reject(error: Error): void }>();
   let node = create(nameOf(runtime.id), runtime.others.map(nameOf), {
     term: disk.term,
     votedFor: disk.votedFor === null ? null : nameOf(disk.votedFor),
@@ -29,7 +29,12 @@ export default function boot(runtime: ClassRuntime<Entry>): StoreGuest {
     for (const message of node.outbox) runtime.send(message.to, message);
     for (const { index, entry } of node.applied) {
       runtime.applied(index, index === node.commitIndex ? node.data : undefined);
-      waiting.get(entry.command.id)?.();
+      waiting.get(entry.command.id)?.answer();
+    }
+    if (node.role !== 'leader') {
+      // An error leaves the outcome open, because the next leader may still commit the entry.
+      for (const client of waiting.values()) client.reject(new Error('lost the leadership'));
+      waiting.clear();
     }
   }
 
@@ -38,8 +43,8 @@ export default function boot(runtime: ClassRuntime<Entry>): StoreGuest {
     receive: (_from, message) => dispatch(message),
     execute({ f, key, value }, id) {
       if (node.role !== 'leader') return runtime.refused;
-      return new Promise((resolve) => {
-        waiting.set(id, () => resolve(f === 'read' ? node.data[key] : true));
+      return new Promise((resolve, reject) => {
+        waiting.set(id, { answer: () => resolve(f === 'read' ? node.data[key] : true), reject });
         dispatch({ kind: 'submit', command: { id, key, value } });
       });
     },

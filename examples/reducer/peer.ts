@@ -1,4 +1,8 @@
-/** Test the reducer with `raft-sim fuzz --peer examples/reducer/peer.ts`. */
+/** Test the reducer with `raft-sim fuzz --peer examples/reducer/peer.ts --scenario adaptive-4`. */
 import { hostRaft } from 'raft-sim/host';
 
-export default await hostRaft({ name: 'reducer', entry: new URL('./adapter.ts', import.meta.url) });
+export default await hostRaft({
+  name: 'reducer',
+  entry: new URL('./adapter.ts', import.meta.url),
+  acknowledges: 'committed',
+});
