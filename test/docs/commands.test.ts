@@ -32,8 +32,9 @@ const FAILING: readonly (readonly [command: RegExp, code: number])[] = [
   [/^check-history .*stale-read/, 1],
 ];
 
-/** The README's commands run in a project up to the heading "Try it", and then in a clone. */
-const commandsOn = (page: string) => commandsIn(read(page).split('\n## Try it\n').at(-1)!);
+/** The README's commands run in a clone up to the heading "Install", and then in a project. */
+const commandsOn = (page: string) =>
+  commandsIn(page === 'README.md' ? read(page).split('\n## Install\n')[0]! : read(page));
 const runElsewhere = (command: string) => RUN_ELSEWHERE.find(([each]) => each.test(command))?.[1];
 
 function argumentsOf(command: string): string[] {

@@ -27,15 +27,19 @@ beforeAll(async () => {
 
 test('the README creates the same project as the tutorial', () => {
   const commands = commandsIn(read(TUTORIAL.page)).map(({ command }) => command);
-  const setUp = commands.slice(0, commands.indexOf('npm test') + 1).join('\n');
+  const setUp = commands.slice(0, commands.indexOf('npm test')).join('\n');
   expect(read('README.md')).toContain(`${setUp.replace(/[\d.]+(?=\.tgz)/, '*')}\n\`\`\``);
 });
 
 test("the README's property fails, replays and steps as shown", async () => {
-  const readme = { page: 'README.md', from: PROPERTY, to: '## Try it', columns: 100 };
+  const readme = { page: 'README.md', from: PROPERTY, columns: 100 };
   await follow(user, { ...readme, exitCodes: [1, 1, 0] });
-  const [, printed, hash] = /Original +(npx .*)[^]*?Hash +(\w+)/.exec(read('README.md'))!;
-  expect(user.run(printed!).stdout).toContain(hash);
+  const [, events, printed] = /Shrunk from (\d+) events[^]*?Original +(npx .*)/.exec(
+    read('README.md'),
+  )!;
+  expect(user.run(printed!).stdout).toMatch(
+    new RegExp(`VIOLATION of Vote Once[^]*Events +${events}\n`),
+  );
 });
 
 test('the tutorial leads from that failure to a project that passes', async () => {
