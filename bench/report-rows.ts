@@ -98,6 +98,14 @@ const RULES: readonly (readonly [RegExp, Rule])[] = [
     (f, id, words) => hasEffect(f, 'callReturned', { id, outcome: OUTCOMES[words] }),
   ],
   [/sets no timer/, (f) => !hasEffect(f, 'setTimer')],
+  [
+    /keeps resetting its (.*) timer/,
+    (f, timer) =>
+      hasEffect(f, 'setTimer', { timer }) &&
+      !f.run.events
+        .slice(f.event.number)
+        .some((it) => it.node === f.node && it.name === 'timer' && it.what === timer),
+  ],
   [/(set|cancel)s its (.*) timer/, (f, verb, timer) => hasEffect(f, `${verb}Timer`, { timer })],
   [
     /(term|last index|snapshot|commit|configuration|match|next)(?:\[n(\d+)\])? (.* -> .*)/,
@@ -307,7 +315,7 @@ function isTrueHeading(run: Recording, heading: string): boolean {
 
 function isTrueCell(run: Recording, node: number, title: string, cell: string): boolean {
   const untilUs = Number(run.violation!.facts['untilUs'] ?? Infinity);
-  const end = run.events.find(({ timeUs }) => timeUs > untilUs)?.number ?? run.length;
+  const end = run.events.find(({ timeUs }) => timeUs >= untilUs)?.number ?? run.length;
   const view = run.viewAt(node, end);
   if (title === 'server') return cell === `n${node}`;
   if (view === null) return cell === 'down';

@@ -10,6 +10,7 @@ import { printHistory } from '../../record/history/print.ts';
 import { Recording } from '../../record/recording.ts';
 import { allInvariants, isCustom } from '../../sim/check/invariants/index.ts';
 import { runSchedule } from '../../sim/run.ts';
+import { expectReport } from '../../test/reports/expect-report.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { locateConflict } from './locate.ts';
@@ -90,6 +91,7 @@ ciTest('a lost file call and the calls of recovery have rows', async () => {
   const recovery = found.history.rows.filter(({ event }) => event === found.detection);
   expect(recovery.flatMap(namesIn)).toContain('load');
   expect(recovery.at(-1).text).toMatch(/^restarts/);
+  expectReport('history-files', found.recording, found);
 });
 
 ciTest('a term and a vote that different functions change have a row each', async () => {

@@ -59,7 +59,7 @@ function answerLead(
 export function isAboutReplies({ property, code }: Violation): boolean {
   return (
     property === acknowledgedMeansCommitted.name ||
-    ['refused-took-effect', 'call-hangs'].includes(code)
+    ['refused-took-effect', 'call-hangs', 'left-unanswered'].includes(code)
   );
 }
 
@@ -82,6 +82,7 @@ export function traceReplies(steps: Steps, violation: Violation): Lead[] {
       },
     ];
   }
+  if (code === 'left-unanswered') return traceHangingCall(steps, violation);
   if (recording.peer.adapterTraits?.ownStore === undefined) return [];
   if (code === 'refused-took-effect') {
     const { request } = facts['refused'] as { readonly request: RequestId };
@@ -174,8 +175,13 @@ export function findHangingCall(
 }
 
 /** Finds the steps after which a server could no longer expect to apply the entry of a call. */
-export function traceHangingCall(steps: Steps, { facts }: Violation): Lead[] {
+export function traceHangingCall(steps: Steps, { code, facts, peer }: Violation): Lead[] {
   const { server, request } = facts as { readonly server: PeerId; readonly request: RequestId };
+  if (code === 'left-unanswered') {
+    // Such a request has no entry, and an earlier attempt with its id may have been accepted.
+    const last = steps.of(peer).findLast((step) => asks(step, request));
+    return leadAt(last, 84, 'call-never-returned', (step) => `left ${inputOf(step)} unanswered`);
+  }
   const asked = findHangingCall(steps, server, request);
   if (asked === undefined) return [];
   const later = steps.of(server, asked.number + 1);

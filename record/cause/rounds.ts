@@ -18,7 +18,7 @@ export interface Round {
 
 /** In a lab test, the end of a server's sleep is an event of the simulator itself. */
 const WAKING_EVENTS: ReadonlySet<EventName> = new Set(['timer', 'client', 'note']);
-const MIN_REPEATS = 3;
+export const MIN_REPEATS = 3;
 const MAX_ROUND_STEPS = 8;
 /** A round counts as whole if the run shows this many generations of its consequences. */
 const WHOLE_DEPTH = 3;

@@ -120,7 +120,8 @@ export class Steps {
     const { peer, size, events, messages } = recording;
     this.recording = recording;
     const { untilUs = Infinity } = (recording.violation?.facts ?? {}) as { untilUs?: number };
-    const later = events.findIndex(({ timeUs }) => timeUs > untilUs);
+    // The write that ends such a stall is proposed in the instant of the finding.
+    const later = events.findIndex(({ timeUs }) => timeUs >= untilUs);
     this.end = later < 0 ? recording.length : later;
     this.ids = Array.from({ length: size }, (_, i) => i + 1);
     this.claimsVotes = messages.some(({ vote }) => vote !== NONE);

@@ -135,7 +135,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     const note = isNoted ? notes.shift() : undefined;
     const subject = affectedServer(event);
     const head =
-      note === undefined || event.name === 'propose'
+      note === undefined || event.name === 'propose' || event.name === 'ask'
         ? describeEvent(event)
         : `${describePlace(event)} ${note}`;
     const { up, view } = this.source.nodes[subject]!;

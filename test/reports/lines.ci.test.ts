@@ -1,14 +1,14 @@
 /** Whole reports with the user's functions, for a pure peer and for a class. */
 // oxlint-disable-next-line import/no-unassigned-import -- it must precede the other imports
 import '../with-tracing.ts';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { compileFunction } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { expectReport, recordSeed } from './expect-report.ts';
+import { editedRaft } from './peers.ts';
 
 test.each([
   [
@@ -24,9 +24,8 @@ test.each([
   ['no-first-timer', 'start', 2, 'reloadConf(s);\n  armElection(x);', 'reloadConf(s);\n'],
 ])('a pure peer with the fault %s is shown in %s', (name, faulty, seed, old, replacement) => {
   const file = join(temporaryFolder(), 'peer.mjs');
-  const source = readFileSync('test/reports/small-raft.js', 'utf8').replace(old, replacement);
+  const { source, peer } = editedRaft(old, replacement);
   writeFileSync(file, source);
-  const peer = compileFunction(source.replace('export default', 'return'))();
   const recording = recordSeed(peer, seed);
   const text = expectReport(`pure-${name}`, recording, locateConflict(recording, file)!);
   expect(text).toMatch(new RegExp(`\\b${faulty}( peer.mjs)?:\\d`));

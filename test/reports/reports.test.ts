@@ -1,6 +1,5 @@
 /** A whole report for each kind of history and of stall, as a host without source lines gets it. */
 import { expect, test } from '@jest/globals';
-import { checkStatements } from '../../bench/report-rows.ts';
 import { lateHeartbeats } from '../../lab/examples/testing/raft-bugs.ts';
 import { recordLabClass } from '../../lab/record.ts';
 import { labTestNamed } from '../../lab/suite/index.ts';
@@ -8,18 +7,16 @@ import { conflictOf, withLocalRules } from '../../record/cause/conflict.ts';
 import { untracedHistory } from '../../record/history/history.ts';
 import { printStates } from '../../record/history/print-stall.ts';
 import type { Recording } from '../../record/recording.ts';
+import { hastyHeartbeats } from '../../scenarios/bugs/progress.ts';
 import {
   idleSnapshots,
   retriesAtOnce,
 } from '../compatibility/stored/d3c11a21/projects/liveness/peers.ts';
 import { recordingOfBug } from '../marked-bugs.ts';
+import { ELUSIVE } from '../peers/elusive.ts';
 import { leading } from '../tier.ts';
-import { expectReport, recordSeed } from './expect-report.ts';
+import { expectReport, recordSeed, untrue } from './expect-report.ts';
 import { STALLING } from './peers.ts';
-
-function untrue(...args: Parameters<typeof checkStatements>): string[] {
-  return checkStatements(...args).flatMap(([text, isTrue]) => (isTrue ? [] : text));
-}
 
 function expectTrueReport(name: string, recording: Recording): void {
   const conflict = { ...conflictOf(recording)!, history: untracedHistory(recording)! };
@@ -37,6 +34,8 @@ test.each([
 ])('the history of the %s', (subject, bug) => {
   expectTrueReport(`history-${subject}`, withLocalRules(recordingOfBug(bug)));
 });
+
+const [skipsPreVote] = ELUSIVE.find(([{ name }]) => name === 'candidate-skips-pre-vote')!;
 
 const STALLS: readonly (readonly [name: string, record: () => Recording])[] = [
   ['no-leader', () => recordingOfBug('dead-leader-remembered')],
@@ -57,6 +56,15 @@ const STALLS: readonly (readonly [name: string, record: () => Recording])[] = [
   ['not-stepped-down', () => recordSeed(STALLING['no quorum check'], 21)],
   ['livelock', () => recordSeed(retriesAtOnce, 28)],
   ['behind-while-idle', () => recordSeed(idleSnapshots, 86)],
+  ['follower-not-read', () => recordSeed(STALLING['no follower reads'], 13)],
+  ['deposed', () => recordSeed(STALLING['yields to pre-votes'], 247)],
+  ['term-raised', () => recordSeed(skipsPreVote, 201)],
+  [
+    'not-stepped-down-while-busy',
+    () => recordSeed(STALLING['postpones its quorum check'], 197, 3, 'adaptive-4'),
+  ],
+  ['calm-not-announced', () => recordSeed(STALLING['no prompt commit'], 71)],
+  ['economy-too-many-messages', () => recordSeed(hastyHeartbeats, 7)],
 ];
 
 test.each(leading(STALLS, 4))('the stall %s', (name, record) => {
