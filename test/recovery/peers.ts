@@ -113,7 +113,7 @@ export function leasing(lastsMs: number): Peer {
   const service = nondeterministic<number, number, boolean, unknown>({
     name: 'lease',
     initial: 0,
-    request: ({ nowMs }) => nowMs,
+    request: ({ nowMs = 0 }) => nowMs,
     nextStates: (endMs, nowMs, isGranted) =>
       isGranted === nowMs < endMs ? [] : [nowMs < endMs ? endMs : nowMs + LEASE_MS],
     replica: replicaOf({
