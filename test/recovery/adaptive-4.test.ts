@@ -54,7 +54,7 @@ ciTest.each([
   ['follows a hint from its earlier, longer log', 133, 'threw'],
   ['stores old data in its second snapshot', 400, 'other-state'],
   ['revives truncated entries after a failed write', 159, 'changed-entry'],
-  ['forgets its offset at the second snapshot', 80, 'written-otherwise-before'],
+  ['forgets its offset at the second snapshot', 240, 'written-otherwise-before'],
 ])('a Raft that %s fails a seed that it passes in adaptive-3', async (bug, seed, code) => {
   const peer = await { ...BUGS, ...CLASSES }[bug]();
   expect(runOf(peer, seed).violation?.code).toBe(code);

@@ -17,6 +17,7 @@ import {
   some,
   timeOut,
   withLeader,
+  type Context,
   type Step,
 } from './script.ts';
 
@@ -69,12 +70,23 @@ export function absence(commands: number, endsWalk = false): Step {
 
 const offerSnapshot: Step = (context) => [act('snapshot', currentLeader(context))];
 
-/** If the leader compacts its log, it gets as many commands again, and so takes a second snapshot. */
-export const secondSnapshot: Step = withLeader((_context, leader) => [
+function snapshotIndexOf(context: Context): number {
+  return context.moves.node(currentLeader(context)).view.log.snapshotIndex;
+}
+
+/**
+ * A leader that has compacted its log is made to do so again. It gets one burst of commands, and if that
+ * is too little, as many as its first snapshot holds.
+ */
+export const secondSnapshot: Step = withLeader(() => [
   offerSnapshot,
-  ({ moves }) => {
-    const { snapshotIndex } = moves.node(leader).view.log;
-    return snapshotIndex === 0 ? null : [absence(snapshotIndex + 2 * BURST), offerSnapshot];
+  (context) => {
+    const first = snapshotIndexOf(context);
+    const extendBy =
+      (commands: number): Step =>
+      (later) =>
+        snapshotIndexOf(later) > first ? null : [absence(commands), offerSnapshot];
+    return first === 0 ? null : [extendBy(BURST), extendBy(first + BURST)];
   },
 ]);
 
