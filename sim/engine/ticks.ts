@@ -64,7 +64,9 @@ export function fireTicks<S, M extends PeerMessage>(
     const acts = effects.filter((each) => each !== next && !onlyReports(each));
     const isSame = looksSame(before, view);
     const isQuiet = isSame && acts.length === 0;
-    timers.ticked(slot, isQuiet);
+    // A server that waits for its disk may be quiet for much longer than its election timeout.
+    if (node.disk.pendingWrites > 0) timers.quietUs = 0;
+    else timers.ticked(slot, isQuiet);
     let isSet = false;
     if (repeats && next?.type === 'setTimer' && isSame && count < MAX_TICKS) {
       leftUs -= Math.max(1, next.minUs);
