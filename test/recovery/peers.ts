@@ -110,7 +110,7 @@ export const LEASE_MS = 60_000;
 
 /** A Raft whose service grants a lease for `lastsMs`. Its model expects {@link LEASE_MS}. */
 export function leasing(lastsMs: number): Peer {
-  const service = nondeterministic<number, number, boolean, unknown>({
+  const service = nondeterministic<number, number, boolean>({
     name: 'lease',
     initial: 0,
     request: ({ nowMs = 0 }) => nowMs,
