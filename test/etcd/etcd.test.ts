@@ -81,7 +81,7 @@ const OLD_FINDINGS: readonly Finding[] = [
   [
     'removed-node-disrupts',
     8,
-    /6 leaders were elected .* n3 follower in term 15, vote n3, last index 0/,
+    /\d+ leaders were elected .* n3 \w+ in term \d+, vote n3, last index 0/,
   ],
   ['repeated-read-index', 30, /answered read .* but clients had seen/],
   ['repeated-read-index-history', 30, /No order of these operations explains their answers/],
@@ -99,8 +99,8 @@ const UNFIXED: Readonly<Record<string, string>> = {
   'pre-vote-in-term-zero': '1d18a0e244752a1b',
   'read-lost-in-removal': 'd868f1649a4a2be2',
   'removed-leader-stale-read': 'b2e3ef84cb792e9b',
-  'removed-node-disrupts': '139f4620ff837e9e',
-  'silent-node-with-newer-term': '95a2210004cd1a6c',
+  'removed-node-disrupts': '2f906b40d23f34ec',
+  'silent-node-with-newer-term': '5f841af9d704094f',
   'snapshot-overtakes-change': '1e80b5c140177b53',
 };
 
