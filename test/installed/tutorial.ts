@@ -7,6 +7,7 @@ import { on, once } from 'node:events';
 import { expect } from '@jest/globals';
 import { expectExcerpt } from '../docs/excerpt.ts';
 import { read, STEPPER_PROMPT } from '../docs/pages.ts';
+import { sized } from '../tier.ts';
 import type { User } from './installed.ts';
 
 interface Passage {
@@ -74,7 +75,11 @@ export function followClassTutorial(user: User): Promise<void> {
 
 /** A reader's fast-check draws a new seed each time. The pages show the output for its seed 1. */
 export function withFixedSeed(test: string): string {
-  return test.replace('numRuns:', 'seed: 1, numRuns:');
+  const most = sized({ check: 30, nightly: 500 });
+  return test.replace(
+    /numRuns: (\d+)/,
+    (_, runs) => `seed: 1, numRuns: ${Math.min(most, Number(runs))}`,
+  );
 }
 
 /** Runs a command, and types whatever `shown` has after the stepper's prompts. */

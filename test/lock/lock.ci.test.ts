@@ -9,7 +9,7 @@ import { outcomeOf, runSeeds } from '../../host/class/testing.ts';
 import { hostRaft } from '../../host/host-raft.ts';
 import { PACKAGE, runProgramAlone, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { sized } from '../tier.ts';
+import { leading, sized } from '../tier.ts';
 import { BUGS, writeLock } from './locks.ts';
 
 const root = temporaryFolder();
@@ -41,7 +41,7 @@ describe.each(['pure', 'class'] as const)('the %s lock', (host) => {
     TIMEOUT_MS,
   );
 
-  test.each(Object.keys(BUGS))(
+  test.each(leading(Object.keys(BUGS), 2, 2))(
     'has its function named for %s',
     async (bug) => {
       const [named, ...edits] = BUGS[bug]![host];
