@@ -99,6 +99,12 @@ const RULES: readonly (readonly [RegExp, Rule])[] = [
   ],
   [/sets no timer/, (f) => !hasEffect(f, 'setTimer')],
   [
+    /gives no answer as (\w+)/,
+    (f, role) =>
+      f.run.viewAt(f.node, f.event.number)?.role === role &&
+      !f.event.effects.some((it) => 'id' in it),
+  ],
+  [
     /keeps resetting its (.*) timer/,
     (f, timer) =>
       hasEffect(f, 'setTimer', { timer }) &&

@@ -50,3 +50,13 @@ test('a class that refuses a snapshot is shown where it makes the reply', async 
     source: conflict.suspects![0]!.source,
   });
 });
+
+test('a swallowed proposal is shown at the line that returns', () => {
+  const file = join(temporaryFolder(), 'peer.mjs');
+  const guard = "if (x.s.role !== 'leader') return";
+  const { source, peer } = editedRaft(`${guard} drop(x, id);`, `${guard};`);
+  writeFileSync(file, source);
+  const recording = recordSeed(peer, 2, 3, 'adaptive-4');
+  const text = expectReport('pure-swallowed-proposal', recording, locateConflict(recording, file)!);
+  expect(text).toMatch(/gives no answer as follower, ends at\s+onPropose/);
+});
