@@ -53,3 +53,40 @@ ciTest.each([
   expect(result.committed).toBeLessThan(384);
   expect(result).toMatchObject({ violation });
 });
+
+/** The copy of a state that replicas are compared by. */
+function copyOf(state: unknown): unknown {
+  const reports = [];
+  const follower = new StoreFollower({ snapshotIndex: 0 } as LogView, {
+    emit: (each) => reports.push(each),
+  });
+  follower.applied(1, state);
+  follower.follow(0);
+  expect(reports).toMatchObject([{ isSkipped: false }]);
+  return reports[0].content;
+}
+
+test.each([
+  [undefined, undefined],
+  [
+    [0, undefined, Symbol('a'), () => 1],
+    [0, null, null, null],
+  ],
+  [{ bytes: Uint8Array.of(1, 2), deleted: undefined }, { bytes: [1, 2] }],
+  [
+    new Map([
+      [1, 'number'],
+      ['1', 'text'],
+    ]),
+    { 1: 'number', '"1"': 'text' },
+  ],
+  [new Set([1, '1']), { 1: 1, '"1"': '1' }],
+])('the state %p is compared as %j', (state, copy) => {
+  expect(copyOf(state)).toStrictEqual(copy);
+});
+
+test('a cycle in a state is named by its path', () => {
+  const state = { sessions: [] };
+  state.sessions.push(state);
+  expect(() => copyOf(state)).toThrow(/state\.sessions\[0\].*a cycle/);
+});

@@ -54,6 +54,37 @@ promisify(zlib.gzip)('é', { level: 1 }).then((packed) => String(zlib.unzipSync(
 String(zlib.inflateSync(zlib.deflateSync(bytes))) + zlib.inflateRawSync(zlib.deflateRawSync('z'))
 zlib.gunzipSync(zlib.gzipSync('text').subarray(0, -1))
 zlib.gunzipSync(zlib.gzipSync('text').fill(0, 17, 19))
+events(fs.createReadStream('a', { end: 4, highWaterMark: 2 }))
+events(fs.createReadStream('.'))
+fs.createReadStream('a', { start: -1 })
+events(fs.createReadStream(null, { fd: fs.openSync('a'), start: 3 }))
+events(fs.createWriteStream(null, { fd: fs.openSync('a', 'a') }), 'x')
+events(fs.createWriteStream('a', { fd: null, flags: 'r' }), 'x')
+events(fs.createWriteStream('s', { mode: 0o600 })).then(() => fs.statSync('s').mode)
+((output) => closing(output, () => void output.write('x', () => output.end('y'))))(fs.createWriteStream('a', { flags: 'r+', start: 1 }))
+((input) => closing(input, async () => [input.path, input.pending, await new Promise((done) => input.on('ready', () => done(input.pending))), await all(input), input.bytesRead]))(fs.createReadStream('a'))
+((output) => new Promise((done) => (output.write('x'), output.close(() => output.close(() => done([output.fd, output.closed]))))))(fs.createWriteStream('a'))
+((output) => closing(output, () => (output.write('x'), output.close())))(fs.createWriteStream('a', { autoClose: false }))
+((input) => closing(input, () => input.close()))(fs.createReadStream('a'))
+((output) => closing(output, () => void output.on('ready', () => setImmediate(() => (output.write('x'), output.destroy())))))(fs.createWriteStream('a').on('error', () => {}))
+events(file.createReadStream()).then(() => file.fd)
+fs.promises.appendFile('a', Readable.from(['41', '42']), 'hex')
+file.writeFile(Readable.from(['x', 'y']))
+fs.promises.writeFile('a', Readable.from(['x']), { flag: 'wx' })
+file.writeFile('x'.repeat(600_000)).then(() => fs.statSync('a').size)
+fs.promises.writeFile('a', Buffer.alloc(524_288)).then(() => fs.statSync('a').size)
+fs.writeFileSync('a', Buffer.alloc(600_000))
+fs.writeFileSync('c', 'longer than the source'), fs.copyFileSync('a', 'c'), [fs.statSync('c').mode, fs.readFileSync('c', 'hex')]
+fs.promises.copyFile('none', 'c').catch(({ syscall, path, dest }) => [syscall, path, dest])
+fs.fchmodSync(file.fd, 0o640), fs.futimesSync(file.fd, 1, 7), fs.fchownSync(file.fd, -1, -1), [fs.statSync('a').mode, fs.statSync('a').mtimeMs]
+fs.closeSync(fs.openSync('x', 'w', 0o700)), fs.accessSync('x', fs.constants.X_OK), fs.statSync('x').mode
+fs.mkdirSync('o', { mode: 0o750 }), [fs.statSync('o').mode, fs.statSync(fs.mkdtempSync('t')).mode]
+all(createInterface(Readable.from(['a\r', 'b\n', '\nc\r\nd\n'])))
+((lines, seen) => new Promise((done) => lines.on('line', (line) => (seen.push(line), lines.close())).on('close', () => setImmediate(() => done([seen, lines.input.isPaused(), lines.input.listenerCount('data')])))))(createInterface(Readable.from(['a\n', 'b\n'])), [])
+[{}, { level: 0 }].map((options) => zlib.deflateRawSync('a'.repeat(99), options).length > 99)
+String(zlib.inflateRawSync(Buffer.from('4b0400', 'hex'))) + zlib.constants.Z_DEFAULT_COMPRESSION
+promisify(zlib.gunzip)('not compressed').catch(({ code, errno, message }) => [code, errno, message])
+((gzip) => new Promise((done) => (gzip.write('x'), gzip.flush(zlib.constants.Z_FULL_FLUSH, () => done(gzip.read().subarray(-4))))))(zlib.createGzip())
 zlib.gunzipSync(Buffer.alloc(0))`.split('\n'),
 ];
 

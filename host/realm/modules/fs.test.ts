@@ -47,6 +47,10 @@ const VALUES: readonly (readonly [string, unknown])[] = [
     "promises.readFile('a', { signal: AbortSignal.abort() }).catch(({ code }) => code)",
     'ABORT_ERR',
   ],
+  [
+    "fs.chownSync('/', 5, 6), fs.chownSync('/', -1, 7), [fs.statSync('/').uid, fs.statSync('/').gid]",
+    [5, 7],
+  ],
   ["fs.writeSync(1, 'printed')", 7],
   ['typeof promisify(fs.link)', 'function'],
   [

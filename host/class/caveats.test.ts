@@ -1,0 +1,42 @@
+import { expect, test } from '@jest/globals';
+import { classCaveats } from './caveats.ts';
+
+test.each([
+  [undefined, false, {}, []],
+  [
+    {},
+    false,
+    {},
+    ['the vote after a restart', 'disk errors', 'damaged files', 'messages during a start'],
+  ],
+  [{}, true, { errors: true }, ['damaged files', 'short writes', 'messages during a start']],
+  [
+    {},
+    true,
+    { damage: true },
+    ['disk errors', 'damage to a file’s last write', 'messages during a start'],
+  ],
+])(
+  'with the files %j, a shown vote %p and the faults %j, a pass omits %j',
+  (files, showsVote, faults, expected) => {
+    const caveats = classCaveats(
+      { conventions: { files }, showsVote },
+      {},
+      { errors: false, damage: false, ...faults },
+    );
+    expect(caveats.map(({ what }) => what)).toEqual(expected);
+  },
+);
+
+test('the remedy that enables most checks comes first, and reads that a store serves need none', () => {
+  const hidden = {
+    leader: 'show more',
+    progress: 'show more',
+    'entry terms': 'show the terms',
+    'served reads': 'serve no reads',
+  };
+  expect(classCaveats({ conventions: {} }, hidden, {})).toEqual([
+    { what: expect.stringContaining('Leader Heeded'), remedy: 'show more' },
+    { what: 'Commit Own Term', remedy: 'show the terms' },
+  ]);
+});
