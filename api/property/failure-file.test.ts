@@ -1,6 +1,9 @@
 import { resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
-import { commandLines } from './failure-file.ts';
+import { afterEach, expect, test } from '@jest/globals';
+import { errorOf } from '../../test/error-of.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { writeFiles } from '../../test/write-files.ts';
+import { checkFailureOptions, commandLines } from './failure-file.ts';
 
 test.each([
   ['mine/raft.ts', '--peer'],
@@ -9,4 +12,58 @@ test.each([
   expect(commandLines({ name: 'mine', file: resolve(path) }, null, { file: 'a.json' })).toEqual([
     `  Step       npm run -s raft-sim -- step a.json ${option} ${path}`,
   ]);
+});
+
+const ROOT = process.cwd();
+afterEach(() => process.chdir(ROOT));
+
+const VIOLATION = { property: 'Vote Once' };
+const textOf = (file, violation, targets) =>
+  commandLines({ name: 'mine', file }, violation, targets)
+    .join(' ')
+    .replaceAll(/ *npm run -s raft-sim --/g, ':')
+    .trim()
+    .replaceAll(/ {2,}/g, '; ');
+
+test.each([
+  [
+    VIOLATION,
+    { file: 'a.json', seed: 'chaos:7' },
+    'Replay: replay a.json; Original: replay chaos:7',
+  ],
+  [null, { file: null, seed: 'chaos:7' }, 'Replay: replay chaos:7'],
+])('the commands for %j and %j', (violation, targets, text) => {
+  expect(textOf(undefined, violation, targets)).toBe(text);
+});
+
+test('an unknown module gets a placeholder, which is explained only if there is a command', () => {
+  expect(textOf('FILE', VIOLATION, { file: null })).toBe('');
+  expect(textOf('FILE', VIOLATION, { file: 'a.json' })).toBe(
+    'Replay: replay a.json --peer FILE#EXPORT FILE#EXPORT is the module that exports this very peer, "mine". The option peerModule has it printed here.',
+  );
+});
+
+test.each([
+  ['ts', 'peer.ts', false, '--peer peer.ts --no-config'],
+  ['cjs', 'peer.ts', false, '--peer peer.ts --no-config'],
+  ['ts', undefined, false, '--no-config'],
+  ['ts', 'peer.ts', true, '--peer peer.ts'],
+  ['ts', 'other.config.ts', false, '--config other.config.ts'],
+])(
+  'a command ignores raft-sim.config.%s for %s unless the run needs it: %p',
+  (ending, module, needsConfig, options) => {
+    process.chdir(writeFiles(temporaryFolder(), { [`raft-sim.config.${ending}`]: '' }));
+    expect(
+      [VIOLATION, null].map((violation) =>
+        textOf(module, violation, { file: 'a.json', needsConfig }),
+      ),
+    ).toEqual([`Replay: replay a.json ${options}`, `Step: step a.json ${options}`]);
+  },
+);
+
+test.each(['failures', 'peerModule'])('the option %s must be text', (path) => {
+  expect(errorOf(() => checkFailureOptions('runs', { [path]: true }))).toMatchObject({
+    code: 'E_USAGE',
+    path,
+  });
 });

@@ -5,6 +5,7 @@ import { errorOf } from '../../test/error-of.ts';
 import { leading } from '../../test/tier.ts';
 import { expectSafe } from './expect-safe.ts';
 import { runForTest } from './failure.ts';
+import { Guards } from './guards.ts';
 import { runs } from './runs.ts';
 
 const peer = {
@@ -100,4 +101,22 @@ test('only the first runs of a property are all repeated with frozen states', ()
   });
   fc.assert(property, { seed: 1, numRuns: 5 });
   expect(frozen).toEqual([true, true, true, false, false]);
+});
+
+test('a run is late in a chain once the bias has risen, until a new property begins', () => {
+  const placeOf = (bias, guards = new Guards(peer, 'places')) => {
+    guards.begin(bias);
+    return guards.placeInChain;
+  };
+  expect([3, 3, 2, 2, 3].map((bias) => placeOf(bias))).toEqual([
+    'none',
+    'late',
+    'none',
+    'none',
+    'late',
+  ]);
+  expect(placeOf(3, new Guards({}, 'places'))).toBe('late');
+  // An arbitrary that runs twice ends the chain.
+  const reused = new Guards(peer, 'places');
+  expect([placeOf(3, reused), placeOf(3, reused), placeOf(3)]).toEqual(['late', 'none', 'none']);
 });
