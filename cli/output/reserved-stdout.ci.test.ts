@@ -29,3 +29,11 @@ test("nor into a report, while the user's own reporter keeps standard output", a
   expect(JSON.parse(out).verdict).toBe('passed');
   expect((await run('fuzz --seeds 1..4 --jobs 1')).out).toBe('passed\n');
 });
+
+test.each(['replay 1', 'export trace 1 -o run.jsonl'])(
+  '%s needs no second process for that',
+  async (command) => {
+    const { err } = await run(command, "writeSync(2, 'parent ' + process.ppid + '.');");
+    expect(err).toContain(`parent ${process.pid}.`);
+  },
+);

@@ -2,10 +2,12 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
+import { IDENTITY_VERSION } from '../../../campaign/failures/baseline.ts';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
+import { looseMatchRow } from './baseline.ts';
 
 const folder = temporaryFolder();
 const path = join(folder, 'baseline.json');
@@ -108,4 +110,25 @@ ciTest('--since does not hold a tolerated failure against the next campaign', as
   const { out } = await run(...args, ...known);
   expect(out).not.toContain('earlier campaign');
   expect((await run(...args, ...edited([]))).out).toContain('earlier campaign');
+});
+
+test('a new baseline names the version of its identities, so that its stalls are matched exactly', () => {
+  expect(report.baseline.identityVersion).toBe(IDENTITY_VERSION);
+});
+
+test.each([
+  [{ exact: 5 }, {}, false],
+  [
+    { exact: 5, loose: 2 },
+    {},
+    expect.stringMatching(/^2 runs matched .*; record the baseline again$/),
+  ],
+  [{ loose: 1 }, undefined, expect.stringMatching(/^1 run matched .*; start the campaign again$/)],
+])('of the known runs %j, only the loose matches cause a warning', (knownRuns, baseline, text) => {
+  const known = [{ signature: 'exact' }, { signature: 'loose', symptom: 'no leader' }];
+  expect(looseMatchRow({ spec: { known, baseline }, knownRuns })).toEqual([
+    'Warning',
+    text,
+    'yellow',
+  ]);
 });
