@@ -1,5 +1,6 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
+import { printBrief } from './brief.ts';
 import { buildCounterexample } from './counterexample.ts';
 import { printReport } from './report.ts';
 import { crash, decided, deliver, persist, restart, timeout } from './testing.ts';
@@ -21,5 +22,59 @@ test('a report says what its sentences omit, and that a run has not become short
     '  #3  n1 CRASHES (during a write)',
     '  #4  n1 STARTS from its disk: follower t1 vote n1',
     '  #5  n2 receives RequestVote t1 last 0/0 from n1: enters term 1; votes for n1 (caused by #1)',
+  ]);
+});
+
+test('a duplicate is marked, and a crash between writes is not', () => {
+  const vote = deliver('RequestVote', 1, 2);
+  const { brief } = buildCounterexample(
+    raft,
+    decided([timeout(1), vote, { ...vote, again: true }, crash(2)]),
+  );
+  expect(printBrief(brief, { steps: true }, 70)).toEqual([
+    '  #0  n1 election timer fires: becomes candidate in term 1',
+    '  #2  n2 receives RequestVote from n1: enters term 1; votes for n1',
+    '  #4  n2 receives RequestVote t1 last 0/0 from n1 (a duplicate)',
+    '  #5  n2 CRASHES',
+  ]);
+});
+
+test('the last thirty printed lines are kept, and at most ten of one event', () => {
+  jest.spyOn(console, 'log').mockImplementation(() => {});
+  const step = (config, state, input) => {
+    for (let line = 1; input.type === 'timer' && line <= 12; line++) console.log(line);
+    return raft.step(config, state, input);
+  };
+  const { brief } = buildCounterexample(
+    { ...raft, step },
+    decided([1, 2, 3, 1].map((node) => timeout(node))),
+  );
+  expect(brief.events.map(({ printed }) => [printed.length, printed[0]])).toEqual([
+    [0, undefined],
+    [10, 'n2 logs: 3'],
+    [10, 'n3 logs: 3'],
+    [10, 'n1 logs: 3'],
+  ]);
+  expect(brief.omitted).toBe(18);
+});
+
+test('steps and printed lines are shown separately or together', () => {
+  const events = [
+    { event: 9, sentences: ['a long sentence', 'a short one'], isMajor: true, printed: [] },
+    { event: 10, sentences: ['a minor event'], isMajor: false, printed: ['hello'] },
+  ];
+  const print = (shows, columns, omitted = 2) => printBrief({ events, omitted }, shows, columns);
+  expect(print({ steps: true }, 21)).toEqual(['  #9  a long sentence']);
+  expect(print({ steps: true }, 20)).toEqual(['  #9  a short one']);
+  expect(print({ prints: true }, 40)).toEqual([
+    '  #10  a minor event',
+    '       > hello',
+    '  The peer printed 2 more lines, which',
+    "         'replay' shows.",
+  ]);
+  expect(print({ steps: true, prints: true }, 40, 0)).toEqual([
+    '   #9  a long sentence',
+    '  #10  a minor event',
+    '       > hello',
   ]);
 });
