@@ -20,6 +20,7 @@ import { packRun } from './payload.ts';
 import { zip } from './columns/zip.ts';
 import type { ChangeData, LogData, RunData, ServerData } from './data/run-data.ts';
 import { HOSTILE, hostilePeer, recordScenario } from './testing.ts';
+import { recordingOfBug } from '../test/marked-bugs.ts';
 import { terse } from '../test/peers/terse.ts';
 import { leading, sized } from '../test/tier.ts';
 import { ciTest, nightlyTest } from '../test/tiered-test.ts';
@@ -345,4 +346,19 @@ describe('payload', () => {
     longer.set(bytes);
     expect(() => unpackRun(longer)).toThrow('damaged');
   });
+});
+
+test('a stall or a traced history replaces the suspects, unless the cause is proven', () => {
+  const recording = recordingOfBug('double-vote');
+  const rows = [1, 2, 3].map((event) => ({ event, stack: event < 3 ? [{ line: 1 }] : [] }));
+  const opening = (isTraced, more = {}) => {
+    const findings = { misstep: null, cause: 7, history: { rows, isTraced }, ...more };
+    const { conflict } = unpackRun(packRun(recording, { ...NOTHING, findings }));
+    return [conflict.cause, conflict.suspects.length];
+  };
+  expect(opening(true)).toEqual([2, 0]);
+  expect(opening(false)).toEqual([7, 1]);
+  expect(opening(true, { history: undefined })).toEqual([7, 1]);
+  expect(opening(true, { misstep: {} })).toEqual([7, 1]);
+  expect(opening(true, { stall: {} })).toEqual([7, 0]);
 });

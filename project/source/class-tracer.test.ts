@@ -218,6 +218,22 @@ describe('a pure peer', () => {
     );
   });
 
+  test('has the arrow functions that it calls, and no line for an effect that it has not made itself', () => {
+    const source = `
+      const longer = (log) => [...log, 1];
+      function step(s) {
+        const log = longer(s.log, s.term++); // calls
+        return { state: { ...s, log }, effects: JSON.parse('[{"type": "apply"}]') }; // returns
+      }`;
+    expect(notesOf(source, ['Tick'])).toEqual([
+      'handle input @ step:returns',
+      'term term=1 @ step:calls',
+      'log last index=1 @ longer < step:calls',
+      'apply apply @ unknown',
+      'handle end @ step:returns; ran step:calls longer',
+    ]);
+  });
+
   describe('that restarts', () => {
     const restarting = (body) => `
       function loadTerm(s) {
@@ -262,6 +278,16 @@ describe('a pure peer', () => {
         'log last index=1 @ reset < boot < (step)',
         'handle end @ boot:done < (step); ran boot loadTerm reset step',
       ]);
+    });
+
+    test('is not blamed for a value that it loads once, or that it changes to what it had', () => {
+      for (const state of [
+        'reset(loadRest(blank), { term: 1 })',
+        'loadTerm(reset(blank, { term: 1 }))',
+      ])
+        expect(loadOf(restarting(`const state = ${state};`))).toEqual([
+          'handle load @ boot:done < (step)',
+        ]);
     });
 
     test('is shown at its last change if one function makes them all', () => {
@@ -423,6 +449,48 @@ describe('a class', () => {
     expect(loadOf(READ, '')).toBe('handle load @ boot:reads');
     expect(loadOf('', READ, 'message')).toBe('handle load @ step');
     expect(loadOf('', '')).toBeUndefined();
+  });
+
+  test('has no line for a change that follows its last statement', () => {
+    const { tracer, server, notes } = hosted(`
+      function later() {
+        Math.abs(1);
+      }
+      function step(server) {
+        server.later = later;
+      }`);
+    notes();
+    const run = () => {
+      expect(tracer.locate(true)).toBeUndefined();
+      server.later();
+      server.state.term++;
+      tracer.resumed(undefined);
+    };
+    expect(notes({ run })[1]).toBe('term term=1 @ unknown');
+  });
+
+  test('has a reply where it is first returned', () => {
+    const { notes } = hosted(`
+      function answer() {
+        const reply = { ok: true };
+        return reply; // returns
+      }
+      function handle() {
+        return answer();
+      }
+      function step(_, io) {
+        io.send(handle(), 'reply');
+      }`);
+    expect(notes()[1]).toBe('send send to 2 @ answer:returns < handle < step');
+  });
+
+  test('that is written in its adapter has the lines of that file', () => {
+    const { notes } = hosted(`
+      // adapter
+      function step({ state }) {
+        state.term++;
+      }`);
+    expect(notes()).toEqual(['handle input @ step', 'term term=1 @ step', 'handle end @ step']);
   });
 
   const FILES = `

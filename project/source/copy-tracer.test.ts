@@ -51,3 +51,40 @@ test.each([
   log[0] = 1;
   expect(keep(copy('append', old, { log }))).toEqual([`last index=1 in ${maker}`]);
 });
+
+test('a state that takes the members of a copy has the changes of that copy', () => {
+  const { old, tracer, copy } = hosted();
+  const next = copy('stepDown', old, { term: 2 });
+  copy('discarded', old, { term: 3 });
+  Object.assign(old, next);
+  expect(tracer.take(['term=2', 'vote=0'])).toEqual([
+    { action: 'term', key: 'term=2', at: 'stepDown' },
+  ]);
+  expect(tracer.take(['term=2'])).toEqual([]);
+});
+
+test('the original keeps no member that only a copy has', () => {
+  const { old, copy } = hosted();
+  copy('campaign', old, { term: 2, votes: 1 });
+  expect(Reflect.ownKeys(old)).toEqual(['term', 'commitIndex', 'log']);
+});
+
+test('the copy of a wrapper is followed, and does not repeat the changes of the state inside it', () => {
+  const old = { hard: { term: 1, commitIndex: 0 }, log: [] };
+  let node = old;
+  const tracer = new CopyTracer<string>([TERM, LAST_INDEX], () => ({
+    term: node.hard.term,
+    log: { lastIndex: node.log.length },
+  }));
+  const hard = { ...old.hard, term: 2 };
+  const wrapper = { hard, log: [2] };
+  for (const [name, value] of Object.entries({ old, hard, wrapper })) {
+    tracer.see(value);
+    tracer.compare(() => name);
+  }
+  node = wrapper;
+  expect(tracer.take([]).map(({ key, at }) => `${key} in ${at}`)).toEqual([
+    'term=2 in hard',
+    'last index=1 in wrapper',
+  ]);
+});

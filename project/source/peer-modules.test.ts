@@ -1,11 +1,15 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { compileFunction } from 'node:vm';
-import { expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { useSetup } from '../config/under-test.ts';
 import { modulesOf } from './peer-modules.ts';
+
+// An earlier file of the batch may have loaded a configuration.
+beforeAll(() => useSetup());
 
 const folder = temporaryFolder();
 const builtIn = { ...completePeer(raft), states: 'immutable' };

@@ -1,8 +1,14 @@
-/** What the child is asked, and how often. test/source-lines/ starts the real one. */
 import childProcess from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { deserialize } from 'node:v8';
 import { expect, jest, test } from '@jest/globals';
+import { decided, timeout } from '../../record/counterexample/testing.ts';
+import { Recording } from '../../record/recording.ts';
+import { editedRaft } from '../../test/reports/peers.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import { RepeatedRun } from './repeat-run.ts';
 
 const { traceInChild } = jest.requireActual('./trace-in-child.ts');
 
@@ -72,3 +78,63 @@ test("the child has neither the user's debugger nor their coverage tool, and sta
   expect(ask([2])).toBeNull();
   env.restore();
 });
+
+const TESTS = {
+  'a.test.mjs': '',
+  'a_spec.mjs': '',
+  'runner.mjs': "import 'node:test';",
+  'global.mjs': "  test('a');",
+  'deno.mjs': 'Deno.test("a");',
+  'skipped.mjs': 'describe.skip(`a`);',
+  'table.mjs': 'it.each([]);',
+};
+const OTHERS = {
+  'latest.mjs': '',
+  'a.test.peer.mjs': '',
+  'pattern.mjs': "/a/.test('a');",
+  'call.mjs': 'test(1);',
+};
+
+ciTest(
+  'the child loads no test, and stops at the first module with a peer that repeats the run',
+  () => {
+    const folder = temporaryFolder();
+    const loads = join(folder, 'loads.txt');
+    const { source, peer } = editedRaft('', '');
+    const config = `${source.replace('export default', 'const peer =')}\nexport default { scenarios: [{ peer }] };`;
+    const texts = { ...TESTS, ...OTHERS, 'config.mjs': config, 'later.mjs': '' };
+    const modules = Object.entries(texts).map(([name, text]) => {
+      const notice = `appendFileSync(${JSON.stringify(loads)}, '${name} ');`;
+      writeFileSync(
+        join(folder, name),
+        `import { appendFileSync } from 'node:fs';\n${notice}\n${text}`,
+      );
+      return { path: join(folder, name) };
+    });
+    const recording = new Recording(peer, decided([timeout(1)]));
+    const events = [{ number: 0, node: 1, ticks: 0, hash: recording.events[0].hash }];
+    const run = new RepeatedRun(recording.peer, ({ take }) => take(), []);
+    run.notesOf(recording.schedule, events);
+    const [notes] = traceInChild(recording, {
+      modules,
+      events,
+      replicaCalls: [],
+      fingerprint: run.fingerprint(),
+    });
+    expect(readFileSync(loads, 'utf8').trim().split(' ')).toEqual([
+      ...Object.keys(OTHERS),
+      'config.mjs',
+    ]);
+    expect(
+      notes.map(({ action, key, stack }) => `${key ?? action} in ${stack[0].function}`),
+    ).toEqual([
+      'role in campaign',
+      'term in campaign',
+      'votedFor in campaign',
+      'saveHardState 1 in write',
+      'send 2 Vote lastIndex 0, lastTerm 0, term 1 in send',
+      'send 3 Vote lastIndex 0, lastTerm 0, term 1 in send',
+      'handle in campaign',
+    ]);
+  },
+);

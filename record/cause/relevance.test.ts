@@ -7,6 +7,7 @@ import { Recording } from '../recording.ts';
 import { conflictOf } from './conflict.ts';
 import { findDeviation, withInput } from './deviations.ts';
 import { identityOf } from './identity.ts';
+import { mayBlameOtherInput } from './paused.ts';
 
 function record(peer, decisions, config) {
   const schedule = decided(decisions);
@@ -103,4 +104,17 @@ test('a cause gets no input that it names already, or that another server has ha
     const cause = { event: 0, node: 1, text: 'erred', ...other };
     expect(withInput(steps, cause)).toBe(cause);
   }
+});
+
+test('a paused goroutine withholds only the findings about an input, and none from an identity', () => {
+  const withholds = (isBlocking, pauses, kind, isForIdentity = false) => {
+    const options = { pauses: { type: 'number', default: pauses } };
+    const { recording } = new Sketch([], { options, adapterTraits: { isBlocking } }).fail();
+    return mayBlameOtherInput({ recording, isForIdentity }, kind);
+  };
+  expect(withholds(true, 1, 'carried-vote')).toBe(true);
+  expect(withholds(true, 0, 'carried-vote')).toBe(false);
+  expect(withholds(false, 1, 'carried-vote')).toBe(false);
+  expect(withholds(true, 1, 'lowered-term')).toBe(false);
+  expect(withholds(true, 1, 'carried-vote', true)).toBe(false);
 });

@@ -337,3 +337,23 @@ describe('the identity of a stall', () => {
     expect(stallKeyOf(run.stall('not-read'))).toBe('A');
   });
 });
+
+test('a request from before the wait is not shown', () => {
+  expect(rounds(led().ask(1, READ).heal(), 'not-read')).toEqual([]);
+});
+
+test('a livelock ignores the timers and the other senders of its server', () => {
+  const run = led().repeat(3, (it) =>
+    it.fire(1, sends(3, 'Append')).deliver(1, 3, sends(1, 'Ack')).deliver(3, 1),
+  );
+  expect(rounds(run, 'livelock', { server: 1, from: 2 })).toEqual([]);
+});
+
+test('a hosted program that never answers continues when its write is durable', () => {
+  const steps = new Sketch([], { storage: 'hidden' })
+    .fire(1, sends(2, 'Append'))
+    .deliver(1, 2, { does: [write(1)] })
+    .persist(2, 1)
+    .stall('');
+  expect(continuationOf(steps, steps.at(1)).number).toBe(2);
+});

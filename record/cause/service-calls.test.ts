@@ -73,6 +73,35 @@ describe('a replica', () => {
     ]);
   });
 
+  test("is not named at another server's snapshot", () => {
+    const replica = { capture: () => 99, apply: (_, added) => [added, added] };
+    const recording = counting(replica, 2, (cluster) => {
+      cluster.call(1, 5);
+      cluster.heartbeat(1);
+      cluster.snapshot(2);
+      cluster.call(1, 2);
+    });
+    expect(named(recording)).toEqual([
+      '#30 answered-from-wrong-state: n1 computed the answer 2 to c100.2 {"replica":3}',
+    ]);
+  });
+
+  test('that disagrees after a restart is named at its snapshot, and not where it applies', () => {
+    const recording = counting({ capture: () => 99 }, 2, (cluster) => {
+      cluster.call(1, 5);
+      cluster.heartbeat(1);
+      cluster.snapshot(2);
+      cluster.settle();
+      cluster.crash(2);
+      cluster.restart(2);
+      cluster.call(1, 2);
+      cluster.heartbeat(1);
+    });
+    expect(named(recording)).toEqual([
+      '#22 wrong-snapshot: n2 took a snapshot that differs from its state: 99 instead of 5 {"replica":2}',
+    ]);
+  });
+
   test('is named where it gets another result from the same state and request', () => {
     let calls = 0;
     const apply = (sum, added) => [sum + added + (added === 2 ? calls++ : 0), sum + added];

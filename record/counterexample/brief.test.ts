@@ -1,5 +1,6 @@
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
+import { silently } from '../../sim/peer/printing.ts';
 import { printBrief } from './brief.ts';
 import { buildCounterexample } from './counterexample.ts';
 import { printReport } from './report.ts';
@@ -40,14 +41,12 @@ test('a duplicate is marked, and a crash between writes is not', () => {
 });
 
 test('the last thirty printed lines are kept, and at most ten of one event', () => {
-  jest.spyOn(console, 'log').mockImplementation(() => {});
   const step = (config, state, input) => {
     for (let line = 1; input.type === 'timer' && line <= 12; line++) console.log(line);
     return raft.step(config, state, input);
   };
-  const { brief } = buildCounterexample(
-    { ...raft, step },
-    decided([1, 2, 3, 1].map((node) => timeout(node))),
+  const { brief } = silently(() =>
+    buildCounterexample({ ...raft, step }, decided([1, 2, 3, 1].map((node) => timeout(node)))),
   );
   expect(brief.events.map(({ printed }) => [printed.length, printed[0]])).toEqual([
     [0, undefined],

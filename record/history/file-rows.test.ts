@@ -77,8 +77,8 @@ test('a call says what the crash did to it, and one that never ran has no row', 
 test('the start of an asynchronous call has a row only if a crash has cut it short and done harm', () => {
   const cut = { text: 'write wal', fate: 'interrupted', isInterrupted: true, harm: 1 };
   const records = [
-    { ...cut, call: 'harmless', harm: 0 },
-    { ...cut, call: 'ended', isInterrupted: false },
+    { ...cut, call: 'harmless', text: 'sync wal', harm: 0 },
+    { ...cut, call: 'ended', text: 'open wal', isInterrupted: false },
     { ...cut, call: 'cut' },
   ];
   expect(rowsOfCalls(['harmless', 'ended', 'cut'].map(begun), records)).toEqual([

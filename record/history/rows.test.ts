@@ -390,3 +390,19 @@ test('an input has a line, unless the simulator only releases a message', () => 
     '#4 input: receives Ack of term 1 from n1 [input; first]',
   ]);
 });
+
+test('a configuration that replaces a whole log of another length, term and snapshot has a row', () => {
+  const log = logOf([{ kind: 'config', term: 2, configuration: votersOf(1) }], 4);
+  expect(
+    texts(new Sketch([], { inputs: ['reconfigure'] }).fire(1, { log }), { configuration: true }),
+  ).toEqual(['#0 appends entry 5 of term 2 (config n1)']);
+});
+
+test('an entry that is replaced by another of its term has a row without a line', () => {
+  const run = new Sketch([{ log: logOf([{ term: 1, command: 'x' }]) }]).fire(1, {
+    log: logOf([1]),
+  });
+  expect(rows(run, { entries: [1] })).toEqual([
+    '#0 change: overwrites with entry 1 of term 1 (no-op) []',
+  ]);
+});

@@ -256,3 +256,28 @@ describe('timers', () => {
     expect(rowsOf(resetting(9).persist(1, 1, { does: [cancel('vote 1')] }))).toEqual([]);
   });
 });
+
+test('a leader without a partner has its own match index once', () => {
+  const run = armed([{ ...LEADER, configuration: votersOf(1) }]).ask(1, READ, {
+    progress: matches(1),
+  });
+  expect(lines(run, { follower: undefined })).toEqual([
+    'The request',
+    '#2 n1 receives a request: read: match[n1] 0 -> 1',
+    '#2 n1 sends nothing',
+  ]);
+});
+
+test('a leader that sends nothing in its round has its election, but no other change of what the round changes', () => {
+  const run = armed([], { adapterTraits: {} })
+    .fire(1, LEADER)
+    .ask(1, READ, { commitIndex: 1 })
+    .fire(1, { commitIndex: 2 });
+  expect(lines(run)).toEqual([
+    'The request',
+    '#3 n1 receives a request: read: commit 0 -> 1',
+    '#3 n1 sends nothing',
+    'Other changes of state and timers',
+    '#2 n1 main timer fires: becomes leader of term 1',
+  ]);
+});
