@@ -2,7 +2,7 @@ import { utimesSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { recordPath } from '../../campaign/failures/last-campaign.ts';
-import { useSetup } from '../../project/config/under-test.ts';
+import { currentSetup, useSetup } from '../../project/config/under-test.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { writeFiles } from '../../test/write-files.ts';
@@ -90,4 +90,10 @@ test('a record without a file gives no failure, and a damaged one is named', asy
     message: 'replay was given no run, and there is no failure in failures',
   });
   expect(lines).toEqual([expect.stringMatching(/skipping .*torn\.json: it is damaged/)]);
+});
+
+test('a directory with its own tests counts as a choice too', async () => {
+  reportAt(1, A, { peer: resolve('other.ts') });
+  await useSetup({ ...currentSetup(), ownTests: 'mine' });
+  expect(await open()).toBe(A);
 });

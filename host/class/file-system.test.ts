@@ -158,3 +158,26 @@ test('a path counts as missing only until the next call', () => {
     ['/none', '/f'].map((path) => files.call({ op: 'stat', path }) && files.missingPath),
   ).toEqual(['/none', undefined]);
 });
+
+test.each([
+  [[0, 1], 'partly lost, while other sectors reached the disk'],
+  [[0, 2], 'lost, while other sectors reached the disk'],
+])('a write with the stale bytes %j is %s', (range, fate) => {
+  const loss = { files: [{ path: '/f', lost: 0, stale: [range] }] };
+  const [calls] = started().files.journal.crashed(loss, undefined).crashes();
+  expect(calls.flatMap((call) => call.fate ?? [])).toEqual([fate]);
+});
+
+test('an interrupted call counts as harmful only if it would have changed a file', () => {
+  const { journal } = started().files;
+  const isHarmful = (op) =>
+    journal
+      .crashed(undefined, { op, path: '/f' })
+      .crashes()[0]
+      .some(({ isInterrupted, harm }) => isInterrupted && harm > 0);
+  expect(
+    ['write', 'rename', 'read', 'stat', 'fstat', 'realpath', 'fsync', 'fdatasync'].filter(
+      isHarmful,
+    ),
+  ).toEqual(['write', 'rename']);
+});

@@ -1,4 +1,5 @@
-import { expect, test } from '@jest/globals';
+import vm from 'node:vm';
+import { expect, jest, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { hostScript, runSeeds } from '../class/testing.ts';
 
@@ -21,10 +22,13 @@ test.each([
     if (ticks === 22) clearInterval(timer);
   }, 100);`;
   const peer = await hostScript(temporaryFolder(), body);
+  const createContext = jest.spyOn(vm, 'createContext');
   for (const seed of [1, 2, 3]) {
     const [result] = runSeeds(peer, seed);
     expect(result!.events).toBeGreaterThan(20);
     // The servers elect no leader.
     expect(result!.violation?.kind ?? 'liveness').toBe('liveness');
   }
+  // A leak in the trial run would give each server a context of its own, which hides the leak.
+  expect(createContext.mock.calls.length).toBe(0);
 });

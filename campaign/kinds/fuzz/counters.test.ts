@@ -6,7 +6,7 @@ import { scenarioNamed } from '../../../scenarios/index.ts';
 import { outcomeOf, runToEnd } from '../../../sim/run.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutBigints } from '../../journal/file.ts';
-import { counterRows, reportedCounts } from './counters.ts';
+import { counterRows, mapCounters, reportedCounts } from './counters.ts';
 import { totalsJson, totalsSchema } from './stored-totals.ts';
 import { addTotals, NO_RUNS, RunningTotals, type Totals } from './totals.ts';
 
@@ -65,4 +65,43 @@ ciTest('only the reads that the host has timed out are counted', () => {
   const { timedOutReads } = running.totals();
   expect([timedOutReads > 0, rejected.byProgram > 0]).toEqual([true, true]);
   expect(timedOutReads).toBe(rejected.all - rejected.byProgram);
+});
+
+const COUNTERS = mapCounters((counter) => counter);
+
+test.each([
+  [{}, []],
+  [{ history: { callers: { lacksTimes: false } } }, []],
+  [{ history: { callers: { lacksTimes: true } } }, ['untimed']],
+  [{ hasExcusedLateCommit: true }, ['excusedLateCommits']],
+  [{ excuses: ['disruptor'] }, ['excusedStalls']],
+  [{ excuses: ['restart'] }, ['excusedRestarts']],
+  [{ excuses: ['open read'] }, ['excusedReads']],
+])('a run with %j counts in %j', (members, expected) => {
+  const names = [
+    'untimed',
+    'excusedLateCommits',
+    'excusedStalls',
+    'excusedRestarts',
+    'excusedReads',
+  ];
+  const ledger = { excuses: [], hasExcusedLateCommit: false, ...members };
+  expect(names.filter((name) => COUNTERS[name].measure({}, { ledger }) !== 0)).toEqual(expected);
+});
+
+test.each([
+  [[0, 0], 0],
+  [[0, 30, 20, 0, 40], 20],
+])('the lowest snapshot of servers or runs with %j is %i', (indices, lowest) => {
+  const nodes = [null, ...indices.map((snapshotIndex) => ({ view: { log: { snapshotIndex } } }))];
+  const runs = indices.map((lowestSnapshot) => ({ ...NO_RUNS, lowestSnapshot }));
+  expect([
+    COUNTERS.lowestSnapshot.measure({}, { nodes }),
+    runs.reduce(addTotals).lowestSnapshot,
+  ]).toEqual([lowest, lowest]);
+});
+
+test('failed snapshots have a row, and are stored', () => {
+  const totals = totalsSchema.parse(stored({ ...NO_RUNS, snapshotErrors: { full: 2 } }));
+  expect(counterRows(totals)).toEqual([['Snapshots', '2 snapshots failed with "full"']]);
 });

@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs';
+import { BroadcastChannel } from 'node:worker_threads';
 import { expect, test } from '@jest/globals';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { backwards } from '../../engine/testing.ts';
 import type { FailureReport } from '../../failures/failure.ts';
+import { FirstFailure } from './first-failure.ts';
 import { runFuzz, type FuzzResult } from './fuzz.ts';
 import { fuzzJobs, registeredScenario, type FuzzJob } from './runs.ts';
 
@@ -57,3 +59,26 @@ test('an announced failure gets its file although its job ends in an error', asy
   });
   expect(reports.map(({ artefact }) => existsSync(artefact!))).toEqual([true]);
 });
+
+test.each([
+  [4n, []],
+  [5n, [7n]],
+  [7n, [7n]],
+  [8n, []],
+  [null, []],
+])(
+  'if the next seed is %p, a queued notice that 5 and 6 have passed and 7 has failed announces %p',
+  (next, expected) => {
+    const announced: bigint[] = [];
+    const first = new FirstFailure(
+      () => next,
+      ({ seed }) => announced.push(seed),
+    );
+    const worker = new BroadcastChannel(first.channel.name);
+    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is no window
+    worker.postMessage({ from: 5n, run: { seed: 7n } });
+    worker.close();
+    first.close();
+    expect(announced.map(String)).toEqual(expected.map(String));
+  },
+);

@@ -5,7 +5,9 @@ import { beforeEach, expect, jest, test } from '@jest/globals';
 import { recordPath, writeRecord } from '../../../campaign/failures/last-campaign.ts';
 import { NO_RUNS } from '../../../campaign/kinds/fuzz/totals.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
+import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 import { writeFiles } from '../../../test/write-files.ts';
 import { FailureRecorder } from './last-failed.ts';
 
@@ -153,3 +155,25 @@ test.each([
     expect(lines).toEqual(isReplayed ? [expect.stringMatching(warning)] : []);
   }
 });
+
+ciTest.each([
+  [[], 1, true],
+  [['a.json'], 1, false],
+  [['a.json'], 2, true],
+])(
+  'after the last failures %j, with room for %i, the regressions are replayed: %p',
+  async (names, most, isReplayed) => {
+    const text = readFileSync('scenarios/regressions/two-votes-in-a-term.json', 'utf8');
+    const folder = writeFiles(temporaryFolder(), { 'a.json': text });
+    remember(...names.map((name) => ({ ...EARLIER, file: join(folder, name) })));
+    const command = `fuzz --last-failed --scenario canary --servers 2 --seeds 1 --no-shrink --reporter json --max-failures ${most}`;
+    const { out } = await run(
+      ...command.split(' '),
+      '--regressions',
+      folder,
+      '--failures',
+      temporaryFolder(),
+    );
+    expect(JSON.parse(out).facts.some(([label]) => label === 'Saved')).toBe(isReplayed);
+  },
+);
