@@ -294,7 +294,7 @@ describeInBrowser('the explorer', () => {
     const page = await open('bug.html');
     expect(await page.textContent('.row.selected .words')).toBe('n4 receives RequestVote from n1');
     expect(await page.textContent('.status')).toContain(
-      'RequestVote t3 last 4/1: writes t3 vote n1',
+      'RequestVote t3 last 4/1 from n1: votes for n1; writes t3 vote n1',
     );
   });
 
