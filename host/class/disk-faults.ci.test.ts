@@ -5,6 +5,7 @@ import { FAILING_CALLS } from '../../contract/disk-faults.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { Recording } from '../../record/recording.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
+import { structuralDigest } from '../../sim/node/commands.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { decisionSchema } from '../../sim/schedule/file/schema.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -108,6 +109,16 @@ test.each(['walks', 'timed runs'])(
     expect([...missing]).toEqual([]);
   },
 );
+
+test.each([
+  ['adaptive-3', -383_274_619],
+  ['adaptive-4', 1_182_963_692],
+])('the seeds of %s keep their runs with faults of the disk', async (scenario, golden) => {
+  template ??= await hostWal([], ALL);
+  const results = runSeeds(template, 1, 12, scenario);
+  expect(outcomeOf(results)).toBeNull();
+  expect(structuralDigest(results.map(({ hash }) => hash))).toBe(golden);
+});
 
 test('a server that drops what follows the damage has broken a promise', async () => {
   const peer = await hostWal([['isTorn = true;', 'break;']], ALL);

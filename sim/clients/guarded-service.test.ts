@@ -5,6 +5,7 @@ import { raft } from '../../raft/index.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { runSchedule } from '../run.ts';
+import { replicaOf } from './sessions.ts';
 
 const right: Service<number> = {
   name: 'counter',
@@ -25,6 +26,12 @@ const fail = (): never => {
 
 test.each<readonly [string, Partial<Service<number>>, RegExp]>([
   ['apply throws', { apply: fail }, /^n\d threw Error: boom \(service\), at .*service\.test\.ts:/],
+  [
+    'nextStates throws',
+    { nextStates: fail, replica: replicaOf(right) },
+    /^n\d threw Error: boom \(service\), at /,
+  ],
+  ['remember throws', { remember: fail }, /^n\d threw Error: boom \(service\), at /],
   ['request throws', { request: fail }, /^n\d threw Error: boom \(request\), at /],
   [
     'apply returns a state only',

@@ -75,3 +75,17 @@ test('a command with NaN in it is the same as its copy', () => {
   expect(sameCommand(command, structuredClone(command))).toBe(true);
   expect(sameCommand(command, { price: 0 })).toBe(false);
 });
+
+test('cyclic commands are refused with a path, and deep ones are compared', () => {
+  const [a, b] = [[], []];
+  a.push(a);
+  b.push(b);
+  expect(() => sameCommand(a, b)).toThrow(expect.objectContaining({ path: 'value[0]' }));
+  const deep = (leaf) => JSON.parse('['.repeat(100) + leaf + ']'.repeat(100));
+  expect([sameCommand(deep(1), deep(1)), sameCommand(deep(1), deep(2))]).toEqual([true, false]);
+});
+
+test('a part that two commands share is not read', () => {
+  const callback = () => {};
+  expect(sameCommand([{ callback }], [{ callback }])).toBe(true);
+});

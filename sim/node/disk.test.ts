@@ -187,3 +187,14 @@ describe('a crash', () => {
     expect(disk.load()).toMatchObject({ term: 2, votedFor: 3, entries: full });
   });
 });
+
+test('a clone has every scalar of its original', () => {
+  const disk = new Disk();
+  // A checkpoint lies between steps, where `previous` is always null.
+  const scalars = Object.keys(disk).filter(
+    (name) => name !== 'previous' && Object(disk[name]) !== disk[name],
+  );
+  const values = Object.fromEntries(scalars.map((name) => [name, `the ${name}`]));
+  expect(scalars).toContain('hasFailed');
+  expect(Object.assign(disk, values).clone()).toMatchObject(values);
+});

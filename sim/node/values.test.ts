@@ -37,3 +37,7 @@ test('a value is read only as far as it is shown', () => {
   for (let i = 0; i < 30; i++) knot[`again${i}`] = knot;
   expect(textOf(knot).length).toBeLessThan(210);
 });
+
+test('an instance with hidden content is shown as its JSON', () => {
+  expect(textOf({ at: new Date(0) })).toBe('{at: "1970-01-01T00:00:00.000Z"}');
+});

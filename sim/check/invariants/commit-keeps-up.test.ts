@@ -1,7 +1,9 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { Cluster } from '../../../api/cluster/index.ts';
 import { createModernRaftPeer } from '../../../raft/index.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
+import { Ledger } from '../ledger.ts';
+import { commitKeepsUp } from './commit-keeps-up.ts';
 
 /** A leader that counts its followers only in the steps for which `counts` returns true. */
 function counting(counts) {
@@ -78,4 +80,93 @@ test('a leader that commits at once passes', () => {
   const cluster = behindByOne(counting(() => true));
   cluster.heartbeat(1, 10);
   expect(cluster.view(1).commitIndex).toBe(2);
+});
+
+describe('on scripted steps of a leader with two entries', () => {
+  const DISK = { pendingWrites: 0, refuses: null, hasFailed: false };
+  const MEMORY = { termAt: (index) => (index > 0 ? 1 : 0), changedAt: () => 0, sharedIndex: 2 };
+  const withVoters = (...voters) => ({ configuration: { voters, outgoing: [], learners: [] } });
+  const withTimer = (meaning, isRunning) => ({
+    timers: {
+      names: ['heartbeat', 'other'],
+      meanings: ['heartbeat', meaning],
+      isRunning: (slot) => slot === 0 || isRunning,
+    },
+  });
+
+  /** n1 commits entry 1, learns that n2 holds entry 2, and sends five heartbeats a second apart. */
+  function outcome({ commitsOn = 'message', effects = [{ type: 'send' }], own, ...changes }) {
+    const viewOf = (commitIndex, matchIndex) => ({
+      role: 'leader',
+      term: 1,
+      commitIndex,
+      lastApplied: 0,
+      log: { lastIndex: 2 },
+      progress: [undefined, own, { matchIndex }, { matchIndex: 0 }],
+    });
+    const node = {
+      id: 1,
+      view: viewOf(0, 0),
+      config: {},
+      design: {},
+      disk: DISK,
+      memory: MEMORY,
+      durable: { log: { lastIndex: 2 } },
+      service: { busy: false },
+      ...withVoters(1, 2, 3),
+      ...withTimer('election', true),
+      ...changes,
+    };
+    const ledger = new Ledger(3);
+    const config = { clocks: { uncertaintyUs: 1e6 } };
+    let nowUs = 5e6;
+    const take = (input, after = node.view) => {
+      const step = { node, input, effects, before: node.view, after };
+      node.view = after;
+      nowUs += 1e6;
+      return commitKeepsUp.afterEachStep({ ledger, config, nowUs }, step);
+    };
+    take({ type: commitsOn }, viewOf(1, 1));
+    take({ type: 'message' }, viewOf(1, 2));
+    for (let round = 1; round <= 5; round++) {
+      const finding = take({ type: 'timer', timer: 'heartbeat' });
+      if (finding?.code === 'starved') return { round, hasAdvice: finding.advice !== undefined };
+    }
+    return ledger.hasExcusedLateCommit ? 'excused' : 'passes';
+  }
+
+  test.each([
+    ['three voters', {}, true],
+    ['a stopped timer', withTimer('other', false), true],
+    ['its own match index', { own: { matchIndex: 2 } }, true],
+    ['two voters', withVoters(1, 2), false],
+    ['a declared quorum', { design: { quorums: {} } }, false],
+  ])('a leader with %s fails in the third round', (_, changes, hasAdvice) => {
+    expect(outcome(changes)).toEqual({ round: 3, hasAdvice });
+  });
+
+  test.each([
+    ['a pending write', { own: { matchIndex: 2 }, disk: { ...DISK, pendingWrites: 1 } }],
+    ['a full disk', { disk: { ...DISK, refuses: 'full' } }],
+    ['a failed call of its disk', { disk: { ...DISK, hasFailed: true } }],
+    ['a busy service', { service: { busy: true } }],
+    ['a timer that sends nothing', { effects: [{ type: 'setTimer' }] }],
+    ['an entry that is not durable', { durable: { log: { lastIndex: 1 } } }],
+    ['an entry that is not written', { memory: { ...MEMORY, sharedIndex: 1 } }],
+    ['no commit in its term', { memory: { ...MEMORY, termAt: () => 0 } }],
+    ['a change of voters', { memory: { ...MEMORY, changedAt: () => 1 } }],
+    ['no vote of its own', withVoters(2)],
+    ['no quorum', withVoters(1, 2, 3, 4)],
+    ['a commit that only a write has caused', { commitsOn: 'persisted' }],
+    ['an uncertain clock', { config: { clock: {} } }],
+  ])('a leader with %s may wait', (_, changes) => {
+    expect(outcome(changes)).toBe('passes');
+  });
+
+  test.each([
+    ['has committed on a timer', { commitsOn: 'timer' }],
+    ['has a slow timer', withTimer('other', true)],
+  ])('the wait of a leader that %s is counted as excused', (_, changes) => {
+    expect(outcome(changes)).toBe('excused');
+  });
 });
