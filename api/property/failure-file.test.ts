@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { writeFiles } from '../../test/write-files.ts';
@@ -66,4 +66,15 @@ test.each(['failures', 'peerModule'])('the option %s must be text', (path) => {
     code: 'E_USAGE',
     path,
   });
+});
+
+test.each([
+  ['.', 'First; cd packages/raft; '],
+  ['packages/raft', ''],
+  ['packages/other', ''],
+])('if a script of packages/raft was started in %s, the commands begin with %j', (start, text) => {
+  process.chdir(writeFiles(temporaryFolder(), { 'packages/raft/package.json': {} }));
+  jest.replaceProperty(process, 'env', { INIT_CWD: resolve(start) });
+  process.chdir('packages/raft');
+  expect(textOf(undefined, VIOLATION, { file: 'a.json' })).toBe(`${text}Replay: replay a.json`);
 });

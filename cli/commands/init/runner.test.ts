@@ -139,6 +139,7 @@ describe("a project's own Jest", () => {
     ]);
     expect(JSON.parse(read('tsconfig.raft-sim.json')).include).toEqual([
       'lib/scenarios/regressions',
+      '*.sim.*',
     ]);
     expect(testFileName('bug', join(root, 'saved'), null)).toBe('../lib/saved/bug.test.ts');
     expect(savedIn(root)).toEqual([

@@ -13,7 +13,7 @@ void test('the first candidate becomes the leader, and commits a command', () =>
   cluster.settle(); // writes complete and messages arrive
   assert.equal(cluster.view(1).role, 'leader');
   cluster.propose(1, 'a command');
-  cluster.settle();
+  cluster.heartbeat(1); // a leader may send the entry only with its next heartbeat
   const { log, commitIndex } = cluster.view(1);
   assert.equal(log.entryAt(commitIndex)?.command, 'a command');
 });
