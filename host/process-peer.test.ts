@@ -261,7 +261,10 @@ nightlyTest('an uncaught violation of a program is printed, and ends its script'
     const cluster = new Cluster(processPeer(${options})); cluster.timeout(1); cluster.timeout(2);`;
   const args = ['--input-type=module', '-e', text];
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: PACKAGE, timeout: 60_000 });
-  expect([status, String(stderr)]).toEqual([1, expect.stringContaining('Shrunk from')]);
+  expect([status, String(stderr)]).toEqual([
+    1,
+    expect.stringContaining('#1  n2 election timer fires'),
+  ]);
 });
 
 describe('a shell script', () => {

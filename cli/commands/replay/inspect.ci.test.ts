@@ -260,8 +260,9 @@ describe('the user of the debugger', () => {
     expect(await tool.evaluate(inside, 'Math.random()')).toEqual(expect.any(Number));
     await tool.evaluate(inside, 'console.log("printed")');
     await tool.resume();
-    const { code, out } = await ended;
-    expect([code, out]).toEqual([1, `printed\n${(await plainly(...CANARY)).out}\n`]);
+    const { code, out, err } = await ended;
+    expect([code, out]).toEqual([1, `${(await plainly(...CANARY)).out}\n`]);
+    expect(err).toContain('printed\n');
   });
 
   test('is notified if the run diverges, and the peer still may not read the clock', async () => {
