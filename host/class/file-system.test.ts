@@ -1,7 +1,7 @@
 /** Which system calls meet a disk fault, and what a report learns of them. */
 import { expect, test } from '@jest/globals';
 import { OPEN } from '../files/syscalls.ts';
-import { SURPRISES } from './crash-records.ts';
+import { describeChange, SURPRISES } from './crash-records.ts';
 import { Device } from './device.ts';
 import { FileSystem } from './file-system.ts';
 import { Journal } from './journal.ts';
@@ -180,4 +180,15 @@ test('an interrupted call counts as harmful only if it would have changed a file
       isHarmful,
     ),
   ).toEqual(['write', 'rename']);
+});
+
+test.each([
+  [{ op: 'write', bytes: 'ab' }, 'write 2 bytes to /f'],
+  [{ op: 'truncate', size: 1 }, 'truncate /f to 1 byte'],
+  [{ op: 'discard' }, 'discard the unsynced writes to /f'],
+  [{ op: 'attributes' }, 'set attributes of /f'],
+  [{ op: 'rename', to: '/g' }, 'rename /f to /g'],
+  [{ op: 'unlink' }, 'unlink /f'],
+])('the change %j reads "%s"', (change, text) => {
+  expect(describeChange({ path: '/f', ...change })).toBe(text);
 });

@@ -76,6 +76,17 @@ describe('an error in a request', () => {
     expect(runSeeds(peer, 1, 3).at(-1)!.violation?.property).toBe('Peer Contract');
   });
 
+  ciTest('has the primitive arguments of a failed `console.assert`', async () => {
+    const peer = await hostEdited(
+      folder,
+      ASYNC_CLASS,
+      throwing("console.assert(false, 'index', 7, {});"),
+    );
+    expect(runSeeds(peer, 1, 3).at(-1)!.violation?.message).toMatch(
+      /console\.assert failed: index 7\b/,
+    );
+  });
+
   ciTest('is otherwise counted by its message', async () => {
     const peer = await hostEdited(
       folder,

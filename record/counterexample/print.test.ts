@@ -7,7 +7,7 @@ import { findNecessity } from './necessity.ts';
 import { printMermaid } from './mermaid.ts';
 import { printCounterexample } from './print.ts';
 import { buildCounterexample, type CounterexampleTrace } from './counterexample.ts';
-import { crash, decided, drawn, restart, saying, timeout, TWO_VOTES } from './testing.ts';
+import { crash, decided, deliver, drawn, restart, saying, timeout, TWO_VOTES } from './testing.ts';
 import { anyText } from '../../test/any-text.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 
@@ -190,4 +190,11 @@ test.each([30, 50, 80, 120])('every line of a counterexample fits %d columns', (
     const lines = printCounterexample({ ...story, header }, undefined, columns);
     expect(lines.filter((line) => line.length + 2 > columns)).toEqual([]);
   }
+});
+
+test('in a diagram, a delivery has a note only if it changes its receiver', () => {
+  const vote = deliver('RequestVote', 1, 2);
+  const schedule = decided([timeout(1), vote, { ...vote, again: true }]);
+  const diagram = printMermaid(buildCounterexample(canary, schedule));
+  expect(diagram.match(/n1->>n2|Note over n2:/g)).toEqual(['n1->>n2', 'Note over n2:', 'n1->>n2']);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { describeFields } from '../peer/complete-peer.ts';
-import { commandOf } from './clients.ts';
+import { commandOf, describeCommand } from './clients.ts';
 import { textOf } from './values.ts';
 
 test('client commands are shown by name wherever a peer stores them', () => {
@@ -40,4 +40,13 @@ test('a value is read only as far as it is shown', () => {
 
 test('an instance with hidden content is shown as its JSON', () => {
   expect(textOf({ at: new Date(0) })).toBe('{at: "1970-01-01T00:00:00.000Z"}');
+});
+
+test('a command is described even if it is missing', () => {
+  const scripted = { scriptedCall: commandOf(1, 2), operation: 'get' };
+  expect([undefined, null, scripted].map(describeCommand)).toEqual([
+    'undefined',
+    'null',
+    'c1.2 "get"',
+  ]);
 });

@@ -64,9 +64,16 @@ if (IS_DEBIAN) test.todo('StartNode of etcd/raft 3.4');
 else
   etcdTest('StartNode passes, unless each server starts a cluster of its own', () => {
     const built = buildLoop();
+    const init = jest.fn((...args) => built.init(...args));
     const violation = (alone, seeds) =>
-      firstFailure({ ...built, options: { ...built.options, alone: { default: alone } } }, seeds)
-        .failure?.violation;
+      firstFailure(
+        { ...built, init, options: { ...built.options, alone: { default: alone } } },
+        seeds,
+      ).failure?.violation;
     expect(violation(false, sized({ check: 20, nightly: 1000 }))).toBeUndefined();
     expect(violation(true, 5)).toMatchObject({ property: 'Commit Durability' });
+    // A first start writes its bootstrap at once, and leaves what it has applied to the next step.
+    const types = init.mock.results[0].value.effects.map(({ type }) => type);
+    expect(types).toContain('appendEntries');
+    expect(types).not.toContain('apply');
   });

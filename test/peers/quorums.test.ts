@@ -53,6 +53,19 @@ test.each([
   });
 });
 
+test('a leader that commits alone is not advised to declare that, even if all have elected it', () => {
+  expect(
+    firstViolation(
+      withQuorum(() => 1),
+      3,
+      20,
+    ),
+  ).toMatchObject({
+    property: 'Commit Durability',
+    message: expect.not.stringContaining('commitQuorum'),
+  });
+});
+
 test('a declared quorum is still required', () => {
   const peer = { ...withQuorum(two), commitQuorum: allButOne };
   expect(firstViolation(peer, 5, 20)).toMatchObject({
