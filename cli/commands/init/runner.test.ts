@@ -139,7 +139,7 @@ describe("a project's own Jest", () => {
     ]);
     expect(JSON.parse(read('tsconfig.raft-sim.json')).include).toEqual([
       'lib/scenarios/regressions',
-      '*.sim.*',
+      '**/*.sim.*',
     ]);
     expect(testFileName('bug', join(root, 'saved'), null)).toBe('../lib/saved/bug.test.ts');
     expect(savedIn(root)).toEqual([
@@ -191,7 +191,7 @@ test.each([
   [['vitest.config.ts', 'vite.config.ts'], "import project from './vitest.config.ts';"],
   [
     ['vite.config.ts.old', 'old.vite.config.ts'],
-    "export default { test: { include: ['**/*.sim.ts'] } };",
+    "export default { test: { include: ['**/*.sim.ts'], testTimeout: 120_000 } };",
   ],
   [['old.vite.config.ts', '.swcrc.old'], undefined],
 ])('beside %j, the configuration for Vitest begins with %p', (names, line) => {

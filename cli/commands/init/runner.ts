@@ -115,16 +115,16 @@ function fitOf({ directory, packages }: Project): Fit | null {
 
 /** A configuration that selects our tests, and keeps the aliases and plugins of the project's. */
 function vitestConfig(present: readonly string[]): string {
-  const include = `include: ['${OWN_TESTS.join()}']`;
+  const own = `include: ['${OWN_TESTS.join()}'], testTimeout: 120_000`;
   const base = present
     .toSorted()
     .findLast((file) => /^vite(?:st)?\.config\.[cm]?[jt]s$/.test(file));
-  if (base === undefined) return `export default { test: { ${include} } };\n`;
+  if (base === undefined) return `export default { test: { ${own} } };\n`;
   return `import project from './${base}';
 
 export default async (env) => {
   const { root, test, ...shared } = await (typeof project === 'function' ? project(env) : project);
-  return { ...shared, test: { alias: test?.alias, ${include} } };
+  return { ...shared, test: { alias: test?.alias, ${own} } };
 };
 `;
 }
