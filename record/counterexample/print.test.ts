@@ -175,7 +175,7 @@ describe('a printed counterexample', () => {
       const diagram = printMermaid(story);
       expect(faultOf(diagram)).toBeNull();
       expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are omitted\n/);
-      expect(diagram).toContain(`${story.steps.length}. `);
+      expect(diagram).toContain(`#35;${story.steps.length - 1} `);
       expect(diagram.length).toBeGreaterThan(40_000);
     },
   );

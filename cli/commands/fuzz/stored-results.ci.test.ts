@@ -72,7 +72,7 @@ nightlyTest.each<[what: string, files: Files, change: Files | null, named: strin
           'linked/inner.js': '',
         },
         { 'linked/inner.js': ';' },
-        'packages',
+        "peer's code",
       ],
       [
         'the environment',
