@@ -158,23 +158,18 @@ describeInBrowser('what if', () => {
     expect([await saved()]).toEqual(stepped(target, 'g 7\nask n1 reconfigure n1 n2'));
   });
 
-  nightlyTest(
-    "the user's peer runs, the user's invariants are checked, and a call into Node is not a violation",
-    async () => {
-      writeFileSync(join(folder, 'mine.ts'), CONFIG);
-      await explore([...CALM, '--config', 'mine.ts'], '#at=60&sel=n1&tab=what-if');
-      const script = engineOfPage();
-      expect([folder, resolve('.')].filter((path) => script.includes(path))).toEqual([]);
-      await page.getByLabel('Command').fill('poison');
-      await depart('Propose');
-      expect(await page.textContent('.headline')).toContain(
-        'No PoisonNow violated: It was poison.',
-      );
-      await page.getByLabel('Command').fill('node');
-      await page.getByRole('button', { name: 'Propose', exact: true }).click();
-      expect(await page.textContent('.problem')).toContain('it uses node:fs');
-    },
-  );
+  test("the user's peer runs, the user's invariants are checked, and a call into Node is not a violation", async () => {
+    writeFileSync(join(folder, 'mine.ts'), CONFIG);
+    await explore([...CALM, '--config', 'mine.ts'], '#at=60&sel=n1&tab=what-if');
+    const script = engineOfPage();
+    expect([folder, resolve('.')].filter((path) => script.includes(path))).toEqual([]);
+    await page.getByLabel('Command').fill('poison');
+    await depart('Propose');
+    expect(await page.textContent('.headline')).toContain('No PoisonNow violated: It was poison.');
+    await page.getByLabel('Command').fill('node');
+    await page.getByRole('button', { name: 'Propose', exact: true }).click();
+    expect(await page.textContent('.problem')).toContain('it uses node:fs');
+  });
 
   nightlyTest('a peer in WebAssembly branches, in the pages of a campaign', async () => {
     const peer = ['--peer', `${resolve('examples/wasm/peer.ts')}#votesTwice`];

@@ -8,10 +8,15 @@ import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 const KEY = 'raft-sim program waits';
 const MAX_INT32 = 2 ** 31 - 1;
 
+// The explorer's page may load this module, and has neither these threads nor shared memory.
+// oxlint-disable-next-line no-restricted-globals -- pure code never imports this module
+const HAS_THREADS = typeof process !== 'undefined';
+const Memory = HAS_THREADS ? SharedArrayBuffer : ArrayBuffer;
+
 // Threads inherit the environment data of the thread that starts them.
-const cells =
-  (getEnvironmentData(KEY) as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(12));
-setEnvironmentData(KEY, cells);
+const inherited = HAS_THREADS ? (getEnvironmentData(KEY) as Int32Array | undefined) : undefined;
+const cells = inherited ?? new Int32Array(new Memory(12));
+if (HAS_THREADS) setEnvironmentData(KEY, cells);
 
 /** The timeout that the command line gives, in milliseconds; 0 if it gives none. */
 const patience = cells.subarray(0, 1);
@@ -55,7 +60,7 @@ export function isStepTimeoutSuspended(): boolean {
 export const BINDING = { forbidden: 0, allowed: 1, bound: 2 } as const;
 
 /** This thread's value of {@link BINDING}, which its supervisor shares. */
-export const bindingState = new Int32Array(new SharedArrayBuffer(4));
+export const bindingState = new Int32Array(new Memory(4));
 
 let unbind = (): void => {};
 

@@ -1,8 +1,8 @@
 /** Quoting for the commands that reports suggest. */
 import { printable } from './errors.ts';
 
-// oxlint-disable-next-line no-restricted-globals -- pure code never imports this module
-const PLATFORM: string = process.platform;
+// oxlint-disable-next-line no-restricted-globals -- the explorer's page may load this module
+const PLATFORM: string = typeof process === 'undefined' ? '' : process.platform;
 
 /** Quotes `text` as one word, for a POSIX shell or else for both `cmd` and PowerShell. */
 export function shellWord(text: string, platform = PLATFORM): string {
