@@ -65,14 +65,14 @@ nightlyTest.each<[what: string, files: Files, change: Files | null, named: strin
   leading(
     [
       [
-        'a file that a linked package imports',
+        'a file that a package imports',
         {
-          'peer.ts': `import 'linked'; ${PLAIN}`,
-          'linked/index.js': `require('./inner.js');`,
-          'linked/inner.js': '',
+          'peer.ts': `import 'installed'; ${PLAIN}`,
+          'node_modules/installed/index.js': `require('./inner.js');`,
+          'node_modules/installed/inner.js': '',
         },
-        { 'linked/inner.js': ';' },
-        "peer's code",
+        { 'node_modules/installed/inner.js': ';' },
+        'packages',
       ],
       [
         'the environment',
@@ -129,6 +129,21 @@ nightlyTest.each<[what: string, files: Files, change: Files | null, named: strin
   expect(await project.run('fuzz --resume --failures results')).toMatchObject({ code: 4, err });
   expect(await project.run(SHARD)).toMatchObject({ code: 0, err });
   expect(project.journals).toHaveLength(1);
+});
+
+nightlyTest("a file that a linked package imports counts as the peer's code", async () => {
+  const project = new Project({
+    'peer.ts': `import 'linked'; ${PLAIN}`,
+    'linked/index.js': `require('./inner.js');`,
+    'linked/inner.js': '',
+  });
+  await project.run(SHARD);
+  project.append({ 'linked/inner.js': ';' });
+  const err = expect.stringContaining("a change in the peer's code");
+  expect(await project.run('merge results')).toMatchObject({ code: 3, err });
+  project.interrupt();
+  expect(await project.run(SHARD)).toMatchObject({ code: 0, err: '' });
+  expect(project.journals).toHaveLength(2);
 });
 
 nightlyTest.each([
