@@ -1,6 +1,6 @@
 /** Runs the examples as users do: with their own runners, in separate processes. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve as absolute } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { PACKAGE } from '../../test/program.ts';
@@ -72,6 +72,8 @@ describe('the examples with a buggy peer fail with a counterexample', () => {
     'npx vitest run examples/vitest/double-vote.test',
     'node --import tsx --test examples/node-test/double-vote.test.ts',
   ])('%s', async (command) => {
+    // Otherwise the property would retry the failure that the previous runner has stored.
+    rmSync(join(root, 'failures'), { recursive: true, force: true });
     const { code, output } = await run(command);
     expect(code).toBe(1);
     for (const part of [
