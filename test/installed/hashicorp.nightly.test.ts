@@ -3,7 +3,7 @@ import { expect, jest, test } from '@jest/globals';
 import { describeWithHashicorp, IS_DEBIAN } from '../go-libraries/tools.ts';
 import { newUser } from './installed.ts';
 
-jest.setTimeout(600_000);
+jest.setTimeout(1_800_000);
 
 describeWithHashicorp('init hashicorp', () => {
   test('the workflow of a new project passes', async () => {
@@ -14,13 +14,13 @@ describeWithHashicorp('init hashicorp', () => {
     user.succeed(`${npm} test`);
     // The shipped baseline is that of the pinned version. In 1.1.2 a candidate never answers a transfer.
     const known = IS_DEBIAN
-      ? "--known node_modules/raft-sim/examples/hashicorp/bugs --without 'Calls Return'"
+      ? "--seeds 1..200 --known node_modules/raft-sim/examples/hashicorp/bugs --without 'Calls Return'"
       : '';
-    const out = user.succeed(`${npm} run simulate -- --seeds 1..200 --jobs 1 --verbose ${known}`);
+    const out = user.succeed(`${npm} run simulate -- --no-shrink --verbose ${known}`);
     expect(out).toMatch(
       IS_DEBIAN
         ? /Known +\d+ runs? failed like/
-        : /Baseline +[1-9]\d* of 200 runs failed in known ways/,
+        : /Baseline +[1-9]\d* of 1,000 runs failed in known ways/,
     );
   });
 });
