@@ -1,7 +1,7 @@
 /** Runs branches in pages that the built program wrote, and compares them with the stepper's. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
@@ -162,7 +162,8 @@ describeInBrowser('what if', () => {
     writeFileSync(join(folder, 'mine.ts'), CONFIG);
     await explore([...CALM, '--config', 'mine.ts'], '#at=60&sel=n1&tab=what-if');
     const script = engineOfPage();
-    expect([folder, resolve('.')].filter((path) => script.includes(path))).toEqual([]);
+    const paths = [folder, resolve('.'), relative(folder, '.')];
+    expect(paths.filter((path) => script.includes(path))).toEqual([]);
     await page.getByLabel('Command').fill('poison');
     await depart('Propose');
     expect(await page.textContent('.headline')).toContain('No PoisonNow violated: It was poison.');
