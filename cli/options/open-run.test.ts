@@ -52,6 +52,14 @@ test('a matching file has no notes, and named options are validated like flags',
   expect(() => openNamedRun('open', { run: 2, peers: 99 })).toThrow('--servers');
 });
 
+test('after a fix, the suggested campaign is not limited to the size of the shrunk run', async () => {
+  // This scenario runs the correct Raft, and has up to seven servers.
+  const file = JSON.parse(readFileSync('scenarios/regressions/two-votes-in-a-term.json', 'utf8'));
+  writeFileSync(inFolder('fixed.json'), JSON.stringify({ ...file, scenario: 'adaptive-4' }));
+  const { out } = await run('replay', inFolder('fixed.json'), '--lenient');
+  expect(out).toMatch(/ fuzz --scenario adaptive-4 --servers 2\.\.7\b/);
+});
+
 describe('a trace', () => {
   const path = inFolder('run.jsonl');
   beforeAll(() => run('export', 'trace', FILE, '-o', path));
