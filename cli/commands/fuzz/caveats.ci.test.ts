@@ -69,7 +69,7 @@ test('a pass names what the peer does not declare, and how to declare it', async
     /Not tested .*Vote Once.*Effect Ordering.*\n +Remedy .*`claims`/,
   );
   expect(await passOf(cwd, `${CALM} --peer peer.ts#full`)).toMatch(
-    /Not tested reads, membership changes \(not in `inputs`\).*\n +Remedy .*`acknowledges/,
+    /Not tested reads, membership changes \(not in `inputs`\).*\n +Remedy .*`callReturned`.*`acknowledges/,
   );
   expect(await passOf(cwd, `${CALM} --peer peer.ts#modern`)).not.toContain('`inputs`');
 });

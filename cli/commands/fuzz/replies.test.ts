@@ -136,7 +136,10 @@ describe('unchecked replies', () => {
   });
 
   nightlyTest('says what is not checked for a store without the declaration', async () => {
-    expect(await summaryOf(hosted('store-adapter'))).toContain('Not tested whether every call');
+    const summary = await summaryOf(hosted('store-adapter'));
+    expect(summary).toContain('Not tested whether every call');
+    // The host emits this effect for a class.
+    expect(summary).not.toContain('callReturned');
   });
 
   nightlyTest.each([
