@@ -23,7 +23,7 @@ test.each([
   const plans = Array.from({ length: TRIALS }, (_each, i) => {
     const disks = new FailingDisks(0, loadedDice(...earlierRolls, (i + 0.5) / TRIALS), isAimed);
     const first = disks.next(moves);
-    return first === null ? [] : [`${first}, ${disks.next(moves)}`];
+    return first === null ? [] : [[first, disks.next(moves)]];
   });
-  expect(plans.flat()).toEqual(Array(TRIALS / odds).fill('crash, restart'));
+  expect(plans.flat()).toEqual(Array.from({ length: TRIALS / odds }, () => ['crash', 'restart']));
 });
