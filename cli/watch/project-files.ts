@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';
+import type { TsConfigJson } from 'get-tsconfig';
 import { parse } from 'jsonc-parser';
 import { findUpwards } from '../../project/files/find-upwards.ts';
 import { findOptionValue } from '../options/find-option.ts';
@@ -51,7 +52,7 @@ function linkedPackages(folder: string): readonly string[] {
   });
 }
 
-/** The `tsconfig.json` files that govern `sources`, and the files that those extend by a path. */
+/** The `tsconfig.json` files that govern `sources`, and the files that those extend or reference by a path. */
 export function compilerSettings(sources: readonly string[]): readonly string[] {
   const folders = new Set(sources.map((file) => dirname(file)));
   const files = new Set(
@@ -66,8 +67,12 @@ export function compilerSettings(sources: readonly string[]): readonly string[] 
 
 function basesOf(file: string): readonly string[] {
   try {
-    const settings = parse(readFileSync(file, 'utf8')) as { readonly extends?: string | string[] };
-    return [settings.extends ?? []].flat().filter((base) => /^[./]/.test(base));
+    const settings = parse(readFileSync(file, 'utf8')) as TsConfigJson;
+    const bases = [settings.extends ?? []].flat().filter((base) => /^[./]/.test(base));
+    const references = (settings.references ?? []).map(({ path }) =>
+      path.endsWith('.json') ? path : join(path, 'tsconfig.json'),
+    );
+    return [...bases, ...references];
   } catch {
     // The round reports a missing or malformed file.
     return [];
