@@ -96,20 +96,26 @@ const OTHERS = {
 };
 
 ciTest(
-  'the child loads no test, and stops at the first module with a peer that repeats the run',
+  'the child loads no test unless it is named, and stops at the first module with a peer that repeats the run',
   () => {
     const folder = temporaryFolder();
     const loads = join(folder, 'loads.txt');
     const { source, peer } = editedRaft('', '');
     const config = `${source.replace('export default', 'const peer =')}\nexport default { scenarios: [{ peer }] };`;
-    const texts = { ...TESTS, ...OTHERS, 'config.mjs': config, 'later.mjs': '' };
+    const texts = {
+      ...TESTS,
+      ...OTHERS,
+      'named-spec.mjs': "it('a');",
+      'config.mjs': config,
+      'later.mjs': '',
+    };
     const modules = Object.entries(texts).map(([name, text]) => {
       const notice = `appendFileSync(${JSON.stringify(loads)}, '${name} ');`;
       writeFileSync(
         join(folder, name),
         `import { appendFileSync } from 'node:fs';\n${notice}\n${text}`,
       );
-      return { path: join(folder, name) };
+      return { path: join(folder, name), isNamed: name === 'named-spec.mjs' };
     });
     const recording = new Recording(peer, decided([timeout(1)]));
     const events = [{ number: 0, node: 1, ticks: 0, hash: recording.events[0].hash }];
@@ -123,6 +129,7 @@ ciTest(
     });
     expect(readFileSync(loads, 'utf8').trim().split(' ')).toEqual([
       ...Object.keys(OTHERS),
+      'named-spec.mjs',
       'config.mjs',
     ]);
     expect(
