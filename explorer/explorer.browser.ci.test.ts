@@ -158,6 +158,8 @@ describeInBrowser('the explorer', () => {
     const page = await open('test.html');
     expect(await viewOf(page)).toMatchObject({ at: 1, tab: 'source' });
     expect(await page.getByRole('tab').count()).toBe(4);
+    expect(await page.innerHTML('#app')).not.toMatch(/[\0\u202e]/);
+    expect(await page.textContent('#app')).toContain('\\u{202e}gnp');
     expect(await page.locator('.lane-head').allTextContents()).toEqual(['S0', 'S100.1t3']);
     const [short, long] = await Promise.all(
       [0, 1].map((i) => page.locator('.code li').nth(i).boundingBox()),
@@ -555,6 +557,7 @@ describeInBrowser('the explorer', () => {
     await page.locator('.row').first().click();
     await press(page);
     expect(await page.textContent('.status')).toContain(HOSTILE.slice(0, 30));
+    expect(await page.innerHTML('#app')).not.toMatch(/[\0\u202e]/);
     expect(await page.locator('script').count()).toBe(3);
     expect(dialogs).toEqual([]);
   });

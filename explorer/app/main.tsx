@@ -1,11 +1,12 @@
 /** The entry point of the page. It decodes the embedded run and renders it. */
-import { render } from 'preact';
+import { options, render } from 'preact';
 import { decodeRun } from '../decode.ts';
 import type { RunData } from '../data/run-data.ts';
 import { buildScene } from './diagram/scene.ts';
 import { App } from './ui/app.tsx';
 import { applyTheme } from './ui/common/hooks.ts';
 import type { View } from './model/view.ts';
+import { escapeNode, visibleText } from './model/visible-text.ts';
 import './styles/index.css';
 
 declare global {
@@ -13,6 +14,7 @@ declare global {
   var __explorer: { readonly run: RunData; readonly view: View } | undefined;
 }
 
+options.vnode = escapeNode;
 applyTheme(matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
 const root = document.querySelector<HTMLElement>('#app') ?? addRoot();
 
@@ -23,7 +25,7 @@ try {
   render(<App trunk={scene} />, root);
 } catch (error) {
   root.className = 'failed';
-  root.textContent = `This page cannot show its run: ${error instanceof Error ? error.message : String(error)}`;
+  root.textContent = `This page cannot show its run: ${visibleText(error instanceof Error ? error.message : String(error))}`;
   throw error;
 }
 

@@ -1,5 +1,6 @@
 /** Draws shapes on a canvas. */
 import { resolveInk, type Theme } from '../model/colours.ts';
+import { visibleText } from '../model/visible-text.ts';
 import {
   LABEL_SIZE,
   type BandShape,
@@ -133,8 +134,9 @@ function paintLabel(
   context.save();
   context.translate(x, y);
   if (angle !== 0) context.rotate(angle);
+  const shown = visibleText(text);
   // A background plate keeps the text legible where it crosses lines.
-  const { width } = context.measureText(text);
+  const { width } = context.measureText(shown);
   context.beginPath();
   context.roundRect(
     { left: 0, center: -width / 2, right: -width }[align] - 2,
@@ -146,7 +148,7 @@ function paintLabel(
   context.fillStyle = resolveInk(background, theme);
   context.fill();
   context.fillStyle = resolveInk(ink, theme);
-  context.fillText(text, 0, 0);
+  context.fillText(shown, 0, 0);
   context.restore();
 }
 
