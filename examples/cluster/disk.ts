@@ -1,5 +1,5 @@
 /** A server's disk is one file. Each line holds a batch of writes and their checksum. */
-import { open } from 'node:fs/promises';
+import { access, constants, mkdir, open, realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Durable, Effect, LogEntry } from 'raft-sim/raft';
 import { continuesAfterChecksum, decode, encode, isIntact } from './encoding.ts';
@@ -52,6 +52,22 @@ export async function openDisk(path: string): Promise<Disk> {
     },
     close: () => file.close(),
   };
+}
+
+/**
+ * Creates a directory durably. Another server may have just created a part of the path, so this syncs
+ * every parent up to the first in which it could not have done so.
+ */
+export async function makeDirectory(path: string): Promise<void> {
+  await mkdir(path, { recursive: true });
+  for (let child = await realpath(path); dirname(child) !== child; child = dirname(child)) {
+    try {
+      await access(dirname(child), constants.R_OK | constants.W_OK);
+    } catch {
+      return;
+    }
+    await syncDirectory(dirname(child));
+  }
 }
 
 /** The name of a new file is durable only once its directory is synced. */

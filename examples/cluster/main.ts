@@ -1,10 +1,10 @@
 /** Runs a peer as a key-value cluster, with one process for each server. See docs/running.md. */
 import { fork } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Peer } from 'raft-sim/raft';
+import { makeDirectory } from './disk.ts';
 import { requireSupported } from './driver.ts';
 import { HOST } from './network.ts';
 import { serve } from './server.ts';
@@ -40,7 +40,7 @@ async function main(): Promise<void> {
   }
   const id = Number(values.id);
   if (!(id - 1 in ports)) throw new Error(`--id must be from 1 to ${ports.length}`);
-  mkdirSync(values.data, { recursive: true });
+  await makeDirectory(values.data);
   await serve(peer, id, ports, join(values.data, `n${id}.log`));
   console.log(`n${id} listens on ${HOST}:${ports[id - 1]} as process ${process.pid}`);
 }

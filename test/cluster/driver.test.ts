@@ -1,12 +1,12 @@
 /** These tests run the parts of examples/cluster in this process. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import { raft } from '../../cli/templates/pure/peer.ts';
 import type { Durable, Effect, Peer } from '../../contract/index.ts';
-import { openDisk, type Write } from '../../examples/cluster/disk.ts';
+import { makeDirectory, openDisk, type Write } from '../../examples/cluster/disk.ts';
 import { Driver, requireSupported } from '../../examples/cluster/driver.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
@@ -37,6 +37,21 @@ test.each<[string, (line: string) => string]>([
   const stored = { term: 2, votedFor: 3, snapshot: null };
   expect(await reopen(path, appending(1, 'é'))).toEqual({ ...stored, entries: entriesOf(1n, 'b') });
   expect(await reopen(path)).toEqual({ ...stored, entries: entriesOf(1n, 'é') });
+});
+
+test('the parents of a data directory are synced, also by a server that finds it created', async () => {
+  const root = temporaryFolder();
+  const handle = await open(root);
+  await handle.close();
+  const synced = [];
+  jest.spyOn(Object.getPrototypeOf(handle), 'sync').mockImplementation(async function () {
+    synced.push((await this.stat()).ino);
+  });
+  for (let server = 1; server <= 2; server++) {
+    await makeDirectory(join(root, 'a/b/data'));
+    const parents = ['a/b', 'a', '.'].map((path) => statSync(join(root, path)).ino);
+    expect(synced.splice(0).slice(0, 3)).toEqual(parents);
+  }
 });
 
 test('a disk tells how many bytes it dropped', async () => {
