@@ -18,7 +18,7 @@ import { buildDirectory, CACHE, INPUT_LIST } from './cache.js';
 import { moduleIndex } from './module-index.ts';
 
 /** Files that affect the build although no source imports them. */
-const SETTINGS = ['package.json', 'tsconfig.json', 'node_modules/rolldown/package.json'];
+const SETTINGS = ['package.json', 'tsconfig.source.json', 'node_modules/rolldown/package.json'];
 
 /** An outdated build stays this long, because a running campaign may still load from it. */
 const KEEP_MS = 7 * 24 * 3_600_000;

@@ -15,7 +15,7 @@ export const GO_ENVIRONMENT = {
 };
 
 /** With GO_LAB_TESTS set, a missing Go makes the tests fail instead. */
-export const describeWithGo =
+export const describeWithGo: typeof describe.skip =
   Number(/go1\.(\d+)/.exec(release)?.[1]) >= 24 || process.env['GO_LAB_TESTS']
     ? describe
     : describe.skip;
