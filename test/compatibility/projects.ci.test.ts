@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { runProgramAlone } from '../program.ts';
 import { copyProject, RELEASES } from './project.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { writeFiles } from '../write-files.ts';
 
 test.each(RELEASES)('lab passes a correct peer of %s and catches a buggy one', async (release) => {
   const cwd = copyProject(release);
@@ -46,13 +47,31 @@ describe('the declarations', () => {
     root = temporaryFolder();
     symlinkSync(resolve('node_modules'), join(root, 'node_modules'));
     cpSync('package.json', join(root, 'package.json'));
-    const flags = ['--noCheck', '--emitDeclarationOnly', '--outDir', join(root, 'dist')];
-    const { status, stdout } = tsc('-p', 'tsconfig.build.json', ...flags);
-    if (status !== 0) throw new Error(stdout);
+    const build = ['--import', 'tsx', 'tools/build/main.ts', 'types', join(root, 'dist')];
+    const { status, stdout, stderr } = spawnSync(process.execPath, build, { encoding: 'utf8' });
+    if (status !== 0) throw new Error(stdout + stderr);
   });
 
   test.each(RELEASES.slice(1))('accept the project of %s', (release) => {
     expect(tsc('-p', copyProject(release, root))).toEqual({ status: 0, stdout: '' });
+  });
+
+  test.each(['nodenext', 'node16'])('accept properties in CommonJS with %s', (module) => {
+    const folder = writeFiles(copyProject('d3c11a21', root), {
+      'tsconfig.json': {
+        compilerOptions: { module, strict: true, skipLibCheck: true, noEmit: true },
+        files: ['a.cts'],
+      },
+      'a.cts': `import * as fc from 'fast-check';
+        import { expectSafe, runs, schedules, serviceLaws, simulate } from 'raft-sim/property';
+        import { raft } from 'raft-sim/raft';
+        fc.assert(fc.property(runs(raft), expectSafe));
+        fc.assert(fc.property(schedules(), (each) => expectSafe(simulate(raft, each))));
+        fc.assert(serviceLaws(null!));
+        // @ts-expect-error
+        runs(raft).map((run) => run.missing);`,
+    });
+    expect(tsc('-p', folder)).toEqual({ status: 0, stdout: '' });
   });
 
   // The two releases give the same names incompatible types, and the declarations follow the later.

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { decode, encode, type SourceMapSegment } from '@jridgewell/sourcemap-codec';
 import { publicEntries } from './bundle.ts';
 
-function filesIn(directory: string, ending: string): string[] {
+export function filesIn(directory: string, ending: string): string[] {
   return readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(ending))
     .map((name) => join(directory, name));
@@ -26,7 +26,7 @@ export function keepLinesOfMaps(directory: string): void {
   }
 }
 
-const RELATIVE_IMPORT = /(?:from |import[ (])['"](\.[^'"]*)\.[jt]s['"]/g;
+export const RELATIVE_IMPORT = /(?:from |import[ (])['"](\.[^'"]*)\.[jt]s['"]/g;
 
 /** Deletes the declarations in `directory` that no entry point of the checkout at `root` leads to. */
 export function keepPublicDeclarations(root: string, directory: string): void {
