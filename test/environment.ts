@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestEnvironment } from 'jest-environment-node';
+import { tierFor } from './tier.ts';
 
 /** tsx's cache of transpiled sources, which all test files share. */
 const TSX_CACHE = `tsx-${process.geteuid?.() ?? ''}`;
@@ -27,6 +28,7 @@ export default class IsolatedEnvironment extends TestEnvironment {
     // Must happen before Jest copies `process.env` for the tests.
     process.env['TMPDIR'] = folder;
     super(config, context);
+    this.global.process.env['TIER'] = tierFor([context.testPath]);
     this.path = context.testPath;
     this.outer = outer;
     this.folder = folder;

@@ -46,8 +46,26 @@ export function leading<const T>(
   return examples.slice(0, sized({ check, ci, nightly: Infinity }));
 }
 
-/** Patterns of test files that only higher tiers run. */
-export function higherThan(tier: Tier): readonly string[] {
+/** The highest of `tier` and the tiers in the names of `files`. */
+export function tierFor(files: readonly string[], tier = tierOf()): Tier {
+  return TIERS.findLast(
+    (each) => each === tier || files.some((file) => file.endsWith(`.${each}.test.ts`)),
+  )!;
+}
+
+/** The base names of the files of higher tiers among Jest's arguments, which an editor may have escaped. */
+export function namedFiles(args: readonly string[]): readonly string[] {
+  return args.flatMap((arg) => {
+    const found = /([\w.-]+\.(?:ci|nightly))(?:\.test(?:\.ts)?)?\$?$/.exec(
+      arg.replaceAll(/\\(?=\W)/g, ''),
+    );
+    return found === null ? [] : [`${found[1]}.test.ts`];
+  });
+}
+
+/** Patterns of test files that only higher tiers run, except the `named` ones. */
+export function higherThan(tier: Tier, named: readonly string[] = []): readonly string[] {
   const higher = TIERS.slice(TIERS.indexOf(tier) + 1);
-  return higher.map((name) => `\\.${name}\\.test\\.ts$`);
+  const exceptions = named.map((file) => `(?<!${file})`).join('');
+  return higher.map((name) => `\\.${name}\\.test\\.ts$${exceptions}`);
 }
