@@ -7,7 +7,14 @@ import { join, resolve } from 'node:path';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
-export const RELEASES = ['cb26ade', 'f7a05a6', '5dc65f86', '22dacb11', 'd3c11a21'] as const;
+export const RELEASES = [
+  'cb26ade',
+  'f7a05a6',
+  '5dc65f86',
+  '22dacb11',
+  'd3c11a21',
+  '05839f2f',
+] as const;
 
 /** Copies a project to a temporary folder, with the package at `root` installed as `raft-sim`. */
 export function copyProject(release: string, root = PACKAGE): string {
