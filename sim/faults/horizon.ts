@@ -5,8 +5,10 @@
  * heartbeat, or send a snapshot in many parts, and no server shows any change. So nothing here tries to
  * recognise progress. The stage simply gets more time than the slowest correct design needs.
  */
+import { hasBehaviour } from '../../contract/behaviours.ts';
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import {
+  livenessAfterHeal,
   longestElectionUs,
   MAX_LEADERSHIPS,
   MIN_ELECTIONS,
@@ -35,6 +37,12 @@ export function stageStart<S, M extends PeerMessage>(world: World<S, M>): StageS
   const { nodes, nowUs, ledger, network } = world;
   const entries = Math.max(...nodes.map(({ up, view }) => (up ? view.log.lastIndex : 0)));
   return { atUs: nowUs, entries, leaderships: ledger.leaders.size, messages: network.sent };
+}
+
+/** Whether the run does without the horizon, which only Liveness After Heal needs. */
+export function skipsHorizon<S, M extends PeerMessage>({ checker, config }: World<S, M>): boolean {
+  const isDisabled = checker.unwatched.some(({ name }) => name === livenessAfterHeal.name);
+  return isDisabled && hasBehaviour(config, 'skippedHorizon');
 }
 
 /** Whether a stage that has missed its deadline may still succeed, within this `share` of the horizon. */
