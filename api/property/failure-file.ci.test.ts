@@ -1,14 +1,15 @@
 /** The built package tries the command of a failed property before it prints it. */
-import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { PACKAGE } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { writeFiles } from '../../test/write-files.ts';
 
 const FILES = {
   'peer.mjs': `import { createRaftPeer } from 'raft-sim';
-if (process.argv[2] === 'export') console.log('a banner');
+if (process.argv[2] === 'replay') console.log('a banner');
 export const faulty = createRaftPeer({ mayVoteFor: () => true });
 export const correct = createRaftPeer({});`,
   'raft-sim.config.mjs': `import * as peers from './peer.mjs';
@@ -24,7 +25,7 @@ for (const [peerModule, configured] of JSON.parse(process.argv[2])) {
 }`,
 };
 
-test('a command that would run another peer has a placeholder in its place', () => {
+function projectWith(files) {
   const cwd = temporaryFolder();
   const installed = join(cwd, 'node_modules/raft-sim');
   mkdirSync(installed, { recursive: true });
@@ -32,7 +33,11 @@ test('a command that would run another peer has a placeholder in its place', () 
     cpSync(join(PACKAGE, name), join(installed, name), { recursive: true });
   symlinkSync(resolve('node_modules'), join(installed, 'node_modules'));
   symlinkSync(resolve('node_modules/fast-check'), join(cwd, 'node_modules/fast-check'));
-  for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
+  return writeFiles(cwd, files);
+}
+
+test('a command that would run another peer has a placeholder in its place', () => {
+  const cwd = projectWith(FILES);
   const cases = [
     ['peer.mjs#faulty', 'correct', " --peer 'peer.mjs#faulty' --no-config"],
     ['peer.mjs#correct', 'faulty', ' --peer FILE#EXPORT --no-config'],
@@ -43,4 +48,61 @@ test('a command that would run another peer has a placeholder in its place', () 
   const args = ['main.mjs', JSON.stringify(cases)];
   const printed = execFileSync(process.execPath, args, { cwd, encoding: 'utf8' });
   expect(printed.split('\n').slice(0, -1)).toEqual(cases.map(([, , options]) => options));
+});
+
+const peerWith = (rules) => `import { createRaftPeer } from 'raft-sim';
+export const mine = { ...createRaftPeer({ ${rules} }), name: 'mine' };`;
+const FAULTY = peerWith('mayVoteFor: () => true');
+
+const testWith = (options) => `import fc from 'fast-check';
+import { expectSafe, runs } from 'raft-sim/property';
+import { mine } from '../peer.mjs';
+fc.assert(fc.property(runs(mine, ${JSON.stringify(options)}), expectSafe), { seed: 1 });`;
+
+const MAIN = 'node_modules/raft-sim/dist/cli/main.js';
+
+function node(cwd, ...args) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+  return { status, text: (stdout + stderr).replaceAll(/\s+/g, ' ') };
+}
+
+test("both commands of a member's test open its failure from the root of the workspace", () => {
+  const cwd = projectWith({
+    'member/peer.mjs': FAULTY,
+    'member/test/main.mjs': testWith({ peerModule: 'peer.mjs#mine' }),
+  });
+  const { text } = node(cwd, 'member/test/main.mjs');
+  const [file, seed] = text.matchAll(/ replay (\S+) --peer '(\S+)'/g);
+  for (const [, target, module] of [file, seed])
+    expect(node(cwd, MAIN, 'replay', target, '--peer', module)).toEqual({
+      status: 1,
+      text: expect.stringContaining('VIOLATION of Vote Once'),
+    });
+});
+
+test.each([
+  ['has repeated it', 'peer.mjs', 0, 'the recorded violation is gone', 'good'],
+  ['has loaded other code', 'stale.mjs', 6, 'could not repeat this failure', 'skip'],
+  ['has loaded nothing', 'broken.mjs', 6, 'could not repeat this failure', 'skip'],
+  ['never ran', undefined, 0, 'no command is known to have repeated', 'good'],
+])('what a pass says of a failure whose trial %s', (_, peerModule, status, words, commit) => {
+  const cwd = projectWith({
+    'peer.mjs': FAULTY,
+    'stale.mjs': peerWith(''),
+    'broken.mjs': "export * from '@alias/peer';",
+    'test/main.mjs': testWith({ peerModule }),
+  });
+  const [, file] = / File (\S+)/.exec(node(cwd, 'test/main.mjs').text);
+  writeFiles(cwd, { 'peer.mjs': peerWith('') });
+  const [replay, step, save, bisect] = [
+    ['replay'],
+    ['step'],
+    ['save', '--as', 'x'],
+    ['bisect'],
+  ].map((command) => node(cwd, MAIN, ...command, file, '--peer', 'peer.mjs'));
+  expect(replay).toEqual({ status, text: expect.stringContaining(words) });
+  expect(step.text).toContain(words);
+  expect(bisect.text).toContain(`${commit}:`);
+  for (const { text } of [replay, step, save])
+    expect(/is gone|fixed already/.test(text)).toBe(peerModule === 'peer.mjs');
 });

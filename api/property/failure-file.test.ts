@@ -3,7 +3,8 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { writeFiles } from '../../test/write-files.ts';
-import { checkFailureOptions, commandLines } from './failure-file.ts';
+import { commandLines } from './commands.ts';
+import { checkFailureOptions } from './failure-file.ts';
 
 test.each([
   ['mine/raft.ts', '--peer'],

@@ -2,10 +2,9 @@ import { expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
 import { createRaftPeer, raft } from '../../raft/index.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { leading } from '../../test/tier.ts';
+import { leading, sized } from '../../test/tier.ts';
 import { expectSafe } from './expect-safe.ts';
 import { runForTest } from './failure.ts';
-import { Guards } from './guards.ts';
 import { runs } from './runs.ts';
 
 const peer = {
@@ -51,9 +50,47 @@ test.each(leading(ORDERS, 2))(
   },
 );
 
-test('the idle runs of short properties do not add up', () => {
-  for (const seed of [1, 2, 3]) expect(verdictOf(FORMS.options(true), 8, seed)).toBe('pass');
+const last = (values) => values.at(-1);
+const COMPOSITIONS = {
+  array: (mute) => fc.array(FORMS.fixed(mute), { minLength: 1, maxLength: 2 }).map(last),
+  oneof: (mute) => fc.oneof(FORMS.fixed(mute), fc.noBias(FORMS.fixed(mute)), FORMS.fixed(mute)),
+  'chain of options in an array': (mute) =>
+    fc.array(FORMS.options(mute), { minLength: 1, maxLength: 2 }).map(last),
+  'chain of peers': FORMS.peers,
+  'tuple with a correct peer': (mute) => fc.tuple(FORMS.fixed(false), FORMS.peers(mute)).map(last),
+};
+
+test.each(Object.keys(COMPOSITIONS))('only a peer without a leader proves nothing: %s', (name) => {
+  for (let seed = 1; seed <= sized({ check: 1, ci: 3, nightly: 20 }); seed++) {
+    const verdicts = [false, true].map((mute) => verdictOf(COMPOSITIONS[name](mute), 10, seed));
+    expect(verdicts).toEqual(['pass', 'NothingProven']);
+  }
+});
+
+test('an arbitrary that has made progress does not excuse its next property', () => {
+  const step = jest.fn(raft.step);
+  const arbitrary = runs({ ...raft, step }, SETTINGS);
+  expect(verdictOf(arbitrary, 2)).toBe('pass');
+  step.mockImplementation((_config, state) => ({ state, effects: [] }));
+  expect(verdictOf(arbitrary, 10)).toBe('NothingProven');
+});
+
+test.each([
+  ['pass', raft.step],
+  ['violation', () => null],
+])('after ten idle runs, the further runs of the current peer decide: %s', (verdict, step) => {
   expect(verdictOf(FORMS.fixed(false), 2)).toBe('pass');
+  expect(verdictOf(FORMS.options(true), 9)).toBe('pass');
+  // This peer is idle only in the run of one seed, which it knows by its configuration.
+  let idle;
+  const unlucky = {
+    ...raft,
+    step(config, state, input) {
+      const settings = JSON.stringify({ ...config, id: 0 });
+      return (idle ??= settings) === settings ? { state, effects: [] } : step(config, state, input);
+    },
+  };
+  expect(fc.sample(runs(unlucky, SETTINGS), { seed: 5, numRuns: 1 })[0].verdict).toBe(verdict);
 });
 
 test('a report that throws gives the violation and the error', () => {
@@ -103,20 +140,17 @@ test('only the first runs of a property are all repeated with frozen states', ()
   expect(frozen).toEqual([true, true, true, false, false]);
 });
 
-test('a run is late in a chain once the bias has risen, until a new property begins', () => {
-  const placeOf = (bias, guards = new Guards(peer, 'places')) => {
-    guards.begin(bias);
-    return guards.placeInChain;
+test('a mutation is noticed in a chain that follows another', () => {
+  const mutating = {
+    ...peer,
+    step(config, state, input) {
+      if (config.options.limit > 0) state.commitIndex += 0;
+      return raft.step(config, state, input);
+    },
   };
-  expect([3, 3, 2, 2, 3].map((bias) => placeOf(bias))).toEqual([
-    'none',
-    'late',
-    'none',
-    'none',
-    'late',
-  ]);
-  expect(placeOf(3, new Guards({}, 'places'))).toBe('late');
-  // An arbitrary that runs twice ends the chain.
-  const reused = new Guards(peer, 'places');
-  expect([placeOf(3, reused), placeOf(3, reused), placeOf(3)]).toEqual(['late', 'none', 'none']);
+  const chain = (limit) =>
+    fc.nat().chain(() => runs(mutating, { ...SETTINGS, options: { limit } }));
+  expect(verdictOf(chain(0), 10)).toBe('pass');
+  const { errorInstance } = fc.check(fc.property(chain(1), expectSafe), { numRuns: 20 });
+  expect(errorInstance.property).toBe('Peer Contract');
 });

@@ -57,30 +57,26 @@ test.each([
 const STALE = { hash: '0123456789abcdef' };
 
 test.each([
-  ['has other events now', 'property-a.json', fileOf(1, { limit: 1 }, STALE), true],
-  ['names an option that is gone', 'property-a.json', fileOf(1, { limit: 1, removed: 1 }), true],
-  ['is from a campaign', 'vote-once-a.json', fileOf(1, { limit: 1 }, STALE), false],
-  ['has other values', 'property-a.json', fileOf(1, { limit: 2 }), false],
+  ['has other events now', 'property-a.json', fileOf(1, { limit: 1 }, STALE)],
+  ['names an option that is gone', 'property-a.json', fileOf(1, { limit: 1, removed: 1 })],
+  ['is from a campaign', 'vote-once-a.json', fileOf(1, { limit: 1 }, STALE)],
+  ['has other values', 'property-a.json', fileOf(1, { limit: 2 })],
   [
     'violated another check',
     'property-a.json',
     fileOf(1, { limit: 1 }, { property: 'Log Matching' }),
-    false,
   ],
 ])(
-  'a retried file that %s is replaced only by the same failure of a property',
-  (_, name, file, isReplaced) => {
+  'a retried file that %s stays as it is, and its reports name one further file',
+  (_, name, file) => {
     const failures = writeFiles(temporaryFolder(), { [name]: file });
     const text = () => readFileSync(join(failures, name), 'utf8');
     const before = text();
-    const report = describeFailure(
-      sourceOf({ failures, options: { limit: 1 } }).retryStored(0, 'early')!,
-    );
-    expect([text() !== before, report.includes(name), readdirSync(failures).length]).toEqual([
-      isReplaced,
-      isReplaced,
-      isReplaced ? 1 : 2,
-    ]);
+    for (let round = 0; round < 2; round++) {
+      const run = sourceOf({ failures, options: { limit: 1 } }).retryStored(0, 'early');
+      expect(describeFailure(run)).not.toContain(name);
+    }
+    expect([text(), readdirSync(failures).length]).toEqual([before, 2]);
   },
 );
 

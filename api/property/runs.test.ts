@@ -80,6 +80,14 @@ describe('a property of a faulty peer fails', () => {
     expect(schedulesFrom(failures)[0]!.decisions).toHaveLength(3);
   });
 
+  test.each([false, true])(
+    'with one report in its message, if includeErrorInReport is %p',
+    (includeErrorInReport) => {
+      const result = check(votesTwice, expectSafe, {}, { includeErrorInReport });
+      expect(fc.defaultReportMessage(result).match(/ replay adaptive-3:\d+/g)).toHaveLength(1);
+    },
+  );
+
   test('if the peer mutates its state, also in a second property', () => {
     const mutating: Peer = {
       ...correct,
@@ -190,7 +198,7 @@ describe('a violation', () => {
     const peer = await hostEdited(temporaryFolder(), ASYNC_CLASS, [EARLY], options);
     const result = check(peer, expectSafe);
     expect(errorIn(result).property).toBe('Acknowledged Means Committed');
-    const [, seed] = /^\[(\S+),/.exec(fc.stringify(result.counterexample))!;
+    const [, seed] = /^\[([^\s,]+)/.exec(fc.stringify(result.counterexample))!;
     expect(run(peer, { seed: seed! }).hash).toBe(result.counterexample![0].hash);
   });
 });

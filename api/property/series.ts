@@ -1,11 +1,7 @@
-/**
- * Checks that the runs of one property make progress.
- *
- * fast-check tells an arbitrary neither which property it serves nor when that begins or ends, and `chain`
- * creates an arbitrary for each run. The only sign of a new property is the bias, which is lowest in the first
- * nine runs and never falls within a property.
- */
+/** Checks that runs make progress. */
+import { describeSnapshotErrors, sumsOf, type Sums } from '../../campaign/kinds/fuzz/counters.ts';
 import { checksRecovery, fuzzEvidence } from '../../campaign/kinds/fuzz/evidence.ts';
+import { progressCountsOf } from '../../campaign/kinds/fuzz/progress.ts';
 import { RunningTotals } from '../../campaign/kinds/fuzz/totals.ts';
 import { decide } from '../../campaign/verdict.ts';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
@@ -13,50 +9,28 @@ import type { Simulation } from '../../sim/engine/simulation.ts';
 import { checksOfCampaign } from '../fuzz.ts';
 import type { SimulatedRun } from './failure.ts';
 
-/** The bias of a property's first runs. */
-export const FIRST_BIAS = 2;
-/** Stands for the bias of an unbiased property, whose first runs cannot be told from its others. */
-export const NO_BIAS = 0;
-
 /** A property does not announce its end, so progress is checked after every so many runs. */
 const RUNS_PER_CHECK = 10;
-/** A property may begin its count again many times, so each further count must be less likely to fail by chance. */
-const RUNS_PER_FURTHER_CHECK = 20;
 
-/** Consecutive runs that seem to belong to one property. */
+/** Runs of one peer with the same options. */
 export class Series {
-  /** The bias of the latest run. */
-  bias: number = NO_BIAS;
-  /** The number of runs that have begun. */
-  length = 0;
-  hasPass = false;
-  /** The totals of the passes since the last progress; null once the property has proven its progress. */
-  private running: RunningTotals | null = new RunningTotals();
-  /** The seeds of those passes. fast-check repeats a seed while it shrinks the options. */
+  /** Whether the runs have shown enough progress. Further ones are ignored. */
+  isProven = false;
+  private readonly running = new RunningTotals();
+  /** fast-check repeats a seed while it shrinks another value. */
   private readonly seeds = new Set<number>();
-  private runsPerCheck = RUNS_PER_CHECK;
-  private readonly isShared: boolean;
-
-  /** A shared series has the runs of several arbitraries, which may have other peers or options. */
-  constructor(isShared: boolean) {
-    this.isShared = isShared;
-  }
 
   /** Adds a run that has passed. Returns the reason if the runs prove nothing, and otherwise null. */
   add(peer: Peer, simulation: Simulation<unknown, PeerMessage>, run: SimulatedRun): string | null {
     const { seed, config } = run.schedule;
-    this.hasPass = true;
-    if (this.running === null || this.seeds.has(seed.low)) return null;
+    if (this.isProven || this.seeds.has(seed.low)) return null;
     this.seeds.add(seed.low);
     this.running.add(simulation, run);
     const totals = this.running.totals();
     const checks = checksOfCampaign(peer, config, totals);
     const evidence = fuzzEvidence(totals, checks);
     const [reason] = decide(evidence).reasons;
-    // In its first runs, a property must not fail for the idle runs that an earlier one has left.
-    const isDue = this.isShared
-      ? totals.runs >= this.runsPerCheck && this.bias !== FIRST_BIAS
-      : totals.runs % this.runsPerCheck === 0;
+    const isDue = totals.runs % RUNS_PER_CHECK === 0;
     if (reason !== undefined) return isDue ? `${reason} in ${totals.runs} runs` : null;
     const hasProgressed = checksRecovery(checks)
       ? evidence.progress?.committed === true
@@ -65,14 +39,50 @@ export class Series {
     const awaitsCluster = totals.soleVoter.runs === totals.runs && !isDue;
     // An application may yet attempt its first snapshot.
     const awaitsSnapshot = peer.adapterTraits?.ownStore !== undefined && totals.ownSnapshots === 0;
-    if (hasProgressed && !awaitsCluster && (this.isShared || !awaitsSnapshot)) this.noteProgress();
+    this.isProven = hasProgressed && !awaitsCluster && !awaitsSnapshot;
     return null;
   }
+}
 
-  /** Until the bias has risen, another property may begin unnoticed, and this progress must not excuse it. */
-  private noteProgress(): void {
-    this.running = this.isShared && this.bias <= FIRST_BIAS ? new RunningTotals() : null;
-    this.seeds.clear();
-    this.runsPerCheck = RUNS_PER_FURTHER_CHECK;
+/** Consecutive runs without progress. They may be of several properties, so they only raise a doubt. */
+export interface Streak {
+  readonly seeds: Set<number>;
+  /** Whether a snapshot has failed, so that only a successful one ends the streak. */
+  awaitsSnapshot: boolean;
+}
+
+/** A table of streaks, and the key of one. */
+export type StreakPlace = readonly [streaks: Map<string, Streak>, key: string];
+
+/**
+ * Extends or ends the streaks with a run that has passed. Returns whether one is due for a check, and ends
+ * them all in that case. `servers` is the number of servers, if the property has fixed it.
+ */
+export function extendStreaks(
+  places: readonly StreakPlace[],
+  simulation: Simulation<unknown, PeerMessage>,
+  run: SimulatedRun,
+  servers: number | undefined,
+): boolean {
+  const sums = sumsOf(run, simulation);
+  const hasProgressed =
+    (sums.soleVoter.runs === 0 || servers === 1) &&
+    (run.committed > 0 || isElectionEnough(run, sums));
+  const hasErrors = describeSnapshotErrors(sums.snapshotErrors) !== null;
+  for (const [streaks, key] of places) {
+    const streak = streaks.get(key) ?? { seeds: new Set(), awaitsSnapshot: false };
+    streak.seeds.add(run.schedule.seed.low);
+    streak.awaitsSnapshot = sums.ownSnapshots === 0 && (streak.awaitsSnapshot || hasErrors);
+    if (hasProgressed && !streak.awaitsSnapshot) streaks.delete(key);
+    else streaks.set(key, streak);
   }
+  const isDue = places.some(([streaks, key]) => streaks.get(key)?.seeds.size === RUNS_PER_CHECK);
+  if (isDue) for (const [streaks, key] of places) streaks.delete(key);
+  return isDue;
+}
+
+/** Whether the run has elected a leader, and need not have committed anything. */
+function isElectionEnough({ tally, checks = [] }: SimulatedRun, sums: Sums): boolean {
+  const { elections, proposals } = progressCountsOf({ ...sums, tally });
+  return elections > 0 && (proposals === 0 || !checksRecovery(checks));
 }

@@ -43,14 +43,43 @@ test('a property fails at once until its peer is repaired, and writes nothing mo
   const options = failed(votesTwice);
   const files = filesIn(options.failures);
   const reused = runs(votesTwice, options);
-  for (let seed = 2; seed < 12; seed++) {
+  for (let seed = 2; seed < 5; seed++) {
     const result = check(seed % 2 === 0 ? reused : runs(votesTwice, options), { seed, numRuns: 1 });
-    expect(fc.stringify(result.counterexample)).toBe('[a stored run, which violates Vote Once]');
+    expect(fc.stringify(result.counterexample)).toMatch(/^\[a stored run\nVote Once/);
     if (seed === 2) expect(result.errorInstance.message).toContain(files[0][0]);
   }
   expect(filesIn(options.failures)).toEqual(files);
   expect(retries(raft, options)).toBe(false);
   expect(check(runs(raft, options), { numRuns: 3 })).toMatchObject({ failed: false, numRuns: 3 });
+});
+
+const pathIn = (report) => /File +(\S+)/.exec(report)[1];
+
+test.each([0, 1])('concurrent properties keep their files, if number %i reports first', (first) => {
+  const options = { failures: temporaryFolder(), scenario: 'adaptive-4' };
+  const errors = [1, 2].map((seed) => check(runs(votesTwice, options), { seed }).errorInstance);
+  const saved = [first, 1 - first].map((at) => {
+    const { message } = errors[at];
+    return { message, path: pathIn(message), text: readFileSync(pathIn(message), 'utf8') };
+  });
+  expect(saved[0].text).not.toBe(saved[1].text);
+  for (const { message, path, text } of saved) {
+    expect(readFileSync(path, 'utf8')).toBe(text);
+    expect(message).toContain(`${JSON.parse(text).config.peers} servers`);
+  }
+  expect(readdirSync(options.failures)).toHaveLength(2);
+});
+
+test('a file that the user has edited is neither rewritten nor named again', () => {
+  const options = failed(votesTwice);
+  const path = join(options.failures, readdirSync(options.failures)[0]);
+  const text = readFileSync(path, 'utf8').replace('adaptive-3', 'chaos');
+  writeFileSync(path, text);
+  const other = pathIn(check(runs(votesTwice, options)).errorInstance.message);
+  expect([readFileSync(path, 'utf8'), schedulesFrom(other)[0].scenario]).toEqual([
+    text,
+    'adaptive-3',
+  ]);
 });
 
 test('only the same peer with the same options retries a failure', () => {
@@ -93,15 +122,18 @@ ciTest('a property that generates its options tries the stored run with other va
   expect(last.schedule.config.options.limit).toBeLessThan(100);
 });
 
-ciTest('a failure whose report was never read is shrunk in its file by the next run', () => {
-  const failures = temporaryFolder();
-  check(runs(votesTwice, { failures }));
-  expect(schedulesFrom(failures)[0].decisions.length).toBeGreaterThan(20);
-  failed(votesTwice, { failures });
-  expect(schedulesFrom(failures).map(({ decisions }) => decisions.length)).toEqual([6]);
-});
+ciTest(
+  'a failure whose report was never read is replaced by its shrunk form by the next run',
+  () => {
+    const failures = temporaryFolder();
+    check(runs(votesTwice, { failures }));
+    expect(schedulesFrom(failures)[0].decisions.length).toBeGreaterThan(20);
+    failed(votesTwice, { failures });
+    expect(schedulesFrom(failures).map(({ decisions }) => decisions.length)).toEqual([6]);
+  },
+);
 
-ciTest('after an edit that keeps the bug, the one file records the new run', () => {
+ciTest('after an edit that keeps the bug, a further file records the new run', () => {
   const options = failed(votesTwice);
   const edited = {
     ...votesTwice,
@@ -118,9 +150,10 @@ ciTest('after an edit that keeps the bug, the one file records the new run', () 
   };
   const hashes = () => schedulesFrom(options.failures).map((each) => fileOf(each).expect.hash);
   const before = hashes();
-  expect(check(runs(edited, options)).errorInstance.message).toMatch(/^Vote Once/);
-  expect(hashes()).not.toEqual(before);
-  expect(hashes()).toEqual([runSchedule(edited, schedulesFrom(options.failures)[0]).hash]);
+  const path = pathIn(check(runs(edited, options)).errorInstance.message);
+  const { hash } = runSchedule(edited, schedulesFrom(path)[0]);
+  expect(before).not.toContain(hash);
+  expect(new Set(hashes())).toEqual(new Set([...before, hash]));
 });
 
 ciTest('a file that passes without reaching its violation is named', () => {

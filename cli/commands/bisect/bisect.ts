@@ -6,7 +6,7 @@ import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { describePeer } from '../../../project/config/under-test.ts';
 import { readForAnyPeer, readSchedule } from '../../../project/files/read-schedule.ts';
-import { requireOwnPass } from '../../../project/files/recorded-peer.ts';
+import { requireOwnPass, whyOtherCode } from '../../../project/files/recorded-peer.ts';
 import { whyStale } from '../../../project/files/stale-schedule.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { ScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
@@ -113,7 +113,7 @@ export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult
   const applied = `${length - inapplicable.length} of ${length} decisions apply`;
   const { verdict, reasons } = decide({
     ...evidenceOfRun(result),
-    stale: whyStale(peer, file, result),
+    stale: [...whyOtherCode(file.peer, result), ...whyStale(peer, file, result)],
     gaps: 2 * inapplicable.length > length ? [`only ${applied}`] : [],
   });
   if (verdict !== 'passed') return { commit: 'skip', because: reasons[0]! };
