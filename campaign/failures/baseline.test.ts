@@ -40,11 +40,18 @@ test.each([
   [20, 21],
   [200, 131],
 ])('%i known failures in twice the runs may become %i, as the limit says', (before, most) => {
-  expect(compare([3, before], {}).limit).toMatchObject({ before, now: most });
+  expect(compare([before], {}).limit).toMatchObject({ before, now: most });
   expect(compare([before], { now: [most] }).risen).toEqual([]);
   expect(compare([before], { now: [most + 1] }).risen).toEqual([
     { property: 'A', before, now: most + 1 },
   ]);
+});
+
+test('the limit is that of the commonest failure, and rises with the number of kinds', () => {
+  const before = [...Array(12).fill(3), 20];
+  expect(compare(before, {}).limit).toMatchObject({ before: 20, now: 26 });
+  const risen = (now) => compare(before, { now: { 12: now } }).risen.length;
+  expect([26, 27].map(risen)).toEqual([0, 1]);
 });
 
 test('one unseen failure is too many if a baseline without rare ones has three times the runs', () => {
