@@ -79,6 +79,7 @@ const DEFECTS: Readonly<Record<string, Defect>> = {
   },
   'commit-beyond-request': { find: commitBeyondRequest, within: 'appendEntries' },
   'append-at-snapshot': { find: appendAtSnapshot, upstream: 86 },
+  'overtaken-snapshot': { find: overtakenSnapshot, upstream: 248, within: 'takeSnapshot' },
   'stuck-pipeline': { find: stuckPipeline, upstream: 612 },
   'stuck-transfer': { find: stuckTransfer, upstream: 696, within: 'leaderLoop' },
   'write-during-transfer': {
@@ -664,6 +665,26 @@ function appendAtSnapshot(run: Evidence): Found {
     ['send'],
     ({ after }) =>
       `rejected an append because its snapshot up to ${after.log.snapshotIndex} had replaced the entry that it looked up`,
+  );
+}
+
+/** Only the record of the last snapshot has the term of its last entry, which a leader needs for an append. */
+function overtakenSnapshot(run: Evidence): Found {
+  const pattern = /failed to get log index=(\d+)/;
+  const lookUp = run.stall.findLast(
+    (each) => each.node === run.leader?.node && logged(each, pattern),
+  );
+  if (lookUp === undefined) return undefined;
+  const completed = /snapshot complete up to index=(\d+)/;
+  const step = run.past(lookUp).findLast((each) => logged(each, completed));
+  if (step === undefined) return undefined;
+  const own = Number(logged(step, completed)![1]);
+  const installed = step.after.log.snapshotIndex;
+  if (own >= installed || Number(logged(lookUp, pattern)![1]) !== installed) return undefined;
+  return blame(
+    step,
+    ['handle'],
+    `completed its own snapshot up to ${own} after it had installed one up to ${installed}, and took the older one for its last`,
   );
 }
 

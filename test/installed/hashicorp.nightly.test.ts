@@ -22,5 +22,7 @@ describeWithHashicorp('init hashicorp', () => {
         ? /Known +\d+ runs? failed like/
         : /Baseline +[1-9]\d* of 1,000 runs failed in known ways/,
     );
+    // A tolerated failure is either a bug that must be listed, or a false alarm.
+    expect(out).not.toMatch(/^ *Tolerated/m);
   });
 });

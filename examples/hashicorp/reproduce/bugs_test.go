@@ -278,6 +278,17 @@ func TestOldSnapshot(t *testing.T) {
 	s.awaitState("a")
 }
 
+// A server's own snapshot completes after a newer one was installed, and counts as the last.
+func TestOvertakenSnapshot(t *testing.T) {
+	s := newServer(t, three, nil)
+	s.append("n2", 2, at{1, 1}, 2, command(2, "a"))
+	s.awaitState("a")
+	s.fsm.onPersist.set(func() { s.install("n2", 2, at{4, 2}, three, "abc") })
+	must(s.Snapshot().Error())
+	s.awaitState("abc")
+	s.expect(s.Stats()["last_snapshot_index"] == "2", "the last snapshot has moved back")
+}
+
 // The configuration of a snapshot replaces a later one that stays in the log.
 func TestSnapshotRevertsConfiguration(t *testing.T) {
 	s := newServer(t, three, nil)

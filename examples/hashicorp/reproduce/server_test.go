@@ -276,14 +276,20 @@ func (s *store) StageCommitIndex(index uint64) error { s.commitIndex = index; re
 func (s *store) GetCommitIndex() (uint64, error)     { return s.commitIndex, nil }
 
 // machine concatenates its commands.
-type machine struct{ state hook[string] }
+type machine struct {
+	state hook[string]
+	// onPersist is called after a snapshot has been written, and before it is closed.
+	onPersist hook[func()]
+}
 
 func (m *machine) Apply(log *raft.Log) any {
 	m.state.set(m.state.get() + string(log.Data))
 	return nil
 }
 
-func (m *machine) Snapshot() (raft.FSMSnapshot, error) { return capture(m.state.get()), nil }
+func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
+	return capture{m.state.get(), m.onPersist.get()}, nil
+}
 
 func (m *machine) Restore(source io.ReadCloser) error {
 	var state bytes.Buffer
@@ -297,11 +303,17 @@ func (s *server) awaitState(state string) {
 	s.await(func() bool { return s.fsm.state.get() == state }, "the state machine holds "+state)
 }
 
-type capture string
+type capture struct {
+	state     string
+	onPersist func()
+}
 
 func (capture) Release() {}
 
 func (c capture) Persist(sink raft.SnapshotSink) error {
-	_, err := io.WriteString(sink, string(c))
+	_, err := io.WriteString(sink, c.state)
+	if c.onPersist != nil {
+		c.onPersist()
+	}
 	return err
 }
