@@ -14,6 +14,7 @@ import {
   checkByBruteForce,
 } from './testing/histories.ts';
 import { ciTest } from '../test/tiered-test.ts';
+import { RegisterTransitions } from './search/register-transitions.ts';
 
 const RUNS = { numRuns: sized({ check: 1_000, nightly: 1_000_000 }) };
 
@@ -83,7 +84,12 @@ describe('the verdict', () => {
       fc.property(nearlyLegalHistories(8), ({ initial, history }) => {
         const model = { ...register, initial };
         const operations = partsOf(model, history)[0]?.operations ?? [];
-        if (new Search(model, operations, true).advance(Infinity) === true) return true;
+        if (
+          new Search(model, operations, new RegisterTransitions(initial, operations), true).advance(
+            Infinity,
+          ) === true
+        )
+          return true;
         refuted++;
         return !checkByBruteForce(model, history);
       }),

@@ -1,7 +1,11 @@
 /** Decides whether a history is linearizable, one partition at a time. */
 import type { Model, Operation } from './model/operation.ts';
-import { PartitionSearch } from './search/partition-search.ts';
+import { RegisterSearch, type PartitionSearch } from './search/partition-search.ts';
 import { argumentsOf } from '../lib/arguments.ts';
+import { ConfirmedSearch } from './search/confirmed-search.ts';
+import { isRegister, register } from './model/register.ts';
+import { hiddenContentOf, withUnread } from '../lib/hidden-content.ts';
+import { isObject } from '../lib/values.ts';
 
 /** The operations of one partition (see `Model.part`), in order of invocation. */
 export interface Part {
@@ -21,9 +25,20 @@ export interface Limits {
 }
 
 export type Verdict =
-  | { readonly verdict: 'linearizable'; readonly steps: number }
+  | {
+      readonly verdict: 'linearizable';
+      readonly steps: number;
+      /** Names the parts of answers that may hide content, of which only fields and getters were compared. */
+      readonly partlyCompared?: readonly string[];
+    }
   /** `part` is the first partition found not to be linearizable; there may be others. */
-  | { readonly verdict: 'not-linearizable'; readonly part: Part; readonly steps: number }
+  | {
+      readonly verdict: 'not-linearizable';
+      readonly part: Part;
+      readonly steps: number;
+      /** If the verdict could not be confirmed within the limits, this says why, and how to make it certain. */
+      readonly doubt?: string;
+    }
   /** The limits were reached first. `open` names the undecided partitions. */
   | {
       readonly verdict: 'unknown';
@@ -35,6 +50,9 @@ export type Verdict =
 
 /** The default limits: roughly ten seconds and half a gigabyte. */
 export const LIMITS: Limits = { steps: 20_000_000, places: 10_000_000 };
+
+const DOUBT =
+  "This assumes that the model's states with equal fields are equal; a `toJSON` on them would make it certain.";
 
 const STATE_BYTES = 200_000_000;
 
@@ -65,10 +83,17 @@ export function check<S, I, O>(
     .object('limits', limits);
   const plain = model as Model;
   let open: Task[] = [];
+  let unread: readonly string[] = [];
   for (const part of partsOf(plain, history)) {
-    const known = plain.judge?.(part.operations) ?? null;
+    // The register's shortcuts tell values apart by their fields alone.
+    const hasShortcuts = isRegister(plain) || plain.judge === register.judge;
+    const hidden = hasShortcuts ? hiddenContentOf(objectAnswersIn(part), 'answer') : null;
+    unread = withUnread(unread, hidden?.unread);
+    const hasGetters = Object.keys(hidden?.readings ?? {}).length > 0;
+    const known = hasGetters ? null : (plain.judge?.(part.operations) ?? null);
     if (known === false) return { verdict: 'not-linearizable', part, steps: 0 };
-    if (known === null) open.push({ part, search: null });
+    const Search = isRegister(plain) && !hasGetters ? RegisterSearch : ConfirmedSearch;
+    if (known === null) open.push({ part, Search, search: null });
   }
   const abandoned: string[] = [];
   let steps = 0;
@@ -78,39 +103,51 @@ export function check<S, I, O>(
     const left: Task[] = [];
     for (const [i, task] of open.entries()) {
       if (steps >= limits.steps) {
-        const names = [...left, ...open.slice(i)].map(({ part }) => part.name);
+        const undecided = [...left, ...open.slice(i)];
+        const rejected = undecided.find(({ search }) => search?.keepsRejection?.());
+        if (rejected)
+          return { verdict: 'not-linearizable', part: rejected.part, steps, doubt: DOUBT };
+        const names = undecided.map(({ part }) => part.name);
         return { verdict: 'unknown', open: [...abandoned, ...names], steps, limit: 'steps' };
       }
-      const { part } = task;
+      const { part, Search } = task;
       places -= task.search?.visitedCount ?? 0;
       bytes -= task.search?.bytes ?? 0;
-      const search = task.search ?? new PartitionSearch(plain, part.operations);
+      const search = task.search ?? new Search(plain, part.operations);
       const before = search.steps;
       const outcome = search.advance(Math.min(TURN, limits.steps - steps));
       steps = Math.min(steps + Math.ceil(search.steps - before), limits.steps);
       if (outcome === false) return { verdict: 'not-linearizable', part, steps };
       task.search = null;
+      unread = withUnread(unread, search.unread);
       if (outcome === true) continue;
       const isTooLarge =
         places + search.visitedCount >= limits.places ||
         bytes + search.bytes >= (limits.stateBytes ?? STATE_BYTES);
+      if (isTooLarge && search.keepsRejection?.())
+        return { verdict: 'not-linearizable', part, steps, doubt: DOUBT };
       // Another partition may still show a violation, so give up only this one.
       if (isTooLarge) abandoned.push(part.name);
       else {
         places += search.visitedCount;
         bytes += search.bytes;
-        left.push({ part, search });
+        left.push({ part, Search, search });
       }
     }
     open = left;
   }
   if (abandoned.length > 0) return { verdict: 'unknown', open: abandoned, steps, limit: 'memory' };
-  return { verdict: 'linearizable', steps };
+  return { verdict: 'linearizable', steps, ...(unread.length > 0 && { partlyCompared: unread }) };
+}
+
+function objectAnswersIn({ operations }: Part): unknown[] {
+  return operations.filter(({ output }) => isObject(output)).map(({ output }) => output);
 }
 
 /** An undecided partition. Its search is created at its first turn, which is often its last. */
 interface Task {
   readonly part: Part;
+  readonly Search: new (model: Model, operations: readonly Operation[]) => PartitionSearch;
   search: PartitionSearch | null;
 }
 

@@ -1,7 +1,8 @@
 /** Models of registers and of a key/value store. */
 import { isSame, textOf, type Model } from './operation.ts';
 import { checkByZones } from './zones.ts';
-import { shownText } from '../../lib/value-text.ts';
+import { answerText, readingsOf } from '../../lib/hidden-content.ts';
+import { isObject } from '../../lib/values.ts';
 
 /** An operation on a register. Omit `key` if there is only one register. */
 export type RegisterInput = { readonly key?: unknown } & (
@@ -31,7 +32,8 @@ export const register: Model<unknown, RegisterInput> = {
       }
     }
   },
-  part: ({ key }) => (key === undefined ? '' : textOf(key)),
+  part: ({ key }) =>
+    key === undefined ? '' : isObject(key) ? textOf(key) + readingsOf(key).join() : textOf(key),
   changes: ({ f }, output) => f !== 'read' && !(f === 'cas' && output === false),
   values(input, output) {
     switch (input.f) {
@@ -89,7 +91,7 @@ function textIn(state: unknown): string {
 }
 
 function valueText(value: unknown): string {
-  return value === null ? 'nothing' : shownText(value);
+  return value === null ? 'nothing' : answerText(value);
 }
 
 export type Store = Readonly<Record<string, unknown>>;

@@ -10,15 +10,8 @@
  * all others have, and tries a pending operation only after all other candidates.
  */
 import type { Model, Operation } from '../model/operation.ts';
-import { isRegister } from '../model/register.ts';
-import { RegisterTransitions } from './register-transitions.ts';
 import { isPending, Timeline, type OperationList } from './timeline.ts';
-import {
-  BranchingTransitions,
-  IMPOSSIBLE,
-  ModelTransitions,
-  type Transitions,
-} from './transitions.ts';
+import { IMPOSSIBLE, type Transitions } from './transitions.ts';
 import { Visited } from './visited.ts';
 
 /** A step tries one operation. Passing over an operation in a list costs this fraction of a step. */
@@ -34,11 +27,11 @@ interface PendingGroup {
   used: number;
 }
 
-export class Search {
+export class Search<T extends Transitions = Transitions> {
   /** The steps taken so far. */
   steps = 0;
   private readonly isRelaxed: boolean;
-  private readonly transitions: Transitions;
+  readonly transitions: T;
   private readonly timeline: Timeline;
   /** The remaining operations that require one particular state, in order of response. */
   private readonly observers: OperationList;
@@ -63,13 +56,8 @@ export class Search {
    * `operations` are those of one partition, in order of invocation. A relaxed search lets each
    * pending operation take effect any number of times.
    */
-  constructor(model: Model, operations: readonly Operation[], isRelaxed = false) {
+  constructor(model: Model, operations: readonly Operation[], transitions: T, isRelaxed = false) {
     this.isRelaxed = isRelaxed;
-    const transitions: Transitions = isRegister(model)
-      ? new RegisterTransitions(model.initial, operations)
-      : model.nextStates === undefined
-        ? new ModelTransitions(model, operations)
-        : new BranchingTransitions(model, operations);
     this.transitions = transitions;
     this.timeline = new Timeline(operations);
     this.observers = this.timeline.inResponseOrder((each) => transitions.observes(each));
@@ -91,6 +79,11 @@ export class Search {
     this.state = transitions.initial;
     this.takeReads();
     this.candidate = this.timeline.byInvocation.first;
+  }
+
+  /** The operations linearized so far, each with the state after it. */
+  get path(): readonly (readonly [operation: number, state: number])[] {
+    return this.order.map((operation, at) => [operation, this.before[at + 1] ?? this.state]);
   }
 
   get hasPending(): boolean {

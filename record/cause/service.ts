@@ -5,7 +5,7 @@
 import { store } from '../../linearizability/model/register.ts';
 import { isAbout } from '../../sim/check/invariants/index.ts';
 import type { ReplicaCall } from '../../sim/clients/replicated.ts';
-import { safeStringify, sameCommand } from '../../sim/node/commands.ts';
+import { sameCommand } from '../../sim/node/commands.ts';
 import { textOf } from '../../sim/node/values.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Recording } from '../recording.ts';
@@ -17,6 +17,7 @@ import type { Side } from './references.ts';
 import { sentenceOf } from './sentence.ts';
 import { snapshotIndexOf, Steps } from './steps.ts';
 import { diff } from '../diff.ts';
+import { answerText } from '../../lib/hidden-content.ts';
 
 interface ServiceSuspect {
   readonly side: Side;
@@ -72,7 +73,7 @@ function suspect(
 
 function computed({ violation }: Recording): string {
   const { request, output } = violation!.wrongAnswer!;
-  return `computed the answer ${safeStringify(output)} to ${request}`;
+  return `computed the answer ${answerText(output)} to ${request}`;
 }
 
 /** Names the first field in which two states differ, with both values. */

@@ -3,10 +3,10 @@
  * that order is a linearization, and no search is needed.
  */
 import type { Model, Operation } from '../../contract/index.ts';
-import { stateKey } from '../../lib/value-text.ts';
+import { visibleKey } from '../../lib/value-text.ts';
 import { statesAfter } from '../../linearizability/model/nondeterministic.ts';
 
-/** Further states are dropped, which can only cause a needless search. */
+/** Further states are dropped, as are those with the fields of another. That can only cause a needless search. */
 const MAX_STATES = 32;
 
 interface Placed {
@@ -53,7 +53,10 @@ export class LogOrder {
     // An operation without an answer need not take effect.
     if (operation.output === undefined) states.push(...before);
     if (states.length < 2) return states;
-    return [...new Map(states.map((each) => [stateKey(each), each])).values()].slice(0, MAX_STATES);
+    return [...new Map(states.map((each) => [visibleKey(each).text, each])).values()].slice(
+      0,
+      MAX_STATES,
+    );
   }
 
   clone(): LogOrder {

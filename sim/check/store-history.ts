@@ -10,11 +10,10 @@ import {
   type Service,
   type StoreCall,
 } from '../../contract/index.ts';
-import { check } from '../../linearizability/check.ts';
 import { smallest } from '../../linearizability/smallest.ts';
 import { describeCommand } from '../node/clients.ts';
 import { sameCommand } from '../node/commands.ts';
-import { History, MAX_OPERATIONS, SEARCH_LIMITS, type OperationId } from './history.ts';
+import { History, MAX_OPERATIONS, type OperationId } from './history.ts';
 
 /** Up to this many operations, every answer is checked at once. Longer histories wait for a batch. */
 const SHORT_HISTORY = 256;
@@ -186,7 +185,7 @@ export class StoreHistory extends History {
       if (length > MAX_OPERATIONS || this.steps > MAX_STEPS) abandoned.add(part);
       if (!abandoned.has(part)) {
         const operations = this.select((input) => this.partOf(input) === part);
-        const result = check(service, operations, SEARCH_LIMITS);
+        const result = this.search(operations);
         this.steps += result.steps;
         if (result.verdict === 'not-linearizable') return smallest(service, result.part);
         if (result.verdict === 'unknown') abandoned.add(part);
@@ -219,6 +218,7 @@ export class StoreHistory extends History {
     copy.latest = new Map(this.latest);
     copy.idle = { reads: this.idle.reads.slice(), writes: this.idle.writes.slice() };
     copy.sessions = this.sessions;
+    copy.unread = this.unread;
     copy.clock = this.clock;
     copy.changed = new Set(this.changed);
     copy.answers = this.answers;

@@ -1,9 +1,9 @@
 /** Explains the answer with which a history stops being linearizable. */
 import type { Operation } from '../../contract/index.ts';
 import { allowedAnswers } from '../../linearizability/allowed.ts';
-import { safeStringify } from '../node/commands.ts';
 import type { WrongAnswer } from './finding.ts';
 import type { History } from './history.ts';
+import { answerText } from '../../lib/hidden-content.ts';
 
 /** `unexplained` is what `history.unexplained` has returned. */
 export function wrongAnswerIn(history: History, unexplained: readonly Operation[]): WrongAnswer {
@@ -34,9 +34,9 @@ export function describeWrongAnswer(wrong: WrongAnswer): string {
   }
   if (clauses.length === 0) clauses.push('cannot reconcile that with the earlier answers');
   const when = times ? ` between ${times.calledMs} and ${times.answeredMs} ms` : '';
-  return `${request} was answered ${safeStringify(output)}${when}, but the model ${clauses.join(', and ')}.`;
+  return `${request} was answered ${answerText(output)}${when}, but the model ${clauses.join(', and ')}.`;
 }
 
 function alternatives(values: readonly unknown[]): string {
-  return values.map((each) => safeStringify(each)).join(' or ');
+  return values.map((each) => answerText(each)).join(' or ');
 }

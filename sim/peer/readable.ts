@@ -1,10 +1,17 @@
 /** Finds a value that cannot be read in the step that returns it, and not in the one that receives it. */
 import type { Effect } from '../../contract/peer.ts';
 import { exactKey } from '../../lib/value-text.ts';
-import { isObject, partsOf, pathTo } from '../../lib/values.ts';
+import {
+  isCode,
+  isObject,
+  isPlain,
+  kindOf,
+  partsOf,
+  pathTo,
+  ValueError,
+} from '../../lib/values.ts';
 import { structuralDigest } from '../node/commands.ts';
-
-const MAX_QUICK_DEPTH = 8;
+import { hasToJson } from '../../lib/instances.ts';
 
 /** Throws ValueError if a message has no digest, or if entries or a snapshot cannot be read. */
 export function requireReadable(effects: readonly Effect[]): void {
@@ -13,9 +20,11 @@ export function requireReadable(effects: readonly Effect[]): void {
       const effect = effects[i]!;
       const type = effect?.type;
       if (type === 'send') {
-        if (!isSimple(effect.message, 0)) structuralDigest(effect.message, `effects[${i}].message`);
-      } else if (type === 'appendEntries' || type === 'apply') isSimple(effect.entries, 0);
-      else if (type === 'saveSnapshot' || type === 'applySnapshot') isSimple(effect.snapshot, 0);
+        if (isPlain(effect.message)) continue;
+        structuralDigest(effect.message, `effects[${i}].message`);
+        refuseCode(effect.message, `effects[${i}].message`);
+      } else if (type === 'appendEntries' || type === 'apply') isPlain(effect.entries);
+      else if (type === 'saveSnapshot' || type === 'applySnapshot') isPlain(effect.snapshot);
     }
   } catch (error) {
     refuseUnreadable(effects, 'effects');
@@ -23,16 +32,14 @@ export function requireReadable(effects: readonly Effect[]): void {
   }
 }
 
-/** Whether a value holds only lists, records and primitives. This is much quicker than a digest. */
-function isSimple(value: unknown, depth: number): boolean {
-  if (!isObject(value)) return typeof value !== 'function' && typeof value !== 'symbol';
-  if (depth === MAX_QUICK_DEPTH) return false;
-  if (Array.isArray(value)) return value.every((item) => isSimple(item, depth + 1));
-  for (const key in value) {
-    if (typeof value[key as never] !== 'number' && !isSimple(value[key as never], depth + 1))
-      return false;
-  }
-  return value.constructor === Object;
+/** No network carries a function or a symbol. Methods are exempt, and so is the service's snapshot. */
+function refuseCode(value: unknown, path: string): void {
+  if (isCode(value)) throw new ValueError(path, `a ${typeof value}`);
+  if (!isObject(value) || hasToJson(value) || ('digest' in value && 'state' in value)) return;
+  const kind = kindOf(value);
+  if (kind === 'bytes') return;
+  for (const [key, child] of partsOf(value, kind))
+    if (kind !== 'instance' || typeof child !== 'function') refuseCode(child, pathTo(path, key));
 }
 
 /** Throws ValueError for the first part of `value` that throws when it is read, if there is one. */

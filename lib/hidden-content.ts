@@ -1,0 +1,146 @@
+/**
+ * What answers and states hold beyond their fields. A snapshot or a transport may drop a class, so this
+ * is no part of a value's text or digest. It is compared separately, wherever both values have it.
+ */
+import { abridge } from './arrays.ts';
+import { classesOf, classNameOf, gettersOf, hasToJson, MAX_GETTER_DEPTH } from './instances.ts';
+import { isReadAsJson, looseKey, shownText } from './value-text.ts';
+import { isObject, isPlain, kindOf, partsOf, pathTo } from './values.ts';
+
+/** The result of a getter, or the description of a symbol. */
+interface Reading {
+  /** The name of the getter's class. */
+  readonly owner: string;
+  /** Members of a Set that have equal fields share a path, and each adds a text. */
+  readonly texts: string[];
+}
+
+export interface HiddenContent {
+  /** The keys are paths, such as `.items[0].size`. */
+  readonly readings: Readonly<Record<string, Reading>>;
+  /** Names the parts that may hold more than was read, such as `instances of Reply` or `functions`. */
+  readonly unread: readonly string[];
+}
+
+/**
+ * Returns null if the fields are all that there is. In a state, `toJSON` replaces the getters, so that a class can leave out
+ * what is local to one replica.
+ */
+export function hiddenContentOf(root: unknown, use: 'answer' | 'state'): HiddenContent | null {
+  if (isPlain(root)) return null;
+  const readings: Record<string, Reading> = {};
+  const unread = new Set<string>();
+  const open = new Set<unknown>();
+  const record = (path: string, owner: string, text: string): unknown =>
+    (readings[path] ??= { owner, texts: [] }).texts.push(text);
+
+  function visit(value: unknown, path: string, depth: number): void {
+    if (typeof value === 'function') unread.add('functions');
+    if (typeof value === 'symbol') {
+      record(path, 'Symbol', String(value));
+      unread.add('symbols');
+    }
+    if (!isObject(value) || open.has(value)) return;
+    open.add(value);
+    try {
+      visitObject(value, path, depth);
+    } catch {
+      // The comparison of the fields reports an unreadable part, unless a `toJSON` leaves it out.
+    }
+    open.delete(value);
+  }
+
+  function visitObject(value: object, path: string, depth: number): void {
+    const kind = kindOf(value);
+    const classes = classesOf(value, kind);
+    const hasJson = hasToJson(value);
+    if (classes.length > 0 && !hasJson)
+      unread.add(`instances of ${classNameOf(value) || 'a class'}`);
+    const readsGetters = !hasJson || (use === 'answer' && !(Symbol.iterator in value));
+    if (classes.length > 0 && readsGetters && depth < MAX_GETTER_DEPTH) {
+      for (const [name, result] of gettersOf(value, classes)) {
+        record(pathTo(path, name), classNameOf(value), readingOf(result));
+        visit(result, pathTo(path, name), depth + 1);
+      }
+    }
+    if (kind === 'bytes') return;
+    if (hasJson && isReadAsJson(value)) return visit(value.toJSON(), path, depth);
+    for (const [key, child] of partsOf(value, kind)) {
+      if ((isPlain(key) && isPlain(child)) || (hasJson && typeof child === 'function')) continue;
+      const at = isObject(key) ? `${path}[${readingOf(key)}]` : pathTo(path, key);
+      visit(key, at, depth);
+      visit(child, at, depth);
+    }
+  }
+
+  visit(root, '', 0);
+  for (const { texts } of Object.values(readings)) texts.sort();
+  return unread.size + Object.keys(readings).length === 0
+    ? null
+    : { readings, unread: [...unread] };
+}
+
+/** A getter may return what cannot be compared, such as a cycle. Its printed form then serves. */
+function readingOf(value: unknown): string {
+  try {
+    return looseKey(value ?? null);
+  } catch {
+    return shownText(value, 'all');
+  }
+}
+
+/** Describes the first reading in which two values with equal fields differ, or returns null. */
+export function hiddenDifference(
+  expected: HiddenContent | null,
+  found: HiddenContent | null,
+): string | null {
+  if (expected === null || found === null) return null;
+  for (const [path, { owner, texts }] of Object.entries(found.readings)) {
+    const other = expected.readings[path];
+    if (other?.owner !== owner || other.texts.length !== texts.length) continue;
+    const at = texts.findIndex((text, i) => text !== other.texts[i]);
+    if (at >= 0) return `\`${shownPath(path)}\` is ${texts[at]} instead of ${other.texts[at]}`;
+  }
+  return null;
+}
+
+function shownPath(path: string): string {
+  return path.replace(/^\./, '');
+}
+
+/** Whether two answers with equal fields also agree in their getters and symbols. */
+export function agreeBeyondFields(a: unknown, b: unknown): boolean {
+  const first = hiddenContentOf(a, 'answer');
+  return first === null || hiddenDifference(first, hiddenContentOf(b, 'answer')) === null;
+}
+
+/** Lists the readings of an answer, such as `value: 7`. */
+export function readingsOf(answer: unknown): string[] {
+  const readings = isObject(answer) ? hiddenContentOf(answer, 'answer')?.readings : undefined;
+  return Object.entries(readings ?? {}).map(
+    ([path, it]) => `${shownPath(path)}: ${it.texts.join()}`,
+  );
+}
+
+const MAX_LISTED = 6;
+
+/** Formats an answer with its readings, because two answers may differ in nothing else. */
+export function answerText(answer: unknown, sorts?: 'all'): string {
+  const readings = readingsOf(answer);
+  const text = shownText(answer, sorts);
+  return readings.length === 0 ? text : `${text} (${abridge(readings, MAX_LISTED)})`;
+}
+
+/** Adds to a list of {@link HiddenContent.unread}, which stays sorted and is never changed in place. */
+export function withUnread(known: readonly string[], more?: readonly string[]): readonly string[] {
+  if (more === undefined || more.every((name) => known.includes(name))) return known;
+  return [...new Set([...known, ...more])].sort();
+}
+
+/** Names what a pass leaves untested, for a list of {@link HiddenContent.unread} that is not empty. */
+export function describeUnread(unread: readonly string[]): string {
+  return `content hidden in ${abridge(unread, MAX_LISTED)} (only fields and getters were compared)`;
+}
+
+export const UNREAD_REMEDY =
+  'give such answers and states a `toJSON` that returns all their content';

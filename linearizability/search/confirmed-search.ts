@@ -1,0 +1,73 @@
+/**
+ * Decides one partition of a model other than the register. Merging equal states saves exponential time,
+ * but states that look equal may differ in what they hide. If any such were merged, an accepted order is
+ * confirmed by running the model along it. A second search, which merges no such states, decides if that
+ * fails, and confirms a rejection.
+ */
+import { withUnread } from '../../lib/hidden-content.ts';
+import type { Model, Operation } from '../model/operation.ts';
+import { acceptsOrder, answerDifferently } from './merged-states.ts';
+import { HEAD_START, type PartitionSearch } from './partition-search.ts';
+import { Search } from './search.ts';
+import { BranchingTransitions, ModelTransitions, type Merging } from './transitions.ts';
+
+export class ConfirmedSearch implements PartitionSearch {
+  private readonly model: Model;
+  private readonly operations: readonly Operation[];
+  private readonly merging: Search<ModelTransitions>;
+  private exact: Search<ModelTransitions> | null = null;
+  /** The result of the merging search; null while it is running. */
+  private unconfirmed: boolean | null = null;
+  steps = 0;
+
+  /** `operations` are in order of invocation. */
+  constructor(model: Model, operations: readonly Operation[]) {
+    this.model = model;
+    this.operations = operations;
+    this.merging = this.begin('visible');
+  }
+
+  private begin(merging: Merging): Search<ModelTransitions> {
+    const { model, operations } = this;
+    const Transitions = model.nextStates === undefined ? ModelTransitions : BranchingTransitions;
+    return new Search(model, operations, new Transitions(model, operations, merging));
+  }
+
+  get visitedCount(): number {
+    return this.merging.visitedCount + (this.exact?.visitedCount ?? 0);
+  }
+
+  get bytes(): number {
+    return this.merging.bytes + (this.exact?.bytes ?? 0);
+  }
+
+  get unread(): readonly string[] {
+    return withUnread(this.merging.transitions.unread, this.exact?.transitions.unread);
+  }
+
+  advance(steps: number): boolean | null {
+    const { merging, model, operations } = this;
+    const { lookalikes, states } = merging.transitions;
+    // A wrong merge can turn an easy history into a hard one, so the exact search gets an early try.
+    const headStart = HEAD_START * operations.length;
+    const isTrying =
+      lookalikes.length > 0 && merging.steps > headStart && (this.exact?.steps ?? 0) <= headStart;
+    const isExact = isTrying || this.unconfirmed !== null;
+    const search = isExact ? (this.exact ??= this.begin('certain')) : merging;
+    const before = search.steps;
+    const outcome = search.advance(steps);
+    this.steps += search.steps - before;
+    if (isExact || outcome === null || lookalikes.length === 0) return outcome;
+    const order = merging.path.map(([at, state]) => [operations[at]!, states[state]] as const);
+    if (outcome && acceptsOrder(model, order)) return true;
+    this.unconfirmed = outcome;
+    return null;
+  }
+
+  keepsRejection(): boolean {
+    if (this.unconfirmed !== false) return false;
+    const { states, lookalikes } = this.merging.transitions;
+    const lists = [states, lookalikes, this.exact?.transitions.states ?? []];
+    return !answerDifferently(this.model, this.operations, lists);
+  }
+}
