@@ -6,6 +6,7 @@ import { ConfirmedSearch } from './search/confirmed-search.ts';
 import { isRegister, register } from './model/register.ts';
 import { hiddenContentOf, withUnread } from '../lib/hidden-content.ts';
 import { isObject } from '../lib/values.ts';
+import { warnIfPartlyCompared } from '../lib/warnings.ts';
 
 /** The operations of one partition (see `Model.part`), in order of invocation. */
 export interface Part {
@@ -61,7 +62,8 @@ const TURN = 1_024;
 
 /**
  * Checks a history against a model. The time can grow exponentially with the number of concurrent
- * operations, so `limits` bounds the search.
+ * operations, so `limits` bounds the search. If accepted answers may hide content, it warns once, with the
+ * code RAFT_SIM_PARTLY_COMPARED.
  *
  * @throws RaftSimError E_USAGE if an argument has the wrong type.
  *
@@ -81,18 +83,34 @@ export function check<S, I, O>(
     .object('model', model, 'apply')
     .list('history', history)
     .object('limits', limits);
-  const plain = model as Model;
+  const verdict = decide(model, history, limits);
+  warnIfPartlyCompared(verdict);
+  return verdict;
+}
+
+/**
+ * This is {@link check} for the engine, which prints no warning. `isBrief` is for a part of a history that
+ * was rejected already, and spends little on confirming another rejection.
+ *
+ * @internal
+ */
+export function decide(
+  model: Model,
+  history: readonly Operation[],
+  limits: Limits,
+  isBrief = false,
+): Verdict {
   let open: Task[] = [];
   let unread: readonly string[] = [];
-  for (const part of partsOf(plain, history)) {
+  for (const part of partsOf(model, history)) {
     // The register's shortcuts tell values apart by their fields alone.
-    const hasShortcuts = isRegister(plain) || plain.judge === register.judge;
+    const hasShortcuts = isRegister(model) || model.judge === register.judge;
     const hidden = hasShortcuts ? hiddenContentOf(objectAnswersIn(part), 'answer') : null;
     unread = withUnread(unread, hidden?.unread);
     const hasGetters = Object.keys(hidden?.readings ?? {}).length > 0;
-    const known = hasGetters ? null : (plain.judge?.(part.operations) ?? null);
+    const known = hasGetters ? null : (model.judge?.(part.operations) ?? null);
     if (known === false) return { verdict: 'not-linearizable', part, steps: 0 };
-    const Search = isRegister(plain) && !hasGetters ? RegisterSearch : ConfirmedSearch;
+    const Search = isRegister(model) && !hasGetters ? RegisterSearch : ConfirmedSearch;
     if (known === null) open.push({ part, Search, search: null });
   }
   const abandoned: string[] = [];
@@ -113,7 +131,7 @@ export function check<S, I, O>(
       const { part, Search } = task;
       places -= task.search?.visitedCount ?? 0;
       bytes -= task.search?.bytes ?? 0;
-      const search = task.search ?? new Search(plain, part.operations);
+      const search = task.search ?? new Search(model, part.operations, isBrief);
       const before = search.steps;
       const outcome = search.advance(Math.min(TURN, limits.steps - steps));
       steps = Math.min(steps + Math.ceil(search.steps - before), limits.steps);
@@ -147,7 +165,11 @@ function objectAnswersIn({ operations }: Part): unknown[] {
 /** An undecided partition. Its search is created at its first turn, which is often its last. */
 interface Task {
   readonly part: Part;
-  readonly Search: new (model: Model, operations: readonly Operation[]) => PartitionSearch;
+  readonly Search: new (
+    model: Model,
+    operations: readonly Operation[],
+    isBrief: boolean,
+  ) => PartitionSearch;
   search: PartitionSearch | null;
 }
 

@@ -3,7 +3,7 @@
  * linearizable history into a violation: a suffix of the history, read-only operations, and values
  * together with all their writers and readers.
  */
-import { check, type Part } from './check.ts';
+import { decide, type Part } from './check.ts';
 import { textOf, type Model, type Operation } from './model/operation.ts';
 import { isRegister, type RegisterInput } from './model/register.ts';
 import { argumentsOf } from '../lib/arguments.ts';
@@ -47,7 +47,7 @@ function budgetedCheck(model: Model, size: number): IsIllegal {
   return (some) => {
     if (stepsLeft <= 0) return null;
     const limit = ATTEMPT_STEPS + ATTEMPT_STEPS_PER_OPERATION * some.length;
-    const { verdict, steps } = check(model, some, { steps: limit, places: limit });
+    const { verdict, steps } = decide(model, some, { steps: limit, places: limit }, true);
     stepsLeft -= steps + SETUP_STEPS * some.length;
     return verdict === 'not-linearizable';
   };

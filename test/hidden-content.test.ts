@@ -1,6 +1,6 @@
 /** However a value hides its content, no wrong history passes silently, and no right one fails. */
 import { runInNewContext } from 'node:vm';
-import { describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { transformSync } from '@swc/core';
 import { run } from '../api/run.ts';
 import { hostEdited, runSeeds, STORE_CLASS } from '../host/class/testing.ts';
@@ -12,6 +12,16 @@ import { replicaOf } from '../sim/clients/sessions.ts';
 import { sameCommand } from '../sim/node/commands.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { ciTest } from './tiered-test.ts';
+import { fuzz } from '../api/fuzz.ts';
+import { runOfSeed } from '../api/property/runs.ts';
+import { runProgramAlone } from './program.ts';
+import { writeFiles } from './write-files.ts';
+import { smallest } from '../linearizability/smallest.ts';
+
+let emitWarning;
+beforeEach(() => {
+  emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => {});
+});
 
 const withPrivate = (base = '') => `class Box ${base && `extends ${base}`} {
   label = 'box';
@@ -241,6 +251,17 @@ describe('if the search without merging reaches its limit', () => {
     expect(check(queue, addsThenRead(9, 9), limits).verdict).toBe('unknown');
   });
 
+  test('shrinking does not repeat that search for each candidate', () => {
+    let calls = 0;
+    const counter = modelOf(
+      sized(0),
+      ({ size }) => (calls++, sized(size + 1)),
+      ({ size }) => size,
+    );
+    expect(smallest(counter, { name: '', operations: addsThenRead(9, 8) })).toHaveLength(10);
+    expect(calls).toBeLessThan(20_000);
+  });
+
   test('an easy history is decided before a wrong merge has spent the budget', () => {
     const sum = modelOf(
       box(0),
@@ -248,6 +269,45 @@ describe('if the search without merging reaches its limit', () => {
       (state) => state.open(),
     );
     expect(check(sum, addsThenRead(30, 465), LIMITS[0]).verdict).toBe('linearizable');
+  });
+});
+
+describe('a pass says what it has compared', () => {
+  const SEED = 'adaptive-3:42';
+  const peerOf = (model) => ({ ...raft, service: { ...model, request: () => 0 } });
+
+  test.each([
+    ['check', (model, box) => check(model, addsThenRead(1, box(1)))],
+    ['run', (model) => run(peerOf(model), { seed: SEED })],
+    ['fuzz', (model) => fuzz(peerOf(model), { seeds: [SEED] })],
+    ['property', (model) => runOfSeed(peerOf(model), SEED)],
+  ])('once in %s', (name, use) => {
+    const box = boxing(withPrivate().replace('class Box', `const Box = class In_${name}`));
+    for (let time = 0; time < 2; time++) use(modelOf(0, last, box), box);
+    expect(emitWarning.mock.calls).toEqual([
+      [
+        expect.stringContaining(`instances of In_${name} `),
+        { type: 'RaftSimWarning', code: 'RAFT_SIM_PARTLY_COMPARED' },
+      ],
+    ]);
+  });
+
+  ciTest('on the command line', async () => {
+    const cwd = writeFiles(temporaryFolder(), {
+      'peer.mjs': `import { raft } from 'raft-sim'; class Reply {}
+        const service = { name: 's', initial: 0, apply: () => [0, new Reply()], request: () => 0 };
+        export default { ...raft, service };`,
+    });
+    for (const args of [
+      ['replay', SEED],
+      ['fuzz', '--seeds', SEED],
+    ]) {
+      const { code, out } = await runProgramAlone([...args, '--peer', 'peer.mjs'], { cwd });
+      expect([code, out]).toEqual([
+        0,
+        expect.stringMatching(/Not tested +content hidden in instances of Reply/),
+      ]);
+    }
   });
 });
 

@@ -18,10 +18,13 @@ export class ConfirmedSearch implements PartitionSearch {
   private exact: Search<ModelTransitions> | null = null;
   /** The result of the merging search; null while it is running. */
   private unconfirmed: boolean | null = null;
+  /** Whether a rejection may stand as soon as the exact search has had its early try. */
+  private isBrief: boolean;
   steps = 0;
 
   /** `operations` are in order of invocation. */
-  constructor(model: Model, operations: readonly Operation[]) {
+  constructor(model: Model, operations: readonly Operation[], isBrief: boolean) {
+    this.isBrief = isBrief;
     this.model = model;
     this.operations = operations;
     this.merging = this.begin('visible');
@@ -50,8 +53,12 @@ export class ConfirmedSearch implements PartitionSearch {
     const { lookalikes, states } = merging.transitions;
     // A wrong merge can turn an easy history into a hard one, so the exact search gets an early try.
     const headStart = HEAD_START * operations.length;
-    const isTrying =
-      lookalikes.length > 0 && merging.steps > headStart && (this.exact?.steps ?? 0) <= headStart;
+    const hasTried = (this.exact?.steps ?? 0) > headStart;
+    const isTrying = lookalikes.length > 0 && merging.steps > headStart && !hasTried;
+    if (this.isBrief && hasTried && this.unconfirmed === false) {
+      if (this.keepsRejection()) return false;
+      this.isBrief = false;
+    }
     const isExact = isTrying || this.unconfirmed !== null;
     const search = isExact ? (this.exact ??= this.begin('certain')) : merging;
     const before = search.steps;

@@ -1,0 +1,37 @@
+/** The library's warnings. Node prints them under every test runner, even one that hides the console. */
+/* oxlint-disable no-restricted-globals -- only the library's entry points warn, and never the engine */
+import { printable } from './errors.ts';
+import { describeUnread, UNREAD_REMEDY } from './hidden-content.ts';
+
+interface Process {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly noProcessWarnings?: boolean;
+  readonly stderr: { write(text: string): unknown };
+  emitWarning?(text: string, options: { readonly type: string; readonly code: string }): void;
+}
+
+/** A property may give the same cause for a warning hundreds of times. */
+const warned = new Set<string>();
+
+/** It does nothing in a browser, where only the caller's result has the facts. */
+export function warnOnce(code: string, text: string): void {
+  const { process } = globalThis as { readonly process?: Process };
+  if (warned.has(text) || process?.emitWarning === undefined) return;
+  warned.add(text);
+  process.emitWarning(printable(text), { type: 'RaftSimWarning', code });
+  // Projects switch off Node's warnings to hide those about experimental features, but ours qualify a pass.
+  if (process.env['NODE_NO_WARNINGS'] === '1' || process.noProcessWarnings === true)
+    process.stderr.write(`[${code}] RaftSimWarning: ${printable(text)}\n`);
+}
+
+/** Says what a passing run or history has compared only in part. */
+export function warnIfPartlyCompared(result: {
+  readonly verdict: string;
+  readonly partlyCompared?: readonly string[];
+}): void {
+  if (result.verdict !== 'pass' && result.verdict !== 'linearizable') return;
+  for (const name of result.partlyCompared ?? []) {
+    const text = `Not tested: ${describeUnread([name])}. To test it, ${UNREAD_REMEDY}.`;
+    warnOnce('RAFT_SIM_PARTLY_COMPARED', text);
+  }
+}
