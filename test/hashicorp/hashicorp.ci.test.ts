@@ -65,6 +65,9 @@ const ABSENT = IS_DEBIAN ? LATER : [...FIXED, 'restore-skips-configuration'];
 /** The schedules that pass. 1.1.2 has `deposed-replicator`, but takes other steps in its schedule. */
 const PASSING = IS_DEBIAN ? [...ABSENT, 'deposed-replicator'] : ABSENT;
 
+/** In 1.1.2, this schedule meets another bug before its own. */
+const PREEMPTED = IS_DEBIAN ? { 'overtaken-snapshot': 'non-voter-campaigns' } : {};
+
 const fileOf = (name: string): string => join(BUGS, `${name}.json`);
 const scheduleOf = (name: string): Schedule => readForAnyPeer(fileOf(name)).file.schedule;
 
@@ -117,7 +120,7 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
   const failing = NAMES.filter((name) => !PASSING.includes(name));
 
   test.each(leading(failing, 4, 4))('%s is recognised', (name) => {
-    expect(failureOf(peer, scheduleOf(name))).toBe(`Known defect: ${name}`);
+    expect(failureOf(peer, scheduleOf(name))).toBe(`Known defect: ${PREEMPTED[name] ?? name}`);
   });
 
   // This says nothing about the recogniser, which only sees runs that fail.
