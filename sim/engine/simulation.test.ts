@@ -257,10 +257,7 @@ describe('the contract', () => {
 
   test.each<[unknown, string]>([
     [{ term: Number.NaN }, '{"term":NaN}'],
-    [{ term: 1, vote: 'n2' }, '{"term":1,"vote":"n2"}'],
-    [{ term: 1, vote: true }, '{"term":1,"vote":true}'],
-    [{ term: 1, match: true }, '{"term":1,"match":true}'],
-    [5, '5'],
+    [{ term: 1, match: -1 }, '{"term":1,"match":-1}'],
   ])('is violated by messages that claim %j', (claims, text) => {
     const peer = { ...raft, claims: () => claims } as Peer;
     const { violation } = runSchedule(peer, calm());

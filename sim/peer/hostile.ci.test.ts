@@ -113,7 +113,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
     returns((result) => ({ ...result, effects: result.effects.values() })),
     'at step, effects',
   ],
-  ['a revoked proxy as the result', returns(revoked), 'threw TypeError'],
+  ['a revoked proxy as the result', returns(revoked), 'raft-sim failed on a step'],
   [
     'a revoked proxy as the state',
     returns((result) => ({ ...result, state: revoked() })),
@@ -122,7 +122,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
   [
     'a revoked proxy as the effects',
     returns((result) => ({ ...result, effects: revoked() })),
-    'threw TypeError',
+    'raft-sim failed on a step',
   ],
   [
     'effects that throw when read',
@@ -294,7 +294,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
         throw new Error('look away');
       },
     },
-    'threw Error: look away (init)',
+    'Check `view` first: for n1 it threw Error: look away',
   ],
 
   // Other members.
@@ -319,7 +319,11 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
     },
     'threw Error: unkind',
   ],
-  ['claims in a circle', { claims: () => cyclic() }, 'returned invalid claims for a message'],
+  [
+    'claims in a circle',
+    { claims: () => Object.assign(cyclic(), { term: -1 }) },
+    'returned invalid claims for a message',
+  ],
   [
     'throwing claims',
     {

@@ -15,6 +15,7 @@ import type {
 import { describeValue } from '../../lib/errors.ts';
 import { ValueError } from '../../lib/values.ts';
 import { safeStringify } from '../node/commands.ts';
+import type { Claims } from '../../contract/messages.ts';
 
 /** Thrown when a peer returns a value of the wrong shape. */
 export class ShapeError extends TypeError {
@@ -59,6 +60,15 @@ export function checkResult<R extends StepResult<unknown>>(of: 'init' | 'step', 
     throw new ShapeError(`${of}, effects`, result.effects, expected);
   }
   return result;
+}
+
+/** Whether `claims` has returned null or numbers. It is written so that NaN and undefined fail every comparison. */
+export function areValidClaims(claims: Claims | null | undefined): boolean {
+  if (claims === null || claims === undefined) return claims === null;
+  const { term, vote = 0, match = 0, leads = 0 } = claims;
+  // `true` compares as 1, but a peer that claims it has mistaken the field for a flag.
+  if ((vote as unknown) === true || (match as unknown) === true) return false;
+  return term >= 0 && vote >= 0 && match >= 0 && typeof leads === 'number' && leads >= 0;
 }
 
 /** Returns `view`. Throws ShapeError if its log or one of its main numbers is invalid. */

@@ -38,6 +38,32 @@ export function thrownThrough(error: unknown): readonly string[] {
   return own.length > 0 ? own : places.filter((place) => isBuiltInRaft(place));
 }
 
+/**
+ * Whether the library's own code has failed, without being called by the user's. A host passes on the
+ * errors of its guests as other types.
+ */
+export function isOwnFailure(error: unknown): boolean {
+  const stack = safely('', () =>
+    isError(error) && [TypeError, RangeError, ReferenceError].some((it) => error.constructor === it)
+      ? String(error.stack)
+      : '',
+  );
+  const [thrower] = framesOf(/^ +at .*:\d+:\d+\)?$/m.exec(stack)?.[0] ?? '');
+  return thrower !== undefined && isLibraryCode(thrower) && thrownAt(error) === '';
+}
+
+const declarations = new WeakMap<object, 'claims' | 'view'>();
+
+/** Notes that `error` came from this member of the peer, and returns it. */
+export function thrownBy(member: 'claims' | 'view', error: unknown): unknown {
+  if (typeof error === 'object' && error !== null) declarations.set(error, member);
+  return error;
+}
+
+export function declarationBehind(error: unknown): 'claims' | 'view' | undefined {
+  return declarations.get(error as object);
+}
+
 /** A function that only throws for its callers, each of which is a place of its own. */
 const ASSERTION =
   /^ +at (?:\w+\.)?(?:assert|assertThat|invariant|ensure|fail|panic|unreachable) \(/;
