@@ -13,11 +13,15 @@ interface Process {
 /** A property may give the same cause for a warning hundreds of times. */
 const warned = new Set<string>();
 
-/** It does nothing in a browser, where only the caller's result has the facts. */
 export function warnOnce(code: string, text: string): void {
-  const { process } = globalThis as { readonly process?: Process };
-  if (warned.has(text) || process?.emitWarning === undefined) return;
+  if (!warned.has(text)) warn(code, text);
   warned.add(text);
+}
+
+/** It does nothing in a browser, where only the caller's result has the facts. */
+export function warn(code: string, text: string): void {
+  const { process } = globalThis as { readonly process?: Process };
+  if (process?.emitWarning === undefined) return;
   process.emitWarning(printable(text), { type: 'RaftSimWarning', code });
   // Projects switch off Node's warnings to hide those about experimental features, but ours qualify a pass.
   if (process.env['NODE_NO_WARNINGS'] === '1' || process.noProcessWarnings === true)

@@ -6,6 +6,7 @@
 import { isMainThread } from 'node:worker_threads';
 import type * as Acorn from 'acorn';
 import { acorn, calls, childrenOf, isUnreadable, requireCompiles } from './syntax.ts';
+import { warn } from '../../lib/warnings.ts';
 
 const HELPER = '__name';
 const WRAPPER = `/* @__PURE__ */ ${HELPER}(`;
@@ -106,8 +107,7 @@ export function withoutNeedlessNaming(script: string, isModule = false): string 
     if (!isUnreadable(error)) throw error;
     const text = `raft-sim cannot optimise the bundle (${String(error)}), and uses it as it is`;
     // Each worker of a campaign bundles the adapter again.
-    if (isMainThread)
-      process.emitWarning(text, { type: 'RaftSimWarning', code: 'RAFT_SIM_NOT_OPTIMISED' });
+    if (isMainThread) warn('RAFT_SIM_NOT_OPTIMISED', text);
     return script;
   }
 }
