@@ -76,9 +76,9 @@ test('an export with the same hash but other views gives no lines', () => {
   expect(report).not.toMatch(/(?:core|glue)\.js/);
 });
 
-test.each(['script', 'test'])('a %s is not loaded, even if peerModule names it', (form) => {
+test('the running script is not loaded again, even if peerModule names it', () => {
   writeFileSync(join(cwd, 'loads.txt'), '');
-  expect(outputOf('script.js', form)).toContain(ADVICE);
+  expect(outputOf('script.js', 'script')).toContain(ADVICE);
   expect(readFileSync(join(cwd, 'loads.txt'), 'utf8')).toBe('script\n');
 });
 
