@@ -1,6 +1,7 @@
 /** The interface of a stepper command, and the parsers for command arguments. */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { didYouMean, RaftSimError } from '../../lib/errors.ts';
+import type { ExecutedCode } from '../../lib/executed-code.ts';
 import { wrap } from '../../lib/wrap.ts';
 import { placeOf, type Path } from '../../record/paths.ts';
 import type { Recording } from '../../record/recording.ts';
@@ -20,6 +21,12 @@ export interface StepperIo<S = unknown, M extends PeerMessage = PeerMessage> {
   export(recording: Recording<S, M>, format: string, path: string | undefined): string;
   /** Finds the history and the user's lines for `cause`. Default: it shows neither. */
   readonly locate?: Locator | undefined;
+  /** Records what the peer's code did in some events, for `code`. @internal */
+  recordCode?(
+    recording: Recording<S, M>,
+    isWanted: (event: number) => boolean,
+    limit: number,
+  ): ExecutedCode | null;
   readonly exportFormats: readonly string[];
   /** The line width in characters, or Infinity. */
   readonly width: number;
@@ -129,8 +136,36 @@ export function parseMessage<S, M extends PeerMessage>(
     : rejectArgument(command, `'${text}', where no message arrives`, expected);
 }
 
+/** Returns the event marked `=>`, or the last event at the end of the run. */
+export function currentEvent<S, M extends PeerMessage>({
+  position,
+  recording,
+}: Session<S, M>): number {
+  return Math.min(position, recording.length - 1);
+}
+
+/**
+ * Like {@link parseMessage}, but defaults to the message that arrives in the current event.
+ * If none arrives, it is the first that the event sends.
+ */
+export function parseMessageOrCurrent<S, M extends PeerMessage>(
+  command: string,
+  session: Session<S, M>,
+  text: string | undefined,
+): number {
+  if (text !== undefined) return parseMessage(command, session, text);
+  const { messages } = session.recording;
+  const event = currentEvent(session);
+  const arriving = messages.findIndex(({ arrivals }) => arrivals.includes(event));
+  const number = arriving >= 0 ? arriving : messages.findIndex(({ sentIn }) => sentIn === event);
+  return number >= 0
+    ? number
+    : rejectArgument(command, `no message in #${event}`, 'a message, as m77');
+}
+
 const NO_BREAKPOINTS = "Use 'until PREDICATE' to run to an event; see 'help predicates'.";
-const NO_STACK = "Use 'past' for the events that led here, or 'why n1.FIELD'.";
+const NO_STACK =
+  "Use 'code' for the calls of an event, 'past' for the events that led here, or 'why n1.FIELD'.";
 
 /** What to use in place of the commands that users know from gdb. */
 const EQUIVALENTS: ReadonlyMap<string, string> = new Map([

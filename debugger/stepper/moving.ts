@@ -5,6 +5,7 @@ import { parsePredicate, requirePlaces } from '../../record/predicates/predicate
 import type { Direction } from '../session.ts';
 import {
   parseMessage,
+  parseMessageOrCurrent,
   parseNumber,
   parseEventNumber,
   rejectArgument,
@@ -194,11 +195,11 @@ export const MOVING: readonly StepperCommand[] = [
   },
   {
     names: ['tx', 'sending'],
-    usage: 'm77',
-    help: 'go to just before the event that sent the message',
+    usage: '[m77]',
+    help: 'go to just before the event that sent the message of the next event (or m77)',
     run: (stepping, args) => {
       const { session } = stepping;
-      const message = parseMessage('sending', session, args[0]);
+      const message = parseMessageOrCurrent('sending', session, args[0]);
       go(stepping, () => session.toSending(message), `m${message} was sent at start-up`);
     },
   },

@@ -3,31 +3,37 @@
  * that holds it, as in `if (a) b();`, is probed as part of that one. No line moves.
  */
 import type { AnyNode, IfStatement } from 'acorn';
-import { PROBE_GLOBAL, type ProbeKind } from '../../lib/probes.ts';
+import { PROBE_GLOBAL, PROBE_VARIABLE, type ProbeKind } from '../../lib/probes.ts';
 import { acorn, calls, childrenOf, marked, withInsertions, type Insertion } from './syntax.ts';
-
-/** A variable is faster to read than a property of a context's global object. */
-const PROBE = '$raftSimProbe';
+import { ValueProbeFinder } from './value-probes.ts';
 
 const SIMPLE = /^(?:VariableDeclaration|(?:Expression|Return|Throw|Break|Continue)Statement)$/;
 
-/** Returns the script with probes. Throws if the parser cannot read it. */
-export function addProbes(text: string, isModule = false): string {
+/** Returns the script with probes, which are those of value-probes.ts if it `hasValues`. Throws if the parser cannot read it. */
+export function addProbes(text: string, isModule = false, hasValues = false): string {
   // The map's columns no longer fit, and debuggers must not use it.
   const script = text.replace(/\n\/\/# sourceMappingURL=\S*\s*$/, '').replace(/^#!.*/, '');
   const sourceType = isModule ? 'module' : 'script';
-  const program = acorn().parse(script, { ecmaVersion: 'latest', sourceType, locations: true });
+  const program = acorn().parse(script, {
+    ecmaVersion: 'latest',
+    sourceType,
+    locations: true,
+    preserveParens: hasValues,
+  });
   // The bundler's helpers come before the comment that names the first module.
-  const { insertions } = new ProbeFinder(program, script.search(/^ *\/\/ /m));
+  const first = script.search(/^ *\/\/ /m);
+  const { insertions } = hasValues
+    ? new ValueProbeFinder(program, first, script)
+    : new ProbeFinder(program, first);
   const ordered = insertions.map(marked).toSorted((a, b) => a.offset - b.offset);
-  const probed = `const ${PROBE} = ${PROBE_GLOBAL}; ${withInsertions(script, ordered)}`;
+  const probed = `const ${PROBE_VARIABLE} = ${PROBE_GLOBAL}; ${withInsertions(script, ordered)}`;
   return isModule ? probed : `{ ${probed}\n}`;
 }
 
 /** Returns the start of a probe's call for the statement `at`. The caller adds the values and `)`. */
 function probe(kind: ProbeKind, at: AnyNode): string {
   const { line, column } = at.loc!.start;
-  return `${PROBE}("${kind}",${line},${column + 1},()=>this,`;
+  return `${PROBE_VARIABLE}("${kind}",${line},${column + 1},()=>this,`;
 }
 
 function isInLineOf(holder: AnyNode, node: AnyNode): boolean {

@@ -7,12 +7,13 @@ import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { saveRun } from '../../../project/files/save-run.ts';
 import { locateEvents } from '../../../project/source/locate.ts';
+import { recordCode } from '../../../project/source/record-code.ts';
 import { allExports } from '../../../record/exports/index.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { usageError } from '../../options/parse.ts';
 import { exportText, parseFormat } from '../export/format.ts';
 
-/** The file operations behind the stepper's `save`, `export` and `cause` commands. */
+/** The file operations behind the stepper's `save`, `export`, `cause` and `code` commands. */
 export function stepperFiles(): Omit<StepperIo, 'out' | 'width'> {
   return {
     save(recording: Recording, path): string {
@@ -30,6 +31,7 @@ export function stepperFiles(): Omit<StepperIo, 'out' | 'width'> {
       return file;
     },
     locate: locateEvents,
+    recordCode,
     exportFormats: allExports().map(({ name }) => name),
   };
 }

@@ -1,0 +1,109 @@
+/** Repeats a run with value probes. Only the page and the stepper ask for this, because it is slow. */
+import type {
+  AnyInput,
+  Durable,
+  PeerConfig,
+  PeerMessage,
+  StepResult,
+} from '../../contract/index.ts';
+import type { ExecutedCode } from '../../lib/executed-code.ts';
+import { moduleProbes, type ProbeChannel } from '../../lib/probes.ts';
+import type { Recording } from '../../record/recording.ts';
+import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
+import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { CodeRecorder } from './code-recorder.ts';
+import { modulesOf } from './peer-modules.ts';
+import { RepeatedRun, type WantedEvent } from './repeat-run.ts';
+import { codeInChild, type TraceRequest } from './trace-in-child.ts';
+
+class ProbedPeer extends DecoratedPeer<unknown, PeerMessage> {
+  readonly probes: ProbeChannel = { isConnected: false, listener: null, hasValues: true };
+  recorder: CodeRecorder | null = null;
+  /** A tick timer may fire many times in one event, and only the calls of the last tick are listed. */
+  ticks = 0;
+
+  override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<unknown> {
+    return this.record(config, (probed) => this.peer.init(probed, durable, incarnation));
+  }
+
+  override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
+    return this.record(config, (probed) => this.peer.step(probed, state, input));
+  }
+
+  private record<T>(config: PeerConfig, step: (config: PeerConfig) => T): T {
+    const { probes, recorder } = this;
+    recorder?.beginStep(config.id, --this.ticks <= 0);
+    probes.listener = moduleProbes.listener = recorder;
+    try {
+      return step({ ...config, probes });
+    } finally {
+      probes.listener = moduleProbes.listener = null;
+    }
+  }
+}
+
+/**
+ * Records the first start and `events`, which must be in order. Returns the fingerprint of the run, or null
+ * if its hash differs in one of these events.
+ */
+function repeatWith(
+  recorder: CodeRecorder,
+  given: CompletePeer,
+  schedule: Schedule,
+  events: readonly WantedEvent[],
+): string | null {
+  const peer = new ProbedPeer(given);
+  const run = new RepeatedRun(peer, ({ take }) => take(), []);
+  peer.recorder = recorder;
+  const simulation = simulate({ peer: run, ...schedule, strict: false });
+  recorder.endEvent();
+  for (const { number, ticks, hash } of events) {
+    peer.recorder = null;
+    simulation.runTo(number);
+    [peer.recorder, peer.ticks] = [recorder, ticks];
+    recorder.beginEvent(number);
+    simulation.runTo(number + 1);
+    recorder.endEvent();
+    if (simulation.hash.digest() !== hash) return null;
+  }
+  return run.fingerprint();
+}
+
+/** The child process calls this for a peer from `script`. Returns undefined if it gives another run. */
+export function codeOfCopy(
+  peer: CompletePeer,
+  script: string,
+  { schedule, events, fingerprint, codeLimit }: TraceRequest,
+): ExecutedCode | undefined {
+  const recorder = new CodeRecorder(codeLimit!, script);
+  return repeatWith(recorder, peer, schedule, events) === fingerprint ? recorder.code : undefined;
+}
+
+/**
+ * Returns what the peer's code did at the first start and in the wanted events. `limit` is that of
+ * {@link CodeRecorder}. Returns null if the peer is not in JavaScript, or no copy with probes repeats the run.
+ */
+export function recordCode(
+  recording: Recording,
+  isWanted: (event: number) => boolean,
+  limit: number,
+): ExecutedCode | null {
+  const { peer, schedule, canResume } = recording;
+  if (!canResume) return null;
+  const modules = modulesOf(peer);
+  const start = new CodeRecorder(0);
+  repeatWith(start, peer, schedule, []);
+  // A class gets its probes in this process.
+  const isHosted = start.code.files.length > 0;
+  if (!isHosted && modules === null) return null;
+  const events = recording.events.flatMap(({ node, ticks, hash }, number) =>
+    isWanted(number) ? { number, node, ticks, hash } : [],
+  );
+  const recorder = new CodeRecorder(limit);
+  const fingerprint = repeatWith(recorder, peer, schedule, events);
+  if (fingerprint === null) return null;
+  if (isHosted) return recorder.code;
+  return codeInChild(recording, { modules: modules!, events, fingerprint, codeLimit: limit });
+}
