@@ -3,7 +3,15 @@
  * is no part of a value's text or digest. It is compared separately, wherever both values have it.
  */
 import { abridge } from './arrays.ts';
-import { classesOf, classNameOf, gettersOf, hasToJson, MAX_GETTER_DEPTH } from './instances.ts';
+import {
+  classesOf,
+  classNameOf,
+  gettersOf,
+  hasToJson,
+  MAX_GETTER_DEPTH,
+  mayHideContent,
+  visibleCopy,
+} from './instances.ts';
 import { isReadAsJson, looseKey, shownText } from './value-text.ts';
 import { isObject, isPlain, kindOf, partsOf, pathTo } from './values.ts';
 
@@ -13,6 +21,11 @@ interface Reading {
   readonly owner: string;
   /** Members of a Set that have equal fields share a path, and each adds a text. */
   readonly texts: string[];
+  /**
+   * Whether a state's getter gives the same without hidden content. It then shows only what was compared
+   * already, or what may differ between replicas, such as the order of a Map or the server's id.
+   */
+  isDerived: boolean;
 }
 
 export interface HiddenContent {
@@ -31,8 +44,13 @@ export function hiddenContentOf(root: unknown, use: 'answer' | 'state'): HiddenC
   const readings: Record<string, Reading> = {};
   const unread = new Set<string>();
   const open = new Set<unknown>();
-  const record = (path: string, owner: string, text: string): unknown =>
-    (readings[path] ??= { owner, texts: [] }).texts.push(text);
+  const copies = new Map<unknown, object>();
+
+  function record(path: string, owner: string, text: string, isDerived = false): void {
+    const reading = (readings[path] ??= { owner, texts: [], isDerived });
+    reading.texts.push(text);
+    reading.isDerived &&= isDerived;
+  }
 
   function visit(value: unknown, path: string, depth: number): void {
     if (typeof value === 'function') unread.add('functions');
@@ -54,15 +72,11 @@ export function hiddenContentOf(root: unknown, use: 'answer' | 'state'): HiddenC
     const kind = kindOf(value);
     const classes = classesOf(value, kind);
     const hasJson = hasToJson(value);
-    if (classes.length > 0 && !hasJson)
-      unread.add(`instances of ${classNameOf(value) || 'a class'}`);
+    const mayHide = mayHideContent(value, classes);
+    if (mayHide) unread.add(`instances of ${classNameOf(value) || 'a class'}`);
     const readsGetters = !hasJson || (use === 'answer' && !(Symbol.iterator in value));
-    if (classes.length > 0 && readsGetters && depth < MAX_GETTER_DEPTH) {
-      for (const [name, result] of gettersOf(value, classes)) {
-        record(pathTo(path, name), classNameOf(value), readingOf(result));
-        visit(result, pathTo(path, name), depth + 1);
-      }
-    }
+    if (classes.length > 0 && readsGetters && depth < MAX_GETTER_DEPTH)
+      visitGetters(value, path, depth);
     if (kind === 'bytes') return;
     if (hasJson && isReadAsJson(value)) return visit(value.toJSON(), path, depth);
     for (const [key, child] of partsOf(value, kind)) {
@@ -70,6 +84,21 @@ export function hiddenContentOf(root: unknown, use: 'answer' | 'state'): HiddenC
       const at = isObject(key) ? `${path}[${readingOf(key)}]` : pathTo(path, key);
       visit(key, at, depth);
       visit(child, at, depth);
+    }
+  }
+
+  function visitGetters(instance: object, path: string, depth: number): void {
+    const getters = gettersOf(instance);
+    if (getters.length === 0) return;
+    const control = new Map(gettersOf(use === 'state' ? visibleCopy(instance, copies)! : instance));
+    for (const [name, result] of getters) {
+      const text = readingOf(result);
+      const agrees = control.has(name) && readingOf(control.get(name)) === text;
+      // An answer is read twice, because a getter that changes by itself says nothing about it.
+      if (use === 'answer' && !agrees) continue;
+      const isDerived = use === 'state' && agrees;
+      record(pathTo(path, name), classNameOf(instance), text, isDerived);
+      if (!isDerived) visit(result, pathTo(path, name), depth + 1);
     }
   }
 
@@ -95,9 +124,10 @@ export function hiddenDifference(
   found: HiddenContent | null,
 ): string | null {
   if (expected === null || found === null) return null;
-  for (const [path, { owner, texts }] of Object.entries(found.readings)) {
+  for (const [path, { owner, texts, isDerived }] of Object.entries(found.readings)) {
     const other = expected.readings[path];
     if (other?.owner !== owner || other.texts.length !== texts.length) continue;
+    if (isDerived && other.isDerived) continue;
     const at = texts.findIndex((text, i) => text !== other.texts[i]);
     if (at >= 0) return `\`${shownPath(path)}\` is ${texts[at]} instead of ${other.texts[at]}`;
   }

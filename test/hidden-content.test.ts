@@ -143,6 +143,45 @@ describe.each(FORMS)('content in %s', (_form, source, target) => {
   });
 });
 
+test.each([
+  ['a subclass of Date', withPrivate('Date').replace('super()', 'super(0)')],
+  [
+    'a subclass that inherits toJSON',
+    `class Base { toJSON() { return 1; } } ${withPrivate('Base')}`,
+  ],
+])('%s may hide content', (_, source) => {
+  const box = boxing(source);
+  const hiding = modelOf(
+    box(0),
+    (_state, n) => box(n),
+    (state) => state.open(),
+  );
+  expect([0, 1].map((n) => outcomeOf(check(hiding, addsThenRead(2, n))))).toEqual([
+    'not-linearizable',
+    'pass',
+  ]);
+  expect(outcomeOf(check(modelOf(0, last, box), addsThenRead(2, box(3))))).toBe('notice');
+});
+
+test("a state's getter counts only if it depends on hidden content", () => {
+  const box = boxing(withPrivate());
+  class Table {
+    constructor(entries) {
+      this.cells = new Map(entries);
+    }
+    get keys() {
+      return [...this.cells.keys()];
+    }
+    get first() {
+      return this.cells.get('a').open();
+    }
+  }
+  const model = modelOf(new Table(Object.entries({ a: box(1), b: box(2) })), same, () => null);
+  const restoring = (a) =>
+    runService(model, { capture: () => new Table(Object.entries({ b: box(2), a: box(a) })) });
+  expect([1, 7].map(restoring).map(outcomeOf)).toEqual(['notice', 'Replica Agreement']);
+});
+
 describe('an answer', () => {
   class Empty {
     isSome() {
@@ -165,6 +204,12 @@ describe('an answer', () => {
     get negated() {
       return new Awkward(-this.value);
     }
+    get closed() {
+      return Promise.reject(new Error('closed'));
+    }
+    get noise() {
+      return Math.random();
+    }
     get self() {
       return this;
     }
@@ -175,6 +220,15 @@ describe('an answer', () => {
 
   test.each([
     ['a class without fields', (n) => (n === 1 ? new Empty() : new Cached(n))],
+    [
+      'a prototype without a class',
+      (n) =>
+        Object.create({
+          get value() {
+            return n;
+          },
+        }),
+    ],
     ['a private cache', (n) => new Cached(n)],
     ['a method', (value) => ({ value, unwrap: () => value })],
     ['a symbol beside its value', (value) => ({ tag: Symbol.for('found'), value })],
@@ -320,6 +374,10 @@ describe('the store of a class', () => {
       get text() { return this.#text; }
       get age() { return Date.now(); }
       get noise() { return Math.random(); }
+      get server() { return id; }
+      get closed() { return Promise.reject(new Error('closed')); }
+      get ready() { return store.raft.read(); }
+      get timer() { return setTimeout(() => {}, 5); }
     }
     store.onApplied = (index, values) =>
       applied(index, new Map([...values].map(([key, text]) => [key, new Cell(${text})])));`,

@@ -3,6 +3,7 @@ import { reportIfMissing } from './missing.ts';
 import { requireCallback } from './errors.ts';
 import { enqueue, reportUnhandled, runJobs } from './promises.ts';
 import type { Port } from './realm.ts';
+import { refuseInGetter } from '../../lib/instances.ts';
 
 export type Callback = (...args: unknown[]) => unknown;
 
@@ -106,6 +107,7 @@ export class EventLoop {
   };
 
   setTimer(run: Callback, delay: unknown, kind: TimerKind, args: readonly unknown[]): object {
+    refuseInGetter();
     requireCallback(run);
     const wanted = Math.max(1, Math.floor(Number(delay) || 0));
     const ms = this.followsNode && wanted > MAX_DELAY_MS ? 1 : wanted;
@@ -140,6 +142,7 @@ export class EventLoop {
   }
 
   setImmediate(run: () => unknown): object {
+    refuseInGetter();
     const handle = new Handle();
     this.immediates.set(handle, run);
     return handle;
@@ -163,11 +166,13 @@ export class EventLoop {
   }
 
   queueMicrotask(run: () => unknown): void {
+    refuseInGetter();
     requireCallback(run);
     enqueue(() => this.attempt(run));
   }
 
   nextTick(run: () => unknown): void {
+    refuseInGetter();
     if (this.followsNode) this.ticks.push(run);
     else this.queueMicrotask(run);
   }
