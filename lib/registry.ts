@@ -1,6 +1,13 @@
 /** A collection of named items that users can extend, such as strategies or export formats. */
 import { closest, describeValue, RaftSimError, type ErrorCode } from './errors.ts';
 
+let areCopiesAllowed = false;
+
+/** Lets an item replace another of its name. The child process of a report loads one module several times. */
+export function allowRegisteredCopies(): void {
+  areCopiesAllowed = true;
+}
+
 export class Registry<T> {
   private readonly sort: string;
   private readonly registered = new Map<string, T>();
@@ -43,7 +50,7 @@ export class Registry<T> {
 
   private requireFree(items: ReadonlyMap<string, T>, name: string, item: T): void {
     const known = items.get(name);
-    if (known !== undefined && known !== item) {
+    if (known !== undefined && known !== item && !areCopiesAllowed) {
       throw new RaftSimError('E_USAGE', {
         source: `the ${this.sort} ${describeValue(name)}`,
         found: `another ${this.sort} of this name`,

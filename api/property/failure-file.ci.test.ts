@@ -1,6 +1,6 @@
 /** The built package tries the command of a failed property before it prints it. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { PACKAGE } from '../../test/program.ts';
@@ -78,6 +78,26 @@ test("both commands of a member's test open its failure from the root of the wor
       status: 1,
       text: expect.stringContaining('VIOLATION of Vote Once'),
     });
+});
+
+test('one child tries both commands and finds the lines, even of a module that registers a name', () => {
+  const cwd = projectWith({
+    'core.js': readFileSync('test/source-lines/project/core.js', 'utf8'),
+    'glue.js': readFileSync('test/source-lines/project/glue.js', 'utf8'),
+    'peers.js': readFileSync('test/source-lines/project/peers.js', 'utf8'),
+    'package.json': { type: 'module' },
+    'peer.mjs': `import { appendFileSync } from 'node:fs';
+      import { allInvariants, registerInvariant } from 'raft-sim/sim';
+      registerInvariant({ ...allInvariants[0], name: 'Mine' });
+      appendFileSync('processes.txt', process.pid + ' ');
+      export { wrapped as mine } from './peers.js';`,
+    'test/main.mjs': testWith({ peerModule: 'peer.mjs#mine' }),
+  });
+  const { text } = node(cwd, 'test/main.mjs');
+  expect(text).toMatch(/ core.js:\d+ .* replay adaptive-3:\d+ --peer 'peer.mjs#mine'/);
+  const read = (file) => readFileSync(join(cwd, file), 'utf8');
+  expect(JSON.parse(read(/ File (\S+)/.exec(text)[1])).peer.code).toMatch(/[1-9a-f]/);
+  expect(new Set(read('processes.txt').trim().split(' ')).size).toBe(2);
 });
 
 test.each([

@@ -29,10 +29,10 @@ const textOf = (file, violation, targets) =>
 test.each([
   [
     VIOLATION,
-    { file: 'a.json', seed: 'chaos:7' },
+    { file: 'a.json', seed: ['chaos:7'] },
     'Replay: replay a.json; Original: replay chaos:7',
   ],
-  [null, { file: null, seed: 'chaos:7' }, 'Replay: replay chaos:7'],
+  [null, { file: null, seed: ['chaos:7'] }, 'Replay: replay chaos:7'],
 ])('the commands for %j and %j', (violation, targets, text) => {
   expect(textOf(undefined, violation, targets)).toBe(text);
 });

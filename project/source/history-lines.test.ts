@@ -78,31 +78,6 @@ describe('the history of a fact', () => {
     expect(rows.map(({ stack }) => stack.length)).toEqual([3, count]);
   });
 
-  test('ends with three functions that no row names, unless the cause is proven', () => {
-    const calls = [
-      frame(),
-      frame('raise'),
-      frame('step'),
-      { ...frame('a'), returned: '0' },
-      frame('b'),
-      frame('c'),
-      frame('d'),
-    ];
-    const notes = [
-      [note('term=1', 'raise')],
-      [note('term=2', 'raise'), note('end', 'b step', { handlerFrames: 1, calls })],
-    ];
-    const steps = new Sketch().fire(1, { term: 1 }).fire(1, { term: 2 }).fail(TERM);
-    expect(lines(steps, notes)).toEqual([
-      '#0 enters term 1 < raise',
-      '#1 enters term 2 < raise',
-      '#1 (has called a, which returned 0) < a',
-      '#1 (has called b) < b',
-      '#1 (has called c) < c',
-    ]);
-    expect(lines(steps, notes, { event: 0 })).toHaveLength(2);
-  });
-
   test('counts as context only what precedes the last change and loses nothing', () => {
     const run = new Sketch()
       .fire(1, { log: logOf([1]) })
@@ -200,7 +175,6 @@ describe('the history of a fact', () => {
     ],
     ['two lines have acted', [plain(), plain(elsewhere)], false],
     ['an unknown line has acted too', [plain(), plain({ stack: [] })], false],
-    ['the trace was cut off', [plain({ isPartial: true })], false],
   ])('of a program without keys has a line only if it is certain: %s', (_, notes, isCertain) => {
     expect(lines(raised(), [notes])).toEqual([`#0 enters term 1${isCertain ? ' < raise' : ''}`]);
   });
@@ -266,18 +240,15 @@ describe('the history of a stall', () => {
   const asks = { does: [send(2, 'Append'), setTimer('far')] };
   const replies = { does: [send(1, 'Ack')] };
   const after = (name) => ({ condition: { ...frame(name), returned: 'true' } });
-  const ending = (called, more = {}) => note('end', 'handle', { calls: [frame(called)], ...more });
+  const ending = (more = {}) => note('end', 'handle', more);
   const NOTES = {
     1: [
       note('commit=1', 'a b c d', after('unshown')),
       note('send 2 Append', 'a b c d', after('leads')),
-      ending('inRequest'),
+      ending(),
     ],
-    2: [
-      note('send 1 Ack', 'reply step', { handlerFrames: 1, ...after('leads') }),
-      ending('inReply'),
-    ],
-    3: [ending('inEnd', after('isStale'))],
+    2: [note('send 1 Ack', 'reply step', { handlerFrames: 1, ...after('leads') }), ending()],
+    3: [ending(after('isStale'))],
   };
 
   test('has the code where the exchange ends, each test once, and the calls of the request and the end', () => {
@@ -286,12 +257,10 @@ describe('the history of a stall', () => {
     ).toEqual([
       '#1 receives a request: read: sends Append to n2 < a < b < c',
       '#1 (after leads returned true) < leads',
-      '#1 (has called inRequest) < inRequest',
       '#2 receives Append from n1: sends Ack to n1 < reply',
       '#3 receives Ack from n2: sends nothing, ends at < handle',
       '#3 (> if (isStale()) return;)',
       '#3 (after isStale returned true) < isStale',
-      '#3 (has called inEnd) < inEnd',
     ]);
   });
 
@@ -309,7 +278,6 @@ describe('the history of a stall', () => {
       '#1 sends Append to n2 < a < b < c',
       '#1 (after leads returned true) < leads',
       '#2 receives Append from n1: sends Ack to n1 < reply',
-      '#2 (has called inReply) < inReply',
     ]);
   });
 
@@ -321,7 +289,6 @@ describe('the history of a stall', () => {
       '#1 main timer fires: sends Append to n2 < a < b < c',
       '#2 receives Append from n1: sends nothing, ends at < handle',
       '#2 (> if (isStale()) return;)',
-      '#2 (has called inReply) < inReply',
     ]);
   });
 

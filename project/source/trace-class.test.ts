@@ -121,8 +121,9 @@ ciTest(
         returns.map(({ value }) => JSON.stringify(value)),
       ]),
     ).toEqual([
-      [2, 'apply < commit < advanceCommit < append', []],
+      [2, 'apply < constructor < commit < advanceCommit < append', []],
       [undefined, 'constructor < commit < advanceCommit < append', ['[["x","a"]]']],
+      [undefined, 'constructor < restore < start', []],
     ]);
   },
 );

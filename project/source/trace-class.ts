@@ -15,7 +15,7 @@ import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { ClassTracer, kindOfInput } from './class-tracer.ts';
 import type { SourceText } from './source-text.ts';
-import type { TracedNote } from './traced-notes.ts';
+import { notesInError, type TracedNote } from './traced-notes.ts';
 
 /** The callers of a task are known if it began at most this many events of its server earlier. */
 const FOLLOWED_EVENTS = 40;
@@ -49,6 +49,10 @@ class TracedClass extends DecoratedPeer<unknown, PeerMessage> {
         for (const note of tracer.endStep(result.effects))
           this.notes.push({ ...note, node: config.id });
       return result;
+    } catch (error) {
+      if (tracer !== null && compares)
+        this.notes.push(...notesInError(error), ...tracer.endFailedStep());
+      throw error;
     } finally {
       probes.listener = null;
     }
@@ -94,19 +98,21 @@ export function eventsUpTo(
   return own.slice(Math.max(0, end - count - 1), end);
 }
 
-/** Returns the notes of `events`, with the changes of `fields`. They are empty unless the peer has probes. */
+/** Returns the notes of `events`, which are empty unless the peer has probes. See {@link ClassTracer} for the rest. */
 export function traceClass(
   recording: Recording,
   events: readonly number[],
-  fields: readonly Field[],
+  fields: readonly Field[] | null,
   text: SourceText,
+  listsLines = false,
 ): Map<number, TracedNote[]> {
   const notes = new Map(events.map((number) => [number, [] as TracedNote[]]));
   // A `show` that saves or draws random numbers changes the run, so the later events get a new one.
   for (let left = [...notes]; left.length > 0;) {
     const followed = left.flatMap(([number]) => eventsUpTo(recording, number, FOLLOWED_EVENTS));
     const end =
-      repeat(recording, new ClassTracer(text, fields), followed, new Map(left)) ?? Infinity;
+      repeat(recording, new ClassTracer(text, fields, listsLines), followed, new Map(left)) ??
+      Infinity;
     const later = left.filter(([number]) => number > end);
     left = later.length < left.length ? later : [];
   }

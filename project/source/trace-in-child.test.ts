@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { deserialize } from 'node:v8';
 import { expect, jest, test } from '@jest/globals';
 import { decided, timeout } from '../../record/counterexample/testing.ts';
+import { TERM } from '../../record/history/keys.ts';
 import { Recording } from '../../record/recording.ts';
 import { editedRaft } from '../../test/reports/peers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
@@ -20,6 +21,7 @@ function withChild(fails = false) {
     starts.push({ words, options, request });
     if (!fails)
       writeFileSync(words.at(-1), JSON.stringify(request.events.map(({ number }) => [number])));
+    return { status: 0 };
   });
   const recording = { peer: { name: 'mine', options: { batch: { default: 4 } } } };
   const ask = (numbers, more = {}) =>
@@ -31,12 +33,13 @@ function withChild(fails = false) {
   return { starts, ask, recording };
 }
 
-test('the lines of an event are asked for once, but a history and a replica each time', () => {
+test('another child starts only for a further event, field or replica', () => {
   const { starts, ask } = withChild();
-  expect(ask([1, 2])).toEqual([[1], [2]]);
-  ask([1], { fields: [] });
+  expect(ask([1, 2], { fields: ['term', 'role'] })).toEqual([[1], [2]]);
+  expect(ask([2], { fields: ['term'] })).toEqual([[2]]);
+  expect(starts).toHaveLength(1);
+  ask([1], { fields: ['vote'] });
   ask([1], { replicaCalls: [0] });
-  expect(ask([2])).toEqual([[2]]);
   expect(starts).toHaveLength(3);
   expect(ask([2, 3])).toEqual([[2], [3]]);
 });
@@ -119,11 +122,12 @@ ciTest(
     });
     const recording = new Recording(peer, decided([timeout(1)]));
     const events = [{ number: 0, node: 1, ticks: 0, hash: recording.events[0].hash }];
-    const run = new RepeatedRun(recording.peer, ({ take }) => take(), []);
+    const run = new RepeatedRun(recording.peer, ({ take }) => take(), [TERM]);
     run.notesOf(recording.schedule, events);
     const [notes] = traceInChild(recording, {
       modules,
       events,
+      fields: ['term'],
       replicaCalls: [],
       fingerprint: run.fingerprint(),
     });
@@ -135,13 +139,13 @@ ciTest(
     expect(
       notes.map(({ action, key, stack }) => `${key ?? action} in ${stack[0].function}`),
     ).toEqual([
-      'role in campaign',
-      'term in campaign',
-      'votedFor in campaign',
+      'input in onTimer',
+      'term=1 in campaign',
+      'setTimer election in setTimer',
       'saveHardState 1 in write',
-      'send 2 Vote lastIndex 0, lastTerm 0, term 1 in send',
-      'send 3 Vote lastIndex 0, lastTerm 0, term 1 in send',
-      'handle in campaign',
+      'send 2 Vote lastIndex 0, lastTerm 0, term 1 in campaign',
+      'send 3 Vote lastIndex 0, lastTerm 0, term 1 in campaign',
+      'end in send',
     ]);
   },
 );
