@@ -139,7 +139,7 @@ ciTest(
     expect(
       notes.map(({ action, key, stack }) => `${key ?? action} in ${stack[0].function}`),
     ).toEqual([
-      'input in onTimer',
+      'input in campaign',
       'term=1 in campaign',
       'setTimer election in setTimer',
       'saveHardState 1 in write',
