@@ -62,6 +62,7 @@ class PackedRun implements RunData {
   readonly unwatched: RunData['unwatched'];
   readonly story: RunData['story'];
   readonly sources: RunData['sources'];
+  readonly executed: RunData['executed'];
   readonly commands: RunData['commands'];
   readonly stretches: RunData['stretches'];
   readonly unseen: RunData['unseen'];
@@ -92,6 +93,7 @@ class PackedRun implements RunData {
     this.unwatched = header.unwatched;
     this.story = header.story;
     this.sources = header.sources;
+    this.executed = header.executed;
     this.commands = header.commands;
     this.stretches = header.stretches;
     this.unseen = header.unseen;

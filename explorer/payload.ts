@@ -39,7 +39,9 @@ import { formatJson, shorten } from './data/shorten.ts';
 
 /** What the page displays in addition to the recording. */
 export type RunAnnotations = Pick<RunData, 'story' | 'commands'> &
-  Partial<Pick<RunData, 'opensAt' | 'sources'>> & { readonly findings?: Partial<Conflict> };
+  Partial<Pick<RunData, 'opensAt' | 'sources' | 'executed'>> & {
+    readonly findings?: Partial<Conflict>;
+  };
 
 const SAYS_LENGTH = 1_000;
 const BODY_LENGTH = 4_000;
@@ -92,7 +94,7 @@ function conflictOnPage(
 
 function buildHeader<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  { story, commands, opensAt = 'cause', sources = null, findings }: RunAnnotations,
+  { story, commands, opensAt = 'cause', sources = null, executed, findings }: RunAnnotations,
 ): RunHeader {
   const { schedule, peer, size, length, result } = recording;
   return {
@@ -113,6 +115,7 @@ function buildHeader<S, M extends PeerMessage>(
     unwatched: result.unwatched,
     story,
     sources,
+    executed,
     commands,
     stretches: stretchData(recording),
     unseen: [...unseenIn(recording).events],

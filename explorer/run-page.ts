@@ -13,7 +13,7 @@ import { PAYLOAD_VERSION, type RunData } from './data/run-data.ts';
 import type { TestRunData } from './data/test-run.ts';
 import { digest, escapeHtml } from './html.ts';
 import { packRun } from './payload.ts';
-import { evidenceOf } from './sources.ts';
+import { evidenceOf, executedIn } from './sources.ts';
 
 /** Rendering takes about 5 kB of memory per event, so longer runs would exhaust the heap. */
 export const MAX_PAGE_EVENTS = 1_000_000;
@@ -38,12 +38,14 @@ export async function runPage<S, M extends PeerMessage>(
   { commands = [], story, opensAt = 'cause', code }: PageOptions = {},
 ): Promise<string> {
   argumentsOf('runPage').recording('recording', recording);
+  const evidence = evidenceOf(recording, code !== undefined);
   const payload = zip(
     packRun(recording, {
       story: counterexampleLines(recording, story),
       commands,
       opensAt,
-      ...evidenceOf(recording, code !== undefined),
+      ...evidence,
+      executed: code && executedIn(recording, evidence),
     }),
   );
   const [app, engine] = await Promise.all([loadApp(), engineScript(recording, code)]);

@@ -1,21 +1,31 @@
 /** Finds the history and the source lines that the page of a run shows. */
 import { isAbsolute, sep } from 'node:path';
 import type { SourceLocation } from '../contract/peer.ts';
+import type { ExecutedCode } from '../lib/executed-code.ts';
 import { locateConflict, locateEvents } from '../project/source/locate.ts';
+import { recordCode } from '../project/source/record-code.ts';
 import { SourceText } from '../project/source/source-text.ts';
 import type { Conflict } from '../record/cause/conflict.ts';
 import { findFileCrashes } from '../record/cause/file-crashes.ts';
 import type { Recording } from '../record/recording.ts';
 import type { HistoryRow, SourceExcerpt, SourceRequest } from '../record/source.ts';
+import { zip } from './columns/zip.ts';
 import type { EventSource } from './data/run-data.ts';
 
 /** A program reports its own lines, so its page covers the length of a shrunk counterexample. */
 const MAX_EVENTS = 60;
-/** JavaScript is traced statement by statement, so its page has only the lines of the report. */
+/** JavaScript needs only the lines of the report, because {@link executedIn} has the other events. */
 const JAVASCRIPT = /\.[cm]?[jt]sx?$/;
 
 /** The lines of code on each side of a row's line. */
 const CONTEXT_LINES = 12;
+
+/** The code of a failing run is recorded whole up to this many events and bytes of the page. */
+const [MAX_WHOLE_EVENTS, MAX_CODE_BYTES] = [20_000, 1_000_000];
+/** Otherwise the page has this many events from the start, and for a failure from the end. */
+const PART_EVENTS = 500;
+/** The limit on the calls of a function in one event, and on the values of a line in one call. */
+const MAX_REPEATS = 40;
 
 interface Evidence {
   /** The suspects and the history of the report. */
@@ -62,6 +72,31 @@ export function evidenceOf(recording: Recording, hasCode: boolean): Evidence {
   };
 }
 
+/** Returns what the code did in the events that the page covers, which include those of the report. */
+export function executedIn(
+  recording: Recording,
+  { findings, sources }: Evidence,
+): ExecutedCode | undefined {
+  const { length, violation } = recording;
+  const reported = new Set(
+    [...(sources ?? []), ...(findings?.history?.rows ?? [])].map(({ event }) => event),
+  );
+  const isInPart = (event: number): boolean =>
+    event < PART_EVENTS ||
+    reported.has(event) ||
+    (violation !== null && event >= length - PART_EVENTS);
+  const isWhole = violation !== null && length <= MAX_WHOLE_EVENTS;
+  let code = recordCode(recording, (event) => isWhole || isInPart(event), MAX_REPEATS);
+  // The child process may also run out of time.
+  if (
+    isWhole &&
+    length > 2 * PART_EVENTS &&
+    (code === null || zip(JSON.stringify(code)).length > MAX_CODE_BYTES)
+  )
+    code = recordCode(recording, isInPart, MAX_REPEATS);
+  return code === null ? undefined : { ...code, files: code.files.map(withShortPath) };
+}
+
 function quote(
   { event, stack: [own, ...callers] }: HistoryRow,
   text: SourceText,
@@ -97,7 +132,7 @@ function withShortPaths(excerpt: SourceExcerpt): SourceExcerpt {
   };
 }
 
-function withShortPath<T extends SourceLocation>(location: T): T {
+function withShortPath<T extends Pick<SourceLocation, 'file'>>(location: T): T {
   const { file } = location;
   return isAbsolute(file) ? { ...location, file: `…/${file.split(sep).at(-1)}` } : location;
 }

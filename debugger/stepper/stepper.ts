@@ -73,6 +73,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
       printConflict(this);
     }
     this.io.out("'=>' marks the event that comes next. 'help' lists the commands.");
+    this.io.out(`   ${this.heading}`.trimEnd(), 'dim');
     this.showMove(-1);
   }
 

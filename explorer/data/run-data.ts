@@ -2,6 +2,7 @@
  * The page's model of a run. It holds everything that the page displays, so the page works offline
  * and needs the peer's code only for branches. At position k, events 0 to k - 1 have been executed.
  */
+import type { ExecutedCode } from '../../lib/executed-code.ts';
 import type { Conflict } from '../../record/cause/conflict.ts';
 import type { DisabledCheck } from '../../record/format/checks.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
@@ -201,6 +202,8 @@ export interface RunData {
   readonly story: readonly CounterexampleLine[];
   /** The lines of some events, by event, with an event's main line first. Null if the page has no code, and for a branch. */
   readonly sources: readonly EventSource[] | null;
+  /** What the code of a pure peer or a class did, in all events or a part of them. */
+  readonly executed?: ExecutedCode | undefined;
   /** Command lines that open the run elsewhere. `{at}` stands for the current position. */
   readonly commands: readonly { readonly label: string; readonly text: string }[];
   readonly messages: readonly MessageData[];
@@ -233,7 +236,7 @@ export interface RunData {
 }
 
 /** The version of the payload format. A page only reads payloads of its own version. */
-export const PAYLOAD_VERSION = 9;
+export const PAYLOAD_VERSION = 10;
 
 /** The JSON header of a payload. */
 export type RunHeader = Pick<
@@ -254,6 +257,7 @@ export type RunHeader = Pick<
   | 'unwatched'
   | 'story'
   | 'sources'
+  | 'executed'
   | 'commands'
   | 'stretches'
   | 'unseen'

@@ -114,6 +114,15 @@ export class ValueProbeFinder {
 
   /** Adds the probes that `node` needs because of its place in `holder`. */
   private child(node: AnyNode, holder: AnyNode): void {
+    if (
+      holder.type === 'ForStatement' &&
+      node === holder.init &&
+      node.type === 'VariableDeclaration'
+    ) {
+      this.visit(node);
+      // No statement fits into the head of a loop, but an empty pattern does.
+      return this.insert(node.end, `,{}=[${this.variables('assigned', [node], ',')}]`);
+    }
     if ('test' in holder && node === holder.test) return this.condition(node);
     switch (holder.type) {
       case 'BlockStatement':
@@ -131,14 +140,17 @@ export class ValueProbeFinder {
       case 'LabeledStatement':
         return this.visit(node);
       default:
-        return node.type.endsWith('Statement') ? this.body(node, holder) : this.visit(node);
+        return STATEMENT.test(node.type) && !('left' in holder && node === holder.left)
+          ? this.body(node, holder)
+          : this.visit(node);
     }
   }
 
   /** `node` is a branch, or the body of a loop or a handler, whose head may bind variables. */
   private body(node: AnyNode, holder: AnyNode): void {
     const bound = childrenOf(holder).filter(
-      (each) => each.type === 'VariableDeclaration' || holder.type === 'CatchClause',
+      (each) =>
+        ('left' in holder && each.type === 'VariableDeclaration') || holder.type === 'CatchClause',
     );
     this.insert(node.start, `{${this.variables('assigned', bound)}`);
     this.statement(node);
@@ -183,10 +195,10 @@ export class ValueProbeFinder {
     this.insert(node.end, `),${more})`);
   }
 
-  private variables(kind: ValueProbeKind, patterns: readonly AnyNode[] = []): string {
+  private variables(kind: ValueProbeKind, patterns: readonly AnyNode[] = [], end = ';'): string {
     return patterns
       .flatMap(variablesIn)
-      .map((each) => `${this.probe(kind, each)}${this.script.slice(each.start, each.end)});`)
+      .map((each) => `${this.probe(kind, each)}${this.script.slice(each.start, each.end)})${end}`)
       .join('');
   }
 

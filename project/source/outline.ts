@@ -102,6 +102,8 @@ export class Outline {
       const from = role === 'IfStatement.alternate' ? holder.consequent!.end : start;
       this.assign({ owner, lines: WITHOUT_CODE.test(type) ? null : [] }, from, end);
     }
+    // The brace that closes a `switch` is no code.
+    if (type === 'SwitchStatement') this.units[end - 1] = undefined;
     if (STATEMENT.test(type) && type !== 'ExpressionStatement') this.keywords.add(start);
     if (type === 'AssignmentExpression' || type === 'UpdateExpression') {
       const target = (node.left ?? node.argument) as Node;

@@ -19,8 +19,12 @@ export function preview(value: unknown, width: number): string {
     return found?.get === undefined ? preview(found?.value, left) : '<getter>';
   };
   if (Array.isArray(value)) {
+    // A short list of numbers, such as one of servers, takes less space than its abbreviation.
+    const isShort =
+      value.length <= 7 &&
+      Object.keys(value).every((key) => typeof dataOf(value, key) === 'number');
     const rest = `… ${value.length} in all`;
-    return `[${list(Array.prototype.keys.call(value), member, width, rest)}]`;
+    return `[${list(Array.prototype.keys.call(value), member, isShort ? Infinity : width, rest)}]`;
   }
   if (types.isTypedArray(value))
     return `[${list(Uint8Array.prototype.keys.call(value), member, width)}]`;

@@ -52,6 +52,6 @@ test.each(USES)('%s/%s', async (name, module, expression) => {
   );
   const expected = inNode(file);
   expect(expected).not.toBeNull();
-  expect(await asClass(file)).toEqual(Array(3).fill(expected));
+  expect(await asClass(file)).toEqual(Array(4).fill(expected));
   expect(await asPurePeer(file)).toEqual(Array(4).fill(expected));
 });

@@ -35,7 +35,7 @@ describe.each(leading(Object.entries(CORPUS), 2, 8))('%s', (name, text) => {
 
   test('runs as a class', async () => {
     expected ??= expectedOf(name, text);
-    expect(await asClass(file)).toEqual(Array(3).fill(expected));
+    expect(await asClass(file)).toEqual(Array(4).fill(expected));
   });
 
   // A pure peer is bundled into one ES module, all of which is strict.

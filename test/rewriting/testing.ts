@@ -56,7 +56,7 @@ export async function asPurePeer(file: string): Promise<unknown[]> {
   return runModules(...urls);
 }
 
-/** Its results as part of a hosted class: plain, with counters and with probes. */
+/** Its results as part of a hosted class: plain, with counters and with each kind of probes. */
 export async function asClass(file: string): Promise<unknown[]> {
   const entry = `${file}.adapter.mjs`;
   const adapter = `import run from ${JSON.stringify(file)};
@@ -88,11 +88,13 @@ export async function asClass(file: string): Promise<unknown[]> {
       awaitsCalls: false,
       startedMs: null,
     });
-  const probes = { isConnected: false, listener: null };
   start();
   withCountedCode(start);
   requireCounters(entry);
-  start(probes);
-  if (!probes.isConnected) throw new Error(`${file} has no probes`);
+  for (const hasValues of [false, true]) {
+    const probes = { isConnected: false, listener: null, hasValues };
+    start(probes);
+    if (!probes.isConnected) throw new Error(`${file} has no probes`);
+  }
   return results;
 }

@@ -46,8 +46,8 @@ interface Binding {
 }
 
 export const BINDINGS: readonly Binding[] = [
-  { keys: ['j', 'ArrowDown'], command: 'next', meaning: 'next event' },
-  { keys: ['k', 'ArrowUp'], command: 'previous', meaning: 'previous event' },
+  { keys: ['j', 'ArrowDown', 'ArrowRight'], command: 'next', meaning: 'next event' },
+  { keys: ['k', 'ArrowUp', 'ArrowLeft'], command: 'previous', meaning: 'previous event' },
   { keys: ['.'], command: 'next-at-server', meaning: 'next event of the selected server' },
   { keys: [','], command: 'previous-at-server', meaning: 'previous event of the selected server' },
   { keys: [']'], command: 'to-arrival', meaning: 'follow the message to its arrival' },

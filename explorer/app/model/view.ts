@@ -50,7 +50,9 @@ export interface View {
 export function openingView(run: RunData): View {
   const index = run.conflict?.index ?? 0;
   const at = (run.opensAt === 'cause' ? causePosition(run) : violationPosition(run)) ?? 0;
-  const hasSource = run.sources?.some(({ event }) => event === at - 1) === true;
+  const hasSource =
+    run.sources?.some(({ event }) => event === at - 1) === true ||
+    (at > 0 && (run.executed?.events[at - 1]?.calls.length ?? 0) > 0);
   return {
     at,
     server: 0,

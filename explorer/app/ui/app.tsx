@@ -19,6 +19,7 @@ import { useCamera } from './common/camera.ts';
 import { createCommands, useKeyboard } from './common/commands.ts';
 import { Hues, Switch } from './common/components.tsx';
 import { useTheme, useMatches, useView } from './common/hooks.ts';
+import { Splitter } from './common/splitter.tsx';
 import { TopBar } from './top-bar.tsx';
 
 /** A narrow screen displays one pane at a time. */
@@ -129,6 +130,7 @@ export function App({ trunk }: { readonly trunk: Scene }) {
               />
             )}
             <LogStrip run={run} at={at} />
+            <Splitter name="history" edge="bottom" />
           </section>
         )}
         <Overview scene={scene} camera={camera} at={at} theme={theme} go={go} />
@@ -146,6 +148,7 @@ export function App({ trunk }: { readonly trunk: Scene }) {
               onStep={(direction) => commands[direction > 0 ? 'next-match' : 'previous-match']()}
             />
             <EventList camera={camera} view={view} change={change} />
+            <Splitter name="events" edge="right" />
           </section>
           <Diagram
             camera={camera}

@@ -116,12 +116,14 @@ export function useKeyboard(act: (asked: Command | number) => void): void {
   }, []);
 }
 
-const SCROLLING = /^(Arrow|Page|Home|End)/;
+const SCROLLING = /^(ArrowUp|ArrowDown|Page|Home|End)/;
 
 function targetNeedsKey({ key, target }: KeyboardEvent): boolean {
   if (!(target instanceof HTMLElement)) return false;
   if (target.closest('dialog') !== null) return true;
   if (target.matches('select, input:not([type=checkbox])')) return key !== 'Escape';
   // These elements use the keys to scroll themselves.
+  if (/^Arrow(Left|Right)/.test(key))
+    return target.scrollWidth > target.clientWidth && getComputedStyle(target).overflowX === 'auto';
   return SCROLLING.test(key) && target.closest('.side, .brief, .popover') !== null;
 }

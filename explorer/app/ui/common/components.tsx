@@ -52,7 +52,7 @@ export function EventLink({
 }) {
   return (
     <button type="button" class="link" onClick={() => go(event + 1)}>
-      #{event}
+      {event < 0 ? 'start' : `#${event}`}
     </button>
   );
 }

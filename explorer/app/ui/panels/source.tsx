@@ -1,10 +1,12 @@
-/** The Source panel: the line of the peer's code that acted in the selected event. */
-import { useLayoutEffect, useRef } from 'preact/hooks';
+/** The Source panel: the code that the selected event ran, or for a peer in another language the line that acted. */
+import { useMemo } from 'preact/hooks';
 import type { SourceLocation } from '../../../../contract/peer.ts';
+import { recordedEvents } from '../../../../lib/executed-code.ts';
 import type { EventSource, RunData } from '../../../data/run-data.ts';
-import { highlight } from '../../model/highlight.ts';
-import { locationText } from '../../model/text.ts';
 import { EventLink, EventSummary } from '../common/components.tsx';
+import { Executed } from './executed.tsx';
+import { Listing, Location } from './listing.tsx';
+import { Table } from './state.tsx';
 
 interface Props {
   readonly run: RunData;
@@ -19,42 +21,85 @@ const MAX_LINKS = 8;
 
 export function SourcePanel({ run, at, line, go }: Props) {
   const selected = at - 1;
-  const { sources } = run;
+  const { sources, executed } = run;
+  const recorded = useMemo(() => (executed ? recordedEvents(executed).slice(1) : []), [executed]);
+  const isWhole = recorded.length === run.length;
+  const changes = at === 0 ? [] : run.changesIn(selected);
   const own = sources?.filter(({ event }) => event === selected) ?? [];
   const source = own.find((each) => each.file === line?.file && each.line === line.line) ?? own[0];
+  const calls = executed?.events[selected]?.calls;
+  const isRecorded = calls !== undefined && (calls.length > 0 || source === undefined);
   const nearest = [...new Set(sources?.map(({ event }) => event))]
     .toSorted((a, b) => Math.abs(a - selected) - Math.abs(b - selected))
     .slice(0, MAX_LINKS)
     .toSorted((a, b) => a - b);
   return (
     <>
-      {selected >= 0 && (
+      {selected >= 0 && !isRecorded && (
         <p>
           #{selected} <EventSummary event={run.event(selected)} />
         </p>
       )}
-      {source !== undefined ? (
+      {executed && isRecorded ? (
+        <Executed
+          key={line}
+          code={executed}
+          event={selected}
+          reported={source}
+          isWhole={isWhole}
+          go={go}
+        />
+      ) : source !== undefined ? (
         <Excerpt source={source} />
       ) : (
-        <p class="muted">
-          {whyNone(run, selected)}
-          {nearest.length > 0 && ' These events have one:'}
-          {nearest.map((event) => (
-            <span key={event}>
-              {' '}
-              <EventLink event={event} go={go} />
-            </span>
-          ))}
+        !executed && (
+          <p class="muted">
+            {whyNone(run, selected)}
+            {nearest.length > 0 && ' These events have one:'}
+            {nearest.map((event) => (
+              <span key={event}>
+                {' '}
+                <EventLink event={event} go={go} />
+              </span>
+            ))}
+          </p>
+        )
+      )}
+      {executed && changes.length > 0 && (
+        <section class="changed" aria-label="Changes" tabIndex={0}>
+          <h2>Changes</h2>
+          <Table
+            changes={changes.map((each) =>
+              each.node === run.nodes[selected]
+                ? each
+                : { ...each, path: `n${each.node}.${each.path}` },
+            )}
+          />
+        </section>
+      )}
+      {executed && !isWhole && (
+        <p class="muted coverage">
+          This page has the code of {describeRanges(recorded)}. In <code>raft-sim step</code>,{' '}
+          <code>code</code> shows any event.
         </p>
       )}
     </>
   );
 }
 
+/** Returns a text such as `#0 to #499, #812`. The numbers must be in order. */
+function describeRanges(events: readonly number[]): string {
+  const ends = events.filter((event, at) => events[at + 1] !== event + 1);
+  return events
+    .filter((event, at) => events[at - 1] !== event - 1)
+    .map((first, at) => (first === ends[at] ? `#${first}` : `#${first} to #${ends[at]}`))
+    .join(', ');
+}
+
 function whyNone(run: RunData, selected: number): string {
   if (run.sources === null) return 'A branch, or a page without code, has no source lines.';
   if (run.test !== undefined) return 'None of your code acted in this event.';
-  if (run.violation === null) return 'Source lines are recorded only for a failing run.';
+  if (run.violation === null) return 'No source lines are known for a passing run of this peer.';
   if (run.sources.length === 0) return 'No source lines are known for this peer.';
   if (selected < 0 || run.nodes[selected] === 0)
     return 'No server took a step, so there is no line.';
@@ -63,42 +108,13 @@ function whyNone(run: RunData, selected: number): string {
 
 function Excerpt({ source }: { readonly source: EventSource }) {
   const { line, code, text, callers, condition } = source;
-  const lines = code?.lines.map((each) => each.replaceAll('\t', '  ').trimEnd()) ?? [];
-  const indent = Math.min(...lines.filter(Boolean).map((each) => each.search(/\S/)));
-  const list = useRef<HTMLOListElement>(null);
-  useLayoutEffect(() => {
-    const [pane, row] = [
-      list.current,
-      list.current?.querySelector<HTMLElement>('[aria-current="true"]'),
-    ];
-    // `scrollIntoView` would scroll the whole page too.
-    if (pane && row) pane.scrollTop = row.offsetTop - pane.offsetTop - pane.clientHeight / 2;
-  }, [source]);
   return (
     <>
       <h2>
         <Location location={source} />
       </h2>
       {text !== undefined && <p>This line {text}.</p>}
-      {code !== null && (
-        <ol ref={list} class="code" aria-label="Code" tabIndex={0}>
-          {highlight(
-            source.file,
-            lines.map((each) => each.slice(indent)),
-          ).map((tokens, i) => (
-            <li key={i} aria-current={code.first + i === line}>
-              <span class="muted">{code.first + i}</span>
-              <code>
-                {tokens.map((token, at) => (
-                  <span key={at} class={token.kind}>
-                    {token.text}
-                  </span>
-                ))}
-              </code>
-            </li>
-          ))}
-        </ol>
-      )}
+      {code !== null && <Listing file={source.file} {...code} current={line} subject={source} />}
       {condition !== undefined && (
         <p>
           After <Location location={condition} /> returned {condition.returned}
@@ -109,15 +125,6 @@ function Excerpt({ source }: { readonly source: EventSource }) {
           Called from <Location location={caller} />
         </p>
       ))}
-    </>
-  );
-}
-
-function Location({ location }: { readonly location: SourceLocation }) {
-  return (
-    <>
-      <code>{locationText(location)}</code>
-      {location.function && <span class="muted"> in {location.function}</span>}
     </>
   );
 }

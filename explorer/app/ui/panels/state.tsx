@@ -144,7 +144,7 @@ function Changes({
   );
 }
 
-function Table({ changes }: { readonly changes: readonly ChangeData[] }) {
+export function Table({ changes }: { readonly changes: readonly ChangeData[] }) {
   return (
     <table class="changes">
       <tbody>

@@ -5,6 +5,7 @@ import type { SourceLocation } from '../../../../contract/peer.ts';
 import { serverInFocus, type Tab, type View } from '../../model/view.ts';
 import type { Branches } from '../common/branches.ts';
 import type { Commands } from '../common/commands.ts';
+import { Splitter } from '../common/splitter.tsx';
 import { CausesPanel } from './causes.tsx';
 import { InvariantsPanel } from './invariants.tsx';
 import { LogsPanel } from './logs.tsx';
@@ -65,6 +66,8 @@ export function Tabs({ tabs, tab, open, onTab, onToggle, children }: Props) {
             aria-controls="details"
             tabIndex={each === tab ? 0 : -1}
             onClick={() => onTab(each)}
+            // After a click, the arrow keys still step through the events.
+            onMouseUp={({ currentTarget }) => currentTarget.blur()}
           >
             {TITLES[each]}
           </button>
@@ -80,6 +83,7 @@ export function Tabs({ tabs, tab, open, onTab, onToggle, children }: Props) {
       >
         {children}
       </div>
+      {open && <Splitter name="details" edge="left" />}
     </section>
   );
 }
