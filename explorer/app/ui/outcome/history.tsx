@@ -22,6 +22,13 @@ export function History({ history: { subject, rows }, stall, pins, at, onRow }: 
   const list = useRef<HTMLOListElement>(null);
   // The last rows are the closest to the violation, but a stall begins with what matters most.
   useLayoutEffect(() => list.current?.scrollTo(0, stall ? 0 : list.current.scrollHeight), [rows]);
+  useLayoutEffect(() => {
+    const pane = list.current!;
+    const row = [...pane.querySelectorAll('[aria-current="true"]')].at(-1)?.getBoundingClientRect();
+    const { top, bottom } = pane.getBoundingClientRect();
+    // The selected event stays in sight. `scrollIntoView` would scroll the whole page too.
+    if (row) pane.scrollTop += Math.max(0, row.bottom - bottom) + Math.min(0, row.top - top);
+  }, [rows, at]);
   const files = [...new Set(rows.flatMap(({ stack }) => stack.map(({ file }) => file)))];
   return (
     <details class="history" open>

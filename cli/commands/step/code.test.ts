@@ -1,0 +1,87 @@
+import { readFileSync } from 'node:fs';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { Session } from '../../../debugger/session.ts';
+import { ASYNC_CLASS, drawSeed, hostEdited } from '../../../host/class/testing.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+import { raft } from '../../templates/pure/peer.ts';
+import { QuietStepper } from './io.ts';
+
+/** Steps through the first election, and returns the output of the last of some commands. */
+function stepping(given) {
+  const { peer, schedule } = drawSeed(given, 1);
+  const config = { ...schedule.config, limits: { ...schedule.config.limits, maxEvents: 12 } };
+  const stepper = new QuietStepper(new Session(peer, { ...schedule, config }));
+  return (...commands) => commands.map((each) => stepper.answer(each).join('\n')).at(-1);
+}
+
+const lineOf = (code) =>
+  readFileSync(ASYNC_CLASS[1], 'utf8')
+    .split('\n')
+    .findIndex((line) => line.includes(code)) + 1;
+
+describe('for a class', () => {
+  let ask;
+  beforeAll(async () => {
+    ask = stepping(await hostEdited(temporaryFolder(), ASYNC_CLASS));
+  }, 60_000);
+
+  test('code shows the lines after an await, and then the changes', () => {
+    const text = ask('goto 9', 'code');
+    expect(text).toContain('functions: onRequestVote, awaitLeader\n');
+    expect(text).toMatch(/^onRequestVote \(resumed\) at /m);
+    expect(text).toMatch(/^ +\d+ +this.votedFor = from;\n> +\d+ +await /m);
+    expect(text).toMatch(
+      /\/\/ returns \{term: 1, success: true\}\n[^]*\nchanges\n[^]*disk.votedFor: 0 -> 1/,
+    );
+    expect(ask('code #10 isMajority').match(/\/\/ .*/g)).toEqual([
+      '// count = 2',
+      '// true: 4 > 3; returns true',
+    ]);
+    expect(ask('code start')).toContain('constructor (n3) at ');
+  });
+
+  test.each([
+    ["this.role = 'leader';", /\nran in 1 event\n +#10 .*becomes leader/],
+    ['async onInstallSnapshot', /\nnever ran in a step of a server$/],
+    ['const ELECTION_MS', /\nhas no statement of a function$/],
+  ])('code finds the events of the line `%s`', (code, expected) => {
+    expect(ask(`code raft.ts:${lineOf(code)}`)).toMatch(expected);
+  });
+
+  test.each([
+    ['code 99', 'an event from #0 to #11'],
+    ['code -1', 'an event from #0 to #11'],
+    ['code 9 lead', 'a function that ran: onRequestVote, awaitLeader'],
+    ['code aft.ts:1', 'one of the files whose code ran'],
+    ['code raft.ts:0', 'a line from 1 to'],
+  ])('`%s` is refused', (command, expected) => {
+    expect(() => ask(command)).toThrow(expected);
+  });
+
+  test("message and sending default to the current event's message", () => {
+    const [, sent] = /sent in (#\d+)\n +arrives in #10\n/.exec(ask('goto 10', 'message'));
+    expect(ask('sending')).toContain(`back to before ${sent}\n`);
+    expect(ask('message')).toContain('arrives in #10\n');
+    expect(() => ask('goto 0', 'message')).toThrow('no message in #0');
+  });
+});
+
+test('code that runs differently with probes is not shown', async () => {
+  const edit = [
+    "this.role = 'candidate';",
+    "if (String(() => 1).length < 20) this.role = 'candidate'; else return;",
+  ];
+  const ask = stepping(await hostEdited(temporaryFolder(), ASYNC_CLASS, [edit]));
+  expect(() => ask('code 5')).toThrow('a run whose code cannot be recorded');
+}, 60_000);
+
+ciTest(
+  'code shows an event of a pure peer, also on a branch',
+  () => {
+    const ask = stepping(raft);
+    expect(ask('code 0 campaign')).toContain('// state.role = "candidate"');
+    expect(ask('goto 1', 'crash n1', 'code 1')).toContain("none of the peer's code ran");
+  },
+  120_000,
+);

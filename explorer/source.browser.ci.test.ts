@@ -1,0 +1,122 @@
+/** The code of every event on the page, and the panes and keys around it. */
+import { readSchedule } from '../project/files/read-schedule.ts';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
+import { ASYNC_CLASS, drawSeed, hostEdited } from '../host/class/testing.ts';
+import { Recording } from '../record/recording.ts';
+import { withMembers } from '../lib/with-members.ts';
+import { simulate } from '../sim/simulate.ts';
+import { describeInBrowser, launchBrowser } from '../test/browser.ts';
+import { temporaryFolder } from '../test/temporary-folder.ts';
+import { runPage } from './run-page.ts';
+
+const BUGS = `commit-by-counting commit-to-end-of-log configuration-forgotten double-vote early-ack
+  forgotten-vote lease-without-margin match-goes-back overlapping-changes pre-vote-counted
+  snapshot-drops-suffix stale-snapshot-installed truncates-always unconfirmed-read upper-median wiped-disk
+  hint-never-goes-back identical-timeouts snapshot-awaited-for-ever vote-kept-in-new-term`.split(
+  /\s+/,
+);
+
+const folder = temporaryFolder();
+let browser, page;
+
+async function open(recording) {
+  const html = await runPage(recording, { code: {} });
+  console.log('SIZE', recording.schedule.scenario, recording.length, html.length);
+  expect(Buffer.byteLength(html)).toBeLessThan(2e6);
+  writeFileSync(join(folder, 'run.html'), html);
+  page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
+  await page.goto(pathToFileURL(join(folder, 'run.html')).href);
+  await page.waitForFunction(() => globalThis.__explorer);
+  await page.click('#tab-source');
+}
+
+/** Returns the events in which the simulator calls the peer. */
+function eventsWithSteps({ peer, schedule, events }) {
+  let steps = 0;
+  const counted =
+    (name) =>
+    (...args) => (steps++, peer[name](...args));
+  const counting = withMembers(peer, { init: counted('init'), step: counted('step') });
+  const simulation = simulate({ peer: counting, ...schedule, strict: false });
+  return [...events.keys()].filter((event) => {
+    steps = 0;
+    simulation.runTo(event + 1);
+    return steps > 0;
+  });
+}
+
+/** Steps through the run with the right arrow, and returns the events that show an executed line. */
+async function eventsWithCode() {
+  await page.keyboard.press('Home');
+  return page.evaluate(async () => {
+    const found = [];
+    for (let event = 0; event < __explorer.run.length; event++) {
+      dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
+      await Promise.resolve();
+      if (document.querySelector('.code .ran')) found.push(event);
+    }
+    return found;
+  });
+}
+
+const text = (selector) => page.innerText(selector);
+const box = (selector) => page.locator(selector).boundingBox();
+
+describeInBrowser('the Source panel', () => {
+  beforeAll(async () => {
+    browser = await launchBrowser();
+  });
+  afterEach(() => page?.close());
+  afterAll(() => browser?.close());
+
+  test.each(BUGS)(
+    'has the code of every event of %s in which the peer ran',
+    async (bug) => {
+      const { file, scenario } = readSchedule(`docs/bugs/${bug}.json`);
+      const recording = new Recording(scenario.peer, file.schedule);
+      expect(recording.violation).not.toBeNull();
+      await open(recording);
+      expect(await eventsWithCode()).toEqual(eventsWithSteps(recording));
+    },
+    300_000,
+  );
+
+  test('of a class shows values and the events of a line, in panes that can be resized', async () => {
+    const { peer, schedule } = drawSeed(await hostEdited(folder, ASYNC_CLASS), 1, 'chaos');
+    const limits = { ...schedule.config.limits, maxEvents: 600 };
+    await open(new Recording(peer, { ...schedule, config: { ...schedule.config, limits } }));
+    expect(await text('.coverage')).toContain('the code of #0 to #499.');
+    await page.click('.calls button:text-matches("^awaitLeader")');
+    const leads = `.code li:has-text("this.role = 'leader';")`;
+    await page.click(leads);
+    await page.click('.line-events .link');
+    expect(await text('.status')).toContain('becomes leader');
+    expect(await text(`${leads}[aria-current=true] samp`)).toBe('this.role = "leader"');
+    expect(await text('.calls')).toContain('ask (resumed)');
+    expect(await text('.changed')).toMatch(/role\s+candidate → leader/);
+    await page.click('.code li:has-text("async onInstallSnapshot")');
+    expect(await text('.line-events')).toContain('never ran in the recorded events');
+    expect(await page.$eval('.code', (code) => code.scrollWidth - code.clientWidth)).toBe(0);
+    await page.keyboard.press('ArrowLeft');
+    expect(await text('.status')).not.toContain('becomes leader');
+
+    for (const [pane, side, dx, dy] of [
+      ['.side', 'width', 40, 0],
+      ['.events', 'width', -40, 0],
+      ['.evidence', 'height', 0, -40],
+    ]) {
+      const before = (await box(pane))[side];
+      const { x, y, width, height } = await box(`${pane} > .splitter`);
+      await page.hover(`${pane} > .splitter`);
+      await page.mouse.down();
+      await page.mouse.move(x + width / 2 + dx, y + height / 2 + dy);
+      await page.mouse.up();
+      expect((await box(pane))[side]).toBeCloseTo(before - 40, -1);
+      await page.dblclick(`${pane} > .splitter`);
+      expect((await box(pane))[side]).toBe(before);
+    }
+  }, 300_000);
+});
