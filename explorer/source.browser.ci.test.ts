@@ -1,4 +1,6 @@
-/** The code of every event on the page, and the panes and keys around it. */
+/** The code of every event on the page, and the panes and keys around it. @isolated */
+// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
+import '../test/with-tracing.ts';
 import { readSchedule } from '../project/files/read-schedule.ts';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,14 +12,13 @@ import { withMembers } from '../lib/with-members.ts';
 import { simulate } from '../sim/simulate.ts';
 import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
+import { leading } from '../test/tier.ts';
 import { runPage } from './run-page.ts';
 
 const BUGS = `commit-by-counting commit-to-end-of-log configuration-forgotten double-vote early-ack
   forgotten-vote lease-without-margin match-goes-back overlapping-changes pre-vote-counted
   snapshot-drops-suffix stale-snapshot-installed truncates-always unconfirmed-read upper-median wiped-disk
-  hint-never-goes-back identical-timeouts snapshot-awaited-for-ever vote-kept-in-new-term`.split(
-  /\s+/,
-);
+  hint-never-goes-back identical-timeouts term-not-saved vote-kept-in-new-term`.split(/\s+/);
 
 const folder = temporaryFolder();
 let browser, page;
@@ -52,6 +53,8 @@ function eventsWithSteps({ peer, schedule, events }) {
 async function eventsWithCode() {
   await page.keyboard.press('Home');
   return page.evaluate(async () => {
+    // The layout of thousands of events would take minutes.
+    document.querySelector('.details').style.display = 'none';
     const found = [];
     for (let event = 0; event < __explorer.run.length; event++) {
       dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
@@ -72,7 +75,7 @@ describeInBrowser('the Source panel', () => {
   afterEach(() => page?.close());
   afterAll(() => browser?.close());
 
-  test.each(BUGS)(
+  test.each(leading(BUGS, 1, 3))(
     'has the code of every event of %s in which the peer ran',
     async (bug) => {
       const { file, scenario } = readSchedule(`docs/bugs/${bug}.json`);

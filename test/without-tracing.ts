@@ -7,4 +7,7 @@
  */
 import { jest } from '@jest/globals';
 
-jest.mock('../project/source/trace-in-child.ts', () => ({ traceInChild: () => [] }));
+jest.mock('../project/source/trace-in-child.ts', () => ({
+  traceInChild: () => [],
+  codeInChild: () => null,
+}));

@@ -78,7 +78,9 @@ export function codeOfCopy(
   { schedule, events, fingerprint, codeLimit }: TraceRequest,
 ): ExecutedCode | undefined {
   const recorder = new CodeRecorder(codeLimit!, script);
-  return repeatWith(recorder, peer, schedule, events) === fingerprint ? recorder.code : undefined;
+  const isSame = repeatWith(recorder, peer, schedule, events) === fingerprint;
+  // A module may only export a peer whose code is outside its bundle.
+  return isSame && recorder.code.files.length > 0 ? recorder.code : undefined;
 }
 
 /**

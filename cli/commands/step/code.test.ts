@@ -1,10 +1,14 @@
+/** @isolated It starts the child process that records a pure peer. */
+// oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
+import '../../../test/with-tracing.ts';
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Session } from '../../../debugger/session.ts';
 import { ASYNC_CLASS, drawSeed, hostEdited } from '../../../host/class/testing.ts';
+import { raft } from '../../../raft/index.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
-import { raft } from '../../templates/pure/peer.ts';
+import { raft as template } from '../../templates/pure/peer.ts';
 import { QuietStepper } from './io.ts';
 
 /** Steps through the first election, and returns the output of the last of some commands. */
@@ -80,8 +84,16 @@ ciTest(
   'code shows an event of a pure peer, also on a branch',
   () => {
     const ask = stepping(raft);
-    expect(ask('code 0 campaign')).toContain('// state.role = "candidate"');
+    expect(ask('code 0')).toMatch(/\/\/ .*role = "candidate"/);
     expect(ask('goto 1', 'crash n1', 'code 1')).toContain("none of the peer's code ran");
+  },
+  120_000,
+);
+
+ciTest(
+  'a peer that is not bundled with probes is not said to have run no code',
+  () => {
+    expect(() => stepping(template)('code 0')).toThrow('a run whose code cannot be recorded');
   },
   120_000,
 );

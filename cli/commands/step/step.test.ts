@@ -59,6 +59,7 @@ describe('navigation', () => {
     expect((await stepped([], { atCause: true })).slice(2)).toEqual([
       ...card,
       expect.any(String),
+      '      event          time  n1    n2    n3    n4    n5',
       next,
     ]);
     expect(answer(await stepped(['g end', 'cause']))).toEqual([

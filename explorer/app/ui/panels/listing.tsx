@@ -1,9 +1,8 @@
 /** Numbered lines of source code, which scroll to the line of interest. */
-import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { SourceLocation } from '../../../../contract/peer.ts';
 import type { CodeCall } from '../../../../lib/executed-code.ts';
-import { highlight } from '../../model/highlight.ts';
+import { highlight, type Token } from '../../model/highlight.ts';
 import { locationText } from '../../model/text.ts';
 
 interface Props {
@@ -20,21 +19,25 @@ interface Props {
   readonly onLine?: (line: number) => void;
 }
 
-export function Listing({ file, lines, first, current, subject, above = 0.5, ran, onLine }: Props) {
-  const rows = useMemo((): ComponentChildren[] => {
+/** Stepping often alternates between files, and highlighting a whole one is slow. */
+const highlighted = new WeakMap<readonly string[], Token[][]>();
+
+function tokensOf(file: string, lines: readonly string[]): Token[][] {
+  if (!highlighted.has(lines)) {
     const plain = lines.map((each) => each.replaceAll('\t', '  ').trimEnd());
     const indent = Math.min(...new Set(plain.filter(Boolean).map((each) => each.search(/\S/))));
-    return highlight(
-      file,
-      plain.map((each) => each.slice(indent)),
-    ).map((tokens) =>
-      tokens.map(({ kind, text }, at) => (
-        <span key={at} class={kind}>
-          {text}
-        </span>
-      )),
+    highlighted.set(
+      lines,
+      highlight(
+        file,
+        plain.map((each) => each.slice(indent)),
+      ),
     );
-  }, [file, lines]);
+  }
+  return highlighted.get(lines)!;
+}
+
+export function Listing({ file, lines, first, current, subject, above = 0.5, ran, onLine }: Props) {
   const list = useRef<HTMLOListElement>(null);
   useLayoutEffect(() => {
     const pane = list.current!;
@@ -43,8 +46,8 @@ export function Listing({ file, lines, first, current, subject, above = 0.5, ran
     if (row) pane.scrollTop = row.offsetTop - pane.offsetTop - pane.clientHeight * above;
   }, [subject, file, current]);
   return (
-    <ol ref={list} class="code" aria-label="Code" tabIndex={0}>
-      {rows.map((tokens, i) => {
+    <ol ref={list} class={ran ? 'code executed' : 'code'} aria-label="Code" tabIndex={0}>
+      {tokensOf(file, lines).map((tokens, i) => {
         const [line, values] = [first + i, ran?.[first + i]];
         return (
           <li
@@ -61,7 +64,13 @@ export function Listing({ file, lines, first, current, subject, above = 0.5, ran
               <span class="muted">{line}</span>
             )}
             <div>
-              <code>{tokens}</code>
+              <code>
+                {tokens.map(({ kind, text }, at) => (
+                  <span key={at} class={kind}>
+                    {text}
+                  </span>
+                ))}
+              </code>
               {values?.map((value, at) => (
                 <samp key={at}>{value}</samp>
               ))}
