@@ -164,7 +164,7 @@ describeInBrowser('the explorer', () => {
     const [short, long] = await Promise.all(
       [0, 1].map((i) => page.locator('.code li').nth(i).boundingBox()),
     );
-    expect(long!.height).toBe(short!.height);
+    expect(long!.height).toBeGreaterThan(short!.height);
     await page.click('#tab-state');
     expect(await page.textContent('pre.values')).toBe('Raft.commitIndex: 4');
   });

@@ -61,7 +61,7 @@ describeInBrowser('the first screen', () => {
         const logs = ['index 1 2', 'n1 leader 1 3', 'n2 candidate 2', 'n3 follower 1'];
         expect(await inView(page, '.log-strip tr')).toEqual(logs);
         expect(await inView(page, LINE)).toEqual([expect.stringContaining('commitIndex = index')]);
-        expect(await inView(page, '.code .hljs-keyword')).toContain('function');
+        expect(await inView(page, '.code .hljs-keyword')).toContain('return');
         await page.click('#tab-state');
         await page.keyboard.press('y');
         await page.waitForSelector('.steps');

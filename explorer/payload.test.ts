@@ -338,10 +338,10 @@ describe('payload', () => {
   test('of another version or damaged is rejected', () => {
     const bytes = packRun(recordScenario('canary', 2), NOTHING);
     const text = new TextDecoder('latin1').decode(bytes);
-    const other = Uint8Array.from(text.replace('"version":9', '"version":2'), (c) =>
+    const other = Uint8Array.from(text.replace('"version":10', '"version":12'), (c) =>
       c.charCodeAt(0),
     );
-    expect(() => unpackRun(other)).toThrow('found a run in format 2, expected format 9');
+    expect(() => unpackRun(other)).toThrow('found a run in format 12, expected format 10');
     const longer = new Uint8Array(bytes.length + 1);
     longer.set(bytes);
     expect(() => unpackRun(longer)).toThrow('damaged');

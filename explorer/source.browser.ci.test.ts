@@ -25,7 +25,6 @@ let browser, page;
 
 async function open(recording) {
   const html = await runPage(recording, { code: {} });
-  console.log('SIZE', recording.schedule.scenario, recording.length, html.length);
   expect(Buffer.byteLength(html)).toBeLessThan(2e6);
   writeFileSync(join(folder, 'run.html'), html);
   page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
