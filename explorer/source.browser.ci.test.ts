@@ -29,7 +29,7 @@ async function open(recording) {
   writeFileSync(join(folder, 'run.html'), html);
   page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   await page.goto(pathToFileURL(join(folder, 'run.html')).href);
-  await page.waitForFunction(() => globalThis.__explorer);
+  await page.waitForFunction('window.__explorer');
   await page.click('#tab-source');
 }
 
