@@ -2,6 +2,7 @@
 import { isBuiltin } from 'node:module';
 import type { Message } from 'esbuild';
 import type { ErrorDetails } from '../lib/errors.ts';
+import { packageOf, type ImportedAs } from './bundle-packages.ts';
 
 /** What to use in place of each group of Node's modules. */
 const ADVICE = [
@@ -40,13 +41,22 @@ function builtInOf({ location }: Message): string | null {
 export const EXPLAINED = 'explained';
 
 /** The advice is part of the message, because test runners print nothing else. */
-export function describeBundleErrors(entry: string, errors: readonly Message[]): ErrorDetails {
+export function describeBundleErrors(
+  entry: string,
+  errors: readonly Message[],
+  importedAs: ImportedAs,
+): ErrorDetails {
   const lacking = new Set<string>();
+  const keys = new Set<string>();
   const problems = new Map<string, string>();
   for (const error of errors) {
     const { text, location } = error;
     const name = error.detail === EXPLAINED ? null : builtInOf(error);
-    if (name !== null) lacking.add(name);
+    if (name !== null) {
+      lacking.add(name);
+      // A package seldom loads without the modules that it imports, so it is replaced as a whole.
+      keys.add(importedAs[packageOf(location!.file) ?? ''] ?? name);
+    }
     const problem =
       name === null ? text.replaceAll(/\s*\n\s*/g, ' ') : `a realm lacks Node's module "${name}"`;
     const isInFile = location !== null && !location.file.endsWith(ENTRY_SCRIPT);
@@ -60,7 +70,7 @@ export function describeBundleErrors(entry: string, errors: readonly Message[]):
   if (errors.some(({ text, location }) => /\.node\b/.test(text) && location !== null))
     advice.push(NATIVE_ADVICE);
   if (names.length > 0) {
-    const stubs = names.map((name) => `'${name}': false`).join(', ');
+    const stubs = [...keys].map((key) => `'${key}': false`).join(', ');
     advice.push(
       `If the simulated code does not call it, pass \`stubs: { ${stubs} }\` to hostRaft. A stub may also be a file of yours, and may replace the file that has the import.`,
     );
@@ -72,6 +82,28 @@ export function describeBundleErrors(entry: string, errors: readonly Message[]):
     expected: 'a module that runs without Node; use `stubs` to replace missing modules',
     message: [`cannot bundle ${entry}: ${found}.`, ...advice].join(' '),
   };
+}
+
+/** The bundler's warnings about code that fails when it runs. The others concern style or dead code. */
+const PREDICT_ERRORS = new Set([
+  'assign-to-constant',
+  'assign-to-import',
+  'call-import-namespace',
+  'class-name-will-throw',
+  'commonjs-variable-in-esm',
+  'import-is-undefined',
+  'private-name-will-throw',
+]);
+
+/** Describes each warning that predicts an error, with its line and the bundler's advice. */
+export function describeWarnings(warnings: readonly Message[]): string[] {
+  return warnings.flatMap(({ id, text, location, notes }) => {
+    if (!PREDICT_ERRORS.has(id) || location === null) return [];
+    const advice = notes
+      .filter((note) => note.location?.suggestion)
+      .map((note) => note.text.replace(/:$/, ''));
+    return `${location.file}:${location.line}: ${[text, ...advice].join('. ')}`;
+  });
 }
 
 /** The name of the script that imports the adapter. With the adapter's, it would import itself. */

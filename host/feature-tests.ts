@@ -46,7 +46,8 @@ export function modulesIn(script: string): BundledModule[] {
   });
 }
 
-function sitesIn(code: string, linesBefore: number): Site[] | null {
+/** Returns null if the parser cannot read the code. */
+export function sitesIn(code: string, linesBefore: number): Site[] | null {
   const sites: Site[] = [];
   const visit = (node: AnyNode, parent: Site | null): void => {
     const { line } = (node.type === 'Property' ? node.key : node).loc!.end;
@@ -91,7 +92,8 @@ function roleOf({ node, parent }: Site): 'tested' | 'used' | null {
   const outer = parent.node;
   if ('test' in outer && outer.test === node) return 'tested';
   if (calls(outer, 'Boolean')) return 'tested';
-  if (['object', 'callee', 'tag'].some((key) => Reflect.get(outer, key) === node))
+  if (outer.type === 'VariableDeclarator' && outer.id.type === 'ObjectPattern') return 'used';
+  if (['object', 'callee', 'tag', 'superClass'].some((key) => Reflect.get(outer, key) === node))
     return 'optional' in outer && outer.optional ? 'tested' : 'used';
   if (outer.type === 'ChainExpression' || outer.type === 'SequenceExpression')
     return roleOf(parent);
@@ -120,6 +122,30 @@ function targetOf({ node, parent }: Site): AnyNode | null {
   if (node.type === 'VariableDeclarator') return node.id;
   if (node.type === 'AssignmentExpression' || node.type === 'AssignmentPattern') return node.left;
   return parent === null || node.type.endsWith('Statement') ? null : targetOf(parent);
+}
+
+const isUsed = (site: Site): boolean => roleOf(site) === 'used';
+
+/**
+ * Whether the code would throw if the member `name`, which it reads on `line`, were undefined. Any
+ * member of a stub may be absent on purpose, so a read that is in doubt does not count.
+ */
+export function isNeeded(modules: readonly BundledModule[], name: string, line: number): boolean {
+  const module = modules.findLast(({ firstLine }) => firstLine <= line)!;
+  const all = module.sites().filter(isRead);
+  const isUsedLater = (site: Site): boolean => {
+    if (site.node.type !== 'Property' && site.parent!.node.type !== 'VariableDeclarator')
+      return false;
+    const target = targetOf(site)!;
+    const later = all.filter(
+      ({ node }) => node.type === 'Identifier' && node.name === pathOf(target),
+    );
+    return target.type === 'Identifier' && later.length > 0 && later.every(isUsed);
+  };
+  const reads = all.filter(
+    (site) => site.line === line && site.node.type !== 'Identifier' && nameOf(site.node) === name,
+  );
+  return reads.length > 0 && reads.every((site) => isUsed(site) || isUsedLater(site));
 }
 
 export interface Read {

@@ -20,7 +20,7 @@ test.each([
   'with the files %j, a shown vote %p and the faults %j, a pass omits %j',
   (files, showsVote, faults, expected) => {
     const caveats = classCaveats(
-      { conventions: { files }, showsVote },
+      { unread: [], conventions: { files }, showsVote },
       {},
       { errors: false, damage: false, ...faults },
     );
@@ -35,7 +35,7 @@ test('the remedy that enables most checks comes first, and reads that a store se
     'entry terms': 'show the terms',
     'served reads': 'serve no reads',
   };
-  expect(classCaveats({ conventions: {} }, hidden, {})).toEqual([
+  expect(classCaveats({ unread: [], conventions: {} }, hidden, {})).toEqual([
     { what: expect.stringContaining('Leader Heeded'), remedy: 'show more' },
     { what: 'Commit Own Term', remedy: 'show the terms' },
   ]);

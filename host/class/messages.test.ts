@@ -205,13 +205,13 @@ describe('the reply to a call', () => {
 describe('the options', () => {
   const vote = { type: 'vote', term: 5, ok: true };
 
-  test('leave a message to what was learned, and then to its names', () => {
+  test('leave a message to what was learned', () => {
     const overrides = { kind: () => undefined, claims: () => undefined };
     expect(read(vote, { overrides })).toMatchObject({
       type: 'RequestVoteReply',
       claims: { vote: 2 },
     });
-    expect(read({ entries: [] }, { overrides }).type).toBe('AppendEntries');
+    expect(read({ entries: [] }, { overrides }).type).toBe('Other');
   });
 
   test('can withdraw the claims of a message, directly or by changing its kind', () => {
@@ -231,8 +231,8 @@ describe('the options', () => {
 
 test('a sum adds numbers, lengths and its offset, and is NaN with any other field', () => {
   const sum = { paths: [['a', 'n'], ['list']], offset: -1 };
-  expect(sumIn({ a: { n: 5 }, list: [0, 0] }, sum)).toBe(6);
-  expect(sumIn({ a: { n: '5' }, list: [] }, sum)).toBeNaN();
+  expect(sumIn({ a: { n: 5 }, list: [0, 0] }, sum, new Vocabulary({}))).toBe(6);
+  expect(sumIn({ a: { n: 'n5' }, list: [] }, sum, new Vocabulary({}))).toBeNaN();
 });
 
 test('the digest of a message depends on its body and its call', () => {

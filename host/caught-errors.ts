@@ -1,0 +1,54 @@
+/**
+ * Finds the errors that a class catches. A transport often takes any error for an unreachable server,
+ * so that a mistake in the wiring shows only as a stall.
+ */
+import { guestLinesIn, nameOf } from './class/server.ts';
+import { marked, withInsertions, type Insertion } from './counters/syntax.ts';
+import { sitesIn } from './feature-tests.ts';
+import { nodeRealms } from './realm/node-realm.ts';
+import type { GuestScripts, MissingHook, Realms } from './realm/realm.ts';
+
+/** Makes each `try` with a `catch` report its error first. No line moves. */
+function withReports(script: string): string {
+  const insertions = (sitesIn(script, 0) ?? []).flatMap(({ node }): Insertion[] => {
+    if (node.type !== 'TryStatement' || !node.handler) return [];
+    return [
+      { offset: node.block.start, code: '{ try ' },
+      { offset: node.block.end, code: ' catch (error) { raftSim.caught(error); throw error; } }' },
+    ];
+  });
+  return withInsertions(script, insertions.toSorted((a, b) => a.offset - b.offset).map(marked));
+}
+
+/** Makes each handler of a rejection report its error first. */
+const REPORT_REJECTIONS = `
+{
+  const { then } = Promise.prototype;
+  Promise.prototype.then = function (fulfilled, rejected) {
+    const reporting = (error) => (raftSim.caught(error), rejected(error));
+    return then.call(this, fulfilled, typeof rejected === 'function' ? reporting : rejected);
+  };
+}`;
+
+export interface CaughtError {
+  readonly message: string;
+  /** The guest's line at which the error was created, such as `raft.ts:12`, if it is known. */
+  readonly place: string | undefined;
+}
+
+/** Has `run` use realms that watch for errors. Returns one error per line, the most frequent first. */
+export function caughtErrors(scripts: GuestScripts, run: (realms: Realms) => void): CaughtError[] {
+  const errors = new Map<string, CaughtError & { count: number }>();
+  const missing: MissingHook = (question, message, stack) => {
+    if (question !== 'caught') return question === 'read' ? 'tested' : '';
+    const [line] = guestLinesIn({ name: '', message, stack });
+    const place = line && nameOf(line);
+    const error = errors.get(place ?? message) ?? { message, place, count: 0 };
+    error.count++;
+    errors.set(place ?? message, error);
+    return '';
+  };
+  const guest = { ...scripts.guest, text: withReports(scripts.guest.text) + REPORT_REJECTIONS };
+  run(nodeRealms({ ...scripts, guest }, false, { missing }));
+  return [...errors.values()].toSorted((a, b) => b.count - a.count);
+}

@@ -1,0 +1,96 @@
+/** What the trial run says about a class that is wired wrongly, or that encodes its messages. */
+import { describe, expect, test } from '@jest/globals';
+import { leading } from '../../test/tier.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { Vocabulary } from './messages.ts';
+import { ASYNC_CLASS, drawSeed, hostEdited } from './testing.ts';
+
+const host = (...edits) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits);
+const trialOf = async (...edits) => (await host(...edits)).adapterTraits.failedTrial;
+const showing = (field) => ['matchIndex };', `matchIndex, ...{ ${field} } };`];
+const applying = (apply) => ['machine: { apply,', `machine: { apply: ${apply},`];
+
+test('a working class has no shortfall', async () => {
+  expect(await trialOf()).toBeUndefined();
+});
+
+test.each(
+  leading(
+    [
+      ['never passed a proposed command', applying('() => {}')],
+      ['sent no message', ['await raft.start();', '']],
+      ['not at that index', applying('(index, command) => apply(index - 1, command)')],
+      ['had commit index 0', showing('commitIndex: 0')],
+      ['as its leader', showing('leader: leader && (leader % 3) + 1')],
+      ['showed term 0', showing('term: 0')],
+      ['another vote', showing('votedFor: null')],
+    ],
+    2,
+  ),
+)('the shortfall says: %s', async (text, edit) => {
+  expect((await trialOf(edit)).shortfall).toContain(text);
+});
+
+test('a flood ends the trial run', async () => {
+  const flood =
+    'rpc: function again(to, m) { return call(to, m).finally(() => void (m.entries && again(to, m))); },';
+  expect((await trialOf(['rpc: call,', flood])).shortfall).toContain('without any pause');
+});
+
+test.each([
+  'async () => { try { id(); } catch {} return null; }',
+  '() => Promise.resolve().then(() => id()).catch(() => null)',
+])('the error is found that %s swallows', async (rpc) => {
+  const { caught } = await trialOf(['rpc: call,', `rpc: ${rpc},`]);
+  expect(caught()).toEqual(['TypeError: id is not a function (adapter.ts:10)']);
+});
+
+describe('numbers in strings', () => {
+  const encoding = (prefix) =>
+    host(
+      [
+        '  const raft =',
+        `const map = (m, f) => m && Object.fromEntries(Object.entries(m).map(([k, v]) => [k, /term|index/i.test(k) ? f(v) : v]));
+      const encode = (m) => map(m, (v) => '${prefix}' + v), decode = (m) => map(m, (v) => Number(v.slice(${prefix.length})));
+      const raft =`,
+      ],
+      ['rpc: call,', 'rpc: (to, m, ...rest) => call(to, encode(m), ...rest).then(decode),'],
+      ['raft.handle(from, request)', 'raft.handle(from, decode(request)).then(encode)'],
+    );
+
+  test('are read like numbers, except in a stored run', async () => {
+    const [plain, encoded] = [await host(), await encoding('')];
+    expect(encoded.adapterTraits.notes).toEqual(plain.adapterTraits.notes);
+    expect(encoded.adapterTraits.caveats).toEqual([]);
+    const firstMessage = (checksVersion) => {
+      const { peer, schedule } = drawSeed(encoded, 1);
+      const sent = [];
+      const claims = (message) => (sent.push(message), message.claims);
+      runSchedule(
+        { ...peer, claims },
+        { ...schedule, config: { ...schedule.config, checksVersion } },
+      );
+      return sent[0];
+    };
+    expect(firstMessage(undefined)).toMatchObject({ type: 'RequestVote', claims: { term: 1 } });
+    expect(firstMessage(6)).toMatchObject({ type: 'PreVote', claims: null });
+  });
+
+  test('that cannot be read rename no message, and are not tested', async () => {
+    const { kinds, adapterTraits } = await encoding('#');
+    expect(kinds).toMatchObject({ RequestVote: 'vote request', PreVote: null });
+    expect(adapterTraits.caveats.at(-1).what).toContain(
+      'RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply',
+    );
+  });
+});
+
+test.each([
+  [true, 'Other'],
+  [false, 'AppendEntries'],
+])('with verifiesKinds %p, an unseen message with a list is %s', (verifiesKinds, type) => {
+  const vocabulary = Object.assign(new Vocabulary({}), { verifiesKinds });
+  const sent = { to: 2, body: { type: 'Forward', commands: [] }, call: 0, request: null };
+  expect(vocabulary.read(sent, 1, { term: 1, vote: 0 }).type).toBe(type);
+});
