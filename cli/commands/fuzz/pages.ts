@@ -25,6 +25,7 @@ import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts'
 import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { ABRIDGED, type Shrinker } from './shrinker.ts';
+import { isWithoutFaults } from './without-faults.ts';
 
 const OPTION = '--report';
 
@@ -66,11 +67,12 @@ async function writeFailure(
     content === null ? null : writeArtefact(directory, fileName('json'), content, OPTION);
   const byFile = file === null ? '' : fileTarget(file);
   const target = isRunOfSeed(report) ? seedTarget(seed, scenario, schedule.config) : byFile;
+  const origin = regression === undefined ? `seed ${seed}` : `regression ${regression}`;
   const entry = {
     property,
     kind,
     message,
-    origin: regression === undefined ? `seed ${seed}` : `regression ${regression}`,
+    origin: isWithoutFaults(report) ? report.source : origin,
     file: file === null ? null : fileName('json'),
     target,
     found: null,
@@ -91,6 +93,7 @@ async function writeFailure(
         : await writePage(fileName('html'), { schedule, commands: commandsOfRun(target) });
   if (missing !== null) return { ...entry, problem: missing };
   const listed = { ...entry, found: { page: fileName('html'), events, servers, simulatedUs } };
+  if (isWithoutFaults(report)) return { ...listed, problem: 'Not shrunk: it has no faults' };
   const [page, name] = [fileName('shrunk.html'), fileName('shrunk.json')];
   const shrunk = await shrinker.shrink(report, join(directory, name));
   if ('problem' in shrunk) return { ...listed, problem: `Not shrunk: ${shrunk.problem}` };

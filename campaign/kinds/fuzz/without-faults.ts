@@ -1,0 +1,62 @@
+/**
+ * The run that confirms a failed trial run of a class. Most mistakes in an adapter need no fault, so a
+ * search would only delay their report, and shrinking would find nothing to remove.
+ */
+import type { Peer } from '../../../contract/index.ts';
+import { reportRow } from '../../../record/counterexample/report.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { defaultSizes, type PeerRange } from '../../../scenarios/recipes/sizes.ts';
+import { seedOf } from '../../../sim/random/choose.ts';
+import { CALM_CONFIG, withRules, type SimulationConfig } from '../../../sim/schedule/config.ts';
+import type { Schedule } from '../../../sim/schedule/schedule.ts';
+
+export const WITHOUT_FAULTS = 'a run without faults';
+
+const TRIAL_SIZE = 3;
+
+/**
+ * Returns a schedule with the checks and options of the scenario, or null unless the trial run has
+ * failed. Of the sizes in `servers`, it has the one that is nearest to the trial's.
+ */
+export function scheduleWithoutFaults(
+  scenario: Scenario,
+  servers: PeerRange | number = defaultSizes(scenario),
+): Schedule | null {
+  if (scenario.peer.adapterTraits?.failedTrial === undefined) return null;
+  const size =
+    typeof servers === 'number'
+      ? servers
+      : Math.min(Math.max(TRIAL_SIZE, servers.peersMin), servers.peersMax);
+  const seed = seedOf(1);
+  const drawn = scenario.draw(seed, size).config;
+  const { peers, options } = drawn;
+  const config: SimulationConfig = {
+    ...CALM_CONFIG,
+    peers,
+    // A client writes for a second. The recovery then waits for as long as in any other run.
+    healAtUs: 1_000_000,
+    durationUs: 7_000_000,
+    network: { ...CALM_CONFIG.network, fifo: true },
+    // Quick retries would fill the transcript of a stall.
+    clients: { ...CALM_CONFIG.clients, retryUs: 200_000 },
+    ...(options && { options }),
+  };
+  return { scenario: scenario.name, seed, config: withRules(config, drawn), faults: [] };
+}
+
+const MAX_CAUGHT = 3;
+
+/** What the trial run adds to the report of that schedule, as labelled sentences. */
+export function trialRows({ adapterTraits }: Peer): (readonly [label: string, text: string])[] {
+  const { shortfall, caught } = adapterTraits!.failedTrial!;
+  return [
+    ['No faults', 'the class fails without any fault, so check its adapter first'],
+    ['Trial run', shortfall],
+    ...(caught?.() ?? []).slice(0, MAX_CAUGHT).map((text) => ['Swallowed', text] as const),
+  ];
+}
+
+/** {@link trialRows} as lines of a report. */
+export function trialLines(peer: Peer): string[] {
+  return trialRows(peer).flatMap(([label, text]) => reportRow(label, text));
+}

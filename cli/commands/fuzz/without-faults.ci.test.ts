@@ -1,0 +1,70 @@
+/** A class that fails without faults ends a campaign before its seeds. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
+import { readHistory } from '../../../campaign/history/history.ts';
+import { runProgramAlone } from '../../../test/program.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { writeScaffold } from '../init/scaffold.ts';
+
+const FUZZ = 'fuzz --jobs 1 --servers 2 --seeds 1..2';
+const SWALLOWED = 'TypeError: id is not a function (adapter.ts:10)';
+
+let cwd, first, file;
+const run = (words) => runProgramAlone(words.split(' '), { cwd });
+const read = (name) => readFileSync(join(cwd, name), 'utf8');
+
+beforeAll(async () => {
+  cwd = temporaryFolder();
+  writeScaffold('class', cwd);
+  writeFileSync(
+    join(cwd, 'adapter.ts'),
+    read('adapter.ts').replace('rpc: call,', 'rpc: async () => id(),'),
+  );
+  const reporters = ['console', 'github', 'json=out.json', 'junit=out.xml'];
+  first = await run(
+    `${FUZZ} --shard 1/2 --results results --reporter ${reporters.join(' --reporter ')}`,
+  );
+  file = JSON.parse(read('out.json')).failures[0].file;
+}, 120_000);
+
+test('every reporter has the failure and the swallowed error', () => {
+  expect(first.code).toBe(1);
+  expect(first.out).toContain('(liveness) in a run without faults, 2 servers');
+  const annotation = first.out.split('\n').find((line) => line.startsWith('::error'));
+  for (const text of [annotation, read('out.json'), read('out.xml')])
+    expect(text).toContain(SWALLOWED);
+  expect(first.out).toContain(`Swallowed  ${SWALLOWED}`);
+});
+
+test('nothing is searched or shrunk', () => {
+  expect(JSON.parse(read('out.json'))).toMatchObject({
+    verdict: 'failed',
+    seeds: null,
+    failures: [{ shrunk: null }],
+  });
+  expect(readdirSync(join(cwd, 'results'))).not.toContain('shrunk');
+});
+
+test('its result adds no seeds to a history', () => {
+  expect(readHistory(join(cwd, 'results'))).toEqual({ results: [], unread: [] });
+});
+
+test('its file replays', async () => {
+  expect(await run(`replay ${file}`)).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('Liveness After Heal'),
+  });
+}, 120_000);
+
+test('merge reports it too', async () => {
+  expect(await run('merge results')).toMatchObject({
+    code: 1,
+    out: expect.stringContaining(SWALLOWED),
+  });
+}, 120_000);
+
+test('the seeds run if it is known', async () => {
+  const { out } = await run(`${FUZZ} --known ${file} --no-shrink --reporter json`);
+  expect(JSON.parse(out).seeds.first).toBe('1');
+}, 120_000);
