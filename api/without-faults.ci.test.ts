@@ -35,7 +35,8 @@ test.each([{ servers: 1 }, { without: ['Liveness After Heal'] }])(
 
 test('runs() fails at its first run, and stores it', () => {
   const failures = temporaryFolder();
-  const { numRuns } = fc.check(fc.property(runs(peer, { failures }), expectSafe));
+  const { numRuns, errorInstance } = fc.check(fc.property(runs(peer, { failures }), expectSafe));
   expect(numRuns).toBe(1);
+  expect(errorInstance.message).toContain(SWALLOWED);
   expect(readdirSync(failures)).toHaveLength(1);
 });
