@@ -1,148 +1,166 @@
 /**
- * Compares how long two installed packages take to report five bugs that are planted in the class of
- * `init class`. It needs Linux. Each argument is a folder whose `node_modules` holds raft-sim:
+ * Compares how long `fuzz` takes to report the twenty bugs of report-time-bugs.ts in two checkouts,
+ * after `npm run build` in each. It needs Linux.
  *
- *     node --import tsx bench/report-time.ts NEW OLD [ROUNDS [BUG...]]
+ *     node --import tsx bench/report-time.ts NEW OLD [ROUNDS [PATTERN]]
  *
- * The packages alternate. Figures are the medians of the rounds, in CPU seconds of the process and
- * its children, from the line that announces the violation to the first line that names a line of
- * the class, and to the exit. The exit code is 1 if NEW misses a target.
+ * PATTERN is a regular expression that selects rows by their labels, such as `class/liveness` or
+ * `held-out`. The checkouts alternate, and every command runs in a new project. A row has the medians
+ * of the rounds: the CPU seconds of the whole command and its children, the wall-clock seconds until it
+ * prints the violation's sentence, and the steps of the counterexample. The exit code is 1 if NEW misses
+ * a target.
  */
 import { execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { BUGS, type Bug } from './report-time-bugs.ts';
 
-/** The targets: the time to the end as a ratio to OLD, and the time to the first source line. */
-const MAX_RATIO = 0.55;
-const MAX_LINE_S = 2;
-
-interface Bug {
-  readonly file: string;
-  readonly correct: string;
-  readonly wrong: string;
-  readonly peer?: string;
-  /** The search starts here, if the first failure is far from seed 1. */
-  readonly firstSeed?: number;
-}
-
-const BUGS: Readonly<Record<string, Bug>> = {
-  'vote-twice': { file: 'raft.ts', correct: '(this.votedFor ?? from) !== from', wrong: 'false' },
-  'local-read': {
-    file: 'store.ts',
-    correct: 'await this.raft.read()',
-    wrong: "this.raft.role === 'leader'",
-    peer: 'store-peer.ts',
-  },
-  'old-term': {
-    file: 'raft.ts',
-    correct: 'this.termAt(index) !== this.term',
-    wrong: 'false',
-    firstSeed: 345,
-  },
-  'no-backoff': {
-    file: 'raft.ts',
-    correct: 'Math.min(prevLogIndex, lastIndex + 1)',
-    wrong: '1 + prevLogIndex',
-  },
-  'hung-caller': {
-    file: 'raft.ts',
-    correct: "caller.reject(new Error('leadership was lost'))",
-    wrong: 'void 0',
-  },
-};
+/** The targets, as ratios to OLD. */
+const MAX_CPU = 0.7;
+const MAX_CPU_OF_CLASS_STALLS = 0.5;
+const MAX_STEPS = 1.1;
 
 const PROGRAM = 'node_modules/raft-sim/dist/cli/main.js';
+const COMMAND = 'fuzz --scenario adaptive-4 --seeds 1..2000 --jobs 1';
 const TICKS_PER_S = 100;
 
-/** Returns a new project that has the bug and uses the packages of `installed`. */
-function plant(installed: string, { file, correct, wrong }: Bug): string {
+/** Returns a new project that has the bug and uses `checkout` as raft-sim. */
+function plant(checkout: string, { template, edits }: Bug): string {
   const cwd = mkdtempSync(join(tmpdir(), 'raft-sim-report-time-'));
-  symlinkSync(resolve(installed, 'node_modules'), join(cwd, 'node_modules'));
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(resolve(checkout), join(cwd, 'node_modules/raft-sim'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }\n');
-  execFileSync(process.execPath, [PROGRAM, 'init', 'class'], { cwd });
-  const [before, after, ...more] = readFileSync(join(cwd, file), 'utf8').split(correct);
-  if (after === undefined || more.length > 0) throw new Error(`${file} must have one ${correct}`);
-  writeFileSync(join(cwd, file), `${before}${wrong}${after}`);
+  execFileSync(process.execPath, [PROGRAM, 'init', template], { cwd });
+  const file = join(cwd, 'raft.ts');
+  for (const [before, after] of edits) {
+    const parts = readFileSync(file, 'utf8').split(before);
+    if (parts.length !== 2) throw new Error(`${file} must have one ${before}`);
+    writeFileSync(file, parts.join(after));
+  }
   return cwd;
 }
 
-/** The CPU seconds of a process, and of its children that have ended. */
-function cpuOf(pid: number | 'self'): { own: number; children: number } {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ').map(Number);
-  const [own, children] = [11, 13].map((at) => (fields[at]! + fields[at + 1]!) / TICKS_PER_S);
-  return { own: own!, children: children! };
+/** The CPU seconds of this process's children that have ended, with their own children. */
+function childrenCpuS(): number {
+  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ').map(Number);
+  return (fields[13]! + fields[14]!) / TICKS_PER_S;
 }
 
-interface Times {
-  readonly lineS: number;
-  readonly endS: number;
+interface Figures {
+  readonly cpuS: number;
+  readonly sentenceS: number;
+  readonly steps: number;
 }
 
-async function measure(installed: string, bug: Bug): Promise<Times> {
-  const cwd = plant(installed, bug);
-  const { peer = 'peer.ts', firstSeed = 1 } = bug;
-  const words = `fuzz --peer ${peer} --scenario adaptive-2 --seeds ${firstSeed}..1000 --jobs 1`;
-  const beforeS = cpuOf('self').children;
-  const child = spawn(process.execPath, [PROGRAM, ...words.split(' ')], {
+async function measure(checkout: string, bug: Bug): Promise<Figures> {
+  const cwd = plant(checkout, bug);
+  const [beforeS, startMs] = [childrenCpuS(), performance.now()];
+  const child = spawn(process.execPath, [PROGRAM, ...COMMAND.split(' ')], {
     cwd,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
-  const totalS = (): number => cpuOf('self').children - beforeS;
-  const nowS = (): number => {
-    if (child.exitCode !== null) return totalS();
-    const { own, children } = cpuOf(child.pid!);
-    return own + children;
-  };
-  let violationS: number | undefined;
-  let lineS: number | undefined;
+  let kind: Bug['kind'] | undefined;
+  let sentenceS: number | undefined;
   createInterface(child.stdout).on('line', (line) => {
-    if (line.startsWith('VIOLATION')) violationS ??= nowS();
-    if (/\b(?:raft|store)\.ts:\d/.test(line)) lineS ??= nowS();
+    if (line.startsWith('VIOLATION')) kind ??= line.includes('(liveness)') ? 'liveness' : 'safety';
+    if (line.startsWith('  Violation ')) sentenceS ??= (performance.now() - startMs) / 1_000;
   });
   const code = await new Promise((done) => child.on('close', done));
+  const cpuS = childrenCpuS() - beforeS;
+  if (code !== 1 || kind !== bug.kind || sentenceS === undefined)
+    throw new Error(`${COMMAND} found no violation of ${bug.kind} in ${cwd}`);
+  const shrunk = join(cwd, 'failures/.shrunk');
+  const text = readFileSync(join(shrunk, readdirSync(shrunk)[0]!), 'utf8');
+  const { decisions } = JSON.parse(text) as { readonly decisions: readonly unknown[] };
   rmSync(cwd, { recursive: true });
-  if (code !== 1 || violationS === undefined) throw new Error(`${words} found no violation`);
-  return { lineS: (lineS ?? Infinity) - violationS, endS: totalS() - violationS };
+  return { cpuS, sentenceS, steps: decisions.length };
 }
 
-function medianOf(all: readonly Times[], figure: keyof Times): number {
-  const sorted = all.map((times) => times[figure]).toSorted((a, b) => a - b);
+function median(values: readonly number[]): number {
+  const sorted = values.toSorted((a, b) => a - b);
   return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
 }
 
-const [changed, base, rounds = '3', ...chosen] = process.argv.slice(2);
-const names = chosen.length > 0 ? chosen : Object.keys(BUGS);
-if (base === undefined || !(Number(rounds) >= 1) || names.some((name) => !(name in BUGS))) {
-  throw new Error(`expected NEW OLD [ROUNDS [BUG...]], with bugs of ${Object.keys(BUGS).join()}`);
+interface Comparison {
+  readonly old: Figures;
+  readonly now: Figures;
+  /** The ratio of the CPU times. */
+  readonly ratio: number;
 }
-const row = (name: string, cells: readonly string[]): void =>
-  console.log(name.padEnd(12) + cells.map((cell) => cell.padStart(10)).join(''));
-row('bug', ['old line', 'new line', 'old end', 'new end', 'ratio']);
-let [product, slowestS] = [1, 0];
-for (const name of names) {
-  const [old, now]: [Times[], Times[]] = [[], []];
-  const turns: [installed: string, all: Times[]][] = [
-    [base, old],
-    [changed!, now],
-  ];
+
+/** Takes the median of each time and of the ratio, and combines the steps with `stepsOf`. */
+function combine(all: readonly Comparison[], stepsOf: typeof median): Comparison {
+  const side = (name: 'old' | 'now'): Figures => ({
+    cpuS: median(all.map((each) => each[name].cpuS)),
+    sentenceS: median(all.map((each) => each[name].sentenceS)),
+    steps: stepsOf(all.map((each) => each[name].steps)),
+  });
+  return { old: side('old'), now: side('now'), ratio: median(all.map(({ ratio }) => ratio)) };
+}
+
+function printRow(label: string, cells: readonly string[]): void {
+  console.log(label.padEnd(42) + cells.map((cell) => cell.padStart(10)).join(''));
+}
+
+function print(label: string, { old, now, ratio }: Comparison): void {
+  const times = [old.cpuS, now.cpuS, ratio, old.sentenceS, now.sentenceS];
+  printRow(label, [...times.map((each) => each.toFixed(2)), `${old.steps}`, `${now.steps}`]);
+}
+
+function labelOf({ name, isHeldOut }: Bug): string {
+  return `${name} ${isHeldOut ? 'held-out' : 'in-sample'}`;
+}
+
+const [changed, base, rounds = '3', pattern = ''] = process.argv.slice(2);
+const labelled = BUGS.filter((bug) => new RegExp(pattern).test(labelOf(bug)));
+if (base === undefined || !(Number(rounds) >= 1) || labelled.length === 0)
+  throw new Error('expected NEW OLD [ROUNDS [PATTERN]], with a pattern that matches a bug');
+
+printRow('', ['CPU', 'CPU', 'CPU', 'sentence', 'sentence', 'steps', 'steps']);
+printRow('bug', ['old', 'new', 'ratio', 'old', 'new', 'old', 'new']);
+const rows = new Map<string, Comparison>();
+for (const [at, bug] of labelled.entries()) {
+  const pairs: Comparison[] = [];
   for (let round = 0; round < Number(rounds); round++) {
-    for (const [installed, all] of round % 2 === 0 ? turns : turns.toReversed()) {
-      all.push(await measure(installed, BUGS[name]!));
-    }
+    const isOldFirst = (at + round) % 2 === 0;
+    const first = await measure(isOldFirst ? base : changed!, bug);
+    const second = await measure(isOldFirst ? changed! : base, bug);
+    const [old, now] = isOldFirst ? [first, second] : [second, first];
+    pairs.push({ old, now, ratio: now.cpuS / old.cpuS });
   }
-  const lines = [old, now].map((all) => medianOf(all, 'lineS'));
-  const ends = [old, now].map((all) => medianOf(all, 'endS'));
-  const ratio = ends[1]! / ends[0]!;
-  product *= ratio;
-  slowestS = Math.max(slowestS, lines[1]!);
-  row(
-    name,
-    [...lines, ...ends, ratio].map((figure) => figure.toFixed(2)),
-  );
+  const row = combine(pairs, median);
+  rows.set(labelOf(bug), row);
+  print(labelOf(bug), row);
 }
-const mean = product ** (1 / names.length);
-console.log(`geometric mean of the ratios: ${mean.toFixed(2)} (at most ${MAX_RATIO})`);
-console.log(`slowest first line: ${slowestS.toFixed(2)} s (at most ${MAX_LINE_S})`);
-process.exitCode = mean <= MAX_RATIO && slowestS <= MAX_LINE_S ? 0 : 1;
+
+/** Prints and returns the summary of the rows whose label has `part`, if there are any. */
+function summarise(part: string): Comparison | undefined {
+  const chosen = [...rows].filter(([label]) => label.includes(part)).map(([, row]) => row);
+  if (chosen.length === 0) return undefined;
+  const summary = combine(chosen, (steps) => steps.reduce((a, b) => a + b));
+  print(`${part || 'all'} (${chosen.length})`, summary);
+  return summary;
+}
+
+function checkTarget(name: string, ratio: number, limit: number): void {
+  console.log(`${name}: ${ratio.toFixed(2)} (at most ${limit})`);
+  if (ratio > limit) process.exitCode = 1;
+}
+
+console.log('\nMedian times and ratios, and total steps:');
+for (const part of ['in-sample', 'held-out', 'pure/safety', 'pure/liveness', 'class/safety'])
+  summarise(part);
+const [stalls, all] = [summarise('class/liveness'), summarise('')!];
+checkTarget('CPU time', all.ratio, MAX_CPU);
+if (stalls) checkTarget('CPU time for stalls of classes', stalls.ratio, MAX_CPU_OF_CLASS_STALLS);
+checkTarget('Steps', all.now.steps / all.old.steps, MAX_STEPS);
