@@ -9,6 +9,7 @@ import { seedOf } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { withRules } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import { shrinkWithin, type ShrinkOptions } from './driver.ts';
 import type { Failing } from './trial.ts';
@@ -69,6 +70,32 @@ test('a budget of events ends the search, always at the same result', () => {
   expect(once!.runs).toBeLessThan(400);
   expect(once!.best.decisions.length).toBeLessThan(once!.first.decisions.length);
   expect(again!.best.schedule).toEqual(once!.best.schedule);
+});
+
+test('the search for a report stops when its gains do, and one with a budget goes on', () => {
+  const { schedule } = readSchedule('docs/bugs/commit-to-end-of-log.json').file;
+  const { peer } = scenarioNamed(schedule.scenario)!;
+  const [report, whole] = [{}, { runs: 10_000 }].map(
+    (budget) => shrinkWithin(peer, schedule, budget)!.result,
+  );
+  expect(report!.isMinimal).toBe(true);
+  expect(report!.runs).toBeLessThan(whole!.runs / 2);
+});
+
+test('a run that is already converted is converted again only if those decisions pass', () => {
+  const own = scenarioNamed('canary@macros')!.peer;
+  const walk = drawn('canary@macros', 3);
+  const known = toDecisions(own, walk);
+  const wrong = { ...known, schedule: { ...known.schedule, decisions: [] } };
+  const [plain, reused, repaired] = [undefined, known, wrong].map((converted) => {
+    let steps = 0;
+    const peer = withMembers(own, { step: (...args) => (steps++, own.step(...args)) });
+    const { first, eventsGiven } = shrinkWithin(peer, walk, { runs: 1, converted })!.result;
+    expect([first.decisions, eventsGiven]).toEqual([known.schedule.decisions, known.events]);
+    return steps;
+  });
+  expect(reused).toBeLessThan(plain!);
+  expect(repaired).toBe(plain);
 });
 
 nightlyTest('a liveness failure does not turn into a simpler one', () => {
