@@ -50,7 +50,7 @@ export type ChangedOutcome = 'same' | 'gone' | 'other';
 
 /**
  * Runs `schedule` twice. Only the first run is traced, or else observed, and stops at breakpoints.
- * Throws E_NONDETERMINISM if the runs differ.
+ * `onProgress` is called every 1,000 events. Throws E_NONDETERMINISM if the runs differ.
  */
 export function replay(
   peer: Peer,
@@ -58,14 +58,20 @@ export function replay(
   source: string,
   sink?: TraceSink,
   observer?: Observer,
+  onProgress?: (run: 1 | 2, events: number) => void,
 ): RecordedRun {
   const trace =
     sink === undefined ? undefined : new TraceLines(completePeer(peer), { keep: 0, sink });
   const [first, second] = withBinding(
     () =>
       [
-        recordRun(peer, schedule, trace === undefined ? { observer } : { trace }),
-        unobserved(() => recordRun(peer, schedule)),
+        recordRun(peer, schedule, {
+          ...(trace === undefined ? { observer } : { trace }),
+          onProgress: (events) => onProgress?.(1, events),
+        }),
+        unobserved(() =>
+          recordRun(peer, schedule, { onProgress: (events) => onProgress?.(2, events) }),
+        ),
       ] as const,
   );
   if (first.result.hash === second.result.hash) return first;

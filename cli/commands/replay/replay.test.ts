@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { parseSeed } from '../../../sim/random/choose.ts';
@@ -8,6 +8,13 @@ import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
+
+test('a long replay shows the progress of both runs', async () => {
+  let nowMs = 0;
+  const clock = jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5_000));
+  const { err } = await run('replay', 'chaos:2').finally(() => clock.mockRestore());
+  expect(err).toMatch(/replaying: 1,000 events in run 1 of 2$.*1,000 events in run 2 of 2$/ms);
+});
 
 describe('raft-sim replay of a file from an engine with other semantics', () => {
   const fixture = (name: string): string =>
