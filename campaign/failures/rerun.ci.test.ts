@@ -81,6 +81,27 @@ nightlyTest('a signal ends a rerun that hangs, and all reports are written', asy
   expect(code).toBe(130);
 });
 
+test('the violation precedes shrinking, and a signal leaves time for the best report so far', async () => {
+  // The first small candidate sends the signal. The frozen repeat of the result then outlasts the
+  // time that a candidate gets, and would do so again in a new worker.
+  const cwd = project(`if (isSmall && !existsSync('sent')) {
+      writeFileSync('sent', '');
+      writeSync(1, 'shrinking\\n');
+      kill(pid, 'SIGINT');
+      wait(cell, 0, 0, 500);
+    }
+    if (isFrozen && existsSync('sent') && !kept[0]) kept.push(writeSync(1, 'slow\\n'), wait(cell, 0, 0, 2_500));`);
+  const path = join(cwd, 'peer.mjs');
+  const head = `import { existsSync, writeFileSync, writeSync } from 'node:fs';
+const [{ wait }, cell, { kill, pid }] = [Atomics, new Int32Array(new SharedArrayBuffer(4)), process];`;
+  writeFileSync(path, `${head}\n${readFileSync(path, 'utf8')}`);
+  const { code, out } = await runProgramAlone(FUZZ.split(' '), { cwd });
+  expect(out).toMatch(
+    /^ +Violation .*^ +Original .*^shrinking$.*^ +Cause .*^Shrunk from .*early: interrupted/ms,
+  );
+  expect([code, out.match(/^slow$/gm)]).toEqual([130, ['slow']]);
+});
+
 test('a signal just after a violation leaves its file, even if the reruns are slow', async () => {
   // Each run that follows the report takes longer than a worker normally gets after a signal.
   const cwd = project(`if (!kept[0] && existsSync('slow')) kept.push(wait(cell, 0, 0, 2_200));`);

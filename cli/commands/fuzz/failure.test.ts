@@ -33,7 +33,9 @@ function wideLines(out: string): string[] {
 test('shows the shrunk counterexample, and its commands open that run', async () => {
   const { code, out } = await fuzz();
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
-  expect(out.match(/after it had voted/g)).toHaveLength(1);
+  expect(out).toMatch(
+    /^VIOLATION .*\n {2}Violation .* it had voted.*\n {2}Original .*\nAfter shrinking:\n {2}Violation /m,
+  );
   expect(code).toBe(1);
   expect(out).toMatch(/^Shrunk from \d+ events to 3 steps on 2 servers:\n(?: .*\n){4}$/m);
   expect(out).not.toMatch(/^ {2}Events/m);
