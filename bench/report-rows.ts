@@ -6,6 +6,7 @@ import type { PeerView } from '../contract/peer.ts';
 import type { Diagnosis } from '../record/counterexample/diagnosis.ts';
 import { describeEvent } from '../record/format/events.ts';
 import { formatPosition } from '../record/format/format.ts';
+import { valueAt } from '../record/paths.ts';
 import type { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
 import type { Recording } from '../record/recording.ts';
 import type { HistoryRow } from '../record/source.ts';
@@ -26,6 +27,9 @@ type Rule = (facts: Facts, ...parts: string[]) => boolean;
 
 const membersIn = ({ configuration }: PeerView): string | undefined =>
   configuration && describeConfiguration(configuration);
+
+const roleIn = ({ role, preCandidate }: PeerView): string =>
+  preCandidate ? 'pre-candidate' : role;
 
 function termAt({ log }: PeerView, index: string): number | undefined {
   return +index > log.snapshotIndex && +index <= log.lastIndex
@@ -88,7 +92,16 @@ const RULES: readonly (readonly [RegExp, Rule])[] = [
       return holds(f, rest) && life.some(isOwn);
     },
   ],
-  [/(.*), ends at/, (f, rest) => holds(f, rest)],
+  [
+    /changes (.*)/,
+    ({ run, node, event: { number } }, list) =>
+      [...list.matchAll(/(?:^|; )([\w.]+): /g)].every(([, path]) => {
+        const [before, after] = [number, number + 1].map((at) =>
+          valueAt(run.ownStateIn(run.touchAt(node, at)), path!.split('.')),
+        );
+        return before !== after;
+      }),
+  ],
   [
     /sends nothing( new)?/,
     (f, isNew) => !hasEffect(f, 'send') && f.event.sent.length > 0 === Boolean(isNew),
@@ -99,10 +112,8 @@ const RULES: readonly (readonly [RegExp, Rule])[] = [
   ],
   [/sets no timer/, (f) => !hasEffect(f, 'setTimer')],
   [
-    /gives no answer as (\w+)/,
-    (f, role) =>
-      f.run.viewAt(f.node, f.event.number)?.role === role &&
-      !f.event.effects.some((it) => 'id' in it),
+    /gives no answer as (\S+)/,
+    (f, role) => roleIn(f.before) === role && !f.event.effects.some((it) => 'id' in it),
   ],
   [
     /keeps resetting its (.*) timer/,
@@ -120,7 +131,8 @@ const RULES: readonly (readonly [RegExp, Rule])[] = [
   ],
   [
     /becomes (\S+) (?:of|in) term (\d+)/,
-    (f, role, term) => f.before.role !== role && f.after.role === role && f.after.term === +term,
+    (f, role, term) =>
+      roleIn(f.before) !== role && roleIn(f.after) === role && f.after.term === +term,
   ],
   [
     /goes on leading in term (\d+)/,
@@ -304,11 +316,9 @@ function timersAt(run: Recording, node: number, position: number): string {
 }
 
 /** A count covers the events that it names. */
-function isTrueHeading(run: Recording, heading: string): boolean {
-  const match = /\(n(\d+) receives (.*) from n(\d+) (\d+) times, from #(\d+) to #(\d+)\)/.exec(
-    heading,
-  );
-  if (match === null) return !/\d/.test(heading);
+function isTrueCount(run: Recording, repeats: string): boolean {
+  const match = /n(\d+) receives (.*) from n(\d+) (\d+) times, from #(\d+) to #(\d+)/.exec(repeats);
+  if (match === null) return repeats.includes(' keeps handling ');
   const [to, , from, count, first, last] = match.slice(1).map(Number);
   const alike = run.events
     .slice(first, last! + 1)
@@ -331,7 +341,8 @@ function isTrueCell(run: Recording, node: number, title: string, cell: string): 
       (it) => it.up && it.view.role === 'leader' && valueIn(it.view, title, String(node)) === cell,
     );
   const cells: Record<string, string | undefined> = {
-    role: view.role,
+    role: roleIn(view),
+    durable: String(nodes[node]!.disk.log.lastIndex),
     vote: `n${view.votedFor}`,
     last: formatPosition(view.log.lastIndex, view.log.lastTerm),
     applied: String(nodes[node]!.service.appliedIndex),
@@ -351,7 +362,7 @@ export interface Code {
 /** Returns each row, count, cell and named function of a diagnosis, with whether the run confirms it. */
 export function checkStatements(
   run: Recording,
-  { history, stall }: Pick<Diagnosis, 'history' | 'stall'>,
+  { history, stall, repeats }: Pick<Diagnosis, 'history' | 'stall' | 'repeats'>,
   code?: Code,
 ): [statement: string, isTrue: boolean][] {
   const checked: [string, boolean][] = [];
@@ -363,17 +374,13 @@ export function checkStatements(
         checked.push([`n${at + 1} ${title} ${cell}`, isTrueCell(run, at + 1, title, cell)]);
     }
   }
-  const rows = history?.rows ?? [];
-  for (const [at, row] of rows.entries()) {
-    const { event, node, text, stack, heading } = row;
+  if (repeats !== undefined) checked.push([repeats, isTrueCount(run, repeats)]);
+  for (const row of history?.rows ?? []) {
+    const { event, node, text, stack } = row;
     const add = (words: string, isTrue: boolean): void =>
       void checked.push([`#${event} n${node} ${words}`, isTrue]);
-    const [, tested, result] =
-      /^(?:after|has called) (\w+)(?:(?:, which)? returned (\S+))?$/.exec(text) ?? [];
-    if (heading !== undefined) add(heading, isTrueHeading(run, heading));
+    const [, tested, result] = /^after (\w+) returned (\S+)$/.exec(text) ?? [];
     if (tested !== undefined) add(text, code!.hasRun(event, tested, result));
-    else if (text.startsWith('> '))
-      add(text, code!.lines[rows[at - 1]!.stack[0]!.line - 1]!.includes(text.slice(2)));
     else add(text, isTrueRow(run, row));
     for (const { function: name = '' } of stack) add(`runs ${name}`, code!.hasRun(event, name));
   }

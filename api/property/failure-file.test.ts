@@ -30,7 +30,7 @@ test.each([
   [
     VIOLATION,
     { file: 'a.json', seed: ['chaos:7'] },
-    'Replay: replay a.json; Original: replay chaos:7',
+    'Replay: replay a.json; Original: replay chaos:7; Explore: explore a.json',
   ],
   [null, { file: null, seed: ['chaos:7'] }, 'Replay: replay chaos:7'],
 ])('the commands for %j and %j', (violation, targets, text) => {
@@ -40,7 +40,7 @@ test.each([
 test('an unknown module gets a placeholder, which is explained only if there is a command', () => {
   expect(textOf('FILE', VIOLATION, { file: null })).toBe('');
   expect(textOf('FILE', VIOLATION, { file: 'a.json' })).toBe(
-    'Replay: replay a.json --peer FILE#EXPORT FILE#EXPORT is the module that exports this very peer, "mine". The option peerModule has it printed here.',
+    'Replay: replay a.json --peer FILE#EXPORT; Explore: explore a.json --peer FILE#EXPORT FILE#EXPORT is the module that exports this very peer, "mine". The option peerModule has it printed here.',
   );
 });
 
@@ -58,7 +58,10 @@ test.each([
       [VIOLATION, null].map((violation) =>
         textOf(module, violation, { file: 'a.json', needsConfig }),
       ),
-    ).toEqual([`Replay: replay a.json ${options}`, `Step: step a.json ${options}`]);
+    ).toEqual([
+      `Replay: replay a.json ${options}; Explore: explore a.json ${options}`,
+      `Step: step a.json ${options}`,
+    ]);
   },
 );
 
@@ -77,5 +80,7 @@ test.each([
   process.chdir(writeFiles(temporaryFolder(), { 'packages/raft/package.json': {} }));
   jest.replaceProperty(process, 'env', { INIT_CWD: resolve(start) });
   process.chdir('packages/raft');
-  expect(textOf(undefined, VIOLATION, { file: 'a.json' })).toBe(`${text}Replay: replay a.json`);
+  expect(textOf(undefined, VIOLATION, { file: 'a.json' })).toBe(
+    `${text}Replay: replay a.json; Explore: explore a.json`,
+  );
 });

@@ -17,9 +17,9 @@ const { schedule } = readSchedule('scenarios/regressions/two-votes-in-a-term.jso
 const LIMITED = { limits: { ...schedule.config.limits, maxEvents: 2 } };
 
 function runOf(peer, config = {}) {
-  const save = jest.fn(() => ({ lines: ['the file'], target: 'a.json' }));
-  const commands = (file, violation, isRepeatable) => [
-    `commands: ${file}, ${violation?.property}, ${isRepeatable}`,
+  const save = jest.fn(() => () => ({ lines: ['the file'], target: 'a.json' }));
+  const commands = (failed, isRepeatable) => (saved) => [
+    `commands: ${saved?.target ?? null}, ${failed?.violation.property}, ${isRepeatable}`,
   ];
   const run = runForTest(
     peer,

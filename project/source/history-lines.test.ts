@@ -1,15 +1,10 @@
 /** How the notes of a trace become the lines of a history. The tests state the notes, so nothing is traced. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { logOf, send, setTimer, Sketch } from '../../test/reports/sketch.ts';
-import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { traceHistory } from './locate-history.ts';
 import { SourceText } from './source-text.ts';
 
-const file = join(temporaryFolder(), 'raft.js');
-writeFileSync(file, `  if (isStale()) return;\n${'x'.repeat(200)}\n`);
-
+const file = 'raft.js';
 const TERM = { property: 'Monotone Term', code: 'term-fell' };
 const ENTRY = { property: 'Monotone Commit', code: 'commit-index-fell', facts: { from: 1 } };
 const frame = (name, line = 1) => ({ file, line, function: name });
@@ -56,6 +51,7 @@ describe('the history of a fact', () => {
         1: notes,
       }),
     ).toEqual([
+      '#0 sends Voted to n1',
       '#1 receives Voted from n2 < receive',
       '#1 becomes leader of term 2 < lead',
       '#1 votes for itself in term 2 < vote',
@@ -67,7 +63,7 @@ describe('the history of a fact', () => {
     [undefined, 3],
     [4, 4],
     [8, 6],
-  ])('with a handler in frame %s, the last row has %i functions', (handlerFrames, count) => {
+  ])('with a handler in frame %s, each row has %i functions', (handlerFrames, count) => {
     const notes = [1, 2].map((term) => [
       note(`term=${term}`, 'a b c d e f g h', { handlerFrames }),
     ]);
@@ -75,7 +71,30 @@ describe('the history of a fact', () => {
       new Sketch().fire(1, { term: 1 }).fire(1, { term: 2 }).fail(TERM),
       notes,
     ).history;
-    expect(rows.map(({ stack }) => stack.length)).toEqual([3, count]);
+    expect(rows.map(({ stack }) => stack.length)).toEqual([count, count]);
+  });
+
+  test("a class's change of its log has the callers above its storage helpers", () => {
+    const steps = new Sketch().fire(1, { log: logOf([1]) }).fail(ENTRY);
+    expect(
+      lines(steps, [[note('entry 1=1', 'put save persist onAppend', { action: 'log' })]]),
+    ).toEqual(['#0 appends entry 1 of term 1 (no-op) < put < save < persist < onAppend']);
+  });
+
+  test('has a cause that did not change the fact, with its handler and the sender of its message', () => {
+    const run = new Sketch()
+      .fire(2, { does: [send(3, 'Ack')] })
+      .deliver(2, 3)
+      .fire(1, { term: 1 });
+    expect(
+      lines(run.fail(TERM), [[note('send 3 Ack', 'reply')], [note('input', 'onAck')]], {
+        event: 1,
+      }),
+    ).toEqual([
+      '#0 sends Ack to n3 < reply',
+      '#1 receives Ack from n2 < onAck',
+      '#2 enters term 1',
+    ]);
   });
 
   test('counts as context only what precedes the last change and loses nothing', () => {
@@ -251,20 +270,19 @@ describe('the history of a stall', () => {
     3: [ending(after('isStale'))],
   };
 
-  test('has the code where the exchange ends, each test once, and the calls of the request and the end', () => {
+  test('has the function in which the exchange ends, and each test once', () => {
     expect(
       lines(led().ask(1, READ, asks).deliver(1, 2, replies).deliver(2, 1).stall('not-read'), NOTES),
     ).toEqual([
       '#1 receives a request: read: sends Append to n2 < a < b < c',
       '#1 (after leads returned true) < leads',
       '#2 receives Append from n1: sends Ack to n1 < reply',
-      '#3 receives Ack from n2: sends nothing, ends at < handle',
-      '#3 (> if (isStale()) return;)',
+      '#3 receives Ack from n2: sends nothing < handle',
       '#3 (after isStale returned true) < isStale',
     ]);
   });
 
-  test('has the calls of its last message, and none of a request that has changed the state', () => {
+  test('has the callers that the rows of a step share only once', () => {
     expect(
       lines(
         led()
@@ -274,32 +292,20 @@ describe('the history of a stall', () => {
         NOTES,
       ),
     ).toEqual([
-      '#1 receives a request: read: commit 0 -> 1 < a < b',
-      '#1 sends Append to n2 < a < b < c',
+      '#1 receives a request: read: commit 0 -> 1 < a < b < c',
+      '#1 sends Append to n2 < a',
       '#1 (after leads returned true) < leads',
       '#2 receives Append from n1: sends Ack to n1 < reply',
     ]);
   });
 
-  test('has no test and no calls for a timer', () => {
+  test('has no test for a timer', () => {
     const run = led().repeat(3, (it) =>
       it.fire(1, { does: [send(2, 'Append'), setTimer('main')] }).deliver(1, 2),
     );
     expect(lines(run.stall(''), NOTES)).toEqual([
       '#1 main timer fires: sends Append to n2 < a < b < c',
-      '#2 receives Append from n1: sends nothing, ends at < handle',
-      '#2 (> if (isStale()) return;)',
+      '#2 receives Append from n1: sends nothing < handle',
     ]);
-  });
-
-  test('cuts a long line of code, and omits one that the file lacks', () => {
-    const code = (line) =>
-      lines(
-        led()
-          .ask(1, READ, { does: [setTimer('far')] })
-          .stall('not-read'),
-        { 1: [{ key: 'end', stack: [frame('f', line)] }] },
-      ).slice(1);
-    expect([code(2), code(9)]).toEqual([[`#1 (> ${'x'.repeat(160)})`], []]);
   });
 });

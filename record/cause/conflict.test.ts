@@ -6,6 +6,7 @@ import { HELD_OUT_MARKS, MARKS, recordingOfBug } from '../../test/marked-bugs.ts
 import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { Recording } from '../recording.ts';
+import { untracedHistory } from '../history/history.ts';
 import { describeCause, describeSuspects, printSides, conflictOf } from './conflict.ts';
 import { findDeviation } from './deviations.ts';
 import { Steps } from './steps.ts';
@@ -30,15 +31,19 @@ describe('the catalogue', () => {
       PLANTED_BUGS.filter(({ name }) => !(name in ALL_MARKS)),
       3,
     ),
-  )('$name: the faults stop, the run ends stuck, and a step is suspected', ({ name }) => {
-    const recording = recordingOfBug(name);
-    const { earlier, later, cause, suspects } = conflictOf(recording)!;
-    expect([recording.events[earlier!.event]!.name, later.event]).toEqual([
-      'heal',
-      recording.length,
-    ]);
-    expect(cause).toBe(suspects![0]!.event);
-  });
+  )(
+    '$name: the faults stop, the run ends stuck, and it opens at a step of the history without blaming it',
+    ({ name }) => {
+      const recording = recordingOfBug(name);
+      const { earlier, later, cause, misstep } = conflictOf(recording)!;
+      expect([recording.events[earlier!.event]!.name, later.event]).toEqual([
+        'heal',
+        recording.length,
+      ]);
+      expect(misstep).toBeNull();
+      expect(untracedHistory(recording).rows.map(({ event }) => event)).toContain(cause);
+    },
+  );
 });
 
 test('every violation kind of every invariant identifies what it conflicts with', () => {

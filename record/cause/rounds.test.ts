@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { logOf, matches, send, setTimer, Sketch } from '../../test/reports/sketch.ts';
 import { conflictOf } from './conflict.ts';
-import { continuationOf, describeRepetition, roundsOf, stallKeyOf } from './rounds.ts';
+import { continuationOf, outlineOf, roundsOf, stallKeyOf } from './rounds.ts';
 
 const LEADER = { role: 'leader', term: 1 };
 const READ = { type: 'read', id: 'r' };
@@ -251,7 +251,7 @@ describe('a step continues', () => {
 test('one sentence says what repeats', () => {
   const sentence = (run) => {
     const steps = run.stall('not-read');
-    return describeRepetition(steps, roundsOf(steps));
+    return outlineOf(steps).repeats;
   };
   const withOthers = led()
     .ask(1, READ)
@@ -260,15 +260,27 @@ test('one sentence says what repeats', () => {
     .deliver(3, 1)
     .fire(2, sends(1, 'Vote'))
     .deliver(2, 1);
-  expect(sentence(withOthers)).toBe('n1 receives Ack from n2 3 times, from #3 to #9');
+  expect(sentence(withOthers)).toBe('n1 receives Ack from n2 3 times, from #3 to #9, as in #3');
   expect(
     sentence(
       led()
         .ask(1, READ)
         .repeat(3, (run) => run.fire(1)),
     ),
-  ).toBe('n1 keeps handling its main timer');
+  ).toBe('n1 keeps handling its main timer, as in #1');
   expect(sentence(led().ask(1, READ, sends(2, 'Append')).deliver(1, 2))).toBeUndefined();
+});
+
+test('unstable leaders are shown by the exchange that repeats, and a single fall by its step', () => {
+  const run = led()
+    .repeat(3, (it) => it.fire(1, sends(2, 'Append')).deliver(1, 2))
+    .fire(2, sends(1, 'Vote'))
+    .deliver(2, 1, { role: 'follower' });
+  expect(conflictOf(run.stall('leaders-change').recording)).toMatchObject({
+    repeats: 'n2 receives Append from n1 3 times, from #1 to #5, as in #1',
+    cause: 1,
+  });
+  expect(conflictOf(run.stall('deposed').recording).cause).toBe(7);
 });
 
 test('the suspects of a stall are the last steps of its first round, or else of the run', () => {
@@ -277,7 +289,7 @@ test('the suspects of a stall are the last steps of its first round, or else of 
   );
   expect([cause, repeats, ...suspects.map(({ kind, text }) => `${kind}: ${text}`)]).toEqual([
     3,
-    'n1 receives Ack from n2 3 times, from #3 to #9',
+    'n1 receives Ack from n2 3 times, from #3 to #9, as in #3',
     'handled-input: n1 handled Ack from n2',
     'handled-input: n2 handled Append from n1',
     'handled-input: n1 handled its main timer',

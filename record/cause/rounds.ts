@@ -7,7 +7,14 @@ import { fieldsOf } from '../../lib/raft-fields.ts';
 import type { EventName, RunMessage } from '../recorder/run-event.ts';
 import { traceCalm } from './calm.ts';
 import { scopeOf, timerFamily, type StallScope } from './stall.ts';
-import { inputOf, requestIn, stepsDown, type ServerStep, type Steps } from './steps.ts';
+import {
+  changesRole,
+  inputOf,
+  requestIn,
+  stepsDown,
+  type ServerStep,
+  type Steps,
+} from './steps.ts';
 
 export interface Round {
   /** Whether it begins with the awaited request, repeats, or leads to a step that disturbed the cluster. */
@@ -241,25 +248,63 @@ function groupBy(all: readonly ServerStep[], keyOf: (step: ServerStep) => string
   return [...groups.values()];
 }
 
-/** Counts the messages like the last one of a round, by sender and kind. Returns null if there are few. */
-export function describeCount(steps: Steps, round: Round): string | null {
-  const last = round.steps.findLast(({ arrived }) => arrived !== null);
-  if (last === undefined) return null;
-  const { from, kind } = last.arrived!;
+/** The steps that every view of a stall shows. */
+export interface StallOutline {
+  readonly rounds: readonly Round[];
+  /** The last step that made a candidate or a leader, and the last that changed any role, if that is a later one. */
+  readonly roleChanges: readonly ServerStep[];
+  /** What repeats, in one sentence without a full stop. It is undefined if nothing does. */
+  readonly repeats: string | undefined;
+  /** The step to look at first: the end of the repeating round, or the change of a role. */
+  readonly focus: ServerStep | undefined;
+}
+
+export function outlineOf(steps: Steps): StallOutline {
+  const all = roundsOf(steps);
+  const repetition = all.find(({ kind }) => kind === 'repetition');
+  // Where a single step has done the harm, the further exchanges are those of a healthy cluster.
+  const isDisturbed = all[0]?.kind === 'disturbance';
+  const rounds = all.filter((it) => !isDisturbed || it.kind !== 'repetition' || it === repetition);
+  // Elections that go on for ever have no last step, so they count only up to the rounds that stand for them.
+  const isEndless = rounds.some((it) => it.kind === 'repetition' && it.steps.some(changesRole));
+  const end = isEndless ? Math.max(...rounds.map((it) => it.steps.at(-1)!.number)) : Infinity;
+  const changes = steps.all.filter((step) => step.number <= end && changesRole(step));
+  const rise = changes.findLast(({ after }) => after.role !== 'follower');
+  const roleChanges = [...new Set([rise, changes.at(-1)])].filter((each) => each !== undefined);
+  // The round of a request stands for the exchanges that resemble it.
+  const round = repetition ?? all.find((it) => it.kind === 'request' && describeCount(steps, it));
+  const first = round?.steps[0];
+  const repeats =
+    first &&
+    (describeCount(steps, round) ??
+      `n${first.node} keeps handling ${inputOf(first)}, as in #${first.number}`);
+  const last = round && endOf(steps, round);
+  // Leaders that keep changing are deposed again and again, so the exchange between those steps says more.
+  const isRecurring = steps.recording.violation!.code === 'leaders-change' && last?.arrived != null;
+  const focus = isDisturbed && !isRecurring ? all[0]!.steps.at(-1) : (last ?? changes.at(-1));
+  return { rounds, roleChanges, repeats, focus };
+}
+
+/** The last receipt between the two servers that the stall is about, or else the last receipt or step of a round. */
+function endOf(steps: Steps, round: Round): ServerStep {
+  const { partner } = scopeOf(steps);
+  const receipts = round.steps.filter(({ arrived }) => arrived !== null);
+  const ofPartner = receipts.findLast(
+    ({ node, arrived }) => node === partner || arrived!.from === partner,
+  );
+  return ofPartner ?? receipts.at(-1) ?? round.steps.at(-1)!;
+}
+
+/** Counts the messages like the one that ends a round, by sender and kind. Returns null if there are few. */
+function describeCount(steps: Steps, round: Round): string | null {
+  const last = endOf(steps, round);
+  if (last.arrived === null) return null;
+  const { from, kind } = last.arrived;
   const alike = steps
     .of(last.node)
     .filter(({ arrived }) => arrived?.from === from && arrived.kind === kind);
   if (alike.length < MIN_REPEATS) return null;
-  return `n${last.node} receives ${kind} from n${from} ${alike.length} times, from #${alike[0]!.number} to #${alike.at(-1)!.number}`;
-}
-
-/** Says in one sentence, without a full stop, what repeats. Returns undefined if nothing does. */
-export function describeRepetition(steps: Steps, rounds: readonly Round[]): string | undefined {
-  const first = rounds.find(({ kind }) => kind === 'repetition')?.steps[0];
-  return (
-    rounds.map((round) => describeCount(steps, round)).find((each) => each !== null) ??
-    (first && `n${first.node} keeps handling ${inputOf(first)}`)
-  );
+  return `n${last.node} receives ${kind} from n${from} ${alike.length} times, from #${alike[0]!.number} to #${alike.at(-1)!.number}, as in #${last.number}`;
 }
 
 /** The part of a stall's identity that follows its symptom: where the first round ends, and what lags. */

@@ -100,13 +100,13 @@ test('the final states have the columns that some server shows', () => {
   const run = (peer?) =>
     new Sketch(views, peer).fire(1, { does: ['call 1', 'call 2', 'beat'].map(setTimer) }).crash(3);
   expect(table(run())).toEqual([
-    'server|role|term|vote|last|snapshot|commit|match|next|applied|timers',
-    'n1|leader|2|n1|4/2|3|3|4||2|call, beat',
-    'n2|follower|0||0/0||0|1|2|0|none',
-    'n3|down|||||||||',
+    'server|role|term|vote|last|durable|snapshot|commit|match|next|applied|timers',
+    'n1|leader|2|n1|4/2|4|3|3|4||2|call, beat',
+    'n2|follower|0||0/0|0||0|1|2|0|none',
+    'n3|down||||||||||',
   ]);
   expect(table(run({ adapterTraits: { hidden: { 'next index': 'unknown' } } }))[0]).toEqual(
-    'server|role|term|vote|last|snapshot|commit|match|applied|timers',
+    'server|role|term|vote|last|durable|snapshot|commit|match|applied|timers',
   );
   for (const leader of [2, 3]) expect(table(run(), { leader })[0]).not.toContain('match');
 });

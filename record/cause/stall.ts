@@ -8,7 +8,7 @@ import type { Recording } from '../recording.ts';
 import { serverAt, type Server } from '../server.ts';
 import { fieldsIn } from './own-state.ts';
 import { isAboutReplies } from './replies.ts';
-import { namesOf, snapshotIndexOf, type Request, type Steps } from './steps.ts';
+import { namesOf, roleOf, snapshotIndexOf, type Request, type Steps } from './steps.ts';
 
 /** The state in which a run has stalled, as text for people to read. */
 export interface Stall {
@@ -179,13 +179,16 @@ function stateOf(steps: Steps, id: PeerId, main: PeerId): Cells {
   const { recording } = steps;
   const view = steps.finalView(id);
   if (view === null) return { server: `n${id}`, role: 'down' };
-  const { role, term, votedFor, log, commitIndex, lastApplied, configuration } = view;
-  const { timers, service } = finalServer(steps, id);
+  const { term, votedFor, log, commitIndex, lastApplied, configuration } = view;
+  const { timers, service, disk } = finalServer(steps, id);
   const { hidden } = recording.peer.adapterTraits ?? {};
   const leader = steps.finalView(main);
   const progress = leader?.role === 'leader' ? leader.progress?.[id] : undefined;
   const indices = {
     last: formatPosition(log.lastIndex, log.lastTerm),
+    // The simulator cannot read the log in the files of a class.
+    durable:
+      disk?.files === undefined && disk?.blobs === undefined ? disk?.log.lastIndex : undefined,
     snapshot: snapshotIndexOf(view) || undefined,
     commit: commitIndex,
     match: progress?.matchIndex,
@@ -193,7 +196,7 @@ function stateOf(steps: Steps, id: PeerId, main: PeerId): Cells {
   };
   return {
     server: `n${id}`,
-    role,
+    role: roleOf(view),
     term,
     vote: votedFor === NONE ? undefined : `n${votedFor}`,
     ...(steps.showsLog ? indices : ownIndices(view)),

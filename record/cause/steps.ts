@@ -358,3 +358,12 @@ export function requestIn({ event }: ServerStep): Request | undefined {
 export function namesOf(ids: Iterable<PeerId>): string {
   return [...ids].map((id) => `n${id}`).join(', ');
 }
+
+/** The role as reports name it. The view of a pre-candidate has the role `follower`. */
+export function roleOf({ role, preCandidate }: PeerView): string {
+  return preCandidate === true ? 'pre-candidate' : role;
+}
+
+export function changesRole({ before, after }: ServerStep): boolean {
+  return roleOf(before) !== roleOf(after);
+}

@@ -32,7 +32,7 @@ test('a duplicate is marked, and a crash between writes is not', () => {
     raft,
     decided([timeout(1), vote, { ...vote, again: true }, crash(2)]),
   );
-  expect(printBrief(brief, { steps: true }, 70)).toEqual([
+  expect(printBrief(brief, { kept: 'all' }, 70)).toEqual([
     '  #0  n1 election timer fires: becomes candidate in term 1',
     '  #2  n2 receives RequestVote from n1: enters term 1; votes for n1',
     '  #4  n2 receives RequestVote t1 last 0/0 from n1 (a duplicate)',
@@ -57,23 +57,58 @@ test('the last thirty printed lines are kept, and at most ten of one event', () 
   expect(brief.omitted).toBe(18);
 });
 
-test('steps and printed lines are shown separately or together', () => {
+test('steps are shown with or without the printed lines', () => {
   const events = [
     { event: 9, sentences: ['a long sentence', 'a short one'], isMajor: true, printed: [] },
     { event: 10, sentences: ['a minor event'], isMajor: false, printed: ['hello'] },
   ];
   const print = (shows, columns, omitted = 2) => printBrief({ events, omitted }, shows, columns);
-  expect(print({ steps: true }, 21)).toEqual(['  #9  a long sentence']);
-  expect(print({ steps: true }, 20)).toEqual(['  #9  a short one']);
-  expect(print({ prints: true }, 40)).toEqual([
+  expect(print({ kept: 'all' }, 21)).toEqual(['  #9  a long sentence']);
+  expect(print({ kept: 'all' }, 20)).toEqual(['  #9  a short one']);
+  expect(print({ kept: 'all', prints: true }, 40)).toEqual([
+    '   #9  a long sentence',
     '  #10  a minor event',
     '       > hello',
     '  The peer printed 2 more lines, which',
     "         'replay' shows.",
   ]);
-  expect(print({ steps: true, prints: true }, 40, 0)).toEqual([
+  expect(print({ kept: 'all', prints: true }, 40, 0)).toEqual([
     '   #9  a long sentence',
     '  #10  a minor event',
     '       > hello',
+  ]);
+});
+
+test('a routine exchange is folded, unlike a crash, a late message and an event that the report names', () => {
+  const elect = [timeout(1), deliver('RequestVote', 1, 2), deliver('RequestVoteReply', 2, 1)];
+  const rest = [crash(2), timeout(3), timeout(3), deliver('RequestVote', 1, 3)];
+  const { brief } = buildCounterexample(raft, decided([...elect, ...rest]));
+  const print = (...kept) => printBrief(brief, { kept: new Set(kept) }, 100).map((it) => it.trim());
+  expect(print()).toEqual([
+    '#0  to #4 are routine: n1 becomes leader of term 1',
+    expect.stringContaining('n2 CRASHES'),
+    expect.stringContaining('candidate in term 1'),
+    expect.stringContaining('again in term 2'),
+    expect.stringContaining('n3 receives RequestVote t1'),
+  ]);
+  expect(
+    print(2)
+      .slice(0, 3)
+      .map((line) => line.slice(0, 6)),
+  ).toEqual(['#0  n1', '#2  n2', '#4  n1']);
+});
+
+test('a list of more than sixty rows says which events it leaves to --verbose', () => {
+  const events = Array.from({ length: 100 }, (_, event) => ({
+    event,
+    sentences: ['acts'],
+    isMajor: true,
+  }));
+  const lines = printBrief({ events }, { kept: new Set() }, 100);
+  expect([lines.length, ...lines.slice(19, 22)]).toEqual([
+    60,
+    '  #19  acts',
+    '  #20  to #60 are listed by --verbose',
+    '  #61  acts',
   ]);
 });

@@ -185,7 +185,7 @@ describe('a counterexample', () => {
     );
     expect(story.steps).toHaveLength(1);
     const text = printCounterexample(story).join('\n');
-    expect(text).toContain('After #0 the faults stop: all servers run, ');
+    expect(text).toContain('After #0, all servers run, ');
     expect(text).toContain('In the end: no leader ');
     expect(buildCounterexample(raft, schedule).header.violation).toBeNull();
     const sparse = { ...schedule.config, lostForGood: [3] };

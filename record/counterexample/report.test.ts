@@ -1,13 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
+import * as designs from '../../sim/check/undeclared-design.ts';
 import { buildCounterexample } from './counterexample.ts';
-import {
-  describeShrinking,
-  findingLines,
-  foldDrawing,
-  printReport,
-  violationLines,
-} from './report.ts';
+import { findingLines, foldDrawing, printReport, violationLines } from './report.ts';
 import { decided, timeout } from './testing.ts';
 
 const VIOLATION = { message: 'It broke.', statement: 'It holds.', source: '§1' };
@@ -64,7 +59,7 @@ test('only a verbose report has all the rows, and the file calls beside a histor
   const findings = { misstep: null, files: { needs: 'kill', node: 1, crashes: [] } };
   const long = {
     ...findings,
-    history: { ...history, isTraced: false, rows: Array.from({ length: 30 }, () => ({ ...row })) },
+    history: { ...history, isTraced: false, rows: Array.from({ length: 34 }, () => ({ ...row })) },
   };
   expect(findingLines(findings)).toEqual(['  Files      a kill is enough; the last calls of n1:']);
   expect(findingLines(long).slice(0, 2)).toEqual([
@@ -78,7 +73,7 @@ test('only a verbose report has all the rows, and the file calls beside a histor
   ]);
 });
 
-test('a stall says what repeats only if it has no history', () => {
+test('a stall says what repeats whether or not it has a history', () => {
   const stall = { awaited: null, servers: [['server'], ['n1']] };
   const findings = {
     misstep: null,
@@ -93,41 +88,45 @@ test('a stall says what repeats only if it has no history', () => {
     '  Waiting    for a lock',
     '  Servers    In messages and code, n1 is server 0, n2 is 1, and so on',
     '',
+    'In the end:',
     '  server',
     '  n1',
   ]);
-  expect(findingLines({ ...findings, history: { rows: [] } })).toEqual(
-    findingLines(findings).slice(1),
-  );
+  expect(findingLines({ ...findings, history: { rows: [] } })).toEqual(findingLines(findings));
 });
 
-test('more than twelve steps are listed only if there is no violation', () => {
+function reportWith(violation, more = {}) {
   const base = buildCounterexample(raft, decided([timeout(1)]));
-  const brief = {
-    events: [{ event: 0, sentences: ['acts'], isMajor: true, printed: ['hello'] }],
-    omitted: 0,
-  };
-  const ending = (length, violation, options?) => {
-    const steps = Array.from({ length }, () => base.steps[0]);
-    return printReport(
-      { ...base, brief, steps, header: { ...base.header, violation } },
-      99,
-      options,
-    ).slice(violation ? 3 : 0);
-  };
-  expect(ending(12, VIOLATION)).toEqual([
-    'Shrunk from 99 events to 12 steps on 3 servers:',
-    '  #0  acts',
-  ]);
-  expect(ending(13, VIOLATION)).toEqual(['Shrunk from 99 events to 13 steps on 3 servers.']);
-  expect(ending(13, VIOLATION, { prints: true })).toEqual([
-    'Shrunk from 99 events to 13 steps on 3 servers. The last events that printed:',
-    '  #0  acts',
-    '      > hello',
-  ]);
-  expect(ending(13, null)).toEqual([
+  return printReport({ ...base, ...more, header: { ...base.header, violation } }, 99, {
+    columns: 400,
+  });
+}
+
+test.each([
+  ...Object.values(designs).filter((each) => typeof each === 'string'),
+  designs.smallerCommitQuorum(2, 4),
+  `${designs.fewestVoters(3)} ${designs.lateReply(1)}`,
+])('the steps of a long run are listed, and then the advice %j', (advice) => {
+  const message = `Check \`view\` first. It broke. ${advice}`;
+  expect(reportWith({ ...VIOLATION, message }, { steps: Array.from({ length: 13 }) })).toEqual([
+    '  Violation  Check `view` first. It broke.',
+    '  Rule       It holds. [§1]',
+    '',
     'Shrunk from 99 events to 13 steps on 3 servers:',
-    '  #0  acts',
+    '  #0  n1 election timer fires: becomes candidate in term 1',
+    '',
+    `  Advice     ${advice}`,
   ]);
-  expect(describeShrinking(null, 1)).toBe('Shrunk earlier to 1 step');
+});
+
+test('a recovery has all its faults, no duration of its own, and no count of zero steps', () => {
+  const healing = { forUs: 5_700_000, lost: [], faults: ['#1 a', '#2 b', '#3 c', '#4 d'] };
+  const lines = reportWith(
+    { ...VIOLATION, facts: {} },
+    { steps: [], brief: { events: [] }, healing },
+  );
+  expect(lines.slice(3)).toEqual([
+    'Shrunk from 99 events to an ordinary start on 3 servers.',
+    'From the start, all servers run, and every message arrives, except for these faults: #1 a; #2 b; #3 c; #4 d. A client sends a request.',
+  ]);
 });

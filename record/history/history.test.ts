@@ -98,14 +98,23 @@ test('the offending message has one row', () => {
   ]);
 });
 
-test('the sender of the last message has a row if it is a leader, and the subject is an entry', () => {
-  const receiving = (type) => new Sketch().fire(2, { does: [send(1, type)] }).deliver(2, 1);
-  expect(lines(receiving('Append'), CUT)).toEqual([
-    '#0 n2 sends Append to n1',
-    '#1 n1 receives Append from n2',
+test.each(['Append', 'Ack'])('the sender of the last message has a row: %s', (type) => {
+  const run = new Sketch().fire(2, { does: [send(1, type)] }).deliver(2, 1);
+  expect(lines(run, TERM)).toEqual([`#0 n2 sends ${type} to n1`, `#1 n1 receives ${type} from n2`]);
+});
+
+test("the decisive step has its changes outside the view, without Raft's own variables", () => {
+  const state = (at) => ({
+    currentTerm: at,
+    log: [at],
+    round: at,
+    progress: [{ matchIndex: at, inflight: at }],
+  });
+  const run = new Sketch([{ state: state(0) }]).fire(1, { term: 1, state: state(1) });
+  expect(lines(run, TERM)).toEqual([
+    '#0 n1 enters term 1',
+    '#0 n1 changes state.round: 0 -> 1; state.progress.0.inflight: 0 -> 1',
   ]);
-  expect(lines(receiving('Append'), TERM)).toEqual(['#1 n1 receives Append from n2']);
-  expect(lines(receiving('Vote'), CUT)).toEqual(['#1 n1 receives Vote from n2']);
 });
 
 test('states that disagree end the history with their first difference', () => {

@@ -1,9 +1,6 @@
-/** Prints the final states of a stall, and its history section by section. */
+/** Prints the final states of a stall. */
 import { printable } from '../../lib/errors.ts';
-import { wrap, wrapBelow } from '../../lib/wrap.ts';
 import type { Stall } from '../cause/stall.ts';
-import type { FactHistory } from '../source.ts';
-import { EXPORT_ADVICE, tableOf } from './print.ts';
 
 /** Returns the table in lines of at most `width` characters. The columns that do not fit follow below. */
 export function printStates({ servers }: Stall, width: number): string[] {
@@ -18,15 +15,4 @@ export function printStates({ servers }: Stall, width: number): string[] {
     bands.push(bands.pop()!.map((line, at) => line + column[at]!));
   }
   return bands.flat().map((line) => line.trimEnd());
-}
-
-export function printSections({ rows, needsExport }: FactHistory, width: number): string[] {
-  const starts = rows.flatMap(({ heading }, at) => (heading === undefined ? [] : at));
-  return [
-    ...starts.flatMap((start, at) => [
-      ...wrapBelow(printable(`${rows[start]!.heading}:`), 2, width),
-      ...tableOf(rows.slice(start, starts[at + 1]), width),
-    ]),
-    ...(needsExport ? wrap(EXPORT_ADVICE, width) : []),
-  ];
 }

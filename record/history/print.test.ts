@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { printSections } from './print-stall.ts';
 import { describeStack, EXPORT_ADVICE, printHistory, tableOf } from './print.ts';
 
 const row = (event, text, isContext = false) => ({ event, node: 1, text, stack: [], isContext });
@@ -41,11 +40,11 @@ test('the heading explains "<" only if a row has a caller', () => {
   expect(heading(frame('f'), frame('g'))).toBe('History of the votes ("<" reads "called from"):');
 });
 
-test.each([printHistory, printSections])('%p advises an export if the lines need one', (print) => {
-  expect(print({ ...history, needsExport: true }, 200).at(-1)).toBe(EXPORT_ADVICE);
+test('a history advises an export if the lines need one', () => {
+  expect(printHistory({ ...history, needsExport: true }, 200).at(-1)).toBe(EXPORT_ADVICE);
 });
 
-test('functions leave their column, then their line, and then wrap', () => {
+test('all locations begin in one column, and wrap before a caller', () => {
   const stacks = [
     ['f'],
     ['aNameThatJustFitsHere'],
@@ -58,13 +57,14 @@ test('functions leave their column, then their line, and then wrap', () => {
   }));
   expect(tableOf([row(-1, 'has no line at all'), ...table], 47)).toEqual([
     '  start  n1  has no line at all',
-    '     #0  n1  votes  f a.ts:1',
+    '     #0  n1  votes',
+    '                   f a.ts:1',
     '     #1  n1  ends  aNameThatJustFitsHere a.ts:1',
-    '     #2  n1  ends',
-    '                  aNameThatIsJustTooLong a.ts:1',
-    '     #3  n1  ends',
-    '  aFirstLongName a.ts:1 < aSecondLongName:1 <',
-    '  aThirdLongName:1',
+    '     #2  n1  ends  aNameThatIsJustTooLong',
+    '                   a.ts:1',
+    '     #3  n1  ends  aFirstLongName a.ts:1',
+    '                   < aSecondLongName:1',
+    '                   < aThirdLongName:1',
   ]);
 });
 

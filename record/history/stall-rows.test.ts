@@ -8,6 +8,7 @@ import {
   Sketch,
   votersOf,
 } from '../../test/reports/sketch.ts';
+import { stallOf } from '../cause/stall.ts';
 import { stallRows } from './stall-rows.ts';
 
 const LEADER = { role: 'leader', term: 1, progress: matches(0, 0, 0) };
@@ -62,13 +63,13 @@ describe('a step of a round', () => {
     expect(details(run)).toEqual([
       'change: receives a request: read: becomes candidate in term 2 [role=candidate; role; role]',
       'input: sends nothing [end; handle]',
+      'change: sets no timer []',
     ]);
   });
 
   test('omits a next index that the adapter has made up', () => {
     const run = armed([LEADER], { adapterTraits: { hidden: { 'next index': 'unknown' } } });
     expect(lines(run.ask(1, READ, { progress: matches(0) }))).toEqual([
-      'The request',
       '#2 n1 receives a request: read: match[n2] 0 -> none',
       '#2 n1 sends nothing',
     ]);
@@ -93,7 +94,6 @@ describe('a step of a round', () => {
       'input: sends nothing [end; handle]',
     ]);
     expect(lines(run, {}, 'not-applied')).toEqual([
-      'Other changes of state and timers',
       '#2 n1 receives a request: read: nextIndex[1] 2 -> 3',
     ]);
   });
@@ -124,13 +124,11 @@ describe('a step of a round', () => {
       REFUSAL,
     ];
     expect(lines(armed().ask(1, READ, { does }))).toEqual([
-      'The request',
       '#2 n1 receives a request: read: sends Append [1, 2] [...] to n3, n2',
       '#2 n1 queues Vote to n2',
       '#2 n1 refuses r',
     ]);
     expect(lines(armed().ask(1, READ, { does: does.slice(0, 2) }))).toEqual([
-      'The request',
       '#2 n1 receives a request: read: sends Other to n3',
     ]);
   });
@@ -142,7 +140,6 @@ describe('a step of a round', () => {
       .deliver(1, 2, { term: 1, does: [WRITE] })
       .persist(2, 1);
     expect(lines(run)).toEqual([
-      'The request',
       '#3 n1 receives a request: read: sends Append to n2',
       '#4 n2 receives Append from n1: term 0 -> 1',
       '#5 n2 write w1 is durable: sends nothing new',
@@ -155,7 +152,6 @@ describe('a step of a round', () => {
           .persist(2, 1),
       ),
     ).toEqual([
-      'The request',
       '#2 n1 receives a request: read: sends Append to n2',
       '#3 n2 receives Append from n1: refuses r',
       '#3 n2 sends nothing',
@@ -174,12 +170,14 @@ describe('the other changes', () => {
       .fire(1, { commitIndex: 2 }, 'e')
       .fire(2, { commitIndex: 1 }, 'f')
       .fire(1, { configuration: votersOf(1, 2) }, 'g');
-  const events = (...args) => rowsOf(...args).map(({ event }) => event);
+  const events = (...args) => [...new Set(rowsOf(...args).map(({ event }) => event))];
 
   test('are the last ones of what lags', () => {
     expect(lines(lagging())).toEqual([
-      'Other changes of state and timers',
       '#2 n1 a timer fires: becomes leader of term 1',
+      '#2 n1 last index 0 -> 3',
+      '#2 n1 sends nothing',
+      '#2 n1 sets no timer',
       '#3 n2 b timer fires: last index 0 -> 1',
       '#4 n1 c timer fires: next[n2] 1 -> 2',
       '#6 n1 e timer fires: commit 0 -> 2',
@@ -194,7 +192,7 @@ describe('the other changes', () => {
 
   test('omit what a round shows, a snapshot, and an earlier life', () => {
     expect(events(lagging().ask(1, READ, { commitIndex: 3, does: [send(2, 'Append')] }))).toEqual([
-      9, 9, 3, 4, 8,
+      2, 3, 4, 8, 9,
     ]);
     expect(events(lagging().fire(2, { log: logOf([1, 1], 1) }))).toEqual([2, 4, 6, 7, 8]);
     expect(
@@ -214,13 +212,16 @@ describe('the other changes', () => {
         .fire(1, { does: [setTimer(timer), setTimer('other')] }, 'c')
         .fire(1, { role: 'follower', does: [setTimer(timer)] }, timer);
     expect(details(falling('quorum'))).toEqual([
-      'change: quorum timer fires: becomes follower in term 1 [role=follower; role; role]',
-      'input: sends nothing [end; handle]',
       'change: a timer fires: becomes leader of term 1 [role=leader; role; role]',
+      'input: sends nothing [end; handle]',
+      'change: sets no timer []',
       'change: b timer fires: commit 0 -> 1 [commit=1; commitIndex; commit]',
       'change: c timer fires: sets its quorum timer [setTimer quorum]',
+      'change: quorum timer fires: becomes follower in term 1 [role=follower; role; role]',
+      'input: sends nothing [end; handle]',
+      'change: sets its quorum timer [setTimer quorum]',
     ]);
-    expect(events(falling('tick'))).toEqual([5, 5, 2, 3]);
+    expect(events(falling('tick'))).toEqual([2, 3, 5]);
   });
 });
 
@@ -262,7 +263,6 @@ test('a leader without a partner has its own match index once', () => {
     progress: matches(1),
   });
   expect(lines(run, { follower: undefined })).toEqual([
-    'The request',
     '#2 n1 receives a request: read: match[n1] 0 -> 1',
     '#2 n1 sends nothing',
   ]);
@@ -274,10 +274,26 @@ test('a leader that sends nothing in its round has its election, but no other ch
     .ask(1, READ, { commitIndex: 1 })
     .fire(1, { commitIndex: 2 });
   expect(lines(run)).toEqual([
-    'The request',
+    '#2 n1 main timer fires: becomes leader of term 1',
+    '#2 n1 sends nothing',
+    '#2 n1 sets no timer',
     '#3 n1 receives a request: read: commit 0 -> 1',
     '#3 n1 sends nothing',
-    'Other changes of state and timers',
-    '#2 n1 main timer fires: becomes leader of term 1',
   ]);
+});
+
+test('the last changes of a role have their messages and timers, and a pre-candidate has one name', () => {
+  const run = armed([])
+    .fire(1, { role: 'candidate', term: 1, does: [cancel('a'), setTimer('a'), send(2, 'Vote')] })
+    .fire(1, { role: 'follower', preCandidate: true, does: [cancel('a')] });
+  expect(lines(run, {}, 'no-leader')).toEqual([
+    '#2 n1 main timer fires: becomes candidate in term 1',
+    '#2 n1 sends Vote to n2',
+    '#2 n1 sets its a timer',
+    '#3 n1 main timer fires: becomes pre-candidate in term 1',
+    '#3 n1 sends nothing',
+    '#3 n1 cancels its a timer',
+    '#3 n1 sets no timer',
+  ]);
+  expect(stallOf(run.stall('no-leader')).servers[1][1]).toBe('pre-candidate');
 });

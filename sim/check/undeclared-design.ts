@@ -11,6 +11,9 @@ export const APPLIED_CONFIGURATIONS =
 export const UNSTABLE_LOG =
   "If a leader counts its own entries before they are durable, and applies them only afterwards, declare `design: ['unstable-log']`.";
 
+export const LEASE =
+  "If a lease allows the read, give its timer the meaning 'lease', or show `tickLease` if it is counted in ticks.";
+
 export const NO_LEARNERS = 'If your Raft has no learners, declare `learners: false`.';
 
 export const LARGER_COMMIT_QUORUM =
@@ -43,4 +46,12 @@ export function lateReply(server: number): string {
 /** For a cluster of `voters` that does not remove one of them. */
 export function fewestVoters(voters: number): string {
   return `If it keeps at least ${voters} voters on purpose, declare \`minVoters: ${voters}\`.`;
+}
+
+const ADVICE =
+  / (?:In this run, n\d+ got a reply [^.]*\. )?If [^.]*, (?:declare|or show) `[^`]*`[^.]*\./g;
+
+/** Separates these sentences from a violation's message. A report prints them last. */
+export function splitAdvice(message: string): [finding: string, advice: string] {
+  return [message.replaceAll(ADVICE, ''), (message.match(ADVICE) ?? []).join('').trimStart()];
 }

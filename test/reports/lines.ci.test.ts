@@ -58,5 +58,5 @@ test('a swallowed proposal is shown at the line that returns', () => {
   writeFileSync(file, source);
   const recording = recordSeed(peer, 2, 3, 'adaptive-4');
   const text = expectReport('pure-swallowed-proposal', recording, locateConflict(recording, file)!);
-  expect(text).toMatch(/gives no answer as follower, ends at\s+onPropose/);
+  expect(text).toMatch(/gives no answer as follower\s+onPropose/);
 });

@@ -42,7 +42,7 @@ const STALLS: readonly (readonly [name: string, record: () => Recording])[] = [
   ['leaders-change', () => recordingOfBug('removed-server-heeded')],
   ['no-leader-silent', () => recordSeed(STALLING['no timers'], 7)],
   ['not-read', () => recordSeed(STALLING['no reads'], 20)],
-  ['no-leader-with-cause', () => recordingOfBug('vote-kept-in-new-term')],
+  ['no-leader-with-deviation', () => recordingOfBug('vote-kept-in-new-term')],
   ['not-committed', () => recordingOfBug('transfer-without-end')],
   ['not-applied', () => recordingOfBug('hint-never-goes-back')],
   ['still-joint', () => recordingOfBug('joint-for-ever')],
@@ -77,7 +77,7 @@ test('a failed lab test has the exchange that follows a sleep', async () => {
   const options = { make: lateHeartbeats, seed: { high: 0, low: 1 } };
   const { recording } = await recordLabClass(labTestNamed('TestRPCBytes2B')!, options);
   const conflict = { ...conflictOf(recording)!, history: untracedHistory(recording)! };
-  expect(expectReport('stall-lab-test', recording, conflict)).toContain('What repeats');
+  expect(expectReport('stall-lab-test', recording, conflict)).toContain('Repeats');
 });
 
 test('the check of the rows notices a wrong count, cell and message', () => {

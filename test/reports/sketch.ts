@@ -71,13 +71,8 @@ export function setTimer(timer: string): Effect {
 }
 
 /** Prints each row in a line, below its heading if it has one. */
-export function linesOf(
-  rows: readonly { event: number; node: PeerId; text: string; heading?: string | undefined }[],
-): string[] {
-  return rows.flatMap(({ event, node, text, heading }) => [
-    ...(heading === undefined ? [] : [heading]),
-    `#${event} n${node} ${text}`,
-  ]);
+export function linesOf(rows: readonly { event: number; node: PeerId; text: string }[]): string[] {
+  return rows.map(({ event, node, text }) => `#${event} n${node} ${text}`);
 }
 
 const BLANK: PeerView = {

@@ -69,8 +69,10 @@ describe('navigation', () => {
       '   #187  n4  stops leading term 1',
       '  #1417  n4  enters term 13 with a vote for itself',
       '  #1421  n4  receives RequestVoteReply of term 13 from n2',
+      '  #1489  n3  sends RequestVote of term 13 to n4',
       '  #1491  n4  votes for n3 in term 13',
       '             sends n3 its vote for term 13',
+      '             changes lastToken: 41 -> 42; hardStateToken: 41 -> 42',
       '  #1493  n4  finishes the write that held its message back',
       next,
     ]);
