@@ -57,7 +57,8 @@ function repeatWith(
   const peer = new ProbedPeer(given);
   const run = new RepeatedRun(peer, ({ take }) => take(), []);
   peer.recorder = recorder;
-  const simulation = simulate({ peer: run, ...schedule, strict: false });
+  // A recording freezes the states too, and a change of one may be its failure.
+  const simulation = simulate({ peer: run, ...schedule, strict: true });
   recorder.endEvent();
   for (const { number, ticks, hash } of events) {
     peer.recorder = null;

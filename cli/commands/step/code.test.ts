@@ -1,11 +1,14 @@
 /** @isolated It starts the child process that records a pure peer. */
 // oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
 import '../../../test/with-tracing.ts';
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Session } from '../../../debugger/session.ts';
 import { ASYNC_CLASS, drawSeed, hostEdited } from '../../../host/class/testing.ts';
 import { raft } from '../../../raft/index.ts';
+import { MAIN } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { raft as template } from '../../templates/pure/peer.ts';
@@ -94,6 +97,22 @@ ciTest(
   'a peer that is not bundled with probes is not said to have run no code',
   () => {
     expect(() => stepping(template)('code 0')).toThrow('a run whose code cannot be recorded');
+  },
+  120_000,
+);
+
+ciTest(
+  'the code of a step that changes its frozen state ends at that statement',
+  () => {
+    const cwd = temporaryFolder();
+    for (const file of ['peer.ts', 'raft.ts', 'raft-sim.config.ts']) {
+      const text = readFileSync(`cli/templates/pure/${file}`, 'utf8');
+      writeFileSync(join(cwd, file), text.replace('state: { ...before }', 'state: before'));
+    }
+    const options = { cwd, input: 'code campaign', encoding: 'utf8' };
+    const out = execFileSync(process.execPath, [MAIN, 'step', '1', '--at-violation'], options);
+    expect(out).toContain('FrozenError');
+    expect(out.match(/^>.*/gm).at(-1)).toMatch(/ state.role = 'candidate';$/);
   },
   120_000,
 );
