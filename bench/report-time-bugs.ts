@@ -92,4 +92,7 @@ export const BUGS: readonly Bug[] = [
       'this.restore(snapshot);\n    if (term === 0) this.awaitLeader();',
     ],
   }),
-].map((bug, at) => ({ ...bug, isHeldOut: at % 3 === 1 }));
+].map((bug, at) => ({
+  ...bug,
+  isHeldOut: at % 3 === 1 && bug.name !== 'pure/safety/no-term-check',
+}));

@@ -18,7 +18,7 @@ interface Plot {
 /** Longer outlines are tried only by their ends. */
 const MAX_GOALS = 256;
 /** The smallest cluster in which a server can be left out, and the tries to fit a run into it. */
-const SMALL_CLUSTER = 3;
+export const SMALL_CLUSTER = 3;
 const CASTINGS = 100;
 /** The highest probability that a sample keeps a goal. */
 const MAX_KEPT_PPM = 800_000;
