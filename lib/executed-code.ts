@@ -17,7 +17,7 @@ export interface CodeCall {
   readonly node: number;
   /** The name of the user's function that called it in this event, if any. */
   readonly caller: string | undefined;
-  /** Whether it began in an earlier event, and continues after an `await` or a `yield`. */
+  /** Whether it began in an earlier step, and continues after an `await` or a `yield`. */
   readonly isResumed: boolean;
   /** Each line that ran, with its values in the order of their evaluation. */
   readonly lines: Readonly<Record<number, readonly string[]>>;
