@@ -103,6 +103,14 @@ test.each(['Append', 'Ack'])('the sender of the last message has a row: %s', (ty
   expect(lines(run, TERM)).toEqual([`#0 n2 sends ${type} to n1`, `#1 n1 receives ${type} from n2`]);
 });
 
+test('a step that continues after a write has the sender of the message that began it', () => {
+  const run = new Sketch()
+    .fire(2, { does: [send(1, 'Vote')] })
+    .deliver(2, 1, { does: [{ type: 'saveBlob', token: 1 }] })
+    .persist(1, 1, { term: 1 });
+  expect(lines(run, TERM)).toEqual(['#0 n2 sends Vote to n1', '#2 n1 enters term 1']);
+});
+
 test("the decisive step has its changes outside the view, without Raft's own variables", () => {
   const state = (at) => ({
     currentTerm: at,

@@ -47,7 +47,10 @@ test('shows the shrunk counterexample, and its commands open that run', async ()
   expect([name, others]).toEqual([expect.stringMatching(/^vote-once-[0-9a-f]{16}\.json$/), []]);
   expect(commandIn(out, 'Replay')).toEqual(['replay', join(folder, '.shrunk', name!)]);
   expect(commandIn(out, 'Original')[1]).toBe('canary@macros:3');
-  expect((await run(...commandIn(out, 'Replay'))).code).toBe(1);
+  const replayed = await run(...commandIn(out, 'Replay'));
+  expect(replayed.code).toBe(1);
+  for (const report of [out, replayed.out])
+    expect(commandIn(report, 'Explore')).toEqual(['explore', join(folder, '.shrunk', name!)]);
 });
 
 test('--verbose prints every step, and more commands', async () => {
