@@ -68,3 +68,25 @@ test('the seeds run if it is known', async () => {
   const { out } = await run(`${FUZZ} --known ${file} --no-shrink --reporter json`);
   expect(JSON.parse(out).seeds.first).toBe('1');
 }, 120_000);
+
+test.each([
+  [
+    'never starts',
+    'await raft.start();',
+    '',
+    /no leader[^]*Trial run +three servers sent no message/,
+  ],
+  [
+    'passes its own id',
+    'handle(from,',
+    'handle(id,',
+    /Trial run +even without faults, a follower showed/,
+  ],
+])('an adapter that %s is told what the trial run saw', async (_, old, edit, expected) => {
+  cwd = temporaryFolder();
+  writeScaffold('class', cwd);
+  writeFileSync(join(cwd, 'adapter.ts'), read('adapter.ts').replace(old, edit));
+  const { out } = await run('fuzz --jobs 1 --seeds 1');
+  expect(out).toMatch(expected);
+  expect(out).not.toContain('leader: null -> none');
+});
