@@ -17,6 +17,8 @@ import { runOfSeed } from '../api/property/runs.ts';
 import { runProgramAlone } from './program.ts';
 import { writeFiles } from './write-files.ts';
 import { smallest } from '../linearizability/smallest.ts';
+import { readForAnyPeer } from '../project/files/read-schedule.ts';
+import { runSchedule } from '../sim/run.ts';
 
 let emitWarning;
 beforeEach(() => {
@@ -384,6 +386,21 @@ describe('the store of a class', () => {
   ];
   const runsWith = async (...edits) =>
     runSeeds(await hostEdited(temporaryFolder(), STORE_CLASS, edits), 1, 5, 'adaptive-3');
+
+  ciTest('repeats a failure that 0.8.0 stored for values with a private cache', async () => {
+    const cached = cells('text').map((code) =>
+      code.replaceAll('#text', 'value').replace('value;', '#cache;'),
+    );
+    const lossy = ['new Map(data as [string, string][])', 'new Map(data.slice(1))'];
+    const peer = await hostEdited(temporaryFolder(), STORE_CLASS, [cached, lossy], {
+      acknowledges: 'committed',
+    });
+    const {
+      schedule,
+      expect: { hash, property },
+    } = readForAnyPeer('test/fixtures/private-cells-0.8.0.json').file;
+    expect(runSchedule(peer, schedule)).toMatchObject({ hash, violation: { property } });
+  });
 
   ciTest('keeps its runs if it reports private fields, and fails if they differ', async () => {
     const [plain, right] = [await runsWith(), await runsWith(cells('text'))];

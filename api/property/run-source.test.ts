@@ -91,7 +91,11 @@ test.each([
     const source = sourceOf({ options, peerModule: 'mine.ts' });
     const lines = source
       .reportingOf(source.scheduleOf(seedOf(7)), isGenerated)
-      .commands('a.json', { property: 'Vote Once' }, isRepeatable);
+      .commands(
+        { violation: { property: 'Vote Once' } },
+        isRepeatable,
+      )({ target: 'a.json' });
+    expect(lines.pop()).toContain(' explore a.json --peer mine.ts');
     expect(lines.map((line) => line.split(' replay ')[1])).toEqual(
       targets.map((target) => `${target} --peer mine.ts`),
     );
