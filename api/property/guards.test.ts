@@ -98,7 +98,7 @@ test('a report that throws gives the violation and the error', () => {
   const property = fc.property(runs(faulty, { failures: null }), expectSafe);
   const [{ schedule }] = fc.check(property, { seed: 1 }).counterexample;
   const reporting = {
-    save: () => ({ lines: [], target: null }),
+    save: () => () => ({ lines: [], target: null }),
     commands() {
       throw new Error('no shell');
     },

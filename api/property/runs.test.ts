@@ -230,7 +230,7 @@ describe("a test's own assertion", () => {
     const result = check(correct, (each) => each.recovery !== 'recovered');
     expect(result.counterexample![0]).toMatchObject({ recovery: 'recovered' });
     expect(result.counterexample![0].schedule.decisions).toEqual([]);
-    expect(fc.defaultReportMessage(result)).toContain('0 steps');
+    expect(fc.defaultReportMessage(result)).toContain('an ordinary start');
   });
 
   ciTest('shrinks together with another arbitrary', () => {
