@@ -22,14 +22,25 @@ test.each(
       ['sent no message', ['await raft.start();', '']],
       ['not at that index', applying('(index, command) => apply(index - 1, command)')],
       ['had commit index 0', showing('commitIndex: 0')],
-      ['as its leader', showing('leader: leader && (leader % 3) + 1')],
-      ['showed term 0', showing('term: 0')],
-      ['another vote', showing('votedFor: null')],
     ],
     2,
   ),
 )('the shortfall says: %s', async (text, edit) => {
   expect((await trialOf(edit)).shortfall).toContain(text);
+});
+
+test.each(
+  leading(
+    [
+      ['another vote', showing('votedFor: null')],
+      ['as its leader', showing('leader: leader && (leader % 3) + 1')],
+      ['showed term 0', showing('term: 0')],
+    ],
+    1,
+  ),
+)('a class that commits only gets a remark: %s', async (text, edit) => {
+  const { failedTrial, trialMismatch } = (await host(edit)).adapterTraits;
+  expect([failedTrial, trialMismatch]).toEqual([undefined, expect.stringContaining(text)]);
 });
 
 test('a flood ends the trial run', async () => {

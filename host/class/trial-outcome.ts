@@ -16,17 +16,12 @@ export function findShortfall(
   const leaders = views.filter(({ role }) => role === 'leader');
   if (leaders.length !== 1) return `${leaders.length} servers showed the role of leader`;
   const leader = leaders[0]!;
-  const leaderId = views.indexOf(leader) + 1;
   const { lastIndex } = leader.log;
   const holdsCommand = (value: unknown): boolean =>
     JSON.stringify(withPrimitives(value ?? null)).includes(String(command));
 
-  function shortfallOf({ storage, hidesLog, applies }: ClassServer, at: number): string | null {
-    const { term, votedFor, leader: named, commitIndex, log } = views[at]!;
-    if (named !== NONE && named !== leaderId)
-      return `showed n${named} as its leader, while n${leaderId} led`;
-    if (term !== storage.term) return `showed term ${term}, and had stored term ${storage.term}`;
-    if (votedFor !== storage.vote) return 'showed another vote than it had stored';
+  function shortfallOf({ hidesLog, applies }: ClassServer, at: number): string | null {
+    const { commitIndex, log } = views[at]!;
     if (!hidesLog && (commitIndex !== lastIndex || lastIndex === 0))
       return `had commit index ${commitIndex}, while the leader's log ended at index ${lastIndex}`;
     if (executes) return null;
@@ -43,4 +38,22 @@ export function findShortfall(
   const at = shortfalls.findIndex((each) => each !== null);
   // The report shows another run, in which the servers may have other roles.
   return at < 0 ? undefined : `a ${views[at]!.role} ${shortfalls[at]}`;
+}
+
+/**
+ * Returns the first thing that a server shows wrongly, as a clause. A class that commits all the same is
+ * searched as usual, because the mistake is as likely in its Raft as in its adapter.
+ */
+export function findMismatch(servers: readonly ClassServer[]): string | undefined {
+  const views = servers.map((server) => server.view());
+  const leaderId = views.findIndex(({ role }) => role === 'leader') + 1;
+  for (const [at, { storage }] of servers.entries()) {
+    const { role, term, votedFor, leader } = views[at]!;
+    if (leader !== NONE && leader !== leaderId)
+      return `a ${role} showed n${leader} as its leader, while n${leaderId} led`;
+    if (term !== storage.term)
+      return `a ${role} showed term ${term}, and had stored term ${storage.term}`;
+    if (votedFor !== storage.vote) return `a ${role} showed another vote than it had stored`;
+  }
+  return undefined;
 }
