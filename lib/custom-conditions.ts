@@ -74,7 +74,7 @@ function readProject(path: string, cache: Tsconfig.Cache): Project['config'] {
   try {
     return tsconfig().parseTsconfig(path, cache);
   } catch {
-    // If the file that it extends is missing, esbuild also goes on with the rest.
+    // If the file that it extends is missing, esbuild also uses the remaining options.
     const { parse } = loadOnDemand('jsonc-parser') as typeof Jsonc;
     const { extends: _, ...own } = Object(
       parse(readFileSync(path, 'utf8')),

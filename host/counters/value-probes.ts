@@ -154,7 +154,7 @@ export class ValueProbeFinder {
     );
     this.insert(node.start, `{${this.variables('assigned', bound)}`);
     this.statement(node);
-    // A `finally` may run after a `return`. If the call goes on instead, its next probe says so.
+    // A `finally` may run after a `return`. If the call continues instead, its next probe says so.
     const mayEnd = holder.type === 'TryStatement' && node === holder.finalizer;
     this.insert(node.end, mayEnd ? `${this.probe('leave', node)})}` : '}');
   }

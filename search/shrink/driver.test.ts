@@ -72,7 +72,7 @@ test('a budget of events ends the search, always at the same result', () => {
   expect(again!.best.schedule).toEqual(once!.best.schedule);
 });
 
-test('the search for a report stops when its gains do, and one with a budget goes on', () => {
+test('the search for a report stops when its gains do, and one with a budget continues', () => {
   const { schedule } = readSchedule('docs/bugs/commit-to-end-of-log.json').file;
   const { peer } = scenarioNamed(schedule.scenario)!;
   const [report, whole] = [{}, { runs: 10_000 }].map(
