@@ -35,8 +35,9 @@ describe.each([
   let run;
   beforeAll(async () => {
     const cases = [
-      ...USES.map((code) => `() => { try { ${code}; } catch {} return 'caught'; }`),
+      ...USES.map((code) => `() => { ${code}; }`),
       ...TESTS.map((code) => `() => ${code}`),
+      ...USES.map((code) => `() => { try { ${code}; } catch (error) { return error.name; } }`),
     ];
     const main = `${statement} export const value = (at) => [\n${cases.join(',\n')}][at]();`;
     run = await evaluator(
@@ -45,13 +46,16 @@ describe.each([
     );
   }, 60_000);
 
-  test.each(USES.filter(fits))('%s is a usage error, although it is caught', (code) => {
+  test.each(USES.filter(fits))('%s is a usage error, unless it is caught', (code) => {
     const argument = USES.indexOf(code);
     const message = expect.stringContaining(
       `main.js:${argument + 2}: the stub for 'wire' lacks \`abort\``,
     );
     expect(() => run({ argument })).toThrow(expect.objectContaining({ code: 'E_USAGE', message }));
-    expect(run({ argument, checksVersion: 6 })).toBe('caught');
+    expect(() => run({ argument, checksVersion: 6 })).toThrow(
+      expect.objectContaining({ name: 'TypeError' }),
+    );
+    expect(run({ argument: USES.length + TESTS.length + argument })).toBe('TypeError');
   });
 
   test.each(TESTS.filter(fits))('%s holds', (code) => {

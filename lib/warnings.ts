@@ -28,11 +28,18 @@ export function warn(code: string, text: string): void {
     process.stderr.write(`[${code}] RaftSimWarning: ${printable(text)}\n`);
 }
 
-/** Says what a passing run or history has compared only in part. */
-export function warnIfPartlyCompared(result: {
+/** Completes a clause of `RunOutcome.stubGaps`. */
+export function describeStubGap(gap: string): string {
+  return `${gap}, and the class caught that error; to run the code after the call, define the member`;
+}
+
+/** Names the members that stubs have lacked, and what a passing run or history has compared only in part. */
+export function warnOfGaps(result: {
   readonly verdict: string;
   readonly partlyCompared?: readonly string[];
+  readonly stubGaps?: readonly string[];
 }): void {
+  for (const gap of result.stubGaps ?? []) warnOnce('RAFT_SIM_STUB', describeStubGap(gap));
   if (result.verdict !== 'pass' && result.verdict !== 'linearizable') return;
   for (const name of result.partlyCompared ?? []) {
     const text = `Not tested: ${describeUnread([name])}. To test it, ${UNREAD_REMEDY}.`;

@@ -6,7 +6,7 @@ import { ConfirmedSearch } from './search/confirmed-search.ts';
 import { isRegister, register } from './model/register.ts';
 import { hiddenContentOf, withUnread } from '../lib/hidden-content.ts';
 import { isObject } from '../lib/values.ts';
-import { warnIfPartlyCompared } from '../lib/warnings.ts';
+import { warnOfGaps } from '../lib/warnings.ts';
 
 /** The operations of one partition (see `Model.part`), in order of invocation. */
 export interface Part {
@@ -84,7 +84,7 @@ export function check<S, I, O>(
     .list('history', history)
     .object('limits', limits);
   const verdict = decide(model, history, limits);
-  warnIfPartlyCompared(verdict);
+  warnOfGaps(verdict);
   return verdict;
 }
 
