@@ -1,4 +1,4 @@
-/** `fuzz` and `runs` report a class that fails without faults, and neither search nor shrink. */
+/** `fuzz` and `runs` report a class that fails without faults. */
 import { readdirSync } from 'node:fs';
 import { beforeAll, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
@@ -7,8 +7,11 @@ import { runSchedule } from '../sim/run.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { fuzz } from './fuzz.ts';
 import { expectSafe, runs } from './property/index.ts';
+import { run } from './run.ts';
 
 const SWALLOWED = 'Swallowed  TypeError: id is not a function (adapter.ts:10)';
+/** This run has no heal phase. */
+const PASSING_SEED = 2;
 
 let peer;
 beforeAll(async () => {
@@ -17,9 +20,17 @@ beforeAll(async () => {
   ]);
 }, 60_000);
 
-test('fuzz() ends after one run of the given size', () => {
-  const result = fuzz(peer, { servers: 2, maxFailures: 5 });
-  expect(result).toMatchObject({ verdict: 'violation', runs: 1, failures: [{ shrunk: null }] });
+test('fuzz() runs its seeds, and `run` repeats the one that fails', () => {
+  const { failures, summary } = fuzz(peer, { servers: 2, seeds: [7, 8, 9], shrink: false });
+  const [{ seed, violation }] = failures;
+  expect([7n, 8n, 9n]).toContain(seed);
+  expect(run(peer, { servers: 2, seed }).violation).toEqual(violation);
+  expect(summary).toMatch(/Swallowed +TypeError: id is not a function/);
+});
+
+test('if no seed fails, fuzz() adds a run without faults of the given size', () => {
+  const result = fuzz(peer, { servers: 2, seeds: [PASSING_SEED], maxFailures: 5 });
+  expect(result).toMatchObject({ verdict: 'violation', runs: 2, failures: [{ shrunk: null }] });
   const [{ schedule }] = result.failures;
   expect(schedule).toMatchObject({ faults: [], config: { peers: 2 } });
   expect(runSchedule(peer, schedule).violation.code).toBe('no-leader');
@@ -27,7 +38,7 @@ test('fuzz() ends after one run of the given size', () => {
 });
 
 test.each([{ servers: 1 }, { without: ['Liveness After Heal'] }])(
-  'with %j that run passes, and the seeds follow',
+  'with %j that run passes too',
   (options) => {
     expect(fuzz(peer, { ...options, runs: 2 })).toMatchObject({ runs: 2, failures: [] });
   },

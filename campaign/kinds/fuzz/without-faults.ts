@@ -1,6 +1,6 @@
 /**
  * The run that confirms a failed trial run of a class. Most mistakes in an adapter need no fault, so a
- * search would only delay their report, and shrinking would find nothing to remove.
+ * search for one failure would only delay their report, and a short search may miss them.
  */
 import type { Peer } from '../../../contract/index.ts';
 import { reportRow } from '../../../record/counterexample/report.ts';
@@ -46,14 +46,29 @@ export function scheduleWithoutFaults(
 
 const MAX_CAUGHT = 3;
 
+type TrialRow = readonly [label: string, text: string];
+
 /** What the trial run adds to the report of that schedule, as labelled sentences. */
-export function trialRows({ adapterTraits }: Peer): (readonly [label: string, text: string])[] {
-  const { shortfall, caught } = adapterTraits!.failedTrial!;
+export function trialRows(peer: Peer): TrialRow[] {
   return [
     ['No faults', 'the class fails without any fault, so check its adapter first'],
-    ['Trial run', shortfall],
-    ...(caught?.() ?? []).slice(0, MAX_CAUGHT).map((text) => ['Swallowed', text] as const),
+    ['Trial run', peer.adapterTraits!.failedTrial!.shortfall],
+    ...swallowedRows(peer),
   ];
+}
+
+/** What the trial run adds to the first failure of a search. There is no row if it saw no problem. */
+export function searchTrialRows(peer: Peer): TrialRow[] {
+  const { failedTrial, trialMismatch } = peer.adapterTraits ?? {};
+  const seen = failedTrial?.shortfall ?? trialMismatch;
+  if (seen === undefined) return [];
+  const text = `even without faults, ${seen}. If the Raft is right about that, check its adapter`;
+  return [['Trial run', text], ...swallowedRows(peer)];
+}
+
+function swallowedRows({ adapterTraits }: Peer): TrialRow[] {
+  const caught = adapterTraits?.failedTrial?.caught?.() ?? [];
+  return caught.slice(0, MAX_CAUGHT).map((text) => ['Swallowed', text]);
 }
 
 /** {@link trialRows} as lines of a report. */

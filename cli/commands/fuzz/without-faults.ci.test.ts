@@ -1,4 +1,4 @@
-/** A class that fails without faults ends a campaign before its seeds. */
+/** A class that fails without faults ends a search for one failure before its seeds. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
@@ -23,7 +23,7 @@ beforeAll(async () => {
   );
   const reporters = ['console', 'github', 'json=out.json', 'junit=out.xml'];
   first = await run(
-    `${FUZZ} --shard 1/2 --results results --reporter ${reporters.join(' --reporter ')}`,
+    `${FUZZ} --max-failures 1 --shard 1/2 --results results --reporter ${reporters.join(' --reporter ')}`,
   );
   file = JSON.parse(read('out.json')).failures[0].file;
 }, 120_000);
@@ -68,6 +68,18 @@ test('the seeds run if it is known', async () => {
   const { out } = await run(`${FUZZ} --known ${file} --no-shrink --reporter json`);
   expect(JSON.parse(out).seeds.first).toBe('1');
 }, 120_000);
+
+test.each([
+  ['finds it', '7..9', null],
+  ['misses it', '2..2', 'without faults'],
+])('a search for several failures that %s records a baseline', async (_, seeds, regression) => {
+  const search = `fuzz --jobs 1 --servers 2 --seeds ${seeds} --no-shrink`;
+  expect((await run(`${search} --max-failures 9 --reporter json=baseline.json`)).code).toBe(1);
+  const { failures } = JSON.parse(read('baseline.json'));
+  expect(failures.at(-1)).toMatchObject({ property: 'Liveness After Heal', regression });
+  const { out } = await run(`${search} --known baseline.json --reporter json`);
+  expect(JSON.parse(out)).toMatchObject({ failures: [], seeds: { first: seeds[0] } });
+});
 
 test.each([
   [
