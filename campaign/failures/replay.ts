@@ -104,10 +104,15 @@ export function requireApplicable({ inapplicable }: RunResult, source: string): 
 /**
  * Compares a run with the outcome that its file recorded. Throws RaftSimError E_DIVERGED if a
  * generated schedule gives a different outcome with the same engine semantics and code. Returns the
- * difference if the code is known to have changed, or if the schedule consists of decisions, which
+ * difference if the code or the recorded check `hasChanged`, or if the schedule consists of decisions, which
  * stay meaningful when the code changes.
  */
-export function compare(file: ScheduleFile, run: RecordedRun, source: string): Comparison {
+export function compare(
+  file: ScheduleFile,
+  run: RecordedRun,
+  source: string,
+  hasChanged = hasCodeChanged(file.peer),
+): Comparison {
   const { expect, engine } = file;
   if (expect === null) return { kind: 'unknown' };
   const { result } = run;
@@ -119,7 +124,7 @@ export function compare(file: ScheduleFile, run: RecordedRun, source: string): C
   const sameHash = result.hash === expect.hash && result.events === expect.position;
   const recorded = JSON.stringify(inOrder(expect));
   if (JSON.stringify(inOrder(expectationOf(run))) === recorded) return { kind: 'same' };
-  if (file.schedule.decisions !== undefined || hasCodeChanged(file.peer)) {
+  if (file.schedule.decisions !== undefined || hasChanged) {
     return { kind: 'changed', outcome: changedOutcome(expect, result), sameSteps: sameHash };
   }
   const where = sameHash

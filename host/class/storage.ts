@@ -62,8 +62,6 @@ function contentOf(format: EntryFormat, original: StoredEntry & Fields): EntryCo
 export interface Writer {
   readonly peers: readonly PeerId[];
   readonly copyOut?: typeof copyOut;
-  /** Whether the run has the behaviour `comparedAsStored`. Default: true. */
-  readonly comparesAsStored?: boolean;
   emit(effect: Effect<never>): void;
   /** Fails the run at the end of the step, even if the class catches the exception. */
   fail(error: { readonly name: string; readonly message: string; readonly stack: string }): void;
@@ -148,10 +146,7 @@ export class Storage implements Disk {
   private isStoredAs(object: unknown, stored: LogEntry | undefined): boolean {
     const entry = this.toEntry(object, false);
     if (stored?.term !== entry.term) return false;
-    if (sameContent(entry, stored)) return true;
-    return (
-      this.writer.comparesAsStored !== false && sameContent(this.toEntry(object, true), stored)
-    );
+    return sameContent(entry, stored) || sameContent(this.toEntry(object, true), stored);
   }
 
   /** The option `content` runs inside a write of the class, which may take its error for the disk's. */

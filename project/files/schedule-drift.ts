@@ -11,10 +11,11 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import { hasSameFields } from '../../sim/scheduler/decisions/message-pool.ts';
+import { correctionWarning } from './corrections.ts';
 
 /**
  * Returns a warning that names `source` if the run of `file` has passed without getting near the
- * recorded violation, and otherwise null.
+ * recorded violation, or with a check that was corrected since. It otherwise returns null.
  */
 export function driftWarning(
   peer: Peer,
@@ -22,12 +23,14 @@ export function driftWarning(
   outcome: RunOutcome,
   source: string,
 ): string | null {
+  const corrected = correctionWarning(peer, file, outcome, source);
   const drift = describeDrift(peer, file, outcome);
-  if (drift === null) return null;
+  if (drift === null) return corrected;
   const advice = 'If it also passes with the bug put back, save a new failure.';
-  return printable(
+  const stale = printable(
     `${source} may be stale: ${drift}, so it may no longer test ${file.expect!.property}. ${advice}`,
   );
+  return corrected === null ? stale : `${corrected} ${stale}`;
 }
 
 /** Says how much of the file has applied if that calls for a warning, and otherwise returns null. */

@@ -42,7 +42,7 @@ test('a leader may refuse to add a voter while another is down', () => {
   const peer = refusing('voters.length > 2 && 2 * responsive.length <= voters.length');
   const { verdict, schedule } = run(peer, { seed: 'adaptive-4:49' });
   expect(verdict).toBe('pass');
-  expect(asStoredBy090(peer, schedule).violation.code).toBe('not-reconfigured');
+  expect(asStoredBy090(peer, schedule).verdict).toBe('pass');
 });
 
 test('it must add a voter while all are up', () => {
@@ -55,7 +55,7 @@ test('a leader without a quorum has until the horizon to step down', () => {
   const slow = checkingQuorumEvery(6);
   const { verdict, schedule } = run(slow, { seed: 'adaptive-4:14' });
   expect(verdict).toBe('pass');
-  expect(asStoredBy090(slow, schedule).violation.code).toBe('not-stepped-down');
+  expect(asStoredBy090(slow, schedule).verdict).toBe('pass');
   const never = checkingQuorumEvery(1_000);
   expect(run(never, { seed: 'adaptive-4:14' }).violation.code).toBe('not-stepped-down');
 });
