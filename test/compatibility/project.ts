@@ -14,6 +14,7 @@ export const RELEASES = [
   '22dacb11',
   'd3c11a21',
   '05839f2f',
+  'e65e4486',
 ] as const;
 
 /** Copies a project to a temporary folder, with the package at `root` installed as `raft-sim`. */

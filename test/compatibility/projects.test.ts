@@ -9,7 +9,7 @@ import { raft, scenarios } from '../../index.ts';
 import { ciTest } from '../tiered-test.ts';
 import { leading } from '../tier.ts';
 
-const NEWEST_FIRST = leading(RELEASES.toReversed(), 1);
+const NEWEST_FIRST = leading(RELEASES.toReversed(), 2);
 
 test.each(NEWEST_FIRST)(
   'a program written against %s prints what it printed then',
