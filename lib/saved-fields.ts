@@ -77,7 +77,8 @@ function restoreItems(object: object, items: readonly unknown[]): void {
   const kind = kindOf(object);
   if (kind === 'Map') {
     Map.prototype.clear.call(object);
-    for (let i = 0; i < items.length; i += 2) Map.prototype.set.call(object, items[i], items[i + 1]);
+    for (let i = 0; i < items.length; i += 2)
+      Map.prototype.set.call(object, items[i], items[i + 1]);
   } else if (kind === 'Set') {
     Set.prototype.clear.call(object);
     for (const item of items) Set.prototype.add.call(object, item);

@@ -18,7 +18,7 @@ import type { JournalFile } from './campaign-kind.ts';
  * Earlier versions whose runs this one can repeat, oldest first, each with the `checksVersion` that
  * does so. Their results merge, but are resumed only if no check has been added since.
  */
-const CHECKS_OF_VERSIONS: ReadonlyMap<string, number> = new Map([
+export const CHECKS_OF_VERSIONS: ReadonlyMap<string, number> = new Map([
   ['0.1.0', 1],
   ['0.2.0', 1],
   ['0.3.0', 1],

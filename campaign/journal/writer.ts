@@ -222,7 +222,7 @@ function resultNameFor<Q, S>(
   request: Q,
   attempt: number,
 ): string {
-  const json = kind.requestJson?.(request) ?? request;
+  const json = kind.commandJson?.(request) ?? kind.requestJson?.(request) ?? request;
   // The name must survive an upgrade, or a restarted shard would leave a second result.
   const engine = { ...thisEngine(), version: campaignVersion(thisEngine().version) };
   const key = [kind.name, engine, peer, json];

@@ -64,8 +64,10 @@ ciTest.each([
   const { peer, cluster, violation } = await afterCatchUp([edit]);
   expect(violation).toMatchObject({ property: 'Effect Ordering', peer: 3 });
   const schedule = cluster.schedule();
-  const stored = { ...schedule, config: { ...schedule.config, checksVersion: 6 } };
-  expect(runSchedule(peer, stored).violation?.property).not.toBe('Effect Ordering');
+  for (const older of [{ checksVersion: 6 }, { without: ['Snapshot Claims'] }]) {
+    const stored = { ...schedule, config: { ...schedule.config, ...older } };
+    expect(runSchedule(peer, stored).violation?.property).not.toBe('Effect Ordering');
+  }
 });
 
 ciTest.each([

@@ -23,7 +23,13 @@ const CORRECTIONS: readonly Correction[] = [
   // A class may commit entries or restore a snapshot before it has stored them, and may copy its entries.
   {
     since: 7,
-    checks: ['Log Matching', 'State Machine Safety', 'Commit Before Apply', 'Leader Append-Only'],
+    checks: [
+      'Log Matching',
+      'State Machine Safety',
+      'Commit Before Apply',
+      'Leader Append-Only',
+      'Committed Never Truncated',
+    ],
     isOnlyForClasses: true,
   },
 ];
@@ -57,6 +63,5 @@ export function correctionWarning(
   if (verdict !== 'pass' || !isCorrected(peer, file)) return null;
   return printable(
     `${source} passes, but a false alarm of ${file.expect!.property} was corrected after it was saved. It may have been shrunk from a real bug, so also try its original seed, ${tokenOf(file.schedule)}.`,
-    Infinity,
   );
 }

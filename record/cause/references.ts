@@ -1,5 +1,5 @@
 /** Resolves the references of a finding to the events of a run, and describes those events. */
-import { hasBehaviour } from '../../contract/behaviours.ts';
+import { hasRule } from '../../contract/behaviours.ts';
 import {
   NONE,
   type Effect,
@@ -297,7 +297,7 @@ export interface ClientResponse {
  */
 export function* clientResponses(recording: Recording): Generator<ClientResponse> {
   let open: (Omit<ClientResponse, 'event'> & { readonly term: number })[] = [];
-  const countsAcknowledgements = hasBehaviour(recording.schedule.config, 'acknowledgedReads');
+  const countsAcknowledgements = hasRule(recording.schedule.config, 'acknowledgedReads');
   const acceptedAt = new Map<string, number>();
   for (const { number: event, node, name, asides, effects } of recording.events) {
     for (const aside of asides) {

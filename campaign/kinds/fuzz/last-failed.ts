@@ -15,7 +15,7 @@ import { confirmFailure, reportFailure, type FailureReport } from '../../failure
 import { shrunkFileOf, type LastFailure } from '../../failures/last-campaign.ts';
 import type { Rechecked, RecheckRequest } from '../../failures/recheck.ts';
 import { rerun } from '../../failures/rerun.ts';
-import { generateRun, type FuzzSpec } from './runs.ts';
+import { asSearched, generateRun, type FuzzSpec } from './runs.ts';
 import { Abandoned } from '../../watchdog/watchdog.ts';
 
 /** What has become of a failure. `detail` is a clause that explains the status. */
@@ -161,7 +161,7 @@ async function replayFile(
 async function runSeed(request: LastFailedRequest, failure: LastFailure): Promise<Finding> {
   const { scenario, spec } = request;
   if (failure.scenario !== scenario.name) return inapplicable('it is a seed of another scenario');
-  const { schedule } = generateRun(scenario, spec, BigInt(failure.seed));
+  const { schedule } = generateRun(asSearched(scenario, spec), spec, BigInt(failure.seed));
   return runAgain(request, `seed ${failure.seed}`, 0, { schedule, property: null, strict: false });
 }
 

@@ -26,6 +26,11 @@ export interface FuzzSpec extends PeerRange, SeedSet, KnownSpec {
   readonly scenario: string;
   /** Checks to enable or disable, on top of the scenario's own choice. */
   readonly rules?: RuleChoice | undefined;
+  /**
+   * What gives the seeds the checks of an older baseline; see baseline-rules.ts. Unlike `rules`, it does not
+   * apply to regressions, and does not tell one campaign from another.
+   */
+  readonly baselineRules?: RuleChoice | undefined;
   /** Run only the seeds of this shard. */
   readonly shard?: Shard | undefined;
 }
@@ -98,8 +103,13 @@ function withIdentity(spec: FuzzSpec, failure: SeedResult): FailingSeed {
   };
 }
 
-function scenarioOf({ scenario, rules = {} }: FuzzSpec): Scenario {
-  return withCheckChoice(registeredScenario(scenario), rules);
+function scenarioOf(spec: FuzzSpec): Scenario {
+  return asSearched(withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {}), spec);
+}
+
+/** Returns the scenario with the checks that the seeds of `spec` have. It must have `spec.rules` already. */
+export function asSearched(scenario: Scenario, { baselineRules = {} }: FuzzSpec): Scenario {
+  return withCheckChoice(scenario, baselineRules);
 }
 
 /** Executes the runs of `scenario`. */

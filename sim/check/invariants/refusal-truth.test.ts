@@ -89,4 +89,5 @@ test('a read must reflect a write that the peer has acknowledged but not applied
   expect(violation).toMatchObject({ property: 'Fresh Reads', facts: { index: 0, shown: 1 } });
   const stored = { ...schedule, config: { ...schedule.config, checksVersion: 6 } };
   expect(runSchedule(peer, stored).verdict).toBe('pass');
+  expect(run(peer, { seed: 'adaptive-4:3', without: ['Acknowledged Reads'] }).verdict).toBe('pass');
 });
