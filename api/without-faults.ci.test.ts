@@ -11,7 +11,7 @@ import { run } from './run.ts';
 
 const SWALLOWED = 'Swallowed  TypeError: id is not a function (adapter.ts:10)';
 /** This run has no heal phase. */
-const PASSING_SEED = 2;
+const PASSING_SEED = 3;
 
 let peer;
 beforeAll(async () => {

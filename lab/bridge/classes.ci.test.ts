@@ -20,6 +20,12 @@ test(
   SLOW_MS,
 );
 
+test('a passing replay says that a class which persists nothing was never restarted', async () => {
+  const args = ['replay', 'lab-1:1', '--peer', resolve('lab/examples/figure-2-raft.ts')];
+  const { out } = await runProgramAlone(args, { cwd: temporaryFolder() });
+  expect(out).toMatch(/PASS[^]*Not tested persistence/);
+});
+
 nightlyTest(
   'fuzz finds and shrinks the mistake of a class that persists nothing',
   async () => {

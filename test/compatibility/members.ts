@@ -15,8 +15,8 @@ interface Node {
 
 interface Member {
   readonly owner: string;
-  /** Its declaration, with `{}` for each list of members. Overloads have one text each. */
-  readonly texts: Set<string>;
+  /** Its declaration, with `{}` for each list of members. Overloads and types of one name have one text each. */
+  readonly texts: string[];
   /** Whether a program that creates its owner must supply it. */
   readonly isRequired: boolean;
 }
@@ -55,8 +55,8 @@ function membersIn(report: string): ReadonlyMap<string, Member> {
         add(child, `${path}${at === 0 ? '' : `[${at}]`}.${name}`, path, mustSupply);
       }
     }
-    const texts = members.get(path)?.texts ?? new Set<string>();
-    texts.add(normalised(text + code.slice(from, node.end)));
+    const texts = members.get(path)?.texts ?? [];
+    texts.push(normalised(text + code.slice(from, node.end)));
     members.set(path, { owner, texts, isRequired });
   }
 
@@ -75,16 +75,20 @@ function membersIn(report: string): ReadonlyMap<string, Member> {
   return members;
 }
 
+function countOf(text: string, texts: readonly string[] = []): number {
+  return texts.filter((each) => each === text).length;
+}
+
 /** Lists each released member that has changed or is gone, and each new one that programs must supply. */
 export function changedMembers(released: string, current: string): string[] {
   const [before, now] = [membersIn(released), membersIn(current)];
   const changed = [...before].filter(([path, { texts }]) =>
-    [...texts].some((text) => now.get(path)?.texts.has(text) !== true),
+    texts.some((text) => countOf(text, now.get(path)?.texts) < countOf(text, texts)),
   );
   const added = [...now].filter(
     ([path, { owner, isRequired }]) => isRequired && before.has(owner) && !before.has(path),
   );
   return [...changed, ...added].map(
-    ([path]) => `${path}: ${[...(now.get(path)?.texts ?? ['removed'])].join(' ')}`,
+    ([path]) => `${path}: ${now.get(path)?.texts.join(' ') ?? 'removed'}`,
   );
 }

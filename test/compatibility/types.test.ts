@@ -23,7 +23,9 @@ test.each([
   ['ApplyMsg.snapshotValid', 'snapshotValid?: boolean', 'snapshotValid: boolean'],
   ['Shown.leader', 'leader?: PeerId | null | undefined', 'leader?: PeerId | undefined'],
 ])('a change of %s is noticed in both directions', (path, text, other) => {
-  const [declaration] = new RegExp(`^interface ${path.split('.')[0]} [^]*?^}`, 'm').exec(report);
+  const [declaration] = new RegExp(`^interface ${path.split('.')[0]}(?:_\\d+)? [^]*?^}`, 'm').exec(
+    report,
+  );
   const [wide, narrow] = [declaration, declaration.replace(text, other)].map(asReport);
   expect(changedMembers(narrow, wide)).toEqual([`${path}: readonly ${text};`]);
   expect(changedMembers(wide, narrow)).toEqual([`${path}: readonly ${other};`]);
@@ -35,6 +37,7 @@ test.each([
   ['type A = string;', 'type A = string | null;', ['A: type A = string | null;']],
   ['class A { a(): 1; }', 'class A { b(): 1; }', ['A.a: removed']],
   ['interface A {}', 'interface A { a: 1; b?: 1 }', ['A.a: a: 1;']],
+  ['type A = 1; type A_2 = 1;', 'type A = 1; type A_2 = 2;', ['A: type A = 1; type A = 2;']],
   ['const a: B;', 'const a: /** Comment. */ B_2; interface C { c: 1 }', []],
 ])('%s is compared with %s', (before, now, changes) => {
   expect(changedMembers(asReport(before), asReport(now))).toEqual(changes);

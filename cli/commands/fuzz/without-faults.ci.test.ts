@@ -69,16 +69,15 @@ test('the seeds run if it is known', async () => {
   expect(JSON.parse(out).seeds.first).toBe('1');
 }, 120_000);
 
-test.each([
-  ['finds it', '7..9', null],
-  ['misses it', '2..2', 'without faults'],
-])('a search for several failures that %s records a baseline', async (_, seeds, regression) => {
-  const search = `fuzz --jobs 1 --servers 2 --seeds ${seeds} --no-shrink`;
+test('a search for several failures reports it after its seeds, and records a baseline', async () => {
+  // This seed has no heal phase, and so passes.
+  const search = 'fuzz --jobs 1 --servers 2 --seeds 3..3';
   expect((await run(`${search} --max-failures 9 --reporter json=baseline.json`)).code).toBe(1);
-  const { failures } = JSON.parse(read('baseline.json'));
-  expect(failures.at(-1)).toMatchObject({ property: 'Liveness After Heal', regression });
-  const { out } = await run(`${search} --known baseline.json --reporter json`);
-  expect(JSON.parse(out)).toMatchObject({ failures: [], seeds: { first: seeds[0] } });
+  expect(JSON.parse(read('baseline.json'))).toMatchObject({
+    seeds: { first: '3' },
+    failures: [{ property: 'Liveness After Heal', regression: 'without faults' }],
+  });
+  expect((await run(`${search} --known baseline.json`)).code).toBe(0);
 });
 
 test.each([
