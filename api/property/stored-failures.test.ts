@@ -53,6 +53,16 @@ test('a property fails at once until its peer is repaired, and writes nothing mo
   expect(check(runs(raft, options), { numRuns: 3 })).toMatchObject({ failed: false, numRuns: 3 });
 });
 
+test('another version of the scenario retries the run and the seed under their own', () => {
+  const options = { ...failed(votesTwice), scenario: 'adaptive-4' };
+  const first = () => fc.sample(runs(votesTwice, options), { seed: 2, numRuns: 1 })[0];
+  expect(first()).toMatchObject({ verdict: 'violation', schedule: { scenario: 'adaptive-3' } });
+  const path = join(options.failures, readdirSync(options.failures)[0]);
+  const file = JSON.parse(readFileSync(path, 'utf8'));
+  writeFileSync(path, JSON.stringify({ ...file, decisions: [] }));
+  expect(first().hash).toBe(runOfSeed(votesTwice, file.seed, { failures: null }).hash);
+});
+
 const pathIn = (report) => /File +(\S+)/.exec(report)[1];
 
 test.each([0, 1])('concurrent properties keep their files, if number %i reports first', (first) => {
@@ -96,7 +106,7 @@ test('only the same peer with the same options retries a failure', () => {
   const others = [
     { peerModule: 'b.ts' },
     { servers: 4 },
-    { scenario: 'adaptive-1' },
+    { scenario: 'portfolio' },
     { options: { ...values, limit: 8 } },
     { options: undefined },
   ];
