@@ -109,10 +109,10 @@ nightlyTest.each([
   const args = ['fuzz', '--scenario', 'portfolio', '--seeds', '1..17', '--jobs', '1', ...which];
   const { code: ended, out } = await runProgramAlone(args, { cwd: directory });
   expect(out).toContain('FAILED: the code under test hung or ran out of memory');
-  const [, seed] = /seed (\d+): n\d /.exec(out) ?? [];
+  const [, seed] = /seed portfolio:(\d+): n\d /.exec(out) ?? [];
   expect(out).toContain(`: ${4 * Math.ceil(Number(seed) / 4)} runs; stopped`);
   expect(out.replaceAll(/\s+/g, ' ')).toMatch(
-    new RegExp(`seed ${seed}: n\\d ${words}.*, at .*lost\\.mjs:2:`),
+    new RegExp(`seed portfolio:${seed}: n\\d ${words}.*, at .*lost\\.mjs:2:`),
   );
   expect(out).toMatch(new RegExp(`\n +npx .* replay portfolio:${seed} `));
   expect(ended).toBe(5);
@@ -124,7 +124,10 @@ test('a peer that hangs in every seed is waited for once', async () => {
   writeFileSync(join(directory, 'always.mjs'), `${head}\n${steps(hangs)}\n`);
   const args = 'fuzz --scenario calm --seeds 1..40 --jobs 1 --peer always.mjs --patience 2s';
   const { code, out } = await runProgramAlone(args.split(' '), { cwd: directory });
-  expect([code, out.match(/seed \d+:|always\.mjs:2/g)]).toEqual([5, ['seed 1:', 'always.mjs:2']]);
+  expect([code, out.match(/seed calm:\d+:|always\.mjs:2/g)]).toEqual([
+    5,
+    ['seed calm:1:', 'always.mjs:2'],
+  ]);
   // The frozen repeat of the first seed runs at the same time.
   expect(readFileSync(join(directory, 'hangs'), 'utf8').length).toBeLessThanOrEqual(2);
 });

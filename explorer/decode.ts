@@ -48,6 +48,7 @@ export function unpackRun(bytes: Uint8Array): RunData {
 class PackedRun implements RunData {
   readonly scenario: string;
   readonly seed: string;
+  readonly seedToken: string | undefined;
   readonly isDerived: boolean | undefined;
   readonly peer: string;
   readonly servers: number;
@@ -79,6 +80,7 @@ class PackedRun implements RunData {
   constructor(header: RunHeader, unpacker: Unpacker) {
     this.scenario = header.scenario;
     this.seed = header.seed;
+    this.seedToken = header.seedToken;
     this.isDerived = header.isDerived;
     this.peer = header.peer;
     this.servers = header.servers;

@@ -36,6 +36,7 @@ import {
 } from './data/run-data.ts';
 import { trackServers } from './servers/tracks.ts';
 import { formatJson, shorten } from './data/shorten.ts';
+import { tokenOf } from '../sim/random/seed-token.ts';
 
 /** What the page displays in addition to the recording. */
 export type RunAnnotations = Pick<RunData, 'story' | 'commands'> &
@@ -101,6 +102,7 @@ function buildHeader<S, M extends PeerMessage>(
     version: PAYLOAD_VERSION,
     scenario: schedule.scenario,
     seed: formatSeed(schedule.seed),
+    seedToken: recording.canResume ? tokenOf(schedule) : undefined,
     isDerived: schedule.decisions !== undefined,
     peer: peer.name,
     servers: size,

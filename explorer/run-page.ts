@@ -14,6 +14,7 @@ import type { TestRunData } from './data/test-run.ts';
 import { digest, escapeHtml } from './html.ts';
 import { packRun } from './payload.ts';
 import { evidenceOf, executedIn } from './sources.ts';
+import { tokenOf } from '../sim/random/seed-token.ts';
 
 /** Rendering takes about 5 kB of memory per event, so longer runs would exhaust the heap. */
 export const MAX_PAGE_EVENTS = 1_000_000;
@@ -61,14 +62,16 @@ export async function testRunPage(data: TestRunData): Promise<string> {
   return explorerPage({ title, payload: zip(packer.finish()), app: await loadApp(), engine });
 }
 
-/** `Election Safety violated: canary, seed 2, 5 servers`. */
+/** `Election Safety violated: seed canary:2, 5 servers`. */
 function pageTitle<S, M extends PeerMessage>({
   violation,
   schedule,
   size,
+  canResume,
 }: Recording<S, M>): string {
   const { scenario, seed } = schedule;
-  const run = `${scenario}, seed ${formatSeed(seed)}, ${size} server${size === 1 ? '' : 's'}`;
+  const name = canResume ? `seed ${tokenOf(schedule)}` : `${scenario}, seed ${formatSeed(seed)}`;
+  const run = `${name}, ${size} server${size === 1 ? '' : 's'}`;
   return violation === null ? run : `${violation.property} violated: ${run}`;
 }
 

@@ -104,7 +104,7 @@ test.each([
   ['has repeated it', 'peer.mjs', 0, 'the recorded violation is gone', 'good'],
   ['has loaded other code', 'stale.mjs', 6, 'could not repeat this failure', 'skip'],
   ['has loaded nothing', 'broken.mjs', 6, 'could not repeat this failure', 'skip'],
-  ['never ran', undefined, 0, 'no command is known to have repeated', 'good'],
+  ['never ran', undefined, 6, 'no command is known to have repeated', 'good'],
 ])('what a pass says of a failure whose trial %s', (_, peerModule, status, words, commit) => {
   const cwd = projectWith({
     'peer.mjs': FAULTY,

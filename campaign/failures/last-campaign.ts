@@ -2,14 +2,13 @@
  * The record of a peer's last campaign: its failures, and the modules that it loaded. Because a record
  * selects code, it is kept in the user's state directory, where no checkout or download can put one.
  */
-import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { describeSystemError } from '../../lib/errors.ts';
 import { currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
-import { stateDirectory } from '../../project/files/state-directory.ts';
+import { nameFor, recordsFolder } from '../../project/files/state-directory.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
 
@@ -28,6 +27,9 @@ const failureSchema = z.object({
   options: z.string(),
   /** The file of the original run; null if it could not be written. */
   file: z.string().nullable(),
+  /** The arguments that open the seed's run, and its hash. The records of 0.10.0 and earlier lack them. */
+  target: z.string().optional(),
+  hash: z.string().optional(),
 });
 
 /** All paths are absolute. */
@@ -49,20 +51,10 @@ export function loadedModules(): Pick<LastCampaign, 'config' | 'peer'> {
   return { config: config && resolve(config.path), peer: peer && resolve(peer) };
 }
 
-function digestOf(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
-}
-
-/** The folder for the campaigns that ran in the current directory; null if there can be none. */
-function recordsFolder(): string | null {
-  const state = stateDirectory();
-  return state && join(state, 'campaigns', digestOf(process.cwd()));
-}
-
 /** The path of the record for the peer of `scenario`; null if the user has no state directory. */
 export function recordPath({ peer, planted, name }: Scenario): string | null {
   const folder = recordsFolder();
-  return folder && join(folder, `${digestOf([loadedModules(), planted ? name : peer.name])}.json`);
+  return folder && join(folder, `${nameFor([loadedModules(), planted ? name : peer.name])}.json`);
 }
 
 /** Returns null if there is no record. `onDamaged` gets a sentence if there is an unreadable one. */

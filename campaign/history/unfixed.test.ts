@@ -68,7 +68,7 @@ function knownOf(peer: Peer, digest: (identity: string) => string) {
 
 test('a failure whose file still fails becomes a regression, once for each bug', () => {
   expect(unfixed(always(PASSING), [past([PASSING, FAILING, FAILING])])).toMatchObject([
-    { name: 'of seed 2 in an earlier campaign', decisions: TWO_VOTES, isUnfixed: true },
+    { name: 'of seed calm:2 in an earlier campaign', decisions: TWO_VOTES, isUnfixed: true },
   ]);
 });
 

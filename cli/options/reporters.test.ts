@@ -109,8 +109,8 @@ describe('github', () => {
   };
 
   test('writes annotations in the syntax of GitHub Actions', () => {
-    expect(formatAnnotation(failure)).toBe(
-      '::error title=Vote%3A Once%2C 100%25 (seed 7)::two%0Alines, 50%25',
+    expect(formatAnnotation(failure, 'chaos')).toBe(
+      '::error title=Vote%3A Once%2C 100%25 (seed chaos%3A7)::two%0Alines, 50%25',
     );
   });
 

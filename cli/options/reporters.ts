@@ -48,7 +48,8 @@ const BUILT_IN: Readonly<Record<string, ReporterFactory>> = {
   github: (file, terminal) => ({
     wantsStories: true,
     async onEnd(report) {
-      for (const failure of report.failures) terminal.data(formatAnnotation(failure));
+      for (const failure of report.failures)
+        terminal.data(formatAnnotation(failure, report.scenario));
       const summary = stepSummaryPath();
       const unwritten = summary === null ? null : appendSummary(report, summary);
       if (unwritten !== null) terminal.err(`raft-sim: no summary in ${unwritten}`);

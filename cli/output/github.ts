@@ -12,6 +12,7 @@ import { describeSkipped, summariseChecks } from '../../record/format/checks.ts'
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 import { shorten as shortenTo } from './format.ts';
 import { withoutBracketCommands } from './log-commands.ts';
+import { describeOrigin } from './origin.ts';
 
 /** GitHub discards the summary of a step if it is larger than 1 MiB. */
 const MAX_SUMMARY_BYTES = 1_000_000;
@@ -23,9 +24,9 @@ const MAX_TEXT = 4_000;
 const MAX_BLOCK = 50_000;
 
 /** Formats a failure as an `::error` workflow command. */
-export function formatAnnotation(failure: ReportedFailure): string {
-  const { property, message, seed, regression, suspect } = failure;
-  const origin = regression === null ? `seed ${seed}` : `regression ${regression}`;
+export function formatAnnotation(failure: ReportedFailure, scenario: string): string {
+  const { property, message, suspect } = failure;
+  const origin = describeOrigin(failure, scenario);
   const title = escapeProperty(`${shorten(property)} (${origin})`);
   return `::error ${placeProperties(suspect)}title=${title}::${escapeData(shorten(message))}`;
 }
@@ -65,7 +66,9 @@ export function formatJobSummary(report: CampaignReport, maxBytes = MAX_SUMMARY_
   const rest = failures.length - MAX_FAILURES;
   const rows = facts.map(([name, text]) => (name === '' ? text : `${name}: ${text}`));
   const blocks = [
-    ...failures.slice(0, MAX_FAILURES).flatMap((failure) => formatFailure(failure)),
+    ...failures
+      .slice(0, MAX_FAILURES)
+      .flatMap((failure) => formatFailure(failure, report.scenario)),
     rest > 0 ? [`And ${rest} failures of other kinds.`] : [],
     furtherFailures > 0 ? [`${furtherFailures} further runs failed.`] : [],
     ...[summary, ...reasons.slice(1), ...problems].map((text) => [`- ${escapeText(text)}`]),
@@ -105,11 +108,13 @@ function checkTable(checks: readonly CheckResult[]): readonly string[] {
 }
 
 /** Returns blocks of lines, each of which is complete Markdown. */
-function formatFailure(failure: ReportedFailure): readonly (readonly string[])[] {
-  const { property, message, statement, source, seed, commands, shrunk } = failure;
+function formatFailure(failure: ReportedFailure, scenario: string): readonly (readonly string[])[] {
+  const { property, message, statement, source, commands, shrunk } = failure;
   const replay = commands['replay'];
   return [
-    [`**${escapeText(property)}** is broken in seed ${seed}: ${escapeText(message)}`],
+    [
+      `**${escapeText(property)}** is broken in ${escapeText(describeOrigin(failure, scenario))}: ${escapeText(message)}`,
+    ],
     [`> ${escapeText(statement)} \\[${escapeText(source)}\\]`],
     shrunk === null || shrunk.diagram.length > MAX_BLOCK
       ? []

@@ -8,6 +8,7 @@ import { describeSkipped } from '../../record/format/checks.ts';
 import { shorten } from './format.ts';
 import type * as XmlBuilder from 'xmlbuilder2';
 import { lazyRequire } from './lazy-require.ts';
+import { describeOrigin } from './origin.ts';
 
 const xmlBuilder = lazyRequire<typeof XmlBuilder>('xmlbuilder2');
 
@@ -65,7 +66,7 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
     if (skipped !== null) test.ele('skipped').txt(content(skipped));
     const [first] = failures;
     if (first === undefined) continue;
-    const text = failures.flatMap((failure) => failureLines(failure)).join('\n');
+    const text = failures.flatMap((failure) => failureLines(failure, scenario)).join('\n');
     test
       .ele('failure', { message: attribute(first.message), type: attribute(first.property) })
       .txt(content(`\n${text}\n`));
@@ -134,9 +135,9 @@ function buildCases({
 }
 
 /** Formats a failure as lines of text, with its counterexample and the commands that open it. */
-function failureLines(failure: ReportedFailure): readonly string[] {
-  const { message, statement, source, seed, regression, commands, shrunk } = failure;
-  const origin = regression === null ? `seed ${seed}` : `regression ${regression}`;
+function failureLines(failure: ReportedFailure, scenario: string): readonly string[] {
+  const { message, statement, source, commands, shrunk } = failure;
+  const origin = describeOrigin(failure, scenario);
   return [
     message,
     `${statement} [${source}]`,

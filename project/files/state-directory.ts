@@ -1,4 +1,5 @@
 /** Where raft-sim keeps a user's private state, outside any project. */
+import { createHash } from 'node:crypto';
 import { isAbsolute, join } from 'node:path';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -13,4 +14,15 @@ export function stateDirectory(
   const folder =
     platform === 'win32' ? LOCALAPPDATA : isAbsolute(XDG_STATE_HOME) ? XDG_STATE_HOME : home;
   return isAbsolute(folder) ? join(folder, 'raft-sim') : null;
+}
+
+/** Returns a file name that stands for `value`. */
+export function nameFor(value: unknown): string {
+  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
+}
+
+/** The folder for the campaigns that ran in the current directory; null if there can be none. */
+export function recordsFolder(): string | null {
+  const state = stateDirectory();
+  return state && join(state, 'campaigns', nameFor(process.cwd()));
 }

@@ -129,11 +129,11 @@ describe('the cached build', () => {
   nightlyTest('is reused until a source changes, even with the same size and time', () => {
     const file = join(root, 'cli/commands/replay/replay.ts');
     fs.utimesSync(file, 1, 1);
-    expect(run(CACHED, 'replay 5')).toEqual(ended(0, 'Seed 5'));
+    expect(run(CACHED, 'replay 5')).toEqual(ended(0, 'Seed adaptive-1:5'));
     expect(builds()).toHaveLength(1);
     fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('`Seed ', '`SEED '));
     fs.utimesSync(file, 1, 1);
-    expect(run(CACHED, 'replay 5')).toEqual(ended(0, 'SEED 5'));
+    expect(run(CACHED, 'replay 5')).toEqual(ended(0, 'SEED adaptive-1:5'));
     expect(builds()).toHaveLength(2);
   });
 

@@ -131,7 +131,7 @@ test.each([
     expect(await replay(failures, { maxFailures })).toMatchObject({
       told: ['still fails', 'still fails', 'gone', 'reported original', ...rest],
       details: [undefined, 'it now violates Vote Once', undefined],
-      failures: [{ source: 'seed 1' }],
+      failures: [{ source: 'seed canary:1' }],
       failed: 2,
     });
   },

@@ -17,6 +17,7 @@ import type { Rechecked, RecheckRequest } from '../../failures/recheck.ts';
 import { rerun } from '../../failures/rerun.ts';
 import { asSearched, generateRun, type FuzzSpec } from './runs.ts';
 import { Abandoned } from '../../watchdog/watchdog.ts';
+import { tokenOf } from '../../../sim/random/seed-token.ts';
 
 /** What has become of a failure. `detail` is a clause that explains the status. */
 export interface FailureStatus {
@@ -72,10 +73,14 @@ export async function replayLastFailed(
   const isOver = (): boolean => host.interrupt.aborted || log.error !== null;
   const report = async (failure: LastFailure, { run }: Finding): Promise<void> => {
     if (run === undefined) return;
-    const failing = { ...run, source: `seed ${failure.seed}` };
+    const failing = { ...run, source: `seed ${tokenOf(failure)}` };
     await log.add(
       identityDigest(run.identity ?? run.result.hash),
-      () => ({ ...reportFailure(scenario, failing, failuresDirectory), replays: run.replays }),
+      () => ({
+        ...reportFailure(scenario, failing, failuresDirectory),
+        scenario: failure.scenario,
+        replays: run.replays,
+      }),
       (made) => {
         host.onFailure(made, failure);
         return confirmFailure(scenario, made);
@@ -162,7 +167,11 @@ async function runSeed(request: LastFailedRequest, failure: LastFailure): Promis
   const { scenario, spec } = request;
   if (failure.scenario !== scenario.name) return inapplicable('it is a seed of another scenario');
   const { schedule } = generateRun(asSearched(scenario, spec), spec, BigInt(failure.seed));
-  return runAgain(request, `seed ${failure.seed}`, 0, { schedule, property: null, strict: false });
+  return runAgain(request, `seed ${tokenOf(failure)}`, 0, {
+    schedule,
+    property: null,
+    strict: false,
+  });
 }
 
 async function runAgain(

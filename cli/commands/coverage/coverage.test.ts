@@ -129,7 +129,7 @@ describe('raft-sim coverage', () => {
       const { code, out } = await coverage('--scenario', 'canary', '--seeds', '1..4');
       expect(code).toBe(1);
       expect(out).toContain('4 runs');
-      expect(out).toContain('Vote Once (local), seed 2');
+      expect(out).toContain('Vote Once (local), seed canary:2');
       expect(existsSync(failures)).toBe(true);
     },
     300_000,

@@ -76,7 +76,10 @@ describe('a failure in the history of --since', () => {
       night,
     ];
   }
-  const unfixed = { code: 1, out: expect.stringMatching(/of seed \d+ in an\s+earlier\s+campaign/) };
+  const unfixed = {
+    code: 1,
+    out: expect.stringMatching(/of seed \S+:\d+ in\s+an\s+earlier\s+campaign/),
+  };
 
   nightlyTest('fails later nights, until it is fixed', async () => {
     use({ mayVoteFor: () => true });

@@ -27,6 +27,8 @@ const FOUND = {
   seed: 2n,
   peers: 2,
   artefact: 'new.json',
+  schedule: { config: { peers: 2 } },
+  result: { hash: '0' },
 };
 const NEWEST = { file: resolve('old.json'), atMs: 1 };
 
@@ -115,7 +117,7 @@ test('a settled failure leaves the record at once', async () => {
   const { replay, lines } = start(true);
   await replay();
   expect(lines).toEqual([
-    'Last failure no longer applies: Vote Once, seed 1; its file could not be written',
+    'Last failure no longer applies: Vote Once, seed chaos:1; its file could not be\nwritten',
   ]);
   expect(record().failures).toEqual([]);
 });
@@ -128,7 +130,7 @@ test.each(['a.json', 'a.shrunk.json'])(
     remember({ ...EARLIER, file });
     const { replay, lines, recorder, onFailure } = start(true);
     const { failures } = await replay();
-    expect(lines).toEqual(['Last failure still fails: Vote Once, seed 1']);
+    expect(lines).toEqual(['Last failure still fails: Vote Once, seed chaos:1']);
     expect(record().failures).toMatchObject([
       { file: name === 'a.json' ? failures[0].artefact : file },
     ]);

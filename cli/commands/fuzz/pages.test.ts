@@ -55,7 +55,7 @@ describe('raft-sim fuzz --report', () => {
     for (const each of names.filter((other) => other !== 'index.html')) {
       expect(index).toContain(`<a href="${each}">`);
     }
-    expect(index).toContain('seed 2');
+    expect(index).toContain('seed canary:2');
     const shrunk = join(report, `${name}.shrunk.json`);
     for (const command of [
       `replay ${shrunk} --trace`,

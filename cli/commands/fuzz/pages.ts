@@ -26,6 +26,7 @@ import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { ABRIDGED, type Shrinker } from './shrinker.ts';
 import { isWithoutFaults } from './without-faults.ts';
+import { describeOrigin } from '../../output/origin.ts';
 
 const OPTION = '--report';
 
@@ -67,7 +68,7 @@ async function writeFailure(
     content === null ? null : writeArtefact(directory, fileName('json'), content, OPTION);
   const byFile = file === null ? '' : fileTarget(file);
   const target = isRunOfSeed(report) ? seedTarget(seed, scenario, schedule.config) : byFile;
-  const origin = regression === undefined ? `seed ${seed}` : `regression ${regression}`;
+  const origin = describeOrigin({ seed, regression }, scenario);
   const entry = {
     property,
     kind,

@@ -18,6 +18,7 @@ import type { ExitCode } from '../../output/exit-codes.ts';
 import { formatDuration, grouped, plural } from '../../output/format.ts';
 import { LINE, printRows, verdictRows, type Row } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { describeOrigin } from '../../output/origin.ts';
 
 interface StoredFlags {
   readonly verbose?: true;
@@ -142,14 +143,14 @@ function campaignRows({
     ...done.failures.flatMap(({ seed, property, kind, hash }): Row[] => {
       const file = join(dirname(path), failureFileName(property, hash));
       return [
-        ['Failure', `${property} (${kind}), seed ${seed}`],
+        ['Failure', `${property} (${kind}), ${describeOrigin({ seed }, scenario)}`],
         ['', existsSync(file) ? file : `${file} is missing`],
       ];
     }),
     ['', done.furtherFailures > 0 && `and ${plural(done.furtherFailures, 'more failing run')}`],
     ...done.limits.map(({ seed, message }): Row => [
       'Limit',
-      `seed ${seed}: ${printable(message, 2_000)}`,
+      `${describeOrigin({ seed }, scenario)}: ${printable(message, 2_000)}`,
     ]),
   ];
 }

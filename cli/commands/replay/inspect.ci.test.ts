@@ -274,7 +274,7 @@ describe('the user of the debugger', () => {
     await tool.resume();
     const { code, err } = await ended;
     expect(code).toBe(4);
-    expect(err).toMatch(/E_NONDETERMINISM: seed 2: found hash \S+ with stops/);
+    expect(err).toMatch(/E_NONDETERMINISM: seed \S+:2: found hash \S+ with stops/);
     expect(err).toContain('Something was changed during a stop.');
   });
 

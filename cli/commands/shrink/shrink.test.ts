@@ -20,7 +20,7 @@ describe('raft-sim shrink', () => {
     const file = join(directory, 'seed', 'small.json');
     const { code, out } = await run('shrink', '11', '--scenario', 'canary', '--output', file);
     expect(code).toBe(0);
-    expect(out).toContain('VIOLATION of Vote Once in seed 11');
+    expect(out).toContain('VIOLATION of Vote Once in seed canary:11');
     expect(out).toMatch(
       /Before +2,716 events; as decisions: [0-9,]+ decisions, 5 servers, [0-9]+ crash/,
     );
@@ -37,7 +37,7 @@ describe('raft-sim shrink', () => {
     const line = `shrink 2 --scenario canary --runs 600 --end-to-end --output ${file}`;
     const { code, out } = await runLine(line);
     expect(code).toBe(0);
-    expect(out).toContain('VIOLATION of Election Safety in seed 2');
+    expect(out).toContain('VIOLATION of Election Safety in seed canary:2');
     const again = await run('replay', file);
     expect(again.out).toContain('VIOLATION of Election Safety (end-to-end)');
     expect(again.out).toContain('reproduced');

@@ -35,7 +35,8 @@ export function TopBar({ run, replay, at, theme, place, go, commands }: Props) {
     <header class="top-bar">
       <h1>
         {run.isDerived === true && <span class="muted">derived from </span>}
-        {run.scenario} <span class="muted">seed</span> {run.seed}
+        {run.seedToken === undefined && `${run.scenario} `}
+        <span class="muted">seed</span> {run.seedToken ?? run.seed}
       </h1>
       {run.test === undefined && (
         <button

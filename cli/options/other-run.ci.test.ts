@@ -1,0 +1,50 @@
+import { beforeAll, expect, test } from '@jest/globals';
+import { runProgramAlone } from '../../test/program.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { writeFiles } from '../../test/write-files.ts';
+
+const PEER = `import { createRaftPeer } from 'raft-sim/raft';
+export default createRaftPeer({ mayVoteFor: () => true });`;
+
+const cwd = temporaryFolder();
+let seed, found;
+
+async function type(line) {
+  const words = line.replace('SEED', seed).split(' ');
+  const { out, err } = await runProgramAlone(words, { cwd, env: { XDG_STATE_HOME: cwd } });
+  return out + err;
+}
+
+beforeAll(async () => {
+  writeFiles(cwd, { 'peer.ts': PEER });
+  const reporters = '--reporter console --reporter github';
+  found = await type(
+    `fuzz --peer peer.ts --seeds portfolio:1..40 --servers 4 --jobs 1 --no-shrink ${reporters}`,
+  );
+  seed = /VIOLATION of .* in seed portfolio:(\d+)/.exec(found)[1];
+});
+
+test('no report has a bare seed', () => {
+  expect(found).toContain(`(seed portfolio%3A${seed})`);
+  expect(found).not.toMatch(/\bseed \d/);
+});
+
+test.each([
+  'replay SEED --peer peer.ts',
+  'replay portfolio:SEED --servers 4',
+  'replay portfolio:SEED --peer peer.ts',
+  'step SEED',
+  'step SEED --at-violation',
+  'explore SEED',
+])('%s names the run that failed', async (line) => {
+  const [command] = line.split(' ');
+  expect(await type(line)).toContain(` ${command} portfolio:${seed} --servers 4 --peer peer.ts\n`);
+});
+
+test.each([
+  'replay portfolio:SEED --servers 4 --peer peer.ts',
+  'replay adaptive-1:SEED',
+  'replay 41',
+])('%s has no such warning', async (line) => {
+  expect(await type(line)).toMatch(/Verdict .*\n +(?:Checks|Violation) /);
+});
