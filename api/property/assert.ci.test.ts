@@ -15,12 +15,14 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 /** Small schedules, because these tests run many of them. */
 const SHORT = schedules({ heal: false, durationUs: { max: 2_000_000 }, clients: { max: 1 } });
 
+const failures = temporaryFolder();
+
 /** The property, and all schedules it was called with. */
 function votes(): { readonly asked: Schedule[]; readonly property: fc.IProperty<[Schedule]> } {
   const asked: Schedule[] = [];
   const property = fc.property(SHORT, (schedule) => {
     asked.push(schedule);
-    expectSafe(simulate(doubleVote, schedule));
+    expectSafe(simulate(doubleVote, schedule, { failures }));
   });
   return { asked, property };
 }

@@ -5,6 +5,7 @@ import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { emptySchedule } from './schedules/empty.ts';
 import { safetyMatchers } from './jest.ts';
 import { simulate } from './simulate.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 expect.extend(safetyMatchers);
@@ -24,7 +25,7 @@ test('a run that passes is safe', () => {
 });
 
 ciTest('a run with a violation fails with its counterexample', () => {
-  const result = simulate(doubleVote, VOTES_TWICE);
+  const result = simulate(doubleVote, VOTES_TWICE, { failures: temporaryFolder() });
   expect(result).not.toBeSafe();
   expect(() => expect(result).toBeSafe()).toThrow(
     /^Vote Once violated[^]+#4: n1 voted for n2 in term 1[^]+Shrunk from \d+ events to 3 steps/,
