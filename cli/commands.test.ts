@@ -32,7 +32,7 @@ const COMMANDS: Record<string, [string, number, RegExp]> = {
     /VIOLATION of/,
   ],
   bugs: ['double-vote --repeat 1 --strategy macros --servers 3', 0, /found 1 of 1/],
-  coverage: [`${CANARY} --seeds 3`, 1, /VIOLATED/],
+  coverage: [`${CANARY} --seeds 3 --failures OUT`, 1, /VIOLATED/],
   list: ['tests', 0, /TestFigure82C/],
   init: ['pure --directory OUT/project', 0, /raft\.ts/],
 };

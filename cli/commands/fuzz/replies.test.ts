@@ -182,7 +182,8 @@ nightlyTest.each([
 test.each(['calm@uniform', 'canary@uniform'])(
   '%s of the built-in Raft has neither row',
   async (name) => {
-    const { out } = await run('coverage', '--scenario', name, '--servers', '3', '--seeds', '1..1');
+    const args = ['--scenario', name, '--servers', '3', '--seeds', '1..1'];
+    const { out } = await run('coverage', ...args, '--failures', temporaryFolder());
     expect(out).toContain('Checks');
     expect(out).not.toMatch(/Not tested replies|Refusals/);
   },
