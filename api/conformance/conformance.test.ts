@@ -6,6 +6,7 @@ import type { AnyInput, Peer } from '../../contract/index.ts';
 import { wasmPeer } from '../../host/index.ts';
 import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
 import { configured, sendingWithHeartbeats } from '../../scenarios/bugs/planting.ts';
+import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
 import { dicing } from '../../test/peers/dicing.ts';
 import { inBlobs } from '../../test/peers/in-blobs.ts';
@@ -35,9 +36,11 @@ import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 /** Every feature of a modern Raft, on a network that loses individual messages. */
 const modern: typeof modernRaft = { ...modernRaft, inputs: ['read', 'transfer', 'reconfigure'] };
 
-const FACTS = new Set(
-  conformanceCases(modern).flatMap(({ tier, name }) => (tier === 'facts' ? [name] : [])),
-);
+// Reading the name of a case probes it. Each step of a probe would otherwise install the tripwires.
+const FACTS = new Set<string>();
+withTripwires(() => {
+  for (const each of conformanceCases(modern)) if (each.tier === 'facts') FACTS.add(each.name);
+});
 
 /** Facts take a few steps each. The other cases take whole runs. */
 function register(name: string, check: () => void): void {
@@ -45,7 +48,7 @@ function register(name: string, check: () => void): void {
 }
 
 describe('a modern Raft', () => {
-  testConformance(Object.assign(register, { skip: test.skip }), modern);
+  withTripwires(() => testConformance(Object.assign(register, { skip: test.skip }), modern));
 
   nightlyTest('skips only the case about refused writes', () => {
     const skipped = conformanceCases(modern).filter(({ expected }) => expected === 'missing');
