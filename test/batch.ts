@@ -7,7 +7,7 @@
 // oxlint-disable import/no-unassigned-import -- its hook applies to the whole batch
 import './temporary-folder.ts';
 import { relative } from 'node:path';
-import { afterAll, describe } from '@jest/globals';
+import { afterAll, beforeAll, describe } from '@jest/globals';
 import { allExports } from '../record/exports/index.ts';
 import { scenarios } from '../scenarios/index.ts';
 import { peerUnderTest } from '../scenarios/subject.ts';
@@ -37,9 +37,11 @@ export function describeFiles(paths: readonly string[], load: (path: string) => 
       `${file} changed ${changed.join(', ')}. Undo that, or mark the file @isolated.`,
     );
   };
-  for (const path of paths) {
+  for (const [at, path] of paths.entries()) {
     const file = relative(process.cwd(), path);
     describe(`${file}:`, () => {
+      // Jest reports a batch only when all of its files have run.
+      beforeAll(() => void process.stderr.write(`[${at + 1}/${paths.length}] ${file}\n`));
       load(path);
       requireUnchanged(file);
       afterAll(() => requireUnchanged(file));

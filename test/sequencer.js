@@ -75,6 +75,20 @@ export default class BatchingSequencer extends Base {
     this.maxBatches = isOff ? 0 : maxWorkers;
   }
 
+  /**
+   * Deals the files to the shards in turn. The files that run alone take most of the time, and those
+   * of one folder have similar costs, so each shard gets an equal share of every such group.
+   *
+   * @param {Test[]} tests
+   * @param {Parameters<Sequencer['shard']>[1]} options
+   */
+  shard(tests, { shardIndex, shardCount }) {
+    const alone = new Set(tests.filter(runsAlone));
+    return tests
+      .toSorted((a, b) => alone.has(b) - alone.has(a) || (a.path < b.path ? -1 : 1))
+      .filter((_test, i) => i % shardCount === shardIndex - 1);
+  }
+
   /** @param {Test[]} tests */
   async sort(tests) {
     // Saved regressions come first. The order is fixed, so that a failure in a batch repeats.

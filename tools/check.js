@@ -1,5 +1,16 @@
-/** `npm run check`. This is a program because `cmd` cannot set a variable for one command. */
+/**
+ * `npm run check [-- --shard SHARD/SHARDS]`. The static checks belong to the first shard. This is a
+ * program because `cmd` cannot set a variable for one command.
+ */
+import { parseArgs } from 'node:util';
 import concurrently from 'concurrently';
+import { leftSince, listCheckout } from './leftovers.cjs';
+
+const { shard } = parseArgs({ options: { shard: { type: 'string', default: '1/1' } } }).values;
+if (!/^[1-9]\d*\/[1-9]\d*$/.test(shard)) {
+  console.error(`found the shard '${shard}', expected one such as 2/6`);
+  process.exit(2);
+}
 
 console.log(
   'Jest counts few suites because most test files run in one batch per worker, and it skips the tests that belong to a higher tier or need a missing tool.',
@@ -7,7 +18,16 @@ console.log(
 
 // One thread saves the type checker and the linter CPU time, while the tests occupy every core.
 const env = { GOMAXPROCS: '1', GOGC: '400' };
-const { result } = concurrently([{ command: 'npm run check:static', env }, 'npm test'], {
-  raw: true,
-});
+const staticChecks = shard.startsWith('1/') ? [{ command: 'npm run check:static', env }] : [];
+const tests = `npm test -- --shard ${shard} --reporters default ./test/slowest-tests.cjs`;
+
+const before = listCheckout('.');
+const { result } = concurrently([...staticChecks, tests], { raw: true });
 await result.catch(() => (process.exitCode = 1));
+
+const left = leftSince(before, listCheckout('.'));
+if (left.length > 0) {
+  console.error('\nThese appeared in the checkout. A test must write to a temporaryFolder().');
+  for (const path of left) console.error(`  ${path}`);
+  process.exitCode = 1;
+}
