@@ -5,7 +5,7 @@ import { createLinter } from 'actionlint';
 import { stepsOf } from './workflow.ts';
 
 test.each([
-  ['ci.yml', '.ci/run'],
+  ['ci.yml', '.ci/run ${{ matrix.part }}'],
   ['nightly.yml', '.ci/nightly ${{ matrix.part }}'],
 ])('%s passes actionlint and runs %s', async (name, command) => {
   const workflow = readFileSync(`.github/workflows/${name}`, 'utf8');

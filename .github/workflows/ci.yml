@@ -27,7 +27,20 @@ jobs:
 
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - tests 1/6
+          - tests 2/6
+          - tests 3/6
+          - tests 4/6
+          - tests 5/6
+          - tests 6/6
+          - package
+          - versions
+          - campaigns
     # The script installs Debian 12's packages as root. Tests of signals need an init process.
     container:
       image: buildpack-deps:bookworm
@@ -43,4 +56,4 @@ jobs:
           cache: false
       # The checkout belongs to another user than the container's.
       - run: git config --system --add safe.directory '*'
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
