@@ -8,7 +8,7 @@
  * This is JavaScript because Jest does not transpile a sequencer.
  */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Sequencer from '@jest/test-sequencer';
 
@@ -76,16 +76,23 @@ export default class BatchingSequencer extends Base {
   }
 
   /**
-   * Deals the files to the shards in turn. The files that run alone take most of the time, and those
-   * of one folder have similar costs, so each shard gets an equal share of every such group.
+   * Deals the files to the shards in turn, starting with those that are likely to take longest. The
+   * order ignores measured times, because every machine must make the same shards.
    *
    * @param {Test[]} tests
    * @param {Parameters<Sequencer['shard']>[1]} options
    */
   shard(tests, { shardIndex, shardCount }) {
     const alone = new Set(tests.filter(runsAlone));
+    const sizes = new Map(tests.map((test) => [test, statSync(test.path).size]));
     return tests
-      .toSorted((a, b) => alone.has(b) - alone.has(a) || (a.path < b.path ? -1 : 1))
+      .toSorted(
+        (a, b) =>
+          isInstalling(b) - isInstalling(a) ||
+          alone.has(b) - alone.has(a) ||
+          sizes.get(b) - sizes.get(a) ||
+          (a.path < b.path ? -1 : 1),
+      )
       .filter((_test, i) => i % shardCount === shardIndex - 1);
   }
 
