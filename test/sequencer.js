@@ -8,7 +8,7 @@
  * This is JavaScript because Jest does not transpile a sequencer.
  */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Sequencer from '@jest/test-sequencer';
 
@@ -73,6 +73,27 @@ export default class BatchingSequencer extends Base {
     const { listTests, onlyFailures, watch, watchAll, maxWorkers } = options.globalConfig;
     const isOff = process.env.BATCH === '0' || listTests || onlyFailures || watch || watchAll;
     this.maxBatches = isOff ? 0 : maxWorkers;
+  }
+
+  /**
+   * Deals the files to the shards in turn, starting with those that are likely to take longest. The
+   * order ignores measured times, because every machine must make the same shards.
+   *
+   * @param {Test[]} tests
+   * @param {Parameters<Sequencer['shard']>[1]} options
+   */
+  shard(tests, { shardIndex, shardCount }) {
+    const alone = new Set(tests.filter(runsAlone));
+    const sizes = new Map(tests.map((test) => [test, statSync(test.path).size]));
+    return tests
+      .toSorted(
+        (a, b) =>
+          isInstalling(b) - isInstalling(a) ||
+          alone.has(b) - alone.has(a) ||
+          sizes.get(b) - sizes.get(a) ||
+          (a.path < b.path ? -1 : 1),
+      )
+      .filter((_test, i) => i % shardCount === shardIndex - 1);
   }
 
   /** @param {Test[]} tests */
