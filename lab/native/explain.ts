@@ -34,7 +34,7 @@ interface FailedRun {
   readonly hash: string;
 }
 
-/** Returns {@link NO_EXPLANATION} if the run does not fail with `hash` again, or is aborted. */
+/** Returns {@link NO_EXPLANATION} if the run ends without failing with `hash` again, or is aborted. */
 export async function explainFailure(
   build: TestBuild,
   { test, seed, hash }: FailedRun,
@@ -46,6 +46,8 @@ export async function explainFailure(
     onEvent: (event) => rpcs.add(event),
     signal,
   });
+  if (original.outcome === 'unfinished' && !signal.aborted)
+    return { ...NO_EXPLANATION, servers: [`not recorded, because ${original.reason}`] };
   if (original.outcome !== 'failed' || original.hash !== hash) return NO_EXPLANATION;
   const facts: Explanation = {
     ...NO_EXPLANATION,

@@ -1,5 +1,6 @@
 /** Identifies the commit under test, from a CI service or from git. */
 import { spawnSync } from 'node:child_process';
+import { warnOnce } from '../../lib/warnings.ts';
 
 /** The environment variables in which CI services name the commit. */
 const COMMITS = ['GITHUB_SHA', 'CI_COMMIT_SHA', 'CIRCLE_SHA1', 'BUILDKITE_COMMIT'];
@@ -12,7 +13,9 @@ export function commitUnderTest(
 ): string | undefined {
   const named = COMMITS.map((name) => environment[name]).find((value) => isCommit(value));
   if (named !== undefined) return named;
-  const { stdout } = spawnSync('git', DESCRIBE, { encoding: 'utf8', timeout: GIT_MS });
+  const { stdout, error } = spawnSync('git', DESCRIBE, { encoding: 'utf8', timeout: GIT_MS });
+  if (error !== undefined && 'code' in error && error.code === 'ETIMEDOUT')
+    warnOnce('RAFT_SIM_TIME_LIMIT', `The commit is omitted: git took over ${GIT_MS / 1_000} s.`);
   const text = stdout?.trim();
   return isCommit(text) ? text : undefined;
 }
