@@ -31,12 +31,7 @@ hostRaft.sync = (options: HostOptions): ReturnType<typeof hostedPeer> => {
   const evaluate = RAFT_SIM_GUESTS.get(entry);
   if (evaluate === undefined) throw new Error(`it lacks the adapter ${entry}`);
   const realms = scopedRealms(evaluate);
-  return hostedPeer(
-    entry,
-    options,
-    realms,
-    learn(realms, options, (run) => run()),
-  );
+  return hostedPeer(entry, options, realms, learn(realms, options));
 };
 
 function fileNameOf(file: string | URL): string {

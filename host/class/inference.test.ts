@@ -42,7 +42,7 @@ function learnFrom(records: Records, overrides: Overrides = {}): Calibration {
     this.provoked.push(...provoked);
   });
   return calibrate(
-    structuredClone(runTrial(null, overrides, { options: {}, sharesClock: false }, (run) => run())),
+    structuredClone(runTrial(null, overrides, { options: {}, sharesClock: false })),
     overrides,
   );
 }
@@ -389,11 +389,6 @@ describe('a calibration', () => {
     expect(learnFrom({ ...leaderless, messages: [vote({})] }).stalledBecause).toMatch(
       /elected no leader$/,
     );
-  });
-
-  test('that was abandoned has neither started nor failed', () => {
-    const abandoned = runTrial(null, {}, { options: {}, sharesClock: false }, () => {});
-    expect(abandoned).toMatchObject({ hasStarted: false, hasFailed: false, methods: [] });
   });
 
   test('tells what any server shows and reports', () => {
