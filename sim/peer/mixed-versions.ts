@@ -27,6 +27,7 @@ import type { Checked, OwnInvariant } from '../check/invariants/own.ts';
 import { completePeer, type CompletePeer } from './complete-peer.ts';
 import { DecoratedPeer } from './decorated-peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { withMembers } from '../../lib/with-members.ts';
 
 /** A server's state, and the index of its version in the list. */
 export interface VersionedState {
@@ -57,7 +58,13 @@ export function mixedVersions<M extends PeerMessage>(
   const complete = versions.map((each) => completePeer(each));
   const newest = complete.at(-1);
   if (newest === undefined) throw new RangeError('mixedVersions: expected at least one version');
-  return new MixedPeer(newest, complete, versionOf);
+  const [sizes, ...others] = versions.flatMap(({ clusterSizes: own }) => (own ? [own] : []));
+  const declared = {
+    kinds: versions.at(-1)!.kinds,
+    clusterSizes: sizes?.filter((size) => others.every((each) => each.includes(size))),
+  };
+  // Users extend a peer with a spread, which would drop the methods of a class.
+  return withMembers(Object.assign(new MixedPeer(newest, complete, versionOf), declared), {});
 }
 
 class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> {
