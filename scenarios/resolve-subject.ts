@@ -5,6 +5,7 @@
 import type { OptionValues, Peer } from '../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../lib/errors.ts';
 import { withMembers } from '../lib/with-members.ts';
+import type { ConfiguredOption } from '../sim/engine/settings.ts';
 import { checkPeer } from '../sim/peer/check-peer.ts';
 import { resolveOptions } from '../sim/peer/peer-options.ts';
 import type { RuleChoice } from '../sim/schedule/config.ts';
@@ -90,7 +91,10 @@ function withDefaults(peer: Peer, values: OptionValues = {}): Peer {
   const { name, options = {} } = peer;
   resolveOptions({ name, options }, values);
   const changed = Object.entries(options).map(([option, spec]) => {
-    return [option, { ...spec, default: values[option] ?? spec.default }] as const;
+    const value = values[option];
+    const configured: ConfiguredOption =
+      value === undefined ? spec : { ...spec, default: value, isConfigured: true };
+    return [option, configured] as const;
   });
   return withMembers(peer, { options: Object.fromEntries(changed) });
 }

@@ -6,6 +6,7 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import type { EngineInput, EngineResponse, EngineRequest } from '../data/protocol.ts';
 import { Engine } from './engine.ts';
 import { useProject } from '../../scenarios/project.ts';
+import { peerUnderTest } from '../../scenarios/subject.ts';
 
 declare function postMessage(answer: EngineResponse): void;
 declare function addEventListener(
@@ -13,19 +14,15 @@ declare function addEventListener(
   listener: (event: { data: EngineRequest }) => void,
 ): void;
 
-/**
- * Sets up the same project as the command line, then serves requests. Throws Error if the scenario
- * is unknown.
- */
+/** Sets up the same project as the command line, then serves requests. */
 export function serve(
   input: EngineInput,
   config: Config = {},
   peer = config.peer as Peer | undefined,
 ): void {
   useProject(toProject(config, peer));
-  const scenario = scenarioNamed(input.schedule.scenario);
-  if (scenario === undefined) throw new Error(`it lacks the scenario ${input.schedule.scenario}`);
-  const engine = new Engine(scenario.peer, input);
+  // A hand-built schedule may have any name. The page verifies that the peer repeats the run.
+  const engine = new Engine(scenarioNamed(input.schedule.scenario)?.peer ?? peerUnderTest(), input);
   let isWarm = false;
   addEventListener('message', ({ data }) => {
     postMessage(answer(engine, data));

@@ -141,8 +141,12 @@ function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashReq
     return { source: `seed ${seed}`, ...run, ...asked };
   }
   const { file, scenario } = readWithRules(target, flags);
-  const text = printScheduleFile({ ...file, expect: null });
-  return { source: target, scenario: scenario.name, drawn: null, file: JSON.parse(text), ...asked };
+  const stored = JSON.parse(printScheduleFile({ ...file, expect: null })) as {
+    formatVersion: number;
+  };
+  // Shards merge only if their requests are equal, so an unmarked file is stored as 0.10.0 stored it.
+  if (file.schedule.config.defaultService === undefined) stored.formatVersion = 9;
+  return { source: target, scenario: scenario.name, drawn: null, file: stored, ...asked };
 }
 
 async function crashPoints(

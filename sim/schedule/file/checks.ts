@@ -16,14 +16,7 @@ export function checkConsistency(file: RawScheduleFile, source: string): void {
   const check = checkIn(source);
   checkConfig(file.config, check);
   checkRules(file, source, check);
-  let lastUs = 0;
-  file.faults.forEach((fault, i) => {
-    const { atUs } = fault;
-    const expected = `${lastUs} or more, as faults are listed in order of time`;
-    check(atUs >= lastUs, ['faults', i, 'atUs'], atUs, expected);
-    lastUs = atUs;
-    checkFault(fault, i, file.config.peers, check);
-  });
+  file.faults.forEach((fault, i) => checkFault(fault, i, file.config.peers, check));
   if (file.decisions !== null) checkDecisions(file, file.decisions, check);
   if (file.expect !== null) checkExpectation(file.expect, file.config.peers, check);
 }
