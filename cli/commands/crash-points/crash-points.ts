@@ -167,7 +167,8 @@ async function crashPoints(
     const search = await searchCrashPoints(
       {
         scenario,
-        schedule,
+        // Workers find the peer by this name, and that of a Cluster's schedule is no scenario.
+        schedule: { ...schedule, scenario: scenario.name },
         source,
         maxDecisions: maxDecisions ?? undefined,
         limit,
