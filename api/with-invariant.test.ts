@@ -126,7 +126,7 @@ describe('an own invariant', () => {
     });
     const { shrunk } = fuzz(peer, { runs: 5, shrink: 100 }).failures[0]!;
     expect(shrunk!.violation.message).toContain('.twice = 4');
-    const recording = new Recording(withClients(peer), shrunk!.schedule);
+    const recording = new Recording(peer, shrunk!.schedule);
     const world = recording.worldAt(1);
     world.run();
     expect(world.violation?.property).toBe('Low Terms');

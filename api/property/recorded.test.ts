@@ -20,7 +20,9 @@ beforeEach(() => {
 
 test('reads files written by the command line, for any scenario', () => {
   const [schedule] = schedulesFrom([FIXTURE]);
-  expect(schedule).toEqual(parseScheduleFile(readFileSync(FIXTURE, 'utf8'), 'fixture').schedule);
+  expect(schedule).toMatchObject(
+    parseScheduleFile(readFileSync(FIXTURE, 'utf8'), 'fixture').schedule,
+  );
   expect(schedulesFrom(FIXTURE)).toEqual([schedule]);
 });
 

@@ -322,7 +322,7 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
     ],
     [
       'rules in a version that does not name any',
-      withField(['config', 'with'], []).replace('"formatVersion":9', '"formatVersion":2'),
+      withField(['config', 'with'], []).replace('"formatVersion":10', '"formatVersion":2'),
       'E_SCHEMA',
       'config.with',
     ],
