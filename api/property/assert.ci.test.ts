@@ -79,7 +79,10 @@ describe('recorded schedules as examples', () => {
     const { asked, property } = votes();
     const result = fc.check(property, { examples, seed: 1 });
     expect(asked.slice(0, 2)).toEqual(
-      [emptySchedule(), SHRUNK].map((each) => ({ ...each, scenario: 'canary' })),
+      [emptySchedule(), { ...SHRUNK, strict: true }].map((each) => ({
+        ...each,
+        scenario: 'canary',
+      })),
     );
     expect(result).toMatchObject({ failed: true, numRuns: 2 });
   });

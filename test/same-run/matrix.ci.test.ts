@@ -1,7 +1,7 @@
 // @isolated: it registers an invariant and a lab solution, and starts processes.
 /** Gives the failures of each producer to each consumer, and compares hash, check and event. */
-import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readFileSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -189,8 +189,6 @@ async function expectSameRuns(peer, options = {}) {
   expect(/<title>(.*) violated/.exec(page)[1]).toBe(produced.run.violation.property);
 }
 
-const expectRow = async (_name, make, options) => expectSameRuns(await make(), options);
-
 /** Gives a correct peer a failure, whatever its states look like. */
 const withFewSteps = (peer) =>
   withInvariant(peer, {
@@ -219,11 +217,14 @@ function mutable(pure) {
   };
 }
 
-/** Jest cannot import the bundle that `loadLabPeer` builds, so this converts it. The solution persists nothing. */
+/** Jest cannot import the bundle that `loadLabPeer` builds, so this converts it. Its servers vote twice. */
 async function labSolution() {
   const { url } = await transpile('lab/examples/figure-2-raft.ts', true);
   const bundle = readFileSync(fileURLToPath(url), 'utf8');
-  const folder = writeFiles(temporaryFolder(), { 'solution.ts': bundle });
+  rmSync(dirname(fileURLToPath(url)), { recursive: true });
+  const folder = writeFiles(temporaryFolder(), {
+    'solution.ts': bundle.replace('const free = ', '$&true || '),
+  });
   const { default: make } = await import(join(folder, 'solution.ts'));
   LAB_SCENARIOS.forEach(registerScenario);
   return bridgedPeer(classSolution(make));
@@ -256,7 +257,9 @@ test.each([
       hostEdited(temporaryFolder(), ASYNC_CLASS, [[' || (this.votedFor ?? from) !== from', '']]),
     {},
   ],
-])('every entry point gives the same run of %s', expectRow);
+])('every entry point gives the same run of %s', async (_name, make, options) =>
+  expectSameRuns(await make(), options),
+);
 
 nightlyTest.each([
   ['the built-in Raft', () => createRaftPeer({ mayVoteFor: () => true }), {}],
@@ -287,7 +290,9 @@ nightlyTest.each([
   ['an HTTP program', () => hostVariant({ server: [[' && votedFor === null', '']] }), {}],
   ['WebAssembly', () => wasmPeer({ module: resolve('examples/wasm/votes-twice.wasm') }), {}],
   ['a lab solution', labSolution, { scenario: 'lab-2' }],
-])('every entry point gives the same run of %s', expectRow);
+])('every entry point gives the same run of %s', async (_name, make, options) =>
+  expectSameRuns(await make(), options),
+);
 
 (hasPython ? nightlyTest : test.skip)('every entry point gives the same run of a process', () =>
   expectSameRuns(

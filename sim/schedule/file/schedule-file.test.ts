@@ -185,7 +185,7 @@ describe('a schedule file', () => {
 
   test('of an older version enables the check that it violated, although that is now opt-in', () => {
     const broke = withField(['expect', 'property'], 'Next Beyond Match');
-    const { schedule } = parseScheduleFile(broke.replace('Version":9', 'Version":2'), 'x.json');
+    const { schedule } = parseScheduleFile(broke.replace('Version":10', 'Version":2'), 'x.json');
     expect(schedule.config.with).toEqual(['Next Beyond Match']);
     expect(parseScheduleFile(broke, 'x.json').schedule.config.with).toBeUndefined();
   });
@@ -242,7 +242,7 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
     ['the same field twice', text.replace('"seed"', '"seed": "1", "seed"'), 'E_KEY', 'seed'],
     ['another format', withField(['format'], 'other'), 'E_FORMAT', 'format'],
     ['no format', withField(['format'], undefined), 'E_FORMAT', 'format'],
-    ['a newer version', withField(['formatVersion'], 10), 'E_FORMAT_TOO_NEW', 'formatVersion'],
+    ['a newer version', withField(['formatVersion'], 11), 'E_FORMAT_TOO_NEW', 'formatVersion'],
     ['version 0', withField(['formatVersion'], 0), 'E_SCHEMA', 'formatVersion'],
     ['version as text', withField(['formatVersion'], '1'), 'E_SCHEMA', 'formatVersion'],
     ['an unknown field', withField(['sceed'], 1), 'E_SCHEMA', 'sceed'],
@@ -441,7 +441,6 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
       'E_SCHEMA',
       'faults[0].links',
     ],
-    ['faults out of order', withField(['faults', 0, 'atUs'], 25), 'E_SCHEMA', 'faults[1].atUs'],
     ['a lasting leap', withField(['faults', 2, 'forUs'], 1), 'E_SCHEMA', 'faults[2].forUs'],
     ['a link of three', withField(['faults'], cut([[1, 2, 3]])), 'E_SCHEMA', 'faults[0].links[0]'],
     ['a link to itself', withField(['faults'], cut([[2, 2]])), 'E_SCHEMA', 'faults[0].links[0]'],
@@ -554,7 +553,7 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
 
   test('a newer format names both versions', () => {
     const { hint } = errorOf(withField(['formatVersion'], 12));
-    expect(hint).toContain('version 9;');
+    expect(hint).toContain('version 10;');
     expect(hint).toContain('version 12');
   });
 
