@@ -1,7 +1,7 @@
 // @isolated: it registers an invariant and a lab solution, and starts processes.
 /** Gives the failures of each producer to each consumer, and compares hash, check and event. */
 import { readFileSync, rmSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -221,7 +221,7 @@ function mutable(pure) {
 async function labSolution() {
   const { url } = await transpile('lab/examples/figure-2-raft.ts', true);
   const bundle = readFileSync(fileURLToPath(url), 'utf8');
-  rmSync(dirname(fileURLToPath(url)), { recursive: true });
+  rmSync(new URL('..', url), { recursive: true });
   const folder = writeFiles(temporaryFolder(), {
     'solution.ts': bundle.replace('const free = ', '$&true || '),
   });
