@@ -32,7 +32,7 @@ test('if no seed fails, fuzz() adds a run without faults of the given size', () 
   const result = fuzz(peer, { servers: 2, seeds: [PASSING_SEED], maxFailures: 5 });
   expect(result).toMatchObject({ verdict: 'violation', runs: 2, failures: [{ shrunk: null }] });
   const [{ schedule }] = result.failures;
-  expect(schedule).toMatchObject({ faults: [], config: { peers: 2 } });
+  expect(schedule).toMatchObject({ faults: [], config: { peers: 2, defaultService: true } });
   expect(runSchedule(peer, schedule).violation.code).toBe('no-leader');
   expect(result.summary).toContain(SWALLOWED);
 });

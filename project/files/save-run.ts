@@ -3,7 +3,8 @@ import type { Peer } from '../../contract/peer.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { writeArtefactTo } from './artefact.ts';
-import { decidedRun, fileOfRun, recordRun } from './recorded-run.ts';
+import { decidedRun } from './decided-run.ts';
+import { fileOfRun, recordRun } from './recorded-run.ts';
 
 /**
  * Runs `schedule`, writes it with its outcome to `path`, and returns the path. Throws RaftSimError

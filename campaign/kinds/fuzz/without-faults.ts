@@ -6,6 +6,7 @@ import type { Peer } from '../../../contract/index.ts';
 import { reportRow } from '../../../record/counterexample/report.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { defaultSizes, type PeerRange } from '../../../scenarios/recipes/sizes.ts';
+import { withSettingsOf } from '../../../sim/engine/settings.ts';
 import { seedOf } from '../../../sim/random/choose.ts';
 import { CALM_CONFIG, withRules, type SimulationConfig } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -41,7 +42,8 @@ export function scheduleWithoutFaults(
     clients: { ...CALM_CONFIG.clients, retryUs: 200_000 },
     ...(options && { options }),
   };
-  return { scenario: scenario.name, seed, config: withRules(config, drawn), faults: [] };
+  const schedule = { scenario: scenario.name, seed, config: withRules(config, drawn), faults: [] };
+  return withSettingsOf(scenario.peer, schedule);
 }
 
 const MAX_CAUGHT = 3;

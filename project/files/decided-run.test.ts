@@ -4,7 +4,8 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { seedOf } from '../../sim/random/choose.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { raft } from '../../raft/index.ts';
-import { decidedRun, recordRun } from './recorded-run.ts';
+import { decidedRun } from './decided-run.ts';
+import { recordRun } from './recorded-run.ts';
 
 test('the conversion of a stall runs to the horizon only once', () => {
   let steps = 0;

@@ -1,0 +1,92 @@
+/** Converts a run to a form that a file can hold. A passing seed does not load this module, nor the parser. */
+import type { Peer } from '../../contract/peer.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { tokenOf } from '../../sim/random/seed-token.ts';
+import {
+  parseScheduleFile,
+  printScheduleFile,
+  type ScheduleFile,
+} from '../../sim/schedule/file/schedule-file.ts';
+import { MAX_EVENTS } from '../../sim/schedule/file/schema.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { conversionsOf } from '../../sim/to-decisions.ts';
+import { fileOfRun, recordRun, type RecordedRun } from './recorded-run.ts';
+
+/** A run in a form that a schedule file can store. */
+export interface DecidedRun {
+  readonly schedule: Schedule;
+  readonly recorded: RecordedRun;
+}
+
+/**
+ * Converts a walk to the decisions that it took, which keep their meaning when the strategies
+ * change. A hand-built schedule is converted too if no file can hold it, as with a fractional time.
+ * Throws RaftSimError E_TIMING if the decisions of a walk give another verdict.
+ */
+export function decidedRun(peer: Peer, given: Schedule, recorded: RecordedRun): DecidedRun {
+  // A file may not ask for more events, and a limit that the run has not reached can be lowered.
+  const most = Math.max(MAX_EVENTS, recorded.result.events + 1);
+  const schedule = given.config.limits.maxEvents > most ? withMaxEvents(given, most) : given;
+  const isWalk = schedule.walk !== undefined;
+  if (!isWalk && readError(fileOfRun(peer, schedule, recorded)) === null)
+    return { schedule, recorded };
+  const { violation } = recorded.result;
+  const decided = closestConversion(peer, schedule, violation);
+  const { violation: other } = decided.recorded.result;
+  if (other?.property === violation?.property) return decided;
+  if (!isWalk) return { schedule, recorded };
+  throw new RaftSimError('E_TIMING', {
+    source: `seed ${tokenOf(schedule)}`,
+    found: describeViolation(other),
+    expected: `${describeViolation(violation)} when the walk is converted to decisions`,
+    hint: 'This failure depends on how long things take after the faults stop; replay it by its seed.',
+  });
+}
+
+/** Returns the error with which readers would reject `file`, or null. */
+export function readError(file: ScheduleFile): RaftSimError | null {
+  try {
+    parseScheduleFile(printScheduleFile(file), 'the schedule');
+    return null;
+  } catch (error) {
+    if (error instanceof RaftSimError) return error;
+    throw error;
+  }
+}
+
+/** Records the simplest conversion that has the walk's violation, or else the one that is closest to it. */
+function closestConversion(peer: Peer, walk: Schedule, violation: Violation | null): DecidedRun {
+  const record = (schedule: Schedule): DecidedRun => ({
+    schedule,
+    recorded: recordRun(peer, schedule),
+  });
+  if (violation === null) return record(conversionsOf(peer, walk).plain);
+  const failsAlike = ({ recorded: { result } }: DecidedRun): boolean =>
+    result.violation !== null && signatureOf(result.violation) === signatureOf(violation);
+  // A stall usually needs only the decisions before its heal phase, which is most of the run.
+  if (violation.kind === 'liveness') {
+    const simulation = simulate({ peer, ...walk });
+    simulation.runUntil(1, () => simulation.recovery.stage !== 'faults');
+    const { plain } = conversionsOf(peer, withMaxEvents(walk, simulation.position));
+    const run = record(withMaxEvents(plain, walk.config.limits.maxEvents));
+    if (failsAlike(run)) return run;
+  }
+  const { candidates, plain } = conversionsOf(peer, walk);
+  for (const candidate of candidates) {
+    const run = record(candidate);
+    if (failsAlike(run)) return run;
+  }
+  return record(plain);
+}
+
+function withMaxEvents(schedule: Schedule, maxEvents: number): Schedule {
+  const { config } = schedule;
+  return { ...schedule, config: { ...config, limits: { ...config.limits, maxEvents } } };
+}
+
+function describeViolation(violation: Violation | null): string {
+  return violation === null ? 'no violation' : `a violation of ${violation.property}`;
+}
