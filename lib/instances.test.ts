@@ -58,12 +58,12 @@ describe.each(Object.entries(CHANGES))('a getter that changes %s', (_, change) =
 });
 
 test.each([false, true])('a lazy answer is accepted twice (toJSON: %s)', (hasJson) => {
+  const joined = new WeakMap();
   class Reply {
-    #joined = '';
     chunks = ['o', 'k'];
     get text() {
       const rest = this.chunks.splice(0).join('');
-      return (this.#joined += rest);
+      return joined.set(this, (joined.get(this) ?? '') + rest).get(this);
     }
   }
   if (hasJson) Reply.prototype.toJSON = () => 'ok';
@@ -77,14 +77,25 @@ test.each([false, true])('a lazy answer is accepted twice (toJSON: %s)', (hasJso
 test('a getter that counts its calls still reveals a private field', () => {
   class Cell {
     #value;
-    reads = 0;
+    stats = { reads: 0 };
     constructor(value) {
       this.#value = value;
     }
     get value() {
-      this.reads++;
+      this.stats.reads++;
       return this.#value;
     }
   }
   expect([1, 2].map((it) => agreeBeyondFields(new Cell(1), new Cell(it)))).toEqual([true, false]);
+});
+
+test('a getter that replaces itself for good is not called', () => {
+  class Memo {
+    get value() {
+      return Object.defineProperty(this, 'value', { value: 1, enumerable: true }).value;
+    }
+  }
+  const memo = new Memo();
+  hiddenContentOf(memo, 'state');
+  expect(Object.keys(memo)).toEqual([]);
 });
