@@ -5,24 +5,36 @@
  */
 import type { Peer } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
+import { keyValue } from '../../sim/peer/key-value.ts';
 import { tokenOf } from '../../sim/random/seed-token.ts';
 import type { RunOutcome } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 
+/** A stored run, and the check whose violation it has recorded. */
+interface StoredRun {
+  readonly engine: { readonly version: string };
+  readonly schedule: Schedule;
+  readonly expect: { readonly property: string | null } | null;
+}
+
 interface Correction {
-  /** The first `checksVersion` without the false alarm. */
-  readonly since: number;
-  /** The names of the checks that raised it. */
+  /** The names of the checks that raised the false alarm. */
   readonly checks: readonly string[];
-  readonly isOnlyForClasses?: true;
+  /** Whether the release that stored `file` could raise it for `peer`. */
+  readonly affects: (file: StoredRun, peer: Peer) => boolean;
+}
+
+function precedes({ schedule }: StoredRun, checksVersion: number): boolean {
+  return (schedule.config.checksVersion ?? Infinity) < checksVersion;
 }
 
 const CORRECTIONS: readonly Correction[] = [
   // A leader may refuse to add a voter while another is down, and has until the horizon to step down.
-  { since: 7, checks: ['Liveness After Heal'] },
+  { checks: ['Liveness After Heal'], affects: (file) => precedes(file, 7) },
+  // A value may have private fields, and an adapter may show null as its vote.
+  { checks: ['Peer Contract'], affects: (file) => precedes(file, 7) },
   // A class may commit entries or restore a snapshot before it has stored them, and may copy its entries.
   {
-    since: 7,
     checks: [
       'Log Matching',
       'State Machine Safety',
@@ -30,26 +42,22 @@ const CORRECTIONS: readonly Correction[] = [
       'Leader Append-Only',
       'Committed Never Truncated',
     ],
-    isOnlyForClasses: true,
+    affects: (file, { adapterTraits }) => precedes(file, 7) && adapterTraits?.hasAdapter === true,
+  },
+  // Calling a getter no longer damages the user's own answer or state.
+  {
+    checks: ['Linearizability', 'Replica Agreement'],
+    affects: ({ engine }, { service, adapterTraits }) =>
+      engine.version === '0.10.0' &&
+      (service !== keyValue || adapterTraits?.ownStore !== undefined),
   },
 ];
 
-/** A stored run, and the check whose violation it has recorded. */
-interface StoredRun {
-  readonly schedule: Pick<Schedule, 'scenario' | 'seed' | 'config'>;
-  readonly expect: { readonly property: string | null } | null;
-}
-
 /** Whether a later release has corrected the check whose violation the file records. */
-export function isCorrected(
-  peer: Pick<Peer, 'adapterTraits'>,
-  { schedule, expect }: StoredRun,
-): boolean {
+export function isCorrected(peer: Peer, file: StoredRun): boolean {
+  const property = file.expect?.property ?? '';
   return CORRECTIONS.some(
-    ({ since, checks, isOnlyForClasses }) =>
-      since > (schedule.config.checksVersion ?? Infinity) &&
-      checks.includes(expect?.property ?? '') &&
-      (!isOnlyForClasses || peer.adapterTraits?.hasAdapter === true),
+    ({ checks, affects }) => checks.includes(property) && affects(file, peer),
   );
 }
 

@@ -78,6 +78,11 @@ describe('a corrected false alarm', () => {
     });
   });
 
+  test('is not called fixed when it is saved', async () => {
+    const { text } = await cli('save copies.json --as old --directory saved --peer copies.mjs');
+    expect(text).toEqual(warningOf('adaptive-4:1'));
+  });
+
   test('passes as a regression, an example and a stored failure, each with a warning', async () => {
     const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => {});
     const peer = await hostRaft({ entry: join(cwd, 'copies-adapter.mjs') });

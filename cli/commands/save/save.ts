@@ -16,6 +16,7 @@ import { ExitCode } from '../../output/exit-codes.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { printable } from '../../../lib/errors.ts';
 import { grouped, label, plural, shellQuote, invocation } from '../../output/format.ts';
+import { correctionWarning } from '../../../project/files/corrections.ts';
 import { isConfirmed } from '../../../project/files/recorded-peer.ts';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import { resolveRun, toRunnable } from '../../options/open-run.ts';
@@ -136,6 +137,8 @@ function describeState({ scenario, file, result }: SavedRegression): string {
   if (result.violation === null) {
     const stale = whyStale(scenario.peer, file, result);
     const { verdict, reasons } = decide({ ...evidenceOfRun(result), stale });
+    const corrected = correctionWarning(scenario.peer, file, result, 'the file');
+    if (verdict === 'passed' && corrected !== null) return corrected;
     if (verdict === 'passed' && !isConfirmed(file.peer))
       return 'the run passes here, but no command is known to have repeated it, so run the test';
     if (verdict === 'passed') return 'the test passes: the bug is fixed already';

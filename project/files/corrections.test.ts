@@ -1,0 +1,23 @@
+import { expect, test } from '@jest/globals';
+import { keyValue } from '../../sim/peer/key-value.ts';
+import { isCorrected } from './corrections.ts';
+
+const PEERS = {
+  pure: { service: keyValue },
+  class: { service: keyValue, adapterTraits: { hasAdapter: true } },
+  serving: { service: {} },
+};
+
+test.each([
+  ['Liveness After Heal', '0.9.0', ['pure', 'class', 'serving']],
+  ['Liveness After Heal', '0.10.0', []],
+  ['Peer Contract', '0.9.0', ['pure', 'class', 'serving']],
+  ['Log Matching', '0.9.0', ['class']],
+  ['Vote Once', '0.9.0', []],
+  ['Linearizability', '0.10.0', ['serving']],
+  ['Linearizability', '0.11.0', []],
+])('%s in a file of %s is corrected for %j', (property, version, names) => {
+  const config = version === '0.9.0' ? { checksVersion: 6 } : {};
+  const file = { engine: { version }, schedule: { config }, expect: { property } };
+  expect(Object.keys(PEERS).filter((name) => isCorrected(PEERS[name], file))).toEqual(names);
+});
