@@ -84,7 +84,7 @@ describe("the explorer's page", () => {
     const app = { script: '1', style: '' };
     const page = explorerPage({ title: HOSTILE, payload: 'AAAA', app, engine: { why: HOSTILE } });
     expect(page.match(/<\/?script/g)).toHaveLength(6);
-    expect(page).toContain('<title>seed &lt;/script&gt;&lt;script&gt;alert(1)');
+    expect(page).toContain('<title>&lt;/script&gt;&lt;script&gt;alert(1)');
   });
 
   test.each(['</script>', '</SCRIPT ', '<!-- x', 'a\rb', 'a\0b'])(

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -28,6 +28,17 @@ function failed(peer, given = {}) {
   return options;
 }
 
+const sharedFolder = temporaryFolder();
+let shared;
+
+/** Like `failed(votesTwice)`, but only the first call searches and shrinks. */
+function copyOfFailure() {
+  shared ??= failed(votesTwice, { failures: sharedFolder });
+  const failures = temporaryFolder();
+  cpSync(shared.failures, failures, { recursive: true });
+  return { failures };
+}
+
 /** Whether the first run differs from the one that is generated without stored failures. */
 function retries(peer, options) {
   const [first, generated] = [options, { ...options, failures: null }].map(
@@ -40,7 +51,7 @@ const filesIn = (folder) =>
   readdirSync(folder).map((name) => [name, statSync(join(folder, name)).mtimeMs]);
 
 test('a property fails at once until its peer is repaired, and writes nothing more', () => {
-  const options = failed(votesTwice);
+  const options = copyOfFailure();
   const files = filesIn(options.failures);
   const reused = runs(votesTwice, options);
   for (let seed = 2; seed < 5; seed++) {
@@ -54,7 +65,7 @@ test('a property fails at once until its peer is repaired, and writes nothing mo
 });
 
 test('another version of the scenario retries the run and the seed under their own', () => {
-  const options = { ...failed(votesTwice), scenario: 'adaptive-4' };
+  const options = { ...copyOfFailure(), scenario: 'adaptive-4' };
   const first = () => fc.sample(runs(votesTwice, options), { seed: 2, numRuns: 1 })[0];
   expect(first()).toMatchObject({ verdict: 'violation', schedule: { scenario: 'adaptive-3' } });
   const path = join(options.failures, readdirSync(options.failures)[0]);
@@ -81,7 +92,7 @@ test.each([0, 1])('concurrent properties keep their files, if number %i reports 
 });
 
 test('a file that the user has edited is neither rewritten nor named again', () => {
-  const options = failed(votesTwice);
+  const options = copyOfFailure();
   const path = join(options.failures, readdirSync(options.failures)[0]);
   const text = readFileSync(path, 'utf8').replace('adaptive-3', 'chaos');
   writeFileSync(path, text);
@@ -144,7 +155,7 @@ ciTest(
 );
 
 ciTest('after an edit that keeps the bug, a further file records the new run', () => {
-  const options = failed(votesTwice);
+  const options = copyOfFailure();
   const edited = {
     ...votesTwice,
     step(config, before, input) {
@@ -197,7 +208,7 @@ ciTest('a mutation, which only a frozen run shows, is remembered', () => {
 });
 
 test('an unreadable file is named once, and hides neither the other files nor a path', () => {
-  const options = failed(votesTwice);
+  const options = copyOfFailure();
   const text = readFileSync(join(options.failures, readdirSync(options.failures)[0]), 'utf8');
   writeFileSync(join(options.failures, 'a-torn.json'), text.slice(0, 200));
   const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();

@@ -93,6 +93,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'callReturned.isWrite': null,
       'stop.exit': null,
       'log.incident': null,
+      'log.isStubGap': null,
       'log.snapshotError': null,
       'readReady.isPending': null,
       // Only a hosted class runs its own store.
@@ -130,6 +131,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       probes: null,
       // These concern only a class in a realm, or a lab solution.
       checksVersion: null,
+      without: null,
       unread: null,
       comparedIndices: null,
     },

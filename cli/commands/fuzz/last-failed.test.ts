@@ -117,7 +117,7 @@ test('a settled failure leaves the record at once', async () => {
   const { replay, lines } = start(true);
   await replay();
   expect(lines).toEqual([
-    'Last failure no longer applies: Vote Once, seed chaos:1; its file could not be\nwritten',
+    'Last failure no longer applies: Vote Once, seed chaos:1; its file could not be\n  written',
   ]);
   expect(record().failures).toEqual([]);
 });
