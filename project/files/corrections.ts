@@ -44,6 +44,12 @@ const CORRECTIONS: readonly Correction[] = [
     ],
     affects: (file, { adapterTraits }) => precedes(file, 7) && adapterTraits?.hasAdapter === true,
   },
+  // A handler in Go may finish in the step of a stale message, after it has waited for its state machine.
+  {
+    checks: ['Stale Messages Ignored'],
+    affects: ({ engine, schedule }) =>
+      engine.version === '0.10.0' && schedule.config.options?.['slowStateMachine'] === true,
+  },
   // Calling a getter no longer damages the user's own answer or state.
   {
     checks: ['Linearizability', 'Replica Agreement'],

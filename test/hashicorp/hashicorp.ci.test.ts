@@ -5,6 +5,7 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
+import { run } from '../../api/run.ts';
 import { readKnownFailures } from '../../campaign/failures/known.ts';
 import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Peer } from '../../contract/index.ts';
@@ -115,6 +116,12 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
   beforeAll(() => {
     directory = goProject();
     peer = load();
+  });
+
+  test('a slow restore that ends as a stale heartbeat arrives is not blamed on it', () => {
+    const features = { barrierReads: true, monotonicLogs: false, restoreCommittedLogs: false };
+    const { violation } = run(load({ features }), { seed: 'adaptive-4:100859' });
+    expect(violation?.property).not.toBe('Stale Messages Ignored');
   });
 
   const failing = NAMES.filter((name) => !PASSING.includes(name));
