@@ -53,11 +53,11 @@ const delay = () => void (left-- > 0 && Atomics.wait(new Int32Array(new SharedAr
   },
 );
 
-test('an endless loop in a trial run is located', async () => {
+test.each(['for (;;);', 'for (;;) await null;'])('`%s` in a trial run is located', async (loop) => {
   cpSync('examples/class', cwd, { recursive: true });
   const lines = readFileSync(join(cwd, 'raft.ts'), 'utf8').split('\n');
   const at = lines.findIndex((line) => line.includes('async campaign('));
-  lines[at] += ' for (;;);';
+  lines[at] += loop;
   writeFileSync(join(cwd, 'raft.ts'), lines.join('\n'));
   const { code, err } = await runProgramAlone(['fuzz', '--peer', 'peer.ts', '--patience', '2s'], {
     cwd,

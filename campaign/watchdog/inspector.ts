@@ -26,12 +26,23 @@ type LocationListener = (location: StackLocation | null) => void;
 export const LOCATION_QUERY = 'raft-sim: locate';
 
 /** A frame in a realm gives no answer, because a use of its `process` would count as the class's own. */
-const EXPRESSION = `(() => {
+const expressionOf = (mayStep: boolean): string => `(() => {
   const answers = [];
   if (typeof raftSim === 'object') return undefined;
-  process.emit(${JSON.stringify(LOCATION_QUERY)}, new Error('here'), answers);
+  process.emit(${JSON.stringify(LOCATION_QUERY)}, new Error('here'), answers, ${mayStep});
   return answers[0];
 })()`;
+
+/**
+ * A loop that awaits spends most of its time in a realm's promises, where no frame is the user's. The main
+ * thread then executes up to this many further statements, until it is back in that loop.
+ */
+const MAX_STATEMENTS = 200;
+
+/** Whether a step is under way, although none of the user's code is on the stack. */
+export function lacksPlace({ input, place }: StackLocation): boolean {
+  return input !== '' && place === '';
+}
 
 /** A worker that is busy in native code, such as a regular expression, cannot be paused. */
 const WORKER_TIMEOUT_MS = 5_000;
@@ -62,10 +73,10 @@ export function locateMainThread(onLocation: LocationListener): void {
   session.connectToMainThread();
   const connection: Connection = {
     post: (method, params, onReply) => session.post(method, params, (_, reply) => onReply?.(reply)),
-    onPause: (listener) => session.once('Debugger.paused', ({ params }) => listener(params)),
+    onPause: (listener) => session.on('Debugger.paused', ({ params }) => listener(params)),
     close: () => session.post('Debugger.disable', () => session.disconnect()),
   };
-  pauseAndLocate(connection, onLocation);
+  pauseAndLocate(connection, onLocation, MAX_STATEMENTS);
 }
 
 let workerInspector: WorkerInspector | null = null;
@@ -116,7 +127,11 @@ interface Reply {
 }
 
 /** Returns a function that gives up waiting and reports null. */
-function pauseAndLocate(connection: Connection, onLocation: LocationListener): () => void {
+function pauseAndLocate(
+  connection: Connection,
+  onLocation: LocationListener,
+  statementsLeft = 0,
+): () => void {
   const finish = (location: StackLocation | null): void => {
     onLocation(location);
     connection.close();
@@ -124,10 +139,12 @@ function pauseAndLocate(connection: Connection, onLocation: LocationListener): (
   // Hosted code has its own `process` object, so try each caller until one reaches the real one.
   const query = ([frame, ...callers]: Pause['callFrames']): void => {
     if (frame === undefined) return finish(null);
-    const params = { callFrameId: frame.callFrameId, expression: EXPRESSION, returnByValue: true };
+    const expression = expressionOf(statementsLeft > 0);
+    const params = { callFrameId: frame.callFrameId, expression, returnByValue: true };
     connection.post('Debugger.evaluateOnCallFrame', params, (reply) => {
       const location = reply?.exceptionDetails === undefined ? reply?.result?.value : undefined;
       if (location === undefined) query(callers);
+      else if (statementsLeft-- > 0 && lacksPlace(location)) connection.post('Debugger.stepInto');
       else finish(location);
     });
   };
