@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from '@jest/globals';
 import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
@@ -33,7 +34,7 @@ test.each([
   'replay SEED --peer peer.ts',
   'replay portfolio:SEED --servers 4',
   'replay portfolio:SEED --peer peer.ts',
-  'step SEED',
+  'step SEED --no-config',
   'step SEED --at-violation',
   'explore SEED',
 ])('%s names the run that failed', async (line) => {
@@ -47,4 +48,16 @@ test.each([
   'replay 41',
 ])('%s has no such warning', async (line) => {
   expect(await type(line)).toMatch(/Verdict .*\n +(?:Checks|Violation) /);
+});
+
+test("the bare seed of a property's failure names its file", async () => {
+  const file = 'failures/property-0123abcd-from-3.json';
+  const text = readFileSync(
+    'test/compatibility/stored/e65e4486/projects/pure/property-shrunk.json',
+    'utf8',
+  );
+  writeFiles(cwd, { [file]: text });
+  expect(await type(`replay ${JSON.parse(text).seed}`)).toContain(
+    ` replay ${file} --peer 'property.ts#shrunk'`,
+  );
 });

@@ -9,6 +9,7 @@ import type { RunOutcome } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { commandLine } from '../output/command-lines.ts';
 import { invocation, label } from '../output/format.ts';
+import { failuresFolder } from './failures-folder.ts';
 import { TAKE_NEWEST, type TargetFlags } from './target.ts';
 
 /**
@@ -21,34 +22,28 @@ export async function otherRunNotes(
   { schedule, result }: { readonly schedule: Schedule; readonly result: RunOutcome },
 ): Promise<readonly string[]> {
   if (!TAKE_NEWEST.includes(flags.command)) return [];
-  // The records need a parser that a passing seed otherwise does not load.
-  if (!existsSync(recordsFolder() ?? '')) return [];
-  const { readRecords } = await import('../../campaign/failures/last-campaign.ts');
-  const { formatWords, isLoaded, optionsToLoad } = await import('./newest-failure.ts');
-  const { peer, isConfigNamed } = currentSetup();
+  // Stored failures need a parser that a passing seed otherwise does not load.
+  if (![recordsFolder() ?? '', failuresFolder()].some((folder) => existsSync(folder))) return [];
+  const { failuresOfSeed } = await import('./failures-of-seed.ts');
+  const { peer, config, isConfigNamed } = currentSetup();
+  const namesPeer = peer !== null || (isConfigNamed && config !== null);
   const namesScenario =
     splitToken(typed) !== null || (flags.scenario ?? flags.strategy) !== undefined;
-  const last = readRecords(() => {})
-    .filter((record) => isLoaded(record) || (peer === null && !isConfigNamed))
-    .toSorted((a, b) => (b.newest?.atMs ?? 0) - (a.newest?.atMs ?? 0))
-    .flatMap((record) => record.failures.map((failure) => ({ ...failure, record })))
-    .find(
-      ({ seed, scenario, servers }) =>
-        seed === formatSeed(schedule.seed) &&
-        (!namesScenario || scenario === schedule.scenario) &&
-        (flags.peers === undefined || servers === schedule.config.peers),
-    );
+  const { peers } = schedule.config;
+  const last = failuresOfSeed(formatSeed(schedule.seed)).find(
+    ({ options, scenario, servers = peers }) =>
+      (!namesPeer || options === null) &&
+      (!namesScenario || scenario === schedule.scenario) &&
+      (flags.peers === undefined || servers === peers),
+  );
   if (last === undefined || (last.hash === result.hash && result.violation !== null)) return [];
-  const { record, scenario, servers, target = `${tokenOf(last)} --servers ${servers}` } = last;
+  const { options, scenario, servers = peers, target, property } = last;
   // With the same subject, only an edit or the choice of checks can have changed the run.
-  if (isLoaded(record) && scenario === schedule.scenario && servers === schedule.config.peers)
-    return [];
+  if (options === null && scenario === schedule.scenario && servers === peers) return [];
   const words = `${flags.command} ${target}`;
-  const command = isLoaded(record)
-    ? commandLine(words)
-    : `${invocation()} ${words} ${formatWords(optionsToLoad(record))}`;
   return [
-    `${label('Warning')}this is not the run in which seed ${tokenOf(last)} last violated ${last.property}`,
-    label('That run') + command,
+    `${label('Warning')}this is not the run in which seed ${tokenOf({ scenario, seed: schedule.seed })} last violated ${property}`,
+    label('That run') +
+      (options === null ? commandLine(words) : `${invocation()} ${words} ${options}`),
   ].map((row) => printable(row));
 }

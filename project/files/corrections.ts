@@ -76,6 +76,6 @@ export function correctionWarning(
 ): string | null {
   if (verdict !== 'pass' || !isCorrected(peer, file)) return null;
   return printable(
-    `${source} passes, but a false alarm of ${file.expect!.property} was corrected after it was saved. It may have been shrunk from a real bug, so also try its original seed, ${tokenOf(file.schedule)}.`,
+    `${source} no longer fails, but a false alarm of ${file.expect!.property} was corrected after it was saved. It may have been shrunk from a real bug, so also try its original seed, ${tokenOf(file.schedule)}.`,
   );
 }

@@ -4,7 +4,6 @@
  * a shrunk run, counterexample/mermaid.ts gives a better diagram.
  */
 import { NONE } from '../../contract/peer.ts';
-import { formatSeed } from '../../sim/random/choose.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
 import { changesOf, type Change } from '../changes.ts';
 import { describeEventWithReason, describeOutcome } from '../format/events.ts';
@@ -14,6 +13,7 @@ import {
   type ExportFormat,
   type ExportOptions,
 } from './format/options.ts';
+import { tokenOf } from '../../sim/random/seed-token.ts';
 
 /** Mermaid rejects longer texts (`maxTextSize`), and takes seconds to draw more messages. */
 const MAX_CHARACTERS = 50_000;
@@ -38,7 +38,7 @@ export function printMermaidRun(recording: AnyRecording, options: ExportOptions 
   const over = size > 1 ? `n1,n${size}` : 'n1';
   const note = (text: string): string => `  Note over ${over}: ${mermaidText(text)}`;
   const { lines, first } = renderLastEvents(recording, from, end, over);
-  const title = `${schedule.scenario}, seed ${formatSeed(schedule.seed)}: events ${first} to ${end - 1} of ${length}`;
+  const title = `seed ${tokenOf(schedule)}: events ${first} to ${end - 1} of ${length}`;
   return [
     'sequenceDiagram',
     ...Array.from({ length: size }, (_, i) => `  participant n${i + 1}`),

@@ -21,6 +21,7 @@ import {
   type ExportWindow,
   type ExportTime,
 } from './format/options.ts';
+import { tokenOf } from '../../sim/random/seed-token.ts';
 
 export const perfetto: ExportFormat = {
   name: 'perfetto',
@@ -44,7 +45,7 @@ export function printPerfetto(recording: AnyRecording, options: ExportOptions = 
   ];
   // The sort is stable, so an arrow stays after the slice that it belongs to.
   entries.sort((a, b) => a.ts! - b.ts!);
-  const title = printable(`${schedule.scenario}, seed ${formatSeed(schedule.seed)}`);
+  const title = printable(`seed ${tokenOf(schedule)}`);
   const lines = [...names(title, size), ...entries].map((entry) => jsonText(inMicros(entry)));
   const head = {
     displayTimeUnit: 'ns',
