@@ -15,6 +15,8 @@ export interface StackLocation {
   readonly input: string;
   /** The position in the user's code, such as `/home/me/raft.ts:12:7`; empty if unknown. */
   readonly place: string;
+  /** Whether a realm's runtime is executing, and none of the user's code is on the stack. */
+  readonly isInRuntime?: boolean;
   /** The size of the thread's JavaScript heap. */
   readonly heapMb: number;
 }
@@ -38,11 +40,6 @@ const expressionOf = (mayStep: boolean): string => `(() => {
  * thread then executes up to this many further statements, until it is back in that loop.
  */
 const MAX_STATEMENTS = 200;
-
-/** Whether a step is under way, although none of the user's code is on the stack. */
-export function lacksPlace({ input, place }: StackLocation): boolean {
-  return input !== '' && place === '';
-}
 
 /** A worker that is busy in native code, such as a regular expression, cannot be paused. */
 const WORKER_TIMEOUT_MS = 5_000;
@@ -144,7 +141,8 @@ function pauseAndLocate(
     connection.post('Debugger.evaluateOnCallFrame', params, (reply) => {
       const location = reply?.exceptionDetails === undefined ? reply?.result?.value : undefined;
       if (location === undefined) query(callers);
-      else if (statementsLeft-- > 0 && lacksPlace(location)) connection.post('Debugger.stepInto');
+      else if (statementsLeft-- > 0 && location.isInRuntime === true)
+        connection.post('Debugger.stepInto');
       else finish(location);
     });
   };

@@ -52,16 +52,20 @@ const stuckSeconds = idleTimer(heartbeats, steps, programWaitTicks);
 
 /** A debugger may attach at any time, so this is asked again at each timeout. */
 let isDebugged = false;
+/** Locating may take longer than a timeout, and a second session would disturb the first. */
+let isLocating = false;
 
 setInterval(() => {
   if (isStepTimeoutSuspended()) return;
   const silent = silentSeconds();
   if (showsProgress && !isDebugged && silent % 5 === 2) printProgress(silent);
   const stuck = stuckSeconds();
-  if (stuck === 0 || stuck % Math.ceil(timeoutS) !== 0) return;
+  if (isLocating || stuck === 0 || stuck % Math.ceil(timeoutS) !== 0) return;
   askIfDebugged((answer) => {
     isDebugged = answer;
     // The main thread decides while it answers whether to exit. If it does not, ask again later.
-    if (!isDebugged) locateMainThread(() => {});
+    if (isDebugged || isLocating) return;
+    isLocating = true;
+    locateMainThread(() => void (isLocating = false));
   });
 }, 1_000);
