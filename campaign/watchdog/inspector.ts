@@ -15,7 +15,7 @@ export interface StackLocation {
   readonly input: string;
   /** The position in the user's code, such as `/home/me/raft.ts:12:7`; empty if unknown. */
   readonly place: string;
-  /** Whether a realm's runtime is executing, and none of the user's code is on the stack. */
+  /** Whether the innermost frame is in a realm's runtime. */
   readonly isInRuntime?: boolean;
   /** The size of the thread's JavaScript heap. */
   readonly heapMb: number;
