@@ -11,6 +11,7 @@ const PEERS = {
 test.each([
   ['Liveness After Heal', '0.9.0', ['pure', 'class', 'serving']],
   ['Liveness After Heal', '0.10.0', []],
+  ['Availability During Faults', '0.9.0', ['pure', 'class', 'serving']],
   ['Peer Contract', '0.9.0', ['pure', 'class', 'serving']],
   ['Log Matching', '0.9.0', ['class']],
   ['Vote Once', '0.9.0', []],

@@ -5,6 +5,22 @@
  */
 import type { Peer } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
+import { peerContract } from '../../sim/check/contract.ts';
+import { linearizability } from '../../sim/check/invariants/clients.ts';
+import {
+  logMatching,
+  leaderAppendOnly,
+  committedNeverTruncated,
+} from '../../sim/check/invariants/log.ts';
+import { staleMessagesIgnored } from '../../sim/check/invariants/stale-messages-ignored.ts';
+import {
+  stateMachineSafety,
+  commitBeforeApply,
+  replicaAgreement,
+} from '../../sim/check/invariants/state-machine.ts';
+import { availabilityDuringFaults } from '../../sim/check/liveness/availability.ts';
+import { livenessAfterHeal } from '../../sim/check/liveness/liveness.ts';
+import type { Property } from '../../sim/check/violation.ts';
 import { keyValue } from '../../sim/peer/key-value.ts';
 import { tokenOf } from '../../sim/random/seed-token.ts';
 import type { RunOutcome } from '../../sim/run.ts';
@@ -18,8 +34,8 @@ interface StoredRun {
 }
 
 interface Correction {
-  /** The names of the checks that raised the false alarm. */
-  readonly checks: readonly string[];
+  /** The checks that raised the false alarm. */
+  readonly checks: readonly Property[];
   /** Whether the release that stored `file` could raise it for `peer`. */
   readonly affects: (file: StoredRun, peer: Peer) => boolean;
 }
@@ -30,29 +46,29 @@ function precedes({ schedule }: StoredRun, checksVersion: number): boolean {
 
 const CORRECTIONS: readonly Correction[] = [
   // A leader may refuse to add a voter while another is down, and has until the horizon to step down.
-  { checks: ['Liveness After Heal'], affects: (file) => precedes(file, 7) },
+  { checks: [livenessAfterHeal, availabilityDuringFaults], affects: (file) => precedes(file, 7) },
   // A value may have private fields, and an adapter may show null as its vote.
-  { checks: ['Peer Contract'], affects: (file) => precedes(file, 7) },
+  { checks: [peerContract], affects: (file) => precedes(file, 7) },
   // A class may commit entries or restore a snapshot before it has stored them, and may copy its entries.
   {
     checks: [
-      'Log Matching',
-      'State Machine Safety',
-      'Commit Before Apply',
-      'Leader Append-Only',
-      'Committed Never Truncated',
+      logMatching,
+      stateMachineSafety,
+      commitBeforeApply,
+      leaderAppendOnly,
+      committedNeverTruncated,
     ],
     affects: (file, { adapterTraits }) => precedes(file, 7) && adapterTraits?.hasAdapter === true,
   },
   // A handler in Go may finish in the step of a stale message, after it has waited for its state machine.
   {
-    checks: ['Stale Messages Ignored'],
+    checks: [staleMessagesIgnored],
     affects: ({ engine, schedule }) =>
       engine.version === '0.10.0' && schedule.config.options?.['slowStateMachine'] === true,
   },
   // Calling a getter no longer damages the user's own answer or state.
   {
-    checks: ['Linearizability', 'Replica Agreement'],
+    checks: [linearizability, replicaAgreement],
     affects: ({ engine }, { service, adapterTraits }) =>
       engine.version === '0.10.0' &&
       (service !== keyValue || adapterTraits?.ownStore !== undefined),
@@ -61,9 +77,9 @@ const CORRECTIONS: readonly Correction[] = [
 
 /** Whether a later release has corrected the check whose violation the file records. */
 export function isCorrected(peer: Peer, file: StoredRun): boolean {
-  const property = file.expect?.property ?? '';
+  const property = file.expect?.property;
   return CORRECTIONS.some(
-    ({ checks, affects }) => checks.includes(property) && affects(file, peer),
+    ({ checks, affects }) => checks.some(({ name }) => name === property) && affects(file, peer),
   );
 }
 
