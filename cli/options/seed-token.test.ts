@@ -121,7 +121,8 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
       writeFileSync(join(folder, `${name}.config.ts`), config);
       return (await inProject('replay', file, '--config', `${name}.config.ts`)).code;
     });
-    expect(await Promise.all(codes)).toEqual([0, 3]);
+    // A property that runs from the sources does not try its command, so the pass is INCOMPLETE.
+    expect(await Promise.all(codes)).toEqual([6, 3]);
   });
 
   ciTest('never pass with a peer that lacks the violated invariant', async () => {
