@@ -20,7 +20,7 @@ beforeAll(async () => {
   writeFiles(cwd, { 'peer.ts': PEER });
   const reporters = '--reporter console --reporter github';
   found = await type(
-    `fuzz --peer peer.ts --seeds portfolio:1..40 --servers 4 --jobs 1 --no-shrink ${reporters}`,
+    `fuzz --peer peer.ts --seeds portfolio:1..40 --servers 3 --jobs 1 --no-shrink ${reporters}`,
   );
   seed = /VIOLATION of .* in seed portfolio:(\d+)/.exec(found)[1];
 });
@@ -32,18 +32,18 @@ test('no report has a bare seed', () => {
 
 test.each([
   'replay SEED --peer peer.ts',
-  'replay portfolio:SEED --servers 4',
+  'replay portfolio:SEED --servers 3',
   'replay portfolio:SEED --peer peer.ts',
   'step SEED --no-config',
   'step SEED --at-violation',
   'explore SEED',
 ])('%s names the run that failed', async (line) => {
   const [command] = line.split(' ');
-  expect(await type(line)).toContain(` ${command} portfolio:${seed} --servers 4 --peer peer.ts\n`);
+  expect(await type(line)).toContain(` ${command} portfolio:${seed} --servers 3 --peer peer.ts\n`);
 });
 
 test.each([
-  'replay portfolio:SEED --servers 4 --peer peer.ts',
+  'replay portfolio:SEED --servers 3 --peer peer.ts',
   'replay adaptive-1:SEED',
   'replay 41',
 ])('%s has no such warning', async (line) => {
