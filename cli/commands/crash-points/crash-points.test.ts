@@ -18,7 +18,7 @@ function crash(line: string): Promise<Outcome> {
 describe('raft-sim crash-points', () => {
   nightlyTest('reports the number of crash points and passes for correct servers', async () => {
     const { code, out } = await crash('1 --scenario calm --servers 3 --decisions 60');
-    expect(out).toContain('Crash points of seed 1, scenario calm: 60 decisions, 3 servers');
+    expect(out).toContain('Crash points of seed calm:1, scenario calm: 60 decisions, 3 servers');
     expect(out).toMatch(/Points +[0-9]+ ways to crash, [0-9]+ of them different; all tried/);
     expect(out).toMatch(/Runs +[0-9]+ with [0-9,]+ events/);
     expect(out).toMatch(/Failures +none/);
