@@ -138,7 +138,7 @@ describe('blames a program that', () => {
         [
           'closes its output',
           'fs.closeSync(1); setInterval(() => 0, 1000)',
-          /closed its output instead of answering/,
+          /instead of answering/,
         ],
         ['talks', 'console.log("hello")', /a line that is not JSON: hello/],
         ['says too much', 'fs.writeSync(1, "{}\\n{}\\n")', /answered one line with several/],
@@ -163,26 +163,22 @@ describe('blames a program that', () => {
       message: expect.stringMatching(words),
     });
   });
-});
 
-describe('gives no verdict on a program that', () => {
   ciTest('hangs while the simulator is blocked on it', () => {
     const hanging = program('if (n > 1) for (;;); console.log("{}")', 1);
-    expect(errorOf(() => runSchedule(hanging, drawn('timed', 3)))).toMatchObject({
-      code: 'E_WORKER_LIMIT',
-      found: expect.stringContaining('within 1 s (patienceS or --patience)'),
-    });
+    const { violation } = runSchedule(hanging, drawn('timed', 3));
+    expect(violation?.message).toMatch(/did not answer in time and was killed/);
   });
 
   ciTest('never answers, and waits its full time only once', () => {
     const startTimeout = jest.spyOn(getSupervisor(), 'startTimeout');
     const silent = program('');
     setProgramPatience(600);
-    const errors = [1, 2].map(() => errorOf(() => runSchedule(silent, drawn('timed', 3))));
+    const [first, second] = [1, 2].map(() => runSchedule(silent, drawn('timed', 3)));
     setProgramPatience(undefined);
     expect(startTimeout.mock.calls.map(([, ms]) => ms)).toEqual([600, 250]);
-    expect(errors.map(({ code }) => code)).toEqual(['E_WORKER_LIMIT', 'E_WORKER_LIMIT']);
-    expect(errors[0].found).toMatch(/within 0.6 s.*"type":"init"/);
+    expect(first!.violation?.message).toMatch(/did not answer.*flush its output.*"type":"init"/);
+    expect([second!.hash, second!.violation]).toEqual([first!.hash, first!.violation]);
   });
 });
 

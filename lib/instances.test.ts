@@ -89,7 +89,7 @@ test('a getter that counts its calls still reveals a private field', () => {
   expect([1, 2].map((it) => agreeBeyondFields(new Cell(1), new Cell(it)))).toEqual([true, false]);
 });
 
-test('a getter that replaces itself for good is not called', () => {
+test('a getter that redefines itself as a non-configurable field is not called', () => {
   class Memo {
     get value() {
       return Object.defineProperty(this, 'value', { value: 1, enumerable: true }).value;

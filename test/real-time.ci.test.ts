@@ -2,10 +2,6 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
-import { fuzz } from '../api/fuzz.ts';
-import { deferredChecks } from '../lib/deferred-checks.ts';
-import { RaftSimError } from '../lib/errors.ts';
-import { createRaftPeer } from '../raft/index.ts';
 import { runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -65,41 +61,4 @@ test.each(['for (;;);', 'for (;;) await null;'])('`%s` in a trial run is located
   expect(err).toMatch(/E_WORKER_LIMIT.*n\d still busy with 'timer' after 2 s/);
   expect(err).toContain(`raft.ts:${at + 1}:`);
   expect(code).toBe(5);
-});
-
-test('a campaign names the seed in which a process was too slow, and finds no violation', async () => {
-  const text = `import { processPeer } from 'raft-sim/host';
-export default processPeer({ command: ['sh', '-c', 'read l; echo {}; sleep 60'], patienceS: 0.25 });`;
-  const { code, out } = await run(
-    'process.mjs',
-    text,
-    'fuzz --seeds 7..9 --jobs 1 --reporter json',
-  );
-  expect(JSON.parse(out)).toMatchObject({
-    failures: [],
-    limits: [{ seed: '7', message: expect.stringContaining('within 0.25 s') }],
-  });
-  expect(code).toBe(5);
-});
-
-test('the function fuzz keeps its failures if a later seed exceeds a limit', () => {
-  const error = new RaftSimError('E_WORKER_LIMIT', { source: 'test', found: '', expected: '' });
-  const faulty = createRaftPeer({ mayVoteFor: () => true });
-  const [{ seed, schedule }] = fuzz(faulty, { shrink: false }).failures;
-  // A process reports its timeout in this way. The second seed has another number of servers.
-  const init = (config, disk) => {
-    if (config.peers.length !== schedule.config.peers)
-      deferredChecks.add(() => {
-        throw error;
-      });
-    return faulty.init(config, disk);
-  };
-  expect(
-    fuzz({ ...faulty, init }, { seeds: [seed, 2], maxFailures: 2, shrink: false }),
-  ).toMatchObject({
-    verdict: 'violation',
-    runs: 2,
-    failures: [{ seed }],
-    limits: [{ seed: 2n }],
-  });
 });

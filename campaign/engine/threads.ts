@@ -2,7 +2,6 @@
 import { setMaxListeners } from 'node:events';
 import { BroadcastChannel } from 'node:worker_threads';
 import { Piscina } from 'piscina';
-import { RaftSimError } from '../../lib/errors.ts';
 import { workerUrl } from '../../project/config/library.ts';
 import { unpack, strayError, type Delivery } from './errors.ts';
 import { createStatus, readStatus, type WorkerStatus } from '../watchdog/status.ts';
@@ -103,8 +102,6 @@ async function perform<T, R>(
   } catch (error) {
     if (isAbandoned()) throw new Abandoned(source);
     if (isOutOfMemory(error)) loss ??= { stuckMs: null, location: null };
-    if (error instanceof RaftSimError && error.code === 'E_WORKER_LIMIT')
-      loss ??= { stuckMs: 0, location: null, found: error.found };
     const { run, isRepeat } = readStatus(status);
     if (loss !== null) throw new WorkerLost(source, run, { ...loss, isRepeat });
     throw strayError(error, source) ?? error;

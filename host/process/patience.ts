@@ -1,6 +1,6 @@
 /**
- * How long to wait for a program's answer. A property repeats a run that throws many times as it
- * shrinks, so only the first timeout of a program takes its full time.
+ * How long to wait for a program's answer. A failing run is repeated several times, in several
+ * threads, before it is reported, so only the first timeout of a program takes its full time.
  */
 import { getEnvironmentData } from 'node:worker_threads';
 import { shareWithWorkers } from '../../lib/inheritance.ts';

@@ -12,7 +12,6 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { deferredChecks } from '../../lib/deferred-checks.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { crashError, ProgramError, truncate } from '../lines/program-error.ts';
 import type { Program } from '../lines/program-pool.ts';
@@ -87,15 +86,14 @@ export class ChildProgram implements Program {
       limitInlining();
     }
     const supervisor = getSupervisor();
-    const timeoutMs = this.#patience.timeoutMs(this.#answers === 0);
-    supervisor.startTimeout(this.#pid, timeoutMs);
+    supervisor.startTimeout(this.#pid, this.#patience.timeoutMs(this.#answers === 0));
     let answer: string | BadAnswer;
     try {
       answer = this.#write(line) ? this.#read() : { kind: 'end', half: '' };
     } finally {
       supervisor.stopTimeout();
     }
-    if (typeof answer !== 'string') throw this.#fail(line, answer, timeoutMs);
+    if (typeof answer !== 'string') throw this.#fail(line, answer);
     if (this.#answers++ === 0) this.#patience.onAnswer();
     return answer;
   }
@@ -113,7 +111,7 @@ export class ChildProgram implements Program {
   }
 
   /** Stops the process because of its answer to `line`, and returns the error to throw. */
-  #fail(line: string, answer: BadAnswer, timeoutMs: number): Error {
+  #fail(line: string, answer: BadAnswer): ProgramError {
     if (answer.kind === 'invalid') {
       const error = new ProgramError(answer.message, line, this.#takeErrors());
       this.stop();
@@ -125,19 +123,19 @@ export class ChildProgram implements Program {
     const stderr = this.#takeErrors() || this.#earlier;
     closeSync(this.#errors);
     const half = answer.half === '' ? '' : `, with half a line written: ${truncate(answer.half)}`;
+    // The output of a hanging program depends on the machine, so the message omits it.
     if (killedFor === 'time') {
       this.#patience.onTimeout();
-      const message = `did not write and flush an answer within ${timeoutMs / 1_000} s (patienceS or --patience) and was killed${half}`;
-      return endWithoutVerdict(new ProgramError(message, line, stderr));
+      const hint = 'it must answer every line with one line, and then flush its output';
+      return new ProgramError(
+        `did not answer in time and was killed${half}; ${hint}`,
+        line,
+        stderr,
+      );
     }
-    // The size is polled, so a faster machine may have got the answer first.
     if (killedFor === 'stderr') {
       const message = `wrote more than ${MAX_BYTES} bytes to stderr and was killed`;
-      return endWithoutVerdict(new ProgramError(message, line, stderr));
-    }
-    if (killedFor === 'lingering' && signal === 'SIGKILL') {
-      const message = `closed its output instead of answering${half}, and did not exit in time to show its status`;
-      return crashError(message, line, stderr);
+      return new ProgramError(message, line, stderr);
     }
     const how = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;
     return crashError(`${how} instead of answering${half}`, line, stderr);
@@ -203,19 +201,6 @@ export class ChildProgram implements Program {
     ftruncateSync(this.#errors, 0);
     return text;
   }
-}
-
-/** Makes the simulation throw E_WORKER_LIMIT. An error of the step alone would be a violation. */
-function endWithoutVerdict({ message, place }: ProgramError): RaftSimError {
-  const error = new RaftSimError('E_WORKER_LIMIT', {
-    source: 'processPeer',
-    found: `a program that ${message}, at ${place}`,
-    expected: 'steps that end',
-  });
-  deferredChecks.add(() => {
-    throw error;
-  });
-  return error;
 }
 
 /** The write end (`into`) and the read end (`from`) of a pipe, as file descriptors. */

@@ -31,7 +31,7 @@ export interface ExitStatus {
   readonly code: number | null;
   readonly signal: string | null;
   /** The limit that it exceeded, if it was killed instead of answering. */
-  readonly killedFor: 'time' | 'stderr' | 'lingering' | null;
+  readonly killedFor: 'time' | 'stderr' | null;
 }
 
 /** Indices into the memory that both threads share. */
@@ -223,10 +223,7 @@ function wait(pid) {
   program.isAwaited = true;
   if (program.end === null) {
     // It closed its output, but may still be running.
-    program.grace = setTimeout(() => {
-      program.killedFor ??= 'lingering';
-      kill(pid);
-    }, 2 * TICK_MS);
+    program.grace = setTimeout(kill, 2 * TICK_MS, pid);
     return;
   }
   reply(program.end);
