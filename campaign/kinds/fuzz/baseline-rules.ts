@@ -25,6 +25,7 @@ const APPLIES_TO: Readonly<Record<AddedRule, (peer: CheckedPeer) => boolean>> = 
   acknowledgedReads: ({ acknowledges }) => acknowledges !== undefined,
   readSnapshots: ({ adapterTraits }) => adapterTraits?.hasAdapter === true,
   leaderVotes: ({ adapterTraits }) => adapterTraits?.showsOwnVote === true,
+  acceptedEntries: ({ adapterTraits }) => adapterTraits?.hasAdapter !== true,
 };
 
 /** Returns `spec` with its `baselineRules`. `scenario` has the user's own choice of checks, which wins. */
