@@ -136,8 +136,18 @@ function violationData<S, M extends PeerMessage>({
   violationAt,
 }: Recording<S, M>): ViolationData | null {
   if (violation === null) return null;
-  const { property, kind, statement, source, message, drawing = [], peer } = violation;
-  return { property, kind, statement, source, message, drawing, node: peer, at: violationAt };
+  const { property, kind, statement, source, message, notes = [], drawing = [], peer } = violation;
+  return {
+    property,
+    kind,
+    statement,
+    source,
+    message,
+    notes,
+    drawing,
+    node: peer,
+    at: violationAt,
+  };
 }
 
 /** Returns the invariants that the run was checked against. */

@@ -13,7 +13,7 @@ const created = new Set<string>();
  * by their text, so two peers that look alike may differ. Neither then shares its trial runs.
  */
 export function sharedTrials(script: string, options: Overrides, isIsolated: boolean): TrialCache {
-  const { kind, claims, timer, content, files, restarts, service } = options;
+  const { kind, claims, timer, content, files, restarts, showsLog, service } = options;
   const texts = [
     kind,
     claims,
@@ -21,6 +21,7 @@ export function sharedTrials(script: string, options: Overrides, isIsolated: boo
     content,
     files,
     restarts,
+    showsLog,
     isIsolated,
     ...Object.values(service ?? {}),
   ];

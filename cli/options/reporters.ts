@@ -36,7 +36,7 @@ type ReporterFactory = (
 const BUILT_IN: Readonly<Record<string, ReporterFactory>> = {
   json: (file, terminal) =>
     fileReporter(file, terminal, (report) =>
-      withoutBracketCommands(`${jsonText(report, 2)}\n`, '\\u005b'),
+      withoutBracketCommands(`${jsonText(asStored(report), 2)}\n`, '\\u005b'),
     ),
   junit: (file, terminal) => {
     const startedAt = new Date();
@@ -219,4 +219,10 @@ export class Reporters {
 
 function defaultReporters(): readonly string[] {
   return process.env['GITHUB_ACTIONS'] === 'true' ? [CONSOLE, 'github'] : [CONSOLE];
+}
+
+/** The format of a report has no codes for the checks that were skipped. */
+function asStored(report: CampaignReport): CampaignReport {
+  const catalogue = report.catalogue?.map(({ why: _, ...check }) => check);
+  return catalogue === undefined ? report : { ...report, catalogue };
 }

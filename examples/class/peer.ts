@@ -5,4 +5,5 @@ export default await hostRaft({
   name: 'class',
   entry: new URL('./adapter.ts', import.meta.url),
   acknowledges: 'committed',
+  showsLog: true,
 });

@@ -49,8 +49,8 @@ export default function boot(runtime: ClassRuntime<Entry>): StoreGuest {
       });
     },
     show() {
-      const { role, term, votedFor, leader, commitIndex, matchIndex } = node;
-      return { role, term, votedFor, leader, commitIndex, matchIndex };
+      const { role, term, votedFor, leader, commitIndex, matchIndex, log, snapshot } = node;
+      return { role, term, votedFor, leader, commitIndex, matchIndex, log, snapshot };
     },
   };
 }

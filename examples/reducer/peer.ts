@@ -5,4 +5,5 @@ export default await hostRaft({
   name: 'reducer',
   entry: new URL('./adapter.ts', import.meta.url),
   acknowledges: 'committed',
+  showsLog: true,
 });

@@ -7,6 +7,7 @@ import type { Conflict } from '../../record/cause/conflict.ts';
 import type { DisabledCheck } from '../../record/format/checks.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
 import type { TestOutline } from './test-run.ts';
+import type { ReportNote } from '../../lib/notes.ts';
 
 /** One event. Times are in virtual microseconds. */
 export interface EventData {
@@ -143,6 +144,8 @@ export interface ViolationData {
   readonly statement: string;
   readonly source: string;
   readonly message: string;
+  /** The notes with which the message ends. */
+  readonly notes?: readonly ReportNote[];
   /** The lines of an optional ASCII illustration. */
   readonly drawing: readonly string[];
   readonly node: number;

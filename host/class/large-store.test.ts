@@ -14,7 +14,9 @@ function compared(size: number, checksVersion?: number): number[] {
     if (effect.type === 'storeApplied' && effect.state !== undefined) indices.push(effect.index);
   };
   const log = { snapshotIndex: 0 };
-  const follower = new StoreFollower(log as LogView, { emit }, { checksVersion } as PeerConfig);
+  const follower = new StoreFollower({ entries: log as LogView, emit }, {
+    checksVersion,
+  } as PeerConfig);
   for (let index = 1; index <= 400; index++) {
     follower.applied(
       index,
@@ -57,7 +59,8 @@ ciTest.each([
 /** The copy of a state that replicas are compared by. */
 function copyOf(state: unknown): unknown {
   const reports = [];
-  const follower = new StoreFollower({ snapshotIndex: 0 } as LogView, {
+  const follower = new StoreFollower({
+    entries: { snapshotIndex: 0 } as LogView,
     emit: (each) => reports.push(each),
   });
   follower.applied(1, state);

@@ -4,6 +4,7 @@
  */
 import type { Configuration } from '../../contract/index.ts';
 import { isSameConfiguration } from '../../sim/check/quorum.ts';
+import type { LogImage } from '../../sim/node/log-image.ts';
 import type { ClassShown } from '../realm/runtime.ts';
 import type { Storage } from './storage.ts';
 
@@ -41,10 +42,19 @@ export class ShownConfiguration {
     }
   }
 
-  /** Ends a step. `timers` returns the pending ones with which the class may have postponed a write. */
-  follow(shown: ClassShown, isWriting: boolean, timers: () => readonly object[]): void {
+  /**
+   * Ends a step. `log` is the one in memory, and `timers` returns the pending ones with which the class may have
+   * postponed a write.
+   */
+  follow(
+    shown: ClassShown,
+    log: LogImage,
+    isWriting: boolean,
+    timers: () => readonly object[],
+  ): void {
     const { logged } = this;
-    const used = this.parse(shown);
+    const isWritten = isSameConfiguration(log.configuration ?? this.bootstrap, logged);
+    const used = isWritten ? this.parse(shown) : undefined;
     const agrees = used !== undefined && isSameConfiguration(used, logged);
     this.settled = agrees ? logged : undefined;
     if (used === undefined || agrees || isWriting) return void (this.difference = null);

@@ -1,6 +1,6 @@
 /**
- * Follows the term, the vote, the log and the snapshot that a class with files shows. Their changes
- * become instant writes, so the simulator's disk is a copy of the class's memory, which the checks read.
+ * Copies the log and the snapshot that a class shows to a storage. For a class with files, that is the
+ * simulator's disk, which the checks read in place of the files.
  */
 import { describeValue } from '../../lib/errors.ts';
 import { primitiveOf } from '../realm/boxes.ts';
@@ -85,7 +85,7 @@ export class ShownLog {
       log.at(lastIndex + 1 + at),
     );
     const isCompacted = log.first > storage.log.snapshotIndex + 1;
-    if (!isCompacted || !entries.some((each) => storage.endsWith(each)))
+    if (!isCompacted || !entries.some((each) => storage.holds(lastIndex, each)))
       storage.append(entries, lastIndex + 1, true);
   }
 

@@ -1,6 +1,6 @@
 /** The parts that stand between a class and its storage: failing calls, and what it shows of its log and members. */
 import { describe, expect, test } from '@jest/globals';
-import { EMPTY_DISK } from './class-server.ts';
+import { EMPTY_DISK } from './storage.ts';
 import { Device } from './device.ts';
 import { FailingStorage } from './failing-storage.ts';
 import { ShownConfiguration } from './shown-configuration.ts';

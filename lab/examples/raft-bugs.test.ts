@@ -95,7 +95,7 @@ const FOUND: readonly (readonly [
     'repliesOfOldTerms',
     'TestFigure8Unreliable2C',
     6,
-    /^Election Safety: n\d became leader of term \d+, which n\d had already been elected to lead/,
+    /^Election Safety: n\d became leader of term \d+, which n\d had already led/,
   ],
   [
     'backByOne',

@@ -90,8 +90,12 @@ export function resolveReference(
     case 'elected': {
       const { term } = reference;
       return first(
-        ({ after }) =>
-          after.role === 'leader' && after.term === term && `was elected leader of term ${term}`,
+        ({ before, after }) =>
+          after.role === 'leader' &&
+          after.term === term &&
+          (before.role === 'leader' && before.term < term
+            ? `remained leader as it entered term ${term}`
+            : `was elected leader of term ${term}`),
       );
     }
     case 'first-vote': {

@@ -1,7 +1,7 @@
 /** Renders a counterexample as text, one row per step in fixed-width columns, or as Markdown. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { splitAdvice } from '../../sim/check/undeclared-design.ts';
+import { sentenceOf } from '../../sim/check/violation.ts';
 import { abridge, nameOfRange } from './abridge.ts';
 import type {
   CounterexampleTrace,
@@ -10,7 +10,7 @@ import type {
 } from './counterexample.ts';
 import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';
-import { adviceLines, diagnosisLinesOf, foldDrawing } from './report.ts';
+import { noteLines, diagnosisLinesOf, foldDrawing } from './report.ts';
 import {
   describeHealing,
   lostWriteReason,
@@ -97,7 +97,7 @@ function headLines(
     return omitsTitle ? [] : [...wrap(printable(`No violation (${scenario})`), width), ''];
   const { property, kind, statement, source } = violation;
   const title = omitsTitle ? [] : wrap(printable(`${property} is violated (${kind})`), width);
-  const message = wrap(splitAdvice(describeViolation(counterexample))[0], width - 2);
+  const message = wrap(describeViolation(counterexample), width - 2);
   const lines = [
     ...wrap(printable(`${statement} [${source}]`), width - 2),
     ...message.map((line) => style('broken', line)),
@@ -105,6 +105,7 @@ function headLines(
   return [
     ...title.map((line) => style('broken', line)),
     ...lines.map((line) => `  ${line}`),
+    ...noteLines(violation.notes, width),
     ...diagnosisLinesOf(counterexample, { columns: width, verbose: true }),
     '',
   ];
@@ -115,8 +116,8 @@ function describeViolation({
   steps,
   diagnosis,
 }: CounterexampleTrace): string {
-  const { kind, message } = violation!;
-  if (kind === 'liveness') return printable(`In the end: ${message}`);
+  const message = sentenceOf(violation!);
+  if (violation!.kind === 'liveness') return printable(`In the end: ${message}`);
   return printable(
     diagnosis && steps.length > 0 ? `#${diagnosis.detection.event}: ${message}` : message,
   );
@@ -244,7 +245,7 @@ function endLines(
     lines.push(...wrap(text, width).map((line) => style('reference', line)));
   }
   lines.push(...closingRemarks(counterexample).flatMap((text) => wrap(text, width)));
-  return violation === null ? lines : [...lines, ...adviceLines(violation, width)];
+  return lines;
 }
 
 const FENCE = '```';

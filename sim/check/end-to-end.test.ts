@@ -32,7 +32,7 @@ describe('Election Safety', () => {
       refersTo: [{ kind: 'elected', server: 1, term: 1 }],
       offence: { words: 'n2 was elected leader of term 1' },
       compares: 'references',
-      message: 'n2 became leader of term 1, which n1 had already been elected to lead.',
+      message: 'n2 became leader of term 1, which n1 had already led.',
       peer: 2,
     });
   });

@@ -6,6 +6,7 @@
 import type { OperationTimes } from '../../contract/model.ts';
 import type { PeerId, SourceAction } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import type { ReportNote } from '../../lib/notes.ts';
 import type { Allowed } from '../../linearizability/allowed.ts';
 
 /**
@@ -185,10 +186,14 @@ export interface Finding<C extends string = string, F extends Facts = Facts> {
   readonly code: C;
   readonly facts: F;
   /**
-   * A sentence that the message ends with, such as a declaration that would make the behaviour legal.
+   * A sentence that becomes a note with the code `advice`, such as a declaration that would make the behaviour legal.
    * Unlike the facts, it has no part in deciding whether two failures are the same.
    */
   readonly advice?: string | undefined;
+  /** Further observations, which continue the violation's sentence but are not compared. @internal */
+  readonly detail?: string | undefined;
+  /** A guess about the reason. @internal */
+  readonly note?: ReportNote | undefined;
   /** The answer at fault. Like `advice`, it has no part in comparing failures. @internal */
   readonly wrongAnswer?: WrongAnswer | undefined;
 }

@@ -1,10 +1,11 @@
 /** Turns an error during a step into a violation that names whose code has failed. */
 import { hasBehaviour } from '../../contract/behaviours.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
+import { asNotedError, type ReportNote } from '../../lib/notes.ts';
 import { adviceIn, misapplicationIn } from '../../lib/source-locations.ts';
 import { contractViolation } from '../check/contract.ts';
 import { peerName } from '../check/explain.ts';
-import { violationIn, type Violation } from '../check/violation.ts';
+import { violationIn, withNotes, withSentence, type Violation } from '../check/violation.ts';
 import type { StepUnderWay } from '../peer/purity-guard.ts';
 import { asShapeError, findViewError } from '../peer/shapes.ts';
 import { declarationBehind, describeThrown, isOwnFailure, thrownThrough } from '../peer/thrown.ts';
@@ -23,20 +24,34 @@ export function reportThrown<S, M extends PeerMessage>(
   } else if (shapeError === null) {
     const facts = { error: describeThrown(error), during };
     const [place = '', caller] = thrownThrough(error);
-    const threw = contractViolation(peer, { code: 'threw', facts, advice: adviceIn(error) }, place);
+    const noted = asNotedError(error);
+    const observed =
+      noted === null
+        ? facts
+        : { error: describeThrown(`${noted.name}: ${noted.observed}`), during };
+    const remarks = { detail: adviceIn(error), note: noted?.note };
+    const threw = contractViolation(peer, { code: 'threw', facts: observed, ...remarks }, place);
     const misapplied = misapplicationIn(error);
-    const whole = { ...threw, ...(caller && { caller }), ...(misapplied && { misapplied }) };
+    const whole = { ...threw, facts, ...(caller && { caller }), ...(misapplied && { misapplied }) };
     checker.report(withThrower(world, whole, error));
     observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
   } else {
     const { path, found, expected } = shapeError;
     const facts = { path, found, expected, during };
-    const advice = path.startsWith('view') && namesDeclarations(world) ? VIEW_ADVICE : undefined;
-    checker.report(contractViolation(peer, { code: 'returned-misshapen', facts, advice }));
+    const note = path.startsWith('view') && namesDeclarations(world) ? MISSHAPEN_VIEW : undefined;
+    checker.report(contractViolation(peer, { code: 'returned-misshapen', facts, note }));
   }
 }
 
-const VIEW_ADVICE = 'Check `view` first. Servers and indices count from 1, and 0 stands for none.';
+const MISSHAPEN_VIEW: ReportNote = {
+  code: 'wrong-view',
+  text: 'Check `view` first. Servers and indices count from 1, and 0 stands for none.',
+};
+
+const OWN_FAILURE: ReportNote = {
+  code: 'own-failure',
+  text: 'Check what the peer or its adapter has returned. If that is valid, this is a bug of raft-sim.',
+};
 
 /** Whether reports may name `claims` and `view`. Those of a hosted peer are not the user's code. */
 export function namesDeclarations<S, M extends PeerMessage>({
@@ -59,10 +74,10 @@ function withThrower<S, M extends PeerMessage>(
   const isInView = again !== null && describeThrown(again.error) === text;
   const declaration = declarationBehind(error) ?? (isInView ? 'view' : undefined);
   if (declaration !== undefined && namesDeclarations(world)) {
-    const message = `Check \`${declaration}\` first: for ${peerName(peer)} it threw ${text}${place ? `, at ${place}` : ''}`;
-    return { ...violation, message, declaration };
+    const sentence = `For ${peerName(peer)}, \`${declaration}\` threw ${text}${place ? `, at ${place}` : ''}`;
+    return withSentence({ ...violation, declaration }, sentence);
   }
   if (!isOwnFailure(error) || !hasBehaviour(world.config, 'namedDeclarations')) return violation;
-  const message = `raft-sim failed on a step of ${peerName(peer)} with ${text}. Check what the peer or its adapter has returned; if that is valid, this is a bug of raft-sim.`;
-  return { ...violation, message };
+  const sentence = `raft-sim failed on a step of ${peerName(peer)} with ${text}.`;
+  return withNotes(withSentence(violation, sentence), OWN_FAILURE);
 }

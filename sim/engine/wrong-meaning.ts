@@ -1,37 +1,40 @@
 /** The checks read a message through `claims` and `kinds`. If those are wrong, they accuse a correct Raft. */
 import { NONE, type PeerMessage } from '../../contract/peer.ts';
+import type { ReportNote } from '../../lib/notes.ts';
 import { peerName } from '../check/explain.ts';
+import { withNotes } from '../check/violation.ts';
 import type { Envelope } from '../node/envelope.ts';
 import { ANY_INCARNATION } from '../node/events.ts';
 import type { World } from '../world/world.ts';
 import { namesDeclarations } from './report-thrown.ts';
 
-/** `sent` has just violated a check. If its declared meaning does not fit the exchange, the message says so first. */
+/** `sent` has just violated a check. If its declared meaning does not fit the exchange, a note says so. */
 export function nameWrongMeaning<S, M extends PeerMessage>(
   world: World<S, M>,
   sent: Envelope<M>,
 ): void {
-  const doubt = namesDeclarations(world) ? findDoubt(world, sent) : null;
-  if (doubt === null) return;
-  const violation = world.checker.violation!;
-  world.checker.violation = {
-    ...violation,
-    message: `${doubt}. According to that, ${violation.message}`,
-  };
+  if (namesDeclarations(world))
+    world.checker.violation = withNotes(world.checker.violation!, findDoubt(world, sent));
 }
 
 function findDoubt<S, M extends PeerMessage>(
   { peer, nodes, ledger }: World<S, M>,
   { from, to, kind, term, vote, answers }: Envelope<M>,
-): string | null {
+): ReportNote | undefined {
   const [name, meaning] = [peer.messageKinds[kind], peer.meanings[kind]];
   const { votedFor, role } = nodes[from]!.view;
   const candidate = meaning === 'vote reply' ? to : meaning === 'vote request' ? from : NONE;
   if (candidate !== NONE && vote !== NONE && vote !== candidate && votedFor === candidate)
-    return `Check \`claims\` first: ${peerName(from)} has voted for ${peerName(candidate)}, but its ${name} claims \`vote: ${vote}\``;
+    return {
+      code: 'wrong-claims',
+      text: `Check \`claims\` first: ${peerName(from)} has voted for ${peerName(candidate)}, but its ${name} claims \`vote: ${vote}\`.`,
+    };
   const answersLeader = answers !== ANY_INCARNATION && ledger.leaders.get(term) === to;
   const isLeaders = meaning === 'append' || meaning === 'heartbeat' || meaning === 'snapshot';
   if (role === 'follower' && answersLeader && isLeaders)
-    return `Check \`kinds\` first: ${peerName(from)} answered its leader with ${name}, which is declared as '${meaning}'`;
-  return null;
+    return {
+      code: 'wrong-kinds',
+      text: `Check \`kinds\` first: ${peerName(from)} answered its leader with ${name}, which is declared as '${meaning}'.`,
+    };
+  return undefined;
 }

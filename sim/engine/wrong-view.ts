@@ -6,13 +6,13 @@ import type { LogView, PeerMessage } from '../../contract/peer.ts';
 import { isObject } from '../../lib/values.ts';
 import { entryFact, entryName, peerName } from '../check/explain.ts';
 import { invariantOf } from '../check/invariants/index.ts';
-import type { Violation } from '../check/violation.ts';
+import { withNotes, type Violation } from '../check/violation.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { Node } from '../node/node.ts';
 import { findViewError } from '../peer/shapes.ts';
 import { describeThrown } from '../peer/thrown.ts';
 
-/** Returns `violation`, with both logs at the start of its message if they differ at a running server. */
+/** Returns `violation`, with both logs in a note if they differ at a running server. */
 export function withWrongView<S, M extends PeerMessage>(
   violation: Violation,
   nodes: readonly Node<S, M>[],
@@ -26,13 +26,19 @@ export function withWrongView<S, M extends PeerMessage>(
     if (difference === null) continue;
     const { snapshotIndex, lastIndex } = node.view.log;
     const shown = `snapshotIndex ${snapshotIndex} and lastIndex ${lastIndex}${difference}`;
-    const message = `Check \`view\` first: ${peerName(node.id)} has written ${describeLog(node.memory)}, but its view has ${shown}. According to that view, ${violation.message}`;
-    return { ...violation, message, ...(contradiction !== null && { declaration: 'view' }) };
+    const logs = `${peerName(node.id)} has written ${describeLog(node.memory)}, but its view has ${shown}.`;
+    if (contradiction === null) {
+      const text = `${logs} Either its log differs from its writes, or \`view\` is wrong.`;
+      return withNotes(violation, { code: 'view-differs', text });
+    }
+    const note = { code: 'wrong-view', text: `Check \`view\` first: ${logs}` };
+    return withNotes({ ...violation, declaration: 'view' }, note);
   }
   return violation;
 }
 
-function isAboutLog(violation: Violation): boolean {
+/** Whether the violation rests on the entries in a server's view. */
+export function isAboutLog(violation: Violation): boolean {
   const { code, facts, kind } = violation;
   if (kind === 'contract') return code === 'dropped-entries';
   const check = invariantOf(violation);

@@ -22,7 +22,8 @@ import {
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
-import { describeContinuation, isStricterThanSafety } from '../../../record/format/checks.ts';
+import { noteLines } from '../../../record/counterexample/report.ts';
+import { sentenceOf } from '../../../sim/check/violation.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import { printRows } from '../../output/report.ts';
@@ -167,8 +168,9 @@ function announce(terminal: Terminal, subject: RerunSubject, { violation }: RunR
   terminal.out(`${title} in ${printable(subject.source)}`);
   printRows(terminal, [
     ['Peer', describePeer(subject.scenario.peer)],
-    ['Violation', printable(violation.message)],
+    ['Violation', printable(sentenceOf(violation))],
   ]);
+  for (const line of noteLines(violation.notes, terminal.columns)) terminal.out(line);
 }
 
 /** Writes the schedule, unless the file holds one of an earlier shrink that is no longer. */
@@ -193,7 +195,6 @@ function print(
   interrupted: boolean,
 ): void {
   const { first, eventsGiven, best, runs, isMinimal } = result;
-  const { violation } = recorded.result;
   const out = (text: string): void => terminal.out(text);
   const row = (name: string, text: string): void => wrapRow(label(name), text).forEach(out);
   row('Before', `${plural(eventsGiven, 'event')}; as decisions: ${describeSize(first)}`);
@@ -207,10 +208,6 @@ function print(
   printDisabled(terminal, recorded.result.unwatched);
   row('Search', `${plural(runs, 'run')} in ${formatDuration(elapsedMs)}; ${minimal}`);
   if (obstacle !== null) row('Stopped', `shrinking ended early: ${printable(obstacle)}`);
-  if (violation !== null && isStricterThanSafety(violation)) {
-    const flag = `fuzz --without ${shellQuote(violation.property)}`;
-    terminal.out(label('Continue') + describeContinuation(flag));
-  }
   out('');
   for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
   out('');

@@ -94,9 +94,9 @@ function toInvariant({ rule, source, visible }: OwnInvariant): Invariant {
       // A missing `return` or an async function must count as neither answer.
       if (typeof holds !== 'boolean') throw new TypeError(`holds returned ${describeValue(holds)}`);
       if (!holds) {
-        // The values are advice and not facts, because they must not enter the failure's identity.
-        const advice = describeReads(rule, world, context, stateOf);
-        return { code: 'false', facts: { server: node.id }, advice };
+        // The values are a detail and not facts, because they must not enter the failure's identity.
+        const detail = describeReads(rule, world, context, stateOf);
+        return { code: 'false', facts: { server: node.id }, detail };
       }
       if (rule.remember === undefined) return null;
       const next = rule.remember(state, context);

@@ -3,7 +3,7 @@
  * every pass must name them.
  */
 import type { Peer } from '../../../contract/peer.ts';
-import { lackingInput, skippedFor, type CheckResult } from './catalogue.ts';
+import type { CheckResult, SkipCode } from './catalogue.ts';
 
 export const UNDECLARED = ['claims', 'reads', 'membership changes'] as const;
 
@@ -32,8 +32,8 @@ export function undeclaredIn(
 ): readonly MissingDeclaration[] {
   return UNDECLARED.flatMap((name) => {
     const input = name === 'claims' ? null : INPUTS[name];
-    const [, why] = input === null ? skippedFor('nothing-claimed') : lackingInput(input);
-    const checks = results.filter(({ reason }) => reason === why);
+    const code: SkipCode = input === null ? 'nothing-claimed' : `no ${input}`;
+    const checks = results.filter(({ why }) => why === code);
     const missing = input === null ? '`claims`' : `'${input}' in ${placeOfInputs(peer)}`;
     return checks.length === 0 ? [] : [{ name, missing, checks }];
   });

@@ -39,6 +39,6 @@ export default async function boot(runtime: ClassRuntime<Entry<unknown>>): Promi
       }
     },
     read: () => raft.read(),
-    show: () => raft.status(),
+    show: () => ({ ...raft.status(), log: raft['log'], snapshot: raft['snapshot'] }),
   };
 }

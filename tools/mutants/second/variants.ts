@@ -1,7 +1,8 @@
 /**
  * Legal variants of the second Raft. Each is correct, though it may be slow or wasteful, so a run
- * that fails one is a false alarm. The list was written before any of them ran.
+ * that fails one is a false alarm.
  */
+import { OF_SECOND } from '../designs.ts';
 import { all, declare, redefine, remember, replace, type Edit } from '../edits.ts';
 
 /** Scales the election timeouts and the heartbeat interval. */
@@ -244,6 +245,12 @@ export const VARIANTS: Readonly<Record<string, Edit>> = {
       'trackMembers(server)',
       'original(server); server.state.progress = new Map(server.state.progress.entries());',
     ),
+  ),
+  ...Object.fromEntries(
+    Object.entries(OF_SECOND).map(([name, pairs]) => [
+      name,
+      all(...pairs.map((pair) => replace(...pair))),
+    ]),
   ),
   'no-claims': noClaims,
   'no-kinds': noKinds,

@@ -52,7 +52,7 @@ async function peerOf(code: string): Promise<Peer> {
   copyFileSync('tools/mutants/class/adapter.ts', entry);
   writeFileSync(join(folder, 'raft.ts'), code);
   const { hostRaft } = await import('../../../host/index.ts');
-  return hostRaft({ name: 'class', entry, acknowledges: 'committed' });
+  return hostRaft({ name: 'class', entry, acknowledges: 'committed', showsLog: true });
 }
 
 async function work({ code, scenario, seed, skipped, count }: Job): Promise<void> {

@@ -1,0 +1,70 @@
+/**
+ * The log in the memory of a class with the option `showsLog`. It is ahead of the written log while the class
+ * queues a write, and behind it while the class awaits one before it changes its memory.
+ */
+import type { LogImage } from '../../sim/node/log-image.ts';
+import type { PeekReason } from '../realm/realm.ts';
+import type { ClassShown } from '../realm/runtime.ts';
+import { indexed, ShownLog } from './shown-log.ts';
+import type { StateMachine } from './state-machine.ts';
+import { EMPTY_DISK, Storage, type EntryFormat, type Writer } from './storage.ts';
+
+export class MemoryLog {
+  /** It converts the shown entries, and writes them nowhere. */
+  private readonly copy: Storage;
+  private readonly shownLog: ShownLog;
+  private readonly written: LogImage;
+  private readonly machine: StateMachine;
+  /** The last result of {@link view}, until the log changes. */
+  private viewed: LogImage | null = null;
+
+  /** The log begins as a copy of the `written` one. `server` hears of its later changes. */
+  constructor(
+    written: LogImage,
+    format: EntryFormat,
+    machine: StateMachine,
+    server: Omit<Writer, 'emit'>,
+  ) {
+    this.copy = new Storage(EMPTY_DISK, format, { ...server, emit: () => (this.viewed = null) });
+    this.copy.log.copyFrom(written);
+    this.shownLog = new ShownLog(this.copy, machine);
+    this.written = written;
+    this.machine = machine;
+  }
+
+  get log(): LogImage {
+    return this.copy.log;
+  }
+
+  /** Returns a log that stays as it is, so that the checks can compare the views before and after a step. */
+  view(): LogImage {
+    return (this.viewed ??= this.log.clone());
+  }
+
+  /** Copies what has changed. Throws TypeError or RangeError if the log or the snapshot is malformed. */
+  follow(shown: ClassShown): void {
+    const { snapshotIndex: index, snapshotTerm: term } = this.written;
+    if (index > 0 && !('snapshot' in shown)) {
+      throw new TypeError(
+        `show().snapshot is missing, although a snapshot up to entry ${index} is stored; \`showsLog\` needs its { index, term }`,
+      );
+    }
+    // A class may commit a leader's snapshot, and discard its log only when that is durable.
+    const isAdopted = index > this.log.snapshotIndex && index <= (shown.commitIndex ?? 0);
+    if (isAdopted && this.log.termAt(index) !== term) {
+      const configuration = this.written.configurationAt(index) ?? undefined;
+      this.copy.saveSnapshot({ index, term, configuration }, true);
+    }
+    this.shownLog.follow(shown);
+  }
+
+  /** Copies new entries in the middle of a step, because the class may compact them before its end. */
+  peek(shown: ClassShown, reason: PeekReason): void {
+    if (reason === 'apply') return this.follow(shown);
+    // A class that is taking a snapshot may have cut its log already, so that entries seem to have moved.
+    const next = this.log.snapshotIndex + 1;
+    const entry = indexed(shown).at(next);
+    if (entry !== undefined && (next > this.machine.handed || this.copy.holds(next, entry)))
+      this.shownLog.peek(shown);
+  }
+}

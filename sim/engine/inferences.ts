@@ -1,0 +1,52 @@
+/**
+ * The checks see a class partly through what its host has inferred. If an inference is wrong, they accuse
+ * a correct Raft, so a violation that rests on one names the option that replaces it.
+ */
+import type { AdapterTraits } from '../../contract/adapter.ts';
+import type { ReportNote } from '../../lib/notes.ts';
+import { invariantOf } from '../check/invariants/index.ts';
+import { observes } from '../check/observations.ts';
+import { withNotes, type Violation } from '../check/violation.ts';
+import { isAboutLog } from './wrong-view.ts';
+
+const INFERRED_LOG: ReportNote = {
+  code: 'inferred-log',
+  text: 'The log in memory was inferred from the writes, which is wrong if the class queues them. Pass `showsLog: true` to hostRaft, and return `commitIndex`, `log` and `snapshot` from `show`.',
+};
+
+const INFERRED_COMMIT: ReportNote = {
+  code: 'inferred-commit',
+  text: 'The commit index was inferred from the applied commands, so it may be too low. Return `commitIndex` from `show`.',
+};
+
+const INFERRED_CLAIMS: ReportNote = {
+  code: 'inferred-claims',
+  text: "This rests on what a message promises, which is inferred from a trial run unless hostRaft's option `claims` says. If the message promises less, say so there.",
+};
+
+export function withInferences(violation: Violation, traits: AdapterTraits): Violation {
+  const infersCommit =
+    traits.infersClaims === true && traits.hidden?.['commit index'] !== undefined;
+  const mayNeedCommit = restsOnLog(violation) || violation.code === 'not-reconfigured';
+  return withNotes(
+    violation,
+    traits.infersClaims === true && restsOnClaims(violation) ? INFERRED_CLAIMS : undefined,
+    traits.log === 'written' && restsOnLog(violation) ? INFERRED_LOG : undefined,
+    infersCommit && mayNeedCommit ? INFERRED_COMMIT : undefined,
+  );
+}
+
+function restsOnClaims(violation: Violation): boolean {
+  const check = invariantOf(violation);
+  if (check !== undefined && observes(check, 'claims')) return true;
+  // The checks of a restart compare it with the server's earlier promises.
+  return violation.refersTo.some(
+    (each) =>
+      each.kind === 'first-vote' ||
+      (each.kind === 'acknowledgements' && each.from === violation.peer),
+  );
+}
+
+function restsOnLog(violation: Violation): boolean {
+  return isAboutLog(violation) || invariantOf(violation)?.judges === 'reconfigure';
+}

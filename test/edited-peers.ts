@@ -1,0 +1,37 @@
+/** Loads the repaired pure template and the second Raft with replacements in their sources. */
+import { readFileSync } from 'node:fs';
+import { transformSync } from 'esbuild';
+import type { Peer } from '../contract/index.ts';
+import * as library from '../index.ts';
+import type { Replacement } from '../tools/mutants/designs.ts';
+import { all, replace } from '../tools/mutants/edits.ts';
+
+const REPAIR: Replacement = [
+  'const isFree = true;',
+  'const isFree = state.votedFor === NONE || state.votedFor === candidate;',
+];
+
+function load(files: readonly string[], name: string, replacements: readonly Replacement[]): Peer {
+  const source = files
+    .map((file) => readFileSync(file, 'utf8'))
+    .join('')
+    .replaceAll(/^import (?:type [^;]*|.* from '.\/raft.ts');/gm, '');
+  const edited = all(...replacements.map((pair) => replace(...pair)))(source);
+  const module = { exports: {} as Record<string, Peer> };
+  new Function('module', 'require', transformSync(edited, { loader: 'ts', format: 'cjs' }).code)(
+    module,
+    () => library,
+  );
+  return module.exports[name]!;
+}
+
+export function editedTemplate(...replacements: readonly Replacement[]): Peer {
+  return load(['cli/templates/pure/raft.ts', 'cli/templates/pure/peer.ts'], 'raft', [
+    REPAIR,
+    ...replacements,
+  ]);
+}
+
+export function editedSecond(...replacements: readonly Replacement[]): Peer {
+  return load(['tools/mutants/second/raft.ts'], 'second', replacements);
+}

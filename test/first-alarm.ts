@@ -1,0 +1,24 @@
+/** Runs a peer as a campaign does, to find false alarms and planted bugs. */
+import { run, type Peer } from '../index.ts';
+
+export interface Alarm {
+  readonly seed: number;
+  /** The check and the code of a violation, or else the code of a limit. */
+  readonly what: string;
+  readonly message: string;
+  /** The codes of the violation's notes. */
+  readonly notes: readonly string[];
+}
+
+/** Returns the first of `count` seeds of `adaptive-4` from `first` on that does not pass, or null. */
+export function firstAlarm(peer: Peer, count: number, first = 1): Alarm | null {
+  for (let seed = first; seed < first + count; seed++) {
+    const { violation, limit } = run(peer, { seed: `adaptive-4:${seed}` });
+    if (violation !== null) {
+      const { property, code, message, notes = [] } = violation;
+      return { seed, what: `${property}: ${code}`, message, notes: notes.map((note) => note.code) };
+    }
+    if (limit !== null) return { seed, what: limit.code, message: limit.message, notes: [] };
+  }
+  return null;
+}
