@@ -24,11 +24,10 @@ let failures = 0;
 for (const [at, each] of drawn.entries()) {
   const choices = { ...each, ...(JSON.parse(fixed) as Partial<Choices>) };
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-class-'));
-  const alarm = firstAlarm(
-    await hostClass(folder, choices, showsLog),
-    Number(runs),
-    1 + at * Number(runs),
-  );
+  const peer = await hostClass(folder, choices, showsLog);
+  const alarm = firstAlarm(peer, Number(runs), 1 + at * Number(runs));
+  const wrongAnswers = peer.adapterTraits!.wrongAnswers!();
+  if (wrongAnswers.length > 0) console.log(JSON.stringify({ wrongAnswers, choices }));
   rmSync(folder, { recursive: true });
   if (alarm === null) continue;
   failures++;

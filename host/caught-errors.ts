@@ -30,6 +30,11 @@ const REPORT_REJECTIONS = `
   };
 }`;
 
+/** The hook of a run that only explains. What its realms lack must not end the command. */
+export function ignoreMissing(question: Parameters<MissingHook>[0]): string {
+  return question === 'read' ? 'tested' : '';
+}
+
 export interface CaughtError {
   readonly message: string;
   /** The guest's line at which the error was created, such as `raft.ts:12`, if it is known. */
@@ -40,7 +45,7 @@ export interface CaughtError {
 export function caughtErrors(scripts: GuestScripts, run: (realms: Realms) => void): CaughtError[] {
   const errors = new Map<string, CaughtError & { count: number }>();
   const missing: MissingHook = (question, message, stack) => {
-    if (question !== 'caught') return question === 'read' ? 'tested' : '';
+    if (question !== 'caught') return ignoreMissing(question);
     const [line] = guestLinesIn({ name: '', message, stack });
     const place = line && nameOf(line);
     const error = errors.get(place ?? message) ?? { message, place, count: 0 };

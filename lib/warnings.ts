@@ -2,6 +2,7 @@
 /* oxlint-disable no-restricted-globals -- only the library's entry points warn, and never the engine */
 import { printable } from './errors.ts';
 import { describeUnread, UNREAD_REMEDY } from './hidden-content.ts';
+import type { ReportNote } from './notes.ts';
 
 interface Process {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -26,6 +27,11 @@ export function warn(code: string, text: string): void {
   // Projects switch off Node's warnings to hide those about experimental features, but ours qualify a pass.
   if (process.env['NODE_NO_WARNINGS'] === '1' || process.noProcessWarnings === true)
     process.stderr.write(`[${code}] RaftSimWarning: ${printable(text)}\n`);
+}
+
+/** Warns of the wrong answers that a class has given in its scripted run, whatever the verdict. */
+export function warnOfWrongAnswers(notes: readonly ReportNote[] = []): void {
+  for (const { text } of notes) warnOnce('RAFT_SIM_WRONG_ANSWER', text);
 }
 
 /** Completes a clause of `RunOutcome.stubGaps`. */

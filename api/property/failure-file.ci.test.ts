@@ -123,6 +123,7 @@ test.each([
   expect(replay).toEqual({ status, text: expect.stringContaining(words) });
   expect(step.text).toContain(words);
   expect(bisect.text).toContain(`${commit}:`);
-  for (const { text } of [replay, step, save])
-    expect(/is gone|fixed already/.test(text)).toBe(peerModule === 'peer.mjs');
+  const known = node(cwd, MAIN, 'fuzz', '--known', file, '--peer', 'peer.mjs', '--seeds', '1');
+  for (const { text } of [replay, step, save, known])
+    expect(/is gone|fixed already|no longer fail/.test(text)).toBe(peerModule === 'peer.mjs');
 });

@@ -8,7 +8,7 @@ import { ASYNC_CLASS, drawSeed, hostEdited } from './testing.ts';
 
 const host = (...edits) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits);
 const trialOf = async (...edits) => (await host(...edits)).adapterTraits.failedTrial;
-const showing = (field) => ['matchIndex };', `matchIndex, ...{ ${field} } };`];
+const showing = (field) => ['log, snapshot };', `log, snapshot, ...{ ${field} } };`];
 const applying = (apply) => ['machine: { apply,', `machine: { apply: ${apply},`];
 
 test('a working class has no shortfall', async () => {
@@ -27,20 +27,6 @@ test.each(
   ),
 )('the shortfall says: %s', async (text, edit) => {
   expect((await trialOf(edit)).shortfall).toContain(text);
-});
-
-test.each(
-  leading(
-    [
-      ['another vote', showing('votedFor: null')],
-      ['as its leader', showing('leader: leader && (leader % 3) + 1')],
-      ['showed term 0', showing('term: 0')],
-    ],
-    1,
-  ),
-)('a class that commits only gets a remark: %s', async (text, edit) => {
-  const { failedTrial, trialMismatch } = (await host(edit)).adapterTraits;
-  expect([failedTrial, trialMismatch]).toEqual([undefined, expect.stringContaining(text)]);
 });
 
 test('a flood ends the trial run', async () => {

@@ -2,7 +2,6 @@
  * Tells whether the servers of a trial run have elected a leader and committed everywhere. A shortfall
  * is only a suspicion, because a correct class may be slower than the trial. An ordinary run decides.
  */
-import { NONE } from '../../contract/index.ts';
 import { withPrimitives } from '../realm/copy.ts';
 import type { ClassServer, Conventions } from './class-server.ts';
 
@@ -38,22 +37,4 @@ export function findShortfall(
   const at = shortfalls.findIndex((each) => each !== null);
   // The report shows another run, in which the servers may have other roles.
   return at < 0 ? undefined : `a ${views[at]!.role} ${shortfalls[at]}`;
-}
-
-/**
- * Returns the first thing that a server shows wrongly, as a clause. A class that commits all the same is
- * searched as usual, because the mistake is as likely in its Raft as in its adapter.
- */
-export function findMismatch(servers: readonly ClassServer[]): string | undefined {
-  const views = servers.map((server) => server.view());
-  const leaderId = views.findIndex(({ role }) => role === 'leader') + 1;
-  for (const [at, { storage }] of servers.entries()) {
-    const { role, term, votedFor, leader } = views[at]!;
-    if (leader !== NONE && leader !== leaderId)
-      return `a ${role} showed n${leader} as its leader, while n${leaderId} led`;
-    if (term !== storage.term)
-      return `a ${role} showed term ${term}, and had stored term ${storage.term}`;
-    if (votedFor !== storage.vote) return `a ${role} showed another vote than it had stored`;
-  }
-  return undefined;
 }

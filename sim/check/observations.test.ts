@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { focusOf } from '../../record/cause/focus.ts';
-import { isStricterThanSafety } from '../../record/format/checks.ts';
 import { isProduct, readSources } from '../../tools/imports.ts';
 import { completePeer } from '../peer/complete-peer.ts';
 import { breach } from './finding.ts';
@@ -76,7 +75,10 @@ test("a user's invariant chooses its line, and whether a report says how to disa
     using(mine(members), () => {
       const violation = violationOf(mine(members), 1, { code: 'led', facts: {} });
       const side = { event: 0, node: 1, text: '', kind: 'offence' };
-      return [focusOf(side, violation)?.actions, isStricterThanSafety(violation)];
+      return [
+        focusOf(side, violation)?.actions,
+        violation.notes?.[0].code === 'stricter-than-safety',
+      ];
     });
   expect(seen({ actions: ['role'], stricterThanSafety: true })).toEqual([['role'], true]);
   expect(seen({})).toEqual([undefined, false]);

@@ -31,6 +31,7 @@ test.each(Object.entries(OF_SECOND))('the second Raft passes with %s', (_, edits
 test.each(Object.keys(OF_CLASS_TEMPLATE))('the class template passes with %s', async (name) => {
   const peer = await host(name, name === 'snapshot-received' ? { claims } : {});
   expect(firstAlarm(peer, CLASS_SEEDS)).toBeNull();
+  expect(peer.adapterTraits.wrongAnswers()).toEqual([]);
 });
 
 test('a reply whose meaning was inferred wrongly gets a note that names `claims`', async () => {

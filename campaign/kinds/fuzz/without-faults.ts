@@ -53,7 +53,7 @@ type TrialRow = readonly [label: string, text: string];
 /** What the trial run adds to the report of that schedule, as labelled sentences. */
 export function trialRows(peer: Peer): TrialRow[] {
   return [
-    ['No faults', 'the class fails without any fault, so check its adapter first'],
+    ['No faults', 'the class fails without any fault'],
     ['Trial run', peer.adapterTraits!.failedTrial!.shortfall],
     ...swallowedRows(peer),
   ];
@@ -61,11 +61,9 @@ export function trialRows(peer: Peer): TrialRow[] {
 
 /** What the trial run adds to the first failure of a search. There is no row if it saw no problem. */
 export function searchTrialRows(peer: Peer): TrialRow[] {
-  const { failedTrial, trialMismatch } = peer.adapterTraits ?? {};
-  const seen = failedTrial?.shortfall ?? trialMismatch;
+  const seen = peer.adapterTraits?.failedTrial?.shortfall;
   if (seen === undefined) return [];
-  const text = `even without faults, ${seen}. If the Raft is right about that, check its adapter`;
-  return [['Trial run', text], ...swallowedRows(peer)];
+  return [['Trial run', `even without faults, ${seen}`], ...swallowedRows(peer)];
 }
 
 function swallowedRows({ adapterTraits }: Peer): TrialRow[] {

@@ -130,7 +130,7 @@ describe('on scripted steps of a leader with two entries', () => {
     take({ type: 'message' }, viewOf(1, 2));
     for (let round = 1; round <= 5; round++) {
       const finding = take({ type: 'timer', timer: 'heartbeat' });
-      if (finding?.code === 'starved') return { round, hasAdvice: finding.advice !== undefined };
+      if (finding?.code === 'starved') return { round, hasAdvice: finding.note !== undefined };
     }
     return ledger.hasExcusedLateCommit ? 'excused' : 'passes';
   }

@@ -109,6 +109,12 @@ export function Outcome({ branches, at, open, go, onSource, commands }: Props) {
           </button>
         </div>
       </div>
+      {!isComparing &&
+        violation?.notes?.map(({ code, text }) => (
+          <p key={code} class="muted" role="note">
+            {text}
+          </p>
+        ))}
       {conflict !== null && !isComparing && (
         <CauseLines scene={scene} conflict={conflict} isWhole={open} go={go} onSource={onSource} />
       )}

@@ -1,0 +1,27 @@
+import { expect, test } from '@jest/globals';
+import { firstAlarm } from '../../test/first-alarm.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ASYNC_CLASS, hostEdited } from './testing.ts';
+
+const showing = (members) =>
+  hostEdited(
+    temporaryFolder(),
+    ASYNC_CLASS,
+    [['commitIndex, matchIndex, log, snapshot };', `${members} };`]],
+    { showsLog: true },
+  );
+
+test.each([
+  ['log', 'commitIndex, snapshot'],
+  ['commitIndex', 'log, snapshot'],
+])('`showsLog` without `%s` is a usage error', async (name, members) => {
+  await expect(showing(members)).rejects.toMatchObject({
+    code: 'E_USAGE',
+    message: expect.stringContaining(`without \`${name}\``),
+  });
+});
+
+test('a missing `snapshot` is named once the class has one', async () => {
+  const { message } = firstAlarm(await showing('commitIndex, log'), 10);
+  expect(message).toContain('show().snapshot is missing');
+});

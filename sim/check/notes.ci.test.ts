@@ -1,0 +1,55 @@
+/** A violation's sentence states what was observed, and each guess follows it as a note. */
+import { expect, test } from '@jest/globals';
+import { editedSecond, editedTemplate } from '../../test/edited-peers.ts';
+import { firstAlarm } from '../../test/first-alarm.ts';
+
+test('a view that is right is not blamed for entries that the Raft has dropped', () => {
+  const peer = editedSecond([
+    'agrees ? entriesBetween(state, snapshot.index, lastIndex(state)) : []',
+    '[]',
+  ]);
+  const { notes, message } = firstAlarm(peer, 1, 2);
+  expect(notes).toEqual(['view-differs']);
+  expect(message).toMatch(/^n\d /);
+});
+
+test('a leader that keeps its role in a new term is not said to be elected', () => {
+  const peer = editedTemplate([
+    "  state.role = 'follower';\n  state.term = term;",
+    `if (state.role === 'leader') { state.term = term; state.votedFor = NONE; return saveTermAndVote(server); }
+    state.role = 'follower'; state.term = term;`,
+  ]);
+  expect(firstAlarm(peer, 1, 3).message).toMatch(
+    /^n\d became leader of term \d+, which n1 had already led.$/,
+  );
+});
+
+const CANCEL = "effects.push({ type: 'cancelTimer', timer: 'election' });";
+const IF_LEADER = "  if (state.role === 'leader') {\n    effects.push({ type: 'cancelTimer'";
+
+test.each([
+  ['a deposed leader', "'heartbeat' }, electionTimer(config));", "'heartbeat' });"],
+  [
+    'a new candidate',
+    'effects.push(electionTimer(config));\n  const lastLogIndex',
+    'const lastLogIndex',
+  ],
+  ['a voter', 'effects.push(electionTimer(config));\n  }\n  send', `${CANCEL} } send`],
+  ['a losing candidate', IF_LEADER, `if (state.role === 'candidate') ${CANCEL} ${IF_LEADER}`],
+])('the default checks find that %s has lost its timer', (_, ...edit) => {
+  expect(firstAlarm(editedTemplate(edit), 16).what).toMatch(/^Liveness After Heal/);
+});
+
+test('a witness that never sets a timer passes', () => {
+  const peer = editedTemplate(
+    [
+      'effects: [electionTimer(config)] };',
+      'effects: config.id === 5 ? [] : [electionTimer(config)] };',
+    ],
+    [
+      'effects: server.effects };',
+      "effects: server.effects.filter((it) => config.id !== 5 || it.type !== 'setTimer') };",
+    ],
+  );
+  expect(firstAlarm(peer, 10)).toBeNull();
+});

@@ -1,0 +1,48 @@
+/** A default check must pass every generated class, and must still find the bugs that are planted in one. */
+import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
+import { firstAlarm } from '../first-alarm.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { sized } from '../tier.ts';
+import { anyClass, hostClass, PLAIN } from './choices.ts';
+
+const CLASSES = sized({ check: 8, nightly: 150 });
+const SEEDS = sized({ check: 3, nightly: 30 });
+
+/** Its memory gets ahead of a queue that waits for a timer. */
+const QUEUED = { ...PLAIN, order: 'write-behind', queue: 'timer', followerCommits: 'at-once' };
+
+const host = (choices, showsLog) => hostClass(temporaryFolder(), choices, showsLog);
+
+test('a correct class passes, and gives no wrong answer', async () => {
+  const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
+  await fc.assert(
+    fc.asyncProperty(anyClass, firstSeed, async (choices, first) => {
+      const peer = await host(choices);
+      expect(peer.adapterTraits.wrongAnswers()).toEqual([]);
+      expect(firstAlarm(peer, SEEDS, first)).toBeNull();
+    }),
+    { seed: 1, numRuns: CLASSES },
+  );
+}, 3_600_000);
+
+test.each([
+  ['vote-unsaved', 1, 'Effect Ordering: unsaved-vote'],
+  ['overwrite-unsaved', 4, 'Log Matching: written-otherwise-before'],
+  ['early-reply', 1, 'Effect Ordering: unsaved-term'],
+  ['prev-term-unchecked', 14, 'Match Truth: match-not-held'],
+  ['minority-commits', 2, 'Commit Durability: held-by-minority'],
+  ['apply-skipped', 8, 'Apply Order: left-out'],
+  ['suffix-kept', 40, 'Log Matching: kept-behind-snapshot'],
+  ['suffix-dropped', 4, 'Liveness After Heal: not-applied'],
+])('the bug %s is found in seed %d: %s', async (bug, seed, what) => {
+  const peer = await host({ ...QUEUED, snapshotEvery: 4, bug });
+  expect(firstAlarm(peer, 1, seed)?.what).toBe(what);
+});
+
+test('a false alarm from an inferred log names `showsLog`, which ends it', async () => {
+  const { seed, notes, message } = firstAlarm(await host(QUEUED, false), 30);
+  expect(notes).toContain('inferred-log');
+  expect(message).toContain('`showsLog: true`');
+  expect(firstAlarm(await host(QUEUED), 1, seed)).toBeNull();
+});
