@@ -25,6 +25,7 @@ test('leftover files are reported by name and removed', async () => {
   const clean = create();
   await clean.teardown();
   const leaky = create();
+  leaky.handleTestEvent({ name: 'run_start' });
   const inner = process.env['TMPDIR']!;
   mkdirSync(join(inner, 'raft-sim-left'));
   writeFileSync(join(inner, 'raft-sim-left', 'file'), '');

@@ -19,6 +19,7 @@ export default class IsolatedEnvironment extends TestEnvironment {
   private readonly outer: string | undefined;
   private readonly folder: string;
   private failed = false;
+  private hasLoaded = false;
 
   constructor(...[config, context]: ConstructorParameters<typeof TestEnvironment>) {
     const outer = process.env['TMPDIR'];
@@ -36,6 +37,7 @@ export default class IsolatedEnvironment extends TestEnvironment {
 
   handleTestEvent({ name }: { readonly name: string }): void {
     // A test that failed halfway may leave files; another error would hide the failure.
+    this.hasLoaded ||= name === 'run_start';
     this.failed ||= name === 'test_fn_failure' || name === 'hook_failure';
   }
 
@@ -45,7 +47,7 @@ export default class IsolatedEnvironment extends TestEnvironment {
     else process.env['TMPDIR'] = this.outer;
     const left = readdirSync(this.folder).filter((name) => !ANY_TSX_CACHE.test(name));
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
-    if (left.length > 0 && !this.failed) {
+    if (left.length > 0 && this.hasLoaded && !this.failed) {
       throw new Error(`${this.path} leaves in the temporary folder: ${left.join(', ')}`);
     }
   }

@@ -97,7 +97,7 @@ ciTest('a snapshot must carry a term that its sender has led', async () => {
 
 ciTest('a follower must keep its timer after an installation', async () => {
   const edit = [INSTALL, INSTALL.replace(/}$/, 'clearTimeout(this.timer); }')];
-  expect((await afterCatchUp([edit])).violation).toMatchObject({
+  expect((await afterCatchUp([edit], { rules: ['Voter Keeps Timer'] })).violation).toMatchObject({
     property: 'Voter Keeps Timer',
     facts: { server: 3 },
   });

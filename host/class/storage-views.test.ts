@@ -91,9 +91,10 @@ describe('a shown configuration', () => {
   const LOGGED = { voters: [1, 2], outgoing: [], learners: [3] };
 
   function follower() {
-    const shown = new ShownConfiguration(storageWith(''), LOGGED);
+    const storage = storageWith('');
+    const shown = new ShownConfiguration(storage, LOGGED);
     return (configuration, timers = [], isWriting = false) => {
-      shown.follow({ configuration }, isWriting, () => timers);
+      shown.follow({ configuration }, storage.log, isWriting, () => timers);
       return shown.settled;
     };
   }

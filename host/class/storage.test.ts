@@ -42,7 +42,7 @@ test.each([
   const copy = (key) => entry(1, { key, value });
   const { storage, writes } = holding(copy('a'));
   storage.append([copy('a')], 1, true);
-  expect([writes, storage.endsWith(copy('a'))]).toEqual([[], true]);
+  expect([writes, storage.holds(storage.lastIndex, copy('a'))]).toEqual([[], true]);
   storage.append([copy('b')], 1, true);
   expect(writes).toMatchObject([{ after: 0, entries: [{ command: { key: 'b' } }] }]);
 });

@@ -1,3 +1,4 @@
+import { withNotes } from '../../sim/check/violation.ts';
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import * as designs from '../../sim/check/undeclared-design.ts';
@@ -102,20 +103,18 @@ function reportWith(violation, more = {}) {
   });
 }
 
-test.each([
-  ...Object.values(designs).filter((each) => typeof each === 'string'),
-  designs.smallerCommitQuorum(2, 4),
-  `${designs.fewestVoters(3)} ${designs.lateReply(1)}`,
-])('the steps of a long run are listed, and then the advice %j', (advice) => {
-  const message = `Check \`view\` first. It broke. ${advice}`;
-  expect(reportWith({ ...VIOLATION, message }, { steps: Array.from({ length: 13 }) })).toEqual([
-    '  Violation  Check `view` first. It broke.',
+test('the notes follow the sentence, and the steps of a long run are listed', () => {
+  const notes = [designs.fewestVoters(3), designs.lateReply(1)];
+  const violation = withNotes({ ...VIOLATION, message: 'It broke.' }, ...notes);
+  expect(violation.message).toBe(`It broke. ${notes[0].text} ${notes[1].text}`);
+  expect(reportWith(violation, { steps: Array.from({ length: 13 }) })).toEqual([
+    '  Violation  It broke.',
+    `  Note       ${notes[0].text}`,
+    `  Note       ${notes[1].text}`,
     '  Rule       It holds. [§1]',
     '',
     'Shrunk from 99 events to 13 steps on 3 servers:',
     '  #0  n1 election timer fires: becomes candidate in term 1',
-    '',
-    `  Advice     ${advice}`,
   ]);
 });
 

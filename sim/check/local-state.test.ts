@@ -51,7 +51,7 @@ describe('Monotone Commit', () => {
   test('breaks when a commit index decreases', () => {
     const cluster = settled(new FakeCluster(3, [monotoneCommit]));
     cluster.commit(1, 1);
-    expect(cluster.checker.violation?.message).toBe('n1 lowered its commit index from 2 to 1.');
+    expect(cluster.checker.violation?.sentence).toBe('n1 lowered its commit index from 2 to 1.');
   });
 
   test('holds when a restart begins again at the snapshot', () => {
@@ -84,7 +84,7 @@ describe('Monotone Match', () => {
   test('breaks when a late reply decreases the match index', () => {
     const cluster = settled(new FakeCluster(3, [monotoneMatch]));
     cluster.match(1, { 1: 2, 2: 1 });
-    expect(cluster.checker.violation?.message).toBe(
+    expect(cluster.checker.violation?.sentence).toBe(
       'n1, leader of term 1, lowered its match index for n2 from 2 to 1.',
     );
   });
@@ -121,7 +121,7 @@ describe('Log As Written', () => {
     const log = cluster.node(3).memory.clone();
     log.append(2, [entry(1, 'z')], 1);
     cluster.step(3, { log });
-    expect(cluster.checker.violation?.message).toBe(
+    expect(cluster.checker.violation?.sentence).toBe(
       'n3 shows a log with entries up to 3 of term 1, but has written entries up to 2 of term 1.',
     );
   });
@@ -140,7 +140,7 @@ describe('Next Beyond Match', () => {
   test('breaks when the next index points into the matched prefix', () => {
     const cluster = settled(new FakeCluster(3, [nextBeyondMatch]));
     cluster.step(1, { progress: [null, null, { matchIndex: 2, nextIndex: 2 }, null] });
-    expect(cluster.checker.violation?.message).toBe(
+    expect(cluster.checker.violation?.sentence).toBe(
       'n1, leader of term 1, would send index 2 next to n2, which matches up to 2.',
     );
   });

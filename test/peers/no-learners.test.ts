@@ -43,7 +43,7 @@ describe.each<[string, typeof modernRaft, number]>([
 ])('a Raft that %s', (_, peer, seed) => {
   test('is told the declaration, with which the same schedule passes', () => {
     const { violation, schedule } = run(peer, { scenario: 'adaptive-3', seed });
-    expect(violation?.message).toContain(NO_LEARNERS);
+    expect(violation?.message).toContain(NO_LEARNERS.text);
     expect(outcomeOf(runToEnd(declared(peer), schedule)).violation).toBeNull();
   });
 });
@@ -55,7 +55,7 @@ ciTest('the declaration leaves no alarm', () => {
 
 test('a Raft that has the wrong voters is not told so', () => {
   const peer = startingWith(() => []);
-  expect(run(peer, { seed: 'adaptive-3:1' }).violation?.message).not.toContain(NO_LEARNERS);
+  expect(run(peer, { seed: 'adaptive-3:1' }).violation?.message).not.toContain(NO_LEARNERS.text);
 });
 
 test('the conformance cases about learners are skipped', () => {

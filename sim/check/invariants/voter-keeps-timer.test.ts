@@ -8,7 +8,7 @@ const CHECK = 'Voter Keeps Timer';
 const CANCEL = "server.effects.push({ type: 'cancelTimer', timer: 'election' });";
 
 function after(script, ...edits) {
-  return violationIn(() => script(new Cluster(second(...edits))));
+  return violationIn(() => script(new Cluster({ ...second(...edits), rules: [CHECK] })));
 }
 
 test('a candidate that sets no timer fails once its vote is written', () => {
