@@ -6,10 +6,12 @@ import { ExitCode, exitCodeFor } from './output/exit-codes.ts';
 import { protocolDescriptor } from './output/protocol-process.ts';
 import { reserveStdout } from './output/reserved-stdout.ts';
 import { createTerminal, outputLost } from './output/terminal.ts';
+import { reportTrialSteps } from './output/trial-progress.ts';
 import { watchForHangs } from './output/watchdog.ts';
 import { strayError } from '../campaign/engine/errors.ts';
 import { printable, printableLines } from '../lib/errors.ts';
 import { quietenPeers } from '../sim/peer/printing.ts';
+import { trialProgress } from '../sim/peer/trial-step.ts';
 
 /** Exit codes with which raft-sim itself ends the process before there is a verdict. */
 const EARLY_EXIT_CODES: readonly number[] = [
@@ -59,6 +61,10 @@ export async function runProcess(
 
   quietenPeers();
   const terminal = createTerminal({ stdout: await ownStdout(args[0]), stderr: process.stderr });
+  trialProgress.onStep = reportTrialSteps(
+    (line) => terminal.err(line),
+    process.uptime.bind(process),
+  );
   const stopWatching = watchForHangs(command, stepTimeoutSeconds(args));
   const code = await runProgram(terminal, (await started) ?? args, process.env);
   stopWatching();

@@ -5,10 +5,14 @@
 import type { PeerId } from '../../contract/peer.ts';
 import { enterStep, leaveStep, stepUnderWay } from './purity-guard.ts';
 
+/** The command line sets `onStep`, to show that a long trial run is working. */
+export const trialProgress: { onStep?: () => void } = {};
+
 /** Runs `body` as the step in which `server` handles `input`. */
 export function trialStep<T>(server: PeerId, input: string, body: () => T): T {
   // A run with new options makes its trial inside the start of its first server.
   const outer = stepUnderWay();
+  if (outer === null) trialProgress.onStep?.();
   enterStep(server, input);
   try {
     return body();
