@@ -65,6 +65,11 @@ test("the stepper shows an event's code and the program's variables", () => {
   expect(out).toMatch(/D n\d\.state\.log\.1:/);
 });
 
+test('after a repair, the suggested campaign keeps the size of the cluster', async () => {
+  const { out, err } = await raftSim(projectWith('express-repaired'), 'replay', join(cwd, file));
+  expect(out + err).toMatch(/fuzz .*--servers 3\s/);
+});
+
 describeInBrowser('the page of a program', () => {
   test('repeats its run', async () => {
     await raftSim(cwd, 'explore', file, '-o', 'page.html');
