@@ -5,7 +5,8 @@ import { basename, relative, sep } from 'node:path';
 import type * as Parser from '@babel/parser';
 import type * as Codec from '@jridgewell/sourcemap-codec';
 import type { AnyNode } from 'acorn';
-import type { Plugin } from 'esbuild';
+import type { Plugin, transform } from 'esbuild';
+import type * as Tsconfig from 'get-tsconfig';
 import { loadOnDemand } from '../lib/on-demand.ts';
 import { childrenOf, isUnreadable } from './counters/syntax.ts';
 
@@ -51,6 +52,7 @@ function withExposure(
   source: string,
   file: string,
   replacements: ReadonlyMap<string, string>,
+  onDecorator: () => void,
 ): string {
   const { program } = (loadOnDemand('@babel/parser') as typeof Parser).parse(source, {
     sourceType: 'unambiguous',
@@ -80,6 +82,7 @@ function withExposure(
       );
       const field = ` #raftSim = raftSimNames.declareInstance(${JSON.stringify(file)}, "${name}", this);`;
       classes.add(name);
+      if (childrenOf(node).some(({ type }) => (type as string) === 'Decorator')) onDecorator();
       edits.push([node.body.start + 1, node.body.start + 1, field]);
     }
     for (const child of childrenOf(node)) visit(child, node);
@@ -99,6 +102,40 @@ function withExposure(
     .reduce((text, [start, end, code]) => text.slice(0, start) + code + text.slice(end), source);
 }
 
+/** esbuild refuses to bundle an assignment to a constant. As in Node, the result throws only if that runs. */
+async function withLateErrors(
+  source: string,
+  sourcefile: string,
+  compile: typeof transform,
+): Promise<string> {
+  // The build reports the errors of a file that does not compile.
+  const attempt = (text: string) =>
+    compile(text, { sourcefile, loader: 'default' }).catch(() => null);
+  const compiled = await attempt(source);
+  const lines = source.split(/(?<=\r(?!\n)|[\n\u2028\u2029])/);
+  for (const { id, location } of compiled?.warnings.toReversed() ?? []) {
+    if (id !== 'assign-to-constant') continue;
+    const { line, column, length } = location!;
+    const part = (start: number, end?: number): string =>
+      Buffer.from(lines[line - 1]!).toString('utf8', start, end);
+    lines[line - 1] =
+      `${part(0, column)}raftSimNames.constant(${part(column, column + length)}).value${part(column + length)}`;
+  }
+  const edited = lines.join('');
+  // In a pattern such as `{ name }`, the name cannot be replaced, so the build reports the assignment.
+  return edited === source || (await attempt(edited)) === null ? source : edited;
+}
+
+function emitsMetadata(path: string): boolean {
+  const { getTsconfig } = createRequire(import.meta.url)('get-tsconfig') as typeof Tsconfig;
+  try {
+    return getTsconfig(path)?.config.compilerOptions?.emitDecoratorMetadata === true;
+  } catch {
+    // The bundler does without a configuration that extends a missing one.
+    return false;
+  }
+}
+
 interface SourceMap {
   readonly sources: string[];
   readonly sourcesContent: (string | null)[];
@@ -109,6 +146,8 @@ export interface Exposure {
   readonly plugin: Plugin;
   /** Removes the tables from the source map of a bundle, so that no report, counter or debugger sees them. */
   readonly unmap: (script: string) => string;
+  /** See `Bundle.needsMetadata`. */
+  readonly needsMetadata: () => string | undefined;
 }
 
 /** Exposes the files for which `isExposed` holds, under their paths from `directory`. */
@@ -118,6 +157,7 @@ export function exposeNames(
   isExposed: (path: string) => boolean,
 ): Exposure {
   const originals = new Map<string | null, string>();
+  const decorated = new Set<string>();
   const plugin: Plugin = {
     name: 'names',
     setup(build) {
@@ -129,9 +169,10 @@ export function exposeNames(
           const file = relative(directory, path).replaceAll(sep, '/');
           try {
             const contents = withExposure(
-              source,
+              await withLateErrors(source, file, build.esbuild.transform),
               file,
               path === main ? mainExpressions(mainPath(main)) : new Map(),
+              () => decorated.add(path),
             );
             originals.set(contents, source);
             return { contents, loader: 'default' };
@@ -159,5 +200,5 @@ export function exposeNames(
     const sourcesContent = map.sourcesContent.map((text) => originals.get(text) ?? text);
     return `${code}${Buffer.from(JSON.stringify({ ...map, sourcesContent, mappings: encode(lines) })).toString('base64')}\n`;
   };
-  return { plugin, unmap };
+  return { plugin, unmap, needsMetadata: () => [...decorated].toSorted().find(emitsMetadata) };
 }

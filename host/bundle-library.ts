@@ -59,7 +59,12 @@ export async function libraryFor(guest: string, build: typeof esbuild.build): Pr
  * The packages of which each server evaluates its own copy, by the names under which substitutes import
  * them. They ship prebuilt too: as dependencies, they would install packages that hide Node's modules.
  */
-export const PACKAGES = { streams: 'readable-stream-4', pako: 'pako' } as const;
+export const PACKAGES = {
+  streams: 'readable-stream-4',
+  pako: 'pako',
+  'web-streams': 'web-streams-polyfill',
+  'parse-args': '@pkgjs/parseargs',
+} as const;
 export type PackageName = keyof typeof PACKAGES;
 
 /** Where the build of the package puts one of them, relative to this module. */

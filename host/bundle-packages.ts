@@ -1,9 +1,21 @@
 /** Finds the import of the user's that has brought a package into a bundle, so that advice can name it. */
+import { existsSync, readFileSync } from 'node:fs';
 import type { Plugin } from 'esbuild';
 
 /** The package that contains a file, or undefined if the file is the user's own. */
 export function packageOf(file: string): string | undefined {
   return /.*node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(file)?.[1]?.replace('\\', '/');
+}
+
+/** Matches the folder of the package that contains a file. */
+export const PACKAGE = /^.*node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
+
+/** Whether `file` is part of a native addon that the package of `importer` declares as optional. */
+export function isOptionalAddon(file: string, importer: string): boolean {
+  const manifest = `${PACKAGE.exec(importer)?.[0]}/package.json`;
+  if (!existsSync(`${PACKAGE.exec(file)?.[0]}/binding.gyp`) || !existsSync(manifest)) return false;
+  const declared = JSON.parse(readFileSync(manifest, 'utf8')) as Record<string, object>;
+  return Object.hasOwn(declared['optionalDependencies'] ?? {}, packageOf(file)!);
 }
 
 /** The package that an import names. */

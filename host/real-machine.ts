@@ -4,9 +4,8 @@ import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join } from 'node:path';
 import { SetUpError } from '../lib/errors.ts';
 import { NATIVE_ADVICE } from './bundle-errors.ts';
+import { PACKAGE } from './bundle-packages.ts';
 import { isGuestFile, type Bundle } from './bundle.ts';
-
-const PACKAGE = /^.*node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
 
 /** The folders of the packages that the user's own files import. */
 export function packagesOf({ imports }: Bundle): string[] {

@@ -16,7 +16,7 @@ export type Evaluator = (scope: object) => void;
 /** The globals of the language, except those that the runtime changes or removes. */
 const SHARED =
   `AggregateError Array ArrayBuffer BigInt BigInt64Array BigUint64Array Boolean DataView
-  Error EvalError Float32Array Float64Array Function Infinity Int16Array Int32Array Int8Array JSON Map
+  Error EvalError Float32Array Float64Array Function Infinity Int16Array Int32Array Int8Array Intl JSON Map
   NaN Number Object Promise Proxy RangeError ReferenceError Reflect RegExp Set String Symbol SyntaxError
   TypeError URIError Uint16Array Uint32Array Uint8Array Uint8ClampedArray WeakMap WeakSet decodeURI
   decodeURIComponent encodeURI encodeURIComponent escape isFinite isNaN parseFloat parseInt

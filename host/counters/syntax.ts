@@ -45,23 +45,6 @@ export function requireCompiles(text: string, isModule: boolean): void {
   else void new Script(text);
 }
 
-/** Replaces the first occurrence of `old` that is code, as opposed to a literal or a comment. */
-export function replaceInCode(script: string, old: string, replacement: string): string {
-  const last = script.lastIndexOf(old);
-  if (last < 0) return script;
-  const { tokenizer, tokTypes } = acorn();
-  try {
-    for (const { type, start, end } of tokenizer(script, { ecmaVersion: 'latest' })) {
-      if (start > last) break;
-      if (type === tokTypes.template || start === end || !script.startsWith(old, start)) continue;
-      return script.slice(0, start) + replacement + script.slice(start + old.length);
-    }
-  } catch (error) {
-    if (!isUnreadable(error)) throw error;
-  }
-  return script;
-}
-
 export interface Insertion {
   readonly offset: number;
   readonly code: string;

@@ -45,3 +45,12 @@ export function requireCallback(value: unknown): void {
   const error = new TypeError('The "callback" argument must be of type function');
   throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
 }
+
+/** Throws what `AbortSignal.timeout` throws in Node. */
+export function requireDelay(ms: unknown): void {
+  if (typeof ms === 'number' && ms === ms >>> 0) return;
+  const message = `The "delay" argument must be an unsigned integer, but is the ${typeof ms} ${String(ms)}`;
+  throw typeof ms === 'number'
+    ? Object.assign(new RangeError(message), { code: 'ERR_OUT_OF_RANGE' })
+    : Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_TYPE' });
+}

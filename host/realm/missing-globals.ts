@@ -3,7 +3,9 @@
 const MISSING = `Blob BroadcastChannel ByteLengthQueuingStrategy CloseEvent CompressionStream
   CountQueuingStrategy Crypto CryptoKey CustomEvent DecompressionStream File FinalizationRegistry
   FormData Headers Intl MessageChannel MessageEvent MessagePort Navigator Performance
-  PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver ReadableStream
+  PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver PerformanceObserverEntryList
+  PerformanceResourceTiming ReadableByteStreamController ReadableStream ReadableStreamBYOBRequest
+  ReadableStreamDefaultController TransformStreamDefaultController WritableStreamDefaultController
   ReadableStreamBYOBReader ReadableStreamDefaultReader Request Response SubtleCrypto
   TextDecoderStream TextEncoderStream TransformStream URL URLPattern URLSearchParams WeakRef WebSocket
   WritableStream WritableStreamDefaultWriter fetch navigator`.split(/\s+/);

@@ -1,11 +1,19 @@
 // What each client sees of the routes in servers.cjs.
 const http = require('node:http');
 const net = require('node:net');
+const os = require('node:os');
+const timers = require('node:timers/promises');
 const url = require('node:url');
+const util = require('node:util');
 const axios = require('axios');
 
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const json = (body) => ({ method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
+
+function listen(events, label, emitter) {
+  for (const name of ['socket', 'finish', 'response', 'data', 'end', 'close', 'aborted', 'error'])
+    emitter.on(name, () => events.push(`${label} ${name}`));
+}
 
 function casesOf(at) {
   const viaAxios = (path, config) =>
@@ -106,6 +114,83 @@ function casesOf(at) {
     'http late header': () => viaHttp('/late-header'),
     'http destroyed': () => viaHttp('/text', {}, (request) => request.end().destroy()),
     'http timeout of the server': () => viaHttp('/impatient'),
+    'http space in the path': () => viaHttp('', { path: '/a b' }),
+    'http newline in a header': () => viaHttp('/raw', { headers: { a: 'b\n' } }),
+    'http space in the method': () => viaHttp('/raw', { method: 'A B' }),
+    'http timeout as text': () => viaHttp('/text', { timeout: '100' }),
+    'http timeout NaN': () => viaHttp('/text', { timeout: NaN }),
+    'http timeout null': () => viaHttp('/text', { timeout: null }),
+    'http options as an agent': () => viaHttp('/text', { agent: { keepAlive: true } }),
+    'http host as a number': () => viaHttp('/text', { hostname: 1 }),
+    'http large port': () => viaHttp('/text', { port: 300_001 }),
+    'http other protocol': () => viaHttp('/text', { protocol: 'localhost:' }),
+    'http listen on NaN': () => http.createServer().listen(NaN),
+    'http GET with a bare body': () =>
+      viaHttp('/slow', {}, (request) => request.end('{}')).then(([status]) => status),
+    'http events': () =>
+      new Promise((resolve) => {
+        const [client, server] = [[], []];
+        const own = http.createServer((request, response) => {
+          const { socket, headersDistinct } = request;
+          server.push(
+            socket.closed,
+            socket.pending,
+            socket.address().port === own.address().port,
+            headersDistinct['content-length'],
+          );
+          listen(server, 'request', request);
+          listen(server, 'response', response);
+          request.on('close', () => response.end('b'));
+        });
+        own.listen(0, '127.0.0.1', () => {
+          const request = http.request(`http://127.0.0.1:${own.address().port}`, {
+            method: 'POST',
+          });
+          listen(client, 'request', request);
+          request.end('a').on('response', (response) => {
+            listen(client, 'response', response);
+            response.on('close', () => setImmediate(resolve, [client, server]));
+          });
+        });
+      }),
+    'fetch null options': () => viaFetch('/text', null),
+    'fetch newline in a header': () => viaFetch('/text', { headers: { a: 'b\nc' } }),
+    'fetch space in a name': () => viaFetch('/text', { headers: { 'a b': 'c' } }),
+    'fetch credentials': () => fetch(at.replace('//', '//a:b@')),
+    'fetch unknown redirect': () => viaFetch('/text', { redirect: true }),
+    'fetch controller as signal': () => viaFetch('/text', { signal: new AbortController() }),
+    'fetch delay as text': () => AbortSignal.timeout('250'),
+    'fetch fractional delay': () => AbortSignal.timeout(2.5),
+    'fetch wrong length': () =>
+      viaFetch('/none', { method: 'POST', body: 'a', headers: { 'content-length': 2 } }),
+    'fetch no body': async () => (await fetch(`${at}/empty`)).body,
+    'fetch body': async () => {
+      const response = await fetch(`${at}/text`);
+      const copy = new Response(response.body);
+      return [response.type, await copy.clone().text(), await copy.text(), response.bodyUsed];
+    },
+    'fetch low status': () => new Response('', { status: 99 }),
+    'timers delay as text': () => timers.setTimeout('5'),
+    'timers interval as text': () => timers.setInterval('5').next(),
+    'process output': () => [process.stdout.cork(), process.stdout.uncork()].length,
+    'machine figures': () => [
+      os.freemem() < os.totalmem(),
+      os.loadavg().length,
+      os.uptime() >= 0,
+      Object.keys(process.cpuUsage()),
+    ],
+    'util.styleText': () => util.stripVTControlCharacters(util.styleText('red', 'a')),
+    tags: () => [AbortSignal.abort(), new Headers(), new Response()].map(String),
+    'DOMException codes': () => [DOMException.ABORT_ERR, DOMException.DATA_CLONE_ERR],
+    'Buffer slices': () => [Buffer.from('abc').hexSlice(1), Buffer.alloc(4).utf8Write('é')],
+    Intl: () => [
+      new Intl.NumberFormat('de').format(1234.5),
+      Intl.DateTimeFormat().format() === Intl.DateTimeFormat().format(Date.now()),
+    ],
+    'util.parseArgs': () =>
+      util.parseArgs({ args: ['-p1'], options: { port: { type: 'string', short: 'p' } } }),
+    // oxlint-disable-next-line no-underscore-dangle -- this is Node's name
+    'util._extend': () => util._extend({ a: 1 }, { b: 2 }),
     'net addresses': () =>
       ['1.2.3.4', '1.2.3.400', '::1', '1:2', 'n1'].map((each) => net.isIP(each)),
     'url.format': () =>

@@ -7,6 +7,7 @@ export default async function boot({ id, options, launch }) {
     env: { PORT: 3000 + id, FRAMEWORK: options.framework, NODE_ENV: 'test' },
   });
   const { default: runClients } = await import('./clients.cjs');
+  if (id === 2) await fetch(`${address(id)}/self`);
   if (id === 2) console.log(await runClients(address(1)));
   return { propose: () => false, show: () => ({}) };
 }

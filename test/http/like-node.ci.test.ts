@@ -28,7 +28,7 @@ async function onNode(FRAMEWORK) {
 function inRealm(framework) {
   const missing = missingNames(bundle);
   const realms = nodeRealms(bundle, true, { missing: missing.hook });
-  const [printed, failures] = [[], []];
+  const [printed, failures, loopbacks] = [[], [], []];
   const events = new Map();
   let nowMs = 0;
   const schedule = (to, input, ms, key = input) => events.set(key, { to, input, atMs: nowMs + ms });
@@ -47,6 +47,7 @@ function inRealm(framework) {
       print: ([text]) => printed.push(text),
       fail: ({ stack }) => failures.push(stack),
       nowMs: () => nowMs,
+      noteTraffic: ({ kind, route }) => kind === 'loopback' && loopbacks.push(route),
       word: () => 1,
       started() {},
     });
@@ -59,6 +60,7 @@ function inRealm(framework) {
   }
   missing.requireNone();
   expect([failures, realms.findChange()]).toEqual([[], null]);
+  expect(loopbacks).toEqual(['GET /self']);
   return JSON.parse(printed[0]);
 }
 

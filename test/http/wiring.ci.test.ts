@@ -7,6 +7,11 @@ import { adding, edited, hostVariant, optionsOf, WITHOUT_EXPRESS } from './progr
 const LISTEN = /app\.listen.*/;
 const usageError = (message) => ({ code: 'E_USAGE', message: expect.stringMatching(message) });
 
+const lazyPackage = (code) => ({
+  'node_modules/lazy/index.js': "module.exports = () => require('./late.js');",
+  'node_modules/lazy/late.js': code,
+});
+
 function expectWorks({ adapterTraits }) {
   expect(adapterTraits.failedTrial).toBeUndefined();
   expect(adapterTraits.notes[0]).toMatch(
@@ -75,6 +80,16 @@ test.each(
         ],
       ],
     },
+    'a program with state in a closure, and with code that does without what fails': {
+      server: [
+        adding(`import load from 'lazy'; setTimeout(load, 5);
+          (() => { const hidden = log; globalThis.peek = () => ({ hidden }); })();
+          if (http.ServerResponse.prototype.writeEarlyHints) throw new Error('a gap exists');
+          const é = 1; try { é++; é = 2; process.exit(); } catch {}`),
+      ],
+      adapter: [['return { role, term, votedFor, log', '$&: peek().hidden']],
+      files: lazyPackage("try { process.binding('buffer'); } catch {}"),
+    },
     'a command in a list': { adapter: [['value: command', "value: ['set', command]"]] },
     'listeners for uncaught errors': {
       server: [
@@ -97,19 +112,51 @@ test.each(
       { adapter: [['PORT: 3000', 'PORT: 3001']] },
       /server 1 listens on port 3002, which `address` gives to server 2\. Pass port 3001/,
     ],
-    [{ server: [[LISTEN, '']] }, /server 1 never listens\. Let `main` name/],
+    [{ server: [[LISTEN, '']] }, /server 1 runs the file `main`, but never listens\.$/],
     [
       { server: [adding('process.env.NAME.trim();')] },
-      /server 1 fails as it starts: .*trim.*\(server\.js:\d+\)\. Check that `env`/,
+      /server 1 fails as it starts: .*trim.*\(server\.js:\d+\)\.$/,
     ],
     [
       { adapter: [['others.map(address)', 'others.map((n) => `http://node${n}`)']] },
       /POST \/vote to node2:80, which is the `address` of no server/,
     ],
-    [{ adapter: [['PEERS', 'OTHERS']] }, /no server ever sends a request\. Pass the other servers/],
+    [{ adapter: [['PEERS', 'OTHERS']] }, /no server ever sends a request to another\.$/],
+    [
+      {
+        server: [
+          ['timeout(REQUEST_MS)', "timeout('250')"],
+          adding("process.on('unhandledRejection', () => {});"),
+        ],
+      },
+      /adapter\.ts: the program caught the error TypeError: The "delay" .*server\.js:\d+.* no server ever/,
+    ],
+    [
+      {
+        server: [adding("import './injected.ts';")],
+        files: {
+          'injected.ts': `Reflect.metadata = (_, types) => (it) => void (it.types = types);
+            const inject = (it) => void it.types.length;
+            @inject class Service { constructor(log: Map) {} }`,
+          'tsconfig.json': {
+            compilerOptions: { experimentalDecorators: true, emitDecoratorMetadata: true },
+          },
+        },
+      },
+      /raft-sim does not support `emitDecoratorMetadata`, which applies to .*injected\.ts\. Compile/,
+    ],
+    [
+      {
+        server: [
+          adding("import load from 'lazy'; setTimeout(() => { try { load(); } catch {} }, 5);"),
+        ],
+        files: lazyPackage("process.binding('buffer');"),
+      },
+      /the package lazy .*uses `process\.binding`/,
+    ],
     [
       { adapter: [['const { role', 'const { state: role']] },
-      /adapter\.ts:\d+: `top\.state` is no top-level variable.* role, term,/,
+      /adapter\.ts:\d+: `top\.state` is no top-level variable.* role, term,.*`globalThis\.peek = /,
     ],
     [
       { server: [adding("import './other.js';")], files: { 'other.js': 'let term = 0;' } },
@@ -135,7 +182,7 @@ test.each(
     [{ options: { main: 'absent.js' } }, /at main: found "absent\.js"/],
     [
       { server: [adding("import net from 'net'; try { net.connect(); } catch {}")] },
-      /server\.js:\d+: .* uses `net\.connect`/,
+      /server\.js:\d+: .* uses `net\.connect`.* does not simulate sockets.*class-tutorial/,
     ],
     [
       { server: [['headers: {', "$& upgrade: 'websocket',"]] },
@@ -156,6 +203,26 @@ test.each(
   await expect(hostVariant(variant)).rejects.toMatchObject(usageError(message));
 });
 
+test.each(
+  Object.entries({
+    'loopback addresses with one port': {
+      server: [[/const self = .*/, 'const self = process.env.SELF;']],
+      adapter: [
+        ['localhost:${3000 + server}', '127.0.0.${server}:7000'],
+        ['3000 + id', '7000, SELF: address(id)'],
+      ],
+    },
+    'ids in its routes': { server: [[/\$\{peer\}\/\w+/g, '$&/${peer.at(-1)}']] },
+    'another service on the next port': {
+      server: [
+        ['function startElection() {', "$& fetch('http://localhost:3005/news').catch(() => {});"],
+      ],
+    },
+  }),
+)('a cluster of four with %s passes', async (_, variant) => {
+  expect(run(await hostVariant(variant), { seed: 1, servers: 4 }).verdict).toBe('pass');
+});
+
 test.each([
   [3, 5],
   [5, 3],
@@ -166,4 +233,9 @@ test.each([
   expect(() => run(peer, { seed: 1, servers })).toThrow(
     expect.objectContaining(usageError(`--servers ${size}`)),
   );
+});
+
+test('an assignment to a constant in a pattern is named', async () => {
+  const server = [adding('const fixed = 1; ({ fixed } = {});')];
+  await expect(hostVariant({ server })).rejects.toThrow('"fixed" because it is a constant');
 });

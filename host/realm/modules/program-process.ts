@@ -34,7 +34,13 @@ export function completeProcess(): void {
     [Symbol.toStringTag]: 'process',
   });
   const events: EventEmitter = process;
-  raftSim.server().loop.handleUncaught = (error, isRejection) =>
-    (isRejection && events.emit('unhandledRejection', error)) ||
-    events.emit('uncaughtException', error);
+  raftSim.server().loop.handleUncaught = (error, isRejection) => {
+    const hasListener = (name: string): boolean => events.listenerCount(name) > 0;
+    if (hasListener('uncaughtException') || (isRejection && hasListener('unhandledRejection')))
+      raftSim.caught(error);
+    return (
+      (isRejection && events.emit('unhandledRejection', error)) ||
+      events.emit('uncaughtException', error)
+    );
+  };
 }
