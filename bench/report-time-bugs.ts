@@ -11,11 +11,22 @@ export interface Bug {
   readonly edits: readonly Edit[];
   /** Whether the shrinker's limits were chosen without this bug. */
   readonly isHeldOut: boolean;
+  /** The seeds of the campaign, if it does not search from the first. */
+  readonly seeds?: string;
+}
+
+/** Applies the edits in order. Throws Error unless each matches exactly once. */
+export function edited(source: string, edits: readonly Edit[]): string {
+  return edits.reduce((text, [before, after]) => {
+    const parts = text.split(before);
+    if (parts.length !== 2) throw new Error(`the template must have one ${before}`);
+    return parts.join(after);
+  }, source);
 }
 
 /** The pure template comes with a bug, which would hide the others. */
 const IS_FREE = 'isFree = state.votedFor === NONE || candidate === state.votedFor';
-const REPAIRS: Readonly<Record<Bug['template'], readonly Edit[]>> = {
+export const REPAIRS: Readonly<Record<Bug['template'], readonly Edit[]>> = {
   pure: [['isFree = true', IS_FREE]],
   class: [],
 };
@@ -96,3 +107,36 @@ export const BUGS: readonly Bug[] = [
   ...bug,
   isHeldOut: at % 3 === 1 && bug.name !== 'pure/safety/no-term-check',
 }));
+
+/** A leader batches its proposals. When a batch is full, it waits for the lock that it already holds. */
+export const FULL_CACHE: Bug = {
+  name: 'class/liveness/full-cache',
+  template: 'class',
+  kind: 'liveness',
+  isHeldOut: false,
+  seeds: '4..4',
+  edits: [
+    [
+      'this.callers.set(this.lastIndex + 1, { resolve, reject });\n        await this.append(command);',
+      `if (this.cache.length >= 4) await this.locked(() => this.flush());
+        this.cache.push([command, { resolve, reject }]);
+        if (this.cache.length === 1) setTimeout(() => void this.locked(() => this.flush()), 5);`,
+    ],
+    [
+      'private get lastIndex()',
+      `private readonly cache: [unknown, Caller][] = [];
+
+  private async flush(): Promise<void> {
+    const batch = this.cache.splice(0);
+    if (this.role !== 'leader' || batch.length === 0)
+      return batch.forEach(([, caller]) => caller.resolve(false));
+    batch.forEach(([, caller], i) => this.callers.set(this.lastIndex + 1 + i, caller));
+    await this.store(batch.map(([command]) => ({ term: this.term, command })), this.lastIndex + 1);
+    for (const to of this.options.others) void this.replicate(to);
+    await this.advanceCommit();
+  }
+
+  private get lastIndex()`,
+    ],
+  ],
+};

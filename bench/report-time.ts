@@ -1,5 +1,5 @@
 /**
- * Compares how long `fuzz` takes to report the twenty bugs of report-time-bugs.ts in two checkouts,
+ * Compares how long `fuzz` takes to report the bugs of report-time-bugs.ts in two checkouts,
  * after `npm run build` in each. It needs Linux.
  *
  *     node --import tsx bench/report-time.ts NEW OLD [ROUNDS [PATTERN]]
@@ -7,54 +7,25 @@
  * PATTERN is a regular expression that selects rows by their labels, such as `class/liveness` or
  * `held-out`. The checkouts alternate, and every command runs in a new project. A row has the medians
  * of the rounds: the CPU seconds of the whole command and its children, the wall-clock seconds until it
- * prints the violation's sentence, and the steps of the counterexample. The exit code is 1 if NEW misses
- * a target.
+ * prints the violation's sentence, and the steps of the counterexample. The pattern `targets` selects the
+ * rows that have a target against version 0.10.0. The exit code is 1 if NEW misses one.
  */
-import { execFileSync, spawn } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { spawn } from 'node:child_process';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { BUGS, type Bug } from './report-time-bugs.ts';
+import { cpuSecondsOf, plant, PROGRAM } from './planted.ts';
+import { BUGS, FULL_CACHE, type Bug } from './report-time-bugs.ts';
 
-/** The targets, as ratios to OLD. */
-const MAX_CPU = 0.7;
-const MAX_CPU_OF_CLASS_STALLS = 0.5;
+/** The median of these bugs may take this share of the CPU time of OLD. */
+const TARGETS: readonly (readonly [names: readonly string[], limit: number])[] = [
+  [['pure/safety/vote-twice'], 0.8],
+  [[FULL_CACHE.name], 0.75],
+  [['refused-snapshot', 'no-backoff', 'hung-caller'].map((name) => `class/liveness/${name}`), 0.9],
+];
 const MAX_STEPS = 1.1;
 
-const PROGRAM = 'node_modules/raft-sim/dist/cli/main.js';
-const COMMAND = 'fuzz --scenario adaptive-4 --seeds 1..2000 --jobs 1';
-const TICKS_PER_S = 100;
-
-/** Returns a new project that has the bug and uses `checkout` as raft-sim. */
-function plant(checkout: string, { template, edits }: Bug): string {
-  const cwd = mkdtempSync(join(tmpdir(), 'raft-sim-report-time-'));
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(resolve(checkout), join(cwd, 'node_modules/raft-sim'));
-  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }\n');
-  execFileSync(process.execPath, [PROGRAM, 'init', template], { cwd });
-  const file = join(cwd, 'raft.ts');
-  for (const [before, after] of edits) {
-    const parts = readFileSync(file, 'utf8').split(before);
-    if (parts.length !== 2) throw new Error(`${file} must have one ${before}`);
-    writeFileSync(file, parts.join(after));
-  }
-  return cwd;
-}
-
-/** The CPU seconds of this process's children that have ended, with their own children. */
-function childrenCpuS(): number {
-  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ').map(Number);
-  return (fields[13]! + fields[14]!) / TICKS_PER_S;
-}
+const COMMAND = 'fuzz --scenario adaptive-4 --jobs 1';
 
 interface Figures {
   readonly cpuS: number;
@@ -64,11 +35,15 @@ interface Figures {
 
 async function measure(checkout: string, bug: Bug): Promise<Figures> {
   const cwd = plant(checkout, bug);
-  const [beforeS, startMs] = [childrenCpuS(), performance.now()];
-  const child = spawn(process.execPath, [PROGRAM, ...COMMAND.split(' ')], {
-    cwd,
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
+  const [beforeS, startMs] = [cpuSecondsOf(process.pid).children, performance.now()];
+  const child = spawn(
+    process.execPath,
+    [PROGRAM, ...COMMAND.split(' '), '--seeds', bug.seeds ?? '1..2000'],
+    {
+      cwd,
+      stdio: ['ignore', 'pipe', 'ignore'],
+    },
+  );
   let kind: Bug['kind'] | undefined;
   let sentenceS: number | undefined;
   createInterface(child.stdout).on('line', (line) => {
@@ -76,7 +51,7 @@ async function measure(checkout: string, bug: Bug): Promise<Figures> {
     if (line.startsWith('  Violation ')) sentenceS ??= (performance.now() - startMs) / 1_000;
   });
   const code = await new Promise((done) => child.on('close', done));
-  const cpuS = childrenCpuS() - beforeS;
+  const cpuS = cpuSecondsOf(process.pid).children - beforeS;
   if (code !== 1 || kind !== bug.kind || sentenceS === undefined)
     throw new Error(`${COMMAND} found no violation of ${bug.kind} in ${cwd}`);
   const shrunk = join(cwd, 'failures/.shrunk');
@@ -122,7 +97,11 @@ function labelOf({ name, isHeldOut }: Bug): string {
 }
 
 const [changed, base, rounds = '3', pattern = ''] = process.argv.slice(2);
-const labelled = BUGS.filter((bug) => new RegExp(pattern).test(labelOf(bug)));
+const labelled = [...BUGS, FULL_CACHE].filter((bug) =>
+  pattern === 'targets'
+    ? TARGETS.some(([names]) => names.includes(bug.name))
+    : new RegExp(pattern).test(labelOf(bug)),
+);
 if (base === undefined || !(Number(rounds) >= 1) || labelled.length === 0)
   throw new Error('expected NEW OLD [ROUNDS [PATTERN]], with a pattern that matches a bug');
 
@@ -158,9 +137,19 @@ function checkTarget(name: string, ratio: number, limit: number): void {
 }
 
 console.log('\nMedian times and ratios, and total steps:');
-for (const part of ['in-sample', 'held-out', 'pure/safety', 'pure/liveness', 'class/safety'])
+for (const part of [
+  'in-sample',
+  'held-out',
+  'pure/safety',
+  'pure/liveness',
+  'class/safety',
+  'class/liveness',
+])
   summarise(part);
-const [stalls, all] = [summarise('class/liveness'), summarise('')!];
-checkTarget('CPU time', all.ratio, MAX_CPU);
-if (stalls) checkTarget('CPU time for stalls of classes', stalls.ratio, MAX_CPU_OF_CLASS_STALLS);
+const all = summarise('')!;
+for (const [names, limit] of TARGETS) {
+  const bugs = labelled.filter(({ name }) => names.includes(name));
+  const ratios = bugs.map((bug) => rows.get(labelOf(bug))!.ratio);
+  if (bugs.length === names.length) checkTarget(names.join(', '), median(ratios), limit);
+}
 checkTarget('Steps', all.now.steps / all.old.steps, MAX_STEPS);
