@@ -28,7 +28,7 @@ test('the events before an event are those of its server', () => {
 });
 
 /** n1, n2 and n3 time out twice each. The peer notes the steps that have a tracer, and `onTraced` may replace a result. */
-function watched(onTraced = () => undefined) {
+function watched(onTraced = () => undefined, nodes = [1, 2, 3, 1, 2, 3]) {
   const traced = [];
   const peer = {
     ...raft,
@@ -43,7 +43,7 @@ function watched(onTraced = () => undefined) {
       return onTraced(config, state) ?? raft.step(config, state, input);
     },
   };
-  const decisions = [1, 2, 3, 1, 2, 3].map((node) => timeout(node));
+  const decisions = nodes.map((node) => timeout(node));
   return { traced, recording: new Recording(peer, decided(decisions, 1)) };
 }
 
@@ -75,6 +75,22 @@ test('a wait is traced from its request on, so that earlier events do not count 
   const { recording, traced } = watched();
   traceWait(recording, 4, 'r', new SourceText());
   expect(traced).toEqual(['n2 t1']);
+});
+
+ciTest(
+  'a wait is traced beyond the timers of its first events, but not to the end of a long run',
+  () => {
+    const { recording, traced } = watched(undefined, Array(600).fill(1));
+    traceWait(recording, 0, 'r', new SourceText());
+    expect(traced).toHaveLength(500);
+  },
+);
+
+ciTest('a wait is traced further while its task moves from one promise to another', () => {
+  const moves = ({ probes }, { term }) => void (term === 400 && probes.listener.requested('r', {}));
+  const { recording, traced } = watched(moves, Array(600).fill(1));
+  traceWait(recording, 0, 'r', new SourceText());
+  expect(traced).toHaveLength(600);
 });
 
 ciTest(

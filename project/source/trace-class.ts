@@ -59,12 +59,13 @@ class TracedClass extends DecoratedPeer<unknown, PeerMessage> {
   }
 }
 
-/** Repeats a run with probes, up to the last of `followed`. Returns the event in which it diverged, if any. */
+/** Repeats a run with probes, up to the last of `followed` or until it `isDone`. Returns the event in which it diverged, if any. */
 function repeat(
   recording: Recording,
   tracer: ClassTracer,
   followed: Iterable<number>,
   notes: ReadonlyMap<number, TracedNote[]>,
+  isDone = (): boolean => false,
 ): number | undefined {
   const peer = new TracedClass(recording.peer);
   if (notes.has(-1)) [peer.tracer, peer.compares] = [tracer, true];
@@ -81,6 +82,7 @@ function repeat(
     simulation.runTo(number + 1);
     peer.tracer = null;
     for (const note of peer.notes.splice(0)) notes.get(number)!.push(note);
+    if (isDone()) break;
   }
   return undefined;
 }
@@ -121,8 +123,13 @@ export function traceClass(
 
 /** The events after a request in which its task is followed. */
 const MAX_WAITING_EVENTS = 5_000;
+/** A task is stuck if it does not move in this many events of its server, nor as long after their timers. */
+const QUIET_EVENTS = 250;
 
-/** Returns where the call of `request`, which began in event `asked`, waits at the end of the run. */
+/**
+ * Returns where the call of `request`, which began in event `asked`, waits. Tracing a whole stall takes
+ * seconds, so this ends once the faults are over and the task is stuck.
+ */
 export function traceWait(
   recording: Recording,
   asked: number,
@@ -132,5 +139,29 @@ export function traceWait(
   const later = recording.historyOf(recording.events[asked]!.node).filter((each) => each >= asked);
   if (later.length > MAX_WAITING_EVENTS) return [];
   const tracer = new ClassTracer(text, []);
-  return repeat(recording, tracer, later, new Map()) === undefined ? tracer.waitOf(request) : [];
+  const heal = recording.events.findIndex(({ name }) => name === 'heal');
+  let moved = countBelow(later, heal);
+  let [traced, end] = [0, 0];
+  let promise: object | undefined;
+  const isStuck = (): boolean => {
+    const innermost = tracer.promisesOf(request).at(-1);
+    if (innermost !== promise) moved = Math.max(moved, traced);
+    promise = innermost;
+    if (++traced >= end) end = endOfQuiet(recording, later, moved);
+    return traced >= end;
+  };
+  const diverged = repeat(recording, tracer, later, new Map(), isStuck);
+  return diverged === undefined ? tracer.waitOf(request) : [];
+}
+
+/** Returns how many of the events `own` must pass until a task that last moved at place `moved` is stuck. */
+function endOfQuiet({ events }: Recording, own: readonly number[], moved: number): number {
+  let end = moved + QUIET_EVENTS;
+  const effects = own.slice(0, end).flatMap((each) => events[each]!.effects);
+  const timers = new Set(effects.flatMap((each) => (each.type === 'setTimer' ? each.timer : [])));
+  for (let at = end; at < own.length; at++) {
+    const event = events[own[at]!]!;
+    if (event.name === 'timer' && timers.delete(event.what)) end = at + QUIET_EVENTS;
+  }
+  return end;
 }
