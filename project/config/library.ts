@@ -21,7 +21,7 @@ export interface ModuleIndex {
 }
 
 const CACHE = typeof CHECKOUT_BUILD === 'string' ? CHECKOUT_BUILD : null;
-const HAS_SOURCES = import.meta.url.endsWith('.ts');
+export const HAS_SOURCES = import.meta.url.endsWith('.ts');
 
 /** The checkout, or `dist/` in the package. */
 function libraryDirectory(): string {

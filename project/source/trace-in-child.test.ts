@@ -27,6 +27,7 @@ function withChild(fails = false) {
   const ask = (numbers, more = {}) =>
     traceInChild(recording, {
       events: numbers.map((number) => ({ number })),
+      modules: [{ path: 'peer.ts' }],
       replicaCalls: [],
       ...more,
     });
