@@ -16,9 +16,6 @@ import { packRun } from './payload.ts';
 import { evidenceOf, executedIn } from './sources.ts';
 import { tokenOf } from '../sim/random/seed-token.ts';
 
-/** Rendering takes about 5 kB of memory per event, so longer runs would exhaust the heap. */
-export const MAX_PAGE_EVENTS = 1_000_000;
-
 export interface PageOptions {
   /** Command lines that lead to the run, which the page offers to copy. Default: none. */
   readonly commands?: RunData['commands'];

@@ -70,3 +70,6 @@ export interface EngineInput extends Omit<ScheduleFile, 'expect'> {
   /** Command lines that open the schedule file of a branch. */
   readonly commands: RunData['commands'];
 }
+
+/** Rendering takes about 5 kB of memory per event, so longer runs would exhaust the heap. */
+export const MAX_PAGE_EVENTS = 1_000_000;

@@ -31,6 +31,7 @@ async function campaign(
     maxFailures: 1,
     failuresDirectory: temporaryFolder(),
     announcesEarly: afterwards !== undefined,
+    isResult: true,
   };
   const onFailure = (report: FailureReport): void => {
     reports.push(report);

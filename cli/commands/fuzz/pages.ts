@@ -11,7 +11,7 @@ import {
 } from '../../../campaign/failures/failure.ts';
 import { describeRerunError, rerun } from '../../../campaign/failures/rerun.ts';
 import type { PageRequest } from '../../../campaign/failures/reruns.ts';
-import { MAX_PAGE_EVENTS } from '../../../explorer/run-page.ts';
+import { MAX_PAGE_EVENTS } from '../../../explorer/data/protocol.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';

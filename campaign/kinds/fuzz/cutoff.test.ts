@@ -1,0 +1,56 @@
+import { expect, test } from '@jest/globals';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { backwards } from '../../engine/testing.ts';
+import { runFuzz } from './fuzz.ts';
+import { fuzzJobs, registeredScenario } from './runs.ts';
+
+/** The first failure of these seeds is inside a later chunk. */
+const spec = {
+  scenario: 'canary@uniform',
+  peersMin: 3,
+  peersMax: 3,
+  firstSeed: 28n,
+  lastSeed: 999n,
+};
+
+async function campaign(more = {}) {
+  let [started, turn] = [0, Promise.resolve()];
+  const states = [];
+  const perform = async (job) => {
+    const result = await fuzzJobs.run(spec, job);
+    started += result.hashes.length;
+    return result;
+  };
+  const single = { run: (job) => (turn = turn.then(() => perform(job))), destroy() {} };
+  const request = {
+    spec,
+    scenario: registeredScenario(spec.scenario),
+    jobs: 1,
+    timeMs: null,
+    maxFailures: 1,
+    failuresDirectory: temporaryFolder(),
+    announcesEarly: true,
+    journal: { note: (state) => states.push(state) },
+    ...more,
+  };
+  const host = { nowMs: () => 0, interrupt: new AbortController().signal, onProgress() {} };
+  const { hash, totals, found } = await runFuzz(
+    request,
+    host,
+    more.jobs ? backwards(perform) : single,
+  );
+  return { started, states, outcome: { hash, totals, seeds: found.map(({ seed }) => `${seed}`) } };
+}
+
+test('no seed starts after the failure, and neither workers nor resuming change the outcome', async () => {
+  const { started, states, outcome } = await campaign();
+  expect([started, outcome.totals.runs]).toEqual([5, 5]);
+  expect(states.map(({ totals }) => totals.runs)).toEqual([4]);
+  expect((await campaign({ jobs: 3 })).outcome).toEqual(outcome);
+  expect((await campaign({ from: states[0] })).outcome).toEqual(outcome);
+});
+
+test('a stored result ends with the whole chunk of its failure', async () => {
+  const { started, states } = await campaign({ isResult: true });
+  expect([started, ...states.map(({ totals }) => totals.runs)]).toEqual([8, 4, 8]);
+});
