@@ -79,6 +79,14 @@ function lineDisplay<P>(options: ProgressOptions<P>): ProgressDisplay<P> {
   };
 }
 
+/** Names a stage that has no measure of progress, every few seconds until the returned function is called. */
+export function showStage(terminal: Terminal, stage: string): () => void {
+  const startMs = nowMs();
+  const print = (): void => terminal.err(`${formatDuration(nowMs() - startMs)}: ${stage}`);
+  const timer = setInterval(print, LINE_EVERY_MS).unref();
+  return () => clearInterval(timer);
+}
+
 /** A monotonic clock in milliseconds, for campaigns and progress displays. Runs never read it. */
 export function nowMs(): number {
   return performance.now();

@@ -32,7 +32,7 @@ import { seedTarget } from '../../../project/files/run-arguments.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { subjectRows } from '../../output/campaign.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
-import { grouped, plural, describeRate } from '../../output/format.ts';
+import { grouped, plural, recentRate } from '../../output/format.ts';
 import { LINE, printRows, verdictRows, type Row } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
@@ -89,6 +89,7 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
     rules: toRuleChoice(flags),
   };
   const question = parseQuestion(query, population, seeds);
+  const describeRate = recentRate();
   const display: Display<Progress> = {
     share: ({ done }) => done / Number(seedCount(seeds)),
     describe: (progress, ms) => describeRate(progress, 'seeds', ms),

@@ -14,7 +14,7 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
-import { grouped, describeRate, invocation } from '../../output/format.ts';
+import { grouped, recentRate, invocation } from '../../output/format.ts';
 import { concludeCrashSearch, printCrashDetails, printCrashFailure } from './report.ts';
 import {
   toRuleChoice,
@@ -157,6 +157,7 @@ async function crashPoints(
   results: string | null,
 ): Promise<ExitCode> {
   let all = 0;
+  const describeRate = recentRate();
   const display: Display<Progress> = {
     share: ({ done }) => done / Math.max(1, all),
     describe: (progress, elapsedMs) =>

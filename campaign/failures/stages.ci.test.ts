@@ -1,0 +1,113 @@
+/** The stages of a report share their runs, and keep their checks. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import { BUGS, edited, FULL_CACHE } from '../../bench/report-time-bugs.ts';
+import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
+
+jest.setTimeout(300_000);
+
+/** Its fourth seed stalls. */
+const STALL = 'pure/liveness/no-backoff';
+/** Only a run that lasts until its horizon has this many steps. */
+const LONG = { pure: 1_000, class: 2_500 };
+
+/** Plants a bug. The peer runs `code` before each step, and notes its loads and its long runs. */
+async function project(name, code = '', head = '') {
+  const { template, edits } = [...BUGS, FULL_CACHE].find((bug) => bug.name === name);
+  const cwd = temporaryFolder();
+  const read = (file) => readFileSync(join(cwd, file), 'utf8');
+  const run = (line) => runProgramAlone(line.split(' '), { cwd });
+  await run(`init ${template}`);
+  writeFileSync(join(cwd, 'raft.ts'), edited(read('raft.ts'), edits));
+  const config = `import { appendFileSync, existsSync } from 'node:fs';
+import { raft } from './peer.ts';
+${head}
+appendFileSync('pids', process.pid + ' ');
+const { exit } = process;
+let [runs, steps] = [0, 0];
+const peer = {
+  ...raft,
+  init(config, disk, incarnation) {
+    if (config.id === 1 && !incarnation) [runs, steps] = [runs + 1, 0];
+    return raft.init(config, disk, incarnation);
+  },
+  step(config, state, input) {
+    if (++steps === ${LONG[template]}) appendFileSync('long', '.');
+    ${code}
+    return raft.step(config, state, input);
+  },
+};
+export default { peer, scenario: 'adaptive-4' };`;
+  writeFileSync(join(cwd, 'raft-sim.config.ts'), config);
+  return { cwd, read, run, processes: () => new Set(read('pids').trim().split(' ')).size };
+}
+
+test('a stall takes three whole runs and one process, and has the files of --verbose', async () => {
+  const { cwd, read, run, processes } = await project(STALL);
+  const { code, out } = await run('fuzz --seeds 4.. --time 5m --jobs 2');
+  expect([code, read('long').length, processes()]).toEqual([1, 3, 1]);
+  expect(out).toMatch(/trackFollower raft\.ts:\d+/);
+  const [name] = readdirSync(join(cwd, 'failures/.shrunk'));
+  const verbose = await run('fuzz --seeds 4..4 --verbose --failures other');
+  expect(verbose.out).toMatch(/^ {2}Events .*\n {4}\S/m);
+  for (const file of [name, `.shrunk/${name}`])
+    expect(read(`failures/${file}`)).toBe(read(`other/${file}`));
+});
+
+nightlyTest.each([
+  ['full-cache', 4],
+  ['refused-snapshot', 4],
+  ['no-backoff', 14],
+  ['hung-caller', 4],
+])('the stall %s of a class takes three whole runs', async (name, seed) => {
+  const { read, run } = await project(`class/liveness/${name}`);
+  const { code, out } = await run(`fuzz --seeds ${seed}..100 --jobs 1`);
+  expect([code, read('long').length]).toEqual([1, 3]);
+  expect(out).toMatch(/raft\.ts:\d+/);
+});
+
+nightlyTest('a peer that imports a package is traced in a child', async () => {
+  const { cwd, run, processes } = await project('pure/safety/vote-twice', '', "import 'empty';");
+  mkdirSync(join(cwd, 'node_modules/empty'), { recursive: true });
+  writeFileSync(join(cwd, 'node_modules/empty/index.js'), '');
+  expect((await run('fuzz --jobs 1')).out).toMatch(/vote raft\.ts:\d+/);
+  expect(processes()).toBe(2);
+});
+
+test.each([
+  ['mutation', 'if (steps === 1_000) state.term += 0;', /changed\s+the\s+field\s+'term'/],
+  [
+    'leak between runs',
+    'if (runs > 1 && steps === 1_000) return { state, effects: [{ type: "setTimer", timer: "election", minUs: 1, maxUs: 1 }] };',
+    /E_NONDETERMINISM/,
+  ],
+])('a %s is found in a first seed that stalls', async (_, code, expected) => {
+  const { run } = await project(STALL, code);
+  const { out, err } = await run('fuzz --seeds 4..4 --no-shrink');
+  expect(out + err).toMatch(expected);
+});
+
+test('a stall stays shrunk when its worker is lost', async () => {
+  const { run } = await project(STALL, 'if (runs === 80) exit(0);');
+  const { code, out } = await run('fuzz --seeds 4..4');
+  expect([code, out]).toEqual([1, expect.stringContaining('shrinking ended early')]);
+  expect(Number(/^Shrunk from .* to (\d+) steps/m.exec(out)[1])).toBeLessThan(100);
+});
+
+test('an interrupted stall gets its file and its history without another whole run', async () => {
+  const hang = `if (steps === ${2 * LONG.pure} && runs > 1 && existsSync('slow')) for (;;);`;
+  const { cwd, run } = await project(STALL, hang);
+  writeFileSync(join(cwd, 'slow'), '');
+  const child = startProgram(['fuzz', '--seeds', '4..4'], { cwd });
+  const outcome = ended(child);
+  child.stdout.on('data', (text) => text.includes('VIOLATION of') && child.kill('SIGINT'));
+  const { code, out } = await outcome;
+  expect([code, out]).toEqual([130, expect.stringMatching(/^History .*trackFollower raft\.ts/ms)]);
+  expect(out).not.toMatch(/In the end|Repeats|Awaited/);
+  rmSync(join(cwd, 'slow'));
+  const [, file] = /^ +File +(\S+)/m.exec(out);
+  expect([existsSync(join(cwd, file)), (await run(`replay ${file}`)).code]).toEqual([true, 1]);
+});
