@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { runProgramAlone } from '../../test/program.ts';
+import { ended as outcomeOf, runProgramAlone, startProgram } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 import { decodeRun } from '../../explorer/decode.ts';
@@ -50,9 +50,22 @@ describeWithGo("in the folder of a student's package", () => {
     expect((await type(cwd, 'replay')).text).toContain('reproduced: the same run');
   });
 
+  nightlyTest('a busy loop is printed before its explanation, which takes long', async () => {
+    const cwd = checkout(['func (rf *Raft) ticker() {', 'func (rf *Raft) ticker() {\nfor {\n}']);
+    const child = startProgram(['lab', 'TestOldLeaderReturns'], { cwd, env });
+    const outcome = outcomeOf(child);
+    child.stdout.on('data', (text) => text.includes('FAILED Test') && child.kill('SIGINT'));
+    const { code, out } = await outcome;
+    expect([code, out]).toEqual([130, expect.stringMatching(/Failure .*raft\.go:\d+/s)]);
+    expect(out).not.toMatch(/Servers/);
+  });
+
   test("a failure shows the tester's actions, the servers and the open calls", async () => {
     const cwd = checkout(...TESTED_MISTAKES['one call at a time']);
     const { text } = await type(cwd, 'lab TestOldLeaderReturns');
+    expect(text).toMatch(
+      /FAILED .* Replay .* Explanation of TestOldLeaderReturns with seed \d+ Tester/,
+    );
     const old = /leader = (\d)/.exec(text)[1];
     expect(text).toMatch(new RegExp(`Tester .* disconnects S${old};.* connects S${old};`));
     expect(text).toMatch(new RegExp(`Servers .* S${old}: currentTerm=1 votedFor=${old} role=2 `));

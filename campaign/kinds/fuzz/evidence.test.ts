@@ -19,6 +19,7 @@ function evidenceOf(
   counts: Counts,
   sole: Counts = {},
   liveness: CheckResult['status'] = 'evaluated',
+  peer = {},
 ) {
   const { runs, elections, proposals, committed, recoveries } = {
     ...NO_PROGRESS_COUNTS,
@@ -35,6 +36,8 @@ function evidenceOf(
   return fuzzEvidence(
     { ...NO_RUNS, ...healed, runs, committed, tally, soleVoter },
     checks(liveness),
+    0,
+    peer,
   );
 }
 
@@ -87,4 +90,13 @@ test('progress counts are added and subtracted field by field', () => {
   const b = { runs: 1, elections: 2, proposals: 3, committed: 4, recoveries: 5 };
   expect(Object.values(addProgressCounts(a, b))).toEqual([11, 22, 33, 44, 55]);
   expect(Object.values(addProgressCounts(a, b, -1))).toEqual([9, 18, 27, 36, 45]);
+});
+
+test.each([
+  [0, ['part A', 'part B', 'part C']],
+  [1, ['part C']],
+])('a lab solution with %i elections and no persistence lacks %p', (elections, parts) => {
+  const peer = { adapterTraits: { unwritten: { persistence: 'Restart Truth' } } };
+  const { unwritten } = evidenceOf({ runs: 1, recoveries: 1, elections }, {}, 'evaluated', peer);
+  expect(unwritten.join().match(/part \w/g)).toEqual(parts);
 });

@@ -1,6 +1,5 @@
 /** The `own-tests` campaign kind: its stored form, how runs and shards add up, and its failures. */
 import { z } from 'zod';
-import type { Explanation } from '../../native/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { originOf } from '../../../project/config/under-test.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
@@ -97,8 +96,6 @@ export interface OwnTestsState {
 export interface TestFailureReport extends FailureGroup {
   /** The path of the failure's file, or why it could not be written. */
   readonly file: string | RaftSimError;
-  /** Present if the failure was found, and not restored from a journal. */
-  readonly explanation?: Explanation;
 }
 
 /** `failures` includes those found before an interruption. */

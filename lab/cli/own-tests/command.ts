@@ -1,6 +1,7 @@
 /** `lab` for a directory's own Go tests: turns the options into a new or a resumed campaign. */
 import { basename, dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { catchUserError } from '../../../campaign/engine/errors.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
@@ -27,6 +28,7 @@ import {
   sumOfTests,
   type OwnTestsRequest,
   type OwnTestsState,
+  type TestFailureReport,
 } from '../../campaign/own-tests/definition.ts';
 import { runOwnTests } from '../../campaign/own-tests/own-tests.ts';
 import {
@@ -45,11 +47,12 @@ import { printRestart } from '../../../cli/options/shard.ts';
 import { printInputGap, printUnwritten } from '../../../cli/output/campaign.ts';
 import type { ExitCode } from '../../../cli/output/exit-codes.ts';
 import { grouped, plural } from '../../../cli/output/format.ts';
+import { showStage } from '../../../cli/output/progress.ts';
 import type { Terminal } from '../../../cli/output/terminal.ts';
 import { withProgress, type Display } from '../../../cli/output/watch.ts';
 import { allowOnly, buildOwnTests } from './prepare.ts';
 import { traceTest } from './replay.ts';
-import { concludeOwnTests, printTestFailure } from './report.ts';
+import { concludeOwnTests, printExplanation, printTestFailure } from './report.ts';
 
 const TRACE_OPTIONS = ['--own-tests', '--seeds', '--race', '--trace'];
 const OPTIONS = [
@@ -289,6 +292,15 @@ function conduct(
     // One run may take many seconds, in which the display must not stand still.
     let latest = NO_PROGRESS;
     const ticker = setInterval(() => watch.onProgress(latest), 1_000);
+    // An explanation may take a minute, so they are made beside the campaign, one at a time.
+    let explained = Promise.resolve();
+    const explain = async (report: TestFailureReport): Promise<void> => {
+      const found = await catchUserError(explainFailure(build, report, watch.interrupt));
+      watch.pause();
+      if (found instanceof RaftSimError)
+        terminal.err(`raft-sim: cannot explain ${report.test}: ${printable(found.message)}`);
+      else printExplanation(reporters.console, report, found);
+    };
     const outcome = await runOwnTests(
       {
         request,
@@ -296,7 +308,6 @@ function conduct(
           running.add(id);
           return runTest(build, id.test, id.seed, { signal }).finally(() => running.delete(id));
         },
-        explain: (group, signal) => explainFailure(build, group, signal),
         jobs,
         directory,
         from,
@@ -308,11 +319,13 @@ function conduct(
         onFailure(report): void {
           watch.pause();
           printTestFailure(reporters.console, build, report);
+          explained = explained.then(() => explain(report));
         },
       },
     ).finally(() => clearInterval(ticker));
     watch.pause();
     const path = journal.conclude(outcome.endedBy);
+    await explained.finally(showStage(terminal, 'explaining the failures'));
     const { isUnwritten } = journal;
     const end = { work: plural(jobs, 'worker'), missing: null, interrupt: watch.interrupt };
     const unstalled = request.tests.filter((test) => isMeasure(test, build));
