@@ -1,6 +1,15 @@
 /** The stages of a report share their runs, and keep their checks. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join, resolve } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { BUGS, edited, FULL_CACHE } from '../../bench/report-time-bugs.ts';
 import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
@@ -18,12 +27,19 @@ const LONG = { pure: 1_000, class: 2_500 };
 async function project(name, code = '', head = '') {
   const { template, edits } = [...BUGS, FULL_CACHE].find((bug) => bug.name === name);
   const cwd = temporaryFolder();
+  await runProgramAlone(['init', template], { cwd });
+  edit(join(cwd, 'raft.ts'), edits);
+  return observed(cwd, LONG[template], `import { raft } from './peer.ts';\n${head}`, code);
+}
+
+function edit(file, edits) {
+  writeFileSync(file, edited(readFileSync(file, 'utf8'), edits));
+}
+
+function observed(cwd, long, head, code = '') {
   const read = (file) => readFileSync(join(cwd, file), 'utf8');
   const run = (line) => runProgramAlone(line.split(' '), { cwd });
-  await run(`init ${template}`);
-  writeFileSync(join(cwd, 'raft.ts'), edited(read('raft.ts'), edits));
   const config = `import { appendFileSync, existsSync } from 'node:fs';
-import { raft } from './peer.ts';
 ${head}
 appendFileSync('pids', process.pid + ' ');
 const { exit } = process;
@@ -35,7 +51,7 @@ const peer = {
     return raft.init(config, disk, incarnation);
   },
   step(config, state, input) {
-    if (++steps === ${LONG[template]}) appendFileSync('long', '.');
+    if (++steps === ${long}) appendFileSync('long', '.');
     ${code}
     return raft.step(config, state, input);
   },
@@ -67,6 +83,26 @@ nightlyTest.each([
   const { code, out } = await run(`fuzz --seeds ${seed}..100 --jobs 1`);
   expect([code, read('long').length]).toEqual([1, 3]);
   expect(out).toMatch(/raft\.ts:\d+/);
+});
+
+nightlyTest('the stall of an HTTP program takes three whole runs, and no later seed', async () => {
+  const cwd = temporaryFolder();
+  cpSync('examples/express', cwd, { recursive: true });
+  symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
+  const lag = 'prevIndex = Math.max(matchIndex.get(peer), commitIndex)';
+  edit(join(cwd, 'server.js'), [['prevIndex = matchIndex.get(peer)', lag]]);
+  const { read, run } = observed(cwd, LONG.class, "import raft from './peer.ts';");
+  const { code, out } = await run('fuzz --servers 3 --jobs 1');
+  expect([code, read('long').length]).toEqual([1, 3]);
+  expect(out).toMatch(/replicate server\.js:\d+.* 1 run violated/s);
+});
+
+nightlyTest('shards that stop at their first failure still merge', async () => {
+  const { run } = await project('pure/safety/vote-twice');
+  for (const shard of ['1/2', '2/2'])
+    await run(`fuzz --seeds 1..200 --shard ${shard} --max-failures 1 --jobs 2 --no-shrink`);
+  const { code, out } = await run('merge results');
+  expect([code, out]).toEqual([1, expect.stringMatching(/Vote Once.* 8 runs/s)]);
 });
 
 nightlyTest('a peer that imports a package is traced in a child', async () => {
@@ -106,7 +142,7 @@ test('an interrupted stall gets its file and its history without another whole r
   child.stdout.on('data', (text) => text.includes('VIOLATION of') && child.kill('SIGINT'));
   const { code, out } = await outcome;
   expect([code, out]).toEqual([130, expect.stringMatching(/^History .*trackFollower raft\.ts/ms)]);
-  expect(out).not.toMatch(/In the end|Repeats|Awaited/);
+  expect(out).not.toMatch(/In the end|Repeats|Awaited|\n\n\n/);
   rmSync(join(cwd, 'slow'));
   const [, file] = /^ +File +(\S+)/m.exec(out);
   expect([existsSync(join(cwd, file)), (await run(`replay ${file}`)).code]).toEqual([true, 1]);
