@@ -1,7 +1,7 @@
 /**
- * Compares `fuzz --jobs 1` in a built checkout with the minimal simulator. It needs Linux.
+ * Compares `fuzz --jobs 1` in built checkouts with the minimal simulator. It needs Linux.
  *
- *     node --import tsx bench/minimal/compare.ts CHECKOUT
+ *     node --import tsx bench/minimal/compare.ts CHECKOUT...
  *
  * Each search is a new process. Its time is the CPU time of all its threads, from its start until it prints
  * a violation. The minimal simulator is bundled beforehand, whereas `fuzz` transpiles the Raft itself.
@@ -9,7 +9,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buildSync } from 'esbuild';
 import { cpuSecondsOf, plant, PROGRAM } from '../planted.ts';
@@ -29,19 +29,21 @@ const MAIN = `
   console.log(violation ?? JSON.stringify({ counts: { events } }));
   if (violation !== null) setTimeout(() => process.exit(1), 10_000);`;
 
-const [checkout] = process.argv.slice(2);
-if (checkout === undefined) throw new Error('expected the folder of a built checkout');
-const cwd = plant(checkout, { template: 'pure', edits: REPAIRS.pure });
-const correct = readFileSync(join(cwd, 'raft.ts'), 'utf8');
+const checkouts = process.argv.slice(2);
+if (checkouts.length === 0) throw new Error('expected the folder of a built checkout');
+const projects = checkouts.map((each) => plant(each, { template: 'pure', edits: REPAIRS.pure }));
+/** The minimal simulator runs in the first project. */
+const home = projects[0]!;
+const correct = readFileSync(join(home, 'raft.ts'), 'utf8');
 
 function useRaft(source: string): void {
-  writeFileSync(join(cwd, 'raft.ts'), source);
-  const stdin = { contents: MAIN, resolveDir: cwd };
-  buildSync({ stdin, bundle: true, format: 'esm', outfile: join(cwd, 'minimal.js') });
+  for (const cwd of projects) writeFileSync(join(cwd, 'raft.ts'), source);
+  const stdin = { contents: MAIN, resolveDir: home };
+  buildSync({ stdin, bundle: true, format: 'esm', outfile: join(home, 'minimal.js') });
 }
 
 /** Throws Error unless the command passes. */
-function eventsPerSecond(words: readonly string[]): number {
+function eventsPerSecond(cwd: string, words: readonly string[]): number {
   const beforeS = cpuSecondsOf(process.pid).children;
   const json = execFileSync(process.execPath, words, { cwd, stdio: 'pipe', encoding: 'utf8' });
   const { counts } = JSON.parse(json) as { readonly counts: { readonly events: number } };
@@ -49,7 +51,7 @@ function eventsPerSecond(words: readonly string[]): number {
 }
 
 /** Returns Infinity if the last limit passes first. */
-async function secondsToViolation(words: readonly string[]): Promise<number> {
+async function secondsToViolation(cwd: string, words: readonly string[]): Promise<number> {
   // A process that is killed leaves its temporary files behind.
   const env = { ...process.env, TMPDIR: cwd };
   const child = spawn(process.execPath, words, { cwd, env, stdio: ['ignore', 'pipe', 'ignore'] });
@@ -71,12 +73,13 @@ function printRow(label: string, cells: readonly (string | number)[]): void {
   console.log(label.padEnd(28) + cells.map((cell) => String(cell).padStart(10)).join(''));
 }
 
-printRow('CPU seconds', ['minimal', 'raft-sim']);
-const times: [minimal: number[], ours: number[]] = [[], []];
+printRow('CPU seconds', ['minimal', ...checkouts.map((each) => basename(resolve(each)))]);
+const times = [home, ...projects].map((): number[] => []);
 for (const [name, edit] of Object.entries(MUTANTS)) {
   useRaft(edited(correct, [edit]));
-  times[0].push(await secondsToViolation(['minimal.js', 'Infinity']));
-  times[1].push(await secondsToViolation(FUZZ));
+  times[0]!.push(await secondsToViolation(home, ['minimal.js', 'Infinity']));
+  for (const [at, cwd] of projects.entries())
+    times[at + 1]!.push(await secondsToViolation(cwd, FUZZ));
   printRow(
     name,
     times.map((each) => each.at(-1)!.toFixed(2)),
@@ -88,11 +91,13 @@ printRow(
 );
 for (const limit of LIMITS_S) {
   const found = times.map((each) => each.filter((seconds) => seconds <= limit).length);
-  printRow(`Of ${times[0].length}, found in ${limit} s`, found);
+  printRow(`Of ${times[0]!.length}, found in ${limit} s`, found);
 }
 useRaft(correct);
 printRow('Events per CPU second', [
-  eventsPerSecond(['minimal.js', `${PASSING_SEEDS}`]),
-  eventsPerSecond([...FUZZ, '--seeds', `1..${PASSING_SEEDS}`, '--reporter', 'json']),
+  eventsPerSecond(home, ['minimal.js', `${PASSING_SEEDS}`]),
+  ...projects.map((cwd) =>
+    eventsPerSecond(cwd, [...FUZZ, '--seeds', `1..${PASSING_SEEDS}`, '--reporter', 'json']),
+  ),
 ]);
-rmSync(cwd, { recursive: true });
+for (const cwd of projects) rmSync(cwd, { recursive: true });

@@ -22,6 +22,7 @@ test.each([
   ['votes-twice', 'Election Safety'],
   ['any-log-wins', 'Leader Completeness'],
   ['no-term-check', 'Log Matching'],
+  ['obeys-old-leader', 'No Exceptions'],
   ['never-backs-up', 'Liveness'],
 ])('%s violates %s', (name, property) => {
   expect(violationWith([MUTANTS[name]])).toContain(property);

@@ -88,8 +88,8 @@ class Run {
       this.recover();
       return null;
     } catch (error) {
-      if (error instanceof Violation) return error.message;
-      throw error;
+      // A bug may also make the Raft throw.
+      return error instanceof Violation ? error.message : `No Exceptions (${String(error)})`;
     }
   }
 
