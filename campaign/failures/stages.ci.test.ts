@@ -27,7 +27,8 @@ const LONG = { pure: 1_000, class: 2_500 };
 async function project(name, code = '', head = '') {
   const { template, edits } = [...BUGS, FULL_CACHE].find((bug) => bug.name === name);
   const cwd = temporaryFolder();
-  await runProgramAlone(['init', template], { cwd });
+  if (template === 'class') cpSync('examples/class', cwd, { recursive: true });
+  cpSync(`cli/templates/${template}`, cwd, { recursive: true });
   edit(join(cwd, 'raft.ts'), edits);
   return observed(cwd, LONG[template], `import { raft } from './peer.ts';\n${head}`, code);
 }
