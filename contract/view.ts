@@ -15,6 +15,8 @@ export interface LogView {
   readonly lastTerm: number;
   /** The entry at `index`, or `undefined` outside `snapshotIndex + 1 .. lastIndex`. */
   entryAt(index: number): LogEntry | undefined;
+  /** @internal The entries, by index, that a class has compacted in memory before writing that snapshot. */
+  readonly compactedInMemory?: ReadonlyMap<number, LogEntry> | undefined;
 }
 
 /** What a leader knows about one follower. */

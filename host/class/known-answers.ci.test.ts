@@ -46,6 +46,11 @@ test.each([
     classShowing('matchIndex: raft.nextIndex'),
   ],
   ['another leader', '`show().leader`', classShowing('leader: leader && (leader % 3) + 1')],
+  [
+    'a class among its own peers',
+    '`others`',
+    ofClass([['{ id, others, storage, call', '{ id, peers: others, storage, call']]),
+  ],
   ['a constant term', '`show().term`', classShowing('term: 0')],
   ['a rejection that claims entries', '`claims`', ofClass([], { claims: anyReply })],
   ['claims of the term alone', '`claims`', ofClass([], { claims: ({ term }) => ({ term }) })],

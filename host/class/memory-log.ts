@@ -2,6 +2,7 @@
  * The log in the memory of a class with the option `showsLog`. It is ahead of the written log while the class
  * queues a write, and behind it while the class awaits one before it changes its memory.
  */
+import type { LogEntry, LogView } from '../../contract/index.ts';
 import type { LogImage } from '../../sim/node/log-image.ts';
 import type { PeekReason } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
@@ -16,7 +17,8 @@ export class MemoryLog {
   private readonly written: LogImage;
   private readonly machine: StateMachine;
   /** The last result of {@link view}, until the log changes. */
-  private viewed: LogImage | null = null;
+  private viewed: LogView | null = null;
+  private compacted = new Map<number, LogEntry>();
 
   /** The log begins as a copy of the `written` one. `server` hears of its later changes. */
   constructor(
@@ -25,7 +27,14 @@ export class MemoryLog {
     machine: StateMachine,
     server: Omit<Writer, 'emit'>,
   ) {
-    this.copy = new Storage(EMPTY_DISK, format, { ...server, emit: () => (this.viewed = null) });
+    this.copy = new Storage(EMPTY_DISK, format, {
+      ...server,
+      emit: () => (this.viewed = null),
+      compacting: (data, index, term) => {
+        this.keepCompacted(index, term);
+        return server.compacting(data, index, term);
+      },
+    });
     this.copy.log.copyFrom(written);
     this.shownLog = new ShownLog(this.copy, machine);
     this.written = written;
@@ -37,8 +46,19 @@ export class MemoryLog {
   }
 
   /** Returns a log that stays as it is, so that the checks can compare the views before and after a step. */
-  view(): LogImage {
-    return (this.viewed ??= this.log.clone());
+  view(): LogView {
+    return (this.viewed ??= Object.assign(this.log.clone(), { compactedInMemory: this.compacted }));
+  }
+
+  /** One step may commit and compact an entry whose write is still queued. The checks find it only here. */
+  private keepCompacted(index: number, term: number): void {
+    const { log, written, compacted } = this;
+    this.compacted = new Map();
+    if (log.termAt(index) !== term) return;
+    for (let at = Math.min(log.snapshotIndex, written.snapshotIndex) + 1; at <= index; at++) {
+      const entry = log.entryAt(at) ?? compacted.get(at);
+      if (entry !== undefined) this.compacted.set(at, entry);
+    }
   }
 
   /** Copies what has changed. Throws TypeError or RangeError if the log or the snapshot is malformed. */

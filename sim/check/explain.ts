@@ -14,7 +14,9 @@ export function heldEntry(node: NodeFacts, index: number): LogEntry | null | und
   const written = memory.entryAt(index);
   if (written !== undefined && index <= memory.sharedIndex) return written;
   const { log } = node.view;
-  return index <= log.snapshotIndex ? null : log.entryAt(index);
+  return index <= log.snapshotIndex
+    ? (log.compactedInMemory?.get(index) ?? null)
+    : log.entryAt(index);
 }
 
 /** Formats a server id, such as `n3`. */

@@ -2,6 +2,8 @@
 import { expect, test } from '@jest/globals';
 import { run } from '../../api/run.ts';
 import { hostRaft } from '../../host/host-raft.ts';
+import { drawSeed } from '../../host/class/testing.ts';
+import { runSchedule } from '../../sim/run.ts';
 import { adding, edited, hostVariant, optionsOf, WITHOUT_EXPRESS } from './programs.ts';
 
 const LISTEN = /app\.listen.*/;
@@ -124,15 +126,6 @@ test.each(
     [{ adapter: [['PEERS', 'OTHERS']] }, /no server ever sends a request to another\.$/],
     [
       {
-        server: [
-          ['timeout(REQUEST_MS)', "timeout('250')"],
-          adding("process.on('unhandledRejection', () => {});"),
-        ],
-      },
-      /adapter\.ts: the program caught the error TypeError: The "delay" .*server\.js:\d+.* no server ever/,
-    ],
-    [
-      {
         server: [adding("import './injected.ts';")],
         files: {
           'injected.ts': `Reflect.metadata = (_, types) => (it) => void (it.types = types);
@@ -238,4 +231,21 @@ test.each([
 test('an assignment to a constant in a pattern is named', async () => {
   const server = [adding('const fixed = 1; ({ fixed } = {});')];
   await expect(hostVariant({ server })).rejects.toThrow('"fixed" because it is a constant');
+});
+
+test('an argument that Node rejects is named first, and only stored runs accept it', async () => {
+  const server = [
+    ['timeout(REQUEST_MS)', "timeout('250')"],
+    adding("process.on('unhandledRejection', () => {});"),
+  ];
+  const { peer, schedule } = drawSeed(await hostVariant({ server }), 1);
+  expect(() => runSchedule(peer, schedule)).toThrow(
+    expect.objectContaining(
+      usageError(
+        /adapter\.ts: the program caught the error TypeError: The "delay" .*server\.js:\d+.* no server ever/,
+      ),
+    ),
+  );
+  const config = { ...schedule.config, checksVersion: 7 };
+  expect(runSchedule(peer, { ...schedule, config }).verdict).toBe('pass');
 });

@@ -133,6 +133,7 @@ export class CapturedLog implements LogView {
   /** The first entry has index `#origin` + 1. Later copies may append beyond `lastIndex`. */
   readonly #entries: (LogEntry | undefined)[];
   readonly #origin: number;
+  readonly #compacted: LogView['compactedInMemory'];
 
   /** Copies `log`, or returns the previous copy `last` if nothing has changed. */
   static of(log: LogView, last: CapturedLog | null, committed = Infinity): CapturedLog {
@@ -153,6 +154,7 @@ export class CapturedLog implements LogView {
     this.lastTerm = log.lastTerm;
     this.#entries = entries;
     this.#origin = origin;
+    this.#compacted = log.compactedInMemory;
     const end = Math.min(log.lastIndex, log.snapshotIndex + MAX_ENTRIES);
     for (let index = kept + 1; index <= end; index++) entries.push(log.entryAt(index));
   }
@@ -160,6 +162,11 @@ export class CapturedLog implements LogView {
   entryAt(index: number): LogEntry | undefined {
     if (index <= this.snapshotIndex || index > this.lastIndex) return undefined;
     return this.#entries[index - this.#origin - 1];
+  }
+
+  /** @internal */
+  get compactedInMemory(): LogView['compactedInMemory'] {
+    return this.#compacted;
   }
 
   #endsLike({ snapshotIndex, snapshotTerm, lastIndex, lastTerm }: LogView): boolean {
