@@ -38,7 +38,7 @@ export function parseQuestion(query: string, population: Population, seeds: Seed
   }
   const vocabulary = {
     messageKinds: [...peer.messageKinds],
-    peers: Math.min(size, population.peersMin),
+    peers: population.peersMin === population.peersMax ? size : population.peersMax,
   };
   parseQuery(query, vocabulary, 'ask');
   return { ...population, query, vocabulary };

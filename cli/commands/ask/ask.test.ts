@@ -47,3 +47,10 @@ test.each([
     err: expect.stringContaining(says),
   });
 });
+
+ciTest('a query may name any server of the largest cluster', async () => {
+  const mixed = ['--scenario', 'portfolio@uniform', '--servers', '1..2', '--seeds', '1..6'];
+  for (const query of ['elected at n2', 'n2.term > 0', 'n2.disk.term > 0', 'n2.state.term != 0'])
+    expect((await run('ask', query, ...mixed)).out).toMatch(/Matches +[1-5] of 6 runs/);
+  expect((await run('ask', 'elected at n3', ...mixed)).code).toBe(2);
+});
