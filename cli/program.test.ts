@@ -38,7 +38,7 @@ describe('a usage error is reported (exit code 2)', () => {
   test.each([
     [['fuz'], 'Did you mean fuzz?'],
     [['fuzz', '--sed', '1'], 'Did you mean --seeds?'],
-    [['fuzz', 'extra'], 'too many arguments'],
+    [['replay', '1', 'extra'], 'too many arguments'],
     [['fuzz', '--seeds'], 'argument missing'],
     [
       ['fuzz', '--seeds', '5..1'],

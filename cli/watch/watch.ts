@@ -4,6 +4,7 @@
  */
 import { describeSystemError, printable, systemErrorCode } from '../../lib/errors.ts';
 import { findOptionValue } from '../options/find-option.ts';
+import { withPeerOption } from '../options/peer-argument.ts';
 import { ExitCode } from '../output/exit-codes.ts';
 import { projectRoots } from './project-files.ts';
 import { RoundProcess } from './round-process.ts';
@@ -66,7 +67,7 @@ class Watch {
   constructor(args: readonly string[], screen: Screen) {
     this.args = args.filter((arg) => arg !== LAST_FAILED);
     this.screen = screen;
-    this.saves = new Saves(projectRoots(args), {
+    this.saves = new Saves(projectRoots(withPeerOption(args)), {
       onSave: (paths) => this.request(listFiles(paths)),
       onError: (error) => this.onWatchError(error),
     });
