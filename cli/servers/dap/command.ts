@@ -5,9 +5,9 @@ import { fillHelp } from '../../output/help.ts';
 const HELP = fillHelp(`
 An editor starts this command and talks to it on stdin and stdout. docs/debugging.md has the set-up for VS Code.
 
-In the launch configuration, run is a seed or a file, and at is the first stop: "cause" (the default), "violation" or an
-event number. scenario, strategy, servers, peer, config, endToEnd, without and with are as on the command line. An
-unknown field is an error.
+In the launch configuration, run is a seed or a file, and by default the newest failure. at is the first stop: "cause"
+(the default), "violation" or an event number. scenario, strategy, servers, peer, config, endToEnd, without and with are
+as on the command line. An unknown field is an error.
 
 Step Into enters the event's handler, if it is JavaScript or TypeScript and not a lab class. You step through a
 recording of at most 3,000 statements, so variables are read-only. Step Over at an await continues to the event that

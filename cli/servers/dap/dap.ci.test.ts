@@ -306,7 +306,7 @@ nightlyTest('a run of the lab can be read, and offers no choices', async () => {
 
 test('errors are reported, and the session continues', async () => {
   await expect(editor.nextRequest({ threadId: 1 })).rejects.toThrow('a launch request first');
-  await expect(editor.send('launch', {})).rejects.toThrow('E_USAGE: run:');
+  await expect(editor.send('launch', { run: '' })).rejects.toThrow('E_USAGE: run:');
   await expect(editor.send('launch', { run: 'nowhere.json' })).rejects.toThrow('E_FILE');
   await expect(editor.send('launch', { run: 2, scenario: 'canry' })).rejects.toThrow(
     "Did you mean 'canary'?",

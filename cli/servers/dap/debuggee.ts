@@ -10,6 +10,7 @@ import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { describeSystemError, didYouMean } from '../../../lib/errors.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
+import { openNewestFailure } from '../../options/newest-failure.ts';
 import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import { usage } from '../../options/parse.ts';
 import { loadSetup } from '../../options/setup.ts';
@@ -79,6 +80,9 @@ export class Debuggee {
 
 /** The launch configuration, without the fields that editors add. */
 export const Launch = NamedRun.extend({
+  run: NamedRun.shape.run
+    .optional()
+    .describe('a seed, or the path of a schedule file or trace; default: the newest failure'),
   at: z
     .union([z.int().nonnegative(), z.enum(['cause', 'violation'])])
     .optional()
@@ -134,8 +138,12 @@ export async function launch(
       ? []
       : `--${name}=${toPath(value)}${/^file:[^#]*(#.*)/.exec(value)?.[1] ?? ''}`,
   );
-  await loadSetup([...process.argv.slice(2), ...options]);
-  const opened = await openNamedRun('launch', named);
+  const args = [...process.argv.slice(2), ...options];
+  await loadSetup(args);
+  const notes: string[] = [];
+  const run =
+    named.run ?? (await openNewestFailure({ err: (line) => void notes.push(line) }, args));
+  const opened = await openNamedRun('launch', { ...named, run });
   const { recording } = opened;
   if (typeof at === 'number' && at > recording.length) {
     throw usage(
@@ -147,8 +155,8 @@ export async function launch(
   const session = new Session(recording.peer, recording.schedule, recording);
   if (at === 'violation') session.toViolation();
   else session.seek(at === 'cause' ? (conflictOf(recording)?.cause ?? 0) : at);
-  const debuggee = new Debuggee(session, String(named.run), conventions);
-  return [debuggee, [...opened.notes, ...debuggee.stepper.summary()]];
+  const debuggee = new Debuggee(session, String(run), conventions);
+  return [debuggee, [...notes, ...opened.notes, ...debuggee.stepper.summary()]];
 }
 
 function enter(directory: string): void {

@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { Launch } from './debuggee.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { launch, Launch } from './debuggee.ts';
 
 test('the VS Code extension describes the options that the adapter accepts', () => {
   const { required, properties } = Launch.toJSONSchema();
@@ -17,5 +18,18 @@ test('the manual has a launch.json that the adapter accepts', () => {
   expect(configurations).not.toHaveLength(0);
   for (const { type, request, name: _name, ...options } of configurations) {
     expect([type, request, Launch.parse(options)]).toEqual(['raft-sim', 'launch', options]);
+  }
+});
+
+test('a launch without a run opens the newest failure', async () => {
+  const [root, cwd] = [process.cwd(), temporaryFolder()];
+  const open = () => launch({ cwd }, { toPath: String, firstLine: 1 });
+  try {
+    await expect(open()).rejects.toThrow('there is no failure');
+    cpSync(`${root}/docs/bugs/double-vote.json`, 'failures/vote-0123abcd.json');
+    const [{ name }, [note]] = await open();
+    expect([name, note]).toEqual(['vote-0123abcd', expect.stringContaining('newest failure')]);
+  } finally {
+    process.chdir(root);
   }
 });
