@@ -43,7 +43,7 @@ test('a command that would run another peer has a placeholder in its place', () 
     ['peer.mjs#correct', 'faulty', ' --peer FILE#EXPORT --no-config'],
     ['missing.mjs', 'faulty', ' --peer missing.mjs --no-config E_FILE'],
     [null, 'faulty', ''],
-    [null, 'correct', ' --peer FILE#EXPORT --no-config'],
+    [null, 'correct', " --peer 'peer.mjs#faulty' --no-config"],
   ];
   const args = ['main.mjs', JSON.stringify(cases)];
   const printed = execFileSync(process.execPath, args, { cwd, encoding: 'utf8' });
@@ -104,13 +104,14 @@ test.each([
   ['has repeated it', 'peer.mjs', 0, 'the recorded violation is gone', 'good'],
   ['has loaded other code', 'stale.mjs', 6, 'could not repeat this failure', 'skip'],
   ['has loaded nothing', 'broken.mjs', 6, 'could not repeat this failure', 'skip'],
-  ['never ran', undefined, 6, 'no command is known to have repeated', 'good'],
+  ['has found no module', undefined, 6, 'no command is known to have repeated', 'good'],
 ])('what a pass says of a failure whose trial %s', (_, peerModule, status, words, commit) => {
   const cwd = projectWith({
     'peer.mjs': FAULTY,
     'stale.mjs': peerWith(''),
     'broken.mjs': "export * from '@alias/peer';",
-    'test/main.mjs': testWith({ peerModule }),
+    'peer.test.mjs': FAULTY,
+    'test/main.mjs': testWith({ peerModule }).replace("peer.mjs';", "peer.test.mjs';"),
   });
   const [, file] = / File (\S+)/.exec(node(cwd, 'test/main.mjs').text);
   writeFiles(cwd, { 'peer.mjs': peerWith('') });
@@ -125,4 +126,27 @@ test.each([
   expect(bisect.text).toContain(`${commit}:`);
   for (const { text } of [replay, step, save])
     expect(/is gone|fixed already/.test(text)).toBe(peerModule === 'peer.mjs');
+});
+
+test('a script names the way to a file, whose peer is found without loading other modules', () => {
+  const logs = (name) => `(await import('node:fs')).appendFileSync('loaded.txt', '${name} ');`;
+  const cwd = projectWith({
+    'peer.mjs': FAULTY,
+    'helper.mjs': logs('helper'),
+    'main.mjs': `import { expectSafe, simulate } from 'raft-sim/property';
+      import { Cluster } from 'raft-sim/testing';
+      import './helper.mjs';
+      import { mine as peer } from './peer.mjs';
+      ${logs('main')}
+      const cluster = new Cluster(peer);
+      try {
+        cluster.timeout(1), cluster.timeout(2), cluster.settle();
+      } catch ({ message }) {
+        eval(/expectSafe[^\`]*/.exec(message)[0]);
+      }`,
+  });
+  const [, file] = / replay (\S+) --peer 'peer.mjs#mine'/.exec(node(cwd, 'main.mjs').text);
+  const read = (path) => readFileSync(join(cwd, path), 'utf8');
+  expect(read('loaded.txt')).toBe('helper main ');
+  expect(JSON.parse(read(file)).peer.file).toBe('peer.mjs#mine');
 });

@@ -48,6 +48,8 @@ const MAX_EVENTS = 10_000;
 
 export class FactCluster extends Cluster<unknown, PeerMessage> {
   readonly tested: Peer;
+  /** @internal The user has no access to this cluster. */
+  protected override readonly stepAdvice = undefined;
   private events = 0;
   private readonly idleHolds = new Set<MessageFilter>();
   private readonly meaningsSent = new Set<MessageMeaning | null>();
