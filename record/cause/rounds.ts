@@ -285,14 +285,14 @@ export function outlineOf(steps: Steps): StallOutline {
   return { rounds, roleChanges, repeats, focus };
 }
 
-/** The last receipt between the two servers that the stall is about, or else the last receipt or step of a round. */
+/** The last receipt between the two servers that the stall is about, or else a round's last receipt, change of role or step. */
 function endOf(steps: Steps, round: Round): ServerStep {
   const { partner } = scopeOf(steps);
   const receipts = round.steps.filter(({ arrived }) => arrived !== null);
   const ofPartner = receipts.findLast(
     ({ node, arrived }) => node === partner || arrived!.from === partner,
   );
-  return ofPartner ?? receipts.at(-1) ?? round.steps.at(-1)!;
+  return ofPartner ?? receipts.at(-1) ?? round.steps.findLast(changesRole) ?? round.steps.at(-1)!;
 }
 
 /** Counts the messages like the one that ends a round, by sender and kind. Returns null if there are few. */
