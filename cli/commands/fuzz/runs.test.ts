@@ -30,3 +30,7 @@ test('a pass of a bare seed mentions --runs', async () => {
 test('the argument is loaded as the peer', async () => {
   expect(await fuzz('no.ts')).toMatchObject({ code: 3, err: expect.stringContaining('no.ts') });
 });
+
+test.each(['42', '1..9', 'calm:2'])('the argument %s is not taken for a peer', async (word) => {
+  expect(await fuzz(word)).toMatchObject({ code: 2, err: expect.stringContaining('--seeds') });
+});
