@@ -67,6 +67,13 @@ describe('a step of a round', () => {
     ]);
   });
 
+  test('says that it sends nothing if its write releases no message', () => {
+    const candidate = { role: 'candidate', term: 2, progress: null, does: [WRITE] };
+    const written = (does) => lines(armed().ask(1, READ, candidate).persist(1, 1, { does }));
+    expect(written([])).toContain('#2 n1 sends nothing');
+    expect(written([send(2, 'Vote')])).not.toContain('#2 n1 sends nothing');
+  });
+
   test('omits a next index that the adapter has made up', () => {
     const run = armed([LEADER], { adapterTraits: { hidden: { 'next index': 'unknown' } } });
     expect(lines(run.ask(1, READ, { progress: matches(0) }))).toEqual([
