@@ -19,6 +19,8 @@ export interface CodeCall {
   readonly caller: string | undefined;
   /** Whether it began in an earlier step, and continues after an `await` or a `yield`. */
   readonly isResumed: boolean;
+  /** What it returned in this event, unless that is undefined. */
+  readonly result?: string | undefined;
   /** Each line that ran, with its values in the order of their evaluation. */
   readonly lines: Readonly<Record<number, readonly string[]>>;
 }
@@ -26,6 +28,8 @@ export interface CodeCall {
 export interface EventCode {
   /** Indices into `calls`, in the order in which they began. Equal calls have the same index. */
   readonly calls: readonly number[];
+  /** For each of these, the position of its caller among them, or -1. */
+  readonly parents?: readonly number[];
   /** The number of calls that are not listed, because their function ran too often. */
   readonly omitted: number;
   /** An index into `paths`. */
@@ -55,18 +59,37 @@ export function eventsOfLine(code: ExecutedCode, file: number, line: number): nu
   return recordedEvents(code).filter((event) => hasLine[code.events[event]!.path]);
 }
 
-/** Returns the distinct calls of a recorded event, each with a title such as `send (3 times)`. */
-export function callsIn(code: ExecutedCode, event: number): (CodeCall & { title: string })[] {
-  const counts = new Map<CodeCall, number>();
-  for (const call of code.events[event]!.calls.map((index) => code.calls[index]!))
-    counts.set(call, (counts.get(call) ?? 0) + 1);
-  const nodes = new Set([...counts.keys()].map(({ node }) => node));
-  return [...counts].map(([call, count]) => {
-    const remarks = [
-      nodes.size > 1 && `n${call.node}`,
-      call.isResumed && 'resumed',
-      count > 1 && `${count} times`,
-    ].filter(Boolean);
-    return { ...call, title: call.name + (remarks.length > 0 ? ` (${remarks.join(', ')})` : '') };
-  });
+export interface ListedCall extends CodeCall {
+  /** The name with remarks, such as `send (3 times)`. */
+  readonly title: string;
+  /** The calls that led to it, innermost first. */
+  readonly callers: readonly ListedCall[];
+}
+
+/** Returns the calls of a recorded event, each followed by those that it made. Equal calls of one caller are merged. */
+export function callsIn(code: ExecutedCode, event: number): ListedCall[] {
+  const { calls, parents } = code.events[event]!;
+  const nodes = new Set(calls.map((index) => code.calls[index]!.node));
+  const madeBy = (positions: readonly number[], callers: readonly ListedCall[]): ListedCall[] => {
+    const own = [...calls.keys()].filter((at) => positions.includes(parents?.[at] ?? -1));
+    return [...new Set(own.map((at) => calls[at]!))].flatMap((index) => {
+      const call = code.calls[index]!;
+      const equal = own.filter((at) => calls[at] === index);
+      const remarks = [
+        nodes.size > 1 && `n${call.node}`,
+        call.isResumed && 'resumed',
+        equal.length > 1 && `${equal.length} times`,
+      ].filter(Boolean);
+      const title = call.name + (remarks.length > 0 ? ` (${remarks.join(', ')})` : '');
+      const listed = { ...call, title, callers };
+      return [listed, ...madeBy(equal, [listed, ...callers])];
+    });
+  };
+  return madeBy([-1], []);
+}
+
+/** Returns the call that has the most values, which stands for the handler if no line of an event is known. */
+export function fullestCall(calls: readonly ListedCall[]): ListedCall {
+  const counts = calls.map(({ lines }) => Object.values(lines).flat().length);
+  return calls[counts.indexOf(Math.max(...counts))]!;
 }

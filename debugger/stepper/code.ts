@@ -1,11 +1,15 @@
 /** The two views of the command `code`: what an event executed, and where a line ran. */
-import type { PeerMessage } from '../../contract/peer.ts';
+import type { PeerMessage, SourceLocation } from '../../contract/peer.ts';
 import {
   callsIn,
   eventsOfLine,
-  type CodeCall,
+  fullestCall,
   type ExecutedCode,
+  type ListedCall,
 } from '../../lib/executed-code.ts';
+import { wrap, wrapBelow } from '../../lib/wrap.ts';
+import { withSources } from '../../record/cause/conflict.ts';
+import { openingRows } from '../../record/cause/opening-rows.ts';
 import { plural } from '../../record/format/format.ts';
 import { rejectArgument, truncateLine, type Stepping } from './command.ts';
 import { eventLine } from './event-line.ts';
@@ -15,6 +19,17 @@ const LIMIT = 20;
 const NAMED_LIMIT = 1_000;
 /** A long list of events shows this many at each end, and on each side of the position. */
 const ENDS = 10;
+/** Without an argument, the source code takes at most this many rows of the screen. */
+const SOURCE_ROWS = 30;
+/** A longer result is cut in the list of calls. */
+const RESULT_WIDTH = 30;
+
+/** A row of the screen. It has no `values` if its line did not run. */
+interface Row {
+  readonly line: number;
+  readonly source: string;
+  readonly values?: string | undefined;
+}
 
 function record<S, M extends PeerMessage>(
   { session, io }: Stepping<S, M>,
@@ -32,51 +47,131 @@ function record<S, M extends PeerMessage>(
   );
 }
 
-/** Prints the calls of an event, or only those of the function `name`. Event -1 is the first start. */
+/** Prints the function that acted in an event, or the calls of `name`, or `all`. Event -1 is the first start. */
 export function printCode<S, M extends PeerMessage>(
   stepping: Stepping<S, M>,
   event: number,
   name: string | undefined,
 ): void {
   const { io } = stepping;
-  const code = record(stepping, (each) => each === event, name === undefined ? LIMIT : NAMED_LIMIT);
+  const limit = name === undefined || name === 'all' ? LIMIT : NAMED_LIMIT;
+  const code = record(stepping, (each) => each === event, limit);
   const calls = callsIn(code, event);
   if (calls.length === 0) return io.out("none of the peer's code ran");
-  const names = [...new Set(calls.map((call) => call.name))].join(', ');
-  const shown = calls.filter((call) => name === undefined || call.name === name);
-  if (shown.length === 0) rejectArgument('code', `'${name}'`, `a function that ran: ${names}`);
-  io.out(`functions: ${names}`);
-  io.out("'>' marks the lines that ran, and their values follow '//'", 'dim');
-  for (const call of shown) {
-    const { file, text } = code.files[call.file]!;
-    io.out(
-      `${call.title} at ${file}:${call.first}${call.caller ? `, called from ${call.caller}` : ''}`,
-      'bold',
-    );
+  const names = [...new Set(calls.map((call) => call.name))];
+  const named = calls.filter((call) => name === 'all' || call.name === name);
+  if (name !== undefined && named.length === 0)
+    rejectArgument('code', `'${name}'`, `all, or a function that ran: ${names.join(', ')}`);
+  io.out(`functions: ${names.map((each) => each + resultsOf(calls, each)).join(', ')}`);
+  io.out("'>' marks lines that ran, '⇒' values. For more, add a function's name or 'all'.", 'dim');
+  if (name === undefined) printActing(io, code, calls, actingLine(stepping, event));
+  for (const call of named) {
     const isFirst =
-      call === shown.find((each) => each.file === call.file && each.first === call.first);
-    printCall(io, call, text, isFirst);
+      call === named.find((each) => each.file === call.file && each.first === call.first);
+    const rows = rowsOf(code, call, io.width);
+    printCall(io, code, call, isFirst ? rows : rows.filter(hasRun));
   }
   const { omitted } = code.events[event]!;
   if (omitted > 0)
     io.out(`not listed: ${plural(omitted, 'call')} in long loops or earlier ticks`, 'dim');
 }
 
-/** Unless `isWhole`, the lines that did not run are left out. */
-function printCall(
-  io: Pick<Stepping['io'], 'out'>,
-  { first, last, lines }: CodeCall,
-  text: readonly string[],
-  isWhole: boolean,
+/** Returns the distinct results of a function, such as ` ⇒ true | false`. */
+function resultsOf(calls: readonly ListedCall[], name: string): string {
+  const results = calls
+    .flatMap((call) => (call.name === name && call.result) || [])
+    .map((text) => (text.length > RESULT_WIDTH ? text.replace(/([[{"]).*(.)/, '$1…$2') : text));
+  const text = truncateLine([...new Set(results)].join(' | '), RESULT_WIDTH);
+  return text && ` ⇒ ${text}`;
+}
+
+/** The line that the report names for an event, or else that of its most important change or its handler. */
+function actingLine<S, M extends PeerMessage>(
+  { session: { recording }, io: { locate } }: Stepping<S, M>,
+  event: number,
+): SourceLocation | undefined {
+  if (locate === undefined) return undefined;
+  const conflict = withSources(recording, locate);
+  const [before, after] = (conflict ? openingRows(conflict) : []).map(
+    (rows) => rows.find((row) => row.event === event)?.stack[0],
+  );
+  return (
+    before ??
+    conflict?.suspects?.find((side) => side.event === event)?.source ??
+    after ??
+    locate(recording, [{ event }])[0] ??
+    undefined
+  );
+}
+
+/** Prints the call that ran the line `acting`. A small helper explains little, so its callers follow while they fit. */
+function printActing(
+  io: Printer,
+  code: ExecutedCode,
+  calls: readonly ListedCall[],
+  acting: SourceLocation | undefined,
 ): void {
-  for (let line = first; line <= last; line++) {
-    const values = lines[line];
-    const source =
-      `${String(line).padStart(5)}  ${text[line - 1]!.replaceAll('\t', '  ')}`.trimEnd();
-    if (values !== undefined)
-      io.out(`>${source}${values.length > 0 ? `  // ${values.join('; ')}` : ''}`);
-    else if (isWhole) io.out(` ${source}`, 'dim');
+  const found = calls.findLast(
+    ({ file, lines }) => code.files[file]!.file === acting?.file && acting.line in lines,
+  );
+  const main = found ?? fullestCall(calls);
+  let room = SOURCE_ROWS;
+  for (const call of [main, ...main.callers]) {
+    const all = rowsOf(code, call, io.width);
+    const rows = all.length <= room && call === main ? all : all.filter(hasRun);
+    if (rows.length > room && call !== main) return;
+    // The conditions that led to the line come before it.
+    const end = Math.max(
+      room,
+      rows.findLastIndex(({ line }) => !found || line <= acting!.line) + 1,
+    );
+    printCall(io, code, call, rows.slice(end - room, end));
+    if (call === main && all.length > room) io.out(`  add '${call.name}' for all its lines`, 'dim');
+    room -= rows.length + 1;
   }
+}
+
+type Printer = Pick<Stepping['io'], 'out' | 'outCode' | 'width'>;
+
+function printCall(io: Printer, code: ExecutedCode, call: ListedCall, rows: readonly Row[]): void {
+  const from = call.caller ? `, called from ${call.caller}` : '';
+  io.out(`${call.title} at ${code.files[call.file]!.file}:${call.first}${from}`, 'bold');
+  for (const { source, values } of rows) {
+    if (values === undefined) io.out(source, 'dim');
+    else if (io.outCode === undefined) io.out(source + values);
+    else io.outCode(source, values);
+  }
+}
+
+function hasRun({ values }: Row): boolean {
+  return values !== undefined;
+}
+
+/** Values that do not fit beside their line get rows of their own, each with the mark. */
+function rowsOf(
+  code: ExecutedCode,
+  { file, first, last, lines }: ListedCall,
+  width: number,
+): Row[] {
+  return code.files[file]!.text.slice(first - 1, last).flatMap((text, at) => {
+    const line = first + at;
+    const values = lines[line]?.join('; ');
+    const head = `${line in lines ? '>' : ' '}${String(line).padStart(5)}  `;
+    const whole = (head + text.replaceAll('\t', '  ')).trimEnd();
+    const indent = ' '.repeat(head.length + 4);
+    const sources = wrapBelow(whole, indent.length, width);
+    const parts = values ? wrap(values, Math.max(1, width - indent.length - 4)) : [];
+    const fits = `${sources.at(-1)}  ⇒ ${values}`.length <= width;
+    const beside = values && fits ? sources.pop()! : indent;
+    return [
+      ...sources.map((source) => ({ line, source, values: line in lines ? '' : undefined })),
+      ...(fits && values ? [values] : parts).map((part) => ({
+        line,
+        source: beside,
+        values: `  ⇒ ${part}`,
+      })),
+    ];
+  });
 }
 
 function slashed(file: string): string {

@@ -15,6 +15,8 @@ export interface StepperIo<S = unknown, M extends PeerMessage = PeerMessage> {
    * sanitise it.
    */
   out(line: string, style?: 'bold' | 'dim' | 'red' | 'green' | 'cyan'): void;
+  /** Prints source code and its values, which fit on one line, in different colours. @internal */
+  outCode?(source: string, values: string): void;
   /** Writes a run as a schedule file; returns the path. Throws RaftSimError. */
   save(recording: Recording<S, M>, path: string): string;
   /** Writes a run in another format; returns the path. Throws RaftSimError. */

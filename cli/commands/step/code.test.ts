@@ -34,18 +34,26 @@ describe('for a class', () => {
   }, 60_000);
 
   test('code shows the lines after an await, and then the changes', () => {
-    const text = ask('goto 9', 'code');
-    expect(text).toContain('functions: onRequestVote, awaitLeader\n');
+    const text = ask('goto 9', 'code all');
+    expect(text).toMatch(/^functions: onRequestVote.*, awaitLeader$/m);
     expect(text).toMatch(/^onRequestVote \(resumed\) at /m);
     expect(text).toMatch(/^ +\d+ +this.votedFor = from;\n> +\d+ +await /m);
     expect(text).toMatch(
-      /\/\/ returns \{term: 1, success: true\}\n[^]*\nchanges\n[^]*disk.votedFor: 0 -> 1/,
+      /⇒ returns \{term: 1, success: true\}\n[^]*\nchanges\n[^]*disk.votedFor: 0 -> 1/,
     );
-    expect(ask('code #10 isMajority').match(/\/\/ .*/g)).toEqual([
-      '// count = 2',
-      '// true: 4 > 3; returns true',
+    expect(ask('code #10 isMajority').match(/(?<=  )⇒ .*/g)).toEqual([
+      '⇒ count = 2',
+      '⇒ true: 4 > 3; returns true',
     ]);
-    expect(ask('code start')).toContain('constructor (n3) at ');
+    expect(ask('code start all')).toContain('constructor (n3) at ');
+  });
+
+  test('code opens the function that made the change, and only names its helpers', () => {
+    const text = ask('code 10');
+    expect(/^(\w+) at /m.exec(text)[1]).toBe('lead');
+    expect(text).toMatch(/^functions: .*isMajority/m);
+    expect(text).not.toContain('isMajority at ');
+    expect(ask('code 10 all')).toContain('isMajority at ');
   });
 
   test.each([
@@ -87,7 +95,7 @@ ciTest(
   'code shows an event of a pure peer, also on a branch',
   () => {
     const ask = stepping(raft);
-    expect(ask('code 0')).toMatch(/\/\/ .*role = "candidate"/);
+    expect(ask('code 0')).toMatch(/⇒ .*role = "candidate"/);
     expect(ask('goto 1', 'crash n1', 'code 1')).toContain("none of the peer's code ran");
   },
   120_000,

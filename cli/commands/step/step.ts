@@ -136,6 +136,8 @@ function createIo(terminal: Terminal, width: number): StepperIo {
         terminal.out(style === undefined ? each : terminal.style(style, each));
       }
     },
+    outCode: (source, values) =>
+      terminal.out(printable(source) + terminal.style('cyan', printable(values))),
     ...stepperFiles(),
     width,
   };
