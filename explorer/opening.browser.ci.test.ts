@@ -31,6 +31,8 @@ async function explore(
     await page.evaluate<number>('window.__explorer.run.conflict.history.rows.length'),
   );
   expect(await inView(page, '.status')).toHaveLength(1);
+  await page.setViewportSize({ width: 1440, height: 790 });
+  expect((await inView(page, '.code li')).length).toBeGreaterThanOrEqual(20);
   await check(page);
   await page.close();
 }
@@ -68,6 +70,24 @@ describeInBrowser('the first screen', () => {
         expect(await inView(page, '.log-strip tr')).toEqual(logs);
       },
     );
+  }, 120_000);
+
+  test('of a stall has 20 lines of code, no empty logs, and the final states last', async () => {
+    const cwd = temporaryFolder();
+    cpSync('cli/templates/pure', cwd, { recursive: true });
+    const file = join(cwd, 'raft.ts');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/send\(.*'RequestVote',.*/, ''));
+    const { out } = await runProgramAlone(['fuzz', 'peer.ts', '--seeds', 'adaptive-4:2'], { cwd });
+    expect(out).toMatch(/sends nothing .*campaign/);
+    await runProgramAlone(['explore', '-o', 'run.html'], { cwd });
+    const page = await browser.newPage({ viewport: { width: 1440, height: 790 } });
+    await page.goto(pathToFileURL(join(cwd, 'run.html')).href);
+    await page.waitForSelector('.code samp');
+    expect((await inView(page, '.code li')).length).toBeGreaterThanOrEqual(20);
+    expect(await page.textContent('.status')).toContain('election timer');
+    expect(await page.textContent('.source h2')).toContain(' in campaign');
+    expect(await page.isVisible('.log-strip')).toBe(false);
+    expect(await page.textContent('.history li:last-child')).toMatch(/^In the end/);
   }, 120_000);
 
   test('of a lost write leads from each row of the history to its line', async () => {

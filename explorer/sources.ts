@@ -7,6 +7,7 @@ import { recordCode } from '../project/source/record-code.ts';
 import { SourceText } from '../project/source/source-text.ts';
 import type { Conflict } from '../record/cause/conflict.ts';
 import { findFileCrashes } from '../record/cause/file-crashes.ts';
+import { openingRows } from '../record/cause/opening-rows.ts';
 import type { Recording } from '../record/recording.ts';
 import type { HistoryRow, SourceExcerpt, SourceRequest } from '../record/source.ts';
 import { zip } from './columns/zip.ts';
@@ -40,17 +41,16 @@ export function evidenceOf(recording: Recording, hasCode: boolean): Evidence {
   const { suspects = [], cause, history, misstep } = conflict;
   const text = new SourceText();
   const { culprit } = findFileCrashes(recording, misstep) ?? {};
+  const [before, after] = openingRows(conflict);
   const reported = [
+    ...before.flatMap((row) => quote(row, text) ?? []),
     ...(culprit ? locate(recording, [{ event: culprit.side.event, stacks: culprit.stacks }]) : []),
     ...suspects.flatMap(({ event, source }) =>
       source ? { ...withShortPaths(source), event } : [],
     ),
   ];
   // The page opens an event at its first source.
-  const quoted = (history?.rows ?? [])
-    .toReversed()
-    .toSorted((a, b) => Number(a.isContext) - Number(b.isContext))
-    .flatMap((row) => quote(row, text) ?? []);
+  const quoted = after.flatMap((row) => quote(row, text) ?? []);
   const isProgram = [...reported, ...quoted].some(({ file }) => !JAVASCRIPT.test(file));
   const others = eventsNear(recording, conflict).filter(
     (at) => !reported.some(({ event }) => event === at),

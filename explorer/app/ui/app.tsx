@@ -97,7 +97,7 @@ export function App({ trunk }: { readonly trunk: Scene }) {
         go={go}
         commands={commands}
       />
-      <main class="stage">
+      <main class={detailsOpen ? 'stage' : 'stage collapsed'}>
         {run.test !== undefined ? (
           <TestOutcome
             run={run}
@@ -137,7 +137,7 @@ export function App({ trunk }: { readonly trunk: Scene }) {
         <div class="panes">
           <Switch label="Pane" titles={PANES} value={pane} onChange={setPane} />
         </div>
-        <div class={`main shows-${pane}${detailsOpen ? '' : ' collapsed'}`}>
+        <div class={`main shows-${pane}`}>
           <section class="events" aria-label="Events">
             <FilterBar
               text={filter}
@@ -176,8 +176,8 @@ export function App({ trunk }: { readonly trunk: Scene }) {
             />
           </Tabs>
         </div>
+        <StatusLine run={run} at={at} />
       </main>
-      <StatusLine run={run} at={at} />
       <Help open={help} theme={theme} onClose={() => setHelp(false)} />
     </Hues.Provider>
   );

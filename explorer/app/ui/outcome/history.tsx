@@ -36,14 +36,11 @@ export function History({ history: { subject, rows }, stall, pins, at, onRow }: 
         History of {subject} <span class="muted">({plural(rows.length, 'row')})</span>
       </summary>
       <ol ref={list}>
-        {stall !== undefined && (
+        {stall?.awaited && (
           <li>
-            {stall.awaited !== null && (
-              <p>
-                <b>Awaited</b> {stall.awaited}
-              </p>
-            )}
-            <pre>{printStates(stall, TABLE_COLUMNS).join('\n')}</pre>
+            <p>
+              <b>Awaited</b> {stall.awaited}
+            </p>
           </li>
         )}
         {rows.map((row, i) => {
@@ -75,6 +72,14 @@ export function History({ history: { subject, rows }, stall, pins, at, onRow }: 
             </li>
           );
         })}
+        {stall !== undefined && (
+          <li>
+            <p>
+              <b>In the end</b>
+            </p>
+            <pre>{printStates(stall, TABLE_COLUMNS).join('\n')}</pre>
+          </li>
+        )}
       </ol>
     </details>
   );

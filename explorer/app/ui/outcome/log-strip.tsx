@@ -9,8 +9,8 @@ import { useSize } from '../common/hooks.ts';
 import { cellText } from '../panels/logs.tsx';
 
 /** The widths of an entry and of the two outer columns together, in CSS pixels. */
-const ENTRY = 40;
-const MARGINS = 170;
+const ENTRY = 28;
+const MARGINS = 150;
 
 /** Shows as many entries as fit, around the disputed index or else at the end. */
 export function LogStrip({ run, at }: { readonly run: RunData; readonly at: number }) {
@@ -21,10 +21,17 @@ export function LogStrip({ run, at }: { readonly run: RunData; readonly at: numb
   const count = clamp(Math.floor((width - MARGINS) / ENTRY), 1, matrix.last - matrix.first + 1);
   const first = clamp((disputed || Infinity) - (count >> 1), matrix.first, matrix.last - count + 1);
   const columns = Array.from({ length: count }, (_, i) => matrixRow(matrix, first + i));
+  // The final logs decide the size, so that stepping moves nothing.
+  const entries = useMemo(() => logMatrix(run, run.length).last, [run]) || matrix.last;
   return (
-    <div class="log-strip" ref={element}>
-      <h2>
-        Logs {positionText(at)} <span class="muted">(terms; dashed if uncommitted)</span>
+    <div
+      class="log-strip"
+      ref={element}
+      hidden={entries === 0}
+      style={{ width: `${MARGINS + ENTRY * entries}px` }}
+    >
+      <h2 title="Each entry shows its term, and is dashed if it is uncommitted">
+        Logs {positionText(at)} <span class="muted">(terms)</span>
       </h2>
       <table>
         <tbody>
@@ -56,7 +63,7 @@ export function LogStrip({ run, at }: { readonly run: RunData; readonly at: numb
                   );
                 })}
                 <td class="muted">
-                  {last > 0 && (last < first || last >= first + count) && `ends at ${last}`}
+                  {last > 0 && (last < first || last >= first + count) && `to ${last}`}
                 </td>
               </tr>
             );

@@ -1,11 +1,13 @@
 /** The code that an event ran: its calls, their lines and values, and the other events of a line. */
-import { useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { SourceLocation } from '../../../../contract/peer.ts';
 import {
   callsIn,
   eventsOfLine,
+  fullestCall,
   type CodeCall,
   type ExecutedCode,
+  type ListedCall,
 } from '../../../../lib/executed-code.ts';
 import { plural } from '../../../../record/format/format.ts';
 import { EventLink } from '../common/components.tsx';
@@ -48,7 +50,8 @@ export function Executed({ code, event, reported, isWhole, go }: Props) {
   // A row of the history may quote a line of another event, such as that of a write which ends here.
   const isKnown = wanted !== undefined && wanted.file >= 0;
   const call =
-    calls.find((each) => each === chosen) ?? (isKnown ? calls.findLast(hasWanted) : fullest(calls));
+    calls.find((each) => each === chosen) ??
+    (isKnown ? calls.findLast(hasWanted) : fullestCall(calls));
   const isAtWanted = call === undefined || hasWanted(call);
   const place = isAtWanted
     ? wanted!
@@ -67,14 +70,6 @@ export function Executed({ code, event, reported, isWhole, go }: Props) {
   };
   return (
     <>
-      <nav class="calls" aria-label="Functions that ran">
-        {calls.map((each, at) => (
-          <button key={at} type="button" aria-pressed={each === call} onClick={() => choose(each)}>
-            {each.title}
-          </button>
-        ))}
-        {omitted > 0 && `and ${plural(omitted, 'call')} in long loops or earlier ticks`}
-      </nav>
       <h2>
         <Location location={{ file, line, function: call?.name }} />
         {call?.caller && <span class="muted">, called from {call.caller}</span>}
@@ -100,14 +95,42 @@ export function Executed({ code, event, reported, isWhole, go }: Props) {
           />
         </p>
       )}
+      <CallTree calls={calls} shown={call} omitted={omitted} choose={choose} />
     </>
   );
 }
 
-/** Without a line of interest, an event opens at the call that has the most values. */
-function fullest(calls: readonly CodeCall[]): CodeCall {
-  const counts = calls.map(({ lines }) => Object.values(lines).flat().length);
-  return calls[counts.indexOf(Math.max(...counts))]!;
+interface TreeProps {
+  readonly calls: readonly ListedCall[];
+  readonly shown: ListedCall | undefined;
+  readonly omitted: number;
+  readonly choose: (call: ListedCall) => void;
+}
+
+function CallTree({ calls, shown, omitted, choose }: TreeProps) {
+  const tree = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const pane = tree.current!;
+    const row = pane.querySelector<HTMLElement>('[aria-pressed="true"]');
+    if (row) pane.scrollTop = row.offsetTop - pane.clientHeight * 0.6;
+  }, [calls]);
+  return (
+    <nav ref={tree} class="calls" aria-label="Functions that ran">
+      <h2>Calls</h2>
+      {calls.map((call, at) => (
+        <button
+          key={at}
+          type="button"
+          aria-pressed={call === shown}
+          style={{ paddingLeft: `${4 + 10 * call.callers.length}px` }}
+          onClick={() => choose(call)}
+        >
+          {call.title} {call.result && <samp>⇒ {call.result}</samp>}
+        </button>
+      ))}
+      {omitted > 0 && `and ${plural(omitted, 'call')} in long loops or earlier ticks`}
+    </nav>
+  );
 }
 
 /** The values of two calls must not mix, so a function with several has only those of `shown`. */

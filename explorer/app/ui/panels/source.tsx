@@ -27,6 +27,7 @@ export function SourcePanel({ run, at, line, go }: Props) {
   const changes = at === 0 ? [] : run.changesIn(selected);
   const own = sources?.filter(({ event }) => event === selected) ?? [];
   const source = own.find((each) => each.file === line?.file && each.line === line.line) ?? own[0];
+  const whole = executed?.files.find(({ file }) => file === source?.file)?.text;
   const calls = executed?.events[selected]?.calls;
   const isRecorded = calls !== undefined && (calls.length > 0 || source === undefined);
   const nearest = [...new Set(sources?.map(({ event }) => event))]
@@ -50,7 +51,7 @@ export function SourcePanel({ run, at, line, go }: Props) {
           go={go}
         />
       ) : source !== undefined ? (
-        <Excerpt source={source} />
+        <Excerpt source={whole ? { ...source, code: { first: 1, lines: whole } } : source} />
       ) : (
         !executed && (
           <p class="muted">
