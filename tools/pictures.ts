@@ -30,7 +30,7 @@ try {
   try {
     for (const { name, hash, theme, click } of PICTURES) {
       const tab = await browser.newPage({
-        viewport: { width: 1_400, height: 900 },
+        viewport: { width: 1_440, height: 790 },
         colorScheme: theme,
       });
       await tab.goto(pathToFileURL(page).href + hash);

@@ -48,3 +48,12 @@ test('the tutorial leads from that failure to a project that passes', async () =
   await follow(user, { ...TUTORIAL, from: PROPERTY, exitCodes: [1, 1, 0, 0, 0, 0, 0, 0] });
   expect(read(join(user.folder, 'scenarios/regressions/two-votes.json'))).toContain('Vote Once');
 });
+
+test("the README's property passes without a warning after the repair", () => {
+  const [, code] = /```ts\n([^]*?)```/.exec(read('README.md'))!;
+  // Vitest has no preset that raises the timeout.
+  expect(code).toMatch(/\}, 120_000\);\n$/);
+  writeFileSync(join(user.folder, 'raft.test.ts'), withFixedSeed(code!));
+  const { status, stdout } = user.run('npm test -- raft.test.ts 2>&1');
+  expect([status, stdout]).toEqual([0, expect.not.stringContaining('RAFT_SIM_')]);
+});
