@@ -19,7 +19,7 @@ const LIMITED = { limits: { ...schedule.config.limits, maxEvents: 2 } };
 function runOf(peer, config = {}) {
   const save = jest.fn(() => () => ({ lines: ['the file'], target: 'a.json' }));
   const commands = (failed, isRepeatable) => (saved) => [
-    `commands: ${saved?.target ?? null}, ${failed?.violation.property}, ${isRepeatable}`,
+    `commands: ${saved?.target ?? null}, ${failed?.violation?.property}, ${isRepeatable}`,
   ];
   const run = runForTest(
     peer,

@@ -261,7 +261,7 @@ describe("pure: the project's test runner", () => {
   test('in a CommonJS project, the test names the `.mts` files', async () => {
     const folder = await initWith({ ...JEST, type: 'commonjs' });
     const named = readFileSync(join(folder, 'raft.test.ts'), 'utf8').match(/[\w.-]+\.m?ts\b/g);
-    expect(named).toEqual(['raft-sim.config.mts', 'peer.mts', 'peer.mts']);
+    expect(named).toEqual(['raft-sim.config.mts', 'peer.mts']);
   });
 });
 
