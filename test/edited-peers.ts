@@ -18,10 +18,9 @@ function load(files: readonly string[], name: string, replacements: readonly Rep
     .replaceAll(/^import (?:type [^;]*|.* from '.\/raft.ts');/gm, '');
   const edited = all(...replacements.map((pair) => replace(...pair)))(source);
   const module = { exports: {} as Record<string, Peer> };
-  new Function('module', 'require', transformSync(edited, { loader: 'ts', format: 'cjs' }).code)(
-    module,
-    () => library,
-  );
+  const { code } = transformSync(edited, { loader: 'ts', format: 'cjs' });
+  // oxlint-disable-next-line typescript/no-implied-eval -- an edited source has no file
+  new Function('module', 'require', code)(module, () => library);
   return module.exports[name]!;
 }
 

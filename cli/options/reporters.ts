@@ -223,6 +223,9 @@ function defaultReporters(): readonly string[] {
 
 /** The format of a report has no codes for the checks that were skipped. */
 function asStored(report: CampaignReport): CampaignReport {
-  const catalogue = report.catalogue?.map(({ why: _, ...check }) => check);
+  const catalogue = report.catalogue?.map((result) => {
+    const { why: _, ...check } = result;
+    return check;
+  });
   return catalogue === undefined ? report : { ...report, catalogue };
 }

@@ -52,7 +52,7 @@ const APPLIED = [
   ['read: () => raft.read(),', 'reconfigure: (...members) => raft.change(...members),'],
 ];
 const SHOWS = [
-  'commitIndex, matchIndex, log, snapshot };',
+  'commitIndex, matchIndex };',
   'commitIndex, matchIndex, configuration: raft.members };',
 ];
 const DECLARED = { design: ['applied-configurations'] };

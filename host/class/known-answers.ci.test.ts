@@ -13,8 +13,7 @@ const ofProgram =
   () =>
     hostVariant({ adapter });
 const loading = (field) => ofClass([['storage.entries()', `storage.entries(), ${field}`]]);
-const classShowing = (field) =>
-  ofClass([['log, snapshot };', `log, snapshot, ...{ ${field} } };`]]);
+const classShowing = (field) => ofClass([['matchIndex };', `matchIndex, ...{ ${field} } };`]]);
 const programShowing = (field) => ofProgram(['matchIndex };', `matchIndex, ...{ ${field} } };`]);
 const executing = (field) =>
   ofProgram(

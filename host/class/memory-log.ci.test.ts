@@ -7,13 +7,13 @@ const showing = (members) =>
   hostEdited(
     temporaryFolder(),
     ASYNC_CLASS,
-    [['commitIndex, matchIndex, log, snapshot };', `${members} };`]],
+    [['log, snapshot: last, leader, commitIndex, matchIndex };', `${members} };`]],
     { showsLog: true },
   );
 
 test.each([
-  ['log', 'commitIndex, snapshot'],
-  ['commitIndex', 'log, snapshot'],
+  ['log', 'commitIndex, snapshot: last'],
+  ['commitIndex', 'log, snapshot: last'],
 ])('`showsLog` without `%s` is a usage error', async (name, members) => {
   await expect(showing(members)).rejects.toMatchObject({
     code: 'E_USAGE',

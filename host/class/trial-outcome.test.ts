@@ -8,7 +8,7 @@ import { ASYNC_CLASS, drawSeed, hostEdited } from './testing.ts';
 
 const host = (...edits) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits);
 const trialOf = async (...edits) => (await host(...edits)).adapterTraits.failedTrial;
-const showing = (field) => ['log, snapshot };', `log, snapshot, ...{ ${field} } };`];
+const showing = (field) => ['matchIndex };', `matchIndex, ...{ ${field} } };`];
 const applying = (apply) => ['machine: { apply,', `machine: { apply: ${apply},`];
 
 test('a working class has no shortfall', async () => {

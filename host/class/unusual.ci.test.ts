@@ -17,11 +17,7 @@ test('a leader with an unstable log may commit and compact in one step', async (
 });
 
 test('a class that shows no commit index may end a snapshot at a no-op', async () => {
-  const results = await expectPass(
-    [['leader, commitIndex, matchIndex, log, snapshot };', 'leader };']],
-    {},
-    35,
-  );
+  const results = await expectPass([['leader, commitIndex, matchIndex };', 'leader };']], {}, 35);
   expect(evaluationsOf(results, 'Snapshot Truth')).toBeGreaterThan(0);
 });
 

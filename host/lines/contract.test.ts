@@ -80,6 +80,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       // Internal: only a class has simulated files.
       'saveHardState.isInstant': null,
       'appendEntries.isInstant': null,
+      'appendEntries.writtenEnd': null,
       'saveSnapshot.isInstant': null,
       'saveBlob.isInstant': null,
       'saveBlob.file': null,

@@ -15,7 +15,7 @@ const CHOICES = {
   leaderSends: ['after-write', 'at-once'],
   lateReply: ['rechecked', 'as-computed'],
   apply: ['inline', 'microtask', 'timer'],
-  snapshotEvery: [20, 4, 0],
+  snapshotEvery: [20, 4, 1, 0],
   install: ['store-first', 'restore-first'],
   api: ['propose', 'execute'],
   noop: ['on-election', 'on-demand'],

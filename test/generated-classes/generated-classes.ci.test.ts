@@ -1,6 +1,9 @@
 /** A default check must pass every generated class, and must still find the bugs that are planted in one. */
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
+import { drawSeed } from '../../host/class/testing.ts';
+import { changesOf } from '../../record/changes.ts';
+import { Recording } from '../../record/recording.ts';
 import { firstAlarm } from '../first-alarm.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { sized } from '../tier.ts';
@@ -45,4 +48,18 @@ test('a false alarm from an inferred log names `showsLog`, which ends it', async
   expect(notes).toContain('inferred-log');
   expect(message).toContain('`showsLog: true`');
   expect(firstAlarm(await host(QUEUED), 1, seed)).toBeNull();
+});
+
+test('a leader may commit and compact entries whose writes are queued, and those delete nothing', async () => {
+  const given = await host({ ...QUEUED, queue: 'chain', leaderSends: 'at-once', snapshotEvery: 1 });
+  const { peer, schedule } = drawSeed(given, 9, 'adaptive-4', 5);
+  const recording = new Recording(peer, schedule);
+  expect(recording.violation).toBeNull();
+  const ofLeaders = recording.events.filter(
+    ({ node, number }) => node > 0 && recording.viewAt(node, number + 1)?.role === 'leader',
+  );
+  const codes = ofLeaders.flatMap(({ number }) =>
+    changesOf(recording, number).map(({ code }) => code),
+  );
+  expect([codes.includes('writes-entries'), codes.includes('cuts-log')]).toEqual([true, false]);
 });

@@ -1,0 +1,49 @@
+/** Every kind of report shows the notes. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { runProgramAlone } from '../../test/program.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+
+function project(source, file, ...edit) {
+  const cwd = temporaryFolder();
+  cpSync(source, cwd, { recursive: true });
+  writeFileSync(join(cwd, file), readFileSync(join(cwd, file), 'utf8').replace(...edit));
+  return async (words) => {
+    const { code, out } = await runProgramAlone([...words.split(' '), '--peer', 'peer.ts'], {
+      cwd,
+    });
+    return { code, text: out.replaceAll(/\s+/g, ' ') };
+  };
+}
+
+test.each(['fuzz --no-shrink --seeds', 'replay'])(
+  '%s says below the sentence that a safe Raft may violate a check',
+  async (command) => {
+    const run = project(
+      'examples/class',
+      'adapter.ts',
+      'matchIndex };',
+      'matchIndex, ...{ leader: id } };',
+    );
+    const { code, text } = await run(`${command} adaptive-4:2`);
+    expect(code).toBe(1);
+    expect(text).toMatch(
+      /Violation [^.]*\. Note A safe Raft may violate .*--without "Leader Truth"/,
+    );
+    expect(text).toContain('wrong answer from `show().leader`');
+  },
+);
+
+test('a pass shows a wrong answer too', async () => {
+  const run = project('examples/class', 'adapter.ts', 'storage.entries()', '$&, votedFor: null');
+  const { code, text } = await run('fuzz --seeds calm:1');
+  expect([code, text]).toEqual([0, expect.stringContaining('what is loaded from `storage`')]);
+});
+
+test('a read without a quorum has the note on leases', async () => {
+  const run = project('examples/class', 'adapter.ts', '() => raft.read()', '() => {}');
+  expect((await run('replay adaptive-4:1 --servers 3')).text).toContain(
+    'committed a write. Note If a lease',
+  );
+});
