@@ -24,7 +24,7 @@ test.each(['fuzz --no-shrink --seeds', 'replay'])(
       'examples/class',
       'adapter.ts',
       'matchIndex };',
-      'matchIndex, ...{ leader: id } };',
+      'matchIndex, ...{ leader: others[0] } };',
     );
     const { code, text } = await run(`${command} adaptive-4:2`);
     expect(code).toBe(1);

@@ -154,7 +154,7 @@ ciTest(
     const peer = await hostEdited(folder, ASYNC_CLASS, [
       ['raft.handle(from, request)', "Promise.reject(new Error('busy'))"],
     ]);
-    expect(runSeeds(peer, 1)[0]!.violation?.message).toMatch(/busy; .* catch them in `receive`/);
+    expect(runSeeds(peer, 1)[0]!.violation?.message).toMatch(/busy .* catch them in `receive`/);
   },
 );
 

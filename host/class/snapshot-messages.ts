@@ -17,6 +17,8 @@ export class SnapshotMessages {
   private readonly storage: Storage;
   /** The last snapshot that this incarnation has received from each server. */
   private readonly latest = new Map<PeerId, ClassMessage>();
+  /** The indices at which all received snapshots end. */
+  private readonly offered = new Set<number>();
   /** For each received snapshot, the index of the one that was stored when it arrived. */
   private readonly storedBefore = new WeakMap<ClassMessage, number>();
 
@@ -27,6 +29,7 @@ export class SnapshotMessages {
 
   received(from: PeerId, message: ClassMessage): void {
     this.latest.set(from, message);
+    if (message.snapshot !== undefined) this.offered.add(message.snapshot.index);
     this.storedBefore.set(message, this.storage.log.snapshotIndex);
   }
 
@@ -63,8 +66,7 @@ export class SnapshotMessages {
     if (offer?.claims?.leads !== term) return message;
     const leaves = leavesOf(message.body);
     const match = this.acknowledgedBy(leaves, offer, term);
-    // A one-way reply may answer an earlier snapshot than the latest, unless it names the index.
-    if (match === 0 || (request === null && !this.mentions(leaves, match))) return message;
+    if (match === 0 || (request === null && !this.namesOnly(leaves, match))) return message;
     return { ...message, claims: { term, vote: NONE, match }, isCompared: true };
   }
 
@@ -89,6 +91,12 @@ export class SnapshotMessages {
       snapshotIndex > (this.storedBefore.get(offer) ?? Infinity) &&
       this.mentions(leavesOf(offer.body), snapshotIndex);
     return (consents || isPlain) && isWritten ? snapshotIndex : 0;
+  }
+
+  /** A one-way reply may answer an earlier snapshot, and any of its numbers may equal `index` by chance. */
+  private namesOnly(reply: readonly Leaf[], index: number): boolean {
+    const isEarlier = (each: number): boolean => each < index && this.mentions(reply, each);
+    return this.mentions(reply, index) && ![...this.offered].some(isEarlier);
   }
 
   private mentions(leaves: readonly Leaf[], number: number): boolean {

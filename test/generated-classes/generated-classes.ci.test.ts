@@ -63,3 +63,16 @@ test('a leader may commit and compact entries whose writes are queued, and those
   );
   expect([codes.includes('writes-entries'), codes.includes('cuts-log')]).toEqual([true, false]);
 });
+
+test("a reply to an earlier snapshot is not misread if its round equals the latest one's index", async () => {
+  const choices = {
+    order: 'memory-first',
+    leaderSends: 'at-once',
+    lateReply: 'as-computed',
+    apply: 'microtask',
+    snapshotEvery: 1,
+    noop: 'on-demand',
+    transport: 'send',
+  };
+  expect(firstAlarm(await host({ ...PLAIN, ...choices }), 1, 1441)).toBeNull();
+});
