@@ -59,7 +59,7 @@ test.each([
   expect(errorOf(missing(path))).toMatchObject({
     code: 'E_USAGE',
     path,
-    message: expect.stringContaining(`The real disk has ${real}, but`),
+    message: expect.stringContaining(`(${real}), but`),
   });
 });
 

@@ -60,7 +60,7 @@ export function rejectRealFile(source: string, { inputs }: Bundle, path: string)
     .find((each) => existsSync(each));
   if (real === undefined) return;
   const found = `a class that fails without ${path}`;
-  const message = `${source}: the class fails without ${path}. The real disk has ${real}, but a simulated one starts empty. Create it in the adapter, with \`mkdirSync(folder, { recursive: true })\` or \`writeFileSync\`, or \`import\` a JSON file.`;
+  const message = `${source}: the server fails without ${path}. The real disk has a path of that name (${real}), but raft-sim's disk starts empty, and lacks even the files of packages. Create it in the adapter, with \`mkdirSync(folder, { recursive: true })\` or \`writeFileSync\`, or let your own code \`import\` a JSON file.`;
   throw new SetUpError({
     source,
     path,

@@ -151,3 +151,15 @@ test('a script names the way to a file, whose peer is found without loading othe
   expect(read('loaded.txt')).toBe('helper main ');
   expect(JSON.parse(read(file)).peer.file).toBe('peer.mjs#mine');
 });
+
+test("a copy of the configuration's peer is named in the commands", () => {
+  const own = `${FAULTY.replace('export const mine', 'const base')}
+    export const mine = { ...base, step: (...inputs) => base.step(...inputs) };`;
+  const cwd = projectWith({
+    'peer.mjs': own,
+    'original.mjs': own,
+    'raft-sim.config.mjs': "import { mine } from './original.mjs'; export default { peer: mine };",
+    'test/main.mjs': testWith({}),
+  });
+  expect(node(cwd, 'test/main.mjs').text).toMatch(/ replay \S+ --peer 'peer.mjs#mine'/);
+});

@@ -148,3 +148,13 @@ test('an interrupted stall gets its file and its history without another whole r
   const [, file] = /^ +File +(\S+)/m.exec(out);
   expect([existsSync(join(cwd, file)), (await run(`replay ${file}`)).code]).toEqual([true, 1]);
 });
+
+test('a peer that defines a global is traced in a child', async () => {
+  const [head, code] = [
+    'const own = (globalThis.shared = {});',
+    "if (shared !== own) throw new Error('replaced');",
+  ];
+  const { run, processes } = await project('pure/safety/vote-twice', code, head);
+  expect((await run('fuzz --jobs 1')).out).toMatch(/vote raft\.ts:\d+.*^Shrunk/ms);
+  expect(processes()).toBe(2);
+});

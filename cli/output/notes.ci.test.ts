@@ -24,9 +24,9 @@ test.each(['fuzz --no-shrink --seeds', 'replay'])(
       'examples/class',
       'adapter.ts',
       'matchIndex };',
-      'matchIndex, ...{ leader: others[0] } };',
+      'matchIndex, ...{ leader: leader && (leader % 3) + 1 } };',
     );
-    const { code, text } = await run(`${command} adaptive-4:2`);
+    const { code, text } = await run(`${command} adaptive-4:1 --servers 3`);
     expect(code).toBe(1);
     expect(text).toMatch(
       /Violation [^.]*\. Note A safe Raft may violate .*--without "Leader Truth"/,

@@ -81,7 +81,7 @@ test('a note has the member, the question and both values, and changes no run', 
   expect(notesOf(peer)).toEqual([
     {
       code: 'wrong-answer',
-      text: 'A scripted run got a wrong answer from `read`. Does a follower that is cut off serve a read? Expected false, seen true.',
+      text: 'A scripted run got a wrong answer from `read`. Does a follower that is cut off serve a read? Expected false, seen true. The mistake is in the adapter or in the Raft.',
     },
   ]);
   expect(notesOf(peer)).toBe(notesOf(peer));

@@ -2,6 +2,9 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { drawSeed } from '../../host/class/testing.ts';
+import { findDeviation } from '../../record/cause/deviations.ts';
+import { findIrregularities } from '../../record/cause/irregularities.ts';
+import { Steps } from '../../record/cause/steps.ts';
 import { changesOf } from '../../record/changes.ts';
 import { Recording } from '../../record/recording.ts';
 import { firstAlarm } from '../first-alarm.ts';
@@ -75,4 +78,19 @@ test("a reply to an earlier snapshot is not misread if its round equals the late
     transport: 'send',
   };
   expect(firstAlarm(await host({ ...PLAIN, ...choices }), 1, 1441)).toBeNull();
+});
+
+test.each([
+  ['behind', PLAIN],
+  ['ahead of', { ...QUEUED, queue: 'chain', snapshotEvery: 4 }],
+])('no step is blamed for its log if the memory is %s the writes', async (_, choices) => {
+  const given = await host(choices);
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const { peer, schedule } = drawSeed(given, seed, 'adaptive-4');
+    const steps = new Steps(new Recording(peer, schedule));
+    expect(steps.all.flatMap((step) => findDeviation(steps, step) ?? [])).toEqual([]);
+    expect(findIrregularities(steps, steps.all).filter(({ kind }) => /entr/.test(kind))).toEqual(
+      [],
+    );
+  }
 });

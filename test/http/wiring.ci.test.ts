@@ -172,6 +172,15 @@ test.each(
       { server: [adding("fetch('http://localhost:81');")] },
       /ends because nothing listens at localhost:81/,
     ],
+    [
+      {
+        server: [adding("import load from 'lazy'; load();")],
+        files: lazyPackage(
+          "try { require(String('plugin')); } catch (error) { throw new Error('no plugin:\\n' + error.message); }",
+        ),
+      },
+      /no plugin: Cannot find module 'plugin' \(raft-sim loads .*`stubs`/,
+    ],
     [{ options: { main: 'absent.js' } }, /at main: found "absent\.js"/],
     [
       { server: [adding("import net from 'net'; try { net.connect(); } catch {}")] },
@@ -248,4 +257,11 @@ test('an argument that Node rejects is named first, and only stored runs accept 
   );
   const config = { ...schedule.config, checksVersion: 7 };
   expect(runSchedule(peer, { ...schedule, config }).verdict).toBe('pass');
+});
+
+test('a request that only the trial run has cut is no swallowed error', async () => {
+  const { adapterTraits } = await hostVariant({
+    adapter: [['matchIndex };', '...{ commitIndex: 0 } };']],
+  });
+  expect(adapterTraits.failedTrial.caught()).toEqual([]);
 });
