@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { firstAlarm } from '../../test/first-alarm.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { hostRaft } from '../host-raft.ts';
 import { ASYNC_CLASS, hostEdited } from './testing.ts';
 
 const showing = (members) =>
@@ -24,4 +25,17 @@ test.each([
 test('a missing `snapshot` is named once the class has one', async () => {
   const { message } = firstAlarm(await showing('commitIndex, log'), 10);
   expect(message).toContain('show().snapshot is missing');
+});
+
+test('a class may cut its log before it takes the snapshot, while it applies entries', async () => {
+  const peer = await hostRaft({
+    entry: 'tools/mutants/class/adapter.ts',
+    acknowledges: 'committed',
+    showsLog: true,
+  });
+  expect([23_732_610, 6_035_563, 494_943_026].map((seed) => firstAlarm(peer, 1, seed))).toEqual([
+    null,
+    null,
+    null,
+  ]);
 });

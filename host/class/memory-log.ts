@@ -14,15 +14,16 @@ export class MemoryLog {
   /** It converts the shown entries, and writes them nowhere. */
   private readonly copy: Storage;
   private readonly shownLog: ShownLog;
-  private readonly written: LogImage;
-  private readonly machine: StateMachine;
+  private readonly written: Storage;
   /** The last result of {@link view}, until the log changes. */
   private viewed: LogView | null = null;
+  /** The entries up to this index were copied when they were committed, so they are final. */
+  private settled = 0;
   private compacted = new Map<number, LogEntry>();
 
   /** The log begins as a copy of the `written` one. `server` hears of its later changes. */
   constructor(
-    written: LogImage,
+    written: Storage,
     format: EntryFormat,
     machine: StateMachine,
     server: Omit<Writer, 'emit'>,
@@ -35,10 +36,9 @@ export class MemoryLog {
         return server.compacting(data, index, term);
       },
     });
-    this.copy.log.copyFrom(written);
+    this.copy.log.copyFrom(written.log);
     this.shownLog = new ShownLog(this.copy, machine);
     this.written = written;
-    this.machine = machine;
   }
 
   get log(): LogImage {
@@ -55,7 +55,7 @@ export class MemoryLog {
     const { log, written, compacted } = this;
     this.compacted = new Map();
     if (log.termAt(index) !== term) return;
-    for (let at = Math.min(log.snapshotIndex, written.snapshotIndex) + 1; at <= index; at++) {
+    for (let at = Math.min(log.snapshotIndex, written.log.snapshotIndex) + 1; at <= index; at++) {
       const entry = log.entryAt(at) ?? compacted.get(at);
       if (entry !== undefined) this.compacted.set(at, entry);
     }
@@ -63,7 +63,7 @@ export class MemoryLog {
 
   /** Copies what has changed. Throws TypeError or RangeError if the log or the snapshot is malformed. */
   follow(shown: ClassShown): void {
-    const { snapshotIndex: index, snapshotTerm: term } = this.written;
+    const { snapshotIndex: index, snapshotTerm: term } = this.written.log;
     if (index > 0 && !('snapshot' in shown)) {
       throw new TypeError(
         `show().snapshot is missing, although a snapshot up to entry ${index} is stored; \`showsLog\` needs its { index, term }`,
@@ -72,19 +72,40 @@ export class MemoryLog {
     // A class may commit a leader's snapshot, and discard its log only when that is durable.
     const isAdopted = index > this.log.snapshotIndex && index <= (shown.commitIndex ?? 0);
     if (isAdopted && this.log.termAt(index) !== term) {
-      const configuration = this.written.configurationAt(index) ?? undefined;
+      const configuration = this.written.log.configurationAt(index) ?? undefined;
       this.copy.saveSnapshot({ index, term, configuration }, true);
     }
     this.shownLog.follow(shown);
+    this.settled = Math.min(shown.commitIndex ?? 0, this.log.lastIndex);
   }
 
   /** Copies new entries in the middle of a step, because the class may compact them before its end. */
   peek(shown: ClassShown, reason: PeekReason): void {
     if (reason === 'apply') return this.follow(shown);
-    // A class that is taking a snapshot may have cut its log already, so that entries seem to have moved.
-    const next = this.log.snapshotIndex + 1;
-    const entry = indexed(shown).at(next);
-    if (entry !== undefined && (next > this.machine.handed || this.copy.holds(next, entry)))
-      this.shownLog.peek(shown);
+    const { copy, log, written, settled } = this;
+    const { commitIndex = 0 } = shown;
+    if (commitIndex <= settled) return;
+    if (this.isInPlace(shown)) return this.shownLog.peek(shown);
+    // The class no longer shows the newly committed entries, so they are taken from its writes.
+    const after = Math.max(settled, log.snapshotIndex);
+    const isNewer = written.log.termAt(commitIndex) > log.termAt(commitIndex);
+    if (isNewer && after >= written.log.snapshotIndex)
+      copy.append(written.entries(after + 1, commitIndex), after + 1, true);
+  }
+
+  /** A class that is taking a snapshot may have cut its log already, so that later entries appear at its start. */
+  private isInPlace(shown: ClassShown): boolean {
+    const next = (shown.snapshot?.index ?? 0) + 1;
+    const { copy, settled } = this;
+    const { at } = indexed(shown);
+    const entry = at(next);
+    if (entry === undefined) return false;
+    if (settled > next)
+      return [next, settled].every((index) => at(index) && copy.holds(index, at(index)));
+    for (const known of [copy, this.written]) {
+      for (let index = next + 1; index <= known.lastIndex; index++)
+        if (known.holds(index, entry)) return false;
+    }
+    return next > settled || copy.holds(next, entry);
   }
 }

@@ -16,6 +16,7 @@ const CHOICES = {
   lateReply: ['rechecked', 'as-computed'],
   apply: ['inline', 'microtask', 'timer'],
   snapshotEvery: [20, 4, 1, 0],
+  compaction: ['after-applying', 'while-applying', 'cut-first'],
   install: ['store-first', 'restore-first'],
   api: ['propose', 'execute'],
   noop: ['on-election', 'on-demand'],

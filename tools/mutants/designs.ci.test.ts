@@ -40,3 +40,7 @@ test('a reply whose meaning was inferred wrongly gets a note that names `claims`
     notes: ['inferred-claims'],
   });
 });
+
+test('a learner that may campaign may also win', () => {
+  expect(firstAlarm(editedSecond(...OF_SECOND['learner-campaigns']), 1, 514_528_729)).toBeNull();
+});
