@@ -6,7 +6,7 @@ import type { LogEntry, LogView } from '../../contract/index.ts';
 import type { LogImage } from '../../sim/node/log-image.ts';
 import type { PeekReason } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
-import { indexed, ShownLog } from './shown-log.ts';
+import { ShownLog } from './shown-log.ts';
 import type { StateMachine } from './state-machine.ts';
 import { EMPTY_DISK, Storage, type EntryFormat, type Writer } from './storage.ts';
 
@@ -82,30 +82,15 @@ export class MemoryLog {
   /** Copies new entries in the middle of a step, because the class may compact them before its end. */
   peek(shown: ClassShown, reason: PeekReason): void {
     if (reason === 'apply') return this.follow(shown);
-    const { copy, log, written, settled } = this;
+    const { copy, log, written, settled, shownLog } = this;
     const { commitIndex = 0 } = shown;
     if (commitIndex <= settled) return;
-    if (this.isInPlace(shown)) return this.shownLog.peek(shown);
+    if (!shownLog.isShifted(shown) && !shownLog.isShifted(shown, written))
+      return shownLog.peek(shown);
     // The class no longer shows the newly committed entries, so they are taken from its writes.
     const after = Math.max(settled, log.snapshotIndex);
     const isNewer = written.log.termAt(commitIndex) > log.termAt(commitIndex);
     if (isNewer && after >= written.log.snapshotIndex)
       copy.append(written.entries(after + 1, commitIndex), after + 1, true);
-  }
-
-  /** A class that is taking a snapshot may have cut its log already, so that later entries appear at its start. */
-  private isInPlace(shown: ClassShown): boolean {
-    const next = (shown.snapshot?.index ?? 0) + 1;
-    const { copy, settled } = this;
-    const { at } = indexed(shown);
-    const entry = at(next);
-    if (entry === undefined) return false;
-    if (settled > next)
-      return [next, settled].every((index) => at(index) && copy.holds(index, at(index)));
-    for (const known of [copy, this.written]) {
-      for (let index = next + 1; index <= known.lastIndex; index++)
-        if (known.holds(index, entry)) return false;
-    }
-    return next > settled || copy.holds(next, entry);
   }
 }

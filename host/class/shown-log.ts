@@ -89,6 +89,20 @@ export class ShownLog {
       storage.append(entries, lastIndex + 1, true);
   }
 
+  /** A class that is taking a snapshot may have cut its log already, so that known entries appear too early. */
+  isShifted(shown: ClassShown, known = this.storage): boolean {
+    const { storage, compared } = this;
+    const { at } = indexed(shown);
+    const next = Math.max(shown.snapshot?.index ?? 0, storage.log.snapshotIndex) + 1;
+    const stays = (index: number): boolean =>
+      at(index) !== undefined && storage.holds(index, at(index));
+    if (compared >= next) return !stays(next) || !stays(compared);
+    if (at(next) === undefined || stays(next)) return !stays(next);
+    for (let index = next + 1; index <= known.lastIndex; index++)
+      if (known.holds(index, at(next))) return true;
+    return false;
+  }
+
   private copy({ first, last: end, at }: Indexed, commitIndex: number): void {
     const { log } = this.storage;
     const start = log.snapshotIndex;

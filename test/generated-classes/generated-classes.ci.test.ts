@@ -94,3 +94,39 @@ test.each([
     );
   }
 });
+
+test.each([
+  [
+    'cuts its log before a snapshot',
+    1411,
+    {
+      order: 'memory-first',
+      queue: 'timer',
+      compaction: 'cut-first',
+      install: 'restore-first',
+      api: 'propose',
+    },
+  ],
+  [
+    'compacts the change that leaves it alone',
+    2206,
+    {
+      order: 'disk-first',
+      queue: 'batch',
+      compaction: 'while-applying',
+      install: 'store-first',
+      api: 'execute',
+    },
+  ],
+])('a class with files passes if it %s', async (_, seed, choices) => {
+  const common = {
+    logWrite: 'truncate-then-append',
+    leaderSends: 'at-once',
+    snapshotEvery: 1,
+    transport: 'send',
+    show: 'least',
+    membership: 'one-at-a-time',
+    disk: 'files',
+  };
+  expect(firstAlarm(await host({ ...PLAIN, ...common, ...choices }), 1, seed)).toBeNull();
+});
