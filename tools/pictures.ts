@@ -38,7 +38,10 @@ try {
       if (click !== null)
         await tab.getByRole('button', { name: click, exact: true }).first().click();
       await tab.waitForTimeout(1_500);
-      await tab.screenshot({ path: join(ROOT, 'docs/pictures', `${name}.png`) });
+      const path = join(ROOT, 'docs/pictures', `${name}.png`);
+      await tab.screenshot({ path });
+      // The pictures ship in the package, and a palette makes them much smaller.
+      execFileSync('pngquant', ['--force', '--ext', '.png', '--nofs', path]);
       await tab.close();
     }
   } finally {

@@ -70,7 +70,12 @@ const FOUND: Readonly<Record<string, string>> = {
 ciTest.each(TESTS)('%s finds a planted bug without the invariants', async (name, each) => {
   const bug = CATALOGUE.find((planted) => planted.name === (FOUND[name] ?? 'index-from-zero'))!;
   const peer = bug.lab.peer ?? bug.peer;
-  const { report } = await runLab(each, { peer, seed: { high: 0, low: 1 }, invariants: [] });
+  const { report } = await runLab(each, {
+    peer,
+    seed: { high: 0, low: 1 },
+    invariants: [],
+    without: ['Accepted Entries'],
+  });
   expect(report.failure).toMatch(/^expected /);
 });
 

@@ -294,7 +294,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
         throw new Error('look away');
       },
     },
-    'Check `view` first: for n1 it threw Error: look away',
+    'For n1, `view` threw Error: look away',
   ],
 
   // Other members.

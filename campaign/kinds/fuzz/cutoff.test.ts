@@ -51,6 +51,6 @@ test('no seed starts after the failure, and neither workers nor resuming change 
 });
 
 test('a stored result ends with the whole chunk of its failure', async () => {
-  const { started, states } = await campaign({ isResult: true });
+  const { started, states } = await campaign({ countsWholeChunks: true });
   expect([started, ...states.map(({ totals }) => totals.runs)]).toEqual([8, 4, 8]);
 });

@@ -31,7 +31,7 @@ async function campaign(
     maxFailures: 1,
     failuresDirectory: temporaryFolder(),
     announcesEarly: afterwards !== undefined,
-    isResult: true,
+    countsWholeChunks: true,
   };
   const onFailure = (report: FailureReport): void => {
     reports.push(report);

@@ -51,8 +51,7 @@ test('a shrunk failure that still fails is reported before any seed, and only on
   expect([code, statuses, report.seeds]).toEqual([1, ['still fails'], null]);
   expect(report.failures[0]!.events).toBeLessThan(first.failures[0]!.events);
   const more = await again('--max-failures', '5');
-  const plain = await fuzz('--no-shrink', '--max-failures', '5');
-  expect([more.statuses, more.report.hash]).toEqual([['still fails'], plain.report.hash]);
+  expect([more.statuses, more.report.hash]).toEqual([['still fails'], first.hash]);
   expect(more.report.failures.filter(({ seed }) => seed === first.failures[0]!.seed)).toHaveLength(
     1,
   );

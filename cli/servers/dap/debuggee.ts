@@ -138,7 +138,7 @@ export async function launch(
       ? []
       : `--${name}=${toPath(value)}${/^file:[^#]*(#.*)/.exec(value)?.[1] ?? ''}`,
   );
-  const args = [...process.argv.slice(2), ...options];
+  const args = ['dap', ...process.argv.slice(3), ...options];
   await loadSetup(args);
   const notes: string[] = [];
   const run =
