@@ -19,15 +19,19 @@ import type { Storage } from './storage.ts';
 /** A member is read when it is asked for, and throws if the class shows it in a malformed way. */
 export function glanceAt(
   shown: ClassShown,
-  server: { readonly storage: Storage; readonly peers: readonly PeerId[] },
+  server: {
+    readonly storage: Storage;
+    readonly peers: readonly PeerId[];
+    readonly infersLog: boolean;
+  },
   readers: {
     role(): Role;
     progress(): readonly (ProgressView | null)[] | null;
     configuration(): PeerView['configuration'];
   },
 ): PeerView {
-  const { storage, peers } = server;
-  const log = shown.log === undefined ? storage.log : logOf(shown);
+  const { storage, peers, infersLog } = server;
+  const log = infersLog || shown.log === undefined ? storage.log : logOf(shown);
   return {
     term: shown.term,
     leader: 0,

@@ -91,7 +91,7 @@ test.each([
     'passes its own id',
     'handle(from,',
     'handle(id,',
-    /Trial run +even without faults, a follower showed/,
+    /Note .* wrong answer from `show\(\)\.leader`/,
   ],
 ])('an adapter that %s is told what the trial run saw', async (_, old, edit, expected) => {
   cwd = temporaryFolder();

@@ -22,7 +22,7 @@ import {
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
-import { noteLines } from '../../../record/counterexample/report.ts';
+import { noteLines } from '../../../record/counterexample/rows.ts';
 import { sentenceOf } from '../../../sim/check/violation.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
 import type { RunResult } from '../../../sim/run.ts';
