@@ -387,7 +387,7 @@ describe('a calibration', () => {
       'even without faults, three servers sent no message',
     ]);
     expect(learnFrom({ ...leaderless, messages: [vote({})] }).stalledBecause).toMatch(
-      /elected no leader$/,
+      /kept no leader$/,
     );
   });
 

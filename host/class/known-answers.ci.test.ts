@@ -70,6 +70,15 @@ test.each([
     '`launch`',
     ofProgram(['others, launch', 'peers: others, launch']),
   ],
+  [
+    'a read that throws',
+    'no route',
+    ofClass(
+      [['return await store.get(operation.key)', "throw new Error('no route')"]],
+      {},
+      STORE_CLASS,
+    ),
+  ],
   ['the wrong field of a response', '`execute`', executing('result')],
 ])('the first note on %s names %s', async (_, member, host) => {
   expect(notesOf(await host())[0]?.text).toContain(member);

@@ -11,6 +11,8 @@ export interface Request {
   readonly operation: unknown;
   outcome: 'no answer' | 'acknowledged' | 'refused' | 'failed';
   output?: unknown;
+  /** The message of the error with which it has failed. */
+  reason?: string | undefined;
 }
 
 /** A class may queue its work, so an expected state gets this many of the leader's heartbeats to appear. */
@@ -81,6 +83,7 @@ export class ScriptedRun extends LearningRun {
       const { outcome, output, isInferred } = effect;
       request.outcome = outcome === 'unknown' || isInferred === true ? 'failed' : outcome;
       request.output = output;
+      request.reason = effect.reason;
     }
   }
 }

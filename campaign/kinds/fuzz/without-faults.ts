@@ -53,7 +53,7 @@ type TrialRow = readonly [label: string, text: string];
 /** What the trial run adds to the report of that schedule, as labelled sentences. */
 export function trialRows(peer: Peer): TrialRow[] {
   return [
-    ['No faults', 'the class fails without any fault'],
+    ['No faults', 'the cluster fails without any fault'],
     ['Trial run', peer.adapterTraits!.failedTrial!.shortfall],
     ...swallowedRows(peer),
   ];
