@@ -9,7 +9,7 @@ import { runSchedule } from '../run.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { raft } from '../../raft/index.ts';
 import { ownerOf } from '../node/clients.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 // Clients were once answered for commands that no server had applied; the lowest seeds were 53 and
 // 115.
@@ -66,10 +66,10 @@ function brokenBy(late: number, runs: number): Set<string | undefined> {
   return broken;
 }
 
-nightlyTest(
+ciTest(
   'a server may answer 200 steps late, but one that never answers is detected in every run',
   () => {
-    expect(brokenBy(200, sized({ check: 8, nightly: 5_000 }))).toEqual(new Set([undefined]));
+    expect(brokenBy(200, sized({ check: 25, nightly: 5_000 }))).toEqual(new Set([undefined]));
     expect(brokenBy(Infinity, 10)).toEqual(
       new Set(['_ has applied what request _ asked for, and never answered it']),
     );

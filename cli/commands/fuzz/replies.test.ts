@@ -169,7 +169,7 @@ nightlyTest.each([
   [
     'the flag that continues past a strict rule',
     ['Math.max(this.matchIndex.get(to)!, success ? last : 0)', 'success ? last : 0'],
-    /Continue --without 'Monotone Match' looks past/,
+    /Note A safe Raft may .* --without "Monotone Match"/,
   ],
 ] as const)('a report names %s', async (_, mistake, expected) => {
   const folder = temporaryFolder();
