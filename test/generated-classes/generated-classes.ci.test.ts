@@ -134,3 +134,17 @@ test.each([
   };
   expect(firstAlarm(await host({ ...PLAIN, ...common, ...choices }), 1, seed)).toBeNull();
 });
+
+test('a membership change counts although it is compacted before its write', async () => {
+  const choices = {
+    order: 'write-behind',
+    queue: 'immediate',
+    leaderSends: 'at-once',
+    apply: 'microtask',
+    snapshotEvery: 1,
+    api: 'execute',
+    membership: 'one-at-a-time',
+    disk: 'failing-storage',
+  };
+  expect(firstAlarm(await host({ ...PLAIN, ...choices }), 1, 4322)).toBeNull();
+});
