@@ -265,3 +265,16 @@ test('a request that only the trial run has cut is no swallowed error', async ()
   });
   expect(adapterTraits.failedTrial.caught()).toEqual([]);
 });
+
+test('a stored run keeps its checks if such an argument ends the trial run', async () => {
+  const { peer, schedule } = drawSeed(
+    await hostVariant({ server: [['timeout(REQUEST_MS)', "timeout('250')"]] }),
+    1,
+  );
+  expect(runSchedule(peer, schedule).violation.property).toBe('Peer Contract');
+  const stored = runSchedule(peer, {
+    ...schedule,
+    config: { ...schedule.config, checksVersion: 7 },
+  });
+  expect([stored.verdict, stored.evaluations['Vote Once'] > 0]).toEqual(['pass', true]);
+});
