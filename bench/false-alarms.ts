@@ -4,13 +4,15 @@
  *     node --import tsx bench/false-alarms.ts [SEED] [CLASSES] [RUNS] [shown|inferred] [FIXED CHOICES AS JSON]
  *
  * `inferred` omits the option `showsLog`. It draws no class with files, whose log is always shown.
+ * A class may exhaust the heap, so the classes run in a child process, whose death counts as a failure.
  */
+import { fork, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { firstAlarm } from '../test/first-alarm.ts';
-import { anyClass, hostClass, type Choices } from '../test/generated-classes/choices.ts';
+import { anyClass, type Choices } from '../test/generated-classes/choices.ts';
+import type { Findings, Task } from './false-alarms-process.ts';
 
 const [seed = '1', classes = '150', runs = '30', log = 'shown', fixed = '{}'] =
   process.argv.slice(2);
@@ -20,17 +22,39 @@ const drawn = fc.sample(
   { seed: Number(seed), numRuns: Number(classes) },
 );
 
+const start = (): ChildProcess => fork(new URL('false-alarms-process.ts', import.meta.url));
+let child = start();
+
+/** Resolves to null if the process dies. */
+function perform(task: Task): Promise<Findings | null> {
+  return new Promise((resolve) => {
+    const onExit = (): void => resolve(null);
+    child.once('exit', onExit).once('message', (found: Findings) => {
+      child.off('exit', onExit);
+      resolve(found);
+    });
+    child.send(task);
+  });
+}
+
 let failures = 0;
 for (const [at, each] of drawn.entries()) {
   const choices = { ...each, ...(JSON.parse(fixed) as Partial<Choices>) };
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-class-'));
-  const peer = await hostClass(folder, choices, showsLog);
-  const alarm = firstAlarm(peer, Number(runs), 1 + at * Number(runs));
-  const wrongAnswers = peer.adapterTraits!.wrongAnswers!();
-  if (wrongAnswers.length > 0) console.log(JSON.stringify({ wrongAnswers, choices }));
+  const firstSeed = 1 + at * Number(runs);
+  const found = await perform({ folder, choices, showsLog, runs: Number(runs), firstSeed });
   rmSync(folder, { recursive: true });
+  if (found === null) {
+    failures++;
+    console.log(JSON.stringify({ firstSeed, died: child.signalCode ?? child.exitCode, choices }));
+    child = start();
+    continue;
+  }
+  const { alarm, wrongAnswers } = found;
+  if (wrongAnswers.length > 0) console.log(JSON.stringify({ wrongAnswers, choices }));
   if (alarm === null) continue;
   failures++;
   console.log(JSON.stringify({ ...alarm, choices }));
 }
+child.kill();
 console.log(`${failures} of ${drawn.length} classes fail in ${runs} seeds.`);

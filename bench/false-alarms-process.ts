@@ -1,0 +1,24 @@
+/** The child process of false-alarms.ts. It runs one generated class for each message. */
+import { firstAlarm, type Alarm } from '../test/first-alarm.ts';
+import { hostClass, type Choices } from '../test/generated-classes/choices.ts';
+
+export interface Task {
+  readonly folder: string;
+  readonly choices: Choices;
+  readonly showsLog: boolean;
+  readonly runs: number;
+  readonly firstSeed: number;
+}
+
+export interface Findings {
+  readonly alarm: Alarm | null;
+  readonly wrongAnswers: readonly unknown[];
+}
+
+async function perform({ folder, choices, showsLog, runs, firstSeed }: Task): Promise<Findings> {
+  const peer = await hostClass(folder, choices, showsLog);
+  const alarm = firstAlarm(peer, runs, firstSeed);
+  return { alarm, wrongAnswers: peer.adapterTraits!.wrongAnswers!() };
+}
+
+process.on('message', (task: Task) => void perform(task).then((found) => process.send!(found)));
