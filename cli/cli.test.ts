@@ -1,6 +1,7 @@
 /** The command line as a user runs it, in a separate process where workers, signals or pipes matter. */
-import { readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { run, type Outcome } from '../test/command-line.ts';
 import { readSchedule } from '../project/files/read-schedule.ts';
@@ -122,7 +123,11 @@ describe('raft-sim fuzz', () => {
         '1',
       ]);
       const outcome = ended(child);
-      await new Promise((seen) => child.stdout.once('data', seen));
+      // The first failure is printed before its run is counted, and the journal is written afterwards.
+      const hasJournal = () =>
+        existsSync(join(directory, 'failures')) &&
+        readdirSync(join(directory, 'failures')).some((name) => name.endsWith('.journal'));
+      while (!hasJournal() && child.exitCode === null) await sleep(20);
       child.kill('SIGINT');
       const { code, out } = await outcome;
       expect(out).toMatch(/seeds 1\.\.[0-9]+: [0-9]+ runs; interrupted/);

@@ -12,9 +12,7 @@ import { fuzzJobs, registeredScenario, type FuzzJob } from './runs.ts';
 const spec = { scenario: 'canary@uniform', peersMin: 3, peersMax: 3, firstSeed: 1n, lastSeed: 24n };
 
 /** Jobs end in reverse order. With `afterwards`, one that has a failure ends only after an announcement. */
-async function campaign(
-  afterwards?: () => void,
-): Promise<{ hash: string; reports: FailureReport[] }> {
+async function campaign(afterwards?: () => void) {
   const reports: FailureReport[] = [];
   let release: () => void;
   const announced = new Promise<void>((resolve) => (release = resolve));
@@ -43,7 +41,8 @@ async function campaign(
     onProgress() {},
     onFailure,
   };
-  return { hash: (await runFuzz(request, host, workers)).hash, reports };
+  const { hash, found } = await runFuzz(request, host, workers);
+  return { hash, found, reports };
 }
 
 test('the lowest failing seed is announced once, before its job ends, and the outcome is the same', async () => {
@@ -54,11 +53,12 @@ test('the lowest failing seed is announced once, before its job ends, and the ou
   });
 });
 
-test('an announced failure gets its file although its job ends in an error', async () => {
-  const { reports } = await campaign(() => {
+test('an announced failure is saved and listed although its job ends in an error', async () => {
+  const { found, reports } = await campaign(() => {
     throw new RaftSimError('E_USAGE', { source: 'test', found: 'an error', expected: 'none' });
   });
   expect(reports.map(({ artefact }) => existsSync(artefact!))).toEqual([true]);
+  expect(found.map(({ artefact }) => artefact)).toEqual([reports[0]!.artefact]);
 });
 
 test.each([

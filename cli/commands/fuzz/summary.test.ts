@@ -98,3 +98,12 @@ test('a last failure counts as a run that has failed or reached a limit', () => 
     summaryOf({ totals: { limits: 1 } }).verdict,
   );
 });
+
+test('a failure decides the verdict although a signal has left its run uncounted', () => {
+  const found = [{ seed: 2n, property: 'Vote Once', kind: 'local', artefact: null }];
+  const { verdict } = summaryOf({ totals: NO_RUNS, lastSeed: null, endedBy: 'interrupt', found });
+  expect(verdict).toMatchObject({
+    verdict: 'failed',
+    reasons: ['1 run violated an invariant', 'a signal stopped the work before its end'],
+  });
+});
