@@ -70,3 +70,14 @@ test('searches only once while the state stays in its place', () => {
   expect(state.copy()).toMatchObject({ term: 2 });
   expect([first > 0, visits]).toEqual([true, first]);
 });
+
+test('a collection of callbacks keeps its keys, and an object of methods is left out', () => {
+  const server = Object.assign(new Server(), {
+    byName: new Map(Object.entries({ a: { resolve() {} }, b: Promise.resolve(), c: null })),
+    byIndex: { 7() {}, 8: undefined },
+    transport: { send() {} },
+  });
+  expect(new GuestState(() => server).copy()).toEqual(
+    Object.assign(new Server(), { byName: { a: '…', b: '…', c: null }, byIndex: { 7: '…' } }),
+  );
+});
