@@ -128,8 +128,6 @@ test('a program with request, dotenv and four loggers commits', async () => {
 });
 
 nightlyTest('NestJS that is not compiled is told to compile', async () => {
-  await expect(host(NEST)).rejects.toMatchObject({
-    code: 'E_USAGE',
-    message: expect.stringContaining('emitDecoratorMetadata'),
-  });
+  const { failedTrial } = (await host(NEST)).adapterTraits;
+  expect(failedTrial.shortfall).toMatch(/`emitDecoratorMetadata`.*`npx tsc --sourceMap`/);
 });
