@@ -16,11 +16,12 @@ jest.doMock('../../sim/check/violation.ts', () => {
     ...actual,
     violationOf(...args) {
       const violation = actual.violationOf(...args);
-      const { message, offence } = violation;
+      const { offence } = violation;
       const reworded = offence?.words && {
         offence: { ...offence, words: mockReword(offence.words) },
       };
-      return { ...violation, ...reworded, message: mockReword(message) };
+      const sentence = mockReword(actual.sentenceOf(violation));
+      return actual.withSentence({ ...violation, ...reworded }, sentence);
     },
   };
 });

@@ -182,6 +182,6 @@ export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
     description: 'a proposal returns a zero-based index',
     source: 'ktoso/akka-raft#37',
     peer: indexFromZero,
-    lab: { tests: ['TestBasicAgree2B'], seeds: 1, properties: [] },
+    lab: { tests: ['TestBasicAgree2B'], seeds: 1, properties: ['Effect Consistency'] },
   },
 ];

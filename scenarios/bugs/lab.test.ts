@@ -11,7 +11,12 @@ import { ciTest } from '../../test/tiered-test.ts';
 
 /** One run, checked by the harness alone. */
 function judgedByLab(name: string, low: number, peer: Peer): Promise<LabRun> {
-  return runLab(labTestNamed(name)!, { peer, seed: { high: 0, low }, invariants: [] });
+  return runLab(labTestNamed(name)!, {
+    peer,
+    seed: { high: 0, low },
+    invariants: [],
+    without: ['Accepted Entries'],
+  });
 }
 
 /** Whether the harness failed the run, as opposed to a limit or a peer contract violation. */

@@ -72,6 +72,11 @@ nightlyTest('a CommonJS project keeps working, and can run the template', () => 
   user.succeed('node a.js && node ../node_modules/typescript/bin/tsc', old);
   const { stdout } = user.run('npm test', old);
   expect(stdout).toMatch(/pass 1\n.*fail 1\n/);
-  expect(stdout).toContain('peer.mts#raft');
+  for (const row of [/Replay +(npx .*)/, /Original +(npx .*)/]) {
+    expect(user.run(row.exec(stdout)![1]!, old)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining('VIOLATION of Vote Once'),
+    });
+  }
   expect(user.run('npx --no raft-sim fuzz', old).status).toBe(1);
 });
