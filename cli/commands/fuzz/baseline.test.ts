@@ -7,7 +7,7 @@ import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { looseMatchRow } from './baseline.ts';
+import { countsForBaseline, looseMatchRow } from './baseline.ts';
 
 const folder = temporaryFolder();
 const path = join(folder, 'baseline.json');
@@ -132,3 +132,17 @@ test.each([
     'yellow',
   ]);
 });
+
+test.each([
+  ['interrupt', 1, 100, 1],
+  ['interrupt', 1, 1, undefined],
+  ['time', 1, 1, undefined],
+  ['interrupt', 0, 100, undefined],
+])(
+  'after an end by %s, with %i counted of at most %i failures, the baseline has %p identities',
+  (endedBy, violations, maxFailures, expected) => {
+    const failing = [{ identity: 'a', portable: 'a', seeds: [1n] }].slice(0, violations);
+    const outcome = { spec: {}, endedBy, totals: { violations }, failing, found: [{ seed: 1n }] };
+    expect(countsForBaseline(outcome, maxFailures)?.identities.length).toBe(expected);
+  },
+);
