@@ -83,7 +83,7 @@ export function fieldsOf(
   }
   if (Object.prototype.toString.call(value) === '[object Map]') {
     const items = [...Map.prototype.entries.call(value)].slice(-limit);
-    return items.map(([key, item], at) => [String(isObject(key) ? at : key), item]);
+    return items.map(([key, item], at) => [String(Object(key) === key ? at : key), item]);
   }
   return Object.keys(value)
     .slice(-4 * limit)

@@ -75,9 +75,16 @@ test('a collection of callbacks keeps its keys, and an object of methods is left
   const server = Object.assign(new Server(), {
     byName: new Map(Object.entries({ a: { resolve() {} }, b: Promise.resolve(), c: null })),
     byIndex: { 7() {}, 8: undefined },
+    queue: [undefined, { resolve() {} }, null],
+    byCallback: new Map([[() => {}, 5]]),
     transport: { send() {} },
   });
   expect(new GuestState(() => server).copy()).toEqual(
-    Object.assign(new Server(), { byName: { a: '…', b: '…', c: null }, byIndex: { 7: '…' } }),
+    Object.assign(new Server(), {
+      byName: { a: '…', b: '…', c: null },
+      byIndex: { 7: '…' },
+      queue: [null, '…', null],
+      byCallback: { 0: 5 },
+    }),
   );
 });
