@@ -29,9 +29,10 @@ export function warn(code: string, text: string): void {
     process.stderr.write(`[${code}] RaftSimWarning: ${printable(text)}\n`);
 }
 
-/** Warns of the wrong answers that a class has given in its scripted run, whatever the verdict. */
+/** Warns of the wrong answers that a class has given in its scripted run, or that the run was omitted. */
 export function warnOfWrongAnswers(notes: readonly ReportNote[] = []): void {
-  for (const { text } of notes) warnOnce('RAFT_SIM_WRONG_ANSWER', text);
+  for (const { code, text } of notes)
+    warnOnce(code === 'omitted-run' ? 'RAFT_SIM_OMITTED' : 'RAFT_SIM_WRONG_ANSWER', text);
 }
 
 /** Completes a clause of `RunOutcome.stubGaps`. */

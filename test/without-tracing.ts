@@ -4,10 +4,16 @@
  *
  * Jest loads this file before each test file, so a test runs the same code alone and in a batch. A
  * file that needs those lines imports with-tracing.ts. The built program always looks for them.
+ *
+ * For the same reason, the optional runs of a class are made in the test's process.
  */
 import { jest } from '@jest/globals';
 
 jest.mock('../project/source/trace-in-child.ts', () => ({
   traceInChild: () => [],
   codeInChild: () => null,
+}));
+
+jest.mock('../host/notes-in-child.ts', () => ({
+  notesFromChild: jest.requireActual<{ findNotes: unknown }>('../host/find-notes.ts').findNotes,
 }));

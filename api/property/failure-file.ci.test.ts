@@ -1,10 +1,9 @@
 /** The built package tries the command of a failed property before it prints it. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { PACKAGE } from '../../test/program.ts';
-import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { projectWith } from '../../test/linked-project.ts';
 import { writeFiles } from '../../test/write-files.ts';
 
 const FILES = {
@@ -24,17 +23,6 @@ for (const [peerModule, configured] of JSON.parse(process.argv[2])) {
   console.log(/ replay adaptive-3:\\d+(.*)/.exec(errorInstance.message)[1], ...(/E_[A-Z]+/.exec(errorInstance.message) ?? []));
 }`,
 };
-
-function projectWith(files) {
-  const cwd = temporaryFolder();
-  const installed = join(cwd, 'node_modules/raft-sim');
-  mkdirSync(installed, { recursive: true });
-  for (const name of ['dist', 'package.json'])
-    cpSync(join(PACKAGE, name), join(installed, name), { recursive: true });
-  symlinkSync(resolve('node_modules'), join(installed, 'node_modules'));
-  symlinkSync(resolve('node_modules/fast-check'), join(cwd, 'node_modules/fast-check'));
-  return writeFiles(cwd, files);
-}
 
 test('a command that would run another peer has a placeholder in its place', () => {
   const cwd = projectWith(FILES);

@@ -68,7 +68,9 @@ export function searchTrialRows(peer: Peer): TrialRow[] {
 
 function swallowedRows({ adapterTraits }: Peer): TrialRow[] {
   const caught = adapterTraits?.failedTrial?.caught?.() ?? [];
-  return caught.slice(0, MAX_CAUGHT).map((text) => ['Swallowed', text]);
+  return caught
+    .slice(0, MAX_CAUGHT)
+    .map(({ code, text }) => [code === 'omitted-run' ? 'Note' : 'Swallowed', text]);
 }
 
 /** {@link trialRows} as lines of a report. */
