@@ -20,7 +20,7 @@ const SHARED =
   NaN Number Object Promise Proxy RangeError ReferenceError Reflect RegExp Set String Symbol SyntaxError
   TypeError URIError Uint16Array Uint32Array Uint8Array Uint8ClampedArray WeakMap WeakSet decodeURI
   decodeURIComponent encodeURI encodeURIComponent escape isFinite isNaN parseFloat parseInt
-  unescape`.split(/\s+/);
+  unescape AsyncDisposableStack DisposableStack SuppressedError Temporal`.split(/\s+/);
 
 export function scopedRealms(evaluate: Evaluator): Realms {
   const shared = Object.fromEntries(SHARED.map((name) => [name, Reflect.get(globalThis, name)]));
@@ -45,14 +45,24 @@ export function scopedRealms(evaluate: Evaluator): Realms {
       // Claiming every name hides the worker's globals, and catches undeclared variables.
       evaluate(new Proxy(globals, { has: () => true }));
       const inside = globals['raftSim'] as Inside;
+      // The runtime has replaced some methods of the shared objects, which only its own steps may see.
+      inside.toggleBuiltIns();
+      const inRealm = <T>(run: () => T): T => {
+        inside.toggleBuiltIns();
+        try {
+          return run();
+        } finally {
+          inside.toggleBuiltIns();
+        }
+      };
       let server: Incarnation;
       return {
         ask(input) {
           deferredChecks.add(requireUnchanged);
           if (input.kind === 'start') server = inside.create(port, input);
-          return inside.act(server, input);
+          return inRealm(() => inside.act(server, input));
         },
-        show: () => inside.show(server) as Shown | null,
+        show: () => inRealm(() => inside.show(server)) as Shown | null,
       };
     },
   };

@@ -1,4 +1,4 @@
-/** Deterministic replacements for the globals `crypto`, `Date` and `process` in a realm. */
+/** Deterministic replacements for the globals `crypto` and `process` in a realm. */
 import { requireCallback } from './errors.ts';
 
 interface Ids {
@@ -27,35 +27,6 @@ export function createCrypto(word: () => number): Ids {
     return [a, b, c, d, e].join('-');
   }
   return { getRandomValues, randomUUID };
-}
-
-const PARTS = 'Date Day FullYear Hours Milliseconds Minutes Month Seconds'.split(' ');
-const TEXTS = 'String DateString TimeString LocaleString LocaleDateString LocaleTimeString'.split(
-  ' ',
-);
-
-/** Patches the realm's dates to use UTC, and returns a `Date` constructor on virtual time. */
-export function createDate(nowMs: () => number): DateConstructor {
-  const Native = Date;
-  const members = Native.prototype as unknown as Record<string, unknown>;
-  for (const part of PARTS) {
-    members[`get${part}`] = members[`getUTC${part}`];
-    // There is no setDay.
-    if (part !== 'Day') members[`set${part}`] = members[`setUTC${part}`];
-  }
-  for (const text of TEXTS) members[`to${text}`] = members['toUTCString'];
-  members['getTimezoneOffset'] = () => 0;
-  return new Proxy(Native, {
-    construct(target, args: number[], Subclass) {
-      const [year, month, ...rest] = args;
-      const given = month === undefined ? year : Native.UTC(year!, month, ...rest);
-      const time = args.length === 0 ? nowMs() : given!;
-      if (Subclass.prototype === members) return new target(time);
-      return Reflect.construct(target, [time], Subclass) as Date;
-    },
-    apply: () => new Native(nowMs()).toString(),
-    get: (target, key) => (key === 'now' ? nowMs : (Reflect.get(target, key) as unknown)),
-  });
 }
 
 type Callback = (...args: unknown[]) => unknown;
