@@ -134,7 +134,8 @@ async function* counting(say) {
     yield 1;
     yield 2;
   } finally {
-    await say('closed');
+    await say('closing');
+    say('closed');
   }
 }
 
