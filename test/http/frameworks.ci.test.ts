@@ -1,24 +1,18 @@
 /** The example's Raft passes on other servers and clients, and its planted bug is found on each. */
 import { execFileSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run } from '../../api/run.ts';
 import { hostRaft } from '../../host/host-raft.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, sized } from '../tier.ts';
 import { nightlyTest } from '../tiered-test.ts';
 import { writeFiles } from '../write-files.ts';
-import { adding, edited, WITHOUT_EXPRESS } from './programs.ts';
+import { adding, edited, installFrameworks, WITHOUT_EXPRESS } from './programs.ts';
 
 let root;
 
 beforeAll(() => {
-  root = temporaryFolder();
-  cpSync('test/http/frameworks', root, { recursive: true });
-  execFileSync('npm', ['ci', '--ignore-scripts', '--prefer-offline', '--loglevel=error'], {
-    cwd: root,
-  });
+  root = installFrameworks();
 });
 
 /** Replaces Express by `code`, which passes each request to `handle`. */

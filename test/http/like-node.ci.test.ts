@@ -1,26 +1,32 @@
 /** The same HTTP clients and servers run on Node and in a realm, and see the same. */
 import { execFile } from 'node:child_process';
-import { resolve } from 'node:path';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from '@jest/globals';
 import { bundleGuest, registerBundle } from '../../host/bundle.ts';
 import { missingNames } from '../../host/missing-names.ts';
 import { nodeRealms } from '../../host/realm/node-realm.ts';
+import { installFrameworks } from './programs.ts';
 
 let bundle;
+let cwd;
 
 beforeAll(async () => {
-  const entry = resolve('test/http/compared-adapter.js');
-  bundle = await bundleGuest(entry, {}, { main: resolve('test/http/servers.cjs') });
+  cwd = installFrameworks();
+  for (const file of ['compared-adapter.js', 'clients.cjs', 'servers.cjs'])
+    cpSync(join('test/http', file), join(cwd, file));
+  const entry = join(cwd, 'compared-adapter.js');
+  bundle = await bundleGuest(entry, {}, { main: join(cwd, 'servers.cjs') });
   registerBundle(entry, bundle);
-}, 60_000);
+});
 
 async function onNode(FRAMEWORK) {
   const script = `const server = require('./servers.cjs').on('listening', async () => {
     const outcomes = await require('./clients.cjs')('http://127.0.0.1:' + server.address().port);
     process.stdout.write(outcomes, () => process.exit());
   });`;
-  const options = { cwd: 'test/http', env: { FRAMEWORK, PORT: '0', NODE_ENV: 'test' } };
+  const options = { cwd, env: { FRAMEWORK, PORT: '0', NODE_ENV: 'test' } };
   return JSON.parse((await promisify(execFile)(process.execPath, ['-e', script], options)).stdout);
 }
 

@@ -1,5 +1,6 @@
 /** Variants of the example in examples/express, for tests. */
-import { readFileSync, symlinkSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { hostRaft, type HostedPeer, type HostOptions } from '../../host/host-raft.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -38,6 +39,16 @@ export const WITHOUT_EXPRESS: Edit = [
 
 /** Adds code before the example creates its server. */
 export const adding = (code: string): Edit => ['const app =', `${code}\n$&`];
+
+/** Returns a new folder with the packages of frameworks/. It also finds those of the checkout. */
+export function installFrameworks(): string {
+  const root = temporaryFolder();
+  symlinkSync(resolve('node_modules'), join(root, 'node_modules'));
+  const cwd = join(root, 'frameworks');
+  cpSync('test/http/frameworks', cwd, { recursive: true });
+  execFileSync('npm', ['ci', '--ignore-scripts', '--prefer-offline', '--loglevel=error'], { cwd });
+  return cwd;
+}
 
 export interface Variant {
   readonly server?: readonly Edit[];
