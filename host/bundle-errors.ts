@@ -28,12 +28,18 @@ const ADVICE = [
 export const NATIVE_ADVICE =
   'A native addon cannot run in a realm. Replace it through `stubs`, or give the class a storage on `node:fs` or `runtime.storage`.';
 
-/** Returns the name of Node's module at which an error points, or null. */
-function builtInOf({ location }: Message): string | null {
-  if (location === null) return null;
+/** Returns the string literal at which an error points, without its quotes, or ''. */
+export function specifierOf({ location }: Message): string {
+  if (location === null) return '';
   const { lineText, column, length } = location;
   const marked = Buffer.from(lineText).toString('utf8', column, column + length);
   const [, name = ''] = /^["'`](.*)["'`]$/.exec(marked) ?? [];
+  return name;
+}
+
+/** Returns the name of Node's module at which an error points, or null. */
+export function builtInOf(error: Message): string | null {
+  const name = specifierOf(error);
   return isBuiltin(name) || name.startsWith('node:') ? name.replace(/^node:/, '') : null;
 }
 

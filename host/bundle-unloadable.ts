@@ -1,0 +1,47 @@
+/** As in Node, a `require` or an `import()` of what cannot be loaded fails only when it runs. */
+import { resolve } from 'node:path';
+import type { Message, Plugin } from 'esbuild';
+import { builtInOf, describeBundleErrors, specifierOf } from './bundle-errors.ts';
+import type { ImportedAs } from './bundle-packages.ts';
+
+/** The statement that stands for each such module, by its importer and its name. */
+export type Unloadable = ReadonlyMap<string, string>;
+
+const keyOf = (importer: string, name: string): string => JSON.stringify([importer, name]);
+
+/** Finds the modules at which the errors of a build point. Each keeps the advice of its error. */
+export function findUnloadable(errors: readonly Message[], importedAs: ImportedAs): Unloadable {
+  const found = new Map<string, string>();
+  for (const error of errors) {
+    const name = specifierOf(error);
+    if (name === '') continue;
+    const { message } = describeBundleErrors('a module that is loaded here', [error], importedAs);
+    const sentence = JSON.stringify(message!.replace(/\.$/, ''));
+    // Code may catch only what fails on Node too.
+    const isGap = builtInOf(error) !== null || error.text.startsWith('No loader');
+    found.set(
+      keyOf(resolve(error.location!.file), name),
+      isGap
+        ? `raftSim.misuse(${sentence})`
+        : `raftSim.require(${JSON.stringify(name)}, ${sentence})`,
+    );
+  }
+  return found;
+}
+
+export const failingWhenLoaded = (unloadable: Unloadable): Plugin => ({
+  name: 'unloadable modules',
+  setup(build) {
+    if (unloadable.size === 0) return;
+    build.onResolve({ filter: /./ }, ({ importer, path, kind }) => {
+      const key = keyOf(importer, path);
+      if (kind === 'import-statement' || !unloadable.has(key)) return undefined;
+      const number = [...unloadable.keys()].indexOf(key);
+      return { path: `${number}.cjs`, namespace: 'unloadable', pluginData: unloadable.get(key) };
+    });
+    // A module is evaluated once, but its exports are read by each `require`.
+    build.onLoad({ filter: /./, namespace: 'unloadable' }, ({ pluginData }) => ({
+      contents: `'use strict'; Object.defineProperty(module, 'exports', { get() { ${pluginData as string}; } });`,
+    }));
+  },
+});
