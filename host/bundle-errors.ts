@@ -46,12 +46,11 @@ export function builtInOf(error: Message): string | null {
 /** The `detail` of an error that a plugin has already put into words. */
 export const EXPLAINED = 'explained';
 
-/** The advice is part of the message, because test runners print nothing else. */
-export function describeBundleErrors(
-  entry: string,
+/** Maps each distinct problem to the same with its place, and lists the advice for all of them. */
+export function explainErrors(
   errors: readonly Message[],
   importedAs: ImportedAs,
-): ErrorDetails {
+): { problems: Map<string, string>; advice: string[] } {
   const lacking = new Set<string>();
   const keys = new Set<string>();
   const problems = new Map<string, string>();
@@ -83,6 +82,16 @@ export function describeBundleErrors(
       `If the simulated code does not call it, pass \`stubs: { ${stubs} }\` to hostRaft. A stub may also be a file of yours, and may replace the file that has the import.`,
     );
   }
+  return { problems, advice };
+}
+
+/** The advice is part of the message, because test runners print nothing else. */
+export function describeBundleErrors(
+  entry: string,
+  errors: readonly Message[],
+  importedAs: ImportedAs,
+): ErrorDetails {
+  const { problems, advice } = explainErrors(errors, importedAs);
   const found = [...problems.values()].join('; ');
   return {
     source: entry,

@@ -1,7 +1,7 @@
 /** As in Node, a `require` or an `import()` of what cannot be loaded fails only when it runs. */
 import { resolve } from 'node:path';
 import type { Message, Plugin } from 'esbuild';
-import { builtInOf, describeBundleErrors, specifierOf } from './bundle-errors.ts';
+import { builtInOf, explainErrors, specifierOf } from './bundle-errors.ts';
 import type { ImportedAs } from './bundle-packages.ts';
 
 /** The statement that stands for each such module, by its importer and its name. */
@@ -15,8 +15,9 @@ export function findUnloadable(errors: readonly Message[], importedAs: ImportedA
   for (const error of errors) {
     const name = specifierOf(error);
     if (name === '') continue;
-    const { message } = describeBundleErrors('a module that is loaded here', [error], importedAs);
-    const sentence = JSON.stringify(message!.replace(/\.$/, ''));
+    const { problems, advice } = explainErrors([error], importedAs);
+    const [problem] = problems.keys();
+    const sentence = JSON.stringify([`${problem}.`, ...advice].join(' ').slice(0, -1));
     // Code may catch only what fails on Node too.
     const isGap = builtInOf(error) !== null || error.text.startsWith('No loader');
     found.set(
@@ -39,9 +40,8 @@ export const failingWhenLoaded = (unloadable: Unloadable): Plugin => ({
       const number = [...unloadable.keys()].indexOf(key);
       return { path: `${number}.cjs`, namespace: 'unloadable', pluginData: unloadable.get(key) };
     });
-    // A module is evaluated once, but its exports are read by each `require`.
     build.onLoad({ filter: /./, namespace: 'unloadable' }, ({ pluginData }) => ({
-      contents: `'use strict'; Object.defineProperty(module, 'exports', { get() { ${pluginData as string}; } });`,
+      contents: `'use strict'; module.exports = ${pluginData as string};`,
     }));
   },
 });
