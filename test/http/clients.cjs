@@ -1,4 +1,5 @@
 // What each client sees of the routes in servers.cjs.
+const EventEmitter = require('node:events');
 const http = require('node:http');
 const net = require('node:net');
 const os = require('node:os');
@@ -49,6 +50,14 @@ function casesOf(at) {
       request.on('error', ({ code, message }) => resolve([...events, code ?? message]));
       send(request);
     });
+  /** Lets `wait` end a request on a new connection, and counts how often it does. */
+  const onSocket = async (wait) => {
+    let ends = 0;
+    const events = await viaHttp('/text', { agent: false }, (request) =>
+      request.on('socket', (socket) => wait(socket, () => [ends++, request.end()])),
+    );
+    return [events, ends];
+  };
   const answered = {
     'axios JSON': () => post('/echo', { a: undefined, b: NaN, c: new Map([[1, 2]]), d: 'é' }),
     'axios array': () => post('/echo', [1, 2]),
@@ -102,6 +111,20 @@ function casesOf(at) {
     'fetch endless redirects': () => viaFetch('/loop'),
     'fetch aborted': () => viaFetch('/text', { signal: AbortSignal.abort() }),
     'fetch cut': () => viaFetch('/cut'),
+    'http waits for connect': () => onSocket((socket, end) => socket.on('connect', end)),
+    'http waits for ready': () => onSocket((socket, end) => socket.once('ready', end)),
+    'http awaits connect': () =>
+      onSocket((socket, end) =>
+        Promise.resolve()
+          .then(() => EventEmitter.once(socket, 'connect'))
+          .then(end),
+      ),
+    'http waits if connecting': () =>
+      onSocket((socket, end) => (socket.connecting ? socket.once('connect', end) : end())),
+    'http looks and waits': () =>
+      onSocket((socket, end) => [socket.connecting, socket.once('connect', end)]),
+    'http listens in either case': () =>
+      onSocket((socket, end) => socket.on('connect', end).connecting || end()),
     'http parts': () => viaHttp('/parts'),
     'http whole body': () => viaHttp('/raw', { method: 'post' }, (request) => request.end('é')),
     'http chunks': () =>
