@@ -4,11 +4,17 @@
  */
 export const deferredChecks = new Set<() => void>();
 
-/** Performs and removes the checks. Throws what they throw. */
+/** Performs and removes the checks. Throws the first error, and leaves none for a later run. */
 export function performDeferredChecks(): void {
   if (deferredChecks.size === 0) return;
+  const errors: unknown[] = [];
   for (const check of deferredChecks) {
     deferredChecks.delete(check);
-    check();
+    try {
+      check();
+    } catch (error) {
+      errors.push(error);
+    }
   }
+  if (errors.length > 0) throw errors[0];
 }
