@@ -2,11 +2,13 @@
  * Finds the errors that a class catches. A transport often takes any error for an unreachable server,
  * so that a mistake in the wiring shows only as a stall.
  */
+import type { Bundle } from './bundle.ts';
 import { guestLinesIn, nameOf } from './class/server.ts';
 import { marked, withInsertions, type Insertion } from './counters/syntax.ts';
 import { sitesIn } from './feature-tests.ts';
+import { withoutReports } from './missing-names.ts';
 import { nodeRealms } from './realm/node-realm.ts';
-import type { GuestScripts, MissingHook, Realms } from './realm/realm.ts';
+import type { MissingHook, Realms } from './realm/realm.ts';
 
 /** Makes each `try` with a `catch` report its error first. No line moves. */
 function withReports(script: string): string {
@@ -42,10 +44,11 @@ export interface CaughtError {
 }
 
 /** Has `run` use realms that watch for errors. Returns one error per line, the most frequent first. */
-export function caughtErrors(scripts: GuestScripts, run: (realms: Realms) => void): CaughtError[] {
+export function caughtErrors(scripts: Bundle, run: (realms: Realms) => void): CaughtError[] {
   const errors = new Map<string, CaughtError & { count: number }>();
+  const answer = withoutReports(scripts);
   const missing: MissingHook = (question, message, stack) => {
-    if (question !== 'caught') return ignoreMissing(question);
+    if (question !== 'caught') return answer(question, message, stack);
     const [line] = guestLinesIn({ name: '', message, stack });
     const place = line && nameOf(line);
     const error = errors.get(place ?? message) ?? { message, place, count: 0 };

@@ -128,9 +128,14 @@ const isUsed = (site: Site): boolean => roleOf(site) === 'used';
 
 /**
  * Whether the code would throw if the member `name`, which it reads on `line`, were undefined. Any
- * member of a stub may be absent on purpose, so a read that is in doubt does not count.
+ * member of a stub may be absent on purpose, so a read that is in doubt does not count. A `name` of
+ * null stands for a computed one.
  */
-export function isNeeded(modules: readonly BundledModule[], name: string, line: number): boolean {
+export function isNeeded(
+  modules: readonly BundledModule[],
+  name: string | null,
+  line: number,
+): boolean {
   const module = modules.findLast(({ firstLine }) => firstLine <= line)!;
   const all = module.sites().filter(isRead);
   const isUsedLater = (site: Site): boolean => {
@@ -148,11 +153,23 @@ export function isNeeded(modules: readonly BundledModule[], name: string, line: 
   return reads.length > 0 && reads.every((site) => isUsed(site) || isUsedLater(site));
 }
 
+/** Whether `line` is in a `try` with a `catch`. */
+export function isGuarded(modules: readonly BundledModule[], line: number): boolean {
+  const module = modules.findLast(({ firstLine }) => firstLine <= line)!;
+  return module.sites().some(({ node, parent, line: last }) => {
+    const outer = parent?.node;
+    if (outer?.type !== 'TryStatement' || !outer.handler || outer.block !== node) return false;
+    return line <= last && last - line <= node.loc!.end.line - node.loc!.start.line;
+  });
+}
+
 export interface Read {
   readonly name: string;
   readonly isGlobal: boolean;
   /** Whether the member is a function in Node. */
   readonly isFunction: boolean;
+  /** Whether it is a method of one of Node's classes, which may be inherited. */
+  readonly isMethod: boolean;
   readonly isInPackage: boolean;
   /** The line of the bundle that reads the name, from 1. */
   readonly line: number;
@@ -162,7 +179,7 @@ const GLOBAL_PREFIXES = ['', 'globalThis.', 'self.', 'window.'];
 
 export function readingOf(
   modules: readonly BundledModule[],
-  { name, isGlobal, isFunction, isInPackage, line }: Read,
+  { name, isGlobal, isFunction, isMethod, isInPackage, line }: Read,
 ): Reading {
   const module = modules.findLast(({ firstLine }) => firstLine <= line)!;
   const all = module.sites().filter(isRead);
@@ -170,7 +187,9 @@ export function readingOf(
   const named = onLine.filter(({ node }) => nameOf(node) === name);
   if (named.length === 0) {
     const isTested = onLine.some((site) => nameOf(site.node) === null && roleOf(site) === 'tested');
-    return isInPackage || isTested ? 'tested' : 'taken';
+    if (isTested) return 'tested';
+    if (!isInPackage) return 'taken';
+    return (isFunction || isMethod) && isNeeded(modules, null, line) ? 'wrapped' : 'tested';
   }
   // With `options.fetch ?? fetch`, only the second is the global.
   const globals = named.filter(({ node }) =>
@@ -199,5 +218,7 @@ export function readingOf(
   )
     return 'tested';
   // Packages pass globals and plain values to helpers that test them.
-  return !isInPackage || later.has('used') || (isFunction && !isGlobal) ? 'taken' : 'tested';
+  if (!isInPackage || later.has('used') || (isFunction && !isGlobal)) return 'taken';
+  const isPassed = reads.some(({ parent }) => parent!.node.type === 'CallExpression');
+  return isMethod && isPassed ? 'wrapped' : 'tested';
 }

@@ -12,15 +12,21 @@ const USES = [
   ['fetch', "const send = ({}).fetch ?? globalThis.fetch; send('/');"],
   ['fetch', "const { fetch: send } = globalThis; send('/');"],
   ['fetch', "fetch('typeof fetch');"],
-  ['WeakRef', 'class Weak extends WeakRef {}'],
+  ['WeakRef', 'class Weak extends WeakRef {} new Weak({});'],
   ['util.parseArgs', 'util.parseArgs({}) ? 1 : 2;'],
   ['util.parseArgs', 'const { parseArgs } = util; parseArgs({});'],
   ['util.types.isProxy', 'util.types.isProxy({});'],
   ['crypto.createHmac', "require('crypto').createHmac('md5', 'key');"],
-  ['crypto.pbkdf2', "util.promisify(require('crypto').pbkdf2);"],
+  ['crypto.pbkdf2', "util.promisify(require('crypto').pbkdf2)();"],
   ["crypto.createHash('sm3')", "require('crypto').createHash('sm3');"],
   ['crypto.subtle', 'crypto.subtle.digest();'],
   ['process.stdout', "process.stdout.write('a');"],
+  ['process.stdout', "process.stdout.write.bind(process.stdout)('a');"],
+  ['process.execPath', 'return process.execPath.length;'],
+  ['fetch', "fetch.bind(globalThis)('/');"],
+  ['Response', 'Response.json.bind(Response)({});'],
+  ['PerformanceObserver', 'return PerformanceObserver.supportedEntryTypes;'],
+  ['Blob.prototype.text', 'Object.create(Blob.prototype).text();'],
   ['performance.mark', "performance.mark('a');"],
   ['events.getEventListeners', "require('events').getEventListeners({}, 'x');"],
   ['stream.duplexPair', "require('stream').duplexPair();"],
@@ -33,6 +39,10 @@ const TESTS = [
   '(globalThis.fetch ?? true)',
   "!('Blob' in globalThis)",
   '!globalThis.WeakRef',
+  "fetch.bind(globalThis).name === 'bound fetch'",
+  "Response.json.bind(Response).name === 'bound json'",
+  '[process.stdout.write.bind(process.stdout)].length === 1',
+  '!({} instanceof class extends WeakRef {})',
   '!Object(Object(util)).parseArgs',
   'globalThis.navigator?.userAgent === undefined',
   '(util.parseArgs ? false : true)',
@@ -95,6 +105,21 @@ ciTest("the error names the other missing members that the user's files call", a
 test('a package may try a feature while it loads', async () => {
   const code = 'try { exports.value = new Intl.Locale(); } catch { exports.value = 7; }';
   expect(await loading("export { value } from 'some';", code)).toBe(7);
+});
+
+test.each([
+  'const { parseArgs } = util;\ntry { util.promisify(parseArgs); }',
+  'const wrap = () => util.parseArgs.bind(util);\ntry { wrap(); }',
+  'try { exports.kept = WeakRef; }',
+])('a package that tries %j while it loads takes its fallback', async (attempt) => {
+  const code = `const util = require('util'); ${attempt} catch { exports.value = 7; }`;
+  expect(await loading("export { value } from 'some';", code)).toBe(7);
+});
+
+test('a package may wrap a missing function while it loads', async () => {
+  const code =
+    'try { Date(); } catch {}\nexports.value = fetch.bind(null).name;\ntry { Date(); } catch {}';
+  expect(await loading("export { value } from 'some';", code)).toBe('bound fetch');
 });
 
 ciTest('a package may pass a missing value to a function that tests it', async () => {

@@ -9,6 +9,7 @@ const COMMON_JS = `${CLASSES} module.exports = { Request, log: { info() {} } };`
 const USES = [
   'stub.abort()',
   'new stub.abort()',
+  'stub.abort.bind(stub)()',
   'const { abort } = stub; abort()',
   'const { code } = stub.abort',
   'new stub.Request().abort()',
@@ -17,6 +18,7 @@ const USES = [
 const TESTS = [
   "typeof stub.abort === 'undefined'",
   '!stub.abort?.()',
+  '[stub.abort.bind(stub)].length === 1',
   '!(stub.abort && stub.abort())',
   '[stub.abort].includes(undefined)',
   '(() => { const { stop } = stub; return stop ? stop() : true; })()',
@@ -83,7 +85,7 @@ describe('the advice names the package that the user imports', () => {
   };
 
   test('if a module is missing', async () => {
-    await expect(evaluator(files)).rejects.toThrow("`stubs: { '@some/rpc': false }`");
+    expect(await evaluator(files)).toThrow("`stubs: { '@some/rpc': false }`");
   });
 
   test('if a member of an empty stub is missing', async () => {

@@ -2,7 +2,7 @@
 import { thisEngine } from '../../project/files/recorded-run.ts';
 import { originOf, loadedUnderTest } from '../../project/config/under-test.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
-import { loadedGuests } from '../../host/realm/loaded-guests.ts';
+import { loadedGuests, standIns } from '../../host/realm/loaded-guests.ts';
 import { READ_GLOBALS, type GuestScripts } from '../../host/realm/realm.ts';
 import { loadedModules } from '../../host/wasm/loaded-modules.ts';
 import type { Recording } from '../../record/recording.ts';
@@ -62,8 +62,12 @@ ${bundled.program}
  * The source of a function that runs the scripts of a class with its argument as their global object.
  * It omits the source maps and the comments that name files, which hold this machine's paths.
  */
-function evaluatorOf({ runtime, guest }: GuestScripts): string {
-  const code = `${runtime.text}\n${guest.text.replace(READ_GLOBALS, '')}`;
+function evaluatorOf(scripts: GuestScripts): string {
+  const { runtime, guest } = scripts;
+  const paths = [...(standIns.get(scripts) ?? [])].flatMap(([path, isNeeded]) =>
+    isNeeded ? path : [],
+  );
+  const code = `const raftSimStandIns = ${JSON.stringify(paths)};\n${runtime.text}\n${guest.text.replace(READ_GLOBALS, '')}`;
   return `(scope) => { with (scope) {\n${code.replaceAll(/^ {0,2}\/\/.*\n/gm, '')}\n} }`;
 }
 

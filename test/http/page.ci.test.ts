@@ -32,12 +32,15 @@ function projectWith(name, ...edits) {
 const raftSim = (folder, ...args) =>
   runProgramAlone([...args, '--peer', 'peer.ts'], { cwd: folder });
 
+/** Every tool must cope with a missing function that is never called. This moves no line. */
+const BOUND = [/(app\.listen.*);/, '$1.getConnections.bind(null);'];
+
 let cwd;
 let report;
 let file;
 
 beforeAll(async () => {
-  cwd = projectWith('express-bug', [`    ${blocks('js')[0]}`, '']);
+  cwd = projectWith('express-bug', [`    ${blocks('js')[0]}`, ''], BOUND);
   report = await raftSim(cwd, ...FUZZ, '--seeds', '1..1');
   [, file] = /File +(\S+)/.exec(report.out);
 });

@@ -92,6 +92,20 @@ test.each(
       adapter: [['return { role, term, votedFor, log', '$&: peek().hidden']],
       files: lazyPackage("try { process.binding('buffer'); } catch {}"),
     },
+    'a program that binds a missing function for its shutdown': {
+      server: [
+        adding("import { promisify } from 'node:util';"),
+        [LISTEN, "$& process.on('SIGTERM', promisify(app.getConnections.bind(app)));"],
+      ],
+    },
+    'a program with a `require` that never runs': {
+      server: [
+        adding(
+          "import load from 'lazy'; process.on('SIGTERM', () => [load(), require('absent'), import('./absent.js')]);",
+        ),
+      ],
+      files: lazyPackage("require('./absent.js');"),
+    },
     'a command in a list': { adapter: [['value: command', "value: ['set', command]"]] },
     'listeners for uncaught errors': {
       server: [
@@ -257,6 +271,11 @@ test('an argument that Node rejects is named first, and only stored runs accept 
   );
   const config = { ...schedule.config, checksVersion: 7 };
   expect(runSchedule(peer, { ...schedule, config }).verdict).toBe('pass');
+});
+
+test('the search for swallowed errors gets past a bound gap', async () => {
+  const server = [[LISTEN, "app.getConnections.bind(app); try { JSON.parse('{'); } catch {}"]];
+  await expect(hostVariant({ server })).rejects.toMatchObject(usageError(/SyntaxError/));
 });
 
 test('a request that only the trial run has cut is no swallowed error', async () => {
