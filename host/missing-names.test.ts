@@ -108,7 +108,7 @@ test('a package may try a feature while it loads', async () => {
 });
 
 test.each([
-  'const { parseArgs } = util;\ntry { util.promisify(parseArgs); }',
+  'const { toUSVString } = util;\ntry { util.promisify(toUSVString); }',
   'const wrap = () => util.parseArgs.bind(util);\ntry { wrap(); }',
   'try { exports.kept = WeakRef; }',
 ])('a package that tries %j while it loads takes its fallback', async (attempt) => {
