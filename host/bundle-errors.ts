@@ -28,24 +28,29 @@ const ADVICE = [
 export const NATIVE_ADVICE =
   'A native addon cannot run in a realm. Replace it through `stubs`, or give the class a storage on `node:fs` or `runtime.storage`.';
 
-/** Returns the name of Node's module at which an error points, or null. */
-function builtInOf({ location }: Message): string | null {
-  if (location === null) return null;
+/** Returns the string literal at which an error points, without its quotes, or ''. */
+export function specifierOf({ location }: Message): string {
+  if (location === null) return '';
   const { lineText, column, length } = location;
   const marked = Buffer.from(lineText).toString('utf8', column, column + length);
   const [, name = ''] = /^["'`](.*)["'`]$/.exec(marked) ?? [];
+  return name;
+}
+
+/** Returns the name of Node's module at which an error points, or null. */
+export function builtInOf(error: Message): string | null {
+  const name = specifierOf(error);
   return isBuiltin(name) || name.startsWith('node:') ? name.replace(/^node:/, '') : null;
 }
 
 /** The `detail` of an error that a plugin has already put into words. */
 export const EXPLAINED = 'explained';
 
-/** The advice is part of the message, because test runners print nothing else. */
-export function describeBundleErrors(
-  entry: string,
+/** Maps each distinct problem to the same with its place, and lists the advice for all of them. */
+export function explainErrors(
   errors: readonly Message[],
   importedAs: ImportedAs,
-): ErrorDetails {
+): { problems: Map<string, string>; advice: string[] } {
   const lacking = new Set<string>();
   const keys = new Set<string>();
   const problems = new Map<string, string>();
@@ -77,6 +82,16 @@ export function describeBundleErrors(
       `If the simulated code does not call it, pass \`stubs: { ${stubs} }\` to hostRaft. A stub may also be a file of yours, and may replace the file that has the import.`,
     );
   }
+  return { problems, advice };
+}
+
+/** The advice is part of the message, because test runners print nothing else. */
+export function describeBundleErrors(
+  entry: string,
+  errors: readonly Message[],
+  importedAs: ImportedAs,
+): ErrorDetails {
+  const { problems, advice } = explainErrors(errors, importedAs);
   const found = [...problems.values()].join('; ');
   return {
     source: entry,

@@ -2,11 +2,13 @@
  * Finds the errors that a class catches. A transport often takes any error for an unreachable server,
  * so that a mistake in the wiring shows only as a stall.
  */
+import type { Bundle } from './bundle.ts';
 import { guestLinesIn, nameOf } from './class/server.ts';
 import { marked, withInsertions, type Insertion } from './counters/syntax.ts';
 import { sitesIn } from './feature-tests.ts';
+import { withoutReports } from './missing-names.ts';
 import { nodeRealms } from './realm/node-realm.ts';
-import type { GuestScripts, MissingHook, Realms } from './realm/realm.ts';
+import type { MissingHook, Realms } from './realm/realm.ts';
 
 /** Makes each `try` with a `catch` report its error first. No line moves. */
 function withReports(script: string): string {
@@ -30,11 +32,6 @@ const REPORT_REJECTIONS = `
   };
 }`;
 
-/** The hook of a run that only explains. What its realms lack must not end the command. */
-export function ignoreMissing(question: Parameters<MissingHook>[0]): string {
-  return question === 'read' ? 'tested' : '';
-}
-
 export interface CaughtError {
   readonly message: string;
   /** The guest's line at which the error was created, such as `raft.ts:12`, if it is known. */
@@ -42,10 +39,11 @@ export interface CaughtError {
 }
 
 /** Has `run` use realms that watch for errors. Returns one error per line, the most frequent first. */
-export function caughtErrors(scripts: GuestScripts, run: (realms: Realms) => void): CaughtError[] {
+export function caughtErrors(scripts: Bundle, run: (realms: Realms) => void): CaughtError[] {
   const errors = new Map<string, CaughtError & { count: number }>();
+  const answer = withoutReports(scripts);
   const missing: MissingHook = (question, message, stack) => {
-    if (question !== 'caught') return ignoreMissing(question);
+    if (question !== 'caught') return answer(question, message, stack);
     const [line] = guestLinesIn({ name: '', message, stack });
     const place = line && nameOf(line);
     const error = errors.get(place ?? message) ?? { message, place, count: 0 };

@@ -4,15 +4,16 @@
  */
 import type { ReportNote } from '../lib/notes.ts';
 import { unobserved } from '../sim/peer/printing.ts';
-import { caughtErrors, ignoreMissing } from './caught-errors.ts';
+import type { Bundle } from './bundle.ts';
+import { caughtErrors } from './caught-errors.ts';
 import { calibrate, runTrial, type Findings } from './class/calibration.ts';
 import { findWrongAnswers } from './class/known-answers.ts';
 import { defaultsOf } from './class/learn.ts';
 import { ownStore } from './class/own-store.ts';
 import { ScriptedRun } from './class/scripted-run.ts';
 import type { HostOptions } from './host-raft.ts';
+import { withoutReports } from './missing-names.ts';
 import { nodeRealms } from './realm/node-realm.ts';
-import type { GuestScripts } from './realm/realm.ts';
 
 /** The options of `hostRaft` that hold the user's functions, which no other thread can receive. */
 export const FUNCTION_OPTIONS = ['kind', 'claims', 'timer', 'content', 'service'] as const;
@@ -20,7 +21,7 @@ export const FUNCTION_OPTIONS = ['kind', 'claims', 'timer', 'content', 'service'
 /** An optional run, as plain data. */
 export interface NotesRequest {
   readonly run: 'known answers' | 'swallowed errors';
-  readonly scripts: GuestScripts;
+  readonly scripts: Bundle;
   readonly findings: Findings;
   /** The options of `hostRaft` as JSON, with null in place of each of the {@link FUNCTION_OPTIONS}. */
   readonly options: string;
@@ -76,7 +77,7 @@ function wrongAnswers({ scripts, findings }: NotesRequest, options: HostOptions)
     maxSteps: 2_000,
     awaitsCalls: options.acknowledges !== undefined,
   };
-  const realms = nodeRealms(scripts, false, { missing: ignoreMissing });
+  const realms = nodeRealms(scripts, false, { missing: withoutReports(scripts) });
   const run = new ScriptedRun(realms, conventions, settings);
   return unobserved(() =>
     findWrongAnswers(run, size, storesNothing ? { ...options, restarts: false } : options),

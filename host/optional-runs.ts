@@ -3,11 +3,11 @@
  * synchronous, and wait for a child process.
  */
 import type { ReportNote } from '../lib/notes.ts';
+import type { Bundle } from './bundle.ts';
 import type { Findings } from './class/calibration.ts';
 import { declaredOptions, FUNCTION_OPTIONS, type NotesRequest } from './find-notes.ts';
 import type { HostOptions } from './host-raft.ts';
 import { notesFromChild } from './notes-in-child.ts';
-import type { GuestScripts } from './realm/realm.ts';
 
 export class OptionalRuns {
   private readonly subject: Omit<NotesRequest, 'run'>;
@@ -16,7 +16,7 @@ export class OptionalRuns {
 
   /** `sites` is the stack that has called `hostRaft`. */
   constructor(
-    scripts: GuestScripts,
+    scripts: Bundle,
     findings: Findings,
     options: HostOptions,
     sites: readonly NodeJS.CallSite[],
