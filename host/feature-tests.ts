@@ -163,6 +163,36 @@ export function isGuarded(modules: readonly BundledModule[], line: number): bool
   });
 }
 
+/** Node's functions that wrap another. esbuild numbers a name that several modules declare. */
+const WRAPPER = /(?:^|\.)(?:bind|callbackify|deprecate|promisify)\d*$/;
+
+/**
+ * Whether a value goes to one of Node's wrappers, or to a function of the module that uses it without a test.
+ * Any other function may be a test, such as `isFunction`, whose caller has a fallback.
+ */
+function isWrapped({ node, parent }: Site, module: BundledModule): boolean {
+  const call = parent!.node;
+  if (call.type !== 'CallExpression') return false;
+  const callee = pathOf(call.callee);
+  if (WRAPPER.test(callee)) return true;
+  const declared = module
+    .sites()
+    .find(({ node: each }) => 'id' in each && each.id && nameOf(each.id) === callee)?.node;
+  const within = module
+    .sites()
+    .filter(
+      ({ node: { start, end } }) => declared && start >= declared.start && end <= declared.end,
+    );
+  const [parameters = []] = within.flatMap(({ node: each }) =>
+    'params' in each ? [each.params] : [],
+  );
+  const parameter = parameters[call.arguments.findIndex((each) => each === node)];
+  const roles = new Set(
+    within.filter((site) => parameter && pathOf(site.node) === pathOf(parameter)).map(roleOf),
+  );
+  return roles.has('used') && !roles.has('tested');
+}
+
 export interface Read {
   readonly name: string;
   readonly isGlobal: boolean;
@@ -219,6 +249,5 @@ export function readingOf(
     return 'tested';
   // Packages pass globals and plain values to helpers that test them.
   if (!isInPackage || later.has('used') || (isFunction && !isGlobal)) return 'taken';
-  const isPassed = reads.some(({ parent }) => parent!.node.type === 'CallExpression');
-  return isMethod && isPassed ? 'wrapped' : 'tested';
+  return isMethod && reads.some((site) => isWrapped(site, module)) ? 'wrapped' : 'tested';
 }

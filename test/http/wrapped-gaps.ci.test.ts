@@ -99,8 +99,14 @@ describe.each([
     expect(inRealm(code)).toEqual([JSON.parse(real)]);
   });
 
-  test('a stored run keeps what it found of a method, and gets no `connect`', () => {
-    expect(inRealm(FEATURE_TEST, { checksVersion: 8 })).toEqual([['object', [name !== 'cases']]]);
+  test.each([8, undefined])(
+    "a package's test finds no such method in version %s",
+    (checksVersion) => {
+      expect(inRealm(FEATURE_TEST, { checksVersion })).toEqual([['object', [name !== 'cases']]]);
+    },
+  );
+
+  test('a stored run gets no `connect`', () => {
     expect(inRealm(CONNECT, { checksVersion: 8 })).not.toContain(1);
     expect(inRealm(CONNECT)).toContain(1);
   });
