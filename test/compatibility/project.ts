@@ -15,6 +15,7 @@ export const RELEASES = [
   'd3c11a21',
   '05839f2f',
   'e65e4486',
+  '23eba653',
 ] as const;
 
 /** Copies a project to a temporary folder, with the package at `root` installed as `raft-sim`. */

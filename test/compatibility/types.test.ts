@@ -13,10 +13,7 @@ const releasedReport = readFileSync('test/compatibility/released-api-report.txt'
 const released = unionsIn(releasedReport);
 
 /** Each change since the last release, as `changedMembers` lists it, with the reason why no program breaks. */
-const HARMLESS = {
-  "CONSISTENCY_BREACHES.'accepted-elsewhere': 'accepted-elsewhere': Breach< {}>;":
-    'The constant is not exported, and the code of a violation is any string.',
-};
+const HARMLESS = {};
 
 test('no released member has changed without a reason', () => {
   expect(changedMembers(releasedReport, report)).toEqual(Object.keys(HARMLESS));
