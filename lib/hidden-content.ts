@@ -4,16 +4,18 @@
  */
 import { abridge } from './arrays.ts';
 import {
+  callGetters,
   classesOf,
   classNameOf,
-  gettersOf,
   hasToJson,
   MAX_GETTER_DEPTH,
   mayHideContent,
+  resultsOf,
   visibleCopy,
+  type GetterCall,
 } from './instances.ts';
 import { isReadAsJson, looseKey, shownText } from './value-text.ts';
-import { isObject, isPlain, kindOf, partsOf, pathTo } from './values.ts';
+import { isObject, isPlain, kindOf, partsOf, pathTo, type Part } from './values.ts';
 
 /** The result of a getter, or the description of a symbol. */
 interface Reading {
@@ -44,7 +46,6 @@ export function hiddenContentOf(root: unknown, use: 'answer' | 'state'): HiddenC
   const readings: Record<string, Reading> = {};
   const unread = new Set<string>();
   const open = new Set<unknown>();
-  const copies = new Map<unknown, object>();
 
   function record(path: string, owner: string, text: string, isDerived = false): void {
     const reading = (readings[path] ??= { owner, texts: [], isDerived });
@@ -88,17 +89,31 @@ export function hiddenContentOf(root: unknown, use: 'answer' | 'state'): HiddenC
   }
 
   function visitGetters(instance: object, path: string, depth: number): void {
-    const getters = gettersOf(instance);
-    if (getters.length === 0) return;
-    const control = new Map(gettersOf(use === 'state' ? visibleCopy(instance, copies)! : instance));
-    for (const [name, result] of getters) {
-      const text = readingOf(result);
-      const agrees = control.has(name) && readingOf(control.get(name)) === text;
-      // An answer is read twice, because a getter that changes by itself says nothing about it.
-      if (use === 'answer' && !agrees) continue;
-      const isDerived = use === 'state' && agrees;
-      record(pathTo(path, name), classNameOf(instance), text, isDerived);
-      if (!isDerived) visit(result, pathTo(path, name), depth + 1);
+    const calls = callGetters(instance);
+    if (calls.length === 0) return;
+    const repeated = callGetters(
+      use === 'state' ? visibleCopy(instance, new Map())! : instance,
+      calls,
+    );
+    const compared = new Set<unknown>();
+    compare(resultsOf(calls), resultsOf(repeated));
+    // If only what a getter has changed is unsteady, the rest of its result still counts.
+    const unsteady = calls.filter(({ name }) => !compared.has(name));
+    if (unsteady.length > 0) compare(unsteady.map(restoredResult), repeated.map(restoredResult));
+
+    function compare(results: Iterable<Part>, controls: Iterable<Part>): void {
+      const control = new Map<unknown, string>();
+      for (const [name, result] of controls) control.set(name, readingOf(result));
+      for (const [name, result] of results) {
+        const text = readingOf(result);
+        const agrees = control.get(name) === text;
+        // An answer is read twice, because a getter that changes by itself says nothing about it.
+        if (use === 'answer' && !agrees) continue;
+        compared.add(name);
+        const isDerived = use === 'state' && agrees;
+        record(pathTo(path, name), classNameOf(instance), text, isDerived);
+        if (!isDerived) visit(result, pathTo(path, name), depth + 1);
+      }
     }
   }
 
@@ -107,6 +122,11 @@ export function hiddenContentOf(root: unknown, use: 'answer' | 'state'): HiddenC
   return unread.size + Object.keys(readings).length === 0
     ? null
     : { readings, unread: [...unread] };
+}
+
+/** The name keeps this from being compared with the whole result of another answer. */
+function restoredResult({ name, result }: GetterCall): Part {
+  return [`${name} (without its changes)`, result];
 }
 
 /** A getter may return what cannot be compared, such as a cycle. Its printed form then serves. */

@@ -1,10 +1,12 @@
 /** Saves the visible content of a value at every depth, so that a change by the user's code can be undone. */
-import { bytesOf, isObject, kindOf, tagOf } from './values.ts';
+import { bytesOf, isObject, kindOf, tagOf, type Kind } from './values.ts';
 
-interface Content {
-  readonly fields: readonly (readonly [key: string | symbol, field: PropertyDescriptor])[];
+export interface Content {
+  readonly keys: readonly (string | symbol)[];
+  readonly fields: readonly PropertyDescriptor[];
   /** What a built-in object holds outside its fields. A Map lists each key before its value. */
   readonly items: readonly unknown[];
+  readonly bytes: Uint8Array | null;
 }
 
 export type SavedFields = ReadonlyMap<object, Content>;
@@ -17,59 +19,93 @@ export function saveFields(root: object): SavedFields {
     const content = contentOf(object);
     if (content === null) continue;
     saved.set(object, content);
-    for (const [, { value }] of content.fields) if (isObject(value)) reached.add(value);
+    for (const { value } of content.fields) if (isObject(value)) reached.add(value);
     for (const item of content.items) if (isObject(item)) reached.add(item);
   }
   return saved;
 }
 
-/** Gives each object its saved content again, and returns those that had changed. */
-export function restoreFields(saved: SavedFields): object[] {
-  const changed: object[] = [];
-  for (const [object, content] of saved) {
-    if (isSame(content, contentOf(object) ?? content)) continue;
-    changed.push(object);
+/**
+ * Gives each object its saved content again. Returns the content that this has replaced, so restoring the
+ * result repeats the changes.
+ */
+export function restoreFields(saved: SavedFields): SavedFields {
+  const changes = new Map<object, Content>();
+  for (const [object, content] of saved)
+    if (hasChanged(object, content)) changes.set(object, contentOf(object) ?? content);
+  // Views may share their bytes, so nothing is written until all have been read.
+  for (const object of changes.keys()) {
+    const { keys, fields, items, bytes } = saved.get(object)!;
     // Deleting all fields first restores their order too.
     for (const key of keysOf(object)) Reflect.deleteProperty(object, key);
-    for (const [key, field] of content.fields) Reflect.defineProperty(object, key, field);
-    restoreItems(object, content.items);
+    keys.forEach((key, i) => Reflect.defineProperty(object, key, fields[i]!));
+    if (bytes === null) restoreItems(object, items);
+    else bytesOf(object).set(bytes);
   }
-  return changed;
+  return changes;
 }
 
 /** Returns null for an object that cannot be read, such as a revoked proxy. */
 function contentOf(object: object): Content | null {
   try {
+    const kind = kindOf(object);
+    const keys = keysOf(object);
     return {
-      fields: keysOf(object).map((key) => [key, Object.getOwnPropertyDescriptor(object, key)!]),
-      items: itemsOf(object),
+      keys,
+      fields: keys.map((key) => Object.getOwnPropertyDescriptor(object, key)!),
+      items: itemsOf(object, kind),
+      bytes: kind === 'bytes' ? bytesOf(object).slice() : null,
     };
   } catch {
     return null;
   }
 }
 
-function isSame(a: Content, b: Content): boolean {
-  return (
-    a.fields.length === b.fields.length &&
-    a.items.length === b.items.length &&
-    a.fields.every(
-      ([key, { value }], i) => key === b.fields[i]![0] && Object.is(value, b.fields[i]![1].value),
-    ) &&
-    a.items.every((item, i) => Object.is(item, b.items[i]))
-  );
+/** An object that can no longer be read counts as unchanged, because it cannot be restored. */
+export function hasChanged(object: object, { keys, fields, items, bytes }: Content): boolean {
+  try {
+    return !(
+      isSameList(keys, keysOf(object)) &&
+      keys.every((key, i) =>
+        Object.is(fields[i]!.value, Object.getOwnPropertyDescriptor(object, key)!.value),
+      ) &&
+      (bytes === null
+        ? isSameList(items, itemsOf(object, kindOf(object)))
+        : isSameBytes(bytes, bytesOf(object)))
+    );
+  } catch {
+    return false;
+  }
+}
+
+function isSameList(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.length === b.length && a.every((item, i) => Object.is(item, b[i]));
+}
+
+/** Compares four bytes at a time, because a state may hold many. */
+function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  const { length } = a;
+  if (length !== b.length) return false;
+  const left = new DataView(a.buffer, a.byteOffset);
+  const right = new DataView(b.buffer, b.byteOffset);
+  let i = 0;
+  while (i + 4 <= length && left.getInt32(i, true) === right.getInt32(i, true)) i += 4;
+  while (i < length && a[i] === b[i]) i++;
+  return i === length;
 }
 
 function keysOf(object: object): (string | symbol)[] {
-  return ArrayBuffer.isView(object) ? [] : Reflect.ownKeys(object);
+  if (ArrayBuffer.isView(object)) return [];
+  // In V8, these two calls together are faster than `Reflect.ownKeys`.
+  const names = Object.getOwnPropertyNames(object);
+  const symbols = Object.getOwnPropertySymbols(object);
+  return symbols.length === 0 ? names : [...names, ...symbols];
 }
 
 /** A subclass may override the methods of a collection, so this uses the built-in ones. */
-function itemsOf(object: object): readonly unknown[] {
-  const kind = kindOf(object);
+function itemsOf(object: object, kind: Kind): readonly unknown[] {
   if (kind === 'Map') return [...Map.prototype.entries.call(object)].flat();
   if (kind === 'Set') return [...Set.prototype.values.call(object)];
-  if (kind === 'bytes') return [...bytesOf(object)];
   return kind === 'instance' && tagOf(object) === 'Date' ? [(object as Date).getTime()] : [];
 }
 
@@ -82,6 +118,5 @@ function restoreItems(object: object, items: readonly unknown[]): void {
   } else if (kind === 'Set') {
     Set.prototype.clear.call(object);
     for (const item of items) Set.prototype.add.call(object, item);
-  } else if (kind === 'bytes') bytesOf(object).set(items as number[]);
-  else if (tagOf(object) === 'Date') (object as Date).setTime(items[0] as number);
+  } else if (tagOf(object) === 'Date') (object as Date).setTime(items[0] as number);
 }
