@@ -89,12 +89,12 @@ export function hiddenContentOf(root: unknown, use: 'answer' | 'state'): HiddenC
   }
 
   function visitGetters(instance: object, path: string, depth: number): void {
-    const calls = callGetters(instance);
+    const { calls, onCopy } = callGetters(instance);
     if (calls.length === 0) return;
-    const repeated = callGetters(
-      use === 'state' ? visibleCopy(instance, new Map())! : instance,
-      calls,
-    );
+    const repeated =
+      use === 'answer'
+        ? callGetters(instance, calls).calls
+        : (onCopy ?? callGetters(visibleCopy(instance, new Map())!, calls).calls);
     const compared = new Set<unknown>();
     compare(resultsOf(calls), resultsOf(repeated));
     // If only what a getter has changed is unsteady, the rest of its result still counts.

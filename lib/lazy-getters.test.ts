@@ -190,3 +190,20 @@ test('getters that each fill a part once are all compared', () => {
     expect(agrees).toEqual([false, false, false, true]);
   }
 });
+
+test('a getter of a state may show what the toJSON of a part leaves out', () => {
+  class Local extends View {
+    toJSON() {
+      return null;
+    }
+  }
+  class State {
+    constructor(server) {
+      this.local = new Local(server);
+    }
+    get server() {
+      return this.local.part;
+    }
+  }
+  expect(AGREE.states(new State(1), new State(2))).toBe(true);
+});
