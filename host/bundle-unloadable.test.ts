@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { evaluator } from './realm/testing.ts';
 
 const ABSENT = ["require('absent')", "require('./absent.js')", "import('absent')"];
-const GAPS = ["require('node:net')", "require('./addon.node')"];
+const GAPS = ["require('node:net')", "require('./addon.node')", "require('only-node')"];
 const LOADS = [...ABSENT, ...GAPS];
 
 describe.each([
@@ -18,6 +18,8 @@ describe.each([
           catches ? Promise.all([loads[at], loads[at]].map(codeOf)) : (loads[at]?.() ?? 'started');`,
       [`${folder}/index.js`]: `module.exports = [${LOADS.map((code) => `() => ${code}`).join(',\n')}];`,
       [`${folder}/addon.node`]: '',
+      'node_modules/only-node/package.json': '{ "exports": { "node": "./index.js" } }',
+      'node_modules/only-node/index.js': '',
     });
   }, 60_000);
 

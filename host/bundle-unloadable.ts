@@ -1,4 +1,5 @@
 /** As in Node, a `require` or an `import()` of what cannot be loaded fails only when it runs. */
+import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { Message, Plugin } from 'esbuild';
 import { builtInOf, explainErrors, specifierOf } from './bundle-errors.ts';
@@ -9,6 +10,16 @@ export type Unloadable = ReadonlyMap<string, string>;
 
 const keyOf = (importer: string, name: string): string => JSON.stringify([importer, name]);
 
+/** A module may be installed and yet fail to bundle, such as an addon or a package without a build for browsers. */
+function isAbsent(importer: string, name: string): boolean {
+  try {
+    createRequire(importer).resolve(name);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND';
+  }
+}
+
 /** Finds the modules at which the errors of a build point. Each keeps the advice of its error. */
 export function findUnloadable(errors: readonly Message[], importedAs: ImportedAs): Unloadable {
   const found = new Map<string, string>();
@@ -18,10 +29,11 @@ export function findUnloadable(errors: readonly Message[], importedAs: ImportedA
     const { problems, advice } = explainErrors([error], importedAs);
     const [problem] = problems.keys();
     const sentence = JSON.stringify([`${problem}.`, ...advice].join(' ').slice(0, -1));
+    const importer = resolve(error.location!.file);
     // Code may catch only what fails on Node too.
-    const isGap = builtInOf(error) !== null || error.text.startsWith('No loader');
+    const isGap = builtInOf(error) !== null || !isAbsent(importer, name);
     found.set(
-      keyOf(resolve(error.location!.file), name),
+      keyOf(importer, name),
       isGap
         ? `raftSim.misuse(${sentence})`
         : `raftSim.require(${JSON.stringify(name)}, ${sentence})`,

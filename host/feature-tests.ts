@@ -128,14 +128,9 @@ const isUsed = (site: Site): boolean => roleOf(site) === 'used';
 
 /**
  * Whether the code would throw if the member `name`, which it reads on `line`, were undefined. Any
- * member of a stub may be absent on purpose, so a read that is in doubt does not count. A `name` of
- * null stands for a computed one.
+ * member of a stub may be absent on purpose, so a read that is in doubt does not count.
  */
-export function isNeeded(
-  modules: readonly BundledModule[],
-  name: string | null,
-  line: number,
-): boolean {
+export function isNeeded(modules: readonly BundledModule[], name: string, line: number): boolean {
   const module = modules.findLast(({ firstLine }) => firstLine <= line)!;
   const all = module.sites().filter(isRead);
   const isUsedLater = (site: Site): boolean => {
@@ -167,12 +162,13 @@ export function isGuarded(modules: readonly BundledModule[], line: number): bool
 const WRAPPER = /(?:^|\.)(?:bind|callbackify|deprecate|promisify)\d*$/;
 
 /**
- * Whether a value goes to one of Node's wrappers, or to a function of the module that uses it without a test.
- * Any other function may be a test, such as `isFunction`, whose caller has a fallback.
+ * Whether a value is bound, or goes to one of Node's wrappers or to a function of the module that uses it
+ * without a test. Any other function may be a test, such as `isFunction`, whose caller has a fallback.
  */
 function isWrapped({ node, parent }: Site, module: BundledModule): boolean {
   const call = parent!.node;
-  if (call.type !== 'CallExpression') return false;
+  if (call.type !== 'CallExpression')
+    return call.type === 'MemberExpression' && nameOf(call) === 'bind';
   const callee = pathOf(call.callee);
   if (WRAPPER.test(callee)) return true;
   const declared = module
@@ -219,7 +215,8 @@ export function readingOf(
     const isTested = onLine.some((site) => nameOf(site.node) === null && roleOf(site) === 'tested');
     if (isTested) return 'tested';
     if (!isInPackage) return 'taken';
-    return (isFunction || isMethod) && isNeeded(modules, null, line) ? 'wrapped' : 'tested';
+    const wraps = onLine.some((site) => nameOf(site.node) === null && isWrapped(site, module));
+    return (isFunction || isMethod) && wraps ? 'wrapped' : 'tested';
   }
   // With `options.fetch ?? fetch`, only the second is the global.
   const globals = named.filter(({ node }) =>

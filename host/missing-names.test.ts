@@ -116,6 +116,15 @@ test.each([
   expect(await loading("export { value } from 'some';", code)).toBe(7);
 });
 
+test('a package may catch its call of a computed name', async () => {
+  const run = await evaluator({
+    'sim/main.js': "export { value } from 'some';",
+    'node_modules/some/index.js':
+      'exports.value = (key) => { try { return process[key](); } catch { return 7; } };',
+  });
+  expect(run({ argument: 'resourceUsage' })).toBe(7);
+});
+
 test('a package may wrap a missing function while it loads', async () => {
   const code =
     'try { Date(); } catch {}\nexports.value = fetch.bind(null).name;\ntry { Date(); } catch {}';

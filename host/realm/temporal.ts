@@ -10,6 +10,8 @@ const TYPES =
 
 export function simulateTemporal(replace: Replacements, nowMs: () => number): void {
   if (typeof Temporal === 'undefined') return;
+  // V8 creates this method in the context that first reads it, which would otherwise be the host's.
+  Reflect.get(Date.prototype, 'toTemporalInstant');
   const { Instant, Now } = Temporal;
   const instant = (): Unchecked => new Instant(BigInt(Math.round(nowMs() * 1_000)) * 1_000n);
   const zoned = (zone: unknown = 'UTC'): Unchecked => instant().toZonedDateTimeISO(zone);

@@ -104,7 +104,8 @@ test('a class that uses each built-in has one hash in two time zones and two loc
         await using generator = (async function* () {})();
         const now = Temporal.Now.zonedDateTimeISO();
         const results = [uses.dates(), uses.locales(), await uses.fromAsync(), await uses.disposal(),
-          now, now.toLocaleString(), Date(), new Date().toLocaleString()];
+          now, now.toLocaleString(), Date(), new Date().toLocaleString(),
+          new Date(0).toTemporalInstant().toLocaleString()];
         // The results decide when the server starts, and so they are part of the hash.
         await new Promise((done) => setTimeout(done, crc32(JSON.stringify(results)) % 100));
         return boot(runtime);

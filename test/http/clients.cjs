@@ -125,6 +125,13 @@ function casesOf(at) {
       onSocket((socket, end) => [socket.connecting, socket.once('connect', end)]),
     'http listens in either case': () =>
       onSocket((socket, end) => socket.on('connect', end).connecting || end()),
+    'http sends only if connecting': () =>
+      onSocket((socket, end) => socket.connecting && socket.once('connect', end)),
+    'http listens in either case, and ends later': () =>
+      onSocket((socket, end) => {
+        const later = () => Promise.resolve().then(end);
+        return socket.on('connect', later).connecting || later();
+      }),
     'http parts': () => viaHttp('/parts'),
     'http whole body': () => viaHttp('/raw', { method: 'post' }, (request) => request.end('é')),
     'http chunks': () =>

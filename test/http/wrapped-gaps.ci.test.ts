@@ -14,6 +14,7 @@ const WRAPPERS = [
   'util.promisify(server.getConnections.bind(server))',
   'util.promisify(server.getConnections).bind(server)',
   'util.promisify(server.getConnections)',
+  'util.promisify(server[key])',
   'util.callbackify(server.getConnections)',
   "util.deprecate(server.getConnections, 'old')",
   'Function.prototype.call.bind(server.getConnections)',
