@@ -207,3 +207,44 @@ test('a getter of a state may show what the toJSON of a part leaves out', () => 
   }
   expect(AGREE.states(new State(1), new State(2))).toBe(true);
 });
+
+test('a cache that its getter has emptied counts as empty', () => {
+  class Queue {
+    #items;
+    #isStale;
+    view = [];
+    set(items) {
+      [this.#items, this.#isStale] = [items, true];
+      return this;
+    }
+    get items() {
+      if (this.#isStale) this.view.splice(0, Infinity, ...this.#items);
+      this.#isStale = false;
+      return this.view;
+    }
+  }
+  const contents = [[1], [], [2]];
+  for (const agree of Object.values(AGREE)) {
+    const queue = new Queue();
+    for (const items of contents) {
+      queue.set(items);
+      expect(contents.filter((other) => agree(queue, new Queue().set(other)))).toEqual([items]);
+    }
+  }
+});
+
+test('a getter that fills a part from a WeakMap is compared', () => {
+  const hidden = new WeakMap();
+  class Page {
+    rows = [];
+    constructor(value) {
+      hidden.set(this, value);
+    }
+    get items() {
+      if (this.rows.length === 0) this.rows.push({ value: hidden.get(this) });
+      return this.rows;
+    }
+  }
+  for (const agree of Object.values(AGREE))
+    expect([1, 2].map((value) => agree(new Page(1), new Page(value)))).toEqual([true, false]);
+});
