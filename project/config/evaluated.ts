@@ -15,8 +15,14 @@ export function moduleKey(file: string): string {
 
 /** Returns the {@link moduleKey} of each module that has run here. `seen` are the files of earlier stack frames. */
 export function evaluatedModules(seen: readonly string[]): string[] {
+  const scripts = compiledScripts().map((url) => decodeSource(url));
   // V8 forgets a CommonJS module that has left no function behind.
-  const files = [...seen, ...requiredFiles(), ...compiledScripts().map((url) => decodeSource(url))];
+  const required = requiredFiles();
+  // node:test marks the URL of a mocked ES module, but a mocked CommonJS module looks like the real one.
+  const hasMocks = process.execArgv.includes('--experimental-test-module-mocks');
+  const mayBeMock = (file: string): boolean =>
+    file.includes('?node-test-mock') || (hasMocks && required.has(file));
+  const files = [...seen, ...[...required, ...scripts].filter((file) => !mayBeMock(file))];
   return [...new Set(files.map((file) => moduleKey(file)))]
     .filter((path) => isAbsolute(path) && existsSync(path))
     .map((path) => realpathSync(path));

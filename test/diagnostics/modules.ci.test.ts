@@ -1,6 +1,6 @@
 /** The report of a failed property loads only modules that its test has evaluated. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { projectWith } from '../linked-project.ts';
@@ -41,6 +41,7 @@ function report(runner, peer, body, files = {}) {
     'raft.test.js': `${HEAD}\n${body}`,
     ...files,
   });
+  symlinkSync(join(cwd, 'linked'), join(cwd, 'node_modules/linked'));
   const { status, text } = node(cwd, runner);
   const modules = [...new Set(text.match(/(?<=--peer '?)[\w.]+#\w+/g))];
   const effects = existsSync(join(cwd, 'ran')) ? readFileSync(join(cwd, 'ran')).length : 0;
@@ -103,6 +104,32 @@ test.each([
     ...FOUND,
     modules: [...FOUND.modules, ...ASKS.modules],
   });
+});
+
+test.each([
+  ['node:test', "(await import('node:test')).mock.module('./effect.cjs');"],
+  [
+    'a stub in the cache',
+    "require.cache[require.resolve('./effect.cjs')] = { loaded: true, exports: {} };",
+  ],
+])('a CommonJS module that %s has replaced does not run', (_, mock) => {
+  const body = `const require = (await import('node:module')).createRequire(import.meta.url); ${mock}
+    check({ ...(await import('./own.js')).faulty, name: 'own' });`;
+  const files = { 'own.js': `import './effect.cjs'; ${OWN}`, 'effect.cjs': WRITES };
+  expect(report(['--experimental-test-module-mocks', ...NODE], FACTORY, body, files)).toMatchObject(
+    ASKS,
+  );
+});
+
+test('a linked package is loaded in the build that Jest has run', () => {
+  const files = {
+    'linked/package.json': { exports: { import: './index.mjs', require: './index.cjs' } },
+    'linked/index.mjs': WRITES,
+    'linked/index.cjs': '',
+  };
+  expect(
+    report(JEST, `import 'linked'; ${FACTORY}`, "test('safe', () => check(faulty));", files),
+  ).toMatchObject(FOUND);
 });
 
 test('a search that kills its process costs only the command', () => {
