@@ -1,6 +1,6 @@
 /**
  * The optional runs of a class, which only add notes to a report. They take the class where no requested run
- * may go, so only a thread that can be dropped performs them; see optional-runs.ts.
+ * may go, so only a process that can be dropped performs them; see notes-main.ts.
  */
 import type { ReportNote } from '../lib/notes.ts';
 import { unobserved } from '../sim/peer/printing.ts';
@@ -15,7 +15,7 @@ import type { HostOptions } from './host-raft.ts';
 import { withoutReports } from './missing-names.ts';
 import { nodeRealms } from './realm/node-realm.ts';
 
-/** The options of `hostRaft` that hold the user's functions, which no other thread can receive. */
+/** The options of `hostRaft` that hold the user's functions, which no other process can receive. */
 export const FUNCTION_OPTIONS = ['kind', 'claims', 'timer', 'content', 'service'] as const;
 
 /** An optional run, as plain data. */
@@ -61,7 +61,7 @@ export function findNotes(request: NotesRequest): ReportNote[] {
   // Until the first request of a client, the servers swallow the same errors with any service.
   const service = { ...ownStore(), request: endRun };
   const early = find === swallowedErrors ? find(request, { ...plain, service }) : [];
-  const reason = `it needs the option \`${needed}\`, so call hostRaft at the top level of a module without tests`;
+  const reason = `it needs the option \`${needed}\`, so call hostRaft at the top level of a module without tests, with a unique \`name\``;
   return early.length > 0 ? early : [omission(request, reason)];
 }
 

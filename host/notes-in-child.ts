@@ -6,14 +6,17 @@ import { callSites } from '../project/source/running-step.ts';
 import { usersFiles } from '../project/source/stack-files.ts';
 import { neededFunctions, omission, type NotesRequest } from './find-notes.ts';
 
+/** Says which modules may be loaded to create the peer again. */
+export interface Origin {
+  /** The files that have called `hostRaft`, innermost first, and those that have asked for the report. */
+  readonly files: readonly string[];
+  readonly callers: readonly string[];
+  readonly evaluated: readonly string[];
+}
+
 export interface ChildRequest extends NotesRequest {
-  /** If the run needs the user's functions, this says which modules may be loaded to create the peer again. */
-  readonly origin?: {
-    /** The files that have called `hostRaft`, innermost first, and those that have asked for the report. */
-    readonly files: readonly string[];
-    readonly callers: readonly string[];
-    readonly evaluated: readonly string[];
-  };
+  /** This is present only if the run needs the user's functions. */
+  readonly origin?: Origin;
 }
 
 /** `sites` is the stack that has called `hostRaft`. Never throws. */
@@ -28,7 +31,7 @@ export function notesFromChild(
       files.length === 0
         ? request
         : { ...request, origin: { files, callers, evaluated: evaluatedModules(files) } };
-    return askChild('campaign/failures/notes-main', whole) as ReportNote[];
+    return askChild('host/notes-main', whole) as ReportNote[];
   } catch (error) {
     return [omission(request, (error as Error).message)];
   }

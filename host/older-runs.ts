@@ -47,12 +47,7 @@ export function hostNewestAccepted(
 
 function rejectingLaterRuns(peer: HostedPeer, { version, error }: OlderAttempt): HostedPeer {
   // These start runs with the newest behaviours, which would only meet the error again.
-  const {
-    wrongAnswers: _,
-    failedTrial: __,
-    prepareNotes: ___,
-    ...adapterTraits
-  } = peer.adapterTraits!;
+  const { wrongAnswers: _, failedTrial: __, ...adapterTraits } = peer.adapterTraits!;
   return {
     ...peer,
     adapterTraits,

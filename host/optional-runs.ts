@@ -1,7 +1,4 @@
-/**
- * Asks for the optional runs of a class, once each. A campaign lends them a worker. All other callers are
- * synchronous, and wait for a child process.
- */
+/** Asks a child process for the optional runs of a class, once each. */
 import type { ReportNote } from '../lib/notes.ts';
 import type { Bundle } from './bundle.ts';
 import type { Findings } from './class/calibration.ts';
@@ -9,41 +6,22 @@ import { declaredOptions, FUNCTION_OPTIONS, type NotesRequest } from './find-not
 import type { HostOptions } from './host-raft.ts';
 import { notesFromChild } from './notes-in-child.ts';
 
-export class OptionalRuns {
-  private readonly subject: Omit<NotesRequest, 'run'>;
-  private readonly sites: readonly NodeJS.CallSite[];
-  private readonly found = new Map<NotesRequest['run'], readonly ReportNote[]>();
-
-  /** `sites` is the stack that has called `hostRaft`. */
-  constructor(
-    scripts: Bundle,
-    findings: Findings,
-    options: HostOptions,
-    sites: readonly NodeJS.CallSite[],
-  ) {
-    const text = describeOptions(options);
-    const earlier = declaredOptions.get(text) ?? [];
-    declaredOptions.set(text, [...earlier, options]);
-    this.subject = { scripts, findings, options: text, ordinal: earlier.length };
-    this.sites = sites;
-  }
-
-  /** Returns the notes of a run, or one that says why it was omitted. Never throws. */
-  notesOf(run: NotesRequest['run']): readonly ReportNote[] {
-    if (!this.found.has(run))
-      this.found.set(run, notesFromChild({ ...this.subject, run }, this.sites));
-    return this.found.get(run)!;
-  }
-
-  /** Has `perform` make the runs that apply to the class, so that {@link notesOf} needs no child. */
-  async prepare(perform: (request: NotesRequest) => Promise<readonly ReportNote[]>): Promise<void> {
-    const { usesStorage, shortfall } = this.subject.findings;
-    for (const run of ['swallowed errors', 'known answers'] as const) {
-      const applies = run === 'known answers' ? usesStorage : shortfall !== undefined;
-      if (applies && !this.found.has(run))
-        this.found.set(run, await perform({ ...this.subject, run }));
-    }
-  }
+/**
+ * Returns a function that gives the notes of a run, or one that says why it was omitted, and never throws.
+ * `sites` is the stack that has called `hostRaft`.
+ */
+export function optionalRuns(
+  scripts: Bundle,
+  findings: Findings,
+  given: HostOptions,
+  sites: readonly NodeJS.CallSite[],
+): (run: NotesRequest['run']) => readonly ReportNote[] {
+  const options = describeOptions(given);
+  const earlier = declaredOptions.get(options) ?? [];
+  declaredOptions.set(options, [...earlier, given]);
+  const subject = { scripts, findings, options, ordinal: earlier.length };
+  const found: Partial<Record<NotesRequest['run'], readonly ReportNote[]>> = {};
+  return (run) => (found[run] ??= notesFromChild({ ...subject, run }, sites));
 }
 
 /** Returns `NotesRequest.options`, with the options that the runs read and those that name the peer. */

@@ -21,6 +21,7 @@ const FILES = {
   'harmless.js': adapterWith(''),
   'hangs.js': adapterWith('for (;;);'),
   'leaks.js': adapterWith('for (const all = []; ; ) all.push(new Array(100_000).fill(0));'),
+  'aborts.js': adapterWith("'x'.repeat(2 ** 28).split('');"),
   'throws.js': adapterWith("throw new Error('no restart');"),
   // Only the search for swallowed errors wraps the handlers of rejections.
   'stalls.js': `import boot from './adapter.ts';
@@ -78,7 +79,7 @@ let project;
 let folders = 0;
 beforeAll(() => void (project = projectWith(FILES)));
 
-const OMITTED = /The (?:run with known answers|search for swallowed errors) was omitted: .{26}/g;
+const OMITTED = /The (?:run with known answers|search for swallowed errors) was omitted: [^.]+/g;
 
 /** Runs Node in a new folder. The `outcome` is all that an optional run must leave alone. */
 async function run(env, words) {
@@ -105,7 +106,7 @@ const fuzzOf = (servers) =>
 const replayOf = (servers) => `${PROGRAM} replay calm:1 --peer ../peer.js --servers ${servers}`;
 const libraryOf = (servers) => `../main.js ${servers} fuzz runs simulate Cluster`;
 
-const BUSY = "The run with known answers was omitted: n1 still busy with 'init' ";
+const BUSY = 'The run with known answers was omitted: it made no progress for 10 seconds';
 
 test('a class that hangs in an optional run keeps its verdicts and files', async () => {
   // The class has a bug in a cluster of two. A passing test starts no child, and so omits nothing.
@@ -129,12 +130,12 @@ test('a class that hangs in an optional run keeps its verdicts and files', async
 });
 
 test.each([
-  ['fuzz', fuzzOf(3)],
-  ['replay', replayOf(3)],
-])('a class that exhausts the heap there passes %s', async (_, words) => {
-  expect(await run({ ADAPTER: 'leaks' }, words)).toMatchObject({
-    outcome: { code: 0 },
-    omitted: [expect.stringMatching(/out of/)],
+  ['leaks', /out of memory/],
+  ['aborts', /its process ended/],
+])('a class that %s there still passes', async (ADAPTER, reason) => {
+  expect(await run({ ADAPTER }, fuzzOf(3))).toMatchObject({
+    outcome: { code: 0, files: expect.arrayContaining(['report.json']) },
+    omitted: [expect.stringMatching(reason)],
   });
 });
 
@@ -146,7 +147,7 @@ test('the search for swallowed errors can be dropped too', async () => {
   expect(usual.text).toMatch(/Swallowed TypeError: runtime.id is not a function \(swallows.js:2\)/);
   expect(hung).toMatchObject({
     outcome: usual.outcome,
-    omitted: [expect.stringMatching(/swallowed.*busy/)],
+    omitted: [expect.stringMatching(/swallowed.*no progress/)],
   });
 });
 
