@@ -241,10 +241,23 @@ test('a getter that fills a part from a WeakMap is compared', () => {
       hidden.set(this, value);
     }
     get items() {
-      if (this.rows.length === 0) this.rows.push({ value: hidden.get(this) });
+      if (this.rows.length === 0) this.rows.push(2 * hidden.get(this));
       return this.rows;
     }
   }
   for (const agree of Object.values(AGREE))
     expect([1, 2].map((value) => agree(new Page(1), new Page(value)))).toEqual([true, false]);
+});
+
+test('a getter that moves content into a WeakMap is not called', () => {
+  const hidden = new WeakMap();
+  class Outbox {
+    pending = [{ ttl: undefined }];
+    get rows() {
+      return hidden.set(this, [...(hidden.get(this) ?? []), ...this.pending.splice(0)]).get(this);
+    }
+  }
+  const outbox = new Outbox();
+  hiddenContentOf(outbox, 'answer');
+  expect(outbox.rows).toHaveLength(1);
 });
