@@ -132,6 +132,10 @@ function casesOf(at) {
         const later = () => Promise.resolve().then(end);
         return socket.on('connect', later).connecting || later();
       }),
+    'http awaits connect beside another listener': () =>
+      onSocket((socket, end) =>
+        Promise.resolve(socket.on('connect', () => {})).then(() => socket.once('connect', end)),
+      ),
     'http parts': () => viaHttp('/parts'),
     'http whole body': () => viaHttp('/raw', { method: 'post' }, (request) => request.end('é')),
     'http chunks': () =>
