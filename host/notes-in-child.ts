@@ -31,7 +31,8 @@ export function notesFromChild(
       files.length === 0
         ? request
         : { ...request, origin: { files, callers, evaluated: evaluatedModules(files) } };
-    return askChild('host/notes-main', whole) as ReportNote[];
+    const answer = askChild('host/notes-main', whole) as ReportNote[] | string;
+    return typeof answer === 'string' ? [omission(request, answer)] : answer;
   } catch (error) {
     return [omission(request, (error as Error).message)];
   }

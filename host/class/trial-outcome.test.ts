@@ -40,7 +40,9 @@ test.each([
   '() => Promise.resolve().then(() => id()).catch(() => null)',
 ])('the error is found that %s swallows', async (rpc) => {
   const { caught } = await trialOf(['rpc: call,', `rpc: ${rpc},`]);
-  expect(caught()).toEqual(['TypeError: id is not a function (adapter.ts:10)']);
+  expect(caught()).toEqual([
+    { code: 'swallowed-error', text: 'TypeError: id is not a function (adapter.ts:10)' },
+  ]);
 });
 
 describe('numbers in strings', () => {

@@ -35,6 +35,8 @@ const FILES = {
     export { raft } from 'raft-sim';
     writeFileSync('tool-ran', '');`,
   'peer.js': `import { hostRaft } from 'raft-sim/host';
+    if (process.env.CLAIMS && process.getBuiltinModule('worker_threads').isMainThread)
+      process.getBuiltinModule('fs').writeFileSync('main-' + process.pid, '');
     export const tool = () => import('./tool.js');
     export const options = { name: 'mine', entry: new URL(process.env.ADAPTER + '.js', import.meta.url), showsLog: true };
     export default await hostRaft({ ...options, ...(process.env.CLAIMS && { claims: () => undefined }) });`,
@@ -94,7 +96,7 @@ async function run(env, words) {
   );
   const verdicts = out.match(/FAILED:\w+|PASS|VIOLATION of \w+|calm:\d+/g);
   return {
-    outcome: { code, files: files.toSorted(), verdicts },
+    outcome: { code, files: files.toSorted((a, b) => a.localeCompare(b)), verdicts },
     omitted: [...new Set(text.match(OMITTED))],
     text,
   };
@@ -157,9 +159,10 @@ test.each([
   ['a failing test', 'in the module', '../main.js 2 Cluster'],
   ['a failing test', '', '../main.js 2 fuzz'],
 ])('%s gets the wrong answers of a class with the functions "%s"', async (_, CLAIMS, words) => {
-  const { text, omitted } = await run({ ADAPTER: 'throws', CLAIMS }, words);
+  const { text, omitted, outcome } = await run({ ADAPTER: 'throws', CLAIMS }, words);
   expect(text).toContain('Expected no error, seen Error: no restart');
   expect(omitted).toEqual([]);
+  expect(outcome.files.filter((name) => name.startsWith('main-'))).toHaveLength(CLAIMS ? 1 : 0);
 });
 
 test('a test is not loaded again for the functions that it has given to hostRaft', async () => {
