@@ -33,7 +33,9 @@ new Worker(`(async () => { ${loader} await import(${JSON.stringify(entry)}); })(
   execArgv: [],
   workerData: { input, steps, port },
   transferList: [port],
-}).on('error', (error) => answer(`it threw ${String(error)}`));
+})
+  .on('error', (error) => answer(`it threw ${String(error)}`))
+  .on('exit', (code) => answer(`the peer's module exited with code ${code}`));
 
 let [seen, stuckMs] = [0, 0];
 setInterval(() => {

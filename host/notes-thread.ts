@@ -29,9 +29,14 @@ const { origin, ...request } = deserialize(readFileSync(input)) as ChildRequest;
 countStepsIn(steps);
 // The thread stays until it is killed, so that none of the user's exit handlers runs.
 port.ref();
+const errors: unknown[] = [];
 for (const file of origin?.files ?? []) {
-  // A module may load only under its test runner. A note then says what is missing.
-  if (declaredFor(request) === undefined) await loadAgain(file, origin!).catch(() => null);
+  // A module may load only under its test runner.
+  if (declaredFor(request) === undefined)
+    await loadAgain(file, origin!).catch((error: unknown) => errors.push(error));
 }
+// The search for swallowed errors can begin without the user's functions.
+if (request.run === 'known answers' && declaredFor(request) === undefined && errors.length > 0)
+  throw errors[0];
 for (const script of [request.scripts.runtime, request.scripts.guest]) registerInlineMap(script);
 port.postMessage(findNotes(request), []);

@@ -261,3 +261,21 @@ test('a getter that moves content into a WeakMap is not called', () => {
   hiddenContentOf(outbox, 'answer');
   expect(outbox.rows).toHaveLength(1);
 });
+
+test('a getter that sorts a field and keeps it in a WeakMap still gives it sorted', () => {
+  const memo = new WeakMap();
+  class Table {
+    rows = [2, 1];
+    get sorted() {
+      if (!memo.has(this))
+        memo.set(
+          this,
+          this.rows.sort((a, b) => a - b),
+        );
+      return memo.get(this);
+    }
+  }
+  const table = new Table();
+  hiddenContentOf(table, 'answer');
+  expect(table.sorted).toEqual([1, 2]);
+});

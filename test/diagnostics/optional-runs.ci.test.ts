@@ -37,6 +37,7 @@ const FILES = {
   'peer.js': `import { hostRaft } from 'raft-sim/host';
     if (process.env.CLAIMS && process.getBuiltinModule('worker_threads').isMainThread)
       process.getBuiltinModule('fs').writeFileSync('main-' + process.pid, '');
+    if (process.env.RAFT_SIM_TRACING) (0, eval)(process.env.IN_CHILD);
     export const tool = () => import('./tool.js');
     export const options = { name: 'mine', entry: new URL(process.env.ADAPTER + '.js', import.meta.url), showsLog: true };
     export default await hostRaft({ ...options, ...(process.env.CLAIMS && { claims: () => undefined }) });`,
@@ -172,4 +173,14 @@ test('a test is not loaded again for the functions that it has given to hostRaft
   );
   expect(text).toContain('was omitted: it needs the option `claims`');
   expect(outcome.verdicts).toEqual(['FAILED:Cluster']);
+});
+
+test.each([
+  ['process.exit(2)', 'exited with code 2'],
+  ['throw new Error("not again")', 'it threw Error: not again'],
+])('a module that ends with %s in the child costs only the notes', async (IN_CHILD, reason) => {
+  expect(await run({ ADAPTER: 'harmless', CLAIMS: 'yes', IN_CHILD }, replayOf(3))).toMatchObject({
+    outcome: { code: 0 },
+    omitted: [expect.stringContaining(reason)],
+  });
 });
