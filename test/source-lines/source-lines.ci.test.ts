@@ -26,6 +26,7 @@ writeFileSync(
 /** Runs Node, and returns its output with single spaces between the words. */
 function outputOf(...words: string[]): string {
   const { stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+  expect(stdout).not.toContain('The inspector is still connected.');
   return (stdout + stderr).replaceAll(/\s+/g, ' ');
 }
 

@@ -7,8 +7,16 @@ import { peerOf } from './glue.js';
 import * as peers from './peers.js';
 
 appendFileSync('loads.txt', 'script\n');
-// A connection to the inspector would keep the sandbox of a Jest file alive.
-Session.prototype.connect = () => process.exit(9);
+// A connection to the inspector that stays open would keep the sandbox of a Jest file alive.
+let connections = 0;
+for (const [method, change] of Object.entries({ connect: 1, disconnect: -1 })) {
+  const original = Reflect.get(Session.prototype, method);
+  Reflect.set(Session.prototype, method, function () {
+    connections += change;
+    original.call(this);
+  });
+}
+process.on('exit', () => connections > 0 && console.log('The inspector is still connected.'));
 
 const { wrapped, forgetful } = peers;
 export const local = { ...peerOf('local'), view: (state) => peerOf('').view({ ...state }) };
