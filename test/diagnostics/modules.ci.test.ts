@@ -95,7 +95,7 @@ test.each([
     'await import',
   ],
   ['Jest', JEST, "jest.mock('./a-tool.js', () => ({}));", 'require'],
-])('a module that %s has mocked does not run, whoever imports it', (_, runner, mock, load) => {
+])('a module that %s has mocked does not run for any importer', (_, runner, mock, load) => {
   const body = `${mock}
     test('a factory', async () => { ${load}('./a-tool.js'); check(faulty); }, 100_000);
     test('a peer that imports it', async () => check({ ...(${load}('./own.js')).faulty, name: 'own' }), 100_000);`;
