@@ -233,7 +233,7 @@ test('a cache that its getter has emptied counts as empty', () => {
   }
 });
 
-test('a getter that fills a part from a WeakMap is compared', () => {
+test.each([false, true])('a fill from a WeakMap is compared (asks first: %s)', (asks) => {
   const hidden = new WeakMap();
   class Page {
     rows = [];
@@ -241,7 +241,8 @@ test('a getter that fills a part from a WeakMap is compared', () => {
       hidden.set(this, value);
     }
     get items() {
-      if (this.rows.length === 0) this.rows.push(2 * hidden.get(this));
+      if (this.rows.length === 0)
+        this.rows.push(asks && !hidden.has(this) ? 0 : 2 * hidden.get(this));
       return this.rows;
     }
   }
