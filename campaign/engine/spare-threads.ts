@@ -1,4 +1,4 @@
-/** Threads that are started before the user's code is known, for the next round of `fuzz --watch`. */
+/** Threads that are started before they have work, such as for the next round of `fuzz --watch`. */
 import { inheritance } from '../../lib/inheritance.ts';
 import { currentSetup } from '../../project/config/under-test.ts';
 import { createThreads, type Threads } from './threads.ts';
@@ -14,6 +14,11 @@ export async function prepareThreads(role: ThreadRole, count: number): Promise<v
   const task = { kind: 'warm-up', setup: currentSetup(), form: 'job', spec: role, job: null };
   await threads.perform(task, 'the warm-up');
   spares.set(role, threads);
+}
+
+/** Starts the first of `count` threads, unless it is prepared. It loads even while this thread is blocked. */
+export function startSpare(role: ThreadRole, count: number): void {
+  if (!spares.has(role)) spares.set(role, createThreads(count));
 }
 
 /** Returns the prepared threads, once, and otherwise up to `count` new ones. */
