@@ -61,6 +61,11 @@ export function lateReply(server: number): ReportNote {
   };
 }
 
+export const ATOMIC_REWRITE: ReportNote = {
+  code: 'atomic-rewrite',
+  text: 'If your storage deletes and rewrites these entries in one atomic operation, pass --without "Rewritten Entries".',
+};
+
 /** For a cluster of `voters` that does not remove one of them. */
 export function fewestVoters(voters: number): ReportNote {
   return {

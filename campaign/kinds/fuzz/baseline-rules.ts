@@ -26,6 +26,8 @@ const APPLIES_TO: Readonly<Record<AddedRule, (peer: CheckedPeer) => boolean>> = 
   readSnapshots: ({ adapterTraits }) => adapterTraits?.hasAdapter === true,
   leaderVotes: ({ adapterTraits }) => adapterTraits?.showsOwnVote === true,
   acceptedEntries: ({ adapterTraits }) => adapterTraits?.hasAdapter !== true,
+  rewrittenEntries: ({ adapterTraits, makesClaims, storage }) =>
+    makesClaims && (storage ?? 'log') === 'log' && adapterTraits?.files === undefined,
 };
 
 /** Returns `spec` with its `baselineRules`. `scenario` has the user's own choice of checks, which wins. */
