@@ -233,16 +233,51 @@ test('a cache that its getter has emptied counts as empty', () => {
   }
 });
 
-test.each([false, true])('a fill from a WeakMap is compared (asks first: %s)', (asks) => {
+test('a field that is filled once is compared although its getter also counts its calls', () => {
+  class Page {
+    #pending;
+    reads = 0;
+    constructor(value) {
+      this.#pending = [value];
+    }
+    get items() {
+      this.reads++;
+      if (this.#pending.length > 0) this.rows = [this.#pending.pop()];
+      return this.rows;
+    }
+  }
+  for (const agree of Object.values(AGREE)) {
+    const page = new Page(1);
+    expect([1, 2, 1].map((value) => agree(page, new Page(value)))).toEqual([true, false, true]);
+  }
+});
+
+test('a getter that notes in a WeakMap that it has sorted a field still gives it sorted', () => {
+  const flags = new WeakMap();
+  class Table {
+    rows = [2, 1];
+    get sorted() {
+      const own = flags.get(this) ?? {};
+      if (!own.isSorted) this.rows.sort((a, b) => a - b);
+      own.isSorted = true;
+      return this.rows;
+    }
+  }
+  const table = new Table();
+  flags.set(table, {});
+  hiddenContentOf(table, 'answer');
+  expect(table.sorted).toEqual([1, 2]);
+});
+
+test('a getter that fills a part from a WeakMap is compared', () => {
   const hidden = new WeakMap();
   class Page {
     rows = [];
     constructor(value) {
-      hidden.set(this, value);
+      hidden.set(this, { value });
     }
     get items() {
-      if (this.rows.length === 0)
-        this.rows.push(asks && !hidden.has(this) ? 0 : 2 * hidden.get(this));
+      if (this.rows.length === 0) this.rows.push(hidden.get(this).value);
       return this.rows;
     }
   }
