@@ -13,12 +13,37 @@ test.each([
   ['Liveness After Heal', '0.10.0', []],
   ['Availability During Faults', '0.9.0', ['pure', 'class', 'serving']],
   ['Peer Contract', '0.9.0', ['pure', 'class', 'serving']],
-  ['Log Matching', '0.9.0', ['class']],
+  ['State Machine Safety', '0.9.0', ['class']],
   ['Vote Once', '0.9.0', []],
   ['Linearizability', '0.10.0', ['serving']],
   ['Linearizability', '0.11.0', []],
 ])('%s in a file of %s is corrected for %j', (property, version, names) => {
   const config = version === '0.9.0' ? { checksVersion: 6 } : {};
-  const file = { engine: { version }, schedule: { config }, expect: { property } };
+  const file = { engine: { version }, peer: {}, schedule: { config }, expect: { property } };
   expect(Object.keys(PEERS).filter((name) => isCorrected(PEERS[name], file))).toEqual(names);
+});
+
+test.each([
+  'Restart Truth',
+  'Log Matching',
+  'Leader Append-Only',
+  'Acknowledged Kept',
+  'Liveness After Heal',
+  'Availability During Faults',
+])('%s is corrected in a file of 0.12.0 that a command has repeated', (property) => {
+  const corrects = (checksVersion, code) =>
+    isCorrected(
+      { ...PEERS.pure, inputs: ['read'] },
+      {
+        engine: { version: '0.12.0' },
+        peer: { name: 'mine', file: 'peer.ts', code },
+        schedule: { config: { checksVersion } },
+        expect: { property },
+      },
+    );
+  expect([corrects(8, 'abc'), corrects(8, undefined), corrects(9, 'abc')]).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });

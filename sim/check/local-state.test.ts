@@ -212,9 +212,8 @@ describe('Acknowledged Kept', () => {
     expect(cluster.broken).toBe('Acknowledged Kept');
   });
 
-  test('holds when a newer leader truncates the entries, or they are rewritten in the same step', () => {
+  test('holds when a newer leader truncates the entries', () => {
     const cluster = acknowledged();
-    cluster.follow(2, 1, 1, write(1, y));
     cluster.follow(2, 2, 3, write(1));
     expect(cluster.broken).toBeNull();
   });

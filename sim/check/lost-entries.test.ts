@@ -30,8 +30,8 @@ test('an entry of a sole voter that no log holds is forgotten, until it arrives 
   expect(cluster.broken).toBe('Log Matching');
 });
 
-test('a sole voter may resume its stored term', () => {
-  const cluster = afterFirstEntry();
+test.each([[[1]], [[1, 2]]])('a leader of the voters %j may resume its stored term', (voters) => {
+  const cluster = afterFirstEntry(voters);
   cluster.node(1).durable.term = 1;
   expect(leadAgain(cluster, 'candidate')).toBeNull();
 });

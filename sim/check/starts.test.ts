@@ -1,0 +1,86 @@
+/** A start is a step, in which a server may do anything that loses nothing. */
+import { expect, test } from '@jest/globals';
+import { run } from '../../api/run.ts';
+import { editedTemplate } from '../../test/edited-peers.ts';
+import { restartTruth } from './invariants/durability.ts';
+import { entry, FakeCluster, write } from './testing.ts';
+
+const atStart = (code) => [
+  'return { state, effects: [electionTimer(config)] };',
+  `const server = { config, state, effects: [electionTimer(config)] }; ${code}; return server;`,
+];
+
+const outcome = (peer, seed, servers?) => {
+  const { verdict, violation } = run(peer, { seed: `adaptive-4:${seed}`, servers });
+  return violation?.code ?? verdict;
+};
+
+function soleVoter(start) {
+  const peer = editedTemplate(atStart(start), [
+    'state.commitIndex = index;',
+    `state.commitIndex = index;
+    const { term, votedFor } = state;
+    effects.push({ type: 'saveHardState', token: ++state.lastWrite, term, votedFor, commitIndex: index });`,
+  ]);
+  return { ...peer, design: ['blocking-writes', 'stored-commit'] };
+}
+
+test('a sole voter may commit as it starts, although its blocking write hides that', () => {
+  const leads = 'campaign(server); countVote(server, 1);';
+  const commits = `commit(server, disk.commitIndex ?? 0); ${leads} recordMatch(server, 1, state.log.length)`;
+  expect(outcome(soleVoter(commits), 6, 1)).toBe('pass');
+  expect(outcome(soleVoter(leads), 2, 1)).toBe('forgot-commit');
+});
+
+test('a leader that sends only durable entries may resume its term', () => {
+  const peer = editedTemplate(atStart('if (disk.blobs?.won === state.term) becomeLeader(server)'), [
+    "state.role = 'leader';",
+    `state.role = 'leader';
+    effects.push({ type: 'saveBlob', token: ++state.lastWrite, key: 'won', data: state.term });`,
+  ]);
+  expect(outcome({ ...peer, storage: 'log' }, 1)).toBe('pass');
+});
+
+test('a start may take its term from the log, if the peer has claims', () => {
+  const peer = editedTemplate(
+    atStart('const last = state.log.at(-1)?.term; if (last > state.term) stepDown(server, last)'),
+    [
+      'return { state: server.state, effects: server.effects };',
+      `const [a, b] = server.effects.filter((it) => 'token' in it);
+      if (a?.type !== 'saveHardState' || b?.type !== 'appendEntries') return server;
+      const swapped = new Map([[a, { ...b, token: a.token }], [b, { ...a, token: b.token }]]);
+      return { state: server.state, effects: server.effects.map((it) => swapped.get(it) ?? it) };`,
+    ],
+  );
+  expect(outcome(peer, 221)).toBe('pass');
+});
+
+test('a later term must be stored before it is sent, which only claims show', () => {
+  const peer = editedTemplate(atStart('if (state.term > 0) state.term += 2'));
+  expect(outcome(peer, 3)).toBe('unsaved-term');
+  expect(outcome({ ...peer, claims: undefined }, 1)).toBe('disk-holds-other-term-or-vote');
+});
+
+test.each([
+  ['the winner', 3, 3, null],
+  ['the winner, which it has not stored', 2, 3, 'disk-holds-other-term-or-vote'],
+  ['another loser', 4, 4, 'forgot-vote'],
+  ['nobody', 0, 0, 'forgot-vote'],
+])('a server that voted for a loser restarts with a vote for %s', (_, stored, votedFor, code) => {
+  const cluster = new FakeCluster(5, [restartTruth]);
+  cluster.send(1, 2, { type: 'Vote', term: 1, vote: 2 });
+  cluster.elect(3, 1);
+  Object.assign(cluster.node(1).durable, { term: 1, votedFor: stored });
+  cluster.restart(1, { votedFor });
+  expect(cluster.checker.violation?.code ?? null).toBe(code);
+});
+
+test.each([
+  ['leader', null],
+  ['follower', 'disk-holds-other-range'],
+])('a %s restarts with an entry beyond its disk', (role, code) => {
+  const cluster = new FakeCluster(3, [restartTruth]);
+  cluster.elect(1, 1, write(0, entry(1)));
+  cluster.restart(1, { role, log: cluster.node(1).view.log });
+  expect(cluster.checker.violation?.code ?? null).toBe(code);
+});

@@ -1,0 +1,60 @@
+/** Requests from the chaos phase may still be open during the recovery. */
+import { expect, test } from '@jest/globals';
+import { Cluster } from '../../api/cluster/cluster.ts';
+import { run } from '../../api/run.ts';
+import { modernRaft } from '../../raft/index.ts';
+import { runSchedule } from '../../sim/run.ts';
+
+function withOpenRead(id, checksVersion?) {
+  const cluster = new Cluster(modernRaft);
+  cluster.elect(2);
+  const script = cluster.schedule();
+  const times = { healAtUs: 1_000, durationUs: 10_000_000 };
+  const config = { ...script.config, recovery: 'thorough', ...times, checksVersion };
+  const decisions = [...script.decisions, { do: 'ask', node: 2, request: { type: 'read', id } }];
+  return runSchedule(modernRaft, { ...script, seed: 61, config, decisions });
+}
+
+test("a read that has the id of the probe's write does not complete that write", () => {
+  const { events } = withOpenRead('c1.2');
+  expect(withOpenRead('c1.1')).toMatchObject({ verdict: 'pass', recovery: 'recovered', events });
+});
+
+test('a stored run whose probe was lost in that way gets another', () => {
+  expect(withOpenRead('c1.1', 8)).toMatchObject({ verdict: 'pass', recovery: 'recovered' });
+});
+
+/** The built-in Raft, whose leader holds a membership change until this many of its timers have fired. */
+function holdingChanges(timers) {
+  return {
+    ...modernRaft,
+    init(...args) {
+      const { state, effects } = modernRaft.init(...args);
+      return { state: { raft: state, held: null, waits: timers }, effects };
+    },
+    view: ({ raft }) => modernRaft.view(raft),
+    step(config, { raft, held, waits }, input) {
+      if (input.type === 'reconfigure' && held === null && modernRaft.view(raft).role === 'leader')
+        return { state: { raft, held: input, waits: timers }, effects: [] };
+      if (input.type === 'reconfigure' && held !== null)
+        return {
+          state: { raft, held, waits },
+          effects: [{ type: 'requestDropped', id: input.id, leader: 0 }],
+        };
+      const first = modernRaft.step(config, raft, input);
+      if (input.type === 'timer') waits--;
+      const isDue = held !== null && (waits <= 0 || modernRaft.view(first.state).role !== 'leader');
+      if (!isDue) return { state: { raft: first.state, held, waits }, effects: first.effects };
+      const { state, effects } = modernRaft.step(config, first.state, held);
+      return { state: { raft: state, held: null, waits }, effects: [...first.effects, ...effects] };
+    },
+  };
+}
+
+test.each([
+  ['while only a quorum is healthy', 70, 123],
+  ['during a transfer to a server that it demotes', 25, 19],
+])('a membership change may begin %s', (_, timers, seed) => {
+  const { violation, recovery } = run(holdingChanges(timers), { seed: `adaptive-3:${seed}` });
+  expect([violation, recovery]).toEqual([null, 'recovered']);
+});
