@@ -20,7 +20,10 @@ export function bootWith({ init, step }, runtime) {
     timers.delete(timer);
     if (type === 'cancelTimer') return;
     const fire = () => timers.get(timer) === own && handle({ type: 'timer', timer });
-    const own = setTimeout(() => enqueue(fire), (minUs + Math.random() * (maxUs - minUs)) / 1_000);
+    const own = setTimeout(
+      () => void enqueue(fire),
+      (minUs + Math.random() * (maxUs - minUs)) / 1_000,
+    );
     timers.set(timer, own);
   }
 
