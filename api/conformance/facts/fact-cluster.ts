@@ -43,6 +43,9 @@ export class NotReached extends Error {
 /** The number of heartbeats within which every follower must catch up. */
 const CATCH_UP_ROUNDS = 40;
 
+/** A timer without a meaning that is this brief only defers work, such as a batch of writes. */
+const BRIEF_US = 5_000;
+
 /** A fact fails after this many events. `settle` bounds only its rounds, in which messages may multiply. */
 const MAX_EVENTS = 10_000;
 
@@ -130,6 +133,12 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
   override settle(): void {
     try {
       super.settle();
+      // A timer that polls is always running, so this ends once the timers cause no further event.
+      for (let round = 0, fired = -1; round < CATCH_UP_ROUNDS && fired < this.events; round++) {
+        this.fireOtherTimers(BRIEF_US);
+        fired = this.events;
+        super.settle();
+      }
     } catch (error) {
       if (!(error instanceof RaftSimError)) throw error;
       this.expect(false, error.expected);
@@ -155,7 +164,9 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
       this.appliedIndex(server) >= this.view(leader).log.lastIndex;
     const members = (): PeerId[] =>
       this.members(leader).filter((id) => this.isUp(id) && this.reaches(leader, id));
-    for (let round = 0; round < CATCH_UP_ROUNDS && !members().every(isDone); round++) {
+    for (let round = 0; round < 2 * CATCH_UP_ROUNDS && !members().every(isDone); round++) {
+      // A leader may send a follower nothing more until a lost call has timed out.
+      if (round >= CATCH_UP_ROUNDS) this.fireOtherTimers();
       this.heartbeat(leader);
     }
     const expected = `n${members().join(', n')} to apply the log of n${leader}`;
