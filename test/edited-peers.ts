@@ -11,6 +11,9 @@ const REPAIR: Replacement = [
   'const isFree = state.votedFor === NONE || state.votedFor === candidate;',
 ];
 
+/** The edits include witnesses and quiescent followers, which must pass the default checks. */
+const DEFAULT_CHECKS: Replacement = ["rules: ['Voter Keeps Timer'],", ''];
+
 function load(files: readonly string[], name: string, replacements: readonly Replacement[]): Peer {
   const source = files
     .map((file) => readFileSync(file, 'utf8'))
@@ -27,6 +30,7 @@ function load(files: readonly string[], name: string, replacements: readonly Rep
 export function editedTemplate(...replacements: readonly Replacement[]): Peer {
   return load(['cli/templates/pure/raft.ts', 'cli/templates/pure/peer.ts'], 'raft', [
     REPAIR,
+    DEFAULT_CHECKS,
     ...replacements,
   ]);
 }

@@ -9,4 +9,6 @@ export const raft = etcdPeer({
   // This avoids a known bug, which would end many runs early. Fix the features that your
   // application fixes, and then run `npm run baseline`.
   features: { holdVoteRequests: true },
+  // Remove this check if a voter has no timer by design, like a witness or a quiescent follower.
+  rules: ['Voter Keeps Timer'],
 });

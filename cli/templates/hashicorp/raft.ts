@@ -9,4 +9,6 @@ export const raft = hashicorpPeer({
   // These avoid known bugs, which would end many runs early. With barrierReads, VerifyLeader is not
   // tested. Fix the features that your application fixes, and then run `npm run baseline`.
   features: { barrierReads: true, monotonicLogs: false, restoreCommittedLogs: false },
+  // Remove this check if a voter has no timer by design, like a witness or a quiescent follower.
+  rules: ['Voter Keeps Timer'],
 });

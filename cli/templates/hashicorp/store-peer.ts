@@ -6,4 +6,6 @@ export default hashicorpPeer({
   application: new URL('kvstore/_raftsim.go', import.meta.url),
   // Without deletions, a Restore that keeps old keys looks right.
   service: ownStore({ writes: ['write', 'delete'] }),
+  // Remove this check if a voter has no timer by design, like a witness or a quiescent follower.
+  rules: ['Voter Keeps Timer'],
 });

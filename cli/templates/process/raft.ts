@@ -17,6 +17,8 @@ export const raft = processPeer<Message>({
   // The program resets its state on every `init` line, so a process can serve many runs.
   startsOver: true,
   ignores: ['applied', 'snapshot'],
+  // Remove this check if a voter has no timer by design, like a witness or a quiescent follower.
+  rules: ['Voter Keeps Timer'],
   // Once the program handles them: inputs: ['read', 'transfer', 'reconfigure'],
 
   // What the messages mean. This enables the invariants about votes and acknowledgements.

@@ -13,6 +13,8 @@ interface Message {
 export const raft = await wasmPeer<Message>({
   module: new URL('./raft.wasm', import.meta.url),
   ignores: ['applied', 'snapshot'],
+  // Remove this check if a voter has no timer by design, like a witness or a quiescent follower.
+  rules: ['Voter Keeps Timer'],
   // Once the module handles them: inputs: ['read', 'transfer', 'reconfigure'],
 
   // What the messages mean. This enables the invariants about votes and acknowledgements.
