@@ -91,4 +91,6 @@ export interface FileTraits {
   readonly showsVote: boolean;
   /** Set if power losses are left out without the user having asked for that. It says why. */
   readonly untested?: string | undefined;
+  /** Whether the server with this state was seen to cut its log before it took a snapshot. */
+  readonly hasCutFirst?: ((state: unknown) => boolean) | undefined;
 }

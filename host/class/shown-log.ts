@@ -23,6 +23,10 @@ export class ShownLog {
   private readonly machine: StateMachine;
   /** The entries up to here were compared when they were committed. */
   private compared = 0;
+  /** Whether a step has compacted the log, but left it as long as it was when the snapshot was taken. */
+  hasCutFirst = false;
+  private lengthAtSnapshot: number | null = null;
+  private firstIndex = 1;
 
   constructor(storage: Storage, machine: StateMachine) {
     this.storage = storage;
@@ -36,6 +40,9 @@ export class ShownLog {
   follow(shown: ClassShown): void {
     const { storage } = this;
     const log = indexed(shown);
+    this.hasCutFirst ||= log.first > this.firstIndex && shown.log!.length === this.lengthAtSnapshot;
+    this.firstIndex = log.first;
+    this.lengthAtSnapshot = null;
     const { index, term, configuration } = shown.snapshot ?? { index: 0, term: 0 };
     // A class may restore a leader's snapshot before it stores and shows it.
     const restored = this.machine.restoredBeyond(Math.max(index, storage.log.snapshotIndex));
@@ -87,6 +94,10 @@ export class ShownLog {
     const isCompacted = log.first > storage.log.snapshotIndex + 1;
     if (!isCompacted || !entries.some((each) => storage.holds(lastIndex, each)))
       storage.append(entries, lastIndex + 1, true);
+  }
+
+  noteSnapshot({ log }: ClassShown): void {
+    this.lengthAtSnapshot = log?.length ?? null;
   }
 
   /** A class that is taking a snapshot may have cut its log already, so that known entries appear too early. */
