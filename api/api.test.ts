@@ -51,11 +51,12 @@ describe('run', () => {
 
 describe('fuzz', () => {
   ciTest('counts the runs of a pass, and lists what was not checked', () => {
-    const result = fuzz(raft, { runs: 3, servers: 3, without: ['Vote Once'] });
+    const result = fuzz(raft, { runs: 3, servers: 3, without: ['Vote Once', 'Accepted Entries'] });
     expect(result).toMatchObject({ verdict: 'pass', runs: 3, passed: 3, failures: [] });
     const disabled = expect.objectContaining({ name: 'Vote Once', status: 'disabled' });
     expect(result.notChecked).toContainEqual(disabled);
     expect(result.summary).toMatch(/^PASS: 3 of 3 runs passed/);
+    expect(result.summary).toMatch(/Disabled +Vote Once[^]*Accepted\s+Entries/);
     expect(result.summary).toMatch(/Not tested +not applicable to this peer: Fresh Reads/);
   });
 

@@ -102,6 +102,44 @@ test('a repaired pure template disables no check, and names one that its user di
   expect(out).not.toContain('Warning');
 });
 
+test.each([[[]], [['--verbose']]])(
+  'a strict pass with %j names the checks and rules that are off',
+  async (flags) => {
+    const cwd = project('pure');
+    replaceIn(cwd, 'raft.ts', /\/\/ (const isFree.*)\n.*/, '$1');
+    replaceIn(cwd, 'peer.ts', /rules: .*/, '');
+    replaceIn(
+      cwd,
+      'raft-sim.config.ts',
+      /peer: raft,/,
+      "$& without: ['Accepted Entries', 'Vote Once'],",
+    );
+    const args = [
+      ...'fuzz --jobs 1 --strict --scenario calm --servers 3 --seeds 1..2'.split(' '),
+      ...flags,
+    ];
+    const { code, out } = await runProgramAlone(args, { cwd });
+    const text = out.replaceAll(/\s+/g, ' ');
+    expect(text).toContain('Vote Once, Accepted Entries (disabled)');
+    expect(text).toContain('Voter Keeps Timer (not in `rules`)');
+    expect(code).toBe(0);
+  },
+);
+
+test.each([
+  ['class', 'peer.ts'],
+  ['class', 'store-peer.ts'],
+  ['class', 'wal-peer.ts'],
+  ['pure', 'peer.ts'],
+  ['wasm', 'raft.ts'],
+  ['process', 'raft.ts'],
+] as const)('the template %s evaluates Voter Keeps Timer in %s', async (template, file) => {
+  const args = `${FUZZ} --peer ${file}`.split(' ');
+  const { out } = await runProgramAlone(args, { cwd: project(template) });
+  const { checks } = JSON.parse(out) as CampaignReport;
+  expect(checks.find(({ name }) => name === 'Voter Keeps Timer')?.times).toBeGreaterThan(0);
+});
+
 test('dropped power losses are named, also in JUnit', async () => {
   const cwd = project('class');
   replaceIn(cwd, 'wal.ts', /await \S+\.sync\(\);/g, '');
