@@ -8,8 +8,8 @@ const CUT_BEFORE_SNAPSHOT: ReportNote = {
   text: 'The class seems to cut its log before it calls `snapshot`, which can hide an entry from the checks. With `files`, call `snapshot` first, and then cut the log (docs/adapters.md, "The log in memory").',
 };
 
-/** A hidden entry seems to be skipped, or its successor seems to take its place. */
-const SYMPTOMS: readonly string[] = ['left-out', 'written-otherwise-before'];
+/** A hidden entry seems to be skipped or deleted, or its successor seems to take its place. */
+const SYMPTOMS: readonly string[] = ['left-out', 'leader-cut-log', 'written-otherwise-before'];
 
 /** Every server counts as evidence, because a snapshot carries the gap to the others. */
 export function withCutLog(violation: Violation, world: InvariantContext): Violation {
