@@ -1,10 +1,11 @@
-/** The child process of false-alarms.ts. It runs one generated class for each message. */
+/** The child process of false-alarms.ts. It runs one generated class or pure peer for each message. */
 import { firstAlarm, type Alarm } from '../test/first-alarm.ts';
 import { hostClass, type Choices } from '../test/generated-classes/choices.ts';
+import { peerOf, type Choices as PureChoices } from '../test/generated-peers/choices.ts';
 
 export interface Task {
   readonly folder: string;
-  readonly choices: Choices;
+  readonly choices: Choices | PureChoices;
   readonly showsLog: boolean;
   readonly runs: number;
   readonly firstSeed: number;
@@ -16,6 +17,8 @@ export interface Findings {
 }
 
 async function perform({ folder, choices, showsLog, runs, firstSeed }: Task): Promise<Findings> {
+  if ('edits' in choices)
+    return { alarm: firstAlarm(peerOf(choices), runs, firstSeed), wrongAnswers: [] };
   const peer = await hostClass(folder, choices, showsLog);
   const alarm = firstAlarm(peer, runs, firstSeed);
   return { alarm, wrongAnswers: peer.adapterTraits!.wrongAnswers!() };

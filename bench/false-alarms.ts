@@ -1,9 +1,10 @@
 /**
- * Counts the generated correct classes that fail, each in seeds of its own.
+ * Counts the generated correct classes or pure peers that fail, each in seeds of its own.
  *
- *     node --import tsx bench/false-alarms.ts [SEED] [CLASSES] [RUNS] [shown|inferred] [FIXED CHOICES AS JSON]
+ *     node --import tsx bench/false-alarms.ts [SEED] [COUNT] [RUNS] [shown|inferred|pure] [FIXED CHOICES AS JSON]
  *
  * `inferred` omits the option `showsLog`. It draws no class with files, whose log is always shown.
+ * `pure` draws pure peers instead of classes. As in a campaign, each seed chooses its cluster's size.
  * A class may exhaust the heap, so the classes run in a child process, whose death counts as a failure.
  */
 import { fork, type ChildProcess } from 'node:child_process';
@@ -11,15 +12,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { anyClass, type Choices } from '../test/generated-classes/choices.ts';
+import { anyClass } from '../test/generated-classes/choices.ts';
+import { anyPeer } from '../test/generated-peers/choices.ts';
 import type { Findings, Task } from './false-alarms-process.ts';
 
-const [seed = '1', classes = '150', runs = '30', log = 'shown', fixed = '{}'] =
+const [seed = '1', count = '150', runs = '30', kind = 'shown', fixed = '{}'] =
   process.argv.slice(2);
-const showsLog = log === 'shown';
-const drawn = fc.sample(
-  anyClass.filter(({ disk }) => showsLog || disk !== 'files'),
-  { seed: Number(seed), numRuns: Number(classes) },
+const showsLog = kind === 'shown';
+const isPure = kind === 'pure';
+const drawn = fc.sample<Task['choices']>(
+  isPure ? anyPeer : anyClass.filter(({ disk }) => showsLog || disk !== 'files'),
+  { seed: Number(seed), numRuns: Number(count) },
 );
 
 const start = (): ChildProcess => fork(new URL('false-alarms-process.ts', import.meta.url));
@@ -39,7 +42,7 @@ function perform(task: Task): Promise<Findings | null> {
 
 let failures = 0;
 for (const [at, each] of drawn.entries()) {
-  const choices = { ...each, ...(JSON.parse(fixed) as Partial<Choices>) };
+  const choices = { ...each, ...(JSON.parse(fixed) as object) };
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-class-'));
   const firstSeed = 1 + at * Number(runs);
   const found = await perform({ folder, choices, showsLog, runs: Number(runs), firstSeed });
@@ -57,4 +60,6 @@ for (const [at, each] of drawn.entries()) {
   console.log(JSON.stringify({ ...alarm, choices }));
 }
 child.kill();
-console.log(`${failures} of ${drawn.length} classes fail in ${runs} seeds.`);
+console.log(
+  `${failures} of ${drawn.length} ${isPure ? 'pure peers' : 'classes'} fail in ${runs} seeds.`,
+);
