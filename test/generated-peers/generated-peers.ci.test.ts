@@ -1,0 +1,135 @@
+/** A default check must pass every generated pure peer, and each edit must really change a peer. */
+import { isDeepStrictEqual } from 'node:util';
+import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
+import { run } from '../../index.ts';
+import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
+import { VARIANTS } from '../../tools/mutants/second/variants.ts';
+import { firstAlarm } from '../first-alarm.ts';
+import { sized } from '../tier.ts';
+import { anyPeer, peerOf, ROWS } from './choices.ts';
+import { DESIGNS } from './designs.ts';
+
+const PEERS = sized({ check: 24, nightly: 150 });
+const SEEDS = sized({ check: 4, nightly: 30 });
+
+/**
+ * The checks accuse two correct designs, which bench/false-alarms.ts counts. They expect a view to show
+ * an entry as soon as it is written, and they see no membership change inside a blob.
+ */
+function isSupported({ edits }) {
+  const has = (...names) => names.some((name) => edits.includes(name));
+  const hidesChanges = has('blobs', 'hidden') && !has('fixed-membership', 'no-declarations');
+  return !has('stores-first') && !hidesChanges;
+}
+
+test.each([
+  ['stores-first', 1, 'Effect Consistency: dropped-entries'],
+  ['blobs', 14, 'Liveness After Heal: not-applied'],
+])('%s has a known false alarm in seed %d: %s', (name, seed, what) => {
+  expect(firstAlarm(peerOf({ raft: 'second', edits: [name] }), 1, seed)?.what).toBe(what);
+});
+
+test('a correct pure peer passes', () => {
+  const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
+  fc.assert(
+    fc.property(anyPeer.filter(isSupported), firstSeed, (choices, first) => {
+      expect(firstAlarm(peerOf(choices), SEEDS, first)).toBeNull();
+    }),
+    { seed: 1, numRuns: PEERS },
+  );
+}, 3_600_000);
+
+test('every variant and design is drawn, except those that only combine others', () => {
+  const drawn = fc.sample(anyPeer, { seed: 1, numRuns: 500 }).flatMap(({ edits }) => edits);
+  const known = Object.keys({ ...VARIANTS, ...OF_PURE_TEMPLATE, ...DESIGNS });
+  expect(known.filter((name) => !drawn.includes(name))).toEqual([
+    'unchanged',
+    'one-entry-per-heartbeat',
+    'step-back-per-heartbeat',
+    'slow-and-undeclared',
+  ]);
+});
+
+/** These starts are rare, so their search begins at a seed that reaches them. */
+const FIRST_SEEDS = { 'takes its term from its log': 1444, 'leads and commits at once': 81 };
+
+/** Runs seeds until the peer that `watch` returns calls `found`, which ends its run by throwing. */
+function occurs(name, watch) {
+  let isFound = false;
+  const peer = watch(() => {
+    isFound = true;
+    throw new Error('found');
+  });
+  const first = FIRST_SEEDS[name] ?? 1;
+  for (let seed = first; seed < first + 20; seed++) {
+    run(peer, { seed: `adaptive-4:${seed}` });
+    if (isFound) return true;
+  }
+  return false;
+}
+
+const DECLARATIONS = {
+  'no-claims': 'claims',
+  'no-kinds': 'kinds',
+  'unique-ids': 'design',
+  'fixed-membership': 'inputs',
+};
+
+test.each(Object.entries(DECLARATIONS))('%s changes the member `%s`', (name, member) => {
+  const textOf = (...edits) => String(peerOf({ raft: 'second', edits })[member]);
+  expect(textOf(name)).not.toBe(textOf());
+});
+
+const BEHAVIOURS = Object.entries(ROWS)
+  .flatMap(([raft, rows]) => rows.flat().map((name) => [name, raft]))
+  .filter(([name]) => !(name in DECLARATIONS));
+
+const outcomeOf = (peer, { state, effects }) => [
+  effects,
+  state.leader,
+  state.votes,
+  peer.view(state).progress,
+];
+
+test.each(BEHAVIOURS)('%s reacts to some input otherwise than the plain Raft', (name, raft) => {
+  const pair = [peerOf({ raft, edits: [name] }), peerOf({ raft, edits: [] })];
+  function inLockstep(found) {
+    function both(call) {
+      const results = pair.map(call);
+      if (!isDeepStrictEqual(...pair.map((peer, i) => outcomeOf(peer, results[i])))) found();
+      return { state: results.map(({ state }) => state), effects: results[0].effects };
+    }
+    return {
+      ...pair[0],
+      init: (config, durable) => both((peer) => peer.init(config, durable)),
+      step: (config, states, input) => both((peer, i) => peer.step(config, states[i], input)),
+      view: ([state]) => pair[0].view(state),
+    };
+  }
+  expect(occurs(name, inLockstep)).toBe(true);
+});
+
+test.each([
+  [
+    'resumes its term',
+    ['leader-resumes'],
+    (state, disk) => state.role === 'leader' && state.term === disk.term,
+  ],
+  ['takes its term from its log', ['entries-before-term'], (state, disk) => state.term > disk.term],
+  [
+    'leads and commits at once',
+    ['stored-commit', 'sole-voter-starts', 'blocking-writes'],
+    (state, disk) => state.role === 'leader' && state.commitIndex > disk.commitIndex,
+  ],
+])('some restarted server %s', (name, edits, holds) => {
+  const peer = peerOf({ raft: 'second', edits });
+  const watch = (found) => ({
+    ...peer,
+    init(config, durable) {
+      const result = peer.init(config, durable);
+      return holds(result.state, durable) ? found() : result;
+    },
+  });
+  expect(occurs(name, watch)).toBe(true);
+});
