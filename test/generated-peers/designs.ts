@@ -70,6 +70,21 @@ const inBlob = all(
 
 /** A design that has the name of a `design` or a `storage` of the contract is declared as such. */
 export const DESIGNS: Readonly<Record<string, Edit>> = {
+  // With slow timers, clients retry faster than this variant replicates. If it appended every retry,
+  // its backlog would grow without bound, so a retry joins the entry that is not committed yet.
+  'only-at-heartbeats': all(
+    VARIANTS['only-at-heartbeats']!,
+    remember('accepted: []'),
+    around(
+      'accept(server, id, entry)',
+      `state.accepted = state.accepted.filter((it) => it.term === state.term && it.index > state.commitIndex);
+      const earlier = state.accepted.find((it) => it.id === id);
+      if (earlier !== undefined) return effects.push({ type: 'proposalAccepted', ...earlier });
+      original(server, id, entry);
+      state.accepted.push({ id, index: lastIndex(state), term: state.term });`,
+    ),
+  ),
+
   'pre-candidates': all(
     VARIANTS['sticky-leader']!,
     declare('stableLeader: true'),
@@ -110,6 +125,7 @@ export const DESIGNS: Readonly<Record<string, Edit>> = {
     ),
   ),
 
+  // A leader with a backlog ignores what is forwarded to it.
   'forwarded-proposals': all(
     addKinds('Forward: null'),
     around(
@@ -122,7 +138,7 @@ export const DESIGNS: Readonly<Record<string, Edit>> = {
     around(
       'onMessage(server, from, message)',
       `if (message.type !== 'Forward') return original(server, from, message);
-      if (state.role !== 'leader') return;
+      if (state.role !== 'leader' || lastIndex(state) > state.commitIndex + 10) return;
       appendOwn(server, { term: state.term, command: message.command });
       replicateToIdle(server);`,
     ),
