@@ -6,7 +6,7 @@ import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { serverIds } from '../../sim/schedule/bootstrap.ts';
 import { contractCases } from '../cluster/index.ts';
 import { SafetyViolation } from '../property/failure.ts';
-import { FactCluster, NotReached } from './facts/fact-cluster.ts';
+import { FactCluster, Nonconformity, NotReached } from './facts/fact-cluster.ts';
 import { FACTS, type Fact } from './facts/index.ts';
 import { whatIsMissing, type Feature } from './facts/features.ts';
 import { mayBeDisrupted, play, SCENARIOS } from './scenarios.ts';
@@ -57,6 +57,8 @@ export interface ConformanceCase {
 interface Claim extends Omit<ConformanceCase, 'name' | 'expected' | 'why'> {
   /** Tries to set up the situation. Returns what the peer lacks for it, or null. */
   readonly probe?: () => string | null;
+  /** A deviation needs to fail only this part of `check`, because users list the cases that once had no other. */
+  readonly firstAttempt?: () => void;
 }
 
 /**
@@ -138,12 +140,14 @@ function listClaims(peer: Peer): readonly Claim[] {
     ...FACTS.map((fact): Claim => {
       const { name, source, needs = [] } = fact;
       const claim = { title: name, tier: 'facts', source, needs: [...SCRIPTED, ...needs] } as const;
-      const check = (): void => playFact(peer, fact);
+      const check = (): void => withPatience((isPatient) => playFact(peer, fact, isPatient));
+      const firstAttempt = (): void => playFact(peer, fact, false);
       if (!hasMajorities(peer, fact)) return { ...claim, check, probe: () => NEEDS_MAJORITIES };
       if (lacksLearners(peer, fact)) return { ...claim, check, probe: () => 'needs learners' };
-      if (fact.mayMiss !== true) return { ...claim, check };
-      const attempt = (): void => reach(new FactCluster(peer, fact.cluster), fact);
-      return { ...claim, check, probe: () => whyUnreached(attempt) };
+      if (fact.mayMiss !== true) return { ...claim, check, firstAttempt };
+      const attempt = (): void =>
+        withPatience((isPatient) => reach(new FactCluster(peer, fact.cluster, isPatient), fact));
+      return { ...claim, check, firstAttempt, probe: () => whyUnreached(attempt) };
     }),
     ...SCENARIOS.map((scenario): Claim => {
       const { name, source, needs = [] } = scenario;
@@ -170,9 +174,19 @@ function lacksLearners({ learners }: Peer, { cluster }: Fact): boolean {
   return learners === false && (cluster?.bootstrap?.learners.length ?? 0) > 0;
 }
 
+/** A peer that misses an expectation may be waiting for a timer without a meaning, so it gets a second attempt. */
+function withPatience(attempt: (isPatient: boolean) => void): void {
+  try {
+    attempt(false);
+  } catch (error) {
+    if (!(error instanceof Nonconformity || error instanceof RaftSimError)) throw error;
+    attempt(true);
+  }
+}
+
 /** Throws if the peer contradicts the fact, or if the fact has missed its subject. */
-function playFact(peer: Peer, fact: Fact): void {
-  const cluster = new FactCluster(peer, fact.cluster);
+function playFact(peer: Peer, fact: Fact, isPatient: boolean): void {
+  const cluster = new FactCluster(peer, fact.cluster, isPatient);
   try {
     reach(cluster, fact);
   } catch (error) {
@@ -254,9 +268,9 @@ function deviatingCase(claim: Claim, why: string): ConformanceCase {
   return { ...plain, name, expected: 'deviates', why, check };
 }
 
-function expectFailure({ title, check }: Claim): void {
+function expectFailure({ title, check, firstAttempt = check }: Claim): void {
   try {
-    check();
+    firstAttempt();
   } catch {
     return;
   }

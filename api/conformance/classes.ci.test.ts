@@ -4,6 +4,7 @@ import type { Peer } from '../../contract/index.ts';
 import { hostEdited, type Edit } from '../../host/class/testing.ts';
 import { hostClass, PLAIN } from '../../test/generated-classes/choices.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 import { checkConformance, conformanceCases } from './index.ts';
 
 const DURABLE = 'an acknowledgement leaves when the entries are durable';
@@ -21,12 +22,23 @@ function checkOf(peer: Peer, title: string): () => void {
   return check;
 }
 
-test('a class that waits for its lost calls to time out fails no case', async () => {
-  const outcomes = checkConformance(await host());
-  expect(outcomes.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
-  const passed = outcomes.filter(({ outcome }) => outcome === 'passes').map(({ title }) => title);
-  expect(passed).toEqual(expect.arrayContaining([DURABLE, CRASHES]));
-}, 300_000);
+test.each([DURABLE, CRASHES])(
+  'a class that waits for its lost calls passes "%s"',
+  async (title) => {
+    expect(checkOf(await host(), title)).not.toThrow();
+  },
+);
+
+nightlyTest(
+  'a class that waits for its lost calls to time out fails no case',
+  async () => {
+    const outcomes = checkConformance(await host());
+    expect(outcomes.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
+    const passed = outcomes.filter(({ outcome }) => outcome === 'passes').map(({ title }) => title);
+    expect(passed).toEqual(expect.arrayContaining([DURABLE, CRASHES]));
+  },
+  300_000,
+);
 
 test.each<[string, string, Edit, object]>([
   [
@@ -57,4 +69,13 @@ test('a class may poll on a brief timer', async () => {
 test('a class may apply its entries on a brief timer', async () => {
   const peer = await hostClass(temporaryFolder(), { ...PLAIN, apply: 'timer' });
   expect(checkOf(peer, 'a follower is told what is committed')).not.toThrow();
+});
+
+test('a case that needs such a timer may still be listed as a deviation', async () => {
+  const cases = conformanceCases(await host(), {
+    deviations: { [DURABLE]: 'waits for a timeout' },
+  });
+  const { expected, check } = cases.find(({ title }) => title === DURABLE)!;
+  expect(expected).toBe('deviates');
+  expect(check).not.toThrow();
 });

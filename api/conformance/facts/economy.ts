@@ -117,7 +117,11 @@ export const ECONOMY_FACTS: readonly Fact[] = [
       // Some messages search for the index where the logs agree, which the paper does one entry at
       // a time.
       if (sent <= MISSED / 2) return;
-      const other = new FactCluster(cluster.tested, { raft: { maxEntriesPerMessage: 1 } });
+      const other = new FactCluster(
+        cluster.tested,
+        { raft: { maxEntriesPerMessage: 1 } },
+        cluster.isPatient,
+      );
       cluster.require(appendsToCatchUp(other) !== sent, 'a peer that obeys `maxEntriesPerMessage`');
       cluster.expect(false, `n3 to get ${MISSED} entries in ${MISSED / 2} messages, not ${sent}`);
     },
@@ -131,9 +135,13 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     play(cluster) {
       const sent = appendsAhead(cluster);
       if (sent <= 2) return;
-      const other = new FactCluster(cluster.tested, {
-        raft: { maxEntriesPerMessage: 1, maxInflight: 8 },
-      });
+      const other = new FactCluster(
+        cluster.tested,
+        {
+          raft: { maxEntriesPerMessage: 1, maxInflight: 8 },
+        },
+        cluster.isPatient,
+      );
       cluster.require(appendsAhead(other) !== sent, 'a peer that obeys `maxInflight`');
       cluster.expect(false, `n3 to be sent 2 messages before it answers, not ${sent}`);
     },

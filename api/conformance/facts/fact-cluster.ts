@@ -53,14 +53,17 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
   readonly tested: Peer;
   /** @internal The user has no access to this cluster. */
   protected override readonly stepAdvice = undefined;
+  /** Whether it also fires timers that have no meaning. */
+  readonly isPatient: boolean;
   private events = 0;
   private readonly idleHolds = new Set<MessageFilter>();
   private readonly meaningsSent = new Set<MessageMeaning | null>();
 
-  constructor(peer: Peer, options: ClusterOptions = {}) {
+  constructor(peer: Peer, options: ClusterOptions = {}, isPatient = false) {
     const transport = handles(peer, 'sendFailed') ? 'connections' : 'datagrams';
     super(peer, { ...options, transport });
     this.tested = peer;
+    this.isPatient = isPatient;
     this.onMessage = ({ meaning }) => this.meaningsSent.add(meaning);
   }
 
@@ -133,6 +136,7 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
   override settle(): void {
     try {
       super.settle();
+      if (!this.isPatient) return;
       // A timer that polls is always running, so this ends once the timers cause no further event.
       for (let round = 0, fired = -1; round < CATCH_UP_ROUNDS && fired < this.events; round++) {
         this.fireOtherTimers(BRIEF_US);
@@ -164,7 +168,8 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
       this.appliedIndex(server) >= this.view(leader).log.lastIndex;
     const members = (): PeerId[] =>
       this.members(leader).filter((id) => this.isUp(id) && this.reaches(leader, id));
-    for (let round = 0; round < 2 * CATCH_UP_ROUNDS && !members().every(isDone); round++) {
+    const rounds = (this.isPatient ? 2 : 1) * CATCH_UP_ROUNDS;
+    for (let round = 0; round < rounds && !members().every(isDone); round++) {
       // A leader may send a follower nothing more until a lost call has timed out.
       if (round >= CATCH_UP_ROUNDS) this.fireOtherTimers();
       this.heartbeat(leader);
