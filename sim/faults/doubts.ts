@@ -8,6 +8,7 @@ import {
 } from '../check/liveness/liveness.ts';
 import { hasExtra } from '../schedule/config.ts';
 import type { World } from '../world/world.ts';
+import { isWithinHorizon, type StageStart } from './horizon.ts';
 
 /**
  * A server must answer a request within this many of its own steps. The bound is not a time,
@@ -20,12 +21,13 @@ const SEVERAL_LEADERS = 3;
 
 /**
  * Returns a finding, `wait` if only more time can tell, or null if all is well. `earlier` is the
- * progress at the start of the last phase.
+ * progress at the start of the last phase, and `start` is that of the probe.
  */
 export function doubtAbout<S, M extends PeerMessage>(
   world: World<S, M>,
   earlier: Progress,
   healedUs: Us,
+  start: StageStart,
 ): Missing | 'wait' | null {
   const { config, ledger, nodes, nowUs, peer } = world;
   if (config.extras === undefined || whyRecoveryIsImpossible(world, -Infinity) !== null)
@@ -39,12 +41,15 @@ export function doubtAbout<S, M extends PeerMessage>(
   // Reads and the calls of a hosted peer are left to Calls Return.
   if (!hasExtra(config, 'all-answers') || peer.adapterTraits !== undefined) return null;
   let isOpen = false;
-  for (const { id: server, up, open, steps } of nodes) {
-    for (const { id: request, asks, sinceStep } of up ? open : []) {
+  for (const { id: server, up, open, steps, view } of nodes) {
+    for (const { id: request, asks, sinceStep, wanted } of up ? open : []) {
       // The age is negative once another attempt with this id has had an answer.
       const age = steps - sinceStep;
       if (asks !== 'entry' || age < 0) continue;
-      if (age > MAX_UNANSWERED_STEPS)
+      // A leader may hold a membership change until a new server has caught up.
+      const mayHold =
+        wanted !== undefined && view.role === 'leader' && isWithinHorizon(world, start);
+      if (age > MAX_UNANSWERED_STEPS && !mayHold)
         return { code: 'left-unanswered', facts: { server, request } };
       isOpen = true;
     }

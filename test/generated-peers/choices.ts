@@ -1,11 +1,10 @@
 /** Generates correct pure peers by combining the legal variants and designs of two Rafts. */
 import * as fc from 'fast-check';
 import { DESIGN_CHOICES, STORAGES, type Peer } from '../../contract/peer.ts';
-import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
 import { editedTemplate } from '../edited-peers.ts';
 import { second } from '../recovery/peers.ts';
-import { DESIGNS } from './designs.ts';
+import { DESIGNS, TEMPLATE_DESIGNS } from './designs.ts';
 
 /**
  * A peer has at most one edit of each row, because those decide the same matter. The rows are applied
@@ -49,13 +48,7 @@ export const ROWS = {
     ['stored-commit'],
     ['leader-resumes'],
     ['sole-voter-starts'],
-    [
-      'send-while-writing',
-      'blocking-writes',
-      'unstable-log',
-      'stores-first',
-      'stores-first-shows-next',
-    ],
+    ['send-while-writing', 'blocking-writes', 'unstable-log', 'stores-first'],
     ['blobs', 'hidden'],
   ],
   template: [
@@ -76,6 +69,8 @@ const EXCLUSIONS: readonly (readonly [string, ...string[]])[] = [
   // This is unsafe: a leader could lose an entry that it has sent, and create another in its place.
   // With the second, a crash keeps the successor's truncation of its log, but not the newer term.
   ['leader-resumes', 'send-while-writing', 'entries-before-term'],
+  // This exceeds the documented limit of a minute for an election timeout.
+  ['timers-50x', 'wide-timeouts', 'fixed-timeouts', 'election-backoff', 'slow-ticks'],
   // These overlap: one blob holds both the term and the entries, so their writes have no order.
   ['entries-before-term', 'blobs', 'hidden'],
   // These overlap: ticks replace all timers with two counters, which the first edit does not know.
@@ -128,7 +123,7 @@ export const anyPeer = fc.noBias(
 /** Builds a peer. Its edits must be in the order of {@link ROWS}. */
 export function peerOf({ raft, edits }: Choices): Peer {
   if (raft === 'template')
-    return editedTemplate(...edits.flatMap((name) => OF_PURE_TEMPLATE[name]!));
+    return editedTemplate(...edits.flatMap((name) => TEMPLATE_DESIGNS[name]!));
   return {
     ...second(...edits.map((name) => DESIGNS[name] ?? VARIANTS[name]!)),
     design: DESIGN_CHOICES.filter((name) => edits.includes(name)),

@@ -1,4 +1,5 @@
 /** Designs of the second Raft that wrap its functions, so that they combine with its variants. */
+import { OF_PURE_TEMPLATE, type Replacement } from '../../tools/mutants/designs.ts';
 import { all, declare, redefine, remember, replace, type Edit } from '../../tools/mutants/edits.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
 
@@ -298,8 +299,8 @@ export const DESIGNS: Readonly<Record<string, Edit>> = {
     ),
   ),
 
-  'stores-first': storesFirst,
-  'stores-first-shows-next': all(
+  // The contract asks a view to show every entry that the server has written.
+  'stores-first': all(
     storesFirst,
     redefine('view(state)', 'return original(state.next?.state ?? state);'),
   ),
@@ -312,4 +313,33 @@ export const DESIGNS: Readonly<Record<string, Edit>> = {
       'return { ...original({ ...state, entries: entriesBetween(state, state.snapshot.index, state.commitIndex) }), progress: null };',
     ),
   ),
+};
+
+/**
+ * If the only server that can win an election never campaigns, the cluster is stuck for good. So a passive
+ * server campaigns after all once it has refused many candidates for their logs.
+ */
+function steppingIn(name: string): readonly Replacement[] {
+  const reply =
+    "send(server, candidate, { type: 'RequestVoteReply', term: state.term, voteGranted });";
+  return [
+    ...OF_PURE_TEMPLATE[name]!,
+    [
+      reply,
+      `${reply}
+      state.refusals = isUpToDate ? 0 : (state.refusals ?? 0) + 1;
+      if (config.id !== 5 || state.role === 'leader' || state.refusals % 8 !== 7) return;
+      Object.assign(state, { role: 'candidate', term: state.term + 1, votedFor: 5, leader: NONE, votes: [] });
+      saveTermAndVote(server);
+      const own = { ...request, term: state.term, lastLogIndex: state.log.length, lastLogTerm: lastTerm };
+      for (const id of config.peers) if (id !== 5) send(server, id, own);`,
+    ],
+  ];
+}
+
+const PASSIVE = ['witness-without-timer', 'priority-zero-rearms', 'priority-zero-lapses'];
+
+export const TEMPLATE_DESIGNS: typeof OF_PURE_TEMPLATE = {
+  ...OF_PURE_TEMPLATE,
+  ...Object.fromEntries(PASSIVE.map((name) => [name, steppingIn(name)])),
 };

@@ -13,27 +13,28 @@ import { DESIGNS } from './designs.ts';
 const PEERS = sized({ check: 24, nightly: 150 });
 const SEEDS = sized({ check: 4, nightly: 30 });
 
-/**
- * The checks accuse two correct designs, which bench/false-alarms.ts counts. They expect a view to show
- * an entry as soon as it is written, and they see no membership change inside a blob.
- */
-function isSupported({ edits }) {
-  const has = (...names) => names.some((name) => edits.includes(name));
-  const hidesChanges = has('blobs', 'hidden') && !has('fixed-membership', 'no-declarations');
-  return !has('stores-first') && !hidesChanges;
-}
-
 test.each([
-  ['stores-first', 1, 'Effect Consistency: dropped-entries'],
-  ['blobs', 14, 'Liveness After Heal: not-applied'],
-])('%s has a known false alarm in seed %d: %s', (name, seed, what) => {
-  expect(firstAlarm(peerOf({ raft: 'second', edits: [name] }), 1, seed)?.what).toBe(what);
+  ['a removed server is known only from the views', 'blobs', 14],
+  ['a voter that the views require is lost for good', 'blobs', 41],
+  ['a hidden log may be the newer one', 'hidden', 62],
+  [
+    "a later snapshot covers a resuming leader's lost entries",
+    'broadcast-each-commit reads-at-heartbeats trailing-entries leader-resumes',
+    1933,
+  ],
+  [
+    'a leader holds a change for over 200 steps',
+    'ticks timers-5x step-back-to-start pipelining commit-at-heartbeats limits-open-calls pre-candidates catches-up-first never-removes-itself sole-voter-starts',
+    575,
+  ],
+])('a run passes in which %s', (_, edits, seed) => {
+  expect(firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, seed)).toBeNull();
 });
 
 test('a correct pure peer passes', () => {
   const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
   fc.assert(
-    fc.property(anyPeer.filter(isSupported), firstSeed, (choices, first) => {
+    fc.property(anyPeer, firstSeed, (choices, first) => {
       expect(firstAlarm(peerOf(choices), SEEDS, first)).toBeNull();
     }),
     { seed: 1, numRuns: PEERS },
