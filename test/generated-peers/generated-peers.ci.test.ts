@@ -16,6 +16,12 @@ const SEEDS = sized({ check: 4, nightly: 30 });
 test.each([
   ['a removed server is known only from the views', 'blobs', 14],
   ['a voter that the views require is lost for good', 'blobs', 41],
+  ['a leader without a quorum steps down late', 'rare-quorum-checks pre-candidates', 4398],
+  [
+    'a slow heartbeat repeats a lost append',
+    'timers-50x commit-at-heartbeats save-at-each-append pre-candidates stored-commit',
+    8004,
+  ],
   ['a hidden log may be the newer one', 'hidden', 62],
   [
     "a later snapshot covers a resuming leader's lost entries",
