@@ -233,23 +233,21 @@ test('a cache that its getter has emptied counts as empty', () => {
   }
 });
 
-test('a field that is filled once is compared although its getter also counts its calls', () => {
+test('a getter is compared although its result counts the hits and misses of its cache', () => {
   class Page {
-    #pending;
-    reads = 0;
+    #value;
+    #cache;
+    hits = 0;
+    misses = 0;
     constructor(value) {
-      this.#pending = [value];
+      this.#value = value;
     }
     get items() {
-      this.reads++;
-      if (this.#pending.length > 0) this.rows = [this.#pending.pop()];
-      return this.rows;
+      this[this.#cache === undefined ? 'misses' : 'hits']++;
+      return [(this.#cache ??= this.#value), this.hits + this.misses];
     }
   }
-  for (const agree of Object.values(AGREE)) {
-    const page = new Page(1);
-    expect([1, 2, 1].map((value) => agree(page, new Page(value)))).toEqual([true, false, true]);
-  }
+  expect([1, 2].map((it) => agreeBeyondFields(new Page(1), new Page(it)))).toEqual([true, false]);
 });
 
 test('a getter that notes in a WeakMap that it has sorted a field still gives it sorted', () => {
