@@ -202,6 +202,10 @@ const RULES: readonly (readonly [RegExp, Rule])[] = [
       ),
   ],
   [
+    /begins to delete its stored entries after (\d+)/,
+    (f, after) => hasEffect(f, 'appendEntries', { after: +after }),
+  ],
+  [
     /begins to save term (\d+) and (?:no vote|a vote for (\w+))/,
     (f, term, vote) =>
       hasEffect(f, 'saveHardState', { term: +term, votedFor: serverNamed(f, vote) }),

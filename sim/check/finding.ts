@@ -143,8 +143,8 @@ export interface ViolationSubject {
   readonly lastTimer?: true;
   /** The id of a client's request. */
   readonly request?: string;
-  /** The violation also depends on when this state was written to the disk, or applied. */
-  readonly also?: 'stored' | 'applied';
+  /** The violation also depends on when this state was written to the disk, cut from it, or applied. */
+  readonly also?: 'stored' | 'cut' | 'applied';
 }
 
 /**

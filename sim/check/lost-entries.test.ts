@@ -50,3 +50,21 @@ test.each<[string, (cluster: FakeCluster) => void]>([
 test('the entry counts if its leader needed other votes', () => {
   expect(leadAgain(afterFirstEntry([1, 2]))).toBe('Log Matching');
 });
+
+test.each([0, 1])('a leader may resume after its start, and append %d steps later', (steps) => {
+  const cluster = afterFirstEntry([1, 2]);
+  cluster.node(1).durable.term = 1;
+  cluster.restart(1);
+  if (steps === 1) cluster.step(1, LEADING);
+  cluster.step(1, LEADING, write('new'));
+  expect(cluster.broken).toBeNull();
+});
+
+test('a sole voter may skip terms', () => {
+  const cluster = new FakeCluster(1, [logMatching]);
+  for (const command of ['lost', 'new']) {
+    cluster.restart(1);
+    cluster.step(1, { ...LEADING, term: 2 }, { after: 0, entries: [{ term: 2, command }] });
+  }
+  expect(cluster.broken).toBeNull();
+});

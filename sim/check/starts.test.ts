@@ -1,6 +1,9 @@
 /** A start is a step, in which a server may do anything that loses nothing. */
 import { expect, test } from '@jest/globals';
 import { run } from '../../api/run.ts';
+import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { editedTemplate } from '../../test/edited-peers.ts';
 import { restartTruth } from './invariants/durability.ts';
 import { entry, FakeCluster, write } from './testing.ts';
@@ -84,3 +87,12 @@ test.each([
   cluster.restart(1, { role, log: cluster.node(1).view.log });
   expect(cluster.checker.violation?.code ?? null).toBe(code);
 });
+
+ciTest(
+  'a class that is the sole voter may commit and compact before its start has returned',
+  async () => {
+    const edit = ['this.restore(snapshot);\n    this.awaitLeader();', '$& await this.campaign();'];
+    const peer = await hostEdited(temporaryFolder(), ASYNC_CLASS, [edit], { showsLog: true });
+    expect([1, 2, 3, 4].map((seed) => outcome(peer, seed, 1))).toEqual(Array(4).fill('pass'));
+  },
+);

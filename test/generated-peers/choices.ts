@@ -91,6 +91,10 @@ export interface Choices {
 
 function isAllowed(edits: readonly string[]): boolean {
   const has = (name: string): boolean => edits.includes(name);
+  // A member that lags still heeds a removed server, unless it has the guard of dissertation §4.2.3. If it
+  // needs several election timeouts to catch up, that server deposes every leader, and the cluster is stuck.
+  const lags = ['only-at-heartbeats', 'one-chunk-per-heartbeat'].some(has);
+  if (lags && !['sticky-leader', 'pre-candidates', 'fixed-membership'].some(has)) return false;
   return !EXCLUSIONS.some(([first, ...others]) => has(first) && others.some(has));
 }
 

@@ -327,6 +327,7 @@ function steppingIn(name: string): readonly Replacement[] {
     [
       reply,
       `${reply}
+      if (request.term < state.term) return;
       state.refusals = isUpToDate ? 0 : (state.refusals ?? 0) + 1;
       if (config.id !== 5 || state.role === 'leader' || state.refusals % 8 !== 7) return;
       Object.assign(state, { role: 'candidate', term: state.term + 1, votedFor: 5, leader: NONE, votes: [] });

@@ -22,6 +22,16 @@ test.each([
     'timers-50x commit-at-heartbeats save-at-each-append pre-candidates stored-commit',
     8004,
   ],
+  [
+    'the server to remove becomes the leader',
+    'one-chunk-per-heartbeat requested-snapshots never-removes-itself',
+    4710,
+  ],
+  [
+    'no server has counted its ticks to the end yet',
+    'slow-ticks elections-10x pre-candidates',
+    6063,
+  ],
   ['a hidden log may be the newer one', 'hidden', 62],
   [
     "a later snapshot covers a resuming leader's lost entries",
