@@ -52,7 +52,7 @@ test('its history names the write', () => {
 test('a known failure of 0.12.0, in which a crash tore the write, makes the write known too', () => {
   const seed = 'adaptive-4:27';
   const drawn = run(rewritesTail, { seed }).schedule;
-  const schedule = toDecisions(rewritesTail, {
+  const { schedule } = toDecisions(rewritesTail, {
     ...drawn,
     config: { ...drawn.config, checksVersion: 8 },
   });

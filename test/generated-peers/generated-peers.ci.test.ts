@@ -4,8 +4,10 @@ import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { run } from '../../index.ts';
 import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
+import { redefine, replace } from '../../tools/mutants/edits.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
 import { firstAlarm } from '../first-alarm.ts';
+import { second } from '../recovery/peers.ts';
 import { sized } from '../tier.ts';
 import { anyPeer, peerOf, ROWS } from './choices.ts';
 import { DESIGNS } from './designs.ts';
@@ -32,6 +34,11 @@ test.each([
     'slow-ticks elections-10x pre-candidates',
     6063,
   ],
+  [
+    'a queued change brings back a removed server',
+    'one-entry-per-message step-back-to-start broadcast-each-commit one-write-per-entry trailing-entries vote-for-winner catches-up-first stops-when-removed leader-resumes sole-voter-starts stores-first',
+    2023,
+  ],
   ['a hidden log may be the newer one', 'hidden', 62],
   [
     "a later snapshot covers a resuming leader's lost entries",
@@ -45,6 +52,24 @@ test.each([
   ],
 ])('a run passes in which %s', (_, edits, seed) => {
   expect(firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, seed)).toBeNull();
+});
+
+test('a peer with blobs that forgets its members is not excused by them', () => {
+  const forgets = replace(
+    'refreshConfiguration(state);\n  resetElectionTimer',
+    'if (durable.term > 0) state.configuration = { voters: [], outgoing: [], learners: [] }; resetElectionTimer',
+  );
+  const peer = { ...second(DESIGNS['fixed-membership'], forgets, DESIGNS.blobs), storage: 'blobs' };
+  expect(firstAlarm(peer, 1, 10)?.what).toMatch(/^Liveness After Heal/);
+});
+
+test('long election timeouts do not excuse reads that wait for a faulty follower', () => {
+  const waits = redefine(
+    'isConfirmed({ config, state }, round)',
+    'return state.configuration.voters.every((id) => id === config.id || progressOf(state, id).round >= round);',
+  );
+  const peer = second(VARIANTS['elections-10x'], DESIGNS['pre-candidates'], waits);
+  expect(firstAlarm(peer, 1, 21)?.what).toBe('Availability During Faults: not-served');
 });
 
 test('a correct pure peer passes', () => {
