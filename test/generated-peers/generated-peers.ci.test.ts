@@ -63,6 +63,31 @@ test('a peer with blobs that forgets its members is not excused by them', () => 
   expect(firstAlarm(peer, 1, 10)?.what).toMatch(/^Liveness After Heal/);
 });
 
+test('a request that has failed is judged again with the shown members', () => {
+  const peer = second(
+    VARIANTS['no-acknowledgements'],
+    redefine(
+      'onReconfigure(server, id, wanted)',
+      `const { voters, learners } = server.state.configuration;
+      const members = [...wanted.voters, ...wanted.learners];
+      const grows = voters.every((it) => wanted.voters.includes(it)) && learners.every((it) => members.includes(it));
+      if (grows) original(server, id, wanted); else refuse(server, id);`,
+    ),
+    redefine(
+      'appendOwn(server, entry)',
+      "original(server, entry); if (entry.kind === 'config') server.state.changeTerm = entry.term;",
+    ),
+    redefine(
+      'releaseReads(server)',
+      'if (server.state.changeTerm !== server.state.term) original(server);',
+    ),
+    DESIGNS.blobs,
+  );
+  expect(firstAlarm({ ...peer, storage: 'blobs' }, 1, 8)?.what).toBe(
+    'Liveness After Heal: not-answered',
+  );
+});
+
 test('long election timeouts do not excuse reads that wait for a faulty follower', () => {
   const waits = redefine(
     'isConfirmed({ config, state }, round)',
