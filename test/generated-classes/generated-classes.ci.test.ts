@@ -148,3 +148,26 @@ test('a membership change counts although it is compacted before its write', asy
   };
   expect(firstAlarm(await host({ ...PLAIN, ...choices }), 1, 4322)).toBeNull();
 });
+
+test('one flush may write stale entries, and then the snapshots that have replaced them', async () => {
+  const peer = await host({
+    order: 'write-behind',
+    queue: 'immediate',
+    logWrite: 'truncate-then-append',
+    copy: 'clone',
+    followerCommits: 'at-once',
+    leaderSends: 'after-write',
+    lateReply: 'as-computed',
+    apply: 'inline',
+    snapshotEvery: 4,
+    compaction: 'cut-first',
+    install: 'restore-first',
+    api: 'execute',
+    noop: 'on-demand',
+    transport: 'call',
+    show: 'least',
+    membership: 'one-at-a-time',
+    disk: 'storage',
+  });
+  expect(firstAlarm(peer, 1, 1304)).toBeNull();
+});
