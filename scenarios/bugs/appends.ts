@@ -123,7 +123,7 @@ export const APPEND_BUGS: readonly CatalogueEntry[] = [
     lab: {
       tests: ['TestUnreliableAgree2C', 'TestUnreliableChurn2C'],
       seeds: 6,
-      properties: ['Committed Never Truncated', 'Commit Durability'],
+      properties: ['Committed Never Truncated', 'Commit Durability', 'Acknowledged Kept'],
     },
   },
   {
