@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/cluster.ts';
 import { run } from '../../api/run.ts';
 import { modernRaft } from '../../raft/index.ts';
-import { runSchedule } from '../../sim/run.ts';
+import { runSchedule, runToEnd } from '../../sim/run.ts';
 
 function withOpenRead(id, checksVersion?) {
   const cluster = new Cluster(modernRaft);
@@ -52,9 +52,11 @@ function holdingChanges(timers) {
 }
 
 test.each([
-  ['while only a quorum is healthy', 70, 123],
-  ['during a transfer to a server that it demotes', 25, 19],
-])('a membership change may begin %s', (_, timers, seed) => {
-  const { violation, recovery } = run(holdingChanges(timers), { seed: `adaptive-3:${seed}` });
+  ['while only a quorum is healthy', 70, 123, []],
+  ['during a transfer to a server that it demotes', 25, 19, ['late change']],
+])('a membership change may begin %s', (_, timers, seed, excuses) => {
+  const peer = holdingChanges(timers);
+  const { violation, recovery, schedule } = run(peer, { seed: `adaptive-3:${seed}` });
   expect([violation, recovery]).toEqual([null, 'recovered']);
+  expect(runToEnd(peer, schedule).ledger.excuses).toEqual(excuses);
 });

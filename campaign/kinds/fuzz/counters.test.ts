@@ -77,6 +77,7 @@ test.each([
   [{ excuses: ['disruptor'] }, ['excusedStalls']],
   [{ excuses: ['restart'] }, ['excusedRestarts']],
   [{ excuses: ['open read'] }, ['excusedReads']],
+  [{ excuses: ['late change'] }, ['excusedRequests']],
 ])('a run with %j counts in %j', (members, expected) => {
   const names = [
     'untimed',
@@ -84,6 +85,7 @@ test.each([
     'excusedStalls',
     'excusedRestarts',
     'excusedReads',
+    'excusedRequests',
   ];
   const ledger = { excuses: [], hasExcusedLateCommit: false, ...members };
   expect(names.filter((name) => COUNTERS[name].measure({}, { ledger }) !== 0)).toEqual(expected);

@@ -52,6 +52,7 @@ test('a pass counts the evaluated checks and the regressions', () => {
 
 test.each([
   [{}, []],
+  [{ excusedRequests: 1 }, ['a request that a late membership change overtook in 1 run']],
   [{ excusedRestarts: 1 }, ['a restart after a disk error in 1 run']],
   [
     { excusedStalls: 2, excusedReads: 3 },
