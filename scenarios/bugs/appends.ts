@@ -133,7 +133,7 @@ export const APPEND_BUGS: readonly CatalogueEntry[] = [
     rule: 'Entries that are in the log already stay as they are: only conflicting ones are deleted, only new ones appended (Raft figure 2, AppendEntries rules 3 and 4).',
     peer: matchingEntryRewritten,
     breaks: 'Committed Never Truncated',
-    seeds: 10,
+    seeds: 30,
   },
   {
     name: 'entries-appended-not-placed',

@@ -25,7 +25,7 @@ export interface PlantedBug extends BugInfo {
   /** The protocol rule that it breaks, with a citation. */
   readonly rule: string;
   /**
-   * The invariant that most failing runs report. It is the first to fail and may be a local one.
+   * An invariant that many failing runs report. It is the first to fail and may be a local one.
    */
   readonly breaks: string;
   /**
