@@ -54,6 +54,28 @@ test.each([
   expect(firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, seed)).toBeNull();
 });
 
+test('a leader may resume its term when a message of that term arrives', () => {
+  const peer = second(
+    DESIGNS['leader-resumes'],
+    (source) =>
+      source.replace(
+        /(won\?\.term === state.term .*\{)[^]*?\}\];/,
+        '$1 state.resumes = state.term;',
+      ),
+    redefine(
+      'handle(server, input)',
+      `const { state } = server;
+      if (state.resumes !== state.term || state.role !== 'follower' || input.message?.term !== state.term)
+        return original(server, input);
+      state.resumes = -1;
+      becomeLeader(server);
+      state.unsynced = [{ token: state.token, index: lastIndex(state) }];`,
+    ),
+  );
+  for (const seed of [168, 648])
+    expect(firstAlarm({ ...peer, storage: 'log' }, 1, seed)).toBeNull();
+});
+
 test('a peer with blobs that forgets its members is not excused by them', () => {
   const forgets = replace(
     'refreshConfiguration(state);\n  resetElectionTimer',
