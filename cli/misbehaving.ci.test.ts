@@ -93,6 +93,21 @@ test('a campaign reports unhandled rejections in its workers', async () => {
   expect(ended).toBe(1);
 });
 
+test('a slow step is not blamed for the memory that earlier steps have taken', async () => {
+  // Each of 40 steps keeps 16 MB, and then lasts for more than one poll of the watchdog.
+  const keeps = `if (!isMainThread && kept.length < 40) {
+    kept.push(Array(2e6).fill(0.5));
+    for (const end = uptime() + (kept.length > 25 ? 0.3 : 0.02); uptime() < end; );
+  }`;
+  const text = `import { raft } from 'raft-sim/raft';
+    import { uptime } from 'node:os';
+    import { isMainThread } from 'node:worker_threads';
+    const kept = [];\n${steps(keeps)}`;
+  writeFileSync(join(directory, 'large.mjs'), text);
+  const args = 'fuzz large.mjs --scenario calm --servers 3 --seeds 1..1 --jobs 1'.split(' ');
+  expect(await runProgramAlone(args, { cwd: directory })).toMatchObject({ code: 0 });
+});
+
 nightlyTest.each([
   ['hangs', '2s', 'for (;;);', "still busy with 'timer' after 2"],
   [
