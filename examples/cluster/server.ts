@@ -5,7 +5,7 @@ import type { Input, Peer, PeerMessage } from 'raft-sim/raft';
 import { decode, encode } from './encoding.ts';
 import { openDisk } from './disk.ts';
 import { Driver, type Operation } from './driver.ts';
-import { HOST, linkTo, readFrames, writeFrame } from './network.ts';
+import { HOST, linkTo, MAX_FRAME_BYTES, readFrames, writeFrame } from './network.ts';
 
 /** A full batch of such operations must fit into one frame. */
 const MAX_OPERATION_LENGTH = 4096;
@@ -21,8 +21,14 @@ export async function serve(
   const listener = createServer({ noDelay: true, allowHalfOpen: true }, refuse);
   await once(listener.listen(ports[id - 1], HOST), 'listening');
   const links = ports.map(linkTo);
-  const send = (to: number, message: PeerMessage): void =>
-    links[to - 1]!({ from: id, message: encode(message) });
+  const send = (to: number, message: PeerMessage): void => {
+    const frame = { from: id, message: encode(message) };
+    const bytes = Buffer.byteLength(JSON.stringify(frame));
+    if (bytes <= MAX_FRAME_BYTES) return links[to - 1]!(frame);
+    console.error(
+      `n${id} dropped ${message.type} to n${to}: its ${bytes} bytes exceed the limit of ${MAX_FRAME_BYTES}`,
+    );
+  };
   const disk = await openDisk(path);
   if (disk.tornBytes > 0) console.error(`n${id} dropped a torn write of ${disk.tornBytes} bytes`);
   const driver = new Driver(peer, id, ports.length, disk, send);

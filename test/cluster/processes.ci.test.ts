@@ -53,8 +53,12 @@ afterEach(async () => {
 });
 
 /** Starts one server, or all three with one command, and waits until they listen. */
-async function start(id?: number): Promise<ChildProcess> {
-  const flags = [`--peer=${template}/peer.mjs#raft`, `--ports=${ports.join()}`, `--data=${data}`];
+async function start(id?: number, peer = 'peer'): Promise<ChildProcess> {
+  const flags = [
+    `--peer=${template}/${peer}.mjs#raft`,
+    `--ports=${ports.join()}`,
+    `--data=${data}`,
+  ];
   if (id !== undefined) flags.push(`--id=${id}`);
   const child = spawn(process.execPath, [join(template, 'main.mjs'), ...flags]);
   running.set(child, once(child, 'close'));
@@ -124,7 +128,7 @@ function checkHistory(): ReturnType<typeof run> {
 }
 
 test('the history stays linearizable through kills, until the servers forget their logs', async () => {
-  const servers = await Promise.all(IDS.map(start));
+  const servers = await Promise.all(IDS.map((id) => start(id)));
   await perform('write', 'first');
   await underLoad(async () => {
     const killed = leader;
@@ -147,8 +151,22 @@ test('the history stays linearizable through kills, until the servers forget the
   expect(await checkHistory()).toMatchObject({ code: 1 });
 });
 
+test('an oversized message is logged by name', async () => {
+  writeFileSync(
+    join(template, 'padded.mjs'),
+    `import { raft as plain } from './peer.mjs';
+    const message = { type: 'Padded', padding: ' '.repeat(${MAX_FRAME_BYTES}) };
+    const effects = [{ type: 'send', to: 2, message, requires: 0 }, { type: 'setTimer', timer: 'again', minUs: 1e5, maxUs: 1e5 }];
+    export const raft = { ...plain, step: (_, state) => ({ state, effects }) };`,
+  );
+  const [text] = await once((await start(1, 'padded')).stderr, 'data');
+  expect(String(text)).toMatch(
+    /^n1 dropped Padded to n2: its \d+ bytes exceed the limit of 1048576\n/,
+  );
+});
+
 test('a bad frame closes its connection, and the servers continue', async () => {
-  await Promise.all([1, 2].map(start));
+  await Promise.all([1, 2].map((id) => start(id)));
   const message = encode({ type: 'RequestVoteReply', term: 0, voteGranted: false });
   const malformed = [
     null,
