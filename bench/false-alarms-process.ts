@@ -3,6 +3,8 @@ import { firstAlarm, type Alarm } from '../test/first-alarm.ts';
 import { hostClass, type Choices } from '../test/generated-classes/choices.ts';
 import { peerOf, type Choices as PureChoices } from '../test/generated-peers/choices.ts';
 
+const SCENARIO = 'adaptive-5';
+
 export interface Task {
   readonly folder: string;
   readonly choices: Choices | PureChoices;
@@ -18,9 +20,9 @@ export interface Findings {
 
 async function perform({ folder, choices, showsLog, runs, firstSeed }: Task): Promise<Findings> {
   if ('edits' in choices)
-    return { alarm: firstAlarm(peerOf(choices), runs, firstSeed), wrongAnswers: [] };
+    return { alarm: firstAlarm(peerOf(choices), runs, firstSeed, SCENARIO), wrongAnswers: [] };
   const peer = await hostClass(folder, choices, showsLog);
-  const alarm = firstAlarm(peer, runs, firstSeed);
+  const alarm = firstAlarm(peer, runs, firstSeed, SCENARIO);
   return { alarm, wrongAnswers: peer.adapterTraits!.wrongAnswers!() };
 }
 

@@ -45,11 +45,11 @@ type CommonInput<M extends PeerMessage> =
       /** @internal Replaces `command` for a peer with its own store. */
       readonly call?: StoreCall;
     }
-  /** All writes up to and including `token` are durable. */
+  /** All writes up to and including `token` are durable. One input may cover any number of writes. */
   | { readonly type: 'persisted'; readonly token: WriteToken }
-  /** The service has applied everything up to and including `index`. */
+  /** The service has applied everything up to and including `index`. More may still be queued. */
   | { readonly type: 'applied'; readonly index: number }
-  /** The service took a snapshot at the applied `index`. The log up to there may be compacted. */
+  /** The service took a snapshot at `index`, and may have applied more since. The log up to there may be compacted. */
   | { readonly type: 'snapshot'; readonly index: number; readonly data: unknown };
 
 /** The inputs that a peer receives only if it lists them in `Peer.inputs`. */

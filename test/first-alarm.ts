@@ -10,10 +10,15 @@ export interface Alarm {
   readonly notes: readonly string[];
 }
 
-/** Returns the first of `count` seeds of `adaptive-4` from `first` on that does not pass, or null. */
-export function firstAlarm(peer: Peer, count: number, first = 1): Alarm | null {
+/** Returns the first of `count` seeds of `scenario` from `first` on that does not pass, or null. */
+export function firstAlarm(
+  peer: Peer,
+  count: number,
+  first = 1,
+  scenario = 'adaptive-4',
+): Alarm | null {
   for (let seed = first; seed < first + count; seed++) {
-    const { violation, limit } = run(peer, { seed: `adaptive-4:${seed}` });
+    const { violation, limit } = run(peer, { scenario, seed });
     if (violation !== null) {
       const { property, code, message, notes = [] } = violation;
       return { seed, what: `${property}: ${code}`, message, notes: notes.map((note) => note.code) };

@@ -119,9 +119,11 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   const notes = [describeUncalled(library, ['raft.Node'], 'RawNode', CALLED.split(' '))];
   const recogniser = recogniserFor(minor, config);
   const caveats = [...(peer.adapterTraits?.caveats ?? []), { what: 'raft.Node' }];
+  // The other freedoms would reach only this adapter's own loop around the library.
+  const freedoms = ['unguarded-service'] as const;
   return {
     ...peer,
-    adapterTraits: { ...peer.adapterTraits, recogniser, notes, caveats, contentOf },
+    adapterTraits: { ...peer.adapterTraits, recogniser, notes, caveats, contentOf, freedoms },
   };
 }
 

@@ -244,6 +244,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     ...(verifies && {
       hidden: { ...peer.adapterTraits!.hidden, 'reads without a lease': VERIFIES },
     }),
+    freedoms: ['unguarded-service'] as const,
     recogniser: defectRecogniser(hasPreVote),
     ...(isApplication && { countedDefects: unfixedDefects(hasPreVote) }),
     caveats: [{ what: 'NetworkTransport and FileSnapshotStore' }],

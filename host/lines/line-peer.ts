@@ -1,4 +1,5 @@
 /** Adapts servers that speak the line protocol to the peer interface. */
+import { FREEDOMS } from '../../contract/freedoms.ts';
 import type {
   Effect,
   OptionValues,
@@ -94,7 +95,12 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
   const made = new Error(source);
   return {
     ...declarations,
-    adapterTraits: { ...declarations.adapterTraits, declaredAt: () => thrownAt(made) },
+    adapterTraits: {
+      // The messages of a program are always copies.
+      freedoms: FREEDOMS.filter((each) => each !== 'copied-messages'),
+      ...declarations.adapterTraits,
+      declaredAt: () => thrownAt(made),
+    },
     states: 'mutable',
     needs: [...new Set(['chance' as const, ...needs])],
     init(config, durable) {

@@ -2,6 +2,7 @@
  * Records a run of decisions and groups its events into steps. A step is one decision plus the
  * writes and applies that follow it in zero time. The timed heal phase has no steps.
  */
+import { hasFreedom } from '../../contract/freedoms.ts';
 import {
   NONE,
   type Peer,
@@ -18,7 +19,7 @@ import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
 import { decisionNode } from '../../sim/schedule/decision.ts';
 import { STEP_US } from '../../sim/world/scheduler.ts';
 import { compactLog } from '../format/format.ts';
-import type { RunEvent, RunMessage } from '../recorder/run-event.ts';
+import type { EventName, RunEvent, RunMessage } from '../recorder/run-event.ts';
 import { Recording } from '../recording.ts';
 import type {
   RecordedStep,
@@ -78,6 +79,7 @@ export function stepsOf<S, M extends PeerMessage>(
   const captured = recording
     .worldAt(0)
     .nodes.map((node) => (node.id === NONE ? null : captureServer(peer, node, groups[node.id]!)));
+  const isSingle = hasFreedom({ config: settled.schedule.config, peer }, 'single-writes');
   let position = 0;
   const steps = settled.decisions.map((decision, step): RecordedStep => {
     const start = position;
@@ -85,8 +87,12 @@ export function stepsOf<S, M extends PeerMessage>(
     const own = events.slice(start, position);
     const node = decisionNode(decision);
     const before = captured[node]!;
-    for (const event of own) noteWrites(groups[node]!, event);
-    const after = captureServer(peer, recording.worldAt(position).nodes[node]!, groups[node]!);
+    const server = recording.worldAt(position).nodes[node]!;
+    for (const event of own) noteWrites(groups[node]!, event, isSingle && server.blockedOn === 0);
+    const after = captureServer(peer, server, groups[node]!);
+    const ordinalOf = (name: EventName): number | undefined =>
+      own.find((event) => event.name === name && event.node === node)?.happened.ordinal;
+    const durable = decision.do === 'persist' ? (ordinalOf('persisted') ?? 0) : 0;
     captured[node] = after;
     const isCrash = decision.do === 'crash';
     const isLost = isCrash || decision.do === 'fail-write';
@@ -106,7 +112,8 @@ export function stepsOf<S, M extends PeerMessage>(
       sent: sent[step]!,
       waiting: after.waiting.filter((_, i) => !before.held.includes(after.held[i]!)),
       begun: after.writes.filter(({ token }) => !before.writes.some((old) => old.token === token)),
-      ended: isLost ? before.writes : decision.do === 'persist' ? before.writes.slice(0, 1) : [],
+      ended: isLost ? before.writes : before.writes.filter(({ token }) => token <= durable),
+      ...(decision.do === 'snapshot' && { capturedIndex: ordinalOf('snapshot') }),
       unsent: isLost ? before.waiting : [],
       discarded: own.findLast(({ discarded }) => discarded !== null)?.discarded ?? null,
       printed: own.flatMap(({ logs }) =>
@@ -147,9 +154,17 @@ function decidedEvents<S, M extends PeerMessage>(
   return healedAt < 0 ? events : events.slice(0, healedAt);
 }
 
-/** The writes of an event become durable together, under the token of the last one. */
-function noteWrites(groups: Map<number, WriteGroup>, { effects }: RunEvent): void {
+/** Unless `isSingle`, the writes of an event become durable together, under the token of the last one. */
+function noteWrites(
+  groups: Map<number, WriteGroup>,
+  { effects }: RunEvent,
+  isSingle: boolean,
+): void {
   const writes = effects.filter(isWrite);
+  if (isSingle) {
+    for (const write of writes) groups.set(write.token, { token: write.token, effects: [write] });
+    return;
+  }
   if (writes.some((each) => each.type === 'saveBlob' && each.file !== undefined)) {
     for (const { token, writes: part } of diskRequests(effects))
       groups.set(token, { token, effects: part });

@@ -87,10 +87,12 @@ export interface RecordedStep {
   /** The writes that began in this step and are unfinished at its end. */
   readonly begun: readonly WriteGroup[];
   /**
-   * The write that a `persist` decision completed, or the unfinished writes at a crash or write
+   * The writes that a `persist` decision completed, or the unfinished writes at a crash or write
    * failure.
    */
   readonly ended: readonly WriteGroup[];
+  /** The index of the snapshot that a `snapshot` decision has passed to the peer. @internal */
+  readonly capturedIndex?: number | undefined;
   /** At a crash or write failure, the waiting messages, which are never sent. */
   readonly unsent: readonly UnsentMessage[];
   /** Why the message was discarded, or null. */
@@ -130,6 +132,7 @@ function describeTrigger(step: RecordedStep, events: readonly number[]): string 
     case 'persist':
       if (fileWriteIn(ended[0]))
         return isWait(ended[0]) ? 'a file call returns' : 'its file calls return';
+      if (ended.length > 1) return `writes ${describeWrites(ended)} are durable together`;
       return eventPhrase('persisted', describeWrites(ended));
     case 'fail-disk':
       return describeDiskFault(decision.fault);
@@ -138,7 +141,7 @@ function describeTrigger(step: RecordedStep, events: readonly number[]): string 
     case 'apply':
       return eventPhrase('applied', String(after.lastApplied));
     case 'snapshot':
-      return eventPhrase('snapshot', String(after.lastApplied));
+      return eventPhrase('snapshot', String(step.capturedIndex ?? after.lastApplied));
     case 'propose':
       return eventPhrase('propose', describeCommand(decision.command));
     case 'ask':

@@ -8,6 +8,7 @@
  * a request as rejected. Every version gets the needs and options of all versions, and the newest
  * definition of an option wins.
  */
+import { FREEDOMS, freedomsOf } from '../../contract/freedoms.ts';
 import {
   NONE,
   OPTIONAL_INPUTS,
@@ -100,6 +101,9 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
       ownInvariants: ownInvariantsOfAll(versions),
       adapterTraits: {
         ...newest.adapterTraits,
+        freedoms: FREEDOMS.filter((freedom) =>
+          versions.every((each) => freedomsOf(each).includes(freedom)),
+        ),
         shownBy: (state) => state,
         sharesClock: versions.some(({ adapterTraits }) => adapterTraits?.sharesClock === true),
         awaitsTransfers: versions.every(

@@ -30,7 +30,7 @@ test('a correct class passes, and gives no wrong answer', async () => {
     fc.asyncProperty(supported, firstSeed, async (choices, first) => {
       const peer = await host(choices);
       expect(peer.adapterTraits.wrongAnswers()).toEqual([]);
-      expect(firstAlarm(peer, SEEDS, first)).toBeNull();
+      expect(firstAlarm(peer, SEEDS, first, 'adaptive-5')).toBeNull();
     }),
     { seed: 1, numRuns: CLASSES },
   );

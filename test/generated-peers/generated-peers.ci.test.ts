@@ -54,6 +54,14 @@ test.each([
   expect(firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, seed)).toBeNull();
 });
 
+test("a group of writes may replace a vote by the term's winner before that vote is sent", () => {
+  const edits =
+    'noop-on-demand only-at-heartbeats hint-without-term pipelining save-at-each-append never-compacts trailing-entries pre-candidates vote-for-winner forwarded-proposals catches-up-first';
+  expect(
+    firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, 761, 'adaptive-5'),
+  ).toBeNull();
+});
+
 test('a leader may resume its term when a message of that term arrives', () => {
   const peer = second(
     DESIGNS['leader-resumes'],
@@ -123,7 +131,7 @@ test('a correct pure peer passes', () => {
   const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
   fc.assert(
     fc.property(anyPeer, firstSeed, (choices, first) => {
-      expect(firstAlarm(peerOf(choices), SEEDS, first)).toBeNull();
+      expect(firstAlarm(peerOf(choices), SEEDS, first, 'adaptive-5')).toBeNull();
     }),
     { seed: 1, numRuns: PEERS },
   );

@@ -21,16 +21,16 @@ const host = (name, options) =>
   });
 
 test.each(Object.entries(OF_PURE_TEMPLATE))('the pure template passes with %s', (_, edits) => {
-  expect(firstAlarm(editedTemplate(...edits), SEEDS)).toBeNull();
+  expect(firstAlarm(editedTemplate(...edits), SEEDS, 1, 'adaptive-5')).toBeNull();
 });
 
 test.each(Object.entries(OF_SECOND))('the second Raft passes with %s', (_, edits) => {
-  expect(firstAlarm(editedSecond(...edits), SEEDS)).toBeNull();
+  expect(firstAlarm(editedSecond(...edits), SEEDS, 1, 'adaptive-5')).toBeNull();
 });
 
 test.each(Object.keys(OF_CLASS_TEMPLATE))('the class template passes with %s', async (name) => {
   const peer = await host(name, name === 'snapshot-received' ? { claims } : {});
-  expect(firstAlarm(peer, CLASS_SEEDS)).toBeNull();
+  expect(firstAlarm(peer, CLASS_SEEDS, 1, 'adaptive-5')).toBeNull();
   expect(peer.adapterTraits.wrongAnswers()).toEqual([]);
 });
 

@@ -79,7 +79,7 @@ export function addCrashPointsCommand(
   program
     .command('crash-points')
     .description('crash each server of a run before, during and after each of its writes')
-    .argument('<seed|file>', 'a seed, such as 42 or adaptive-4:42, or the path of a schedule file')
+    .argument('<seed|file>', 'a seed, such as 42 or adaptive-5:42, or the path of a schedule file')
     .option('--decisions <N>', 'use only this many decisions from the start of the run', (text) =>
       parseInteger('--decisions', text, 1, 10_000_000),
     )
@@ -144,8 +144,9 @@ function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashReq
   const stored = JSON.parse(printScheduleFile({ ...file, expect: null })) as {
     formatVersion: number;
   };
-  // Shards merge only if their requests are equal, so an unmarked file is stored as 0.10.0 stored it.
-  if (file.schedule.config.defaultService === undefined) stored.formatVersion = 9;
+  // Shards merge only if their requests are equal, so a file keeps the version that earlier releases stored.
+  const { freedoms, defaultService } = file.schedule.config;
+  if (freedoms === undefined) stored.formatVersion = defaultService === undefined ? 9 : 10;
   return { source: target, scenario: scenario.name, drawn: null, file: stored, ...asked };
 }
 

@@ -4,6 +4,7 @@
  * or a cache, or the distance between snapshots.
  */
 import type { PeerId } from '../../../contract/peer.ts';
+import { withCommands } from '../../../sim/check/long-log.ts';
 import {
   act,
   currentLeader,
@@ -104,11 +105,20 @@ function fill(leader: PeerId, absent: PeerId, left: number, leave: Step, allowan
     const [own, behind] = [moves.node(leader).view.log, moves.node(absent).view.log];
     // A server that needs a snapshot needs no more than that later.
     const isCompacted = own.snapshotIndex > behind.lastIndex;
+    const { ledger } = moves.world;
+    const canCommit = absent !== leader;
+    if (ledger.longLog !== null && (isCompacted || !canCommit))
+      ledger.longLog = { ...ledger.longLog, planned: 0 };
     if (left <= 0 || isCompacted || currentLeader(context) !== leader) return null;
+    const count = Math.min(left, BURST);
+    if (ledger.longLog !== null) {
+      ledger.longLog = withCommands(ledger.longLog, canCommit ? count : 0, own.lastIndex);
+      if (ledger.longLog.stoppedAt > 0) return null;
+    }
     const isCostly = allowance < 0 && own.lastIndex - behind.lastIndex > SHORT_BACKLOG;
     script.isInBurst = true;
     return [
-      ...Array.from({ length: Math.min(left, BURST) }, () => act('propose', leader)),
+      ...Array.from({ length: count }, () => act('propose', leader)),
       (later) => {
         const missed = later.moves.loseAllButNewest(leader, absent);
         const items = missed.reduce((sum, { envelope }) => sum + sizeOf(envelope!.message), 0);

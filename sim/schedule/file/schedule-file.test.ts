@@ -242,7 +242,7 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
     ['the same field twice', text.replace('"seed"', '"seed": "1", "seed"'), 'E_KEY', 'seed'],
     ['another format', withField(['format'], 'other'), 'E_FORMAT', 'format'],
     ['no format', withField(['format'], undefined), 'E_FORMAT', 'format'],
-    ['a newer version', withField(['formatVersion'], 11), 'E_FORMAT_TOO_NEW', 'formatVersion'],
+    ['a newer version', withField(['formatVersion'], 12), 'E_FORMAT_TOO_NEW', 'formatVersion'],
     ['version 0', withField(['formatVersion'], 0), 'E_SCHEMA', 'formatVersion'],
     ['version as text', withField(['formatVersion'], '1'), 'E_SCHEMA', 'formatVersion'],
     ['an unknown field', withField(['sceed'], 1), 'E_SCHEMA', 'sceed'],
@@ -322,7 +322,7 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
     ],
     [
       'rules in a version that does not name any',
-      withField(['config', 'with'], []).replace('"formatVersion":10', '"formatVersion":2'),
+      withField(['config', 'with'], []).replace('"formatVersion":11', '"formatVersion":2'),
       'E_SCHEMA',
       'config.with',
     ],

@@ -1,0 +1,67 @@
+/** Each freedom that the manual lists has a mistake that `adaptive-5` finds. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { FREEDOMS } from '../../contract/freedoms.ts';
+import { run, shrink } from '../../index.ts';
+import { firstAlarm } from '../first-alarm.ts';
+import {
+  editedClass,
+  flushingClass,
+  NEEDING_FREEDOMS,
+  OTHERS,
+  OVERTAKEN,
+  rewinding,
+} from './mistakes.ts';
+
+const scenario = 'adaptive-5';
+const search = (peer) => firstAlarm(peer, 200, 1, scenario);
+const checkOf = (alarm) => alarm?.what.split(':')[0];
+
+test('each row of the table has a mistake here, or is not modelled', () => {
+  const [section] = /## Freedoms of the contract[^#]*(?:#[^#]+)*/.exec(
+    readFileSync('docs/reference/fault-model.md', 'utf8'),
+  );
+  const rows = section.match(/^\| `.*/gm).map((line) => line.split('|').map((cell) => cell.trim()));
+  const modelled = rows.filter((row) => row[3] !== 'Not modelled');
+  expect(new Set(modelled.map((row) => row[4]))).toEqual(
+    new Set([...Object.keys({ ...NEEDING_FREEDOMS, ...OTHERS }), Object.keys(OVERTAKEN)[0]]),
+  );
+  expect(FREEDOMS.filter((name) => !rows.some((row) => row[3] === `\`${name}\``))).toEqual([]);
+});
+
+test.each(Object.entries(NEEDING_FREEDOMS))(
+  '%s: it fails only with its freedom, which the report names',
+  (_, [make, check, note]) => {
+    const peer = make();
+    const alarm = search(peer);
+    expect([checkOf(alarm), alarm.notes]).toEqual([check, expect.arrayContaining([note])]);
+    expect(firstAlarm(peer, 1, alarm.seed, 'adaptive-4')).toBeNull();
+  },
+);
+
+test('shrinking drops the freedoms that a failure does not need', () => {
+  const peer = NEEDING_FREEDOMS['Applies the rest again'][0]();
+  const { schedule } = run(peer, { scenario, seed: 8 });
+  expect(schedule.config.freedoms).toContain('single-writes');
+  const { best } = shrink(peer, schedule, 2_000);
+  expect(best.schedule.config.freedoms).toEqual(['lagging-applies']);
+  expect(best.violation.notes.map(({ code }) => code)).toEqual(['lagging-applies']);
+});
+
+test('the rule about outdated snapshots can be disabled', () => {
+  const { seed } = search(rewinding);
+  expect(run(rewinding, { scenario, seed, without: ['Snapshot Order'] }).verdict).toBe('pass');
+});
+
+test.each(Object.entries(OTHERS))('%s: it fails', (_, [make, check]) => {
+  expect(checkOf(search(make()))).toBe(check);
+});
+
+test.each(Object.entries(OVERTAKEN))('%s: the class fails', async (_, [edits, check]) => {
+  expect(checkOf(search(await editedClass(edits)))).toBe(check);
+});
+
+test('a class whose writes wait for a timer reaches the bug in its rare snapshot', async () => {
+  const peer = await flushingClass(2, ['this.log = agrees ?', 'this.log = false ?']);
+  expect(checkOf(firstAlarm(peer, 1, 80, scenario))).toBe('Effect Consistency');
+});

@@ -1,0 +1,59 @@
+/** A long log waits for brief timers and is bounded in bytes, and a pass says how far it got. */
+import { expect, test } from '@jest/globals';
+import { fuzz, run } from '../../index.ts';
+import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
+import { editedTemplate } from '../edited-peers.ts';
+
+const LONG = { scenario: 'adaptive-5', seed: 400, servers: 3 };
+const WHOLE = { longLogCommands: 1_100, longLogCommitted: 1_100, longLogStoppedAt: 0 };
+const flushing = editedTemplate(...OF_PURE_TEMPLATE['group-commit']);
+
+/** Adds a timer of 5 ms that does nothing, and runs all the time while `polls(state)`. */
+function polling(peer, polls) {
+  const poll = { type: 'setTimer', timer: 'poll', minUs: 5_000, maxUs: 5_000 };
+  const armed = ({ state, effects }) => ({
+    state,
+    effects: polls(state) ? [poll, ...effects] : effects,
+  });
+  return {
+    ...peer,
+    init: (...args) => armed(peer.init(...args)),
+    step: (config, state, input) =>
+      armed(input.timer === 'poll' ? { state, effects: [] } : peer.step(config, state, input)),
+  };
+}
+
+test.each([
+  ['flushes on a timer', flushing],
+  ['also polls', polling(flushing, () => true)],
+  ['also polls while it leads', polling(flushing, ({ role }) => role === 'leader')],
+])('the whole log commits at a peer that %s', (_, peer) => {
+  expect(run(peer, LONG)).toMatchObject({ verdict: 'pass', longLog: WHOLE });
+});
+
+test('a pass of an earlier scenario names the long log that has stalled', () => {
+  const { verdict, summary } = fuzz(flushing, { scenario: 'adaptive-4', seeds: [400], servers: 3 });
+  expect(verdict).toBe('pass');
+  expect(summary).toMatch(
+    /Not tested +long logs \(only \d of their 1100 commands were committed\)/,
+  );
+});
+
+test.each([
+  ['text', "'x'.repeat(1 << 20)"],
+  ['bytes', 'new Uint8Array(1 << 20)'],
+])('a log stops growing if each write has a megabyte of %s, and its run continues', (_, data) => {
+  const peer = editedTemplate(
+    ['export interface State {', `const data = ${data}; export interface State {`],
+    ["name: 'my-raft',", "name: 'my-raft', storage: 'log',"],
+    [
+      'after, entries });',
+      "after, entries }, { type: 'saveBlob', token: ++state.lastWrite, key: 'all', data });",
+    ],
+  );
+  const { verdict, recovery, longLog } = run(peer, LONG);
+  expect([verdict, recovery]).toEqual(['pass', 'recovered']);
+  expect(longLog.longLogStoppedAt).toBeGreaterThan(100);
+  expect(longLog.longLogStoppedAt).toBeLessThan(300);
+  expect(run(peer, { ...LONG, scenario: 'adaptive-4' }).longLog).toEqual(WHOLE);
+});
