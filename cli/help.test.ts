@@ -35,7 +35,7 @@ test('--peer is the first option of every command that has it, and --peers is hi
 });
 
 test('the list of scenarios begins with the recommended one', async () => {
-  expect((await run('list', 'scenarios')).out.split('\n')[1]).toMatch(/^ +adaptive-4 +recommended/);
+  expect((await run('list', 'scenarios')).out.split('\n')[1]).toMatch(/^ +adaptive-5 +recommended/);
 });
 
 test('commands are grouped by task, and the first four are those to start with', async () => {

@@ -102,7 +102,7 @@ if (hasParallel) {
       encoding: 'utf8',
     });
     const alone = await runProgramAlone(
-      ['fuzz', '--scenario', 'adaptive-4', '--seeds', '1..40', '--verbose'],
+      ['fuzz', '--scenario', 'adaptive-5', '--seeds', '1..40', '--verbose'],
       { cwd: folder },
     );
     const merged = await runProgramAlone(['merge', 'results', '--verbose'], { cwd: folder });

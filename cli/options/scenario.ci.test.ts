@@ -20,9 +20,9 @@ test('the configuration names the scenario of seeds and campaigns', async () => 
   expect(out).not.toContain('--scenario adaptive-2');
 });
 
-test('the command line overrides it, and a pass of adaptive-1 mentions adaptive-4', async () => {
+test('the command line overrides it, and a pass of adaptive-1 mentions adaptive-5', async () => {
   const { out } = await runWith('adaptive-2', 'fuzz --seeds 3..4 --jobs 1 --scenario adaptive-1');
-  expect(out).toMatch(/Scenario adaptive-1.*Remedy +add --scenario adaptive-4/s);
+  expect(out).toMatch(/Scenario adaptive-1.*Remedy +add --scenario adaptive-5/s);
 });
 
 test('an unknown scenario is an error of the configuration', async () => {

@@ -15,7 +15,7 @@ test(
   'is safe, whatever happens',
   async () => {
     await fc.assert(
-      fc.property(runs(doubleVote, { scenario: 'adaptive-4', peerModule }), expectSafe),
+      fc.property(runs(doubleVote, { scenario: 'adaptive-5', peerModule }), expectSafe),
       { seed: 1 },
     );
   },
