@@ -25,10 +25,28 @@ function polling(peer, polls) {
 
 test.each([
   ['flushes on a timer', flushing],
+  [
+    'also sets that timer as it starts',
+    editedTemplate(...OF_PURE_TEMPLATE['group-commit'], [
+      'return { state, effects: [electionTimer(config)] };',
+      "return { state, effects: [electionTimer(config), { type: 'setTimer', timer: 'sync', minUs: 2000, maxUs: 2000 }] };",
+    ]),
+  ],
+  [
+    'writes at each brief heartbeat',
+    {
+      ...editedTemplate(
+        ['const { heartbeatUs } = config;', 'const heartbeatUs = 10_000;'],
+        ['  state.leader = leader;', '  state.leader = leader; saveTermAndVote(server);'],
+      ),
+      timer: (name) => (name === 'election' ? name : null),
+    },
+  ],
   ['also polls', polling(flushing, () => true)],
   ['also polls while it leads', polling(flushing, ({ role }) => role === 'leader')],
 ])('the whole log commits at a peer that %s', (_, peer) => {
-  expect(run(peer, LONG)).toMatchObject({ verdict: 'pass', longLog: WHOLE });
+  for (const servers of [3, 5])
+    expect(run(peer, { ...LONG, servers })).toMatchObject({ verdict: 'pass', longLog: WHOLE });
 });
 
 test('a pass of an earlier scenario names the long log that has stalled', () => {
@@ -41,6 +59,7 @@ test('a pass of an earlier scenario names the long log that has stalled', () => 
 
 test.each([
   ['text', "'x'.repeat(1 << 20)"],
+  ['text in a tuple', "[1, 2, 'x'.repeat(1 << 20)]"],
   ['bytes', 'new Uint8Array(1 << 20)'],
 ])('a log stops growing if each write has a megabyte of %s, and its run continues', (_, data) => {
   const peer = editedTemplate(

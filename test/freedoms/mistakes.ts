@@ -74,7 +74,7 @@ export const NEEDING_FREEDOMS: Record<string, readonly [() => Peer, string, stri
     'Snapshot Truth',
     'late-snapshots',
   ],
-  'Passes on an outdated snapshot': [() => rewinding as Peer, 'Apply Order', 'guarded-service'],
+  'Passes on an outdated snapshot': [() => rewinding, 'Apply Order', 'guarded-service'],
 };
 
 export const rewinding: typeof raft = {

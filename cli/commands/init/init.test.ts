@@ -108,9 +108,17 @@ test('the files of a class refer to each other, also in a CommonJS project', asy
   );
   expect(new Set(named)).toEqual(
     new Set(
-      ['adapter', 'peer', 'raft', 'store', 'store-adapter', 'store-peer', 'wal', 'wal-adapter'].map(
-        (name) => `${name}.mts`,
-      ),
+      [
+        'adapter',
+        'peer',
+        'raft',
+        'raft-sim.config',
+        'store',
+        'store-adapter',
+        'store-peer',
+        'wal',
+        'wal-adapter',
+      ].map((name) => `${name}.mts`),
     ),
   );
   expect(files).toEqual(expect.arrayContaining(named));

@@ -323,7 +323,7 @@ describe('replaying decisions when the code has changed', () => {
     const path = write('x.json', missing(3));
     const { code, out, err } = await run('replay', path);
     expect(err).toContain(
-      `raft-sim: E_INAPPLICABLE: ${path}: at decisions[0]: found "n2's service applies what is committed", but n2's service has nothing to apply (and 2 more that cannot)`,
+      `raft-sim: E_INAPPLICABLE: ${path}: at decisions[0]: found "n2's service applies committed entries", but n2's service has nothing to apply (and 2 more that cannot)`,
     );
     expect(err).toContain('--lenient');
     expect([code, out]).toEqual([4, '']);

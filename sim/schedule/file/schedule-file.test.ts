@@ -185,7 +185,7 @@ describe('a schedule file', () => {
 
   test('of an older version enables the check that it violated, although that is now opt-in', () => {
     const broke = withField(['expect', 'property'], 'Next Beyond Match');
-    const { schedule } = parseScheduleFile(broke.replace('Version":10', 'Version":2'), 'x.json');
+    const { schedule } = parseScheduleFile(broke.replace('Version":11', 'Version":2'), 'x.json');
     expect(schedule.config.with).toEqual(['Next Beyond Match']);
     expect(parseScheduleFile(broke, 'x.json').schedule.config.with).toBeUndefined();
   });
@@ -553,7 +553,7 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
 
   test('a newer format names both versions', () => {
     const { hint } = errorOf(withField(['formatVersion'], 12));
-    expect(hint).toContain('version 10;');
+    expect(hint).toContain('version 11;');
     expect(hint).toContain('version 12');
   });
 
