@@ -80,8 +80,9 @@ test('a leader may resume its term when a message of that term arrives', () => {
       state.unsynced = [{ token: state.token, index: lastIndex(state) }];`,
     ),
   );
-  for (const seed of [168, 648])
-    expect(firstAlarm({ ...peer, storage: 'log' }, 1, seed)).toBeNull();
+  for (const claims of [peer.claims, undefined])
+    for (const seed of [168, 648])
+      expect(firstAlarm({ ...peer, claims, storage: 'log' }, 1, seed)).toBeNull();
 });
 
 test('a peer with blobs that forgets its members is not excused by them', () => {
