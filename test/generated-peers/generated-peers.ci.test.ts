@@ -39,6 +39,11 @@ test.each([
     'one-entry-per-message step-back-to-start broadcast-each-commit one-write-per-entry trailing-entries vote-for-winner catches-up-first stops-when-removed leader-resumes sole-voter-starts stores-first',
     2023,
   ],
+  [
+    'a leader with one-way links steps down late',
+    'noop-on-demand silent-vote-refusals rare-quorum-checks unlimited-batches only-at-heartbeats step-back-to-start one-write-per-entry one-chunk-per-heartbeat reads-at-heartbeats maps-and-sets compacts-rarely pre-candidates forwarded-proposals never-removes-itself fixed-membership leader-resumes',
+    8816,
+  ],
   ['a hidden log may be the newer one', 'hidden', 62],
   [
     "a later snapshot covers a resuming leader's lost entries",
