@@ -18,7 +18,7 @@ const blocks = (language) =>
     page.matchAll(new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``, 'g')),
     ([, text]) => text,
   );
-const FUZZ = ['fuzz', '--scenario', 'adaptive-4', '--servers', '3', '--jobs', '1'];
+const FUZZ = ['fuzz', '--scenario', 'adaptive-5', '--servers', '3', '--jobs', '1'];
 
 function projectWith(name, ...edits) {
   const [peer, adapter] = blocks('ts');
@@ -95,7 +95,14 @@ test('a stall names the line that does nothing', async () => {
     // Elections become rare, so that the stall has few events.
     ['ELECTION_MS * (1', 'ELECTION_MS * (term > 5 ? 20 : 1) * (1'],
   );
-  const { out } = await raftSim(folder, ...FUZZ, '--seeds', '2..2', '--no-shrink');
+  // In this seed of the earlier scenario, a server stays down.
+  const { out } = await raftSim(
+    folder,
+    ...FUZZ.with(2, 'adaptive-4'),
+    '--seeds',
+    '2..2',
+    '--no-shrink',
+  );
   expect(out).toMatch(/receives ConnectionRefused from n1/);
   expect(out).toMatch(/receives RequestVoteReply from n\d: sends nothing\s+requestVote server\.js/);
 });
@@ -103,6 +110,6 @@ test('a stall names the line that does nothing', async () => {
 nightlyTest('the example passes on every size', async () => {
   const seeds = `1..${5 * Number(process.env.PERCENT ?? 100)}`;
   expect(
-    await raftSim('examples/express', 'fuzz', '--scenario', 'adaptive-4', '--seeds', seeds),
+    await raftSim('examples/express', 'fuzz', '--scenario', 'adaptive-5', '--seeds', seeds),
   ).toMatchObject({ code: 0 });
 });
