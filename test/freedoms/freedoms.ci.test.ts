@@ -65,3 +65,8 @@ test('a class whose writes wait for a timer reaches the bug in its rare snapshot
   const peer = await flushingClass(2, ['this.log = agrees ?', 'this.log = false ?']);
   expect(checkOf(firstAlarm(peer, 1, 80, scenario))).toBe('Effect Consistency');
 });
+
+test('a deposed leader may commit on a late reply, and compact in the same step', async () => {
+  const peer = await editedClass([['!reply || this.leadership !== leadership', '!reply']]);
+  expect(firstAlarm(peer, 1, 580_623_791, scenario)).toBeNull();
+});
