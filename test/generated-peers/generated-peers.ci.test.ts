@@ -133,6 +133,18 @@ test('long election timeouts do not excuse reads that wait for a faulty follower
   expect(firstAlarm(peer, 1, 21)?.what).toBe('Availability During Faults: not-served');
 });
 
+test("a leader's rare quorum check does not excuse followers that campaign too late", () => {
+  const hesitates = redefine(
+    'onElectionTimeout(server)',
+    `const { state, config } = server;
+    const follows = state.leader !== 0 && state.leader !== config.id;
+    if (follows && (state.waits = (state.waits ?? 0) + 1) % 60) resetElectionTimer(server); else original(server);`,
+  );
+  const peer = second(VARIANTS['rare-quorum-checks'], DESIGNS['pre-candidates'], hesitates);
+  for (const seed of [88, 270])
+    expect(firstAlarm(peer, 1, seed)?.what).toBe('Availability During Faults: no-leader');
+});
+
 test('a correct pure peer passes', () => {
   const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
   fc.assert(
