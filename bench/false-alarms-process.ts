@@ -3,14 +3,13 @@ import { firstAlarm, type Alarm } from '../test/first-alarm.ts';
 import { hostClass, type Choices } from '../test/generated-classes/choices.ts';
 import { peerOf, type Choices as PureChoices } from '../test/generated-peers/choices.ts';
 
-const SCENARIO = 'adaptive-5';
-
 export interface Task {
   readonly folder: string;
   readonly choices: Choices | PureChoices;
   readonly showsLog: boolean;
   readonly runs: number;
   readonly firstSeed: number;
+  readonly scenario: string;
 }
 
 export interface Findings {
@@ -18,11 +17,18 @@ export interface Findings {
   readonly wrongAnswers: readonly unknown[];
 }
 
-async function perform({ folder, choices, showsLog, runs, firstSeed }: Task): Promise<Findings> {
+async function perform({
+  folder,
+  choices,
+  showsLog,
+  runs,
+  firstSeed,
+  scenario,
+}: Task): Promise<Findings> {
   if ('edits' in choices)
-    return { alarm: firstAlarm(peerOf(choices), runs, firstSeed, SCENARIO), wrongAnswers: [] };
+    return { alarm: firstAlarm(peerOf(choices), runs, firstSeed, scenario), wrongAnswers: [] };
   const peer = await hostClass(folder, choices, showsLog);
-  const alarm = firstAlarm(peer, runs, firstSeed, SCENARIO);
+  const alarm = firstAlarm(peer, runs, firstSeed, scenario);
   return { alarm, wrongAnswers: peer.adapterTraits!.wrongAnswers!() };
 }
 

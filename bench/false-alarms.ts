@@ -1,7 +1,7 @@
 /**
  * Counts the generated correct classes or pure peers that fail, each in seeds of its own.
  *
- *     node --import tsx bench/false-alarms.ts [SEED] [COUNT] [RUNS] [shown|inferred|pure] [FIXED CHOICES AS JSON]
+ *     node --import tsx bench/false-alarms.ts [SEED] [COUNT] [RUNS] [shown|inferred|pure] [FIXED CHOICES AS JSON] [SCENARIO]
  *
  * `inferred` omits the option `showsLog`. It draws no class with files, whose log is always shown.
  * `pure` draws pure peers instead of classes. As in a campaign, each seed chooses its cluster's size.
@@ -16,8 +16,14 @@ import { anyClass } from '../test/generated-classes/choices.ts';
 import { anyPeer } from '../test/generated-peers/choices.ts';
 import type { Findings, Task } from './false-alarms-process.ts';
 
-const [seed = '1', count = '150', runs = '30', kind = 'shown', fixed = '{}'] =
-  process.argv.slice(2);
+const [
+  seed = '1',
+  count = '150',
+  runs = '30',
+  kind = 'shown',
+  fixed = '{}',
+  scenario = 'adaptive-5',
+] = process.argv.slice(2);
 const showsLog = kind === 'shown';
 const isPure = kind === 'pure';
 const drawn = fc.sample<Task['choices']>(
@@ -45,7 +51,14 @@ for (const [at, each] of drawn.entries()) {
   const choices = { ...each, ...(JSON.parse(fixed) as object) };
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-class-'));
   const firstSeed = 1 + at * Number(runs);
-  const found = await perform({ folder, choices, showsLog, runs: Number(runs), firstSeed });
+  const found = await perform({
+    folder,
+    choices,
+    showsLog,
+    runs: Number(runs),
+    firstSeed,
+    scenario,
+  });
   rmSync(folder, { recursive: true });
   if (found === null) {
     failures++;
