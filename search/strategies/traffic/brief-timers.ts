@@ -56,7 +56,8 @@ export class BriefTimers {
     const { moves } = context;
     const { hasAdapter: isClass = false, callTimer } = moves.world.peer.adapterTraits ?? {};
     for (const { id, up, timers } of moves.world.nodes) {
-      for (let slot = 0; up && slot < timers.names.length; slot++) {
+      if (!up) continue;
+      for (let slot = 0; slot < timers.names.length; slot++) {
         if (!isBrief(timers, slot) || timers.names[slot] === callTimer) continue;
         const key = `${id} ${slot}`;
         const isQueued = isClass && timers.span(slot) < MIN_CLASS_US;
