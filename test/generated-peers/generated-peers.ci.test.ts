@@ -67,6 +67,14 @@ test("a group of writes may replace a vote by the term's winner before that vote
   ).toBeNull();
 });
 
+test('a peer without claims may start in the term of its last entry', () => {
+  const edits =
+    'timers-halved silent-vote-refusals rare-quorum-checks apply-one-by-one one-write-per-entry refuses-early-reads no-claims requested-snapshots pre-candidates vote-for-winner catches-up-first fixed-membership entries-before-term stored-commit stores-first';
+  expect(
+    firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, 4857, 'adaptive-5'),
+  ).toBeNull();
+});
+
 test('a leader may resume its term when a message of that term arrives', () => {
   const peer = second(
     DESIGNS['leader-resumes'],
