@@ -14,7 +14,11 @@ const REPAIR: Replacement = [
 /** The edits include witnesses and quiescent followers, which must pass the default checks. */
 const DEFAULT_CHECKS: Replacement = ["rules: ['Voter Keeps Timer'],", ''];
 
-function load(files: readonly string[], name: string, replacements: readonly Replacement[]): Peer {
+export function loadExport(
+  files: readonly string[],
+  name: string,
+  replacements: readonly Replacement[],
+): Peer {
   const source = files
     .map((file) => readFileSync(file, 'utf8'))
     .join('')
@@ -28,7 +32,7 @@ function load(files: readonly string[], name: string, replacements: readonly Rep
 }
 
 export function editedTemplate(...replacements: readonly Replacement[]): Peer {
-  return load(['cli/templates/pure/raft.ts', 'cli/templates/pure/peer.ts'], 'raft', [
+  return loadExport(['cli/templates/pure/raft.ts', 'cli/templates/pure/peer.ts'], 'raft', [
     REPAIR,
     DEFAULT_CHECKS,
     ...replacements,
@@ -36,5 +40,5 @@ export function editedTemplate(...replacements: readonly Replacement[]): Peer {
 }
 
 export function editedSecond(...replacements: readonly Replacement[]): Peer {
-  return load(['tools/mutants/second/raft.ts'], 'second', replacements);
+  return loadExport(['tools/mutants/second/raft.ts'], 'second', replacements);
 }

@@ -9,7 +9,6 @@ import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { originOf } from '../../project/config/under-test.ts';
 import {
   scheduleFilesIn,
   readForAnyPeer,
@@ -17,6 +16,7 @@ import {
 } from '../../project/files/read-schedule.ts';
 import type { RecordedRun } from '../../project/files/recorded-run.ts';
 import { replay } from '../failures/replay.ts';
+import { isOfScenario } from '../failures/stored.ts';
 
 /** The default corpus, relative to the current directory. */
 export const CORPUS_DIRECTORY = 'scenarios/regressions';
@@ -65,21 +65,12 @@ export function readRegressions(directory: string, optional = false): readonly R
   );
 }
 
-/**
- * The regressions that apply to `scenario`: for a planted bug, those recorded in that scenario, and
- * otherwise those recorded with a peer of the same name or from the same module. The built-in Raft
- * does not replay those of a user's peer.
- */
+/** The regressions that a campaign of `scenario` replays. */
 export function regressionsFor(
   scenario: Scenario,
   all: readonly Regression[],
 ): readonly Regression[] {
-  const tested = originOf(scenario.peer);
-  return all.filter(({ file: { peer }, scenario: { name } }) => {
-    if (scenario.planted) return name === scenario.name && peer.file === undefined;
-    if (peer.file === undefined) return peer.name === tested.name;
-    return tested.file !== undefined && (peer.name === tested.name || peer.file === tested.file);
-  });
+  return all.filter(({ file }) => isOfScenario(scenario, file));
 }
 
 /** The same regression with a campaign's selection of checks. */

@@ -1,4 +1,5 @@
 /** Adds a failing schedule to the regression corpus, as decisions and with a small test. */
+import { isDeepStrictEqual } from 'node:util';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
@@ -20,6 +21,8 @@ import { requireOwnPass } from '../../project/files/recorded-peer.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 import { regressionTest, testFileName } from './test-file.ts';
 import { compare, replay } from '../failures/replay.ts';
+import { readFailure } from '../failures/stored.ts';
+import { measureDrift } from '../../project/files/schedule-drift.ts';
 
 export interface SaveRequest {
   /** The path from which `file` was read, for error messages. */
@@ -41,6 +44,8 @@ export interface SavedRegression {
   readonly file: ScheduleFile;
   /** The result of the saved schedule with the current code. */
   readonly result: RunResult;
+  /** Whether a regression that has drifted was saved again. */
+  readonly acceptsDrift: boolean;
 }
 
 /**
@@ -56,7 +61,11 @@ export function saveRegression(request: SaveRequest): SavedRegression {
   const paths = [scheduleName, testName].map((each) => join(directory, each));
   // A killed `save` may have left one of the two files. It is accepted if its text is the same.
   if (!force && paths.every((path) => existsSync(path))) throw nameTaken(paths[0]!);
-  const { saved, result } = toSavedForm(file, scenario, source);
+  const { saved: recorded, result } = toSavedForm(file, scenario, source);
+  // Nobody has checked the drift of a failure that is saved for the first time.
+  const isAgain = force && result.verdict === 'pass' && holdsRun(paths[0]!, recorded);
+  const drift = isAgain ? measureDrift(scenario.peer, recorded.schedule) : undefined;
+  const saved = drift === undefined ? recorded : { ...recorded, acknowledgedDrift: drift.digest };
   const { schedule } = saved;
   const test = regressionTest({
     name,
@@ -79,11 +88,24 @@ export function saveRegression(request: SaveRequest): SavedRegression {
   }
   return {
     schedulePath: writeArtefact(directory, scheduleName, text, OPTION),
-    testPath: writeArtefact(dirname(paths[1]!), basename(testName), test, OPTION),
+    // The user may have edited the test.
+    testPath:
+      drift !== undefined && existsSync(paths[1]!)
+        ? paths[1]!
+        : writeArtefact(dirname(paths[1]!), basename(testName), test, OPTION),
     scenario,
     file: saved,
+    acceptsDrift: drift !== undefined,
     result,
   };
+}
+
+/** A file that cannot be read is simply replaced. */
+function holdsRun(path: string, { schedule }: ScheduleFile): boolean {
+  return isDeepStrictEqual(
+    readFailure(path, () => {}).at(-1)?.schedule.decisions,
+    schedule.decisions,
+  );
 }
 
 function affectsRuns({ invariants, options, scenarios, strategies }: Config): boolean {

@@ -14,7 +14,7 @@ test.each([
 ] as const)('the warm-up of the %s runs what they will need', async (role, rechecks) => {
   const { prepareThreads } = await import('./spare-threads.ts');
   const fuzz = jest.spyOn((await import('../kinds/fuzz/runs.ts')).fuzzJobs, 'run');
-  const recheck = jest.spyOn((await import('../failures/reruns.ts')).RERUNS, 'recheck');
+  const recheck = jest.spyOn((await import('../failures/reruns.ts')).RERUNS, 'retry');
   importLibrary.mockClear();
   await prepareThreads(role, 1);
   expect(await fuzz.mock.results[0]!.value).toMatchObject({ totals: { runs: 4, violations: 0 } });

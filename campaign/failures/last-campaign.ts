@@ -3,7 +3,7 @@
  * selects code, it is kept in the user's state directory, where no checkout or download can put one.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { describeSystemError } from '../../lib/errors.ts';
 import { currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
@@ -11,12 +11,6 @@ import { writeArtefactTo } from '../../project/files/artefact.ts';
 import { nameFor, recordsFolder } from '../../project/files/state-directory.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
-
-/**
- * The subfolder of the failures directory for the console's shrunk schedules. It is hidden so that
- * `failures/*` and `ls failures` still give one entry per failure.
- */
-export const SHRUNK_FOLDER = '.shrunk';
 
 const failureSchema = z.object({
   property: z.string(),
@@ -38,6 +32,8 @@ const recordSchema = z.object({
   config: z.string().nullable(),
   peer: z.string().nullable(),
   failures: z.array(failureSchema),
+  /** The files that `--last-failed` need not try, each with a digest of its date and of the campaign's options. */
+  settled: z.record(z.string(), z.string()).optional(),
   /** The failure that was reported last. It remains after a pass, so that it can still be saved. */
   newest: z.object({ file: z.string(), atMs: z.number() }).nullable(),
 });
@@ -86,18 +82,9 @@ export function readRecords(onDamaged: (message: string) => void): readonly Last
 /** Writes the record of the loaded peer. Throws if the state directory cannot be written. */
 export function writeRecord(
   path: string,
-  content: Pick<LastCampaign, 'failures' | 'newest'>,
+  content: Pick<LastCampaign, 'failures' | 'settled' | 'newest'>,
 ): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   const record: LastCampaign = { version: 1, ...loadedModules(), ...content };
   writeArtefactTo(path, `${JSON.stringify(record)}\n`, 'XDG_STATE_HOME');
-}
-
-/** The shrunk schedule that `shrink`, a reporter or the console has written for a failure's file. */
-export function shrunkFileOf(file: string): string | undefined {
-  const paths = [
-    file.replace(/\.json$/, '.shrunk.json'),
-    join(dirname(file), SHRUNK_FOLDER, basename(file)),
-  ];
-  return paths.find((path) => existsSync(path));
 }

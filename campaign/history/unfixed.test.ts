@@ -56,7 +56,7 @@ function past(files: readonly (Schedule | null)[], changes: object = {}): PastRe
 }
 
 function unfixed(scenario: Scenario, results: PastResult[], spec: Partial<FuzzSpec> = {}) {
-  return findUnfixed(scenario, spec as FuzzSpec, { results, unread: [] });
+  return findUnfixed(scenario, spec as FuzzSpec, { results, unread: [] }).regressions;
 }
 
 /** The known failure that `peer` has in {@link FAILING}. */
@@ -81,10 +81,9 @@ test.each([
 });
 
 test('its seed is not run if its file fails, nor if an earlier campaign had the same run', () => {
-  const draw = () => {
-    throw new Error('a seed was run');
-  };
-  expect(unfixed({ ...always(PASSING), draw }, [past([FAILING]), past([null])])).toHaveLength(1);
+  const unrunnable = always({ ...PASSING, faults: null });
+  expect(unfixed(unrunnable, [past([FAILING]), past([null])])).toHaveLength(1);
+  expect(() => unfixed(unrunnable, [past([null])])).toThrow(/null|faults/);
 });
 
 test('a walk is turned into decisions, and a timed run has none', () => {

@@ -21,14 +21,14 @@ const JOURNAL = 'the journal of an interrupted campaign';
 
 /**
  * The path of the only interrupted campaign of this kind in `directory`. `describe` tells several
- * apart. A journal that `isLegacy` counts only if there is no other. Throws RaftSimError: E_FILE if
+ * apart. A journal that `isMinor` counts only if there is no other. Throws RaftSimError: E_FILE if
  * there is none, E_USAGE if there are several.
  */
 export function findInterrupted<Q, S>(
   directory: string,
   kind: CampaignKind<Q, S>,
   describe: (file: JournalFile<Q, S>) => string,
-  isLegacy: (path: string) => boolean = () => false,
+  isMinor: (path: string) => boolean = () => false,
 ): string {
   const paths = namesIn(directory)
     .filter((name) => name.endsWith(JOURNAL_ENDING) && !name.startsWith('.'))
@@ -36,7 +36,7 @@ export function findInterrupted<Q, S>(
     .map((name) => join(directory, name));
   const interrupted = paths.filter((path) => isInterrupted(path, kind));
   // A journal of an older engine is never removed, so it must not block one that can be resumed.
-  const current = interrupted.filter((path) => !isLegacy(path));
+  const current = interrupted.filter((path) => !isMinor(path));
   const idle = current.length > 0 ? current : interrupted;
   const [only, ...others] = idle;
   if (only === undefined) {
@@ -46,7 +46,7 @@ export function findInterrupted<Q, S>(
       source: directory,
       found: running,
       expected: JOURNAL,
-      hint: 'A completed campaign leaves no journal, nor does one that was interrupted in its first two seconds.',
+      hint: 'A completed campaign leaves no journal, nor does one that was interrupted while it loaded.',
     });
   }
   if (others.length === 0) return only;
@@ -106,7 +106,11 @@ export function discardJournal(path: string): void {
 
 /** A completed campaign always runs again, so that no command prints a stored verdict as its own. */
 export function reasonToRestart(file: JournalFile<unknown, unknown>): string | null {
-  return file.ended ? 'a completed result is not reused' : reasonToRerun(file);
+  return isFinished(file) ? 'a completed result is not reused' : reasonToRerun(file);
+}
+
+function isFinished({ ended, isReporting }: JournalFile<unknown, unknown>): boolean {
+  return ended && isReporting !== true;
 }
 
 /** The previous owner of a result that does not exist yet. */
@@ -131,7 +135,7 @@ function reserve(path: string): () => void {
 /** Throws RaftSimError E_USAGE if the campaign is running, and those of reading and parsing. */
 export function readIdle<Q, S>(path: string, kind: CampaignKind<Q, S>): JournalFile<Q, S> {
   const file = read(path, kind);
-  if (!file.ended && isAlive(file.owner)) throw ownedError(path, file.owner);
+  if (!isFinished(file) && isAlive(file.owner)) throw ownedError(path, file.owner);
   return file;
 }
 
@@ -184,7 +188,7 @@ function namesIn(directory: string): readonly string[] {
 function isInterrupted<Q, S>(path: string, kind: CampaignKind<Q, S>): boolean {
   try {
     const file = read(path, kind);
-    return !file.ended && !isAlive(file.owner);
+    return !isFinished(file) && !isAlive(file.owner);
   } catch (error) {
     if (error instanceof RaftSimError) return error.path !== 'kind';
     throw error;

@@ -20,7 +20,7 @@ import { discardClaims, thisProcess } from './ownership.ts';
 /** Not `.json`, so that a search for schedule files does not find journals. */
 export const JOURNAL_ENDING = '.journal';
 
-/** The most work that a kill can lose. A shorter campaign writes a journal only for a failure. */
+/** The most work that a kill can lose. */
 const WRITE_INTERVAL_MS = 2_000;
 
 export interface WriterOptions<Q, S> {
@@ -33,6 +33,7 @@ export interface WriterOptions<Q, S> {
   readonly basis: JournalFile<Q, S>['basis'];
   /** Whether the journal is kept after the campaign ends, as a result for `merge`. */
   readonly isResult: boolean;
+  readonly isInHistory?: true | undefined;
   /** A monotonic clock. */
   readonly nowMs: () => number;
   /** Called the first time that a write fails. The campaign may then be impossible to resume. */
@@ -49,11 +50,15 @@ export class JournalWriter<Q, S> {
   private writtenMs: number;
   private latest: S | null = null;
   private hasFailed = false;
+  /** Whether the file holds any work. */
+  private hasWork: boolean;
+  private hasConcluded = false;
 
   constructor(options: WriterOptions<Q, S>) {
     const { directory, name, peer, request, basis, isResult, nowMs } = options;
     this.options = options;
     this.name = name;
+    this.hasWork = name !== null;
     this.writtenMs = nowMs();
     this.hadDirectory = existsSync(directory);
     this.header = {
@@ -65,7 +70,13 @@ export class JournalWriter<Q, S> {
       request,
       basis,
       ended: false,
+      isInHistory: options.isInHistory,
     };
+  }
+
+  /** Writes the state before any work, so that a campaign can be resumed however soon it is killed. */
+  begin(empty: S): void {
+    this.write(empty);
   }
 
   /** Records the latest state. Writes it if it is urgent or the interval has passed. */
@@ -75,14 +86,25 @@ export class JournalWriter<Q, S> {
   }
 
   /**
-   * Keeps or ends the journal, depending on how the campaign stopped. Returns its path if it can be
-   * resumed, otherwise null. After a divergence, a result is not marked as ended.
+   * Saves the state in which the runs have stopped. Returns the journal's path if some are left to resume,
+   * otherwise null. After a divergence, a result is not marked as ended.
    */
   conclude(endedBy: Ending): string | null {
+    const { isResult } = this.options;
+    if (endedBy === 'error' && !this.hasWork && (!isResult || this.latest === null)) return null;
     if (endedBy === 'interrupt' || endedBy === 'error') return this.keep();
-    if (endedBy === 'divergence' && this.options.isResult) this.keep();
-    else this.end();
+    this.hasConcluded = !isResult || endedBy !== 'divergence';
+    // `merge` can use the result even if this process is killed while it reports.
+    if (isResult && this.hasConcluded)
+      this.header = { ...this.header, ended: true, isReporting: true };
+    if (isResult || this.hasWork) this.keep();
     return null;
+  }
+
+  /** Call this once all reports are written. It ends the journal, unless that has work to resume. */
+  close(): void {
+    if (!this.hasWork) this.remove();
+    else if (this.hasConcluded) this.end();
   }
 
   /** Saves the latest state for resuming. Returns the journal's path; null if there is none. */
@@ -95,7 +117,7 @@ export class JournalWriter<Q, S> {
   /** Marks a result as ended, or removes a journal that is not a result. */
   end(): void {
     if (!this.options.isResult) return this.remove();
-    this.header = { ...this.header, ended: true };
+    this.header = { ...this.header, ended: true, isReporting: undefined };
     this.keep();
   }
 
@@ -124,9 +146,12 @@ export class JournalWriter<Q, S> {
       // The file now names its owner, which keeps other processes out.
       if (isResult && this.name === null) discardClaims(join(directory, name));
       this.name = name;
+      this.hasWork = this.latest !== null;
       this.isUnwritten = false;
     } catch (error) {
       if (!(error instanceof RaftSimError)) throw error;
+      // A short campaign that passes needs no directory that can be written.
+      if (this.latest === null) return;
       this.isUnwritten = isResult;
       // A full disk may recover, so later writes still try, but the error is reported once.
       if (!this.hasFailed) onError(error);

@@ -17,7 +17,7 @@ export const warmUpJobs = {
     const { RERUNS } = await import('../failures/reruns.ts');
     const scenario = subjectNamed(SPEC.scenario);
     const { schedule } = toDecisions(scenario.peer, generateRun(scenario, SPEC, 1n).schedule);
-    RERUNS.recheck(scenario, { schedule, property: null, strict: true, needsIdentity: false });
+    RERUNS.retry(scenario, { files: [], seed: schedule, strict: true });
     return {};
   },
 };

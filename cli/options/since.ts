@@ -1,9 +1,8 @@
 /** `--since`: continues after the seeds that the results in a directory have tested. */
 import { resolve } from 'node:path';
-import type { Regression } from '../../campaign/corpus/regressions.ts';
 import { findContinuation, type Continuation } from '../../campaign/history/continuation.ts';
 import { readHistory } from '../../campaign/history/history.ts';
-import { findUnfixed } from '../../campaign/history/unfixed.ts';
+import { findUnfixed, type Unfixed } from '../../campaign/history/unfixed.ts';
 import { formatSeeds } from '../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import { describeInputGap, reasonToRerun } from '../../campaign/journal/compatibility.ts';
@@ -13,13 +12,14 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { grouped, plural } from '../output/format.ts';
 import type { Terminal } from '../output/terminal.ts';
 import { usageError } from './parse.ts';
+import type { ResumableCampaign } from '../../campaign/kinds/fuzz/journal.ts';
 
 export interface Since extends Continuation {
   readonly directory: string;
   /** Whether the new result is written to the same directory. */
   readonly isKeptThere: boolean;
   /** The earlier failures that are neither fixed nor known. They fail this campaign too. */
-  readonly unfixed: readonly Regression[];
+  readonly unfixed: Unfixed;
 }
 
 export interface SinceRequest {
@@ -55,6 +55,22 @@ export function continueSince(directory: string, { scenario, spec, results }: Si
   const history = readHistory(directory);
   const continuation = findContinuation(scenario, spec, history);
   return { ...continuation, directory, isKeptThere, unfixed: findUnfixed(scenario, spec, history) };
+}
+
+/** Retries the history of a resumed campaign, if it began with `--since`. */
+export function unfixedBefore({
+  isInHistory,
+  scenario,
+  request,
+  directory,
+  journalName,
+}: ResumableCampaign): Unfixed | undefined {
+  if (isInHistory !== true) return undefined;
+  const history = readHistory(directory);
+  const results = history.results.filter(
+    ({ path }) => resolve(path) !== resolve(directory, journalName),
+  );
+  return findUnfixed(scenario, request.spec, { ...history, results });
 }
 
 /** Prints the first seed and the reason for it. */

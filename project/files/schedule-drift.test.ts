@@ -12,7 +12,7 @@ import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { readSchedule } from './read-schedule.ts';
-import { driftWarning } from './schedule-drift.ts';
+import { doubtsAbout } from '../../campaign/failures/doubts.ts';
 
 const { file: saved } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
 const cluster = new Cluster(raft, { servers: 2 });
@@ -34,11 +34,13 @@ function recordedWith(changed: Decision, changes: object): ScheduleFile {
 }
 
 function warningOf(file: ScheduleFile): string | null {
-  return driftWarning(raft, file, runSchedule(raft, file.schedule), 'saved.json');
+  return doubtsAbout(raft, { ...file, path: 'saved.json' }, runSchedule(raft, file.schedule), {
+    searches: false,
+  }).warning;
 }
 
 const OTHER = { says: 'another message' };
-const WARNING = `saved.json may be stale: only ${decisions.length - 1} of ${decisions.length} decisions applied as recorded, so it may no longer test Vote Once. If it also passes with the bug put back, save a new failure.`;
+const WARNING = `saved.json may be stale: only ${decisions.length - 1} of ${decisions.length} decisions applied as recorded, so it may no longer test Vote Once. If it also passes with the bug put back, save a new failure. Otherwise, \`save --force\` under the same name accepts this drift.`;
 
 test.each([
   ['an earlier reply', voteReply, WARNING],

@@ -19,7 +19,9 @@ import { describeReason } from '../../record/format/notes.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { readSchedule } from './read-schedule.ts';
-import { whyStale, withStaleness } from './stale-schedule.ts';
+import { applyDoubts, doubtsAbout } from '../../campaign/failures/doubts.ts';
+
+const whyStale = (...args) => doubtsAbout(...args).stale;
 
 test.each([
   ['0.4.0', undefined, 'portfolio', true],
@@ -303,7 +305,9 @@ test('a pass is stale if its check did not run, and a failure or a file without 
   expect(why({ checks: [], verdict: 'violation' })).toBe('');
   expect(why({ checks: [] }, { ...file, expect: null })).toBe('');
   expect(why({ checks: [] }, { ...file, expect: { ...file.expect!, property: null } })).toBe('');
-  expect(withStaleness(raft, file, { ...passed, checks: [] })).toMatchObject({
+  const unchecked = { ...passed, checks: [] };
+  applyDoubts(raft, file, unchecked);
+  expect(unchecked).toMatchObject({
     verdict: 'limit',
     limit: { code: 'stale' },
   });

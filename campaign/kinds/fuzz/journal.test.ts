@@ -1,8 +1,8 @@
 import {
+  readFileSync,
   existsSync,
   mkdirSync,
   readdirSync,
-  readFileSync,
   rmSync,
   utimesSync,
   writeFileSync,
@@ -168,18 +168,23 @@ describe('a journal', () => {
     expect(read).toBeLessThan(MUTANTS / 2);
   });
 
-  test('is created after two seconds or at the first failure, and leaves no files', () => {
+  test('is created at once, is updated after two seconds, and leaves no files', () => {
     const place = join(directory, 'new');
     let clock = 0;
     const options = { scenario, request, corpus, resumed: null, onError: () => undefined };
     const journal = new FuzzJournal({ ...options, directory: place, nowMs: () => clock });
     journal.note(state, false);
-    expect(journal.keep()).toBeNull();
-    expect(existsSync(place)).toBe(false);
+    const storedRuns = () =>
+      readdirSync(place).map(
+        (name) => JSON.parse(readFileSync(join(place, name), 'utf8')).done.totals.runs,
+      );
+    expect(storedRuns()).toEqual([0]);
     clock = 2_000;
     journal.note(state, false);
-    expect(readdirSync(place)).toHaveLength(1);
-    journal.end();
+    expect(storedRuns()).toEqual([state.totals.runs]);
+    journal.conclude('done');
+    expect(storedRuns()).toHaveLength(1);
+    journal.close();
     expect(existsSync(place)).toBe(false);
   });
 

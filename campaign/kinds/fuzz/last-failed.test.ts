@@ -52,9 +52,9 @@ async function replay(
     failures,
     {
       interrupt,
-      onStatus(_, { status, detail }) {
+      onStatus(_, { status, reason }) {
         told.push(status);
-        details.push(detail);
+        details.push(reason);
       },
       onFailure: ({ replays = 'seed' }) => told.push(`reported ${replays}`),
       onSettled: () => told.push('settled'),
@@ -64,17 +64,17 @@ async function replay(
 }
 
 test.each<[RunName, RunName | undefined, string[]]>([
-  ['fails', undefined, ['still fails', 'reported original']],
-  ['fails', 'fails', ['still fails', 'reported shrunk']],
-  ['fails', 'passes', ['still fails', 'reported original']],
-  ['passes', 'fails otherwise', ['still fails', 'reported original']],
-  ['passes', undefined, ['gone', 'settled']],
-  ['passes', 'is damaged', ['gone', 'settled']],
-  ['is damaged', 'passes', ['gone', 'settled']],
-  ['is damaged', undefined, ['no longer applies', 'settled']],
-  ['passes', 'reaches a limit', ['unknown']],
+  ['fails', undefined, ['failing', 'reported original']],
+  ['fails', 'fails', ['failing', 'reported shrunk']],
+  ['fails', 'passes', ['failing', 'reported original']],
+  ['passes', 'fails otherwise', ['failing', 'reported original']],
+  ['passes', undefined, ['repaired', 'settled']],
+  ['passes', 'is damaged', ['repaired', 'settled']],
+  ['is damaged', 'passes', ['repaired', 'settled']],
+  ['is damaged', undefined, ['inapplicable', 'settled']],
+  ['passes', 'reaches a limit', ['unfinished']],
 ])('if the original run %s and the shrunk one %s: %j', async (original, shrunk, told) => {
-  const [failed, limited] = ['still fails', 'unknown'].map((status) => Number(told[0] === status));
+  const [failed, limited] = ['failing', 'unfinished'].map((status) => Number(told[0] === status));
   expect(await replay([failureOf(original, shrunk)])).toMatchObject({
     told,
     failed,
@@ -98,7 +98,7 @@ test.each([
   ],
 ])('a failure with %j may no longer apply', async (change, request, detail) => {
   expect(await replay([{ ...failureOf('fails'), ...change }], request)).toMatchObject({
-    told: ['no longer applies', 'settled'],
+    told: ['inapplicable', 'settled'],
     details: [detail],
   });
 });
@@ -112,25 +112,24 @@ test('--servers excludes nothing in a scenario of a fixed size', async () => {
 });
 
 test.each<[RunName, string, object]>([
-  ['fails', 'canary', { told: ['gone', 'reported seed'], failed: 1 }],
-  ['reaches a limit', 'canary', { told: ['gone', 'unknown'], limited: 1 }],
-  ['fails', 'chaos', { told: ['gone', 'settled'], failed: 0 }],
-])('the seed of a failure that is gone %s, and was one of %s', async (name, scenario, expected) => {
-  expect(
-    await replay([{ ...failureOf('passes'), scenario }], { scenario: scenarioOf(name) }),
-  ).toMatchObject(expected);
-});
-
-test.each([
-  [1, []],
-  [2, ['settled']],
+  ['fails', 'canary', { told: ['failing', 'reported seed'], failed: 1 }],
+  ['reaches a limit', 'canary', { told: ['unfinished'], limited: 1 }],
+  ['fails', 'chaos', { told: ['repaired', 'settled'], failed: 0 }],
 ])(
+  'the seed of a failure whose file passes %s, and was one of %s',
+  async (name, scenario, expected) => {
+    expect(
+      await replay([{ ...failureOf('passes'), scenario }], { scenario: scenarioOf(name) }),
+    ).toMatchObject(expected);
+  },
+);
+
+test.each([1, 2])(
   'with room for %i failures, all get a status and one bug gets one report',
-  async (maxFailures, rest) => {
+  async (maxFailures) => {
     const failures = [failureOf('fails'), failureOf('fails otherwise'), failureOf('passes')];
     expect(await replay(failures, { maxFailures })).toMatchObject({
-      told: ['still fails', 'still fails', 'gone', 'reported original', ...rest],
-      details: [undefined, 'it now violates Vote Once', undefined],
+      told: ['failing', 'failing', 'repaired', 'settled', 'reported original'],
       failures: [{ source: 'seed canary:1' }],
       failed: 2,
     });

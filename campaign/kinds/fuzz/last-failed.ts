@@ -1,34 +1,30 @@
 /**
- * The round of `--last-failed`: the stored runs of the last campaign's failures, and then their seeds.
+ * The round of `--last-failed`: it retries the failures of the last campaign, and any others in their folder.
  * Like the corpus, it is counted apart from the seeds, whose totals and hash must not depend on it.
  */
-import { relative } from 'node:path';
+import { resolve, relative } from 'node:path';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { configUnderTest } from '../../../project/config/under-test.ts';
-import { readForAnyPeer } from '../../../project/files/read-schedule.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { withRules } from '../../../sim/schedule/config.ts';
 import { catchUserError } from '../../engine/errors.ts';
-import { FailureLog, identityDigest, portableDigest } from '../../engine/failure-log.ts';
-import { findFormerStall } from '../../failures/deprecated-stalls.ts';
+import { FailureLog, identityDigest } from '../../engine/failure-log.ts';
 import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
-import { shrunkFileOf, type LastFailure } from '../../failures/last-campaign.ts';
-import type { Rechecked, RecheckRequest } from '../../failures/recheck.ts';
+import type { LastFailure } from '../../failures/last-campaign.ts';
 import { rerun } from '../../failures/rerun.ts';
-import { asSearched, generateRun, type FuzzSpec } from './runs.ts';
+import type { FuzzSpec } from './runs.ts';
 import { Abandoned } from '../../watchdog/watchdog.ts';
 import { tokenOf } from '../../../sim/random/seed-token.ts';
-
-/** What has become of a failure. `detail` is a clause that explains the status. */
-export interface FailureStatus {
-  readonly status: 'still fails' | 'gone' | 'no longer applies' | 'known' | 'unknown';
-  readonly detail?: string | undefined;
-}
-
-interface Finding extends FailureStatus {
-  /** The repeated run, if the status is `still fails`. */
-  readonly run?: Rechecked & Pick<FailureReport, 'replays'>;
-}
+import {
+  foldersCalled,
+  hasOptions,
+  isOfScenario,
+  readFailure,
+  storedFailures,
+  type StoredRun,
+} from '../../failures/stored.ts';
+import type { Retried, RetriedRun, RetryStatus } from '../../failures/retry.ts';
+import { retryRequest } from './earlier.ts';
+import { formatSeed } from '../../../sim/random/choose.ts';
 
 export interface LastFailedRequest {
   readonly scenario: Scenario;
@@ -39,7 +35,7 @@ export interface LastFailedRequest {
 
 export interface LastFailedHost {
   readonly interrupt: AbortSignal;
-  onStatus(failure: LastFailure, status: FailureStatus): void;
+  onStatus(failure: LastFailure, retried: Retried): void;
   /** `earlier` is the failure whose stored run or seed has failed again. */
   onFailure(report: FailureReport, earlier: LastFailure): void;
   /** Called for a failure that the next campaign need not try. */
@@ -69,130 +65,114 @@ export async function replayLastFailed(
 ): Promise<LastFailedOutcome> {
   const { scenario, maxFailures, failuresDirectory } = request;
   const log = new FailureLog<FailureReport>(maxFailures, () => {});
-  const findings = new Map<LastFailure, Finding>();
-  const isOver = (): boolean => host.interrupt.aborted || log.error !== null;
-  const report = async (failure: LastFailure, { run }: Finding): Promise<void> => {
-    if (run === undefined) return;
-    const failing = { ...run, source: `seed ${tokenOf(failure)}` };
+  const findings = new Map<LastFailure, Retried>();
+  let error: RaftSimError | null = null;
+  for (const failure of failures) {
+    if (host.interrupt.aborted) break;
+    const retried = await catchUserError(retryLast(request, failure));
+    if (retried instanceof RaftSimError) {
+      if (!(retried instanceof Abandoned)) error = retried;
+      break;
+    }
+    findings.set(failure, retried);
+    host.onStatus(failure, retried);
+    if (retried.status !== 'failing' && retried.status !== 'unfinished') host.onSettled(failure);
+  }
+  for (const [failure, { run }] of findings) {
+    if (run === undefined) continue;
     await log.add(
       identityDigest(run.identity ?? run.result.hash),
       () => ({
-        ...reportFailure(scenario, failing, failuresDirectory),
+        ...reportFailure(
+          scenario,
+          { ...run, source: `seed ${tokenOf(failure)}` },
+          failuresDirectory,
+        ),
         scenario: failure.scenario,
-        replays: run.replays,
+        replays: replayedFile(failure, run),
       }),
       (made) => {
         host.onFailure(made, failure);
         return confirmFailure(scenario, made);
       },
     );
-  };
-  try {
-    for (const failure of failures) {
-      if (isOver()) break;
-      findings.set(failure, await replayStored(request, failure));
-      host.onStatus(failure, findings.get(failure)!);
-    }
-    for (const [failure, finding] of findings) await report(failure, finding);
-    for (const [failure, stored] of findings) {
-      if (isOver() || log.isFull || isOpen(stored)) continue;
-      const finding = await runSeed(request, failure);
-      findings.set(failure, finding);
-      if (finding.status === 'unknown') host.onStatus(failure, finding);
-      if (isOpen(finding)) await report(failure, finding);
-      else host.onSettled(failure);
-    }
-  } catch (error) {
-    if (!(error instanceof RaftSimError)) throw error;
-    if (!(error instanceof Abandoned)) log.error ??= error;
   }
-  const count = (wanted: FailureStatus['status']): number =>
+  const count = (wanted: RetryStatus): number =>
     [...findings.values()].filter(({ status }) => status === wanted).length;
-  const [failed, limited] = [count('still fails'), count('unknown')];
+  const [failed, limited] = [count('failing'), count('unfinished')];
   return {
     failures: log.reports,
     signatures: [...log.signatures],
     failed,
     limited,
-    error: log.error,
+    error: log.error ?? error,
   };
 }
 
-function isOpen({ status }: FailureStatus): boolean {
-  return status === 'still fails' || status === 'unknown';
+function replayedFile(
+  { file }: LastFailure,
+  { path, recorded, result }: RetriedRun,
+): FailureReport['replays'] {
+  if (path === undefined) return undefined;
+  return resolve(path) !== file && result.violation!.property === recorded ? 'shrunk' : 'original';
 }
 
-function inapplicable(detail: string): Finding {
-  return { status: 'no longer applies', detail };
+async function retryLast(request: LastFailedRequest, failure: LastFailure): Promise<Retried> {
+  const { scenario, spec, maxFailures } = request;
+  let reason = whyExcluded(request, failure);
+  const files =
+    reason === undefined
+      ? readFailure(relative('.', failure.file!), ({ message }) => (reason = message))
+      : [];
+  const origin = { ...spec, scenario: failure.scenario, seed: BigInt(failure.seed) };
+  const input = { ...retryRequest(scenario, spec, files, origin), needsIdentity: maxFailures > 1 };
+  const source = files.at(-1)?.path ?? `seed ${tokenOf(failure)}`;
+  const retried = await rerun(
+    { scenario, source, events: files.at(-1)?.expect?.position ?? 0 },
+    'retry',
+    input,
+  );
+  return files.length === 0 && retried.status === 'repaired'
+    ? { status: 'inapplicable', reason: reason ?? 'its file no longer exists' }
+    : retried;
 }
 
-/** A partial fix may pass the shrunk run, so a failure is gone only if its original run passes too. */
-async function replayStored(request: LastFailedRequest, failure: LastFailure): Promise<Finding> {
-  const { file, servers, options } = failure;
-  const { spec, scenario } = request;
-  if (file === null) return inapplicable('its file could not be written');
-  if (options !== configuredOptions()) return inapplicable('the configured options have changed');
-  if (scenario.size === undefined && (servers < spec.peersMin || servers > spec.peersMax))
-    return inapplicable(`--servers excludes its cluster of ${servers}`);
-  const shrunk = shrunkFileOf(file);
-  const first = shrunk === undefined ? null : await replayFile(request, failure, shrunk);
-  if (first !== null && isOpen(first)) return first;
-  const second = await replayFile(request, failure, file);
-  return first === null || first.status === 'no longer applies' || isOpen(second) ? second : first;
+/** Says why this campaign can try only the seed of a failure. */
+function whyExcluded(
+  { scenario, spec }: LastFailedRequest,
+  { file, servers, options }: LastFailure,
+): string | undefined {
+  if (file === null) return 'its file could not be written';
+  if (options !== configuredOptions()) return 'the configured options have changed';
+  const isExcluded =
+    scenario.size === undefined && (servers < spec.peersMin || servers > spec.peersMax);
+  return isExcluded ? `--servers excludes its cluster of ${servers}` : undefined;
 }
 
-async function replayFile(
-  request: LastFailedRequest,
-  failure: LastFailure,
-  path: string,
-): Promise<Finding> {
-  const source = relative(process.cwd(), path);
-  const read = await catchUserError(Promise.resolve(source).then(readForAnyPeer));
-  if (read instanceof RaftSimError) return inapplicable(read.message);
-  const { schedule: stored, expect } = read.file;
-  const { property = failure.property } = expect ?? {};
-  const config = withRules(stored.config, request.spec.rules ?? {});
-  const schedule = { ...stored, scenario: request.scenario.name, config };
-  const input = { schedule, property, strict: expect?.kind === 'contract' };
-  const { run, ...status } = await runAgain(request, source, expect?.position ?? 0, input);
-  if (run === undefined) return status;
-  const violated = run.result.violation!.property;
-  const isShrunk = path !== failure.file && violated === property;
-  const detail = violated === property ? undefined : `it now violates ${violated}`;
-  return { ...status, detail, run: { ...run, replays: isShrunk ? 'shrunk' : 'original' } };
-}
+/** Matches the file of a campaign's original run. Any other may have lost servers in shrinking. */
+const ORIGINAL_FILE = /-[0-9a-f]{16}\.json$/;
 
-/** Changed code takes other steps, so the seed may generate another run than the stored one. */
-async function runSeed(request: LastFailedRequest, failure: LastFailure): Promise<Finding> {
-  const { scenario, spec } = request;
-  if (failure.scenario !== scenario.name) return inapplicable('it is a seed of another scenario');
-  const { schedule } = generateRun(asSearched(scenario, spec), spec, BigInt(failure.seed));
-  return runAgain(request, `seed ${tokenOf(failure)}`, 0, {
-    schedule,
-    property: null,
-    strict: false,
-  });
-}
-
-async function runAgain(
-  { scenario, spec: { known }, maxFailures }: LastFailedRequest,
-  source: string,
-  events: number,
-  input: Omit<RecheckRequest, 'needsIdentity'>,
-): Promise<Finding> {
-  const needsIdentity = maxFailures > 1 || known !== undefined;
-  const run = await rerun({ scenario, source, events }, 'recheck', { ...input, needsIdentity });
-  const { result, identity } = run;
-  if (result.verdict === 'limit') return { status: 'unknown', detail: result.limit?.message };
-  if (result.violation === null)
-    return run.inapplicable == null ? { status: 'gone' } : inapplicable(run.inapplicable);
-  const digests =
-    identity === undefined ? [] : [identityDigest(identity), portableDigest(identity)];
-  const match =
-    known?.find((each) =>
-      digests.some((digest) => digest === each.signature || digest === each.identity),
-    ) ?? findFormerStall(known, identity ?? '');
-  return match === undefined
-    ? { status: 'still fails', run }
-    : { status: 'known', detail: `it fails like ${match.name}` };
+/** Lists the peer's failures that lie in the campaign's folder, such as those from CI or from a property. */
+export function unrecordedFailures(
+  { scenario, spec, failuresDirectory }: LastFailedRequest,
+  isRecorded: (path: string) => boolean,
+  onUnreadable: (error: RaftSimError) => void,
+): readonly LastFailure[] {
+  const isOwn = (file: StoredRun): boolean =>
+    file.expect?.property != null &&
+    isOfScenario(scenario, file) &&
+    hasOptions(scenario, file, configUnderTest().options ?? {});
+  return (failuresDirectory === 'failures' ? foldersCalled(failuresDirectory) : [failuresDirectory])
+    .flatMap((folder) => storedFailures(folder, isOwn, onUnreadable, isRecorded))
+    .map((files) => {
+      const { path, schedule, expect } = files.at(-1)!;
+      return {
+        property: expect!.property!,
+        scenario: schedule.scenario,
+        seed: formatSeed(schedule.seed),
+        servers: Math.max(schedule.config.peers, ORIGINAL_FILE.test(path) ? 0 : spec.peersMin),
+        options: configuredOptions(),
+        file: resolve(path),
+      };
+    });
 }

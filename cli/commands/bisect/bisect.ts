@@ -7,7 +7,6 @@ import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { describePeer } from '../../../project/config/under-test.ts';
 import { readForAnyPeer, readSchedule } from '../../../project/files/read-schedule.ts';
 import { requireOwnPass, whyOtherCode } from '../../../project/files/recorded-peer.ts';
-import { whyStale } from '../../../project/files/stale-schedule.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { ScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -18,11 +17,13 @@ import { invocation } from '../../output/format.ts';
 import { printError } from '../../output/errors.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { BISECT } from './exit-code.ts';
+import { doubtsAbout } from '../../../campaign/failures/doubts.ts';
 
 const HELP = fillHelp(`
 Shrink the failure first: a short list of decisions means the same on most versions of a peer. Keep the file untracked, so
 that every commit has it.
-If the commit that git finds only changed which messages are sent, the bug may be older, so fuzz its parent.
+If the run strays from the file, bisect tries 100 seeds. It skips the commit if one of them violates the same invariant, and
+otherwise says good with a warning.
 
 Examples
   git bisect start HEAD v1.0
@@ -33,6 +34,9 @@ Exit codes
   1    bad: the file's invariant is violated
   125  skip: the peer does not load, hangs or violates another invariant, or the schedule does not apply
   128  abort: the file or the command line is wrong, whatever the commit`);
+
+/** A run that has drifted may have missed the bug, so this many seeds look for it. */
+const SEEDS_AFTER_DRIFT = 100;
 
 const CODES = { good: ExitCode.Pass, bad: ExitCode.Violation, skip: ExitCode.Skip } as const;
 
@@ -65,8 +69,9 @@ function bisect(terminal: Terminal, path: string): ExitCode {
   const { peer } = scenario;
   const { result } = replay(peer, file.schedule, path);
   requireOwnPass(file.peer, result, path);
-  const { commit, because } = classifyCommit(peer, file, result);
+  const { commit, because, warning } = classifyCommit(peer, file, result);
   terminal.out(printable(`${commit}: ${because}`));
+  if (warning !== undefined) terminal.out(printable(`warning: ${warning}`));
   terminal.out(printable(`peer: ${describePeer(peer)}`));
   return CODES[commit];
 }
@@ -96,6 +101,8 @@ export interface BisectVerdict {
   /** In git's terms. */
   readonly commit: 'good' | 'bad' | 'skip';
   readonly because: string;
+  /** Why a good commit may still have the bug. */
+  readonly warning?: string | undefined;
 }
 
 /**
@@ -111,14 +118,22 @@ export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult
     return { commit: 'skip', because: `${violation.property} is violated first` };
   const { length } = file.schedule.decisions!;
   const applied = `${length - inapplicable.length} of ${length} decisions apply`;
+  // The user has accepted a drift for one commit, and this may be another.
+  const stored = { ...file, path: 'the file', acknowledgedDrift: undefined };
+  const { stale, drift, reason, correction } = doubtsAbout(peer, stored, result, {
+    seedsAfterDrift: SEEDS_AFTER_DRIFT,
+  });
   const { verdict, reasons } = decide({
     ...evidenceOfRun(result),
-    stale: [...whyOtherCode(file.peer, result), ...whyStale(peer, file, result)],
+    stale: [...whyOtherCode(file.peer, result), ...stale],
     gaps: 2 * inapplicable.length > length ? [`only ${applied}`] : [],
   });
   if (verdict !== 'passed') return { commit: 'skip', because: reasons[0]! };
   return {
     commit: 'good',
     because: `${property} holds${inapplicable.length === 0 ? '' : `; ${applied}`}`,
+    warning: drift
+      ? `${drift.text}, so this commit may have the bug, although ${SEEDS_AFTER_DRIFT} seeds do not show it`
+      : (reason ?? correction),
   };
 }

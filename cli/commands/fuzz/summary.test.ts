@@ -100,9 +100,14 @@ test('a last failure counts as a run that has failed or reached a limit', () => 
   );
 });
 
-test('a failure decides the verdict although a signal has left its run uncounted', () => {
+test('a failure decides the verdict although a signal has stopped the campaign', () => {
   const found = [{ seed: 2n, property: 'Vote Once', kind: 'local', artefact: null }];
-  const { verdict } = summaryOf({ totals: NO_RUNS, lastSeed: null, endedBy: 'interrupt', found });
+  const { verdict } = summaryOf({
+    totals: { ...NO_RUNS, runs: 2, violations: 1 },
+    lastSeed: 2n,
+    endedBy: 'interrupt',
+    found,
+  });
   expect(verdict).toMatchObject({
     verdict: 'failed',
     reasons: ['1 run violated an invariant', 'a signal stopped the work before its end'],

@@ -38,7 +38,7 @@ export function workflowOf(
     enclosing.length === 0
       ? installIn(project)
       : `if [ -f ${lockFile} ]; then ${installIn(project)}; fi`;
-  // A failed test must not skip the campaigns, which annotate the source and write the job's summary.
+  // A failed step must not skip the later ones, which may find other faults.
   const checks = scripts.map(
     (script, i) => `${name} run ${script}${i === 0 ? '' : '\n        if: ${{ !cancelled() }}'}`,
   );

@@ -11,13 +11,10 @@ import { testCommand } from '../../../campaign/corpus/test-file.ts';
 import { decide, evidenceOfRun } from '../../../campaign/verdict.ts';
 import { currentSetup, describePeer } from '../../../project/config/under-test.ts';
 import { isInstalledAt } from '../../../project/files/package-manager.ts';
-import { whyStale } from '../../../project/files/stale-schedule.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { printable } from '../../../lib/errors.ts';
 import { grouped, label, plural, shellQuote, invocation } from '../../output/format.ts';
-import { correctionWarning } from '../../../project/files/corrections.ts';
-import { isConfirmed } from '../../../project/files/recorded-peer.ts';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import { resolveRun, toRunnable } from '../../options/open-run.ts';
 import { splitToken } from '../../../sim/random/seed-token.ts';
@@ -27,6 +24,7 @@ import { usage } from '../../options/parse.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { fillHelp } from '../../output/help.ts';
+import { doubtsAbout } from '../../../campaign/failures/doubts.ts';
 
 const SAVE_HELP = fillHelp(`
 Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test
@@ -36,6 +34,9 @@ does every 'fuzz' of the same peer, which replays the regressions first.
 Save before you fix the bug: once the code changes, a generated schedule gives
 another run. Shrink before you save: a small schedule is easier to read, and
 survives more changes.
+
+If a regression warns that it may be stale, but still fails with its bug put
+back, save it under the same name with --force. That accepts the current drift.
 
 The schedule of a planted bug must keep failing with that bug, and must pass
 with the correct peer.
@@ -130,18 +131,22 @@ function print(terminal: Terminal, name: string, saved: SavedRegression): void {
   }
 }
 
-function describeState({ scenario, file, result }: SavedRegression): string {
+function describeState({ scenario, file, result, acceptsDrift }: SavedRegression): string {
   if (scenario.planted) {
     return 'the test passes as long as the planted peer breaks it and the correct one does not';
   }
   if (result.violation === null) {
-    const stale = whyStale(scenario.peer, file, result);
+    const { status, stale, warning } = doubtsAbout(
+      scenario.peer,
+      { ...file, path: 'the file' },
+      result,
+    );
     const { verdict, reasons } = decide({ ...evidenceOfRun(result), stale });
-    const corrected = correctionWarning(scenario.peer, file, result, 'the file');
-    if (verdict === 'passed' && corrected !== null) return corrected;
-    if (verdict === 'passed' && !isConfirmed(file.peer))
+    if (verdict === 'passed' && acceptsDrift)
+      return 'the test passes, and warns again only if its run drifts in another way';
+    if (status === 'never repeated')
       return 'the run passes here, but no command is known to have repeated it, so run the test';
-    if (verdict === 'passed') return 'the test passes: the bug is fixed already';
+    if (verdict === 'passed') return warning ?? 'the test passes: the bug is fixed already';
     return printable(`the test fails, because ${reasons[0]}`);
   }
   const other = result.violation.property === file.expect?.property ? '' : ', for another reason';

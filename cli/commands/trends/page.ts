@@ -13,6 +13,8 @@ import { capitalise, grouped, plural } from '../../output/format.ts';
 import {
   describeBound,
   describeExcused,
+  describeHangs,
+  isClean,
   compact,
   formatDate,
   describeViolations,
@@ -57,10 +59,13 @@ function article(trend: Trend): string {
   const newest = versions.at(-1)!;
   const found = describeViolations(newest);
   const bound = describeBound(newest);
+  const hangs = describeHangs(trend).map(
+    (line) => `\n<p class="maybe">${text(capitalise(line))}.</p>`,
+  );
   return `<article>
 <h1>${text(describeSubject(trend))}</h1>
-<p class="verdict ${newest.violations === 0 ? 'good' : 'bad'}">${text(capitalise(found))}</p>
-<p>${text(capitalise(bound))}, with 95 % confidence.</p>${newest.excused === 0 ? '' : `\n<p class="maybe">${text(describeExcused(newest))}.</p>`}
+<p class="verdict ${isClean(trend) ? 'good' : 'bad'}">${text(capitalise(found))}</p>
+<p>${text(capitalise(bound))}, with 95 % confidence.</p>${newest.excused === 0 ? '' : `\n<p class="maybe">${text(describeExcused(newest))}.</p>`}${hangs.join('')}
 ${open!.length === 0 ? '' : `<h2>Failures</h2>\n${list(open!)}`}
 <div class="charts">
 ${chartsOf(trend)

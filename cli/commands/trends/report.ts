@@ -12,6 +12,7 @@ import { wrap } from '../../../lib/wrap.ts';
 import { commandLine, fileTarget } from '../../output/command-lines.ts';
 import { grouped, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { tokenOf } from '../../../sim/random/seed-token.ts';
 
 /** How many days and failures are listed. The page has more, and the JSON file has all. */
 const MAX_ROWS = 14;
@@ -26,10 +27,12 @@ export function printTrends(terminal: Terminal, { trends }: Trends): void {
 function printTrend(terminal: Terminal, trend: Trend): void {
   const newest = trend.versions.at(-1)!;
   terminal.out(terminal.style('bold', printable(describeSubject(trend))));
-  const style = newest.violations === 0 ? 'green' : 'red';
+  const style = isClean(trend) ? 'green' : 'red';
   const words = `${describeViolations(newest)}: ${describeBound(newest)}, with 95 % confidence`;
   for (const line of wrap(words, 78)) terminal.out(`  ${terminal.style(style, line)}`);
   if (newest.excused > 0) terminal.out(`  ${terminal.style('yellow', describeExcused(newest))}`);
+  for (const line of describeHangs(trend))
+    terminal.out(`  ${terminal.style('yellow', printable(line))}`);
   terminal.out('');
   printDays(terminal, trend);
   printFailures(terminal, trend);
@@ -101,6 +104,23 @@ export function describeViolations(version: Version): string {
   return `${plural(violations, 'violation')} in ${plural(runs, 'run')} of ${name}`;
 }
 
+/** Whether the newest version has neither violated a check nor hung. */
+export function isClean({ versions, hangs }: Trend): boolean {
+  const newest = versions.at(-1)!;
+  return newest.violations === 0 && hangs[0]?.version !== newest;
+}
+
+export function describeHangs({ asked, hangs }: Trend): readonly string[] {
+  const lines = hangs
+    .slice(0, MAX_ROWS)
+    .map(
+      (hang) =>
+        `seed ${tokenOf({ ...asked, ...hang })} hung or ran out of memory on ${describeSighting(hang)}`,
+    );
+  const others = hangs.length - lines.length;
+  return others === 0 ? lines : [...lines, `so did ${plural(others, 'earlier run')}`];
+}
+
 export function describeExcused({ excused }: Version): string {
   return `${plural(excused, 'violation')} excused: a lease on a clock outside its bounds`;
 }
@@ -118,7 +138,7 @@ function plain(value: number): string {
 }
 
 /** `2026-12-20 (4f2a91c0)` */
-export function describeSighting({ atMs, version }: Sighting): string {
+export function describeSighting({ atMs, version }: Omit<Sighting, 'file'>): string {
   return `${formatDate(atMs)} (${versionName(version)})`;
 }
 

@@ -82,16 +82,19 @@ function write(
 }
 
 export const TRENDS_FORMAT = 'raft-sim/trends';
-export const TRENDS_VERSION = 1;
+/** Version 2 added `hangs`. A history without any is written as version 1, which programs may demand. */
+export const TRENDS_VERSION = 2;
 
 /** Trends as JSON. Seeds are strings, because they exceed the precision of JSON numbers. */
 function trendsJson({ trends, unread }: Trends): string {
+  const hasHangs = trends.some(({ hangs }) => hangs.length > 0);
   const file = {
     format: TRENDS_FORMAT,
-    formatVersion: TRENDS_VERSION,
-    trends: trends.map(({ asked, ...rest }) => ({
+    formatVersion: hasHangs ? TRENDS_VERSION : 1,
+    trends: trends.map(({ asked, hangs, ...rest }) => ({
       ...rest,
-      // Format 1 has no count of excused violations.
+      ...(hasHangs && { hangs }),
+      // The format has no count of excused violations.
       versions: rest.versions.map(({ excused: _excused, ...version }) => version),
       asked: { ...asked, rules: JSON.parse(asked.rules) as unknown },
     })),

@@ -329,6 +329,14 @@ function conduct(
     const { isUnwritten } = journal;
     const end = { work: plural(jobs, 'worker'), missing: null, interrupt: watch.interrupt };
     const unstalled = request.tests.filter((test) => isMeasure(test, build));
-    return concludeOwnTests(outcome, reporters, { ...end, isUnwritten }, path, unstalled);
+    const code = await concludeOwnTests(
+      outcome,
+      reporters,
+      { ...end, isUnwritten },
+      path,
+      unstalled,
+    );
+    journal.close();
+    return code;
   });
 }

@@ -18,3 +18,10 @@ node dist/cli/main.js export trace "$out/election.json" -o "$out/election.trace.
 
 # This seed has a long log, whose counters the result then holds.
 (cd "$out" && node "$OLDPWD/dist/cli/main.js" fuzz --servers 3 --seeds adaptive-5:399..400 --shard 1/1 --results fuzz)
+
+# Only the trends of a history with a hang have version 2.
+project=$(mktemp -d)
+echo "import { raft } from 'raft-sim'; export default { ...raft, step() { for (;;); } };" > "$project/peer.mjs"
+(cd "$project" && node "$OLDPWD/dist/cli/main.js" fuzz --peer peer.mjs --since history --patience 2s) || [ $? = 5 ]
+node dist/cli/main.js trends "$project/history" --json "$out/trends.json"
+rm -r "$project"

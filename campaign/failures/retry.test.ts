@@ -5,7 +5,7 @@ import { readSchedule } from '../../project/files/read-schedule.ts';
 import { raft } from '../../raft/index.ts';
 import { decided, deliver, timeout } from '../../record/counterexample/testing.ts';
 import { attachStatus, createStatus, readStatus } from '../watchdog/status.ts';
-import { recheck } from './recheck.ts';
+import { retry } from './retry.ts';
 
 test('each run that adapts a repaired failure has its own bounds in the watchdog', () => {
   const status = createStatus();
@@ -15,10 +15,9 @@ test('each run that adapts a repaired failure has its own bounds in the watchdog
     if (config.id === 1) runs.push(readStatus(status).run);
     return raft.init(config, ...rest);
   };
-  const { scenario } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+  const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
   const schedule = decided([timeout(1, 'election'), deliver('RequestVote', 1, 2, 4)]);
-  const request = { schedule, property: 'Vote Once', strict: false, needsIdentity: false };
-  expect(recheck({ ...scenario, peer: { ...raft, init } }, request).inapplicable).toBeNull();
+  expect(retry({ ...raft, init }, { files: [{ ...file, schedule }] }).status).toBe('drifted');
   expect(runs.length).toBeGreaterThan(5);
   expect(runs).toEqual([...new Set(runs)]);
 });

@@ -1,0 +1,60 @@
+/** Turns the status of a stored failure into the reasons and warnings that a user reads. */
+import type { Peer } from '../../contract/peer.ts';
+import { printable } from '../../lib/errors.ts';
+import { warnOnce } from '../../lib/warnings.ts';
+import type { RunResult } from '../../sim/run.ts';
+import { retry, type Retried, type RetryRequest } from './retry.ts';
+import type { StoredRun } from './stored.ts';
+
+export interface Doubts extends Partial<Retried> {
+  /** Why the pass must not count. */
+  readonly stale: readonly string[];
+  /** A warning changes no verdict. */
+  readonly warning: string | null;
+}
+
+const DRIFT_ADVICE =
+  'If it also passes with the bug put back, save a new failure. Otherwise, `save --force` under the same name accepts this drift.';
+
+/** Retries a file whose run has given `result`. There are no doubts about a run that has not passed. */
+export function doubtsAbout(
+  peer: Peer,
+  file: StoredRun,
+  result: RunResult,
+  options: Omit<RetryRequest, 'files' | 'passed'> = {},
+): Doubts {
+  if (result.verdict !== 'pass') return { stale: [], warning: null };
+  const retried = retry(peer, { searches: true, ...options, files: [file], passed: result });
+  const { status, reason, drift, correction } = retried;
+  if (status === 'failing' || status === 'inapplicable' || status === 'unfinished')
+    return { ...retried, stale: [`the schedule no longer applies: ${reason}`], warning: null };
+  const drifted =
+    drift &&
+    `${printable(`${file.path} may be stale: ${drift.text}, so it may no longer test ${file.expect!.property}.`)} ${DRIFT_ADVICE}`;
+  return {
+    ...retried,
+    stale: [],
+    warning: [correction, drifted].filter(Boolean).join(' ') || null,
+  };
+}
+
+/** For a test: gives a stale pass the verdict `limit`, and emits and returns any warning. */
+export function applyDoubts(peer: Peer, file: StoredRun, result: RunResult): string | null {
+  const { stale, warning } = doubtsAbout(peer, file, result, { isTest: true });
+  for (const message of stale)
+    Object.assign(result, { verdict: 'limit', limit: { code: 'stale', message } });
+  if (warning !== null) warnOnce('RAFT_SIM_STALE', warning);
+  return warning;
+}
+
+/** Warns that the failure at `path` has not recurred, although it may not be repaired. Null if it is, or is known. */
+export function doubtfulRepair(
+  { status, reason, drift }: Retried,
+  path: string,
+  property: string,
+  remedy: string,
+): string | null {
+  const doubt = status === 'known' ? undefined : (reason ?? drift?.text);
+  if (doubt === undefined) return null;
+  return `${path} may no longer test ${property}: ${doubt}. Delete it if you have repaired that bug, and otherwise ${remedy}.`;
+}

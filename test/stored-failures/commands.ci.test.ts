@@ -1,0 +1,148 @@
+/** No command passes beside a stored failure that is not repaired. */
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { Team } from './team.ts';
+
+const ending = (code, text = '') => ({ code, out: expect.stringContaining(text) });
+const silentPass = { code: 0, out: expect.not.stringContaining('Warning') };
+
+/** Leaves a result as a kill during its reports would. */
+function reopen(team, isWanted) {
+  for (const name of readdirSync(join(team.cwd, 'campaigns')).filter((it) =>
+    it.endsWith('.journal'),
+  )) {
+    const journal = JSON.parse(team.read(`campaigns/${name}`));
+    if (isWanted(journal))
+      team.write(`campaigns/${name}`, JSON.stringify({ ...journal, isReporting: true }));
+  }
+}
+
+test('a nightly campaign remembers a hang until its seed ends, and still runs new seeds', async () => {
+  const team = new Team('spins');
+  const night = (more) => team.run(`fuzz --since campaigns --patience 3s ${more}`);
+  const first = await night('--seeds 1045.. --time 60s');
+  const [seed] = /adaptive-4:\d+/.exec(first.out);
+  expect(first.code).toBe(5);
+  reopen(team, () => true);
+  const resumed = await team.run('fuzz --resume --failures campaigns');
+  expect(resumed).toMatchObject(ending(5, /^.*?did not end/.exec(first.out)[0]));
+  const second = await night('--scenario adaptive-5 --time 100ms');
+  expect(second).toMatchObject(ending(5, `seed ${seed} of an earlier campaign`));
+  expect(second.out).toContain('seeds 1..');
+  expect(await team.run('trends campaigns --json t.json --html t.html')).toMatchObject(
+    ending(0, `${seed} hung`),
+  );
+  expect(team.read('t.html')).toContain(`${seed} hung`);
+  expect(JSON.parse(team.read('t.json'))).toMatchObject({
+    formatVersion: 2,
+    trends: [{}, { hangs: [{ seed: seed.split(':')[1] }] }],
+  });
+  team.edit('');
+  expect(await night('--time 100ms')).toMatchObject(silentPass);
+});
+
+test('a failure that only its shrunk run shows is seen by --since, its --resume, and --last-failed in a clone', async () => {
+  const [team, clone] = [new Team('oldReplyFits'), new Team('oldReplyFits noop')];
+  await team.run('fuzz --since campaigns --seeds 1091.. --max-failures 1');
+  cpSync(join(team.cwd, 'campaigns'), join(clone.cwd, 'failures'), { recursive: true });
+  team.edit('oldReplyFits noop');
+  const night = 'fuzz --since campaigns --time 100ms --no-shrink';
+  const unfixed = ending(1, 'adaptive-4:1091 in an earlier campaign');
+  expect(await team.run(night)).toMatchObject(unfixed);
+  reopen(team, ({ done }) => done.failures.length === 0);
+  expect(await team.run('fuzz --resume --failures campaigns --no-shrink')).toMatchObject(unfixed);
+  team.edit('noop');
+  expect((await team.run(night)).code).toBe(0);
+
+  const last = 'fuzz --last-failed --runs 4 --no-shrink';
+  expect(await clone.run(`${last} --servers 3`)).toMatchObject(ending(0, '--servers excludes'));
+  for (const folder of ['.', 'sub'])
+    expect(await clone.run(last, folder)).toMatchObject(ending(1, 'Last failure still fails'));
+  clone.edit('noop');
+  expect(await clone.run(last)).toMatchObject(ending(0, 'Last failure gone'));
+  expect(await clone.run(last)).toMatchObject(ending(0, 'No failure of this peer is left'));
+});
+
+test('regressions are found from a subfolder, unless the campaign has started without them', async () => {
+  const team = new Team('oldReplyFits noop');
+  await team.run('fuzz --runs 4 --shard 1/1', 'sub');
+  team.add('old-reply.json', 'scenarios/regressions');
+  expect(await team.run('fuzz --runs 4 --no-shrink', 'sub')).toMatchObject(
+    ending(1, 'regression old-reply'),
+  );
+  expect(await team.run('merge results', 'sub')).toMatchObject(
+    ending(0, 'which the campaign did not start with'),
+  );
+});
+
+test('bisect searches after a run that has drifted', async () => {
+  const team = new Team('noop voteCleared');
+  team.add('vote-cleared.json');
+  expect(await team.run('bisect vote-cleared.json')).toMatchObject(
+    ending(125, 'other runs still violate Vote Once'),
+  );
+  team.edit('noop');
+  expect(await team.run('bisect vote-cleared.json')).toMatchObject(ending(0, 'warning: only'));
+});
+
+test('a known bug of the same check does not make a regression stale', async () => {
+  const team = new Team('betterLog');
+  await team.run('fuzz --runs 100 --max-failures 1000 --no-shrink --reporter json=baseline.json');
+  team.add('two-votes.json', 'scenarios/regressions');
+  for (const known of ['baseline.json', 'failures'])
+    expect(await team.run(`fuzz --runs 8 --known ${known}`)).toMatchObject(
+      ending(0, '1 regression'),
+    );
+  expect(await team.run('replay scenarios/regressions/two-votes.json')).toMatchObject(
+    ending(6, 'other runs still'),
+  );
+  team.edit('betterLog doubleVote');
+  expect(await team.run('fuzz --runs 1 --no-shrink --known baseline.json')).toMatchObject(
+    ending(1, 'regression two-votes'),
+  );
+});
+
+test('saving a regression again accepts only its current drift', async () => {
+  const team = new Team('noop');
+  const [path, testPath] = ['json', 'test.ts'].map((it) => `scenarios/regressions/old.${it}`);
+  team.add('vote-cleared.json');
+  await team.run('save vote-cleared.json --as old --force');
+  expect(await team.run(`replay ${path}`)).toMatchObject(ending(0, 'may be stale'));
+  const before = JSON.parse(team.read(path));
+  team.write(testPath, 'edited');
+  await team.run(`save ${path} --as old --force`);
+  expect(JSON.parse(team.read(path))).toEqual({ ...before, acknowledgedDrift: expect.any(String) });
+  expect(team.read(testPath)).toBe('edited');
+  team.edit('noop timeout');
+  expect(await team.run('fuzz --runs 4')).toMatchObject(silentPass);
+  team.edit('noop field');
+  expect(await team.run(`replay ${path}`)).toMatchObject(ending(0, 'may be stale'));
+  team.edit('voteCleared');
+  expect((await team.run(`replay ${path}`)).code).toBe(1);
+});
+
+const VOUCHED = ending(0, 'only if --peer names the peer that failed');
+const RECORDED = { fallbackScenario: 'portfolio' };
+
+test.each([
+  ['0.10.0', {}, 'replay a/run.json --peer peer.mjs', VOUCHED],
+  ['0.12.0', RECORDED, 'replay a/run.json --peer peer.mjs', VOUCHED],
+  ['0.12.0', RECORDED, 'replay a/run.json', ending(6)],
+  ['0.11.0', {}, 'replay a/run.json --peer peer.mjs', ending(6)],
+  [
+    '0.12.0',
+    {},
+    'fuzz --runs 4 --regressions a',
+    ending(0, 'no command is known to have repeated'),
+  ],
+])('a repaired file of a test from %s with %j: %s', async (version, more, command, expected) => {
+  const team = new Team('');
+  const file = JSON.parse(readFileSync('test/stored-failures/two-votes.json', 'utf8'));
+  const [engine, peer] = [
+    { ...file.engine, version },
+    { name: 'my-raft', file: 'FILE' },
+  ];
+  team.write('a/run.json', JSON.stringify({ ...file, engine, peer, ...more }));
+  expect(await team.run(command)).toMatchObject(expected);
+});
