@@ -45,7 +45,7 @@ export async function halfWay(): Promise<FuzzState> {
   const states: FuzzState[] = [];
   const asked = { ...request, spec: { ...request.spec, lastSeed: 12n } };
   await campaign((state) => states.push(state), temporaryFolder(), undefined, asked);
-  return states[1]!;
+  return states.find(({ lastSeed }) => lastSeed === 8n)!;
 }
 
 /**

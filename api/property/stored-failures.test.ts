@@ -64,6 +64,14 @@ test('a property fails at once until its peer is repaired, and writes nothing mo
   expect(check(runs(raft, options), { numRuns: 3 })).toMatchObject({ failed: false, numRuns: 3 });
 });
 
+ciTest('a stored failure names its seed, with the options that repeat it', () => {
+  const options = failed(votesTwice, { servers: 7 });
+  const [{ seed }] = schedulesFrom(options.failures);
+  expect(check(runs(votesTwice, options)).errorInstance.message).toContain(
+    `first found in seed adaptive-3:${seed.low} --servers 7`,
+  );
+});
+
 test('another version of the scenario retries the run and the seed under their own', () => {
   const options = { ...copyOfFailure(), scenario: 'adaptive-4' };
   const first = () => fc.sample(runs(votesTwice, options), { seed: 2, numRuns: 1 })[0];

@@ -24,6 +24,8 @@ const failureSchema = z.object({
   /** The arguments that open the seed's run, and its hash. The records of 0.10.0 and earlier lack them. */
   target: z.string().optional(),
   hash: z.string().optional(),
+  /** Marks a file that lay in the folder, so that no campaign is known to have failed because of it. */
+  isUnrecorded: z.boolean().optional(),
 });
 
 /** All paths are absolute. */
@@ -32,7 +34,7 @@ const recordSchema = z.object({
   config: z.string().nullable(),
   peer: z.string().nullable(),
   failures: z.array(failureSchema),
-  /** The files that `--last-failed` need not try, each with a digest of its date and of the campaign's options. */
+  /** The files that `--last-failed` need not try, each with a digest of its date and the campaign's options, and then that of the code if it has passed. */
   settled: z.record(z.string(), z.string()).optional(),
   /** The failure that was reported last. It remains after a pass, so that it can still be saved. */
   newest: z.object({ file: z.string(), atMs: z.number() }).nullable(),

@@ -21,7 +21,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { identityDigest, portableDigest } from '../engine/failure-log.ts';
 import { beginNextRun } from '../watchdog/status.ts';
-import { unexplainedChecks, type KnownSpec } from './baseline.ts';
+import { type KnownSpec, mayBeChance } from './baseline.ts';
 import { findFormerStall } from './deprecated-stalls.ts';
 import type { StoredRun } from './stored.ts';
 
@@ -180,7 +180,12 @@ function judgePass(
   beginNextRun();
   const measured = measureDrift(peer, file.schedule);
   const drift = measured?.digest === file.acknowledgedDrift ? undefined : measured;
-  const correction = correctionWarning(peer, file, result, file.path);
+  const correction = correctionWarning(
+    peer,
+    { ...file, schedule: file.asRead ?? file.schedule },
+    result,
+    file.path,
+  );
   if (correction !== null) return { status: 'corrected', drift, correction };
   if (isTest !== true && !isConfirmed(file.peer))
     return { status: 'never repeated', reason: NEVER_REPEATED, drift };
@@ -195,9 +200,7 @@ function hasOtherViolation(
   seeds: number,
   request: RetryRequest,
 ): boolean {
-  // A baseline tolerates a few unseen failures of its checks, so only the campaign's rates can decide.
-  const isTolerated = request.baseline?.checks.includes(property) === true;
-  if (isTolerated && unexplainedChecks(peer, [property]).length === 0) return false;
+  if (mayBeChance(peer, property, request)) return false;
   for (const other of otherViolations(peer, schedule, property, seeds, beginNextRun)) {
     if (request.known === undefined) return true;
     if (judgeRun(peer, execute(peer, other, false), request)?.status !== 'known') return true;

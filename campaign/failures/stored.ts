@@ -12,6 +12,8 @@ import { parseScheduleFile, type ScheduleFile } from '../../sim/schedule/file/sc
 
 export interface StoredRun extends ScheduleFile {
   readonly path: string;
+  /** The schedule as it was read. A caller may give `schedule` its own checks. */
+  readonly asRead?: ScheduleFile['schedule'];
 }
 
 /** The files of one failure. The last one names it, and any other is its shrunk run. */
@@ -93,7 +95,8 @@ function read(path: string): StoredFailure {
   if (parsed.get(path)?.text === text) return [parsed.get(path)!.file];
   if (isLabRun(text) || isTestRun(text)) return [];
   requireHeapForDecisions(text, path);
-  const file = { ...parseScheduleFile(text, path), path };
+  const content = parseScheduleFile(text, path);
+  const file = { ...content, path, asRead: content.schedule };
   if (parsed.size < MAX_PARSED) parsed.set(path, { text, file });
   return [file];
 }

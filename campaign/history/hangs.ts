@@ -43,6 +43,7 @@ export async function retryHangs(
       lastFailed: { failed: failures.length, limited: limits.length },
       hang: limit && {
         ...limit,
+        scenario: scenario.name,
         message: `seed ${tokenOf({ ...runs, seed })} of an earlier campaign: ${limit.message}`,
         target: seedTarget(seed, scenario.name, generateRun(scenario, spec, seed).schedule.config),
       },

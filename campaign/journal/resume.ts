@@ -1,5 +1,5 @@
 /** Finds the journal of an interrupted campaign of any kind, and makes this process its owner. */
-import { readdirSync, rmSync } from 'node:fs';
+import { statSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describeSystemError, printable, RaftSimError } from '../../lib/errors.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
@@ -21,7 +21,7 @@ const JOURNAL = 'the journal of an interrupted campaign';
 
 /**
  * The path of the only interrupted campaign of this kind in `directory`. `describe` tells several
- * apart. A journal that `isMinor` counts only if there is no other. Throws RaftSimError: E_FILE if
+ * apart. A journal that `isMinor` counts only if there is no other, and it is the newest. Throws RaftSimError: E_FILE if
  * there is none, E_USAGE if there are several.
  */
 export function findInterrupted<Q, S>(
@@ -37,7 +37,10 @@ export function findInterrupted<Q, S>(
   const interrupted = paths.filter((path) => isInterrupted(path, kind));
   // A journal of an older engine is never removed, so it must not block one that can be resumed.
   const current = interrupted.filter((path) => !isMinor(path));
-  const idle = current.length > 0 ? current : interrupted;
+  const idle =
+    current.length > 0
+      ? current
+      : interrupted.toSorted((a, b) => statSync(a).mtimeMs - statSync(b).mtimeMs).slice(-1);
   const [only, ...others] = idle;
   if (only === undefined) {
     const running =

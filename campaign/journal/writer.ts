@@ -12,7 +12,7 @@ import { discardTemporaries, writeArtefact } from '../../project/files/artefact.
 import { commitUnderTest } from '../../project/files/commit.ts';
 import { thisEngine } from '../../project/files/recorded-run.ts';
 import type { Ending, Outcome } from '../engine/campaign.ts';
-import type { JournalFile, CampaignKind } from './campaign-kind.ts';
+import type { JournalFile, CampaignKind, CarriedFailure } from './campaign-kind.ts';
 import { campaignVersion } from './compatibility.ts';
 import { printJournal, withoutBigints } from './file.ts';
 import { discardClaims, thisProcess } from './ownership.ts';
@@ -21,7 +21,7 @@ import { discardClaims, thisProcess } from './ownership.ts';
 export const JOURNAL_ENDING = '.journal';
 
 /** The most work that a kill can lose. */
-const WRITE_INTERVAL_MS = 2_000;
+export const WRITE_INTERVAL_MS = 2_000;
 
 export interface WriterOptions<Q, S> {
   readonly kind: CampaignKind<Q, S>;
@@ -79,6 +79,11 @@ export class JournalWriter<Q, S> {
     this.write(empty);
   }
 
+  /** Adds the failures of earlier campaigns to all later writes. */
+  carry(carried: readonly CarriedFailure[]): void {
+    this.header = { ...this.header, carried: carried.length > 0 ? carried : undefined };
+  }
+
   /** Records the latest state. Writes it if it is urgent or the interval has passed. */
   note(state: S, isUrgent: boolean): void {
     this.latest = state;
@@ -95,8 +100,7 @@ export class JournalWriter<Q, S> {
     if (endedBy === 'interrupt' || endedBy === 'error') return this.keep();
     this.hasConcluded = !isResult || endedBy !== 'divergence';
     // `merge` can use the result even if this process is killed while it reports.
-    if (isResult && this.hasConcluded)
-      this.header = { ...this.header, ended: true, isReporting: true };
+    if (this.hasConcluded) this.header = { ...this.header, ended: isResult, isReporting: true };
     if (isResult || this.hasWork) this.keep();
     return null;
   }

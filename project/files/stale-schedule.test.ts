@@ -21,7 +21,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { readSchedule } from './read-schedule.ts';
 import { applyDoubts, doubtsAbout } from '../../campaign/failures/doubts.ts';
 
-const whyStale = (...args) => doubtsAbout(...args).stale;
+const whyStale = (...args: Parameters<typeof doubtsAbout>) => doubtsAbout(...args).stale;
 
 test.each([
   ['0.4.0', undefined, 'portfolio', true],

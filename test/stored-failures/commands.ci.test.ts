@@ -8,13 +8,11 @@ const ending = (code, text = '') => ({ code, out: expect.stringContaining(text) 
 const silentPass = { code: 0, out: expect.not.stringContaining('Warning') };
 
 /** Leaves a result as a kill during its reports would. */
-function reopen(team, isWanted) {
-  for (const name of readdirSync(join(team.cwd, 'campaigns')).filter((it) =>
-    it.endsWith('.journal'),
-  )) {
-    const journal = JSON.parse(team.read(`campaigns/${name}`));
+function reopen(team, isWanted, folder = 'campaigns') {
+  for (const name of readdirSync(join(team.cwd, folder)).filter((it) => it.endsWith('.journal'))) {
+    const journal = JSON.parse(team.read(`${folder}/${name}`));
     if (isWanted(journal))
-      team.write(`campaigns/${name}`, JSON.stringify({ ...journal, isReporting: true }));
+      team.write(`${folder}/${name}`, JSON.stringify({ ...journal, isReporting: true }));
   }
 }
 
@@ -27,7 +25,10 @@ test('a nightly campaign remembers a hang until its seed ends, and still runs ne
   reopen(team, () => true);
   const resumed = await team.run('fuzz --resume --failures campaigns');
   expect(resumed).toMatchObject(ending(5, /^.*?did not end/.exec(first.out)[0]));
-  const second = await night('--scenario adaptive-5 --time 100ms');
+  const second = await night(
+    '--scenario adaptive-5 --time 100ms --reporter console --reporter json=r.json',
+  );
+  expect(team.read('r.json')).toContain(`${seed} of an earlier campaign`);
   expect(second).toMatchObject(ending(5, `seed ${seed} of an earlier campaign`));
   expect(second.out).toContain('seeds 1..');
   expect(await team.run('trends campaigns --json t.json --html t.html')).toMatchObject(
@@ -52,6 +53,11 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   expect(await team.run(night)).toMatchObject(unfixed);
   reopen(team, ({ done }) => done.failures.length === 0);
   expect(await team.run('fuzz --resume --failures campaigns --no-shrink')).toMatchObject(unfixed);
+  await team.run(`${night} --shard 1/1 --results out`);
+  const carried = ending(1, 'adaptive-4:1091 of an earlier campaign still violates');
+  expect(await team.run('merge out')).toMatchObject(carried);
+  reopen(team, () => true, 'out');
+  expect(await team.run('fuzz --resume --failures out')).toMatchObject(carried);
   team.edit('noop');
   expect((await team.run(night)).code).toBe(0);
 
@@ -62,6 +68,8 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   clone.edit('noop');
   expect(await clone.run(last)).toMatchObject(ending(0, 'Last failure gone'));
   expect(await clone.run(last)).toMatchObject(ending(0, 'No failure of this peer is left'));
+  clone.edit('oldReplyFits noop');
+  expect((await clone.run(last)).code).toBe(1);
 });
 
 test('regressions are found from a subfolder, unless the campaign has started without them', async () => {
@@ -88,7 +96,11 @@ test('bisect searches after a run that has drifted', async () => {
 
 test('a known bug of the same check does not make a regression stale', async () => {
   const team = new Team('betterLog');
-  await team.run('fuzz --runs 100 --max-failures 1000 --no-shrink --reporter json=baseline.json');
+  await team.run('fuzz --runs 80 --max-failures 1000 --no-shrink --reporter json=baseline.json');
+  await team.run('fuzz --seeds 93..93 --no-shrink');
+  expect(
+    await team.run('fuzz --runs 8 --known ../baseline.json --last-failed', 'sub'),
+  ).toMatchObject(ending(0, 'the baseline tolerates'));
   team.add('two-votes.json', 'scenarios/regressions');
   for (const known of ['baseline.json', 'failures'])
     expect(await team.run(`fuzz --runs 8 --known ${known}`)).toMatchObject(
@@ -111,7 +123,7 @@ test('saving a regression again accepts only its current drift', async () => {
   expect(await team.run(`replay ${path}`)).toMatchObject(ending(0, 'may be stale'));
   const before = JSON.parse(team.read(path));
   team.write(testPath, 'edited');
-  await team.run(`save ${path} --as old --force`);
+  await team.run(`save ../${path} --as old --force`, 'sub');
   expect(JSON.parse(team.read(path))).toEqual({ ...before, acknowledgedDrift: expect.any(String) });
   expect(team.read(testPath)).toBe('edited');
   team.edit('noop timeout');

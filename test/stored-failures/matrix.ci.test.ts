@@ -96,7 +96,7 @@ const cases = [];
 
 test.each(IS_WHOLE ? BUGS : ['oldVote', 'voteCleared'])(
   '%s never passes in silence, and its repair never fails',
-  async (bug) => {
+  async (bug: string) => {
     const team = new Team(bug);
     expect((await team.run('fuzz --since campaigns --max-failures 1 --time 10m')).code).toBe(1);
     const folder = join(team.cwd, 'campaigns');

@@ -240,7 +240,7 @@ function follow(server, leader, request) {
         ? it.term > termAt(log, prevLogIndex + 1 + i)
         : on.truncates || it.term !== termAt(log, prevLogIndex + 1 + i),
   );
-  while (on.spins && firstNew > 2 && prevLogIndex + firstNew < log.length);
+  if (on.spins && firstNew > 2 && prevLogIndex + firstNew < log.length) for (;;);
   if (firstNew >= 0) append(server, prevLogIndex + firstNew, entries.slice(firstNew));
   const matchIndex = prevLogIndex + entries.length;
   commit(

@@ -25,6 +25,8 @@ import {
 import type { Retried, RetriedRun, RetryStatus } from '../../failures/retry.ts';
 import { retryRequest } from './earlier.ts';
 import { formatSeed } from '../../../sim/random/choose.ts';
+import { mayBeChance } from '../../failures/baseline.ts';
+import { scenarioNamed } from '../../../scenarios/index.ts';
 
 export interface LastFailedRequest {
   readonly scenario: Scenario;
@@ -39,7 +41,7 @@ export interface LastFailedHost {
   /** `earlier` is the failure whose stored run or seed has failed again. */
   onFailure(report: FailureReport, earlier: LastFailure): void;
   /** Called for a failure that the next campaign need not try. */
-  onSettled(failure: LastFailure): void;
+  onSettled(failure: LastFailure, status: RetryStatus): void;
 }
 
 export interface LastFailedOutcome {
@@ -76,7 +78,8 @@ export async function replayLastFailed(
     }
     findings.set(failure, retried);
     host.onStatus(failure, retried);
-    if (retried.status !== 'failing' && retried.status !== 'unfinished') host.onSettled(failure);
+    if (retried.status !== 'failing' && retried.status !== 'unfinished')
+      host.onSettled(failure, retried.status);
   }
   for (const [failure, { run }] of findings) {
     if (run === undefined) continue;
@@ -132,6 +135,12 @@ async function retryLast(request: LastFailedRequest, failure: LastFailure): Prom
     'retry',
     input,
   );
+  const violated = retried.run?.result.violation!.property;
+  if (failure.isUnrecorded === true && violated && mayBeChance(scenario.peer, violated, spec))
+    return {
+      status: 'known',
+      reason: 'it still fails, but the baseline tolerates a few such failures',
+    };
   return files.length === 0 && retried.status === 'repaired'
     ? { status: 'inapplicable', reason: reason ?? 'its file no longer exists' }
     : retried;
@@ -161,6 +170,7 @@ export function unrecordedFailures(
   const isOwn = (file: StoredRun): boolean =>
     file.expect?.property != null &&
     isOfScenario(scenario, file) &&
+    (scenario.planted || scenarioNamed(file.schedule.scenario)?.planted !== true) &&
     hasOptions(scenario, file, configUnderTest().options ?? {});
   return (failuresDirectory === 'failures' ? foldersCalled(failuresDirectory) : [failuresDirectory])
     .flatMap((folder) => storedFailures(folder, isOwn, onUnreadable, isRecorded))
@@ -173,6 +183,7 @@ export function unrecordedFailures(
         servers: Math.max(schedule.config.peers, ORIGINAL_FILE.test(path) ? 0 : spec.peersMin),
         options: configuredOptions(),
         file: resolve(path),
+        isUnrecorded: true,
       };
     });
 }

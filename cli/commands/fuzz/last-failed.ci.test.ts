@@ -81,17 +81,18 @@ test.each([
     () => project.write('raft.ts', FAULTY.replaceAll('RequestVote', 'Canvass')),
   ],
   ['its files are deleted', () => remove('failures')],
-])('if %s, the failure no longer applies, and its seed comes first', async (_, change) => {
+])('if %s, the failure still fails by its seed', async (_, change) => {
   change();
   const { code, statuses, report } = await again('--seeds', '100..103');
   expect([code, statuses, report.failures[0]!.seed]).toEqual([
     1,
-    ['no longer applies'],
+    ['still fails'],
     first.failures[0]!.seed,
   ]);
 });
 
 test('an unshrunk timed run is replayed too', async () => {
+  remove('failures');
   await fuzz('--scenario', 'chaos', '--seeds', '1..100', '--no-shrink');
   expect(await again()).toMatchObject({ code: 1, statuses: ['still fails'] });
 });
@@ -102,6 +103,7 @@ test('a failure that has become known is not reported again', async () => {
 });
 
 test('another peer has its own record, and a damaged one is named', async () => {
+  remove('failures');
   expect(await again('--peer', 'other.ts')).toMatchObject({ code: 0, statuses: [] });
   const name = readdirSync(state, { recursive: true, encoding: 'utf8' }).find((each) =>
     each.endsWith('.json'),

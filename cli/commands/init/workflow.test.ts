@@ -49,7 +49,7 @@ test('for a subfolder, it is at the root and works in that folder', async () => 
   const { root, read } = await initIn('class', 'packages/raft');
   expect(existsSync(join(root, 'packages/raft/.github'))).toBe(false);
   const steps = stepsOf(read(WORKFLOW));
-  expect(steps[0]!.command).toBe('npm ci');
+  expect([steps[0]!.command, steps.at(-1)!.command]).toEqual(['npm ci', 'npm run test']);
   expect(new Set(steps.map(({ directory }) => directory))).toEqual(new Set(['packages/raft']));
   expect(read(WORKFLOW)).toContain(' path: packages/raft/failures\n');
 });

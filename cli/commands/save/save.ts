@@ -1,5 +1,5 @@
 /** `raft-sim save`: turns a failing schedule into a regression test. */
-import { dirname } from 'node:path';
+import { resolve, dirname } from 'node:path';
 import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import {
@@ -25,6 +25,7 @@ import type { Terminal } from '../../output/terminal.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { fillHelp } from '../../output/help.ts';
 import { doubtsAbout } from '../../../campaign/failures/doubts.ts';
+import { foldersCalled } from '../../../campaign/failures/stored.ts';
 
 const SAVE_HELP = fillHelp(`
 Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test
@@ -72,12 +73,20 @@ export function addSaveCommand(
     )
     .option('--force', 'replace a schedule of the same name')
     .addHelpText('after', SAVE_HELP)
-    .action((source: string, { as: name, directory, force }: SaveFlags) => {
-      const opened = openFile(source);
-      const saved = saveRegression({ source, ...opened, name, directory, force: force === true });
-      print(terminal, name, saved);
-      finish(ExitCode.Pass);
-    });
+    .action(
+      (source: string, { as: name, directory: given, force }: SaveFlags, command: Command) => {
+        // In a subfolder, a regression is saved again where it lies.
+        const home = foldersCalled(given).find(
+          (each) => resolve(each) === resolve(dirname(source)),
+        );
+        const directory =
+          command.getOptionValueSource('directory') === 'default' ? (home ?? given) : given;
+        const opened = openFile(source);
+        const saved = saveRegression({ source, ...opened, name, directory, force: force === true });
+        print(terminal, name, saved);
+        finish(ExitCode.Pass);
+      },
+    );
 }
 
 function openFile(path: string): Pick<SaveRequest, 'file' | 'scenario'> {
