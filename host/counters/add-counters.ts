@@ -11,12 +11,12 @@ import type { CountedCode } from '../../lib/code-counters.ts';
 import { decodeSource } from '../../lib/source-locations.ts';
 import { BlockFinder, type Origin } from './blocks.ts';
 import {
-  acorn,
   isUnreadable,
   marked,
   requireCompiles,
   withInsertions,
   type Insertion,
+  parseBundle,
 } from './syntax.ts';
 import { findUnreferenced } from './unreferenced.ts';
 
@@ -93,8 +93,7 @@ function withCounters(bundle: CountableBundle, frame: Frame): CountedBundle {
   const { texts, adapters } = chooseFiles(bundle, mapped);
   const packages = bundle.imports.flatMap((file) => packageOf(file, bundle.entry) ?? []);
   const omitted = { adapters: adapters.map(shown), packages: [...new Set(packages)].toSorted() };
-  const sourceType = bundle.isModule ? 'module' : 'script';
-  const program = acorn().parse(script, { ecmaVersion: 'latest', sourceType });
+  const program = parseBundle(script, bundle.isModule);
 
   const positionOf = positionsIn(script);
   const own = withoutRepeats(mappings);

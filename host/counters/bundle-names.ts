@@ -5,7 +5,7 @@
  */
 import { isMainThread } from 'node:worker_threads';
 import type * as Acorn from 'acorn';
-import { acorn, calls, childrenOf, isUnreadable, requireCompiles } from './syntax.ts';
+import { calls, childrenOf, isUnreadable, requireCompiles, parseBundle } from './syntax.ts';
 import { warn } from '../../lib/warnings.ts';
 
 const HELPER = '__name';
@@ -72,8 +72,7 @@ function declarationEdits(node: Acorn.AnyNode, previous: Acorn.AnyNode | undefin
 
 function withEdits(script: string, isModule: boolean): string {
   const edits: Edit[] = [];
-  const sourceType = isModule ? 'module' : 'script';
-  const pending: Acorn.AnyNode[] = [acorn().parse(script, { ecmaVersion: 'latest', sourceType })];
+  const pending: Acorn.AnyNode[] = [parseBundle(script, isModule)];
   for (let holder = pending.pop(); holder !== undefined; holder = pending.pop()) {
     const children = childrenOf(holder);
     for (const [at, node] of children.entries()) {

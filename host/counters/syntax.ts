@@ -38,10 +38,35 @@ export function isUnreadable(error: unknown): boolean {
   return /^(?:Syntax|Range)Error$/.test((error as Error).name);
 }
 
+/** The trees of the last bundles, by their text. Each is a large object, and is read again within a moment or never. */
+const trees = new Map<string, Acorn.Program>();
+const MAX_TREES = 4;
+const MAX_KEPT_LENGTH = 300_000;
+
+/** Parses a bundle, unless another pass just has. The caller must not change the tree. Throws SyntaxError. */
+export function parseBundle(text: string, isModule: boolean): Acorn.Program {
+  const end = text.lastIndexOf('\n//# sourceMappingURL=');
+  const script =
+    end < 0 ||
+    text
+      .slice(end + 1)
+      .trimEnd()
+      .includes('\n')
+      ? text
+      : text.slice(0, end);
+  const sourceType = isModule ? 'module' : 'script';
+  const known = trees.get(script);
+  if (known?.sourceType === sourceType) return known;
+  const tree = acorn().parse(script, { ecmaVersion: 'latest', sourceType });
+  if (script.length <= MAX_KEPT_LENGTH) trees.set(script, tree);
+  if (trees.size > MAX_TREES) trees.delete(trees.keys().next().value!);
+  return tree;
+}
+
 /** Throws SyntaxError if `text` does not compile. Nothing runs. */
 export function requireCompiles(text: string, isModule: boolean): void {
   // Node compiles a module without running it only behind a flag.
-  if (isModule) acorn().parse(text, { ecmaVersion: 'latest', sourceType: 'module' });
+  if (isModule) parseBundle(text, true);
   else void new Script(text);
 }
 

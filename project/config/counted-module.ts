@@ -14,6 +14,7 @@ import {
 import { hostingModules } from './load-peer.ts';
 import { uneditedPath, type UserModule } from './transpile.ts';
 import { currentSetup, type Setup } from './under-test.ts';
+import { optimiseBundles } from './postponed.ts';
 
 const copies = new WeakMap<Setup, Setup>();
 
@@ -31,6 +32,7 @@ export function countedSetup(): Setup {
 function withCounters(setup: Setup): Setup {
   const { config, peer, stepped, ownTests } = setup;
   const module = stepped ?? peer?.module ?? config;
+  optimiseBundles(module === null || hostingModules.has(module.url) ? undefined : module.url);
   if (module === null || peer?.go !== undefined || ownTests !== undefined) return setup;
   if (hostingModules.has(module.url)) return setup;
   const copy = copyWithCounters(module, peer === null);

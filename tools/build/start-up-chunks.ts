@@ -20,9 +20,10 @@ export function startUpChunks(
   let imported: readonly ReadonlySet<string>[] | undefined;
   return (id, context) => {
     imported ??= [startUp, ...users].map((roots) => importsOf(roots, context));
-    if (!imported[0]!.has(id) || users.some((roots) => roots.includes(id))) return null;
+    if (!imported[0]!.has(id) || context.getModuleInfo(id)?.isEntry === true) return null;
     const bits = imported.map((modules) => Number(modules.has(id)));
-    return `start-${Number.parseInt(bits.join(''), 2).toString(36)}`;
+    // There are more sets than a number has bits.
+    return `start-${BigInt(`0b${bits.join('')}`).toString(36)}`;
   };
 }
 
