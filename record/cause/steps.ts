@@ -105,6 +105,8 @@ export class Steps {
    * keep the findings that reports no longer print because they can be false.
    */
   readonly isForIdentity: boolean;
+  /** Whether a cause must agree with its check. Stored runs are matched without that condition. */
+  readonly needsProof: boolean;
   private readonly byNumber = new Map<number, ServerStep>();
   private readonly byServer: ServerStep[][];
   private readonly numbers: (readonly number[] | undefined)[] = [];
@@ -115,7 +117,8 @@ export class Steps {
   private readonly meanings: ReadonlyMap<string, MessageMeaning | null | undefined>;
   private happensBefore: Causality | undefined;
 
-  constructor(recording: Recording, isForIdentity = false) {
+  constructor(recording: Recording, isForIdentity = false, needsProof = !isForIdentity) {
+    this.needsProof = needsProof;
     this.isForIdentity = isForIdentity;
     const { peer, size, events, messages } = recording;
     this.recording = recording;

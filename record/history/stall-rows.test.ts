@@ -114,7 +114,11 @@ describe('a step of a round', () => {
   ])('words its first answer %s as "%s"', (type, verb) => {
     const key = `${type.startsWith('proposal') ? type : 'answer'} q`;
     expect(
-      rowsOf(armed().ask(1, READ, { does: [WRITE, { type, id: 'q' }, REFUSAL] })),
+      rowsOf(
+        armed().ask(1, READ, {
+          does: [WRITE, { type, id: 'q', outcome: 'acknowledged' }, REFUSAL],
+        }),
+      ),
     ).toMatchObject([
       { kind: 'send', action: 'answer', keys: [key], text: expect.stringContaining(`: ${verb} q`) },
     ]);

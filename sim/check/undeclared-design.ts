@@ -5,6 +5,7 @@
 import type { Configuration } from '../../contract/index.ts';
 import type { ReportNote } from '../../lib/notes.ts';
 import { isSameConfiguration } from './quorum.ts';
+import { sentenceOf, withNotes, type Violation } from './violation.ts';
 
 export const APPLIED_CONFIGURATIONS: ReportNote = {
   code: 'applied-configurations',
@@ -72,4 +73,29 @@ export function fewestVoters(voters: number): ReportNote {
     code: 'fewest-voters',
     text: `If it keeps at least ${voters} voters on purpose, declare \`minVoters: ${voters}\`.`,
   };
+}
+
+const DESIGN_CODES = new Set(
+  [
+    APPLIED_CONFIGURATIONS,
+    UNSTABLE_LOG,
+    LEASE,
+    NO_LEARNERS,
+    LARGER_COMMIT_QUORUM,
+    smallerCommitQuorum(1, 2),
+    lateReply(1),
+    ATOMIC_REWRITE,
+    fewestVoters(1),
+  ].map(({ code }) => code),
+);
+
+/** Shrinking can make a run fit a design that its `original` refutes, so it must add no advice about one. */
+export function withoutNewAdvice(shrunk: Violation, original: Violation): Violation {
+  const { notes = [], sentence: _sentence, ...rest } = shrunk;
+  const kept = notes.filter(
+    ({ code }) => !DESIGN_CODES.has(code) || original.notes?.some((each) => each.code === code),
+  );
+  return kept.length === notes.length
+    ? shrunk
+    : withNotes({ ...rest, message: sentenceOf(shrunk) }, ...kept);
 }

@@ -115,7 +115,7 @@ export function diskRequests<M extends PeerMessage>(
 }
 
 /** Malformed effects are reported when they are executed. */
-function blocks(effect: Effect): effect is Write {
+export function blocks(effect: Effect): effect is Write {
   return effect?.type !== undefined && isWrite(effect) && effect.background !== true;
 }
 

@@ -1,4 +1,5 @@
 /** A legitimate design must never be named as the cause of a failure. */
+import fc from 'fast-check';
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
 import { modernRaft } from '../../raft/index.ts';
@@ -11,6 +12,12 @@ import * as designs from '../peers/designs.ts';
 import { sized } from '../tier.ts';
 import { withTicks } from './timers.ts';
 import { WRAPPERS } from './wrappers.ts';
+import { OF_PURE_TEMPLATE, OF_SECOND } from '../../tools/mutants/designs.ts';
+import { editedSecond, editedTemplate } from '../edited-peers.ts';
+import { VARIANTS } from '../../tools/mutants/second/variants.ts';
+import { second } from '../recovery/peers.ts';
+import { anyPeer, peerOf } from '../generated-peers/choices.ts';
+import { run } from '../../index.ts';
 
 const PEERS: readonly (readonly [string, Peer])[] = [
   ...WRAPPERS.map(({ name, wrap }) => [name, wrap(modernRaft)] as const),
@@ -40,3 +47,29 @@ test.each(PEERS.map(([name, peer], i) => [name, peer, i] as const))(
     }
   },
 );
+
+const named = (table, make) =>
+  Object.entries(table).map(([name, edits]) => [name, () => make(edits)]);
+
+test.each([
+  ...named(OF_PURE_TEMPLATE, (edits) => editedTemplate(...edits)),
+  ...named(OF_SECOND, (edits) => editedSecond(...edits)),
+  ...named(VARIANTS, second),
+  ...named(fc.sample(anyPeer, { seed: 2, numRuns: sized({ check: 8, nightly: 100 }) }), peerOf),
+])('no step of a passing run deviates in the legal Raft %s', (_, make) => {
+  const peer = make();
+  // In the first two seeds, a new leader knows a commit, a learner campaigns, and a snapshot waits.
+  for (const seed of [
+    3,
+    8,
+    ...Array.from({ length: sized({ check: 1, nightly: 40 }) }, (__, at) => 21 + at),
+  ]) {
+    const { schedule, verdict } = run(peer, { scenario: 'adaptive-5', seed });
+    if (verdict !== 'pass') continue;
+    const steps = new Steps(new Recording(peer, schedule, { strict: false }));
+    expect([seed, steps.all.flatMap((step) => findDeviation(steps, step) ?? [])]).toEqual([
+      seed,
+      [],
+    ]);
+  }
+});
