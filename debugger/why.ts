@@ -9,6 +9,9 @@ import { countBelow } from '../lib/arrays.ts';
 import { SURROUNDINGS, type Path } from '../record/paths.ts';
 import { placeAt } from '../record/server.ts';
 import { textOf } from '../sim/node/values.ts';
+import { differs } from '../record/shown/differences.ts';
+import { shownAt } from '../record/shown/server.ts';
+import { show, WHOLE } from '../record/shown/values.ts';
 
 export interface ValueOrigin {
   /** The event that set the value; -1 if it has not changed since the beginning. */
@@ -20,6 +23,17 @@ export interface ValueOrigin {
   readonly cause: number;
 }
 
+/** How the fields of a server are read and printed. */
+interface Projection {
+  readonly read: typeof shownAt;
+  readonly print: (value: unknown) => string;
+}
+
+const AS_SHOWN: Projection = { read: shownAt, print: show };
+
+/** `Session.why` agrees with the library's `placeAt` and `textOf`. */
+export const AS_RELEASED: Projection = { read: placeAt, print: textOf };
+
 /**
  * Finds the last event before `position` that changed the value at `path` of server `node`
  * (`['commitIndex']`, `['log', '6']`; see record/paths.ts). State outside the peer (disk, timers)
@@ -30,18 +44,21 @@ export function originOf<S, M extends PeerMessage>(
   node: PeerId,
   path: Path,
   position: number,
+  { read, print }: Projection = AS_SHOWN,
 ): ValueOrigin {
-  const read = (at: number): string | null => {
-    const value = placeAt(recording, node, at, path);
-    return value === undefined ? null : textOf(value);
+  const valueIn = (at: number): unknown => read(recording, node, at, path);
+  const textIn = (at: number): string | null => {
+    const value = valueIn(at);
+    return value === undefined ? null : print(value);
   };
-  const after = read(position);
+  // The surroundings change in place as the run moves, so only their whole texts can be kept.
   const event = SURROUNDINGS.includes(path[0] ?? '')
-    ? lastChangeAround(recording, position, read)
-    : lastChangeIn(recording.historyOf(node), position, read);
+    ? lastChangeAround(recording, position, (at) => show(valueIn(at), WHOLE))
+    : lastChangeIn(recording.historyOf(node), position, valueIn);
+  const after = textIn(position);
   return {
     event,
-    before: event < 0 ? after : read(event),
+    before: event < 0 ? after : textIn(event),
     after,
     cause: event < 0 ? -1 : causeOf(recording, event),
   };
@@ -51,12 +68,12 @@ export function originOf<S, M extends PeerMessage>(
 function lastChangeIn(
   history: readonly number[],
   position: number,
-  read: (at: number) => string | null,
+  read: (at: number) => unknown,
 ): number {
   const now = read(position);
   for (let i = countBelow(history, position) - 1; i >= 0; i--) {
     const number = history[i]!;
-    if (read(number) !== now) return number;
+    if (differs(read(number), now)) return number;
   }
   return -1;
 }

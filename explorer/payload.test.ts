@@ -128,7 +128,7 @@ test('has the log lines, free-form states and pre-candidacy of a peer', () => {
   expect(run.event(number).logs).toEqual([`n${node} logs: timer ${HOSTILE}`]);
   expect(run.serverAt(node, number)).toMatchObject({ preCandidate: true, state: 'null' });
   expect(run.serverAt(node, number + 1)).not.toHaveProperty('preCandidate');
-  expect(run.serverAt(node, 60).state).toBe('{\n  "round": 1\n}');
+  expect(run.serverAt(node, 60).state).toBe('{round: 1}');
 });
 
 describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers) => {
@@ -200,7 +200,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     expect(run.messages).toHaveLength(recording.messages.length);
     const shown = run.messages.map(
       ({ from, to, kind, says, term, sentIn, arrivals, outcome, overtaken, body }) => {
-        const read = JSON.parse(body) as unknown;
+        const read = JSON.parse(body.replaceAll(/(?<=^ *|[{,] ?)(\w+): /gm, '"$1": ')) as unknown;
         return { from, to, kind, says, term, sentIn, arrivals, outcome, overtaken, body: read };
       },
     );

@@ -35,8 +35,9 @@ import {
   type ViolationData,
 } from './data/run-data.ts';
 import { trackServers } from './servers/tracks.ts';
-import { formatJson, shorten } from './data/shorten.ts';
+import { shorten } from './data/shorten.ts';
 import { tokenOf } from '../sim/random/seed-token.ts';
+import { showIndented } from '../record/shown/values.ts';
 
 /** What the page displays in addition to the recording. */
 export type RunAnnotations = Pick<RunData, 'story' | 'commands'> &
@@ -240,5 +241,5 @@ function packMessages<S, M extends PeerMessage>(packer: Packer, recording: Recor
   packer.texts(fates.map(({ outcome }) => outcome));
   packer.numbers(fates.map(({ overtaken }) => (overtaken ? 1 : 0)));
   packer.numbers(messages.map(({ kind }) => (replies.has(kind) ? 1 : 0)));
-  packer.texts(messages.map(({ message }) => shorten(formatJson(message, 2), BODY_LENGTH)));
+  packer.texts(messages.map(({ message }) => showIndented(message, BODY_LENGTH)));
 }

@@ -10,19 +10,21 @@ export function nodeModule(name: string): unknown {
   return process?.getBuiltinModule?.(name);
 }
 
+export interface InspectorSession {
+  connect(): void;
+  disconnect(): void;
+  post(method: string, params: object, done?: (error: Error | null, answer: unknown) => void): void;
+}
+
 interface Inspector {
   url(): string | undefined;
   readonly console: { log(text: string): void };
-  readonly Session: new () => {
-    connect(): void;
-    disconnect(): void;
-    post(method: string, params: object): void;
-  };
+  readonly Session: new () => InspectorSession;
 }
 
 let loaded: Inspector | null | undefined;
 
-function inspector(): Inspector | null {
+export function inspector(): Inspector | null {
   if (loaded !== undefined) return loaded;
   const { features } = (nodeModule('process') ?? {}) as { features?: { inspector?: boolean } };
   return (loaded = features?.inspector === true ? (nodeModule('inspector') as Inspector) : null);
@@ -38,6 +40,12 @@ export function printInDebugger(text: string): void {
   if (isDebugged()) inspector()!.console.log(text);
 }
 
+/** A test runner may give this module another global object than the inspector uses. It needs Node. */
+export function realGlobal(): Record<string, unknown> {
+  const vm = nodeModule('vm') as { runInThisContext(code: string): Record<string, unknown> };
+  return vm.runInThisContext('globalThis');
+}
+
 const TASK_GLOBAL = 'raftSimUnobserved';
 
 /**
@@ -46,9 +54,7 @@ const TASK_GLOBAL = 'raftSimUnobserved';
  */
 export function withoutBreakpoints<T>(body: () => T): T {
   if (!isDebugged()) return body();
-  // A test runner may give this module another global object than the inspector uses.
-  const vm = nodeModule('vm') as { runInThisContext(code: string): Record<string, unknown> };
-  const global = vm.runInThisContext('globalThis');
+  const global = realGlobal();
   // If the inspector does not evaluate the task, it runs afterwards, with breakpoints.
   let conclude = body;
   global[TASK_GLOBAL] = (): void => {

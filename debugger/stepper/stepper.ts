@@ -5,14 +5,14 @@
 import { unseenIn } from '../../record/format/unseen.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { SERVER_FIELDS } from '../../record/paths.ts';
-import { placeAt } from '../../record/server.ts';
 import { describePosition, type Session } from '../session.ts';
-import { textOf } from '../../sim/node/values.ts';
 import { findCommand, parseField, truncateLine, type StepperIo, type Stepping } from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
 import { printLogs, printConflict } from './inspecting.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { shownAt } from '../../record/shown/server.ts';
+import { show } from '../../record/shown/values.ts';
 
 /** After a longer move, only this many of the last events are printed. */
 const MOVE_SHOWN = 12;
@@ -90,8 +90,8 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
       io.out(`   back to ${describePosition(recording, position)}`, 'dim');
     for (const field of this.watched) {
       const { node, path } = parseField('watch', field, recording.size);
-      const value = placeAt(recording, node, position, path);
-      io.out(`   ${field}: ${value === undefined ? 'nothing' : textOf(value)}`, 'cyan');
+      const value = shownAt(recording, node, position, path);
+      io.out(`   ${field}: ${value === undefined ? 'nothing' : show(value)}`, 'cyan');
     }
     this.showNext();
   }

@@ -67,7 +67,7 @@ export interface MessageData {
   readonly overtaken: boolean;
   /** Whether it answers another message, according to the peer's `kinds`. */
   readonly isReply: boolean;
-  /** Its fields as indented JSON. */
+  /** Its fields as indented text. */
   readonly body: string;
 }
 
@@ -101,11 +101,13 @@ export interface ServerData {
     | null;
   /** This is present while the server collects pre-votes, if the peer shows that. */
   readonly preCandidate?: true;
-  /** The free-form `state` of the peer's view as indented JSON, if it has one. */
+  /** The fields above that hold only a placeholder, or the simulator's inference. */
+  readonly hidden?: readonly string[];
+  /** The free-form `state` of the peer's view as indented text, if it has one. */
   readonly state?: string;
-  /** The sizes of its files by path, as indented JSON, if it is a class that has any. */
+  /** The sizes of its files by path, as indented text, if it is a class that has any. */
   readonly files?: string;
-  /** The state of the user's service, as indented JSON, if it is known. */
+  /** The state of the user's service, as indented text, if it is known. */
   readonly service?: string;
 }
 

@@ -7,9 +7,7 @@ import type { LogData, ServerData } from './run-data.ts';
  * Omits the peer's private state and its environment. The log and the progress are computed lazily.
  */
 export function toServer(server: ServerData): Partial<Server> {
-  const { up, incarnation, role, term, votedFor, leader, commitIndex, lastApplied } = server;
-  if (role === 'down') return { up, incarnation };
-  return {
+  const {
     up,
     incarnation,
     role,
@@ -18,11 +16,25 @@ export function toServer(server: ServerData): Partial<Server> {
     leader,
     commitIndex,
     lastApplied,
+    hidden = [],
+  } = server;
+  if (role === 'down') return { up, incarnation };
+  return {
+    up,
+    incarnation,
+    role,
+    term,
+    votedFor,
+    ...((leader !== 0 || !hidden.includes('leader')) && { leader }),
+    commitIndex,
+    lastApplied,
     get log(): LogView {
       return toLogView(server.log);
     },
     get progress(): ServerData['progress'] {
-      return server.progress;
+      if (!hidden.includes('nextIndex')) return server.progress;
+      return (server.progress?.map((each) => each && { matchIndex: each.matchIndex }) ??
+        null) as ServerData['progress'];
     },
   };
 }

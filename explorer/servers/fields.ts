@@ -32,8 +32,10 @@ export const Field = {
   Files: 13,
   /** The same for the state of the user's service. */
   Service: 14,
+  /** The set of fields that the adapter hides, by their places in `HIDEABLE_FIELDS`, from 1. */
+  Hidden: 15,
   /** Whether the server tracks replication progress. */
-  HasProgress: 15,
+  HasProgress: 16,
 } as const;
 
 /** Number of tracks of a server in a cluster of `size`. */

@@ -14,7 +14,7 @@ const VIEW: PeerView = {
 };
 
 function changes(before: object, after: object, view: PeerView = VIEW): string[] {
-  return privateChanges({ state: before, view }, { state: after, view }).map(
+  return privateChanges({ state: before, known: view }, { state: after, known: view }).map(
     ({ path, before: was, after: is }) =>
       `${path}: ${JSON.stringify(was)} -> ${JSON.stringify(is)}`,
   );
@@ -41,7 +41,7 @@ describe('private state changes', () => {
   test('omits what the view already shows', () => {
     const before = { ...VIEW, votes: 1 };
     const after = { ...VIEW, term: 2, role: 'candidate' as const, votes: 3 };
-    const told = privateChanges({ state: before, view: before }, { state: after, view: after });
+    const told = privateChanges({ state: before, known: before }, { state: after, known: after });
     expect(told).toEqual([{ path: 'state.votes', before: 1, after: 3 }]);
     // A field with the same name but another value is shown.
     expect(changes({ term: 'x' }, { term: 'y' })).toEqual(['state.term: "x" -> "y"']);
@@ -54,9 +54,9 @@ describe('private state changes', () => {
     });
     const before = known(1, 'probe');
     const after = known(2, 'replicate');
-    expect(privateChanges({ state: before, view: before }, { state: after, view: after })).toEqual([
-      { path: 'progress.1.mode', before: 'probe', after: 'replicate' },
-    ]);
+    expect(
+      privateChanges({ state: before, known: before }, { state: after, known: after }),
+    ).toEqual([{ path: 'progress.1.mode', before: 'probe', after: 'replicate' }]);
   });
 
   test('handles values that JSON cannot represent', () => {
@@ -112,11 +112,11 @@ describe('private state changes', () => {
         throw new Error('not for you');
       },
     });
-    expect(changes({ x: 1 }, throws)).toEqual(['state: null -> "not for you"']);
+    expect(changes({ x: 1 }, throws)).toEqual(['state.x: 1 -> "<throws>"']);
   });
 
   test('long values are truncated', () => {
     const [change] = changes({ data: 'a' }, { data: 'b'.repeat(1_000) });
-    expect(change).toMatch(/^state\.data: "a" -> "b{200}\.\.\."$/);
+    expect(change).toMatch(/^state\.data: "a" -> "\\"b{200}\\"…"$/);
   });
 });

@@ -2,12 +2,13 @@
  * Diffs and encodes the parts of a peer's state that the tracks do not cover, such as `state.votes`
  * and `progress.2.mode`.
  */
-import { diff } from '../../record/diff.ts';
-import { isServiceState, isShown, type StateShown } from '../../record/server.ts';
-import { textOf } from '../../sim/node/values.ts';
+import { isServiceState } from '../../record/server.ts';
 import type { Packer } from '../columns/pack.ts';
 import { shorten } from '../data/shorten.ts';
 import { ValueKind } from './fields.ts';
+import { asTexts, differences } from '../../record/shown/differences.ts';
+import { isRepeated } from '../../record/shown/server.ts';
+import { partAt } from '../../record/shown/values.ts';
 
 /** A changed leaf. A safe integer is a number, any other value is text, and null means absent. */
 export interface LeafChange {
@@ -26,27 +27,39 @@ const REMARK_LENGTH = 200;
 /** The paths of a leader's progress that the tracks cover. */
 const IN_TRACKS = /^progress(?:\.\d+(?:\.(?:matchIndex|nextIndex))?)?$/;
 
+/** A server's own state, and the known fields of its view. */
+export interface OwnState {
+  readonly state: unknown;
+  readonly known: Readonly<Record<string, unknown>>;
+}
+
 /** Returns the changed leaves in traversal order. Never throws, whatever the state contains. */
-export function privateChanges(before: StateShown, after: StateShown): LeafChange[] {
+export function privateChanges(before: OwnState, after: OwnState): LeafChange[] {
   if (before.state === after.state) return [];
-  const hasFields = isObject(before.state) && isObject(after.state);
   const isTracked = (path: string): boolean =>
-    hasFields && isShown(before, path) && isShown(after, path);
+    [before, after].every(
+      ({ state, known }) =>
+        Object.hasOwn(known, path) && isRepeated(known, path, partAt(state, [path])),
+    );
+  let visits = 0;
   const hasProgress = isTracked('progress');
   const skips = (path: string, was: unknown, is: unknown): boolean => {
-    if (isServiceState(path)) return true;
+    if (++visits > MAX_VISITS || isServiceState(path)) return true;
     if (!hasProgress || !path.startsWith('progress')) return isTracked(path);
     // An object that exists on both sides may have changed in fields that no track covers.
     return IN_TRACKS.test(path) && !(isObject(was) && isObject(is));
   };
   try {
-    const options = { most: MAX_CHANGES, mostVisits: MAX_VISITS, skips };
-    const { leaves, more, isCut } = diff(before.state, after.state, options);
-    const changes = leaves.map((leaf) => ({
-      path: shorten(displayPath(leaf.path, hasProgress), PATH_LENGTH),
-      before: leafValue(leaf.before),
-      after: leafValue(leaf.after),
-    }));
+    const leaves = [...differences(before.state, after.state, { skips })];
+    const changes = leaves.slice(0, MAX_CHANGES).map((leaf) => {
+      const texts = asTexts(leaf);
+      return {
+        path: shorten(displayPath(leaf.path, hasProgress), PATH_LENGTH),
+        before: asInteger(leaf.before) ?? texts.before,
+        after: asInteger(leaf.after) ?? texts.after,
+      };
+    });
+    const [more, isCut] = [leaves.length - changes.length, visits > MAX_VISITS];
     if (more === 0 && !isCut) return changes;
     return [
       ...changes,
@@ -70,10 +83,8 @@ function isObject(value: unknown): boolean {
   return typeof value === 'object' && value !== null;
 }
 
-function leafValue(value: unknown): number | string | null {
-  if (value === undefined) return null;
-  const isPlain = Number.isSafeInteger(value) && !Object.is(value, -0);
-  return isPlain ? (value as number) : textOf(value);
+function asInteger(value: unknown): number | undefined {
+  return Number.isSafeInteger(value) && !Object.is(value, -0) ? (value as number) : undefined;
 }
 
 /**

@@ -13,6 +13,7 @@ import {
   trackCount,
   ValueKind,
 } from './fields.ts';
+import { HIDEABLE_FIELDS } from '../../record/shown/hidden-fields.ts';
 
 /** Further changes of one event are only counted. */
 const MAX_CHANGES = 60;
@@ -56,7 +57,11 @@ export class ServerReader {
     const state = this.valueAt(Field.State, moment);
     const files = this.valueAt(Field.Files, moment);
     const service = this.valueAt(Field.Service, moment);
+    const hidden = decodeSet(this.valueAt(Field.Hidden, moment)).map(
+      (at) => HIDEABLE_FIELDS[at - 1]!,
+    );
     return {
+      ...(hidden.length > 0 && { hidden }),
       id: this.node,
       up: this.valueAt(Field.Up, moment) === 1,
       incarnation: this.valueAt(Field.Incarnation, moment),
@@ -94,8 +99,11 @@ export class ServerReader {
   changesIn(number: number): ChangeData[] {
     const moment = countUpTo(this.events, number);
     const { node } = this;
-    const options = { most: MAX_CHANGES };
     const [old, now] = [this.atMoment(moment - 1), this.atMoment(moment)];
+    const options = {
+      most: MAX_CHANGES,
+      skips: (path: string) => now.hidden?.includes(path) === true,
+    };
     const { leaves, more } = diff(toServer(old), toServer(now), options);
     const changes = leaves.map(({ path, before, after }): ChangeData => ({
       node,

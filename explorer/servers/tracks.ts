@@ -10,12 +10,19 @@ import { describeFiles } from '../../record/files.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Touch } from '../../record/recorder/run-event.ts';
 import type { Packer } from '../columns/pack.ts';
-import { formatJson, shorten } from '../data/shorten.ts';
-import { PrivateChangeColumns, privateChanges } from './private-state.ts';
+import { PrivateChangeColumns, privateChanges, type OwnState } from './private-state.ts';
 import { LogTrack, type EntryPool } from './log-track.ts';
 import { encodeOptional, encodeSet, trackCount } from './fields.ts';
+import { showIndented } from '../../record/shown/values.ts';
+import { knownIn } from '../../record/shown/server.ts';
+import { ownStateAt } from '../../record/shown/own-state.ts';
+import { hiddenFields, HIDEABLE_FIELDS } from '../../record/shown/hidden-fields.ts';
 
 const STATE_LENGTH = 20_000;
+/** A class's state leaves its view once it is large. The page holds a text for each step of that long run. */
+const LARGE_STATE_LENGTH = 2_000;
+/** Of a larger collection in a state that changes in place, the page shows only the size. */
+const MAX_ITEMS = 4_000;
 
 interface Track {
   readonly moments: number[];
@@ -23,7 +30,7 @@ interface Track {
 }
 
 /** Records one server through the run. */
-class ServerTracks<S> {
+class ServerTracks<S, M extends PeerMessage> {
   /** The event before each moment, from moment 1 on. */
   readonly events: number[] = [];
   private readonly own = new PrivateChangeColumns();
@@ -31,24 +38,20 @@ class ServerTracks<S> {
   private readonly states = new Map<string, number>();
   private readonly tracks: readonly Track[];
   private readonly log: LogTrack;
-  private readonly size: number;
-  private readonly ownStateIn: (touch: Touch<S>) => unknown;
+  private readonly recording: Recording<S, M>;
+  private readonly hidden: number;
   private newest: Touch<S>;
   /** The peer's private state as of `newest`. */
-  private state: unknown;
+  private state: OwnState;
 
-  /** `ownStateIn` is the recording's method of that name. */
-  constructor(
-    beginning: Touch<S>,
-    size: number,
-    ownStateIn: (touch: Touch<S>) => unknown,
-    pool: EntryPool,
-  ) {
+  constructor(recording: Recording<S, M>, node: number, pool: EntryPool) {
+    const { size, peer } = recording;
+    const beginning = recording.touchAt(node, 0);
     this.log = new LogTrack(pool);
-    this.size = size;
-    this.ownStateIn = ownStateIn;
+    this.recording = recording;
+    this.hidden = encodeSet(hiddenFields(peer).map((name) => HIDEABLE_FIELDS.indexOf(name) + 1));
     this.newest = beginning;
-    this.state = ownStateIn(beginning);
+    this.state = this.ownStateIn(beginning);
     this.tracks = Array.from({ length: trackCount(size) }, () => ({ moments: [], values: [] }));
     this.note(beginning, 0);
   }
@@ -59,9 +62,7 @@ class ServerTracks<S> {
     this.events.push(number);
     if (touch.state !== newest.state) this.state = this.ownStateIn(touch);
     this.newest = touch;
-    this.own.add(
-      privateChanges({ state, view: newest.view }, { state: this.state, view: touch.view }),
-    );
+    this.own.add(privateChanges(state, this.state));
     this.note(touch, this.events.length);
   }
 
@@ -81,14 +82,23 @@ class ServerTracks<S> {
     packer.texts([...this.states.keys()]);
   }
 
-  private numberOf(state: unknown): number {
-    const text = shorten(formatJson(state, 2), STATE_LENGTH);
+  private ownStateIn(touch: Touch<S>): OwnState {
+    const { recording } = this;
+    return {
+      state: ownStateAt(recording, touch, [], MAX_ITEMS),
+      known: knownIn(recording, touch.view),
+    };
+  }
+
+  private numberOf(state: unknown, width = STATE_LENGTH): number {
+    const text = showIndented(state, width);
     if (!this.states.has(text)) this.states.set(text, this.states.size + 1);
     return this.states.get(text)!;
   }
 
   private note({ up, incarnation, state, view, files, service }: Touch<S>, moment: number): void {
-    const { size, tracks } = this;
+    const { tracks } = this;
+    const { size, peer } = this.recording;
     const { progress, configuration } = view;
     let place = 0;
     const put = (value: number): void => {
@@ -110,9 +120,14 @@ class ServerTracks<S> {
     put(encodeSet(configuration?.learners ?? []));
     put(view.preCandidate === true ? 1 : 0);
     // A state that is its own view may have an unrelated member of that name.
-    put(view === state || view.state === undefined ? 0 : this.numberOf(view.state));
+    const isInView = view !== state && view.state !== undefined;
+    const isShown = isInView || peer.adapterTraits?.ownStateOf !== undefined;
+    put(
+      isShown ? this.numberOf(this.state.state, isInView ? STATE_LENGTH : LARGE_STATE_LENGTH) : 0,
+    );
     put(files === undefined ? 0 : this.numberOf(describeFiles(files)));
     put(service === undefined ? 0 : this.numberOf(service));
+    put(this.hidden);
     put(progress === null ? 0 : 1);
     if (progress !== null) {
       for (let id = 1; id <= size; id++) {
@@ -128,13 +143,9 @@ class ServerTracks<S> {
 export function trackServers<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   pool: EntryPool,
-): ServerTracks<S>[] {
+): ServerTracks<S, M>[] {
   const { size, events } = recording;
-  const ownStateIn = (touch: Touch<S>): unknown => recording.ownStateIn(touch);
-  const servers = Array.from(
-    { length: size },
-    (_, i) => new ServerTracks<S>(recording.touchAt(i + 1, 0), size, ownStateIn, pool),
-  );
+  const servers = Array.from({ length: size }, (_, i) => new ServerTracks(recording, i + 1, pool));
   for (const { touches, number } of events) {
     for (const touch of touches) servers[touch.node - 1]!.add(touch, number);
   }

@@ -5,7 +5,7 @@ import type { Violation } from '../../sim/check/violation.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
 import { formatPosition } from '../format/format.ts';
 import type { Recording } from '../recording.ts';
-import { serverAt, type Server } from '../server.ts';
+import { surroundingsAt, type Server } from '../server.ts';
 import { fieldsIn } from './own-state.ts';
 import { isAboutReplies } from './replies.ts';
 import { namesOf, roleOf, snapshotIndexOf, type Request, type Steps } from './steps.ts';
@@ -135,14 +135,17 @@ function startOfWait({ recording: { events }, end }: Steps, facts: StallFacts): 
   );
 }
 
-const finalServers = new WeakMap<Recording, readonly Server[]>();
+const finalServers = new WeakMap<Recording, readonly Partial<Server>[]>();
 
 /** A server with its timers. It is kept, because a recording that has been rewound would have to run again. */
-export function finalServer({ recording, ids, end }: Steps, id: PeerId): Server {
+export function finalServer({ recording, ids, end }: Steps, id: PeerId): Partial<Server> {
   if (!finalServers.has(recording))
     finalServers.set(
       recording,
-      ids.map((each) => serverAt(recording, each, end)),
+      ids.map((each) => ({
+        up: recording.touchAt(each, end).up,
+        ...surroundingsAt(recording, each, end),
+      })),
     );
   return finalServers.get(recording)![id - 1]!;
 }
@@ -190,7 +193,7 @@ function stateOf(steps: Steps, id: PeerId, main: PeerId): Cells {
     durable:
       disk?.files === undefined && disk?.blobs === undefined ? disk?.log.lastIndex : undefined,
     snapshot: snapshotIndexOf(view) || undefined,
-    commit: commitIndex,
+    commit: hidden?.['commit index'] === undefined ? commitIndex : undefined,
     match: progress?.matchIndex,
     next: id === main || hidden?.['next index'] !== undefined ? undefined : progress?.nextIndex,
   };

@@ -3,7 +3,7 @@ import { printable } from '../../lib/errors.ts';
 import { variableNamed } from '../../lib/raft-fields.ts';
 import type { ServerStep, Steps } from '../cause/steps.ts';
 import { plural } from '../format/format.ts';
-import { privateChangesIn } from '../server.ts';
+import { privateChangesIn } from '../shown/server.ts';
 import type { FoundRow } from './rows.ts';
 
 const MAX_FIELDS = 6;
@@ -15,11 +15,13 @@ export function privateRows(
   { node, number, before, after }: ServerStep,
 ): FoundRow[] {
   const { states, adapterTraits } = recording.peer;
-  // The state of a hosted program is that of its host, unless the view has a copy of the program's own.
-  const isOwn = states === 'immutable' || (states === 'mutable' && adapterTraits === undefined);
+  // The state of a hosted program is that of its host, unless the host or the view leads to the program's own.
+  const isOwn =
+    states === 'immutable' ||
+    (states === 'mutable' && (adapterTraits === undefined || 'ownStateOf' in adapterTraits));
   if (!isOwn && (before.state === undefined || after.state === undefined)) return [];
   const changes = privateChangesIn(recording, node, number).filter(
-    ({ path }) => !isRaftVariable(path),
+    ({ path }) => path !== '' && !isRaftVariable(path),
   );
   if (changes.length === 0) return [];
   const parts = changes

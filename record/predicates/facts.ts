@@ -30,6 +30,8 @@ export interface PredicateFacts {
    * undefined if there is none, as for most fields of a server that is down.
    */
   valueAt(peer: PeerId, path: Path): unknown;
+  /** If this is present, predicates use it in place of `valueAt`. It reads what `print` shows. @internal */
+  comparedAt?(peer: PeerId, path: Path): unknown;
   /** Whether `path` cannot exist in a server like this one. */
   lacks(peer: PeerId, path: Path): boolean;
   /** Whether the event causes this change; see {@link OUTCOMES}. Omitted if changes are unknown. */
@@ -111,4 +113,5 @@ else of the event's server), message.FIELD, and any field that print shows, as
 it was before the event: n2.role, n2.votedFor (n1 or none), n2.commitIndex,
 n2.log.6.term, n2.log.lastIndex, n2.progress.n3.matchIndex, n2.disk.term,
 n2.timers.election, n2.up, and n2.state.FIELD for the peer's private state.
-While a server is down, every comparison with its peer's state is false.`;
+While a server is down, every comparison with its peer's state is false. So is
+one with an unknown value, unless print shows an inferred one.`;

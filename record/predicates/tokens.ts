@@ -11,11 +11,14 @@ export interface Token {
   readonly column: number;
 }
 
+/** Matches the names of a path, each after its dot, such as `.#next.node-2` or `."a b"`. */
+export const PATH = String.raw`(?:\.(?:#?[\p{L}\w$:/@-]+|"[^"]*"))*`;
+
 const SPACE = /[ \t\n]+/y;
 const TOKENS: readonly (readonly [kind: TokenKind, pattern: RegExp])[] = [
   ['symbol', /&&|\|\||==|!=|<=|>=|[<>!()#]/y],
-  ['number', /[0-9]+(?:\.[0-9]+)?(?:us|ms|s)?(?![\w.])/y],
-  ['word', /[A-Za-z_]\w*(?:\.\w+)*/y],
+  ['number', /(?:-?[0-9]+n?|[0-9]+(?:\.[0-9]+)?(?:us|ms|s)?)(?![\w.])/y],
+  ['word', new RegExp(`[A-Za-z_]\\w*${PATH}`, 'yu')],
   ['text', /"[^"]*"|'[^']*'/y],
 ];
 

@@ -73,7 +73,9 @@ export function parseTime(source: PredicateSource, token: Token): number {
 
 /** Shifts digits rather than multiplying, so that `1.1s` is exactly 1,100,000 us. */
 function parseNumberToken(source: PredicateSource, token: Token): [type: ValueType, value: number] {
-  const [, whole = '', fraction = '', unit] = /^(\d+)(?:\.(\d+))?(us|ms|s)?$/.exec(token.text)!;
+  const [, whole = '', fraction = '', unit] = /^(-?\d+)(?:\.(\d+))?(?:n|(us|ms|s))?$/.exec(
+    token.text,
+  )!;
   const places = unit === undefined ? 0 : UNITS[unit]!;
   const value = Number(whole + fraction.padEnd(places, '0'));
   if (fraction.length > places || !Number.isSafeInteger(value)) {
@@ -150,7 +152,8 @@ function parseServerField(
       'one of its parts, a single value',
     );
   }
-  const read = (facts: PredicateFacts): unknown => facts.valueAt(peer, path);
+  const read = (facts: PredicateFacts): unknown =>
+    facts.comparedAt === undefined ? facts.valueAt(peer, path) : facts.comparedAt(peer, path);
   if (place.type !== 'open') return { type: place.type, read };
   const isNowhere = (facts: PredicateFacts): boolean => facts.lacks(peer, path);
   return { type: 'open', read, isNowhere, name: token.text };
@@ -171,10 +174,16 @@ export function checkComparison(left: Operand, order: string, right: Operand): s
 /** Evaluates a comparison. Every comparison with a missing value is false. */
 export function compareValues(left: unknown, order: string, right: unknown): boolean {
   if (left === undefined || right === undefined) return false;
-  if (order === '==') return left === right;
-  if (order === '!=') return left !== right;
-  if (typeof left !== 'number' || typeof right !== 'number') return false;
+  if (!isNumeric(left) || !isNumeric(right))
+    return order === '==' ? left === right : order === '!=' && left !== right;
+  // Unlike `===`, this makes a bigint equal to its number.
+  const isEqual = left <= right && left >= right;
+  if (order === '==' || order === '!=') return isEqual === (order === '==');
   if (order === '<') return left < right;
   if (order === '<=') return left <= right;
   return order === '>' ? left > right : left >= right;
+}
+
+function isNumeric(value: unknown): value is number | bigint {
+  return typeof value === 'number' || typeof value === 'bigint';
 }

@@ -105,6 +105,11 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
           versions.every((each) => freedomsOf(each).includes(freedom)),
         ),
         shownBy: (state) => state,
+        ownStateOf(mixed) {
+          const { version, state } = mixed as VersionedState;
+          const { adapterTraits } = versions[version]!;
+          return adapterTraits === undefined ? mixed : adapterTraits.ownStateOf?.(state);
+        },
         sharesClock: versions.some(({ adapterTraits }) => adapterTraits?.sharesClock === true),
         awaitsTransfers: versions.every(
           ({ adapterTraits }) => adapterTraits?.awaitsTransfers === true,

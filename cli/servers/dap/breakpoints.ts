@@ -14,9 +14,7 @@ import { align } from '../../../record/align.ts';
 import { SURROUNDINGS } from '../../../record/paths.ts';
 import { parsePredicate } from '../../../record/predicates/predicate.ts';
 import type { Recording } from '../../../record/recording.ts';
-import { placeAt } from '../../../record/server.ts';
 import { allRules } from '../../../sim/check/invariants/rules.ts';
-import { textOf } from '../../../sim/node/values.ts';
 import { usageError } from '../../options/parse.ts';
 import { errorText } from '../../output/protocol.ts';
 import type { Place } from '../../../project/source/scripts.ts';
@@ -24,6 +22,8 @@ import { executes, findSourceLine, scanFurther, type SourceLine } from '../code/
 import { traceCode, type TracedLine } from '../../../project/source/trace.ts';
 import type { Frame, Debuggee } from './debuggee.ts';
 import { evaluateExpression } from './variables.ts';
+import { shownAt } from '../../../record/shown/server.ts';
+import { show, WHOLE } from '../../../record/shown/values.ts';
 
 export interface BreakpointRequest {
   readonly reason: 'breakpoint' | 'function breakpoint' | 'data breakpoint' | 'exception';
@@ -206,7 +206,7 @@ function requireSourceLine({ session }: Debuggee, { file, line }: Place): Source
 /** Replaces each `{expression}` in the message of a logpoint with its value. */
 function interpolate(template: string, recording: Recording, frame: Omit<Frame, 'node'>): string {
   return template.replaceAll(/\{([^{}]*)\}/g, (_, text: string) =>
-    textOf(evaluateExpression(recording, frame, text.trim())),
+    show(evaluateExpression(recording, frame, text.trim())),
   );
 }
 
@@ -242,7 +242,7 @@ export function whenChanged(field: string): MakeTrigger {
     const { node, path } = parseField('breakpoint', field, session.recording.size);
     const isOfPeer = path.length > 0 && !SURROUNDINGS.includes(path[0]!);
     const read = (position: number): string =>
-      textOf(placeAt(session.recording, node, position, path), 100_000);
+      show(shownAt(session.recording, node, position, path), WHOLE);
     // This throws if the field does not exist.
     read(session.position);
     return (position) => {

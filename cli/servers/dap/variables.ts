@@ -10,13 +10,17 @@ import { rejectArgument, parseField } from '../../../debugger/stepper/command.ts
 import { printable } from '../../../lib/errors.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { formatMicros } from '../../../record/format/format.ts';
-import { valueAt } from '../../../record/paths.ts';
 import { parsePredicate } from '../../../record/predicates/predicate.ts';
 import type { Recording } from '../../../record/recording.ts';
-import { changesIn, serverAt } from '../../../record/server.ts';
+import { surroundingsAt } from '../../../record/server.ts';
 import { allRules } from '../../../sim/check/invariants/rules.ts';
-import { childrenOf, isLog, LOG_FIELDS, textOf, DEPTH_LIMIT } from '../../../sim/node/values.ts';
+import { isLog, LOG_FIELDS, DEPTH_LIMIT } from '../../../sim/node/values.ts';
 import type { Debuggee, Frame, Expandable } from './debuggee.ts';
+import { shownAt, shownChanges, shownServer } from '../../../record/shown/server.ts';
+import { namedParts, partAt, show, SHOWN } from '../../../record/shown/values.ts';
+import { leaf, shapeOf } from '../../../lib/display/shape.ts';
+import { isCode, isObject } from '../../../lib/values.ts';
+import { PATH } from '../../../record/predicates/tokens.ts';
 
 /** A lost message is listed as in flight until this many later messages have been sent. */
 const RECENT = 40;
@@ -30,28 +34,27 @@ export function listScopes(
   const scope = (name: string, read: () => unknown, path?: string): Dap.Scope => {
     return { name, variablesReference: values.create({ read, path }), expensive: false };
   };
-  const servers = (): [string, ReturnType<typeof serverAt>][] =>
-    Array.from({ length: recording.size }, (_, i) => [
-      `n${i + 1}`,
-      serverAt(recording, i + 1, position),
-    ]);
+  const ids = Array.from({ length: recording.size }, (_, i) => i + 1);
   const timers = (): unknown =>
     new Map(
-      servers().flatMap(([server, { timers: running = {} }]) =>
-        Object.entries(running).map(([name, dueUs]) => [
-          `${server} ${name}`,
-          `due at ${formatMicros(dueUs)}`,
-        ]),
+      ids.flatMap((id) =>
+        Object.entries(surroundingsAt(recording, id, position).timers ?? {}).map(
+          ([name, dueUs]) => [`n${id} ${name}`, `due at ${formatMicros(dueUs)}`],
+        ),
       ),
     );
   const choices = (): unknown => pendingAt(recording, position).map(({ text }) => text);
   return [
     line !== undefined && scope('Locals', () => line.locals),
     node !== NONE &&
-      scope(`State (n${node})`, () => serverAt(recording, node, position), `n${node}`),
+      scope(`State (n${node})`, () => shownServer(recording, node, position), `n${node}`),
     position < recording.length &&
       scope('Changed by this event', () => changed(recording, position)),
-    scope('Servers', () => new Map(servers()), ''),
+    scope(
+      'Servers',
+      () => new Map(ids.map((id) => [`n${id}`, shownServer(recording, id, position)])),
+      '',
+    ),
     scope('Messages in flight', () => inFlight(recording, position, frame.node)),
     recording.canResume && scope('Timers', timers),
     recording.canResume && { ...scope('Pending choices', choices), expensive: true },
@@ -61,10 +64,10 @@ export function listScopes(
 
 function changed(recording: Recording, event: number): unknown {
   return new Map(
-    changesIn(recording, event).flatMap(({ node, changes }) =>
+    shownChanges(recording, event).flatMap(({ node, changes }) =>
       changes.map(({ path, before, after }) => [
         `n${node}.${path}`,
-        `${before ?? '-'} -> ${after ?? '-'}`,
+        leaf(`${before ?? '-'} -> ${after ?? '-'}`),
       ]),
     ),
   );
@@ -116,7 +119,7 @@ export function listVariables(debuggee: Debuggee, args: Dap.VariablesArguments):
     ? LOG_FIELDS.map((name) => [name, value[name]] as const)
     : Array.isArray(value)
       ? []
-      : childrenOf(value);
+      : namedParts(value);
   const indexed = Array.from(
     { length: filter === 'named' ? 0 : Math.min(count || length, length - start) },
     (_, i) => {
@@ -149,8 +152,9 @@ export function presentValue(
   value: unknown,
   path?: string,
 ): Pick<Dap.Variable, 'value' | 'variablesReference' | 'indexedVariables'> {
-  const text = printable(textOf(value));
-  if (typeof value !== 'object' || value === null) return { value: text, variablesReference: 0 };
+  const text = printable(show(value));
+  if (!isObject(value) || shapeOf(value, SHOWN).kind === 'leaf')
+    return { value: text, variablesReference: 0 };
   const indexedVariables = indexedLength(value);
   const variablesReference = values.create({ read: () => value, path });
   return { value: text, variablesReference, ...(indexedVariables > 0 ? { indexedVariables } : {}) };
@@ -162,7 +166,7 @@ function indexedLength(value: object): number {
 }
 
 /** Matches a server or one of its fields. */
-export const FIELD = /^n[0-9]+(?:\.\w+)*$/;
+export const FIELD = new RegExp(`^n[0-9]+${PATH}$`, 'u');
 
 /**
  * Evaluates a watch, hover or logpoint expression: a local, a server's field, a message or a
@@ -175,10 +179,12 @@ export function evaluateExpression(
 ): unknown {
   const parts = text.split('.');
   if (/^[\w$.]+$/.test(text) && Object.hasOwn(line?.locals ?? {}, parts[0]!))
-    return valueAt(line!.locals, parts);
+    return partAt(line!.locals, parts);
   if (FIELD.test(text)) {
     const { node, path } = parseField('evaluate', text, recording.size);
-    return valueAt(serverAt(recording, node, position), path);
+    // The editor expands a value later, when the simulator's own disk may have changed.
+    if (path[0] === 'disk') return partAt(surroundingsAt(recording, node, position), path);
+    return shownAt(recording, node, position, path);
   }
   if (/^m[0-9]+$/.test(text)) return recording.messages[Number(text.slice(1))]?.message;
   const predicate = parsePredicate(text, vocabularyOf(recording), 'evaluate');
@@ -190,12 +196,21 @@ export function evaluateExpression(
 /** Converts any value to one that JSON can represent, for the clipboard. */
 export function toJsonValue(value: unknown, within: readonly unknown[] = []): unknown {
   if (typeof value !== 'object' || value === null)
-    return typeof value === 'bigint' ? String(value) : (value ?? null);
+    return typeof value === 'bigint'
+      ? String(value)
+      : isCode(value) || (typeof value === 'number' && !Number.isFinite(value))
+        ? show(value)
+        : (value ?? null);
   if (within.length === DEPTH_LIMIT || within.includes(value)) return '...';
   const plain = (child: unknown): unknown => toJsonValue(child, [...within, value]);
   if (Array.isArray(value)) return value.map(plain);
-  if (!isLog(value))
-    return Object.fromEntries(childrenOf(value).map(([name, child]) => [name, plain(child)]));
+  if (!isLog(value)) {
+    const shape = shapeOf(value, SHOWN);
+    if (shape.kind === 'leaf') return shape.name;
+    return Object.fromEntries(
+      Array.from(namedParts(shape), ([name, child]) => [name, plain(child)]),
+    );
+  }
   const { snapshotIndex, snapshotTerm, lastIndex } = value;
   const entries = Array.from({ length: lastIndex - snapshotIndex }, (_, i) =>
     plain(value.entryAt(snapshotIndex + 1 + i)),

@@ -44,12 +44,13 @@ export function logMatrix(run: RunData, position: number): LogMatrix {
 
 export function matrixRow({ servers, leader }: LogMatrix, index: number): MatrixRow {
   const progress = servers[leader - 1]?.progress ?? null;
+  const showsNext = servers[0]?.hidden?.includes('nextIndex') !== true;
   const cells = servers.map(({ id, log, commitIndex }): Cell => {
     const known = progress?.[id] ?? null;
     const marks = {
       committed: index <= commitIndex,
       isMatch: known !== null && known.matchIndex === index,
-      isNext: known !== null && id !== leader && known.nextIndex === index,
+      isNext: known !== null && id !== leader && showsNext && known.nextIndex === index,
     };
     if (index <= log.snapshotIndex) {
       const term = index === log.snapshotIndex ? log.snapshotTerm : 0;

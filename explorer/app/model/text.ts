@@ -106,3 +106,12 @@ export function deliveryText(run: RunData, message: MessageData): string {
 function eventsText(numbers: readonly number[]): string {
   return numbers.map((number) => `#${number}`).join(' and ');
 }
+
+/** Returns `value`, or `?` if the adapter hides the field, which then has only a placeholder. */
+export function unlessHidden(
+  { hidden }: { readonly hidden?: readonly string[] | undefined },
+  field: string,
+  value: string | number,
+): string | number {
+  return hidden?.includes(field) === true ? '?' : value;
+}

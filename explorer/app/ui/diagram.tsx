@@ -18,6 +18,7 @@ import {
   ROLE_SIGNS,
   countText,
   durationText,
+  unlessHidden,
 } from '../model/text.ts';
 import type { View, Range } from '../model/view.ts';
 import type { Camera } from './common/camera.ts';
@@ -207,7 +208,8 @@ interface LaneHeadProps extends Pick<LaneHeadsProps, 'onServer'> {
 }
 
 function LaneHead({ server, name, isSelected, left, spacing, onServer }: LaneHeadProps) {
-  const { id, role, term, commitIndex } = server;
+  const { id, role, term } = server;
+  const commitIndex = unlessHidden(server, 'commitIndex', server.commitIndex);
   const membership = membershipOf(server);
   const what = membership === null ? role : `${role} (${membership})`;
   return (

@@ -2,14 +2,13 @@
  * Explains a violation: the two conflicting facts with their events, the first deviation from the
  * specification, and the steps of the counterexample.
  */
-import { formatPosition } from '../../../../record/format/format.ts';
+import { formatPosition, plural } from '../../../../record/format/format.ts';
 import { useContext, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { Conflict, Side } from '../../../../record/cause/conflict.ts';
-import { plural } from '../../../../record/format/format.ts';
 import type { ServerData } from '../../../data/run-data.ts';
 import type { Scene } from '../../diagram/scene.ts';
 import { outlineViolation } from '../../model/summary.ts';
-import { locationText } from '../../model/text.ts';
+import { locationText, unlessHidden } from '../../model/text.ts';
 import { EventLink, EventSummary, Hues, Pin, Term } from '../common/components.tsx';
 
 /** A fact longer than this many characters is styled as a paragraph rather than a heading. */
@@ -150,7 +149,8 @@ function ServerSummary({
   return (
     <p class="standing muted">
       n{id} afterwards: {role} <Term term={term} /> ·{' '}
-      {votedFor === 0 ? 'no vote' : `vote n${votedFor}`} · commit {commitIndex} ·{' '}
+      {unlessHidden(server, 'votedFor', votedFor === 0 ? 'no vote' : `vote n${votedFor}`)} · commit{' '}
+      {unlessHidden(server, 'commitIndex', commitIndex)} ·{' '}
       {snapshotIndex > 0 && `snapshot to ${snapshotIndex} · `}log{' '}
       {entries.length === 0 ? 'empty' : '(index/term) '}
       {start > 0 && '… '}

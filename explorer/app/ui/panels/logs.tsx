@@ -9,7 +9,7 @@ import {
   type LogMatrix,
   type MatrixRow,
 } from '../../model/log-matrix.ts';
-import { ROLE_SIGNS, positionText } from '../../model/text.ts';
+import { ROLE_SIGNS, positionText, unlessHidden } from '../../model/text.ts';
 import { clamp } from '../../model/view.ts';
 import type { Commands } from '../common/commands.ts';
 import { Scroller, pixels, Hues } from '../common/components.tsx';
@@ -126,12 +126,12 @@ function Head({
         <span class="index" role="columnheader">
           index
         </span>
-        {servers.map(({ id, role, commitIndex }) => (
+        {servers.map(({ id, role, commitIndex, hidden }) => (
           <span key={id} class={id === server ? 'focus' : ''} role="columnheader" title={role}>
             {ROLE_SIGNS[role]} n{id}
             <small title="commit index">
               {servers.length <= 4 && 'commit '}
-              {commitIndex}
+              {unlessHidden({ hidden }, 'commitIndex', commitIndex)}
             </small>
           </span>
         ))}

@@ -2,7 +2,14 @@
 import { formatPosition, plural } from '../../../../record/format/format.ts';
 import { describeConfiguration } from '../../../../sim/node/clients.ts';
 import type { EventData, RunData, ChangeData, ServerData } from '../../../data/run-data.ts';
-import { whenText, whoText, positionText, serverName, ROLE_SIGNS } from '../../model/text.ts';
+import {
+  whenText,
+  whoText,
+  positionText,
+  serverName,
+  ROLE_SIGNS,
+  unlessHidden,
+} from '../../model/text.ts';
 import { KnownTerm, Term } from '../common/components.tsx';
 
 interface Props {
@@ -183,7 +190,7 @@ function Cluster({ run, at }: { readonly run: RunData; readonly at: number }) {
         </tr>
       </thead>
       <tbody>
-        {servers.map(({ id, role, preCandidate, term, votedFor, commitIndex, log }) => (
+        {servers.map(({ id, role, preCandidate, term, votedFor, commitIndex, log, hidden }) => (
           <tr key={id}>
             <th scope="row">
               <b>n{id}</b> {roleText(role, preCandidate)}
@@ -191,14 +198,14 @@ function Cluster({ run, at }: { readonly run: RunData; readonly at: number }) {
             <td>
               <Term term={term} />
             </td>
-            <td>{votedFor === 0 ? '–' : `n${votedFor}`}</td>
+            <td>{unlessHidden({ hidden }, 'votedFor', named(votedFor))}</td>
             <td>
               {formatPosition(
                 log.snapshotIndex + log.entries.length,
                 log.entries.at(-1)?.term ?? log.snapshotTerm,
               )}
             </td>
-            <td>{commitIndex}</td>
+            <td>{unlessHidden({ hidden }, 'commitIndex', commitIndex)}</td>
           </tr>
         ))}
       </tbody>
@@ -245,13 +252,13 @@ function ServerCard({ server, at }: { readonly server: ServerData; readonly at: 
           <Term term={term} />
         </dd>
         <dt>voted for</dt>
-        <dd>{named(votedFor)}</dd>
+        <dd>{unlessHidden(server, 'votedFor', named(votedFor))}</dd>
         <dt>leader</dt>
-        <dd>{named(leader)}</dd>
+        <dd>{unlessHidden(server, 'leader', named(leader))}</dd>
         <dt>commit index</dt>
-        <dd>{commitIndex}</dd>
+        <dd>{unlessHidden(server, 'commitIndex', commitIndex)}</dd>
         <dt>last applied</dt>
-        <dd>{lastApplied}</dd>
+        <dd>{unlessHidden(server, 'lastApplied', lastApplied)}</dd>
         <dt>snapshot</dt>
         <dd>
           {log.snapshotIndex === 0
@@ -291,7 +298,8 @@ function named(id: number): string {
 }
 
 /** Shows a leader's replication progress. */
-function Progress({ server: { id, progress } }: { readonly server: ServerData }) {
+function Progress({ server }: { readonly server: ServerData }) {
+  const { id, progress } = server;
   if (progress === null) return null;
   return (
     <table class="plain">
@@ -309,7 +317,7 @@ function Progress({ server: { id, progress } }: { readonly server: ServerData })
             <tr key={node}>
               <th scope="row">n{node}</th>
               <td>{each.matchIndex}</td>
-              <td>{each.nextIndex}</td>
+              <td>{unlessHidden(server, 'nextIndex', each.nextIndex)}</td>
             </tr>
           ),
         )}

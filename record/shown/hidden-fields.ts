@@ -1,0 +1,28 @@
+/** The fields of a view in which an adapter may have only a placeholder, or the simulator's inference. */
+import type { Peer } from '../../contract/peer.ts';
+
+export const HIDEABLE_FIELDS = [
+  'votedFor',
+  'leader',
+  'commitIndex',
+  'lastApplied',
+  'nextIndex',
+  'progress',
+] as const;
+
+export type HiddenField = (typeof HIDEABLE_FIELDS)[number];
+
+export function hiddenFields({
+  adapterTraits,
+}: Pick<Peer, 'adapterTraits'>): readonly HiddenField[] {
+  const { hidden = {}, files } = adapterTraits ?? {};
+  const isHidden = {
+    votedFor: files?.showsVote === false,
+    leader: hidden.leader !== undefined,
+    commitIndex: hidden['commit index'] !== undefined,
+    lastApplied: hidden['applied index'] !== undefined,
+    nextIndex: hidden['next index'] !== undefined,
+    progress: hidden.progress !== undefined,
+  };
+  return HIDEABLE_FIELDS.filter((name) => isHidden[name]);
+}

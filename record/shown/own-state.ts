@@ -1,0 +1,63 @@
+/** Finds the user's own state of a server, and never the state of the host that runs it. */
+import type { PeerMessage } from '../../contract/peer.ts';
+import { copyForDisplay, type CopyStyle } from '../../lib/display/copy.ts';
+import { leaf } from '../../lib/display/shape.ts';
+import { privateParts } from '../../lib/display/inspector.ts';
+import { roughCopies } from '../../lib/display/rough-copies.ts';
+import { isObject } from '../../lib/values.ts';
+import { isLog } from '../../sim/node/values.ts';
+import { CapturedLog } from '../../sim/peer/mutable/captured-view.ts';
+import { Memento } from '../../sim/peer/mutable/replaying-peer.ts';
+import { valueAt, type Path } from '../paths.ts';
+import type { Touch } from '../recorder/run-event.ts';
+import type { Recording } from '../recording.ts';
+import { partAt } from './values.ts';
+
+export const UNREADABLE_STATE = leaf('<unknown: the fields of this program cannot be read>');
+
+/** The inspector is slow, so a copy of every step reads the private fields of only this many objects. */
+const MAX_INSPECTED = 20;
+
+/**
+ * Returns the part at `path` of the state that a running server has in `touch`. A state that changes in place
+ * is copied from a replay. A caller that reads every step passes `maxItems`, which abridges large collections.
+ */
+export function ownStateAt<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  { state, view }: Touch<S>,
+  path: Path = [],
+  maxItems?: number,
+): unknown {
+  const given = view === state ? undefined : view.state;
+  if (given !== undefined && !(isObject(given) && roughCopies.has(given)))
+    return partAt(given, path);
+  if (!(state instanceof Memento)) return partAt(given ?? state, path);
+  // A recorded number or word is exact, and saves the replay. The items of a recorded Set have indices.
+  const recorded = valueAt(given, path);
+  if (
+    recorded != null &&
+    !isObject(recorded) &&
+    !(typeof recorded === 'string' && /^…$|^\d+ bytes$/.test(recorded))
+  )
+    return recorded;
+  const { adapterTraits, states } = recording.peer;
+  const isHosted = adapterTraits !== undefined;
+  const otherwise = given === undefined ? UNREADABLE_STATE : recorded;
+  if (states === 'unrepeatable' || (isHosted && adapterTraits.ownStateOf === undefined))
+    return otherwise;
+  const copy = recording.copies.of(state, JSON.stringify([path, maxItems]), (live) => {
+    const root = isHosted ? adapterTraits.ownStateOf!(live) : live;
+    if (root == null) return UNREADABLE_STATE;
+    let inspected = 0;
+    const style: CopyStyle = {
+      maxItems,
+      callsGetters: !isHosted,
+      privateParts: (instance) =>
+        privateParts(instance, () => maxItems === undefined || inspected++ < MAX_INSPECTED),
+      keeps: (value) =>
+        !isHosted && isLog(value) ? CapturedLog.of(value, view.log as CapturedLog) : undefined,
+    };
+    return copyForDisplay(partAt(root, path, style), style, root);
+  });
+  return copy === UNREADABLE_STATE ? otherwise : copy;
+}

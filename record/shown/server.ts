@@ -1,0 +1,134 @@
+/** A server as the debuggers and reports show it. Unlike in `serverAt`, what an adapter hides is marked as unknown. */
+import type { PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
+import { leaf, shapeOf, type Shape } from '../../lib/display/shape.ts';
+import { isObject } from '../../lib/values.ts';
+import { isLog } from '../../sim/node/values.ts';
+import type { TextDifference } from '../diff.ts';
+import { SURROUNDINGS, type Path } from '../paths.ts';
+import type { Touch } from '../recorder/run-event.ts';
+import type { Recording } from '../recording.ts';
+import { isHandover, isServiceState, placeAt, shownBy, surroundingsAt } from '../server.ts';
+import { asTexts, differences, differs } from './differences.ts';
+import { ownStateAt } from './own-state.ts';
+import { namedParts, partAt, SHOWN } from './values.ts';
+import { hiddenFields } from './hidden-fields.ts';
+import { withStepMemory } from '../../sim/peer/mutable/step-memory.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const UNKNOWN = leaf('<unknown>');
+
+/** Predicates compare the inferred value, as the checks do. */
+function inferred(value: number): Shape {
+  return leaf(`<unknown, inferred ${value}>`, value);
+}
+
+/** Returns the standard fields of a view. */
+export function knownIn<S, M extends PeerMessage>(
+  { peer }: Recording<S, M>,
+  view: PeerView,
+): Fields {
+  const known: Record<string, unknown> = shownBy(view);
+  for (const name of hiddenFields(peer)) {
+    if (name === 'nextIndex')
+      known['progress'] =
+        view.progress?.map((each) => each && { ...each, nextIndex: UNKNOWN }) ?? null;
+    else if (name === 'progress') known[name] = view.role === 'leader' ? UNKNOWN : null;
+    else known[name] = name === 'leader' && view.leader === 0 ? UNKNOWN : inferred(view[name]);
+  }
+  return known;
+}
+
+/** Returns the fields of a running server's state that its view does not show. */
+export function privateFieldsIn<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  touch: Touch<S>,
+): object {
+  const state = ownStateAt(recording, touch);
+  if (!isObject(state)) return { value: state };
+  if (shapeOf(state, SHOWN).kind === 'leaf') return state;
+  const known = knownIn(recording, touch.view);
+  return Object.fromEntries(
+    [...namedParts(state)].filter(([name, value]) => !isRepeated(known, name, value)),
+  );
+}
+
+/** Whether the view has the same value as the state's field `name`. */
+export function isRepeated(known: Fields, name: string, value: unknown): boolean {
+  if (!Object.hasOwn(known, name)) return false;
+  return Object.is(known[name], value) || (isLog(value) && !differs(known[name], value));
+}
+
+/** Returns the value at `path` of a server, or undefined. A part of its disk is valid only until the run moves. */
+export function shownAt<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  node: PeerId,
+  position: number,
+  [first, ...rest]: Path,
+): unknown {
+  if (first === undefined) return shownServer(recording, node, position);
+  if (SURROUNDINGS.includes(first))
+    return partAt(
+      withStepMemory('recall', () => placeAt(recording, node, position, [first])),
+      rest,
+    );
+  const touch = recording.touchAt(node, position);
+  const { up, incarnation, view } = touch;
+  if (first !== 'state' || !up)
+    return partAt({ up, incarnation, ...(up && knownIn(recording, view)) }, [first, ...rest]);
+  return rest.length === 0 ? privateFieldsIn(recording, touch) : ownStateAt(recording, touch, rest);
+}
+
+/** Returns all fields of a server, in display order. */
+export function shownServer<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  node: PeerId,
+  position: number,
+  hasState = true,
+): Fields {
+  const touch = recording.touchAt(node, position);
+  const { up, incarnation, view } = touch;
+  const { paused, ...around } = surroundingsAt(recording, node, position);
+  return {
+    up,
+    ...(paused !== undefined && { paused }),
+    incarnation,
+    ...(up && knownIn(recording, view)),
+    ...around,
+    ...(up && hasState && { state: privateFieldsIn(recording, touch) }),
+  };
+}
+
+/** Returns the changes that event `number` made, for each server that it changed. */
+export function shownChanges<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  number: number,
+): { readonly node: PeerId; readonly changes: readonly TextDifference[] }[] {
+  const ids = Array.from({ length: recording.size }, (_, i) => i + 1);
+  const isTouched = (id: PeerId): boolean =>
+    recording.touchAt(id, number) !== recording.touchAt(id, number + 1);
+  const [before, after] = [number, number + 1].map((at) =>
+    ids.map((id) => shownServer(recording, id, at, isTouched(id))),
+  );
+  return ids
+    .map((node, i) => ({ node, changes: changesOf(before![i], after![i], 'state.') }))
+    .filter(({ changes }) => changes.length > 0);
+}
+
+/** Returns the changes that event `number` made outside the view of `node`, which must run before and after it. */
+export function privateChangesIn(
+  recording: Recording,
+  node: PeerId,
+  number: number,
+): TextDifference[] {
+  const [before, after] = [number, number + 1].map((at) =>
+    privateFieldsIn(recording, recording.touchAt(node, at)),
+  );
+  return changesOf(before, after, '');
+}
+
+function changesOf(before: unknown, after: unknown, prefix: string): TextDifference[] {
+  return Array.from(differences(before, after, { skips: isServiceState }), asTexts).filter(
+    (change) => !isHandover(change, prefix),
+  );
+}
