@@ -87,7 +87,7 @@ export function privateParts(instance: object, mayRead = (): boolean => true): r
 /** Lets the inspector reach `held` even if this module runs in a test runner's sandbox. */
 function withMailbox<T>(body: () => T): T {
   const global = realGlobal();
-  if (global === globalThis) return body();
+  if (global[HELD_GLOBAL] === held) return body();
   const before = Object.getOwnPropertyDescriptor(global, HELD_GLOBAL);
   Reflect.defineProperty(global, HELD_GLOBAL, { value: held, configurable: true });
   try {
@@ -101,10 +101,9 @@ function withMailbox<T>(body: () => T): T {
 let session: InspectorSession | undefined;
 
 function inspect<T>(value: object, read: (properties: Properties) => T): T {
-  if (session === undefined) {
-    Reflect.defineProperty(globalThis, HELD_GLOBAL, { value: held, configurable: true });
-    session = new (inspector()!.Session)();
-  }
+  // oxlint-disable-next-line no-restricted-globals -- only the inspector reads it
+  Reflect.defineProperty(globalThis, HELD_GLOBAL, { value: held, configurable: true });
+  session ??= new (inspector()!.Session)();
   session.connect();
   held.values = [value];
   try {

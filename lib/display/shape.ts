@@ -86,6 +86,7 @@ function read(value: object, reader: Reader): Shape {
 
 function builtInLeaf(value: object, tag: string): Shape | undefined {
   if (tag === 'Date') {
+    // oxlint-disable-next-line no-restricted-globals -- this reads no clock
     const time = new Date(Date.prototype.getTime.call(value)).toJSON() ?? 'invalid';
     return leaf(`Date(${time})`, time);
   }

@@ -176,8 +176,8 @@ export function compareValues(left: unknown, order: string, right: unknown): boo
   if (left === undefined || right === undefined) return false;
   if (!isNumeric(left) || !isNumeric(right))
     return order === '==' ? left === right : order === '!=' && left !== right;
-  // Unlike `===`, this makes a bigint equal to its number.
-  const isEqual = left <= right && left >= right;
+  // oxlint-disable-next-line eqeqeq -- a bigint must equal its number
+  const isEqual = left == right;
   if (order === '==' || order === '!=') return isEqual === (order === '==');
   if (order === '<') return left < right;
   if (order === '<=') return left <= right;

@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { Team } from './team.ts';
 
 const ending = (code, text = '') => ({ code, out: expect.stringContaining(text) });
-const silentPass = { code: 0, out: expect.not.stringContaining('Warning') };
+const silentPass = () => ({ code: 0, out: expect.not.stringContaining('Warning') });
 
 /** Leaves a result as a kill during its reports would. */
 function reopen(team, isWanted, folder = 'campaigns') {
@@ -40,7 +40,7 @@ test('a nightly campaign remembers a hang until its seed ends, and still runs ne
     trends: [{}, { hangs: [{ seed: seed.split(':')[1] }] }],
   });
   team.edit('');
-  expect(await night('--time 100ms')).toMatchObject(silentPass);
+  expect(await night('--time 100ms')).toMatchObject(silentPass());
 });
 
 test('a failure that only its shrunk run shows is seen by --since, its --resume, and --last-failed in a clone', async () => {
@@ -127,7 +127,7 @@ test('saving a regression again accepts only its current drift', async () => {
   expect(JSON.parse(team.read(path))).toEqual({ ...before, acknowledgedDrift: expect.any(String) });
   expect(team.read(testPath)).toBe('edited');
   team.edit('noop timeout');
-  expect(await team.run('fuzz --runs 4')).toMatchObject(silentPass);
+  expect(await team.run('fuzz --runs 4')).toMatchObject(silentPass());
   team.edit('noop field');
   expect(await team.run(`replay ${path}`)).toMatchObject(ending(0, 'may be stale'));
   team.edit('voteCleared');

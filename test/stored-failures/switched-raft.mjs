@@ -90,7 +90,7 @@ function receive(server, from, message) {
 }
 
 function stepDown(server, term) {
-  const { config, state, effects } = server;
+  const { state, effects } = server;
   if (state.role === 'leader') {
     effects.push({ type: 'cancelTimer', timer: 'heartbeat' }, electionTimer(server));
   }
@@ -145,7 +145,7 @@ function campaign(server) {
 }
 
 function vote(server, candidate, request) {
-  const { config, state, effects } = server;
+  const { state, effects } = server;
   const isFree =
     server.on.doubleVote ||
     (server.on.betterLog && request.lastLogTerm > termAt(state.log, state.log.length)) ||
@@ -212,7 +212,7 @@ function replicate(server, to) {
 }
 
 function follow(server, leader, request) {
-  const { config, state, effects } = server;
+  const { state, effects } = server;
   const { term, log } = state;
   const { prevLogIndex, prevLogTerm, entries } = request;
   const reply = (success, nextIndex) =>
