@@ -120,6 +120,22 @@ describe('with a baseline', () => {
     );
   });
 
+  test('the shards of a campaign are judged together', () => {
+    const shard = past([FAILING], { firstSeed: 1, totals: { runs: 4, violations: 2 } });
+    const other = past([], { firstSeed: 5, totals: { runs: 200, violations: 0 } });
+    expect(
+      [[shard], [shard, other]].map(
+        (all) => unfixed(always(FAILING), all, { known, baseline }).length,
+      ),
+    ).toEqual([1, 0]);
+  });
+
+  test('what a shard has tolerated stays so, however often another shard has failed', () => {
+    const shard = past([FAILING], { firstSeed: 1, totals: { runs: 100, violations: 1 } });
+    const other = past([], { firstSeed: 101, totals: { runs: 100, violations: 90 } });
+    expect(unfixed(always(FAILING), [shard, other], { known, baseline })).toEqual([]);
+  });
+
   test('too many unseen failures, or one of another check, must be fixed', () => {
     expect(unfixed(always(FAILING), withViolations(9), { known, baseline })).toHaveLength(1);
     const other = { ...baseline, checks: [] };

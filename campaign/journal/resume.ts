@@ -1,5 +1,5 @@
 /** Finds the journal of an interrupted campaign of any kind, and makes this process its owner. */
-import { statSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describeSystemError, printable, RaftSimError } from '../../lib/errors.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
@@ -21,26 +21,28 @@ const JOURNAL = 'the journal of an interrupted campaign';
 
 /**
  * The path of the only interrupted campaign of this kind in `directory`. `describe` tells several
- * apart. A journal that `isMinor` counts only if there is no other, and it is the newest. Throws RaftSimError: E_FILE if
+ * apart. Only the journals with the lowest `rankOf` count, and above rank 0 only the newest of them.
+ * Throws RaftSimError: E_FILE if
  * there is none, E_USAGE if there are several.
  */
 export function findInterrupted<Q, S>(
   directory: string,
   kind: CampaignKind<Q, S>,
   describe: (file: JournalFile<Q, S>) => string,
-  isMinor: (path: string) => boolean = () => false,
+  rankOf: (path: string) => number = () => 0,
 ): string {
   const paths = namesIn(directory)
     .filter((name) => name.endsWith(JOURNAL_ENDING) && !name.startsWith('.'))
     .toSorted()
     .map((name) => join(directory, name));
   const interrupted = paths.filter((path) => isInterrupted(path, kind));
-  // A journal of an older engine is never removed, so it must not block one that can be resumed.
-  const current = interrupted.filter((path) => !isMinor(path));
+  const ranks = interrupted.map((path) => rankOf(path));
+  const lowest = Math.min(...ranks);
+  const best = interrupted.filter((_, at) => ranks[at] === lowest);
   const idle =
-    current.length > 0
-      ? current
-      : interrupted.toSorted((a, b) => statSync(a).mtimeMs - statSync(b).mtimeMs).slice(-1);
+    lowest === 0
+      ? best
+      : best.toSorted((a, b) => statSync(a).mtimeMs - statSync(b).mtimeMs).slice(-1);
   const [only, ...others] = idle;
   if (only === undefined) {
     const running =

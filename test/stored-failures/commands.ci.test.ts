@@ -1,5 +1,5 @@
 /** No command passes beside a stored failure that is not repaired. */
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { rmSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { Team } from './team.ts';
@@ -28,7 +28,9 @@ test('a nightly campaign remembers a hang until its seed ends, and still runs ne
   const second = await night(
     '--scenario adaptive-5 --time 100ms --reporter console --reporter json=r.json',
   );
-  expect(team.read('r.json')).toContain(`${seed} of an earlier campaign`);
+  expect(JSON.parse(team.read('r.json')).problems[0]).toMatch(
+    new RegExp(`^seed ${seed} of an earlier campaign`),
+  );
   expect(second).toMatchObject(ending(5, `seed ${seed} of an earlier campaign`));
   expect(second.out).toContain('seeds 1..');
   expect(await team.run('trends campaigns --json t.json --html t.html')).toMatchObject(
@@ -54,10 +56,12 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   reopen(team, ({ done }) => done.failures.length === 0);
   expect(await team.run('fuzz --resume --failures campaigns --no-shrink')).toMatchObject(unfixed);
   await team.run(`${night} --shard 1/1 --results out`);
+  expect(await team.run('merge out --no-shrink --reporter junit')).toMatchObject(unfixed);
+  for (const name of readdirSync(join(team.cwd, 'out')))
+    if (name.endsWith('.json')) rmSync(join(team.cwd, 'out', name));
   const carried = ending(1, 'adaptive-4:1091 of an earlier campaign still violates');
-  expect(await team.run('merge out')).toMatchObject(carried);
   reopen(team, () => true, 'out');
-  expect(await team.run('fuzz --resume --failures out')).toMatchObject(carried);
+  expect(await team.run('fuzz --resume --failures out --reporter junit')).toMatchObject(carried);
   team.edit('noop');
   expect((await team.run(night)).code).toBe(0);
 

@@ -22,7 +22,7 @@ import {
 } from '../../../test/journals.ts';
 import { mutantOf } from '../../../test/mutate.ts';
 import { errorOf } from '../../../test/error-of.ts';
-import type { FuzzOutcome, FuzzState } from './fuzz.ts';
+import { type FuzzOutcome, type FuzzState, EMPTY_STATE } from './fuzz.ts';
 import { FuzzJournal, findJournal, openJournal } from './journal.ts';
 import { parseJournal } from '../../journal/file.ts';
 import { fuzzKind } from './definition.ts';
@@ -186,6 +186,26 @@ describe('a journal', () => {
     expect(storedRuns()).toHaveLength(1);
     journal.close();
     expect(existsSync(place)).toBe(false);
+  });
+
+  test('of a campaign that was stopped at once hides no other', () => {
+    const states = [
+      EMPTY_STATE,
+      { ...EMPTY_STATE, announcedSeed: 1n },
+      { ...state, elapsedMs: 9_000 },
+    ];
+    for (const each of states) expect(cutOff(directory, each)).toBe(findJournal(directory));
+  });
+
+  test('is the newest of those that were stopped just after a violation', () => {
+    const paths = [1n, 2n].map((announcedSeed) =>
+      cutOff(directory, { ...EMPTY_STATE, announcedSeed }),
+    );
+    expect(new Set(paths).size).toBe(2);
+    for (const [age, older] of paths.entries()) {
+      utimesSync(older, 0, 100 - age);
+      expect(findJournal(directory)).toBe(paths[1 - age]);
+    }
   });
 
   test('that cannot be written is reported once, and does not disturb the campaign', () => {

@@ -41,7 +41,7 @@ export interface LastFailedHost {
   /** `earlier` is the failure whose stored run or seed has failed again. */
   onFailure(report: FailureReport, earlier: LastFailure): void;
   /** Called for a failure that the next campaign need not try. */
-  onSettled(failure: LastFailure, status: RetryStatus): void;
+  onSettled(failure: LastFailure): void;
 }
 
 export interface LastFailedOutcome {
@@ -78,8 +78,7 @@ export async function replayLastFailed(
     }
     findings.set(failure, retried);
     host.onStatus(failure, retried);
-    if (retried.status !== 'failing' && retried.status !== 'unfinished')
-      host.onSettled(failure, retried.status);
+    if (retried.status !== 'failing' && retried.status !== 'unfinished') host.onSettled(failure);
   }
   for (const [failure, { run }] of findings) {
     if (run === undefined) continue;
