@@ -1,3 +1,4 @@
+import { runInThisContext } from 'node:vm';
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../raft/index.ts';
@@ -200,7 +201,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     expect(run.messages).toHaveLength(recording.messages.length);
     const shown = run.messages.map(
       ({ from, to, kind, says, term, sentIn, arrivals, outcome, overtaken, body }) => {
-        const read = JSON.parse(body.replaceAll(/(?<=^ *|[{,] ?)(\w+): /gm, '"$1": ')) as unknown;
+        const read = JSON.parse(JSON.stringify(runInThisContext(`(${body})`))) as unknown;
         return { from, to, kind, says, term, sentIn, arrivals, outcome, overtaken, body: read };
       },
     );

@@ -16,6 +16,7 @@ import {
 } from '../contract/peer.ts';
 import { FullRecorder, type RecordedWorld } from '../record/recorder/run-recorder.ts';
 import type { Aside, Touch, MessageNamer } from '../record/recorder/run-event.ts';
+import type { HiddenField } from '../record/shown/hidden-fields.ts';
 import type { SendOutcome } from '../sim/network/network.ts';
 import type { Envelope } from '../sim/node/envelope.ts';
 import type { SimEvent } from '../sim/node/events.ts';
@@ -109,6 +110,14 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
   /** Returns the lines that acted in each of `events`, at that event's server. */
   readonly sourcesOf = (events: readonly number[]): (readonly SourceNote[])[] =>
     events.map((number) => this.sources.get(number) ?? []);
+
+  /** Returns the fields that the lab's API does not reveal. A vote is known if the persisted state could be read. @internal */
+  hiddenFields(): readonly HiddenField[] {
+    const showsVote = this.servers.some(({ state }) =>
+      Number.isInteger(ownField(state.stored, 'votedFor')),
+    );
+    return [...(showsVote ? [] : (['votedFor'] as const)), 'leader', 'commitIndex', 'progress'];
+  }
 
   /** Adds to the last event the line that last made `action` at its server, if that was earlier. */
   recallSource(action: SourceAction): void {

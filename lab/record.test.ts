@@ -2,6 +2,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { Session } from '../debugger/session.ts';
 import { raft } from '../raft/index.ts';
+import { shownAt } from '../record/shown/server.ts';
+import { show } from '../record/shown/values.ts';
 import { errorOf } from '../test/error-of.ts';
 import { makeFigure2Raft } from './examples/figure-2-raft.ts';
 import { recordLab, recordLabClass } from './record.ts';
@@ -38,6 +40,14 @@ describe('a class-based peer', () => {
       effects.filter(({ type }) => type === 'apply'),
     );
     expect(applied).toHaveLength(9);
+  });
+
+  test('marks what the API of the lab does not reveal as unknown', async () => {
+    const { recording } = await recordLabClass(agree, { make: makeFigure2Raft, seed });
+    const shown = ['commitIndex', 'lastApplied'].map((name) =>
+      show(shownAt(recording, 1, recording.length, [name])),
+    );
+    expect(shown).toEqual(['<unknown, inferred 3>', '3']);
   });
 
   test('can be read in both directions, but not changed', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { PeerView } from '../../contract/peer.ts';
 import { privateChanges } from './private-state.ts';
+import { shownBy } from '../../record/server.ts';
 
 const VIEW: PeerView = {
   role: 'follower',
@@ -41,7 +42,10 @@ describe('private state changes', () => {
   test('omits what the view already shows', () => {
     const before = { ...VIEW, votes: 1 };
     const after = { ...VIEW, term: 2, role: 'candidate' as const, votes: 3 };
-    const told = privateChanges({ state: before, known: before }, { state: after, known: after });
+    const told = privateChanges(
+      { state: before, known: shownBy(before) },
+      { state: after, known: shownBy(after) },
+    );
     expect(told).toEqual([{ path: 'state.votes', before: 1, after: 3 }]);
     // A field with the same name but another value is shown.
     expect(changes({ term: 'x' }, { term: 'y' })).toEqual(['state.term: "x" -> "y"']);

@@ -50,7 +50,7 @@ export function privateChanges(before: OwnState, after: OwnState): LeafChange[] 
     return IN_TRACKS.test(path) && !(isObject(was) && isObject(is));
   };
   try {
-    const leaves = [...differences(before.state, after.state, { skips })];
+    const leaves = [...differences(before.state, after.state, { skips, isQuick: true })];
     const changes = leaves.slice(0, MAX_CHANGES).map((leaf) => {
       const texts = asTexts(leaf);
       return {

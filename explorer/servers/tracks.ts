@@ -16,12 +16,12 @@ import { encodeOptional, encodeSet, trackCount } from './fields.ts';
 import { showIndented } from '../../record/shown/values.ts';
 import { knownIn } from '../../record/shown/server.ts';
 import { ownStateAt } from '../../record/shown/own-state.ts';
-import { hiddenFields, HIDEABLE_FIELDS } from '../../record/shown/hidden-fields.ts';
+import { HIDEABLE_FIELDS } from '../../record/shown/hidden-fields.ts';
 
 const STATE_LENGTH = 20_000;
 /** A class's state leaves its view once it is large. The page holds a text for each step of that long run. */
 const LARGE_STATE_LENGTH = 2_000;
-/** Of a larger collection in a state that changes in place, the page shows only the size. */
+/** Of a larger collection in hosted code, the page shows only the size. */
 const MAX_ITEMS = 4_000;
 
 interface Track {
@@ -45,11 +45,11 @@ class ServerTracks<S, M extends PeerMessage> {
   private state: OwnState;
 
   constructor(recording: Recording<S, M>, node: number, pool: EntryPool) {
-    const { size, peer } = recording;
+    const { size, hiddenFields } = recording;
     const beginning = recording.touchAt(node, 0);
     this.log = new LogTrack(pool);
     this.recording = recording;
-    this.hidden = encodeSet(hiddenFields(peer).map((name) => HIDEABLE_FIELDS.indexOf(name) + 1));
+    this.hidden = encodeSet(hiddenFields.map((name) => HIDEABLE_FIELDS.indexOf(name) + 1));
     this.newest = beginning;
     this.state = this.ownStateIn(beginning);
     this.tracks = Array.from({ length: trackCount(size) }, () => ({ moments: [], values: [] }));

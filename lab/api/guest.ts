@@ -119,7 +119,7 @@ export interface Guest {
   takePrinted(): string;
   /** Returns the server's fields as plain data, without changing the run. */
   fields(): unknown;
-  /** Returns the object that has those fields, if the solution is written in JavaScript. */
+  /** Returns the object that has those fields, if the solution is written in JavaScript. @internal */
   liveFields?(): unknown;
   /** Describes where its tasks wait, most suspicious first. Empty if that is unknown. */
   waits(): readonly string[];

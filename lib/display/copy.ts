@@ -1,5 +1,5 @@
 /** Copies a value that will change, so that it can be displayed later. The copy has the same shape. */
-import { isLongList } from '../arrays.ts';
+import { isLongList, commonPrefix } from '../arrays.ts';
 import { isObject, type Part } from '../values.ts';
 import { leaf, Shape, shapeOf, type Reader, namedFieldsOf } from './shape.ts';
 
@@ -40,10 +40,7 @@ export function copyForDisplay(root: unknown, style: CopyStyle, owner?: unknown)
     if (Number(length) > (name === '' ? maxItems : MAX_ELEMENTS))
       return leaf(`${name}[… ${length} in all]`);
     if (isLongList(value) && (maxItems < Infinity || namedFieldsOf(value).length === 0)) {
-      const items: unknown[] = [];
-      // V8 has no fast iterator for an array of another realm.
-      for (let at = 0; at < value.length; at++) items.push(copyPart(value[at]));
-      return items;
+      return copyLongList(value, copyPart);
     }
     const own = [...shape.parts()];
     if (own.length > maxItems) return leaf(`${name}{… ${own.length} in all}`);
@@ -57,6 +54,24 @@ export function copyForDisplay(root: unknown, style: CopyStyle, owner?: unknown)
   }
 
   return copy(root, 0);
+}
+
+/** The frozen records at the start of each long list, and their copies. */
+const fixedStarts = new WeakMap<object, { items: unknown[]; copies: unknown[] }>();
+
+function copyLongList(list: readonly unknown[], copyPart: (part: unknown) => unknown): unknown[] {
+  const fixed = fixedStarts.get(list) ?? { items: [], copies: [] };
+  fixed.items.length = commonPrefix(list, fixed.items);
+  const copies = fixed.copies.slice(0, fixed.items.length);
+  // V8 has no fast iterator for an array of another realm.
+  for (let at = copies.length; at < list.length; at++) {
+    const item = list[at];
+    copies.push(copyPart(item));
+    if (fixed.items.length === at && flatCopies.has(item as object) && Object.isFrozen(item))
+      fixed.items.push(item);
+  }
+  fixedStarts.set(list, { items: fixed.items, copies });
+  return copies;
 }
 
 /** The last copy of each record that holds no object. The steps of a run thus share their log entries. */

@@ -3,6 +3,7 @@ import { leaf } from './shape.ts';
 import { held, HELD_GLOBAL } from '../held.ts';
 import type { Part } from '../values.ts';
 import { inspector, type InspectorSession, realGlobal } from '../debugging.ts';
+import { copyForDisplay } from './copy.ts';
 
 /** These are the parts of the inspector's protocol that this file uses. It also loads in browsers. */
 interface Remote {
@@ -62,12 +63,34 @@ export function privateFieldsOf(object: object): object {
   return inspect(object, ({ privateProperties = [] }) => toObject(privateProperties));
 }
 
+const MAX_INSPECTED = 50;
+
 /** Whether the instances of each prototype have private fields. */
 const hasPrivateFields = new WeakMap<object, boolean>();
-const UNREAD: readonly Part[] = [['#…', leaf('<private fields>')]];
+/** The name of the part that stands for private fields which were not read. */
+export const UNREAD_NAME = '#…';
+const UNREAD: readonly Part[] = [[UNREAD_NAME, leaf('<private fields>')]];
 
-/** Lists the private fields for a display. It only marks them if `mayRead` refuses, or if there is no inspector. */
-export function privateParts(instance: object, mayRead = (): boolean => true): readonly Part[] {
+/**
+ * Returns a reader of private fields for one display. The inspector is slow, so it only marks them after `limit`
+ * instances. With `copies`, no getter or `toJSON` behind such a field can run.
+ */
+export function privateReader(
+  copies: boolean,
+  limit = MAX_INSPECTED,
+): (instance: object) => readonly Part[] {
+  let count = 0;
+  const privateParts = (instance: object): readonly Part[] =>
+    readPrivate(instance, () => count++ < limit);
+  if (!copies) return privateParts;
+  return (instance) =>
+    privateParts(instance).map(([name, item]) => [
+      name,
+      copyForDisplay(item, { privateParts }, instance),
+    ]);
+}
+
+function readPrivate(instance: object, mayRead: () => boolean): readonly Part[] {
   const prototype = Object.getPrototypeOf(instance) as object;
   if (hasPrivateFields.get(prototype) === false) return [];
   if (hasPrivateFields.has(prototype) && !mayRead()) return UNREAD;

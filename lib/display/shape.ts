@@ -35,6 +35,9 @@ export function leaf(text: string, value?: Shape['value']): Shape {
   return new Shape(text, 'leaf', () => [], value);
 }
 
+/** The prototypes of the objects that a host lends to the user's code. Their fields are not shown. */
+export const hostPrototypes = new WeakSet<object>();
+
 export function shapeOf(value: object, reader: Reader): Shape {
   try {
     return reader.replaces?.(value) ?? (value instanceof Shape ? value : read(value, reader));
@@ -56,7 +59,7 @@ function read(value: object, reader: Reader): Shape {
     const items = 'length' in value ? (value as Uint8Array) : bytesOf(value);
     return new Shape(tag, 'list', () => Uint8Array.prototype.entries.call(items), items.length);
   }
-  const builtIn = kind === 'instance' ? builtInLeaf(value, tag) : undefined;
+  const builtIn = kind === 'instance' ? builtInLeaf(value, tag, reader) : undefined;
   if (builtIn !== undefined) return builtIn;
   const keys: PropertyKey[] = Reflect.ownKeys(value).filter(
     (key) =>
@@ -84,13 +87,16 @@ function read(value: object, reader: Reader): Shape {
   return new Shape(name, 'fields', () => parts);
 }
 
-function builtInLeaf(value: object, tag: string): Shape | undefined {
+function builtInLeaf(value: object, tag: string, reader: Reader): Shape | undefined {
   if (tag === 'Date') {
     // oxlint-disable-next-line no-restricted-globals -- this reads no clock
     const time = new Date(Date.prototype.getTime.call(value)).toJSON() ?? 'invalid';
     return leaf(`Date(${time})`, time);
   }
   if (tag === 'RegExp') return leaf(RegExp.prototype.toString.call(value));
+  if (hostPrototypes.has(Object.getPrototypeOf(value) as object)) return leaf('<simulated>');
+  // Only hosted code has the simulator's promises and timers, whose fields are not the user's.
+  if (reader.callsGetters === true && Object.keys(value).length > 0) return undefined;
   if (typeof inherited(value, 'then')?.value === 'function') return leaf('<promise>');
   return typeof inherited(value, 'hasRef')?.value === 'function' ? leaf('<timer>') : undefined;
 }
@@ -131,8 +137,11 @@ function collectionShape(
 }
 
 function memberOf(owner: object, key: PropertyKey, { callsGetters }: Reader): unknown {
-  if (callsGetters === true) return attempt(() => Reflect.get(owner, key));
+  if (callsGetters === true && typeof key !== 'symbol')
+    return attempt(() => Reflect.get(owner, key));
   const found = Object.getOwnPropertyDescriptor(owner, key);
+  // Hosts and libraries keep their machinery under symbols.
+  if (typeof key === 'symbol' && isObject(found?.value)) return leaf('…');
   return found?.get === undefined ? found?.value : leaf('<getter>');
 }
 

@@ -1,17 +1,24 @@
 /** Compares two values for display. It reads them as they are printed, but compares all that they hold. */
 import { commonPrefix, isLongList } from '../../lib/arrays.ts';
-import { shapeOf, leaf } from '../../lib/display/shape.ts';
+import { shapeOf, leaf, namedFieldsOf } from '../../lib/display/shape.ts';
 import { isObject } from '../../lib/values.ts';
 import { isLog, textOf } from '../../sim/node/values.ts';
 import { diff, type Difference, type DiffOptions, type TextDifference } from '../diff.ts';
 import { isOfRaft, namedParts, show, SHOWN } from './values.ts';
+import { UNREAD_NAME } from '../../lib/display/inspector.ts';
 
 /** A difference below this level is listed as one of its ancestor at this level. */
 const LISTED_DEPTH = 10;
 /** Below this level, two objects differ unless they are identical. */
 const COMPARED_DEPTH = 250;
 
-type Options = Pick<DiffOptions, 'skips' | 'compacted'>;
+/** A longer typed array is listed as one difference. */
+const LISTED_ELEMENTS = 32;
+
+interface Options extends Pick<DiffOptions, 'skips' | 'compacted'> {
+  /** Whether to ignore the named fields of long lists, which are slow to find. */
+  readonly isQuick?: boolean;
+}
 
 /** Yields the innermost parts that differ, in the order of the fields. */
 export function differences(
@@ -93,15 +100,20 @@ class Comparison {
     if (was.name === is.name && was.kind === is.kind) {
       const [old, now] =
         isLongList(before) && isLongList(after)
-          ? withoutCommonStart(before, after)
+          ? withoutCommonStart(before, after, this.options)
           : [namedParts(was), namedParts(is)];
+      if (old.has(UNREAD_NAME) || now.has(UNREAD_NAME))
+        for (const side of [old, now])
+          for (const name of side.keys()) if (name.startsWith('#')) side.delete(name);
+      const isRaw = was.kind === 'list' && was.name !== '' && old.size > LISTED_ELEMENTS;
       const names = new Set([...old.keys(), ...now.keys()]);
       let hasChanged = false;
       for (const name of names) {
         if (Object.is(old.get(name), now.get(name))) continue;
         for (const each of this.of(old.get(name), now.get(name), join(path, name), depth + 1)) {
           hasChanged = true;
-          yield each;
+          yield isRaw ? { path, before, after } : each;
+          if (isRaw) return true;
         }
       }
       // A part that is undefined may have come or gone, and a Map may be a queue.
@@ -119,12 +131,18 @@ class Comparison {
 function withoutCommonStart(
   before: readonly unknown[],
   after: readonly unknown[],
+  { isQuick }: Options,
 ): [Map<string, unknown>, Map<string, unknown>] {
   const [old, now] = [[...before], [...after]];
   const from = commonPrefix(old, now);
-  const rest = (list: unknown[]): Map<string, unknown> =>
-    new Map(list.slice(from).map((item, at) => [String(from + at), item]));
-  return [rest(old), rest(now)];
+  const rest = (items: unknown[], list: readonly unknown[]): Map<string, unknown> =>
+    new Map([
+      ...items.slice(from).map((item, at) => [String(from + at), item] as const),
+      ...(isQuick === true ? [] : namedFieldsOf(list)).map(
+        (name) => [name, list[name as never]] as const,
+      ),
+    ]);
+  return [rest(old, before), rest(now, after)];
 }
 
 function join(path: string, name: string): string {

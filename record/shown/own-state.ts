@@ -2,7 +2,7 @@
 import type { PeerMessage } from '../../contract/peer.ts';
 import { copyForDisplay, type CopyStyle } from '../../lib/display/copy.ts';
 import { leaf } from '../../lib/display/shape.ts';
-import { privateParts } from '../../lib/display/inspector.ts';
+import { privateReader } from '../../lib/display/inspector.ts';
 import { roughCopies } from '../../lib/display/rough-copies.ts';
 import { isObject } from '../../lib/values.ts';
 import { isLog } from '../../sim/node/values.ts';
@@ -20,7 +20,7 @@ const MAX_INSPECTED = 20;
 
 /**
  * Returns the part at `path` of the state that a running server has in `touch`. A state that changes in place
- * is copied from a replay. A caller that reads every step passes `maxItems`, which abridges large collections.
+ * is copied from a replay. A caller that reads every step passes `maxItems`, which abridges the large collections of hosted code.
  */
 export function ownStateAt<S, M extends PeerMessage>(
   recording: Recording<S, M>,
@@ -32,9 +32,10 @@ export function ownStateAt<S, M extends PeerMessage>(
   if (given !== undefined && !(isObject(given) && roughCopies.has(given)))
     return partAt(given, path);
   if (!(state instanceof Memento)) return partAt(given ?? state, path);
-  // A recorded number or word is exact, and saves the replay. The items of a recorded Set have indices.
+  // A recorded number or word is exact, and saves the replay. Deeper paths may cross a Set, which is a list there.
   const recorded = valueAt(given, path);
   if (
+    (path.length === 1 || path.at(-1) === 'length') &&
     recorded != null &&
     !isObject(recorded) &&
     !(typeof recorded === 'string' && /^…$|^\d+ bytes$/.test(recorded))
@@ -48,12 +49,10 @@ export function ownStateAt<S, M extends PeerMessage>(
   const copy = recording.copies.of(state, JSON.stringify([path, maxItems]), (live) => {
     const root = isHosted ? adapterTraits.ownStateOf!(live) : live;
     if (root == null) return UNREADABLE_STATE;
-    let inspected = 0;
     const style: CopyStyle = {
-      maxItems,
+      maxItems: isHosted ? maxItems : maxItems && Number.MAX_SAFE_INTEGER,
       callsGetters: !isHosted,
-      privateParts: (instance) =>
-        privateParts(instance, () => maxItems === undefined || inspected++ < MAX_INSPECTED),
+      privateParts: privateReader(!isHosted, maxItems && MAX_INSPECTED),
       keeps: (value) =>
         !isHosted && isLog(value) ? CapturedLog.of(value, view.log as CapturedLog) : undefined,
     };

@@ -11,7 +11,6 @@ import { isHandover, isServiceState, placeAt, shownBy, surroundingsAt } from '..
 import { asTexts, differences, differs } from './differences.ts';
 import { ownStateAt } from './own-state.ts';
 import { namedParts, partAt, SHOWN } from './values.ts';
-import { hiddenFields } from './hidden-fields.ts';
 import { withStepMemory } from '../../sim/peer/mutable/step-memory.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -25,11 +24,11 @@ function inferred(value: number): Shape {
 
 /** Returns the standard fields of a view. */
 export function knownIn<S, M extends PeerMessage>(
-  { peer }: Recording<S, M>,
+  recording: Recording<S, M>,
   view: PeerView,
 ): Fields {
   const known: Record<string, unknown> = shownBy(view);
-  for (const name of hiddenFields(peer)) {
+  for (const name of recording.hiddenFields) {
     if (name === 'nextIndex')
       known['progress'] =
         view.progress?.map((each) => each && { ...each, nextIndex: UNKNOWN }) ?? null;

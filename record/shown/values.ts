@@ -1,7 +1,7 @@
 /** How the stepper, the page, the editor and reports print a value, and name its parts. */
 import { printValue, type PrintStyle } from '../../lib/display/print.ts';
 import { Shape, shapeOf, type Reader } from '../../lib/display/shape.ts';
-import { privateParts } from '../../lib/display/inspector.ts';
+import { privateReader } from '../../lib/display/inspector.ts';
 import { hasToJson } from '../../lib/instances.ts';
 import { isObject, isPlain, kindOf } from '../../lib/values.ts';
 import { isEntry, isLog, isShownAsJson, textOf } from '../../sim/node/values.ts';
@@ -15,7 +15,7 @@ export const WHOLE = 10_000_000;
 export const SHOWN: PrintStyle = {
   callsGetters: true,
   callsToJson: isShownAsJson,
-  privateParts,
+  privateParts: (instance) => privateReader(true)(instance),
   describe: (value) => (isOfRaft(value) ? textOf(value) : undefined),
 };
 

@@ -295,3 +295,26 @@ test.each(['class', 'reducer'])(
     }
   },
 );
+
+test("the host's objects and the code behind private fields stay out of a display", async () => {
+  const lending = (text) => text.replace('await raft.start();', 'raft.disk = runtime.storage; $&');
+  const hosted = stepperOf(recordingOf(await peerWith('class', '{}', '{}', lending)));
+  expect(hosted(1, 'print n1.state.disk')).toContain('Symbol(port): …');
+  const pure = stepperOf(
+    recordingOf(peerWith('pure peer', '{ a: new Sealed({ get b() { return 1; } }) }')),
+  );
+  expect(pure(0, 'why n1.state.a')).toMatch(/\{b: <getter>\}.*\n.*were not compared/);
+});
+
+test.each(KINDS)(
+  'a %s has its Sets by member, and the named fields of its long lists',
+  async (kind) => {
+    const fields = [1, 2].map(
+      (it) => `{ set: new Set([2, 0]), list: Object.assign(Array(70).fill(0), { offset: ${it} }) }`,
+    );
+    const ask = stepperOf(recordingOf(await peerWith(kind, ...fields)));
+    expect(ask(0, 'print n1.state.set.0')).toBe('n1.state.set.0: true');
+    const [event] = / in #\d+/.exec(ask(70, 'why n2.state.hasChanged'));
+    expect(ask(70, 'why n2.state.list')).toContain(event);
+  },
+);

@@ -207,8 +207,14 @@ export function toJsonValue(value: unknown, within: readonly unknown[] = []): un
   if (!isLog(value)) {
     const shape = shapeOf(value, SHOWN);
     if (shape.kind === 'leaf') return shape.name;
+    const parts = [...shape.parts()];
+    if (shape.kind === 'Set' && shape === value) return parts.map(([member]) => plain(member));
+    const hasTextKeys = parts.every(([key]) => typeof key === 'string');
     return Object.fromEntries(
-      Array.from(namedParts(shape), ([name, child]) => [name, plain(child)]),
+      (hasTextKeys ? parts : [...namedParts(shape)]).map(([name, child]) => [
+        String(name),
+        plain(child),
+      ]),
     );
   }
   const { snapshotIndex, snapshotTerm, lastIndex } = value;
