@@ -136,6 +136,15 @@ describe('with a baseline', () => {
     expect(unfixed(always(FAILING), [shard, other], { known, baseline })).toEqual([]);
   });
 
+  test('an excess that only the merged shards show must be fixed', () => {
+    const shards = [1, 101].map((firstSeed) =>
+      past([FAILING], { firstSeed, totals: { runs: 100, violations: 1 } }),
+    );
+    const spec = { known: [{ ...known[0], runs: 9 }], baseline };
+    expect(unfixed(always(FAILING), [shards[0]], spec)).toEqual([]);
+    expect(unfixed(always(FAILING), shards, spec)).toHaveLength(1);
+  });
+
   test('too many unseen failures, or one of another check, must be fixed', () => {
     expect(unfixed(always(FAILING), withViolations(9), { known, baseline })).toHaveLength(1);
     const other = { ...baseline, checks: [] };
