@@ -12,7 +12,7 @@ const LISTED_DEPTH = 10;
 /** Below this level, two objects differ unless they are identical. */
 const COMPARED_DEPTH = 250;
 
-/** A longer typed array is listed as one difference. */
+/** Further changes in a typed array are listed as one difference of the whole. */
 const LISTED_ELEMENTS = 32;
 
 interface Options extends Pick<DiffOptions, 'skips' | 'compacted'> {
@@ -105,22 +105,22 @@ class Comparison {
       if (old.has(UNREAD_NAME) || now.has(UNREAD_NAME))
         for (const side of [old, now])
           for (const name of side.keys()) if (name.startsWith('#')) side.delete(name);
-      const isRaw = was.kind === 'list' && was.name !== '' && old.size > LISTED_ELEMENTS;
+      const isRaw = was.kind === 'list' && was.name !== '';
       const names = new Set([...old.keys(), ...now.keys()]);
-      let hasChanged = false;
+      let changes = 0;
       for (const name of names) {
         if (Object.is(old.get(name), now.get(name))) continue;
         for (const each of this.of(old.get(name), now.get(name), join(path, name), depth + 1)) {
-          hasChanged = true;
-          yield isRaw ? { path, before, after } : each;
-          if (isRaw) return true;
+          const isLast = ++changes > LISTED_ELEMENTS && isRaw;
+          yield isLast ? { path, before, after } : each;
+          if (isLast) return true;
         }
       }
       // A part that is undefined may have come or gone, and a Map may be a queue.
       const hasOrder =
         was.kind === 'fields' || commonPrefix([...old.keys()], [...now.keys()]) === names.size;
       const hasNames = old.size === names.size && now.size === names.size;
-      if (hasChanged || (hasOrder && hasNames)) return hasChanged;
+      if (changes > 0 || (hasOrder && hasNames)) return changes > 0;
     }
     yield { path, before, after };
     return true;

@@ -318,3 +318,15 @@ test.each(KINDS)(
     expect(ask(70, 'why n2.state.list')).toContain(event);
   },
 );
+
+test('`diff` names the changed element of a typed array, and a string is never an unread part', () => {
+  const fields = [0, 1].map(
+    (it) => `{ text: '<getter> …', bytes: new Uint8Array(512).fill(${it}, 300, 301) }`,
+  );
+  const ask = stepperOf(recordingOf(peerWith('pure peer', ...fields)));
+  const [, event] = / in #(\d+)/.exec(ask(70, 'why n2.state.bytes'));
+  expect(ask(Number(event) + 1, 'diff')).toContain('n2.state.bytes.300: 0 -> 1');
+  expect(ask(70, 'why n2.state.text')).toBe(
+    'n2.state.text has been "<getter> …" since the beginning',
+  );
+});
