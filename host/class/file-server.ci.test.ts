@@ -163,7 +163,8 @@ describe('a power loss', () => {
       stepper.execute(`goto ${position}`);
       stepper.execute('print n2.disk.files');
       const [size, tail] = lines.slice(-2);
-      expect(size).toBe(`/raft.wal: ${JSON.parse(page.serverAt(2, position).files)['/raft.wal']}`);
+      const [, inPage] = /\/raft\.wal"?: "(.*)"/.exec(page.serverAt(2, position).files);
+      expect(size).toBe(`/raft.wal: ${inPage}`);
       return { size, text: JSON.parse(tail) };
     });
     expect([before.size, before.text]).toEqual([
