@@ -143,6 +143,13 @@ describe('with a baseline', () => {
     const spec = { known: [{ ...known[0], runs: 9 }], baseline };
     expect(unfixed(always(FAILING), [shards[0]], spec)).toEqual([]);
     expect(unfixed(always(FAILING), shards, spec)).toHaveLength(1);
+    const cutShort = shards.map(({ firstSeed }) =>
+      past([], { firstSeed, totals: { runs: 5, violations: 0 } }),
+    );
+    expect(unfixed(always(FAILING), [...shards, ...cutShort], spec)).toHaveLength(1);
+    expect(unfixed(always(FAILING), [shards[0], { ...shards[1], shardCount: 3 }], spec)).toEqual(
+      [],
+    );
   });
 
   test('too many unseen failures, or one of another check, must be fixed', () => {
