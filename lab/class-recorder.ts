@@ -16,7 +16,7 @@ import {
 } from '../contract/peer.ts';
 import { FullRecorder, type RecordedWorld } from '../record/recorder/run-recorder.ts';
 import type { Aside, Touch, MessageNamer } from '../record/recorder/run-event.ts';
-import type { HiddenField } from '../record/shown/hidden-fields.ts';
+import type { HiddenField } from '../record/hidden-fields.ts';
 import type { SendOutcome } from '../sim/network/network.ts';
 import type { Envelope } from '../sim/node/envelope.ts';
 import type { SimEvent } from '../sim/node/events.ts';

@@ -33,16 +33,18 @@ export function restoreCarried(
   all: readonly CarriedFailure[] = [],
   folder = '.',
 ): { readonly regressions: readonly Regression[]; readonly others: readonly CarriedFailure[] } {
-  const regressions: Regression[] = [];
-  const others: CarriedFailure[] = [];
+  // Several shards may carry one failure, and any of them may have its file.
+  const regressions = new Map<string, Regression>();
+  const others = new Map(all.map((each) => [each.seed, each]));
   for (const each of all) {
     const { seed, property, hash = '', directory = folder } = each;
     const path = join(directory, failureFileName(property ?? '', hash));
     const file = readFailure(path, () => {}).at(-1);
-    if (file?.path === path) regressions.push(asUnfixed(scenario, file, seed, path));
-    else others.push(each);
+    if (file?.path !== path) continue;
+    regressions.set(seed, asUnfixed(scenario, file, seed, path));
+    others.delete(seed);
   }
-  return { regressions, others };
+  return { regressions: [...regressions.values()], others: [...others.values()] };
 }
 
 export function describeCarried({ seed, property }: CarriedFailure): string {

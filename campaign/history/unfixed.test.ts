@@ -143,6 +143,8 @@ describe('with a baseline', () => {
     const spec = { known: [{ ...known[0], runs: 9 }], baseline };
     expect(unfixed(always(FAILING), [shards[0]], spec)).toEqual([]);
     expect(unfixed(always(FAILING), shards, spec)).toHaveLength(1);
+    const edited = shards.map((each, at) => ({ ...each, inputs: { 'hosted code': String(at) } }));
+    expect(unfixed(always(FAILING), edited, spec)).toEqual([]);
     const cutShort = shards.map(({ firstSeed }) =>
       past([], { firstSeed, totals: { runs: 5, violations: 0 } }),
     );

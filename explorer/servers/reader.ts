@@ -13,7 +13,7 @@ import {
   trackCount,
   ValueKind,
 } from './fields.ts';
-import { HIDEABLE_FIELDS } from '../../record/shown/hidden-fields.ts';
+import { HIDEABLE_FIELDS } from '../../record/hidden-fields.ts';
 
 /** Further changes of one event are only counted. */
 const MAX_CHANGES = 60;

@@ -16,7 +16,7 @@ import { encodeOptional, encodeSet, trackCount } from './fields.ts';
 import { showIndented } from '../../record/shown/values.ts';
 import { knownIn } from '../../record/shown/server.ts';
 import { ownStateAt } from '../../record/shown/own-state.ts';
-import { HIDEABLE_FIELDS } from '../../record/shown/hidden-fields.ts';
+import { HIDEABLE_FIELDS } from '../../record/hidden-fields.ts';
 
 const STATE_LENGTH = 20_000;
 /** A class's state leaves its view once it is large. The page holds a text for each step of that long run. */

@@ -5,6 +5,7 @@
 import type { Effect, LogEntry, LogView, PeerId, PeerView } from '../../contract/peer.ts';
 import { Steps, type Request } from '../../record/cause/steps.ts';
 import { decided } from '../../record/counterexample/testing.ts';
+import { hiddenFields } from '../../record/hidden-fields.ts';
 import { Recording } from '../../record/recording.ts';
 
 /** The members of the view that an event changes, and its effects. */
@@ -179,6 +180,7 @@ export class Sketch {
     const recording = Object.create(Recording.prototype) as Recording;
     Object.assign(recording, {
       peer,
+      hiddenFields: hiddenFields(peer),
       events,
       messages,
       size: 3,

@@ -1,5 +1,5 @@
 /** The fields of a view in which an adapter may have only a placeholder, or the simulator's inference. */
-import type { Peer } from '../../contract/peer.ts';
+import type { Peer } from '../contract/peer.ts';
 
 export const HIDEABLE_FIELDS = [
   'votedFor',
