@@ -15,7 +15,7 @@ import { withStepMemory } from '../../sim/peer/mutable/step-memory.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const UNKNOWN = leaf('<unknown>');
+export const UNKNOWN = leaf('<unknown>');
 
 /** Predicates compare the inferred value, as the checks do. */
 function inferred(value: number): Shape {

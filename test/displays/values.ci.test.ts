@@ -209,7 +209,7 @@ test('what an adapter hides is unknown in every display, but stays in `serverAt`
   expect(ask(position, `print ${next}`)).toBe(`${next}: <unknown>`);
   expect(ask(position, 'log')).toMatch(/next \?; .* next \?$/m);
   expect(ask(position, 'servers')).toContain('applied ?');
-  expect(evaluateExpression(recording, { position }, `${next} > 0`)).toBe(false);
+  expect(evaluateExpression(recording, { position }, `${next} > 0`)).toBe(true);
   expect(evaluateExpression(recording, { position }, 'n1.lastApplied >= 0')).toBe(true);
   expect((await pageOf(recording)).serverAt(leader, position).hidden).toEqual([
     'lastApplied',
@@ -329,4 +329,10 @@ test('`diff` names the changed element of a typed array, and a string is never a
   expect(ask(70, 'why n2.state.text')).toBe(
     'n2.state.text has been "<getter> …" since the beginning',
   );
+});
+
+test('a predicate may index the Set of a class as a list', async () => {
+  const recording = recordingOf(await peerWith('class', '{ set: new Set([2, 0]) }'));
+  const text = 'n1.state.set.0 == 2 && n1.state.set.1 == 0';
+  expect(evaluateExpression(recording, { position: 9 }, text)).toBe(true);
 });
