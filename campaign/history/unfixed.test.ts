@@ -145,6 +145,11 @@ describe('with a baseline', () => {
     expect(unfixed(always(FAILING), shards, spec)).toHaveLength(1);
     const edited = shards.map((each, at) => ({ ...each, inputs: { 'hosted code': String(at) } }));
     expect(unfixed(always(FAILING), edited, spec)).toEqual([]);
+    const flagged = shards.map((each) => ({ ...each, inputs: { 'variable FAST': '1' } }));
+    const unflagged = shards.map(({ firstSeed }) =>
+      past([], { firstSeed, inputs: {}, totals: { runs: 200, violations: 0 } }),
+    );
+    expect(unfixed(always(FAILING), [...flagged, ...unflagged], spec)).toHaveLength(1);
     const cutShort = shards.map(({ firstSeed }) =>
       past([], { firstSeed, totals: { runs: 5, violations: 0 } }),
     );
