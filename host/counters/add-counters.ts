@@ -19,6 +19,7 @@ import {
   parseBundle,
 } from './syntax.ts';
 import { findUnreferenced } from './unreferenced.ts';
+import { withoutNeedlessNaming } from './bundle-names.ts';
 
 /** The output of esbuild. All paths are absolute. */
 export interface CountableBundle {
@@ -132,7 +133,10 @@ function withCounters(bundle: CountableBundle, frame: Frame): CountedBundle {
     .toSorted((a, b) => a.offset - b.offset);
   const moved = JSON.stringify({ ...map, mappings: encode(shift(mappings, all, positionOf)) });
   const tail = `\n${after}${MAP_COMMENT}${Buffer.from(moved).toString('base64')}\n`;
-  const text = withInsertions(script, all) + tail;
+  // A script for a realm has been optimised already. For a module, both passes share one syntax tree.
+  const offsets = new Set(all.map(({ offset }) => offset));
+  const optimised = bundle.isModule ? withoutNeedlessNaming(script, true, offsets) : script;
+  const text = withInsertions(optimised, all) + tail;
   return { id, blocks, ...omitted, problem: null, text };
 }
 

@@ -69,3 +69,8 @@ test('an ES module is rewritten too', () => {
     `export ${withoutNeedlessNaming(NAMED)}`,
   );
 });
+
+test('a call stays if a counter is to enclose it, which would cost the closure its name', () => {
+  const script = `f ??= ${ARROW};`;
+  expect(withoutNeedlessNaming(script, true, new Set([script.indexOf('__name')]))).toBe(script);
+});

@@ -70,14 +70,14 @@ function declarationEdits(node: Acorn.AnyNode, previous: Acorn.AnyNode | undefin
   return isSame ? [[node.start, node.end]] : [];
 }
 
-function withEdits(script: string, isModule: boolean): string {
+function withEdits(script: string, isModule: boolean, kept: ReadonlySet<number>): string {
   const edits: Edit[] = [];
   const pending: Acorn.AnyNode[] = [parseBundle(script, isModule)];
   for (let holder = pending.pop(); holder !== undefined; holder = pending.pop()) {
     const children = childrenOf(holder);
     for (const [at, node] of children.entries()) {
       edits.push(
-        ...closureEdits(script, node, holder),
+        ...(kept.has(node.start) ? [] : closureEdits(script, node, holder)),
         ...declarationEdits(node, children[at - 1]),
       );
       pending.push(node);
@@ -93,13 +93,18 @@ function withEdits(script: string, isModule: boolean): string {
 
 /**
  * Replaces each needless call by text of the same length, so that the source map stays valid. If that
- * fails, it warns and returns the script unchanged, which is correct but slower.
+ * fails, it warns and returns the script unchanged, which is correct but slower. A call stays if its
+ * offset is among the `kept` ones, at which the caller is about to insert code.
  */
-export function withoutNeedlessNaming(script: string, isModule = false): string {
+export function withoutNeedlessNaming(
+  script: string,
+  isModule = false,
+  kept: ReadonlySet<number> = new Set(),
+): string {
   // A declaration at the top level is named only once, which does not repay the parser.
   if (!script.includes(` ${HELPER}(`)) return script;
   try {
-    const result = withEdits(script, isModule);
+    const result = withEdits(script, isModule, kept);
     requireCompiles(result, isModule);
     return result;
   } catch (error) {

@@ -63,11 +63,19 @@ export function parseBundle(text: string, isModule: boolean): Acorn.Program {
   return tree;
 }
 
+/** Matches the statements of a bundle that only a module may have, as the bundler writes them. */
+const MODULE_STATEMENTS = /(?<=^|\/\*>\*\/)(?:import [^;]*|export \{[^;]*);$/gm;
+
 /** Throws SyntaxError if `text` does not compile. Nothing runs. */
 export function requireCompiles(text: string, isModule: boolean): void {
-  // Node compiles a module without running it only behind a flag.
-  if (isModule) parseBundle(text, true);
-  else void new Script(text);
+  if (!isModule) return void new Script(text);
+  // V8 is far faster than the parser, but Node compiles a module without running it only behind a flag.
+  const body = text.replaceAll(MODULE_STATEMENTS, ';');
+  try {
+    void new Script(`async () => { 'use strict'; ${body}\n}`);
+  } catch {
+    parseBundle(text, true);
+  }
 }
 
 export interface Insertion {

@@ -4,7 +4,6 @@ import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { addCounters } from '../../host/counters/add-counters.ts';
-import { withoutNeedlessNaming } from '../../host/counters/bundle-names.ts';
 import {
   countableCode,
   COUNTERS,
@@ -59,6 +58,6 @@ export function copyWithCounters(module: UserModule, isConfig: boolean): UserMod
   });
   countableCode.set(entry, (): CountedCode => code);
   const copy = url.replace(/\.mjs$/, '.counted.mjs');
-  writeFileSync(fileURLToPath(copy), withoutNeedlessNaming(text, true));
+  writeFileSync(fileURLToPath(copy), text);
   return { ...module, url: copy };
 }

@@ -99,10 +99,11 @@ describe.each([
   });
 });
 
-test('the package replays a passing seed from few files, without parsers or diagnosis', () => {
-  const coverage = join(root, '../coverage');
+/** Returns the chunks that a passing command loads, and their sources. */
+function loadedBy(words) {
+  const coverage = fs.mkdtempSync(join(root, '../coverage'));
   const env = { TMPDIR: process.env['TMPDIR'], NODE_V8_COVERAGE: coverage };
-  expect(spawnSync(process.execPath, [MAIN, 'replay', '5'], { cwd: root, env }).status).toBe(0);
+  expect(spawnSync(process.execPath, words, { cwd: root, env }).status).toBe(0);
   const chunks = fs
     .readdirSync(coverage)
     .flatMap((name) => JSON.parse(fs.readFileSync(join(coverage, name), 'utf8')).result)
@@ -111,6 +112,22 @@ test('the package replays a passing seed from few files, without parsers or diag
     .map((url) => new URL(`${url}.map`))
     .filter((map) => fs.existsSync(map))
     .flatMap((map) => JSON.parse(fs.readFileSync(map, 'utf8')).sources);
+  return { chunks, sources };
+}
+
+test('a worker loads nothing of the command line', () => {
+  const worker = JSON.stringify(join(MAIN, '../../campaign/kinds/worker.js'));
+  // Without a status the job fails, but only after the worker has imported its modules.
+  const { sources } = loadedBy([
+    '-e',
+    `import(${worker}).then((it) => it.default({}).catch(() => {}))`,
+  ]);
+  expect(sources).toContainEqual(expect.stringContaining('campaign/kinds/index.ts'));
+  expect(sources.filter((path) => path.includes('/cli/'))).toEqual([]);
+});
+
+test('the package replays a passing seed from few files, without parsers or diagnosis', () => {
+  const { chunks, sources } = loadedBy([MAIN, 'replay', '5']);
   expect(chunks.length).toBeLessThan(45);
   expect(sources).toContainEqual(expect.stringContaining('sim/engine/simulation.ts'));
   expect(sources.filter((path) => /\/(?:zod|record\/cause|lab)\//.test(path))).toEqual([]);
