@@ -4,8 +4,7 @@
  * checkpoint is dropped, so memory stays bounded.
  *
  * One step back is usually followed by another. A short move back therefore saves extra checkpoints
- * just before its target, and keeps them until the next such move needs new ones. The next step
- * back then costs no more than a step forwards.
+ * just before its target. The next step back then costs little more than a step forwards.
  */
 import type { PeerMessage } from '../../contract/peer.ts';
 import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
@@ -17,9 +16,10 @@ import type { Simulation } from '../../sim/engine/simulation.ts';
  */
 const FIRST_SPACING = 4_096;
 const MAX_CHECKPOINTS = 128;
-/** The distance between the checkpoints that a short move back saves. */
+/** A short move back saves checkpoints between these distances from its target. */
 const NEAR = 16;
-/** The maximum number of those checkpoints. */
+const FARTHEST = 512;
+/** At most this many of those checkpoints are kept. */
 const MAX_NEAR = 32;
 
 export class TimeTravel<S, M extends PeerMessage> {
@@ -27,7 +27,7 @@ export class TimeTravel<S, M extends PeerMessage> {
   private spacing = FIRST_SPACING;
   /** `checkpoints[i]` is at position `i * spacing`. */
   private checkpoints: Checkpoint[] = [];
-  /** The checkpoints just before the target of the last short move back, ascending. */
+  /** The checkpoints that the last short moves back have saved, ascending. */
   private near: Checkpoint[] = [];
 
   /** Takes over `simulation`, which must be at position 0. */
@@ -63,7 +63,7 @@ export class TimeTravel<S, M extends PeerMessage> {
       const isStepBack = simulation.position - position <= NEAR;
       simulation.restore(start);
       // After a long jump, further steps back are unlikely.
-      if (isStepBack && position - start.position > NEAR) this.keepNear(position);
+      if (isStepBack && position - start.position > 2 * NEAR) this.keepNear(position);
     } else if (simulation.position < start.position) simulation.restore(start);
     this.runTo(position);
     return simulation;
@@ -74,15 +74,16 @@ export class TimeTravel<S, M extends PeerMessage> {
     return this.checkpoints.map(({ position }) => position);
   }
 
-  /** Runs up to `position`, saving closely spaced checkpoints just before it. */
+  /** Saves checkpoints ever closer to `position`. Each halves the distance, because a long log makes them costly. */
   private keepNear(position: number): void {
     const { simulation } = this;
-    this.runTo(Math.max(simulation.position, position - NEAR * MAX_NEAR));
-    this.near = [];
-    while (simulation.position < position && !simulation.ended) {
-      this.near.push(simulation.save());
-      this.runTo(Math.min(position, simulation.position + NEAR));
+    const near = this.near.filter((each) => each.position <= simulation.position);
+    for (let distance = FARTHEST; distance >= NEAR; distance /= 2) {
+      if (position - distance <= simulation.position) continue;
+      this.runTo(position - distance);
+      near.push(simulation.save());
     }
+    this.near = near.slice(-MAX_NEAR);
   }
 
   private runTo(position: number): void {
