@@ -116,7 +116,13 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
     const showsVote = this.servers.some(({ state }) =>
       Number.isInteger(ownField(state.stored, 'votedFor')),
     );
-    return [...(showsVote ? [] : (['votedFor'] as const)), 'leader', 'commitIndex', 'progress'];
+    return [
+      ...(showsVote ? [] : (['votedFor'] as const)),
+      'leader',
+      'commitIndex',
+      'progress',
+      'log',
+    ];
   }
 
   /** Adds to the last event the line that last made `action` at its server, if that was earlier. */

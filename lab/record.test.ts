@@ -44,10 +44,10 @@ describe('a class-based peer', () => {
 
   test('marks what the API of the lab does not reveal as unknown', async () => {
     const { recording } = await recordLabClass(agree, { make: makeFigure2Raft, seed });
-    const shown = ['commitIndex', 'lastApplied'].map((name) =>
-      show(shownAt(recording, 1, recording.length, [name])),
+    const shown = ['commitIndex', 'lastApplied', 'log.snapshotIndex'].map((name) =>
+      show(shownAt(recording, 1, recording.length, name.split('.'))),
     );
-    expect(shown).toEqual(['<unknown, inferred 3>', '3']);
+    expect(shown).toEqual(['<unknown, inferred 3>', '3', '<unknown, inferred 0>']);
   });
 
   test('can be read in both directions, but not changed', async () => {

@@ -8,13 +8,17 @@ export const HIDEABLE_FIELDS = [
   'lastApplied',
   'nextIndex',
   'progress',
+  'log',
 ] as const;
 
 export type HiddenField = (typeof HIDEABLE_FIELDS)[number];
 
+export const HIDDEN_LOGS = 'The logs are unknown. This is only what the simulator has inferred.';
+
 export function hiddenFields({
   adapterTraits,
-}: Pick<Peer, 'adapterTraits'>): readonly HiddenField[] {
+  storage,
+}: Pick<Peer, 'adapterTraits' | 'storage'>): readonly HiddenField[] {
   const { hidden = {}, files } = adapterTraits ?? {};
   const isHidden = {
     votedFor: files?.showsVote === false,
@@ -23,6 +27,7 @@ export function hiddenFields({
     lastApplied: hidden['applied index'] !== undefined,
     nextIndex: hidden['next index'] !== undefined,
     progress: hidden.progress !== undefined,
+    log: storage === 'hidden' || hidden.log !== undefined,
   };
   return HIDEABLE_FIELDS.filter((name) => isHidden[name]);
 }

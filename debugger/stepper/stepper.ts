@@ -39,8 +39,9 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
 
   /** Executes a line. Throws RaftSimError E_USAGE if the command is unknown or incomplete. */
   execute(text: string): void {
-    const [name, ...args] = text.trim().split(/\s+/);
-    if (name === undefined || name === '' || name.startsWith('#')) return;
+    // A key in quotes, as in `n1.state."a b"`, may contain spaces.
+    const [name, ...args] = text.match(/(?:\."(?:[^"\\]|\\.)*"|\S)+/g) ?? [];
+    if (name === undefined || name.startsWith('#')) return;
     findCommand(ALL_COMMANDS, name).run(this, args);
   }
 

@@ -5,19 +5,10 @@ import type { LogData, ServerData } from './run-data.ts';
 
 /**
  * Omits the peer's private state and its environment. The log and the progress are computed lazily.
+ * The placeholders of `hidden` fields are omitted too, unless a predicate is to compare them.
  */
-export function toServer(server: ServerData): Partial<Server> {
-  const {
-    up,
-    incarnation,
-    role,
-    term,
-    votedFor,
-    leader,
-    commitIndex,
-    lastApplied,
-    hidden = [],
-  } = server;
+export function toServer(server: ServerData, hidden = server.hidden ?? []): Partial<Server> {
+  const { up, incarnation, role, term, votedFor, leader, commitIndex, lastApplied } = server;
   if (role === 'down') return { up, incarnation };
   return {
     up,

@@ -6,6 +6,7 @@ import { isLog, textOf } from '../../sim/node/values.ts';
 import { diff, type Difference, type DiffOptions, type TextDifference } from '../diff.ts';
 import { isOfRaft, namedParts, show, SHOWN } from './values.ts';
 import { UNREAD_NAME } from '../../lib/display/inspector.ts';
+import { inferred, isInferredLog } from './inferred.ts';
 
 /** A difference below this level is listed as one of its ancestor at this level. */
 const LISTED_DEPTH = 10;
@@ -18,6 +19,8 @@ const LISTED_ELEMENTS = 32;
 interface Options extends Pick<DiffOptions, 'skips' | 'compacted'> {
   /** Whether to ignore the named fields of long lists, which are slow to find. */
   readonly isQuick?: boolean;
+  /** It is called for each instance whose private fields were not read, and may have changed. */
+  readonly onUnread?: (() => void) | undefined;
 }
 
 /** Yields the innermost parts that differ, in the order of the fields. */
@@ -81,9 +84,10 @@ class Comparison {
   private *ofLogs(before: object, after: object, path: string): Generator<Difference, boolean> {
     const { leaves } = diff(before, after, { compacted: this.options.compacted === true });
     for (const each of leaves) {
-      const [old, now] = [each.before, each.after].map((it) =>
-        isObject(it) ? leaf(textOf(it)) : it,
-      );
+      const [old, now] = [each.before, each.after].map((it) => {
+        if (it !== undefined && isInferredLog(after)) return inferred(it);
+        return isObject(it) ? leaf(textOf(it)) : it;
+      });
       yield { path: join(path, each.path), before: old, after: now };
     }
     return leaves.length > 0;
@@ -102,9 +106,11 @@ class Comparison {
         isLongList(before) && isLongList(after)
           ? withoutCommonStart(before, after, this.options)
           : [namedParts(was), namedParts(is)];
-      if (old.has(UNREAD_NAME) || now.has(UNREAD_NAME))
+      if (old.has(UNREAD_NAME) || now.has(UNREAD_NAME)) {
+        this.options.onUnread?.();
         for (const side of [old, now])
           for (const name of side.keys()) if (name.startsWith('#')) side.delete(name);
+      }
       const isRaw = was.kind === 'list' && was.name !== '';
       const names = new Set([...old.keys(), ...now.keys()]);
       let changes = 0;

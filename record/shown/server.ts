@@ -1,6 +1,6 @@
 /** A server as the debuggers and reports show it. Unlike in `serverAt`, what an adapter hides is marked as unknown. */
 import type { PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
-import { leaf, shapeOf, type Shape } from '../../lib/display/shape.ts';
+import { leaf, shapeOf } from '../../lib/display/shape.ts';
 import { isObject } from '../../lib/values.ts';
 import { isLog } from '../../sim/node/values.ts';
 import type { TextDifference } from '../diff.ts';
@@ -12,15 +12,11 @@ import { asTexts, differences, differs } from './differences.ts';
 import { ownStateAt } from './own-state.ts';
 import { namedParts, partAt, SHOWN } from './values.ts';
 import { withStepMemory } from '../../sim/peer/mutable/step-memory.ts';
+import { inferred, inferredLog } from './inferred.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
 export const UNKNOWN = leaf('<unknown>');
-
-/** Predicates compare the inferred value, as the checks do. */
-function inferred(value: number): Shape {
-  return leaf(`<unknown, inferred ${value}>`, value);
-}
 
 /** Returns the standard fields of a view. */
 export function knownIn<S, M extends PeerMessage>(
@@ -32,6 +28,7 @@ export function knownIn<S, M extends PeerMessage>(
     if (name === 'nextIndex')
       known['progress'] =
         view.progress?.map((each) => each && { ...each, nextIndex: UNKNOWN }) ?? null;
+    else if (name === 'log') known[name] = inferredLog(view.log);
     else if (name === 'progress') known[name] = view.role === 'leader' ? UNKNOWN : null;
     else known[name] = name === 'leader' && view.leader === 0 ? UNKNOWN : inferred(view[name]);
   }
@@ -98,10 +95,11 @@ export function shownServer<S, M extends PeerMessage>(
   };
 }
 
-/** Returns the changes that event `number` made, for each server that it changed. */
+/** Returns the changes that event `number` made, for each server that it changed. See `differences` for `onUnread`. */
 export function shownChanges<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
+  onUnread?: () => void,
 ): { readonly node: PeerId; readonly changes: readonly TextDifference[] }[] {
   const ids = Array.from({ length: recording.size }, (_, i) => i + 1);
   const isTouched = (id: PeerId): boolean =>
@@ -110,7 +108,7 @@ export function shownChanges<S, M extends PeerMessage>(
     ids.map((id) => shownServer(recording, id, at, isTouched(id))),
   );
   return ids
-    .map((node, i) => ({ node, changes: changesOf(before![i], after![i], 'state.') }))
+    .map((node, i) => ({ node, changes: changesOf(before![i], after![i], 'state.', onUnread) }))
     .filter(({ changes }) => changes.length > 0);
 }
 
@@ -126,8 +124,14 @@ export function privateChangesIn(
   return changesOf(before, after, '');
 }
 
-function changesOf(before: unknown, after: unknown, prefix: string): TextDifference[] {
-  return Array.from(differences(before, after, { skips: isServiceState }), asTexts).filter(
-    (change) => !isHandover(change, prefix),
-  );
+function changesOf(
+  before: unknown,
+  after: unknown,
+  prefix: string,
+  onUnread?: () => void,
+): TextDifference[] {
+  return Array.from(
+    differences(before, after, { skips: isServiceState, onUnread }),
+    asTexts,
+  ).filter((change) => !isHandover(change, prefix));
 }

@@ -6,6 +6,7 @@ import { hasToJson } from '../../lib/instances.ts';
 import { isObject, isPlain, kindOf } from '../../lib/values.ts';
 import { isEntry, isLog, isShownAsJson, textOf } from '../../sim/node/values.ts';
 import { valueAt, type Path } from '../paths.ts';
+import { inferred, isInferredLog } from './inferred.ts';
 
 const TEXT_WIDTH = 200;
 /** The width at which a value is printed in full. Parts that are shared many times must not exhaust the heap. */
@@ -16,7 +17,10 @@ export const SHOWN: PrintStyle = {
   callsGetters: true,
   callsToJson: isShownAsJson,
   privateParts: (instance) => privateReader(true)(instance),
-  describe: (value) => (isOfRaft(value) ? textOf(value) : undefined),
+  describe(value) {
+    if (!isOfRaft(value)) return undefined;
+    return isInferredLog(value) ? inferred(value).name : textOf(value);
+  },
 };
 
 /** Whether a value may be a command, a log or an entry, and their notation loses nothing of it. */
@@ -30,6 +34,7 @@ export function isOfRaft(value: unknown): boolean {
       ? value.command === undefined
       : ['number', 'string'].includes(typeof value.command);
   } catch {
+    // A getter of the user's has thrown, which the general printer shows.
     return false;
   }
 }
@@ -76,6 +81,10 @@ export function namedParts(value: object, reader: Reader = SHOWN): Map<string, u
 export function partAt(value: unknown, path: Path, reader: Reader = SHOWN): unknown {
   if (path.length === 0 || (value instanceof Shape && value.name.startsWith('<'))) return value;
   if (!isObject(value)) return undefined;
+  if (isInferredLog(value)) {
+    const part = valueAt(value, path);
+    return part === undefined ? undefined : inferred(part);
+  }
   for (let count = 1; count <= path.length; count++) {
     const child = childOf(value, path.slice(0, count).join('.'), reader);
     const found = child === undefined ? undefined : partAt(child, path.slice(count), reader);

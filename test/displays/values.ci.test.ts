@@ -336,3 +336,30 @@ test('a predicate may index the Set of a class as a list', async () => {
   const text = 'n1.state.set.0 == 2 && n1.state.set.1 == 0';
   expect(evaluateExpression(recording, { position: 9 }, text)).toBe(true);
 });
+
+test('a hidden log is marked in every display, and a predicate compares the inference', async () => {
+  const recording = recordingOf({ ...(await peerWith('class', '{}')), storage: 'hidden' });
+  const ask = stepperOf(recording);
+  const { lastIndex } = recording.viewAt(1, 70).log;
+  const [, event] = / in #(\d+)/.exec(ask(70, 'why n1.log'));
+  expect(ask(70, 'print n1.log.lastIndex')).toBe(
+    `n1.log.lastIndex: <unknown, inferred ${lastIndex}>`,
+  );
+  expect(ask(70, 'print n1.log')).toMatch(/^n1.log: <unknown, inferred .*\n +1\//);
+  expect(ask(70, 'servers')).toContain('log <unknown, inferred');
+  expect(ask(70, 'log')).toContain('The logs are unknown');
+  expect(ask(70, `diff ${event}`)).toContain('n1.log.lastIndex: <unknown, inferred');
+  expect(evaluateExpression(recording, { position: 70 }, `n1.log.lastIndex == ${lastIndex}`)).toBe(
+    true,
+  );
+  expect((await pageOf(recording)).serverAt(1, 70).hidden).toContain('log');
+});
+
+test('`diff` admits the private fields that it has not read, and a quoted key keeps its spaces', async () => {
+  const fields = '{ "a  b": 4, all: Array.from({ length: 53 }, () => new Sealed(1)) }';
+  const recording = recordingOf(await peerWith('class', fields));
+  const ask = stepperOf(recording);
+  const { number } = recording.events.find(({ arrived }) => arrived !== null);
+  expect(ask(0, `diff ${number}`)).toMatch(/the private fields of \d objects were not compared/);
+  expect(ask(0, 'print n1.state."a  b"')).toMatch(/: 4$/);
+});

@@ -87,7 +87,7 @@ function testServer(text: string, servers: number): Test {
       from,
       timer: '',
       message: null,
-      valueAt: (server, place) => valueAt(toServer(run.serverAt(server, number)), place),
+      valueAt: (server, place) => valueAt(toServer(run.serverAt(server, number), []), place),
       lacks: () => false,
     });
 }

@@ -13,6 +13,7 @@ import { ROLE_SIGNS, positionText, unlessHidden } from '../../model/text.ts';
 import { clamp } from '../../model/view.ts';
 import type { Commands } from '../common/commands.ts';
 import { Scroller, pixels, Hues } from '../common/components.tsx';
+import { HIDDEN_LOGS } from '../../../../record/hidden-fields.ts';
 
 const HEIGHT = 24;
 
@@ -41,6 +42,7 @@ export function LogsPanel({ run, at, server, index, commands }: Props) {
   useLayoutEffect(() => setTop(aim), [aim, index]);
   const disagree = useMemo(() => nextDisagreement(matrix, 0, 1), [matrix]);
   const disputed = run.conflict?.index ?? 0;
+  const isHidden = matrix.servers[0]?.hidden?.includes('log') === true;
   const first = Math.max(0, Math.floor(top / HEIGHT));
   const last = Math.min(count, Math.ceil((top + height) / HEIGHT));
   const rows = [];
@@ -61,9 +63,10 @@ export function LogsPanel({ run, at, server, index, commands }: Props) {
       <div class="log-bar">
         <p>
           {disputed > 0 && <b class="broken">The conflict is at index {disputed}. </b>}
+          {isHidden && `${HIDDEN_LOGS} `}
           {disagree > 0
             ? `The logs diverge at index ${disagree}.`
-            : disputed === 0 && 'The logs agree.'}
+            : disputed === 0 && !isHidden && 'The logs agree.'}
         </p>
         {disagree > 0 && (
           <div class="switch">

@@ -11,6 +11,7 @@ import {
   unlessHidden,
 } from '../../model/text.ts';
 import { KnownTerm, Term } from '../common/components.tsx';
+import { HIDDEN_LOGS } from '../../../../record/hidden-fields.ts';
 
 interface Props {
   readonly run: RunData;
@@ -200,9 +201,13 @@ function Cluster({ run, at }: { readonly run: RunData; readonly at: number }) {
             </td>
             <td>{unlessHidden({ hidden }, 'votedFor', named(votedFor))}</td>
             <td>
-              {formatPosition(
-                log.snapshotIndex + log.entries.length,
-                log.entries.at(-1)?.term ?? log.snapshotTerm,
+              {unlessHidden(
+                { hidden },
+                'log',
+                formatPosition(
+                  log.snapshotIndex + log.entries.length,
+                  log.entries.at(-1)?.term ?? log.snapshotTerm,
+                ),
               )}
             </td>
             <td>{unlessHidden({ hidden }, 'commitIndex', commitIndex)}</td>
@@ -268,7 +273,13 @@ function ServerCard({ server, at }: { readonly server: ServerData; readonly at: 
         <dt>config</dt>
         <dd>{configuration === null ? '–' : describeConfiguration(configuration)}</dd>
         <dt>log</dt>
-        <dd>{log.entries.length === 0 ? 'empty' : `${log.snapshotIndex + 1} … ${lastIndex}`}</dd>
+        <dd>
+          {unlessHidden(
+            server,
+            'log',
+            log.entries.length === 0 ? 'empty' : `${log.snapshotIndex + 1} … ${lastIndex}`,
+          )}
+        </dd>
       </dl>
       {server.state !== undefined && (
         <pre class="peer-output" tabIndex={0} aria-label={`State reported by n${id}`}>
@@ -284,6 +295,7 @@ function ServerCard({ server, at }: { readonly server: ServerData; readonly at: 
         </>
       )}
       <Progress server={server} />
+      {server.hidden?.includes('log') === true && <p class="muted">{HIDDEN_LOGS}</p>}
       <Tail server={server} />
     </>
   );
