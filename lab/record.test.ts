@@ -48,6 +48,12 @@ describe('a class-based peer', () => {
       show(shownAt(recording, 1, recording.length, name.split('.'))),
     );
     expect(shown).toEqual(['<unknown, inferred 3>', '3', '<unknown, inferred 0>']);
+    expect(Object.keys(shownAt(recording, 1, recording.length, ['state']))).toEqual([
+      'stored',
+      'snapshotBytes',
+      'calls',
+      'handles',
+    ]);
   });
 
   test('can be read in both directions, but not changed', async () => {

@@ -14,7 +14,7 @@ import { PrivateChangeColumns, privateChanges, type OwnState } from './private-s
 import { LogTrack, type EntryPool } from './log-track.ts';
 import { encodeOptional, encodeSet, trackCount } from './fields.ts';
 import { showIndented } from '../../record/shown/values.ts';
-import { knownIn } from '../../record/shown/server.ts';
+import { viewedIn } from '../../record/shown/server.ts';
 import { ownStateAt } from '../../record/shown/own-state.ts';
 import { HIDEABLE_FIELDS } from '../../record/hidden-fields.ts';
 
@@ -86,7 +86,7 @@ class ServerTracks<S, M extends PeerMessage> {
     const { recording } = this;
     return {
       state: ownStateAt(recording, touch, [], MAX_ITEMS),
-      known: knownIn(recording, touch.view),
+      known: viewedIn(recording, touch),
     };
   }
 

@@ -19,10 +19,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export const UNKNOWN = leaf('<unknown>');
 
 /** Returns the standard fields of a view. */
-export function knownIn<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  view: PeerView,
-): Fields {
+function knownIn<S, M extends PeerMessage>(recording: Recording<S, M>, view: PeerView): Fields {
   const known: Record<string, unknown> = shownBy(view);
   for (const name of recording.hiddenFields) {
     if (name === 'nextIndex')
@@ -35,6 +32,19 @@ export function knownIn<S, M extends PeerMessage>(
   return known;
 }
 
+/** Returns the fields that a display of the state need not repeat. A state that is its own view holds the placeholders too. */
+export function viewedIn<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  { state, view }: Touch<S>,
+): Fields {
+  return state === view ? shownBy(view) : knownIn(recording, view);
+}
+
+/** The simulator has only a placeholder for the durable part of a log that it cannot read. */
+function shownDisk({ hiddenFields }: Pick<Recording, 'hiddenFields'>, disk: unknown): unknown {
+  return isObject(disk) && hiddenFields.includes('log') ? { ...disk, log: UNKNOWN } : disk;
+}
+
 /** Returns the fields of a running server's state that its view does not show. */
 export function privateFieldsIn<S, M extends PeerMessage>(
   recording: Recording<S, M>,
@@ -43,7 +53,7 @@ export function privateFieldsIn<S, M extends PeerMessage>(
   const state = ownStateAt(recording, touch);
   if (!isObject(state)) return { value: state };
   if (shapeOf(state, SHOWN).kind === 'leaf') return state;
-  const known = knownIn(recording, touch.view);
+  const known = viewedIn(recording, touch);
   return Object.fromEntries(
     [...namedParts(state)].filter(([name, value]) => !isRepeated(known, name, value)),
   );
@@ -63,11 +73,10 @@ export function shownAt<S, M extends PeerMessage>(
   [first, ...rest]: Path,
 ): unknown {
   if (first === undefined) return shownServer(recording, node, position);
-  if (SURROUNDINGS.includes(first))
-    return partAt(
-      withStepMemory('recall', () => placeAt(recording, node, position, [first])),
-      rest,
-    );
+  if (SURROUNDINGS.includes(first)) {
+    const part = withStepMemory('recall', () => placeAt(recording, node, position, [first]));
+    return partAt(first === 'disk' ? shownDisk(recording, part) : part, rest);
+  }
   const touch = recording.touchAt(node, position);
   const { up, incarnation, view } = touch;
   if (first !== 'state' || !up)
@@ -91,6 +100,7 @@ export function shownServer<S, M extends PeerMessage>(
     incarnation,
     ...(up && knownIn(recording, view)),
     ...around,
+    ...(around.disk && { disk: shownDisk(recording, around.disk) }),
     ...(up && hasState && { state: privateFieldsIn(recording, touch) }),
   };
 }

@@ -347,6 +347,8 @@ test('a hidden log is marked in every display, and a predicate compares the infe
   );
   expect(ask(70, 'print n1.log')).toMatch(/^n1.log: <unknown, inferred .*\n +1\//);
   expect(ask(70, 'servers')).toContain('log <unknown, inferred');
+  expect(ask(70, 'print n1.disk')).toContain('n1.disk.log: <unknown>');
+  expect(evaluateExpression(recording, { position: 70 }, 'n1.disk.log.lastIndex >= 0')).toBe(true);
   expect(ask(70, 'log')).toContain('The logs are unknown');
   expect(ask(70, `diff ${event}`)).toContain('n1.log.lastIndex: <unknown, inferred');
   expect(evaluateExpression(recording, { position: 70 }, `n1.log.lastIndex == ${lastIndex}`)).toBe(

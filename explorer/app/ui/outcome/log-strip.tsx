@@ -17,6 +17,7 @@ export function LogStrip({ run, at }: { readonly run: RunData; readonly at: numb
   const hueOf = useContext(Hues);
   const [element, { width }] = useSize<HTMLDivElement>();
   const matrix = useMemo(() => logMatrix(run, at), [run, at]);
+  const isHidden = matrix.servers[0]?.hidden?.includes('log') === true;
   const disputed = run.conflict?.index ?? 0;
   const count = clamp(Math.floor((width - MARGINS) / ENTRY), 1, matrix.last - matrix.first + 1);
   const first = clamp((disputed || Infinity) - (count >> 1), matrix.first, matrix.last - count + 1);
@@ -31,7 +32,8 @@ export function LogStrip({ run, at }: { readonly run: RunData; readonly at: numb
       style={{ width: `${MARGINS + ENTRY * entries}px` }}
     >
       <h2 title="Each entry shows its term, and is dashed if it is uncommitted">
-        Logs {positionText(at)} <span class="muted">(terms)</span>
+        Logs {positionText(at)}{' '}
+        <span class="muted">{isHidden ? '(unknown, inferred)' : '(terms)'}</span>
       </h2>
       <table>
         <tbody>

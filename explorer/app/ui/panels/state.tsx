@@ -267,7 +267,7 @@ function ServerCard({ server, at }: { readonly server: ServerData; readonly at: 
         <dt>snapshot</dt>
         <dd>
           {log.snapshotIndex === 0
-            ? '–'
+            ? unlessHidden(server, 'log', '–')
             : `up to ${log.snapshotIndex}${log.snapshotTerm === 0 ? '' : `, t${log.snapshotTerm}`}`}
         </dd>
         <dt>config</dt>
