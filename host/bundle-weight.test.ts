@@ -5,6 +5,9 @@ import { ciTest } from '../test/tiered-test.ts';
 import { bundleGuest } from './bundle.ts';
 import { hostRaft } from './host-raft.ts';
 import { write } from './realm/testing.ts';
+import { hideWarnings } from '../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_STORES_NOTHING');
 
 const filler = (bytes: number) => `globalThis.filler = '${'x'.repeat(bytes)}';`;
 const BOOT =

@@ -3,6 +3,9 @@ import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import { simulate } from '../sim/simulate.ts';
 import { hostRaft } from './host-raft.ts';
 import { leading } from '../test/tier.ts';
+import { hideWarnings } from '../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_STORES_NOTHING');
 
 test.each(leading(['node', 'quickjs'] as const, 1))(
   'a hosted guest calls other servers and is notified of failed calls: %s',

@@ -15,6 +15,9 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { hostRaft } from './index.ts';
 import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { hideWarnings } from '../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_STORES_NOTHING');
 
 const SEEDS = sized({ check: 3, nightly: 5_000 });
 

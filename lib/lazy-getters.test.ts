@@ -4,6 +4,9 @@ import { describe, expect, test } from '@jest/globals';
 import { packAnswer, unpackAnswer } from '../host/realm/answers.ts';
 import { check } from '../linearizability/index.ts';
 import { agreeBeyondFields, hiddenContentOf, hiddenDifference } from './hidden-content.ts';
+import { hideWarnings } from '../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_PARTLY_COMPARED');
 
 class View {
   #part;

@@ -10,6 +10,9 @@ import { ciTest } from '../../test/tiered-test.ts';
 import { expectSafe } from './expect-safe.ts';
 import { fileOf, schedulesFrom } from './recorded.ts';
 import { runOfSeed, runs } from './runs.ts';
+import { hideWarnings } from '../../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_UNTESTED');
 
 const votesTwice = createRaftPeer({ mayVoteFor: () => true });
 const withOptions = {

@@ -11,6 +11,9 @@ import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { hostScript } from '../class/testing.ts';
 import { hostRaft } from '../host-raft.ts';
+import { hideWarnings } from '../../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_STORES_NOTHING');
 
 const folder = temporaryFolder();
 

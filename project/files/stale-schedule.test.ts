@@ -20,6 +20,9 @@ import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { readSchedule } from './read-schedule.ts';
 import { applyDoubts, doubtsAbout } from '../../campaign/failures/doubts.ts';
+import { hideWarnings } from '../../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_STALE');
 
 const whyStale = (...args: Parameters<typeof doubtsAbout>) => doubtsAbout(...args).stale;
 

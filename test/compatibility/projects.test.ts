@@ -23,7 +23,7 @@ test.each(NEWEST_FIRST)(
       format: 'esm',
       packages: 'external',
     });
-    const printed = execFileSync(process.execPath, [outfile], { encoding: 'utf8' });
+    const printed = execFileSync(process.execPath, [outfile], { encoding: 'utf8', stdio: 'pipe' });
     expect(printed).toBe(readFileSync(join(folder, 'expected.txt'), 'utf8'));
   },
 );
