@@ -113,5 +113,5 @@ else of the event's server), message.FIELD, and any field that print shows, as
 it was before the event: n2.role, n2.votedFor (n1 or none), n2.commitIndex,
 n2.log.6.term, n2.log.lastIndex, n2.progress.n3.matchIndex, n2.disk.term,
 n2.timers.election, n2.up, and n2.state.FIELD for the peer's private state.
-While a server is down, every comparison with its peer's state is false. So is
-one with an unknown value, unless print shows an inferred one.`;
+While a server is down, every comparison with its peer's state is false. Where
+an adapter hides a field, its placeholder or the inferred value is compared.`;
