@@ -35,7 +35,7 @@ describe.each([
 
   test.each(ABSENT)('is refused for %s, unless it catches the error', (code) => {
     expectRefusal(code, false);
-    const notFound = expect.stringMatching(/MODULE_NOT_FOUND$/);
+    const notFound = code.startsWith('import') ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
     expect(run({ argument: [LOADS.indexOf(code), true] })).toEqual([notFound, notFound]);
   });
 

@@ -5,8 +5,8 @@ import type { Message, Plugin } from 'esbuild';
 import { builtInOf, explainErrors, specifierOf } from './bundle-errors.ts';
 import type { ImportedAs } from './bundle-packages.ts';
 
-/** The statement that stands for each such module, by its importer and its name. */
-export type Unloadable = ReadonlyMap<string, string>;
+/** The statement that stands for each such module, by its importer and its name. It takes the code of Node's error. */
+export type Unloadable = ReadonlyMap<string, (code: string) => string>;
 
 const keyOf = (importer: string, name: string): string => JSON.stringify([importer, name]);
 
@@ -22,7 +22,7 @@ function isAbsent(importer: string, name: string): boolean {
 
 /** Finds the modules at which the errors of a build point. Each keeps the advice of its error. */
 export function findUnloadable(errors: readonly Message[], importedAs: ImportedAs): Unloadable {
-  const found = new Map<string, string>();
+  const found = new Map<string, (code: string) => string>();
   for (const error of errors) {
     const name = specifierOf(error);
     if (name === '') continue;
@@ -32,11 +32,10 @@ export function findUnloadable(errors: readonly Message[], importedAs: ImportedA
     const importer = resolve(error.location!.file);
     // Code may catch only what fails on Node too.
     const isGap = builtInOf(error) !== null || !isAbsent(importer, name);
-    found.set(
-      keyOf(importer, name),
+    found.set(keyOf(importer, name), (code) =>
       isGap
         ? `raftSim.misuse(${sentence})`
-        : `raftSim.require(${JSON.stringify(name)}, ${sentence})`,
+        : `raftSim.require(${JSON.stringify(name)}, ${sentence}, '${code}')`,
     );
   }
   return found;
@@ -50,7 +49,12 @@ export const failingWhenLoaded = (unloadable: Unloadable): Plugin => ({
       const key = keyOf(importer, path);
       if (kind === 'import-statement' || !unloadable.has(key)) return undefined;
       const number = [...unloadable.keys()].indexOf(key);
-      return { path: `${number}.cjs`, namespace: 'unloadable', pluginData: unloadable.get(key) };
+      const code = kind === 'dynamic-import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
+      return {
+        path: `${number}-${kind}.cjs`,
+        namespace: 'unloadable',
+        pluginData: unloadable.get(key)!(code),
+      };
     });
     build.onLoad({ filter: /./, namespace: 'unloadable' }, ({ pluginData }) => ({
       contents: `'use strict'; module.exports = ${pluginData as string};`,

@@ -159,18 +159,17 @@ export function isGuarded(modules: readonly BundledModule[], line: number): bool
 }
 
 /** Node's functions that wrap another. esbuild numbers a name that several modules declare. */
-const WRAPPER = /(?:^|\.)(?:bind|callbackify|deprecate|promisify)\d*$/;
+const WRAPPER = /(?:^|\.)(?:(?:call|apply)\.bind|callbackify|deprecate|promisify)\d*$/;
 
 /**
  * Whether a value is bound, or goes to one of Node's wrappers or to a function of the module that uses it
- * without a test. Any other function may be a test, such as `isFunction`, whose caller has a fallback.
+ * at once and never tests it. Any other function may be a test, such as `isFunction`, whose caller has a fallback.
  */
 function isWrapped({ node, parent }: Site, module: BundledModule): boolean {
   const call = parent!.node;
   if (call.type !== 'CallExpression')
     return call.type === 'MemberExpression' && nameOf(call) === 'bind';
   const callee = pathOf(call.callee);
-  if (WRAPPER.test(callee)) return true;
   const declared = module
     .sites()
     .find(({ node: each }) => 'id' in each && each.id && nameOf(each.id) === callee)?.node;
@@ -179,14 +178,15 @@ function isWrapped({ node, parent }: Site, module: BundledModule): boolean {
     .filter(
       ({ node: { start, end } }) => declared && start >= declared.start && end <= declared.end,
     );
-  const [parameters = []] = within.flatMap(({ node: each }) =>
-    'params' in each ? [each.params] : [],
-  );
+  const [parameters] = within.flatMap(({ node: each }) => ('params' in each ? [each.params] : []));
+  if (parameters === undefined) return WRAPPER.test(callee);
   const parameter = parameters[call.arguments.findIndex((each) => each === node)];
-  const roles = new Set(
-    within.filter((site) => parameter && pathOf(site.node) === pathOf(parameter)).map(roleOf),
+  if (parameter?.type !== 'Identifier') return false;
+  const reads = within.filter(
+    (site) => site.node !== parameter && pathOf(site.node) === parameter.name,
   );
-  return roles.has('used') && !roles.has('tested');
+  const roles = reads.map(roleOf);
+  return roles[0] === 'used' && !roles.includes('tested') && !isGuarded([module], reads[0]!.line);
 }
 
 export interface Read {

@@ -70,6 +70,9 @@ export function createDate(replace: Replacements, nowMs: () => number): DateCons
   // Packages such as date-fns create a date through the `constructor` of another.
   const construct: ProxyHandler<DateConstructor>['construct'] = (_, args, Subclass) =>
     Reflect.construct(replace.areActive() ? Simulated : Native, args, Subclass) as Date;
-  replace.value(members, 'constructor', new Proxy(Simulated, { construct }));
+  // Others recognise a date by the text of its constructor, in which a proxy has no name.
+  const get = (_: unknown, key: PropertyKey): unknown =>
+    key === 'toString' ? () => Native.toString() : Reflect.get(Simulated, key);
+  replace.value(members, 'constructor', new Proxy(Simulated, { construct, get }));
   return Simulated;
 }

@@ -21,6 +21,7 @@ const WRAPPERS = [
   '(server.getConnections = spy(server.getConnections))',
 ];
 const FACTS = [
+  'new Date(0).constructor.toString()',
   'server.getConnections.name',
   'server.getConnections.length',
   'server.getConnections.isSpy',
@@ -32,11 +33,16 @@ const FACTS = [
 ];
 const FEATURE_TEST = '[isFunction(server.getConnections)]';
 const CONNECT = `void http.request('http://localhost').on('socket', (socket) => socket.on('connect', () => console.log('1')))`;
-const CASES = [...WRAPPERS, ...FACTS, FEATURE_TEST, CONNECT];
+const FALLBACKS = ['bound(server[key])', 'bind(server[key])', 'tried(server[key])', 'picked(key)'];
+const CASES = [...FALLBACKS, ...WRAPPERS, ...FACTS, FEATURE_TEST, CONNECT];
 
 const CODE = `const http = require('http'), util = require('util');
   const server = http.createServer(), key = String('getConnections');
   const isFunction = (value) => typeof value === 'function';
+  function bound(it) { return isFunction(it) ? it.bind(server) : 'fallback'; }
+  function bind(it) { return it ? it.bind(server) : 'fallback'; }
+  function tried(it) { try { return it.bind(server); } catch { return 'fallback'; } }
+  function picked(it) { try { return server[it].bind(server); } catch { return 'fallback'; } }
   function spy(original) {
     original.isSpied = true;
     const wrapper = Object.assign(function (...args) { return original.apply(this, args); }, original);
@@ -106,6 +112,10 @@ describe.each([
       expect(inRealm(FEATURE_TEST, { checksVersion })).toEqual([['object', [name !== 'cases']]]);
     },
   );
+
+  test.each(FALLBACKS)('%s takes its fallback only in a package', (code) => {
+    expect(inRealm(code)).toEqual([name === 'cases' ? ['string', 'fallback'] : ['function', null]]);
+  });
 
   test('a stored run gets no `connect`', () => {
     expect(inRealm(CONNECT, { checksVersion: 8 })).not.toContain(1);
