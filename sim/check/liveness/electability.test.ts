@@ -69,3 +69,34 @@ test('a leader blocks elections if it lacks a quorum and the successor is not it
   cluster.node(1).up = false;
   expect([reasons(cluster), findBlockingLeader(cluster.nodes)]).toEqual([null, 3]);
 });
+
+test('hidden logs excuse a stall only if a voter is missing, and none is ahead of its leader', () => {
+  const cluster = new FakeCluster(3);
+  cluster.elect(1, 1, write(0, config({ voters: [1, 2] })));
+  const withTerm = (term, links?) =>
+    electionObstacles(
+      cluster.nodes.map((node) => {
+        const { id, view, design } = node;
+        const configuration = {
+          voters: id === 3 ? [1, 2, 3] : [1, 2],
+          outgoing: [],
+          learners: id === 2 ? [3] : [],
+        };
+        const shown = id === 1 ? view : { ...view, term };
+        return {
+          id,
+          design,
+          configuration,
+          configurationAt: () => configuration,
+          up: true,
+          storage: 'hidden',
+          view: shown,
+        };
+      }),
+      links,
+    );
+  const reach = (from, to) => from !== 3 && to !== 3;
+  expect(withTerm(2)).toBeNull();
+  expect(withTerm(1, reach)).toBeNull();
+  expect(withTerm(2, reach)).toHaveLength(3);
+});
