@@ -21,3 +21,23 @@ test('each run that adapts a repaired failure has its own bounds in the watchdog
   expect(runs.length).toBeGreaterThan(5);
   expect(runs).toEqual([...new Set(runs)]);
 });
+
+test('a peer may refuse the size of a shrunk run, but not that of the original', () => {
+  const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+  const schedule = decided([timeout(1, 'election')]);
+  const [small, large] = [3, 5].map((peers) => ({
+    ...file,
+    schedule: { ...schedule, config: { ...schedule.config, peers } },
+  }));
+  const init = (config, ...rest) => {
+    if (config.peers.length < 5) throw new Error('five servers are needed');
+    return raft.init(config, ...rest);
+  };
+  const fails = (files, minServers) =>
+    retry({ ...raft, init }, { files, minServers }).status === 'failing';
+  expect([fails([small, large], 5), fails([small, large], 3), fails([small], 5)]).toEqual([
+    false,
+    true,
+    true,
+  ]);
+});

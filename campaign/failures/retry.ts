@@ -48,6 +48,8 @@ export interface RetryRequest extends KnownSpec {
   readonly files: readonly StoredRun[];
   /** The run that the failure's seed generates now. */
   readonly seed?: Schedule | undefined;
+  /** A peer need not work with fewer servers, so a shrunk run that has fewer counts only for its recorded check. */
+  readonly minServers?: number;
   /** The pass of the only file, if the caller has run it. Such a file must hold even for a known bug. */
   readonly passed?: RunResult;
   /** Whether to look for the recorded violation in generated runs too. */
@@ -94,8 +96,10 @@ export function retry(peer: Peer, request: RetryRequest): Retried {
   return unobserved(() => {
     const tried: Retried[] = [];
     for (const file of files) {
-      tried.push(retryFile(peer, file, request, strict));
-      if (tried.at(-1)!.status === 'failing') return tried.at(-1)!;
+      const retried = retryFile(peer, file, request, strict);
+      if (mayBeTooSmall(file, retried, request)) continue;
+      if (retried.status === 'failing') return retried;
+      tried.push(retried);
     }
     const ofSeed = seed && judgeRun(peer, execute(peer, seed, strict), request);
     if (ofSeed?.status === 'failing') return ofSeed;
@@ -105,6 +109,15 @@ export function retry(peer: Peer, request: RetryRequest): Retried {
     const ofPass = tried.find(({ status }) => status !== 'inapplicable') ?? tried[0];
     return first('unfinished') ?? first('known') ?? ofPass ?? { status: 'repaired' };
   });
+}
+
+function mayBeTooSmall(
+  file: StoredRun,
+  { run }: Retried,
+  { files, minServers = 0 }: RetryRequest,
+): boolean {
+  const isOther = run !== undefined && run.result.violation!.property !== run.recorded;
+  return isOther && file !== files.at(-1) && file.schedule.config.peers < minServers;
 }
 
 function execute(peer: Peer, schedule: Schedule, strict: boolean): RetriedRun {

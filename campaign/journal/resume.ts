@@ -88,7 +88,8 @@ export function reserveResult<Q, S, Resumable>(
   if (name === null) return null;
   const path = join(directory, name);
   try {
-    const restart = reasonToRestart(readIdle(path, kind));
+    // Only `--resume` finishes the reports of a completed search. The user may have saved a regression since.
+    const restart = reasonToRestart({ ...readIdle(path, kind), isReporting: false });
     if (restart === null) return open(path);
     discardJournal(path);
     onRestart(name, restart);

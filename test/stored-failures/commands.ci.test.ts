@@ -3,6 +3,8 @@ import { rmSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { Team } from './team.ts';
+import { parseJournal, printJournal } from '../../campaign/journal/file.ts';
+import { fuzzKind } from '../../campaign/kinds/fuzz/definition.ts';
 
 const ending = (code, text = '') => ({ code, out: expect.stringContaining(text) });
 const silentPass = () => ({ code: 0, out: expect.not.stringContaining('Warning') });
@@ -161,4 +163,35 @@ test.each([
   ];
   team.write('a/run.json', JSON.stringify({ ...file, engine, peer, ...more }));
   expect(await team.run(command)).toMatchObject(expected);
+});
+
+test('a result that was killed during its reports, or before its first seed, blocks no later command', async () => {
+  const team = new Team('doubleVote');
+  const shard = 'fuzz --runs 8 --shard 1/1 --results out --no-shrink';
+  await team.run(shard);
+  const named = (end) => readdirSync(join(team.cwd, 'out')).find((it) => it.endsWith(end));
+  const journal = parseJournal(team.read(`out/${named('.journal')}`), 'out', fuzzKind);
+  const empty = { ...journal, ended: false, state: fuzzKind.emptyState };
+  team.write('early/a.journal', printJournal(fuzzKind, empty));
+  reopen(team, () => true, 'out');
+  expect((await team.run(`save out/${named('.json')} --as bug`)).code).toBe(0);
+  expect((await team.run(shard)).code).toBe(1);
+  expect((await team.run('merge out early --no-shrink')).code).toBe(1);
+});
+
+test('shards of crash points merge whether or not their file has a `fallbackScenario`', async () => {
+  const team = new Team('');
+  const file = JSON.parse(readFileSync('scenarios/regressions/two-votes-in-a-term.json', 'utf8'));
+  for (const [at, fallbackScenario] of [undefined, 'portfolio'].entries()) {
+    team.write(
+      'a.json',
+      JSON.stringify({
+        ...file,
+        formatVersion: 10,
+        fallbackScenario,
+      }),
+    );
+    await team.run(`crash-points a.json --no-config --limit 2 --shard ${at + 1}/2 --results out`);
+  }
+  expect(await team.run('merge out --no-config')).toMatchObject(ending(1, '2 tried'));
 });

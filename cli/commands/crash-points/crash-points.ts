@@ -141,7 +141,8 @@ function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashReq
     return { source: `seed ${seed}`, ...run, ...asked };
   }
   const { file, scenario } = readWithRules(target, flags);
-  const stored = JSON.parse(printScheduleFile({ ...file, expect: null })) as {
+  const bare = { ...file, expect: null, fallbackScenario: undefined, acknowledgedDrift: undefined };
+  const stored = JSON.parse(printScheduleFile(bare)) as {
     formatVersion: number;
   };
   // Shards merge only if their requests are equal, so a file keeps the version that earlier releases stored.
