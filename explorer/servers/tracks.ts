@@ -39,6 +39,7 @@ class ServerTracks<S, M extends PeerMessage> {
   private readonly tracks: readonly Track[];
   private readonly log: LogTrack;
   private readonly recording: Recording<S, M>;
+  private readonly texts = new WeakMap<object, string>();
   private readonly hidden: number;
   private newest: Touch<S>;
   /** The peer's private state as of `newest`. */
@@ -91,7 +92,7 @@ class ServerTracks<S, M extends PeerMessage> {
   }
 
   private numberOf(state: unknown, width = STATE_LENGTH): number {
-    const text = showIndented(state, width);
+    const text = showIndented(state, width, this.texts);
     if (!this.states.has(text)) this.states.set(text, this.states.size + 1);
     return this.states.get(text)!;
   }

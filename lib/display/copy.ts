@@ -1,7 +1,7 @@
 /** Copies a value that will change, so that it can be displayed later. The copy has the same shape. */
 import { isLongList, commonPrefix } from '../arrays.ts';
 import { isObject, type Part } from '../values.ts';
-import { leaf, Shape, shapeOf, type Reader, namedFieldsOf } from './shape.ts';
+import { leaf, Shape, shapeOf, type Reader, namedFieldsOf, UNREAD_NAME } from './shape.ts';
 
 export interface CopyStyle extends Reader {
   /** Returns what stands for an object that needs no copy, or that has a copier of its own. */
@@ -37,7 +37,7 @@ export function copyForDisplay(root: unknown, style: CopyStyle, owner?: unknown)
     const shape = shapeOf(value, style);
     const { name, kind, value: length } = shape;
     if (kind === 'leaf') return shape;
-    if (Number(length) > (name === '' ? maxItems : MAX_ELEMENTS))
+    if (Number(length) > (name === '' || name === 'Set' ? maxItems : MAX_ELEMENTS))
       return leaf(`${name}[… ${length} in all]`);
     if (isLongList(value) && (maxItems < Infinity || namedFieldsOf(value).length === 0)) {
       return copyLongList(value, copyPart);
@@ -45,15 +45,36 @@ export function copyForDisplay(root: unknown, style: CopyStyle, owner?: unknown)
     const own = [...shape.parts()];
     if (own.length > maxItems) return leaf(`${name}{… ${own.length} in all}`);
     const parts = own.map(([key, item]): Part => [copyPart(key), copyPart(item)]);
-    if (name !== '') return new Shape(name, kind, () => parts, length);
-    const record = Object.fromEntries(parts as [PropertyKey, unknown][]);
-    if (kind === 'list') return Object.assign([], record);
-    if (own.every(([key, item]) => typeof key === 'string' && !isObject(item)))
-      flatCopies.set(value, { names: Object.keys(record), record });
-    return record;
+    const last = lastCopies.get(value);
+    if (last?.name === name && areSame(last.parts, parts)) return last.made;
+    const made = assemble(shape, parts);
+    const isRecord = name === '' && kind === 'fields';
+    if (isRecord && own.every(([key, item]) => typeof key === 'string' && !isObject(item)))
+      flatCopies.set(value, { names: Object.keys(made), record: made as Record<string, unknown> });
+    else lastCopies.set(value, { name, parts, made });
+    return made;
   }
 
   return copy(root, 0);
+}
+
+function assemble({ name, kind, value: length }: Shape, parts: readonly Part[]): object {
+  if (name !== '') return new Shape(name, kind, () => parts, length);
+  const record = Object.fromEntries(parts as [PropertyKey, unknown][]);
+  return kind === 'list' ? Object.assign([], record) : record;
+}
+
+/** The last copy of each other object. If a step leaves it unchanged, nothing compares or prints it again. */
+const lastCopies = new WeakMap<object, { name: string; parts: readonly Part[]; made: object }>();
+
+function areSame(before: readonly Part[], after: readonly Part[]): boolean {
+  return (
+    before.length === after.length &&
+    before.every(
+      ([key, item], at) =>
+        Object.is(key, after[at]![0]) && Object.is(item, after[at]![1]) && key !== UNREAD_NAME,
+    )
+  );
 }
 
 /** The frozen records at the start of each long list, and their copies. */

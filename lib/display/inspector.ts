@@ -1,5 +1,5 @@
 /** Reads what only V8's inspector can: the variables of a closure, and the private fields of an instance. */
-import { leaf } from './shape.ts';
+import { leaf, UNREAD_NAME } from './shape.ts';
 import { held, HELD_GLOBAL } from '../held.ts';
 import type { Part } from '../values.ts';
 import { inspector, type InspectorSession, realGlobal } from '../debugging.ts';
@@ -67,8 +67,6 @@ const MAX_INSPECTED = 50;
 
 /** Whether the instances of each prototype have private fields. */
 const hasPrivateFields = new WeakMap<object, boolean>();
-/** The name of the part that stands for private fields which were not read. */
-export const UNREAD_NAME = '#…';
 const UNREAD: readonly Part[] = [[UNREAD_NAME, leaf('<private fields>')]];
 
 /**

@@ -7,6 +7,8 @@ export interface PrintStyle extends Reader {
   readonly share?: number;
   /** Whether a value that does not fit on a line gets one line for each part. */
   readonly isIndented?: boolean;
+  /** It keeps the complete texts of objects, for a caller that prints many states with shared parts. */
+  readonly texts?: WeakMap<object, string>;
   /** Returns the text of a value that has a notation of its own. */
   readonly describe?: (value: unknown) => string | undefined;
 }
@@ -29,6 +31,8 @@ export function printValue(
   if (!isObject(value)) return printPrimitive(value, Math.max(width, MIN_STRING));
   if (parents.includes(value)) return '<cycle>';
   if (parents.length > MAX_DEPTH) return '…';
+  const known = style.texts?.get(value);
+  if (known !== undefined && known.length <= width) return known;
   const shape = shapeOf(value, style);
   const { name, kind } = shape;
   if (kind === 'leaf') return name;
@@ -39,7 +43,9 @@ export function printValue(
   let body = items.join(', ');
   if (style.isIndented === true && body.length > LINE_WIDTH)
     body = `\n  ${items.join(',\n').replaceAll('\n', '\n  ')}\n`;
-  return kind === 'list' ? `${name}[${body}]` : `${name}{${body}}`;
+  const text = kind === 'list' ? `${name}[${body}]` : `${name}{${body}}`;
+  if (style.texts !== undefined && !/…|<cycle>/.test(text)) style.texts.set(value, text);
+  return text;
 }
 
 function printPrimitive(value: unknown, width: number): string {

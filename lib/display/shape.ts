@@ -7,6 +7,8 @@ import { bytesOf, isObject, kindOf, tagOf, type Part } from '../values.ts';
 /** Says how much of the user's code a display may run. By default it runs only the traps of a proxy. */
 export interface Reader {
   readonly callsGetters?: boolean;
+  /** Whether a path names the members of a Set by position, as it does in hosted code. */
+  readonly listsSets?: boolean;
   readonly callsToJson?: (value: object) => boolean;
   /** Returns what to show in place of an object that must not be read. */
   readonly replaces?: (value: object) => Shape | undefined;
@@ -35,6 +37,18 @@ export function leaf(text: string, value?: Shape['value']): Shape {
   return new Shape(text, 'leaf', () => [], value);
 }
 
+/** The name of the part that stands for private fields which were not read. */
+export const UNREAD_NAME = '#…';
+
+const UNREADABLE = leaf('<unreadable>');
+const GETTER = leaf('<getter>');
+const THROWS = leaf('<throws>');
+
+/** Whether nothing is known of a value, not even that it exists. */
+export function isUnread(shape: Shape): boolean {
+  return shape === UNREADABLE || shape === GETTER || shape === THROWS;
+}
+
 /** The prototypes of the objects that a host lends to the user's code. Their fields are not shown. */
 export const hostPrototypes = new WeakSet<object>();
 
@@ -42,7 +56,7 @@ export function shapeOf(value: object, reader: Reader): Shape {
   try {
     return reader.replaces?.(value) ?? (value instanceof Shape ? value : read(value, reader));
   } catch {
-    return leaf('<unreadable>');
+    return UNREADABLE;
   }
 }
 
@@ -129,6 +143,10 @@ function collectionShape(
   const isImitated = attempt(entries) instanceof Shape;
   if (isImitated && reader.callsGetters !== true) return leaf(`${kind}{…}`);
   const imitated = isImitated && [...(collection as Map<unknown, unknown>).entries()];
+  if (kind === 'Set' && reader.listsSets === true) {
+    const members = Array.from(imitated || entries(), ([member], at): Part => [at, member]);
+    return new Shape(kind, 'list', () => [...members, ...fields], members.length);
+  }
   function* parts(): Generator<Part> {
     for (const [key, item] of imitated || entries()) yield [key, kind === 'Set' || item];
     yield* fields;
@@ -142,14 +160,14 @@ function memberOf(owner: object, key: PropertyKey, { callsGetters }: Reader): un
   const found = Object.getOwnPropertyDescriptor(owner, key);
   // Hosts and libraries keep their machinery under symbols.
   if (typeof key === 'symbol' && isObject(found?.value)) return leaf('…');
-  return found?.get === undefined ? found?.value : leaf('<getter>');
+  return found?.get === undefined ? found?.value : GETTER;
 }
 
 function attempt(call: () => unknown): unknown {
   try {
     return call();
   } catch {
-    return leaf('<throws>');
+    return THROWS;
   }
 }
 

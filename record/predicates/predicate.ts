@@ -229,7 +229,7 @@ class PredicateParser {
     this.usages.push(usage);
     return (facts, other) => {
       const value = operand.read(facts);
-      if (value === undefined) usage.missed ||= operand.isNowhere!(facts);
+      if (value === undefined) usage.missed ||= !usage.found && operand.isNowhere!(facts);
       else if (typeof value !== 'object' || value === null || other === null) usage.found = true;
       else usage.missed = true;
       return value;

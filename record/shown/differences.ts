@@ -1,11 +1,10 @@
 /** Compares two values for display. It reads them as they are printed, but compares all that they hold. */
 import { commonPrefix, isLongList } from '../../lib/arrays.ts';
-import { shapeOf, leaf, namedFieldsOf } from '../../lib/display/shape.ts';
+import { shapeOf, leaf, namedFieldsOf, UNREAD_NAME } from '../../lib/display/shape.ts';
 import { isObject } from '../../lib/values.ts';
 import { isLog, textOf } from '../../sim/node/values.ts';
 import { diff, type Difference, type DiffOptions, type TextDifference } from '../diff.ts';
 import { isOfRaft, namedParts, show, SHOWN } from './values.ts';
-import { UNREAD_NAME } from '../../lib/display/inspector.ts';
 import { inferred, isInferredLog } from './inferred.ts';
 
 /** A difference below this level is listed as one of its ancestor at this level. */

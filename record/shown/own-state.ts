@@ -15,6 +15,9 @@ import { partAt } from './values.ts';
 
 export const UNREADABLE_STATE = leaf('<unknown: the fields of this program cannot be read>');
 
+/** A host records an undefined item of a list as null, which predicates compare. */
+export const UNDEFINED_ITEM = leaf('undefined');
+
 /** The inspector is slow, so a copy of every step reads the private fields of only this many objects. */
 const MAX_INSPECTED = 20;
 
@@ -32,10 +35,9 @@ export function ownStateAt<S, M extends PeerMessage>(
   if (given !== undefined && !(isObject(given) && roughCopies.has(given)))
     return partAt(given, path);
   if (!(state instanceof Memento)) return partAt(given ?? state, path);
-  // A recorded number or word is exact, and saves the replay. Deeper paths may cross a Set, which is a list there.
+  // A recorded number or word is exact, and saves the replay.
   const recorded = valueAt(given, path);
   if (
-    (path.length === 1 || path.at(-1) === 'length') &&
     recorded != null &&
     !isObject(recorded) &&
     !(typeof recorded === 'string' && /^…$|^\d+ bytes$/.test(recorded))
@@ -52,11 +54,13 @@ export function ownStateAt<S, M extends PeerMessage>(
     const style: CopyStyle = {
       maxItems: isHosted ? maxItems : maxItems && Number.MAX_SAFE_INTEGER,
       callsGetters: !isHosted,
+      listsSets: isHosted,
       privateParts: privateReader(!isHosted, maxItems && MAX_INSPECTED),
       keeps: (value) =>
         !isHosted && isLog(value) ? CapturedLog.of(value, view.log as CapturedLog) : undefined,
     };
     return copyForDisplay(partAt(root, path, style), style, root);
   });
+  if (copy === undefined && recorded === null) return UNDEFINED_ITEM;
   return copy === UNREADABLE_STATE ? otherwise : copy;
 }

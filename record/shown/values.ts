@@ -50,8 +50,13 @@ export function show(value: unknown, width = TEXT_WIDTH): string {
 }
 
 /** Prints a value on several lines, for the page. A long field leaves room for the others. */
-export function showIndented(value: unknown, width: number): string {
+export function showIndented(
+  value: unknown,
+  width: number,
+  texts = new WeakMap<object, string>(),
+): string {
   return printValue(value, width, {
+    texts,
     ...SHOWN,
     callsToJson: hasToJson,
     describe: () => undefined,

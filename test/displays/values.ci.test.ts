@@ -139,10 +139,10 @@ const anyChange = fc
     pair.map((value) => holders.reduce((inner, holder) => holder.replace('$', () => inner), value)),
   );
 
-function recordingOf(peer) {
+function recordingOf(peer, maxEvents = 80) {
   const seed = { high: 0, low: 1 };
   const { config, faults } = scenarioNamed('calm').draw(seed, 3);
-  const limits = { ...config.limits, maxEvents: 80 };
+  const limits = { ...config.limits, maxEvents };
   return new Recording(
     peer,
     { scenario: 'calm', seed, faults, config: { ...config, limits } },
@@ -307,13 +307,15 @@ test("the host's objects and the code behind private fields stay out of a displa
 });
 
 test.each(KINDS)(
-  'a %s has its Sets by member, and the named fields of its long lists',
+  'a %s has the members of its Sets, and the named fields of its long lists',
   async (kind) => {
     const fields = [1, 2].map(
       (it) => `{ set: new Set([2, 0]), list: Object.assign(Array(70).fill(0), { offset: ${it} }) }`,
     );
     const ask = stepperOf(recordingOf(await peerWith(kind, ...fields)));
-    expect(ask(0, 'print n1.state.set.0')).toBe('n1.state.set.0: true');
+    expect(ask(0, 'print n1.state.set.0')).toBe(
+      `n1.state.set.0: ${kind === 'pure peer' ? true : 2}`,
+    );
     const [event] = / in #\d+/.exec(ask(70, 'why n2.state.hasChanged'));
     expect(ask(70, 'why n2.state.list')).toContain(event);
   },
@@ -364,4 +366,28 @@ test('`diff` admits the private fields that it has not read, and a quoted key ke
   const { number } = recording.events.find(({ arrived }) => arrived !== null);
   expect(ask(0, `diff ${number}`)).toMatch(/the private fields of \d objects were not compared/);
   expect(ask(0, 'print n1.state."a  b"')).toMatch(/: 4$/);
+});
+
+test('a predicate on a class compares what its host has recorded, and no getter that has not run', async () => {
+  const fields =
+    '{ list: [undefined], set: new Set([2, 3]), own: { get a() { return 1; } }, wait: new (class { ms = 5; hasRef() {} })() }';
+  const recording = recordingOf(await peerWith('class', fields));
+  const holds = (text) => evaluateExpression(recording, { position: 9 }, `n1.state.${text}`);
+  expect(['list.0 == null', 'set.n1 == 3', 'wait.ms == 5', 'own.a != 9'].map(holds)).toEqual([
+    true,
+    true,
+    true,
+    false,
+  ]);
+});
+
+test('a search backwards for an absent key replays a server only a few times', async () => {
+  const hosted = await peerWith('class', '{}');
+  let starts = 0;
+  const peer = { ...hosted, init: (...args) => (starts++, hosted.init(...args)) };
+  const recording = recordingOf(peer, 1_500);
+  starts = 0;
+  for (let position = recording.length - 1; position > 0; position--)
+    evaluateExpression(recording, { position }, 'n1.state.matchIndex.9 == 5');
+  expect(starts).toBeLessThan(10);
 });

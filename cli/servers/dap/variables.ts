@@ -209,6 +209,8 @@ export function toJsonValue(value: unknown, within: readonly unknown[] = []): un
     if (shape.kind === 'leaf') return shape.name;
     const parts = [...shape.parts()];
     if (shape.kind === 'Set' && shape === value) return parts.map(([member]) => plain(member));
+    if (shape.kind === 'list' && shape.name === 'Set')
+      return parts.map(([, member]) => plain(member));
     const hasTextKeys = parts.every(([key]) => typeof key === 'string');
     return Object.fromEntries(
       (hasTextKeys ? parts : [...namedParts(shape)]).map(([name, child]) => [
