@@ -26,12 +26,26 @@ export interface Trial {
 interface Test {
   fn: () => unknown;
   mode?: string;
+  readonly errors: readonly unknown[];
   readonly parent: Block;
 }
 
 interface Block {
   readonly hooks: readonly { readonly type: string; readonly fn: () => unknown }[];
   readonly parent?: Block;
+}
+
+/** The parts of the state of Jest's `expect` that concern snapshots. */
+interface Matchers {
+  /** A snapshot that differs does not throw. Its error waits here until the test ends. */
+  readonly suppressedErrors: unknown[];
+  readonly snapshotState: { clear(test: Test): void };
+}
+
+interface TestEvent {
+  readonly name: string;
+  readonly test?: unknown;
+  readonly runtimeGlobals?: { readonly expect: unknown };
 }
 
 /** A mutant is taken to hang if a test passes this many times more switches, or waits this long. */
@@ -44,6 +58,7 @@ const FULL_TANK = 20_000_000;
 export default class MutantEnvironment extends TestEnvironment {
   private readonly trial = Reflect.get(globalThis, 'mutantTrial') as Trial;
   private readonly mutant = this.trial.queue.shift();
+  private expect!: { getState(): Matchers };
 
   constructor(...args: ConstructorParameters<typeof TestEnvironment>) {
     super(...args);
@@ -56,12 +71,14 @@ export default class MutantEnvironment extends TestEnvironment {
     if (this.mutant !== undefined) alive.delete(this.mutant);
   }
 
-  handleTestEvent({ name, test }: { readonly name: string; readonly test?: unknown }): void {
+  handleTestEvent({ name, test, runtimeGlobals }: TestEvent): void {
     const { alive, board } = this.trial;
+    if (name === 'setup') this.expect = runtimeGlobals!.expect as typeof this.expect;
     if (this.mutant === undefined) {
       if (name === 'test_fn_start') this.repeatWithMutants(test as Test);
     } else if (name === 'run_start') alive.add(this.mutant);
-    else if (name === 'test_fn_failure' || name === 'hook_failure') alive.delete(this.mutant);
+    else if (name === 'hook_failure') alive.delete(this.mutant);
+    else if (name === 'test_done' && (test as Test).errors.length > 0) alive.delete(this.mutant);
     else if (name === 'test_start' && !alive.has(this.mutant)) (test as Test).mode = 'skip';
     if (name === 'test_start') board.fuel = FULL_TANK;
   }
@@ -79,10 +96,17 @@ export default class MutantEnvironment extends TestEnvironment {
       ...hooksOf(parent, 'beforeEach'),
       fn,
     ];
-    const passes = (mutants: readonly Mutant[], fuel: number): Promise<boolean> => {
+    const passes = async (mutants: readonly Mutant[], fuel: number): Promise<boolean> => {
+      const { snapshotState, suppressedErrors } = this.expect.getState();
+      const earlier = suppressedErrors.length;
+      // Jest numbers the snapshots of a test, and a repeat must begin with the first.
+      snapshotState.clear(test);
       board.switchTo(mutants);
       board.fuel = fuel;
-      return succeeds(steps).finally(() => board.switchTo([]));
+      const hasFinished = await succeeds(steps);
+      board.switchTo([]);
+      const mismatches = suppressedErrors.splice(earlier);
+      return hasFinished && mismatches.length === 0;
     };
     test.fn = async (): Promise<void> => {
       for (const each of takeReached()) cold.add(each);

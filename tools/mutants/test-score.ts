@@ -14,7 +14,8 @@
  *
  * A source may have a range of lines, as in `a.ts:10-20`. The test files run in the given order,
  * so list the fast ones first. Only code in Jest's own process is mutated, and not the built
- * program. The exit code is 1 if a test fails by itself.
+ * program. With PREBUILT=1, that is the result of `npm run build`. The exit code is 1 if a test
+ * fails by itself.
  */
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
@@ -78,6 +79,7 @@ const config = JSON.stringify({
   ...base,
   rootDir: resolve(),
   testEnvironment: '<rootDir>/tools/mutants/environment.ts',
+  // Jest starts once for each file, so this script builds one program for all of them.
   globalSetup: undefined,
   globalTeardown: undefined,
   // One test is repeated for many mutants within this time.
@@ -88,10 +90,23 @@ const config = JSON.stringify({
 
 /** Runs the files in this process, and returns Jest's messages about those that fail. */
 async function runJest(paths: string[]): Promise<string[]> {
-  const argv = { $0: 'jest', _: paths, config, runInBand: true, runTestsByPath: true };
+  // With `ci`, Jest never stores a mutant's output as a new snapshot.
+  const argv = { $0: 'jest', _: paths, config, ci: true, runInBand: true, runTestsByPath: true };
   const { results } = await runCLI(argv, [resolve()]);
   if (results.testResults.length < paths.length) return [`Jest does not run ${paths[0]}`];
   return results.testResults.flatMap(({ failureMessage }) => failureMessage || []);
+}
+
+/** Loads the global set-up or teardown that Jest's configuration names. Both are synchronous. */
+async function loadHook(path: string): Promise<() => void> {
+  const hook = (await import(path.replace('<rootDir>', '../..'))) as { default: () => void };
+  return hook.default;
+}
+
+if (tests.length > 0) {
+  const setUp = await loadHook(base.globalSetup!);
+  setUp();
+  process.on('exit', await loadHook(base.globalTeardown!));
 }
 
 for (const path of tests) {
