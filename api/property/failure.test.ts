@@ -132,3 +132,7 @@ test('a timed schedule is summarised by its faults', () => {
     '2 servers, 0 clients, 0 faults',
   );
 });
+
+test('a run without files that cannot be shrunk shows its last events', () => {
+  expect(runForTest(raft, schedule).story()[0]).toMatch(/^all \d+ events/);
+});

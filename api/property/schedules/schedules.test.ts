@@ -218,3 +218,10 @@ describe('examples', () => {
     expect(shrunk(decided)).toEqual([decided]);
   });
 });
+
+test('shrinking never adds a server', () => {
+  const empty = emptySchedule({ peers: { min: 2, max: 2 } });
+  const example = { ...empty, faults: [{ kind: 'crash', node: 1, atUs: 0, forUs: 100_000 }] };
+  const smaller = [...schedules({ peers: { min: 1, max: 5 } }).shrink(example, undefined)];
+  expect(new Set(smaller.map(({ value }) => value.config.peers))).toEqual(new Set([1, 2]));
+});
