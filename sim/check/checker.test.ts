@@ -5,6 +5,7 @@ import { Step } from '../node/step.ts';
 import { entry, FakeCluster, fakeClusterInvariants, write } from './testing.ts';
 import { allInvariants, endToEndInvariants, localInvariants } from './invariants/index.ts';
 import type { Invariant } from './invariant.ts';
+import { designOf } from '../node/design.ts';
 
 const base = {
   kind: 'local',
@@ -280,4 +281,23 @@ describe('the invariant lists', () => {
     expect(localInvariants.every(({ kind }) => kind === 'local')).toBe(true);
     expect(new Set(allInvariants.map(({ name }) => name)).size).toBe(allInvariants.length);
   });
+});
+
+test.each([
+  ['Shown', 'Shown'],
+  ['Disabled', null],
+])('a finding in a view counts only if its check runs: %s', (check, broken) => {
+  const cluster = new FakeCluster(3, [never('Shown')]);
+  cluster.step(2, { finding: { check, code: 'broke', facts: { name: check, server: 2 } } });
+  expect(cluster.broken).toBe(broken);
+});
+
+test('an entry that is kept below a snapshot is checked once, when it is committed', () => {
+  const { invariant, asked } = spy();
+  const cluster = new FakeCluster(3, [invariant]);
+  cluster.node(2).design = designOf({ design: ['trailing-entries'] });
+  cluster.follow(2, 1, 1, write(0, entry(1), entry(1)));
+  cluster.commit(2, 1);
+  cluster.snapshot(2, 2, 1, undefined, { log: cluster.node(2).view.log, commitIndex: 2 });
+  expect(asked.filter((each) => each.startsWith('commit'))).toEqual(['commit n2 1', 'commit n2 2']);
 });

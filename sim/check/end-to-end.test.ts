@@ -257,3 +257,14 @@ describe('Replica Agreement', () => {
     expect(cluster.broken).toBeNull();
   });
 });
+
+test('a server that applies another entry than the committed one is reported with both', () => {
+  const cluster = replicated(new FakeCluster(3, [stateMachineSafety]));
+  cluster.commit(1, 1);
+  cluster.follow(3, 1, 1, write(0, y));
+  cluster.apply(3, 1, 0);
+  expect(cluster.checker.violation).toMatchObject({
+    code: 'applied-another',
+    message: expect.stringMatching(/"y".*"x"/),
+  });
+});

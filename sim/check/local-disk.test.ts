@@ -5,6 +5,7 @@ import { effectOrdering, restartTruth } from './invariants/durability.ts';
 import { entry, FakeCluster, write } from './testing.ts';
 import { snapshotTruth } from './invariants/state-machine.ts';
 import { voteOnce } from './invariants/election.ts';
+import { designOf } from '../node/design.ts';
 
 const x = entry(1, 'x');
 const y = entry(1, 'y');
@@ -426,5 +427,64 @@ describe('Snapshot Truth', () => {
     cluster.snapshot(2, 1, 1);
     cluster.snapshot(3, 2, 1, 22, { term: 1, commitIndex: 2, lastApplied: 0 });
     expect(cluster.broken).toBeNull();
+  });
+});
+
+test.each([
+  [[2, 3], true],
+  [[2], false],
+])(
+  'a later commit by two of four, with the votes of %j, suggests `commitQuorum`: %p',
+  (voters, isSuggested) => {
+    const cluster = new FakeCluster(4, [commitDurability]);
+    for (const id of voters) cluster.send(id, 1, { type: 'Vote', term: 1, vote: 1 });
+    cluster.elect(1, 1, write(0, x, y));
+    cluster.follow(2, 1, 1, write(0, x, y));
+    cluster.follow(3, 1, 1, write(0, x));
+    cluster.flush(1, 2, 3);
+    cluster.commit(1, 1);
+    cluster.commit(1, 2);
+    const { facts, notes = [] } = cluster.checker.violation;
+    expect(facts).toMatchObject({ entry: { index: 2 }, holders: 2, servers: 4 });
+    expect(notes.some(({ code }) => code === 'smaller-commit-quorum')).toBe(isSuggested);
+  },
+);
+
+test('a message of a later term that acknowledges nothing keeps the earlier promise', () => {
+  const cluster = spread(new FakeCluster(3, [restartTruth]));
+  cluster.send(2, 1, { type: 'Ack', term: 1, match: 2 });
+  cluster.send(2, 3, { type: 'Refusal', term: 2 });
+  cluster.node(2).durable.term = 2;
+  cluster.restart(2);
+  expect(cluster.checker.violation).toMatchObject({
+    code: 'forgot-entries',
+    facts: { matchIndex: 2, matchTerm: 1 },
+  });
+});
+
+test.each([
+  [1, 2, null],
+  [2, 1, 'held-by-minority'],
+])(
+  'only a leader may count its unstable log: n%i commits what n%i has stored',
+  (server, holder, code) => {
+    const cluster = new FakeCluster(3, [commitDurability]);
+    cluster.node(server).design = designOf({ design: ['unstable-log'] });
+    cluster.elect(1, 1, write(0, x));
+    cluster.follow(2, 1, 1, write(0, x));
+    cluster.flush(holder);
+    cluster.commit(server, 1);
+    expect(cluster.checker.violation?.code ?? null).toBe(code);
+  },
+);
+
+test('a snapshot with another state than the replicas had is reported with its server and index', () => {
+  const cluster = spread(new FakeCluster(3, [snapshotTruth]));
+  cluster.commit(1, 1);
+  cluster.apply(1, 1, 7);
+  cluster.snapshot(2, 1, 1, 8);
+  expect(cluster.checker.violation).toMatchObject({
+    code: 'other-state',
+    message: expect.stringMatching(/^n2 .* entry 1 /),
   });
 });

@@ -3,6 +3,8 @@ import { expect, test } from '@jest/globals';
 import { votersOnly } from '../../contract/index.ts';
 import { logMatching } from './invariants/log.ts';
 import { FakeCluster } from './testing.ts';
+import { designOf } from '../node/design.ts';
+import { Step } from '../node/step.ts';
 
 const write = (command: string) => ({ after: 0, entries: [{ term: 1, command }] });
 const LEADING = { role: 'leader', term: 1, votedFor: 1, leader: 1 } as const;
@@ -68,3 +70,27 @@ test('a sole voter may skip terms', () => {
   }
   expect(cluster.broken).toBeNull();
 });
+
+test.each([
+  [0, null],
+  [2, 'Log Matching'],
+])(
+  'an unstable log that has revealed term %i and rewrites its lost terms violates %s',
+  (revealed, broken) => {
+    const cluster = new FakeCluster(1, [logMatching]);
+    // In later runs, the rule for sole voters of any design forgets these entries too.
+    Object.assign(cluster, { config: { checksVersion: 5 } });
+    const node = cluster.node(1);
+    node.design = designOf({ design: ['unstable-log'] });
+    const leadTwice = (command) => {
+      for (const term of [1, 2])
+        cluster.step(1, { ...LEADING, term }, { after: term - 1, entries: [{ term, command }] });
+    };
+    leadTwice('lost');
+    cluster.ledger.revealed[1].term = revealed;
+    cluster.restart(1);
+    cluster.checker.started(new Step(node, null, null, node.view, []));
+    leadTwice('new');
+    expect(cluster.broken).toBe(broken);
+  },
+);

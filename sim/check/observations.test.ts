@@ -6,9 +6,9 @@ import { isProduct, readSources } from '../../tools/imports.ts';
 import { completePeer } from '../peer/complete-peer.ts';
 import { breach } from './finding.ts';
 import { invariant } from './invariant.ts';
-import { checkResults, NO_CHECK_COUNTS } from './invariants/catalogue.ts';
+import { addCheckCounts, checkResults, NO_CHECK_COUNTS } from './invariants/catalogue.ts';
 import { voteOnce } from './invariants/election.ts';
-import { useProjectInvariants } from './invariants/index.ts';
+import { checksLostTo, useProjectInvariants } from './invariants/index.ts';
 import { allRules, rulesFor } from './invariants/rules.ts';
 import { violationOf } from './violation.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -107,4 +107,21 @@ ciTest('no product file but its own spells the name of a check', () => {
       return names.flatMap((name) => (code.includes(`'${name}'`) ? `${path}: ${name}` : []));
     });
   expect(spelt).toEqual([]);
+});
+
+test.each(['applied entries', 'commit index'])(
+  'an adapter that hides the %s loses Commit Before Apply',
+  (observation) => {
+    const lost = checksLostTo({ [observation]: 'show it' });
+    expect(lost['Commit Before Apply']).toBe('show it');
+    expect(lost).not.toHaveProperty('Election Safety');
+  },
+);
+
+test('the evaluations of several runs add up, check by check', () => {
+  const runs = [
+    { A: 1, B: 2 },
+    { B: 3, C: 4 },
+  ].map((evaluations) => ({ evaluations, lacks: [] }));
+  expect(addCheckCounts(...runs).evaluations).toEqual({ A: 1, B: 5, C: 4 });
 });

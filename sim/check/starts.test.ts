@@ -96,3 +96,42 @@ ciTest(
     expect([1, 2, 3, 4].map((seed) => outcome(peer, seed, 1))).toEqual(Array(4).fill('pass'));
   },
 );
+
+test('a forgotten commit points at the stored index', () => {
+  const cluster = new FakeCluster(3, [restartTruth]);
+  cluster.elect(1, 1, write(0, entry(1), entry(1)));
+  cluster.flush(1);
+  cluster.node(1).durable.commitIndex = 2;
+  cluster.restart(1);
+  const { code, facts } = cluster.checker.violation;
+  expect([code, restartTruth.breaches[code].offence(facts)]).toEqual([
+    'forgot-commit',
+    { index: 2 },
+  ]);
+});
+
+test.each([
+  [1, 'forgot-vote'],
+  [2, null],
+])(
+  'the leader of term 2 may forget its own vote only if its log ends there: term %i',
+  (lastTerm, code) => {
+    const cluster = new FakeCluster(3, [restartTruth]);
+    Object.assign(cluster, { peer: { adapterTraits: { showsOwnVote: true } } });
+    cluster.elect(1, 2, write(0, entry(lastTerm)));
+    cluster.flush(1);
+    cluster.send(1, 2, { type: 'Append', term: 2 });
+    cluster.node(1).durable.votedFor = 0;
+    cluster.restart(1);
+    expect(cluster.checker.violation?.code ?? null).toBe(code);
+  },
+);
+
+test('a server that starts as the leader must load all its entries', () => {
+  const cluster = new FakeCluster(3, [restartTruth]);
+  const { log } = cluster.node(1).view;
+  cluster.elect(1, 1, write(0, entry(1)));
+  cluster.flush(1);
+  cluster.restart(1, { role: 'leader', log });
+  expect(cluster.checker.violation?.code).toBe('disk-holds-other-range');
+});

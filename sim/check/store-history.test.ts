@@ -23,3 +23,10 @@ test.each([
   history.complete(history.invoke(SECOND, 3).number, true, 4);
   expect(history.refusedBehind(history.unexplained()!) !== undefined).toBe(isBlamed);
 });
+
+test('a history that has used up its search steps leaves later answers undecided', () => {
+  const history = new StoreHistory(store, () => ({ f: 'read', key: 'x' }));
+  history.steps = Infinity;
+  history.complete(history.invoke('c1.1', 1).number, 'never written', 2);
+  expect([history.unexplained(), history.isUndecided]).toEqual([null, true]);
+});

@@ -4,6 +4,7 @@ import { createModernRaftPeer } from '../../../raft/index.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { Ledger } from '../ledger.ts';
 import { commitKeepsUp } from './commit-keeps-up.ts';
+import { runSchedule } from '../../run.ts';
 
 /** A leader that counts its followers only in the steps for which `counts` returns true. */
 function counting(counts) {
@@ -169,4 +170,17 @@ describe('on scripted steps of a leader with two entries', () => {
   ])('the wait of a leader that %s is counted as excused', (_, changes) => {
     expect(outcome(changes)).toBe('excused');
   });
+});
+
+test('a step of a waiting leader counts as an evaluation only if it ends a round', () => {
+  const cluster = behindByOne(onlyAtEnd);
+  const evaluations = () =>
+    runSchedule(onlyAtEnd, cluster.schedule()).checks.find(
+      ({ name }) => name === commitKeepsUp.name,
+    ).times;
+  const before = evaluations();
+  cluster.propose(1, 'c');
+  cluster.settle();
+  cluster.heartbeat(1);
+  expect(evaluations()).toBe(before + 1);
 });

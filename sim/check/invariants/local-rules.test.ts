@@ -21,6 +21,9 @@ import { electedByMajority, electionRestriction } from './election.ts';
 import { oneChangeAtATime } from './membership.ts';
 import { CHECKS_VERSION } from './rules.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
+import { violationIn } from '../../../test/violation-in.ts';
+import { designOf } from '../../node/design.ts';
+import { changeAnswerTruth } from './operator.ts';
 
 describe('Commit Own Term', () => {
   /** n1 wrote entry 1 in term 1 and leads term 3. `holders` got the entry in term `got`. */
@@ -161,6 +164,26 @@ describe('Leader Heeded', () => {
     expect(recording.events[later.event]).toMatchObject({ name: 'deliver', node: 2 });
   });
 
+  test('breaks for a server that still ignores each message after its timer has fired', () => {
+    const polling = layered(stubborn, {
+      initial: {},
+      onInput(turn, input) {
+        turn.effects.push(setTimer('poll', 1_000));
+        if (!isTimer(input, 'poll')) turn.step(input);
+      },
+    });
+    const cluster = new Cluster(polling, { raft: { noopOnElection: false } });
+    cluster.timeout(1);
+    cluster.timeout(2);
+    cluster.settle();
+    for (let round = 0; round < 3; round++) {
+      cluster.timeout(1, 'heartbeat');
+      cluster.settle();
+      cluster.timeout(2, 'poll');
+    }
+    expect(violationIn(() => cluster.timeout(2, 'election'))?.property).toBe('Leader Heeded');
+  });
+
   test('holds for a server that reads its messages when a timer fires', () => {
     const polling = layered<{ inbox: readonly never[] }>(raft, {
       initial: { inbox: [] },
@@ -288,4 +311,45 @@ test('a check that is asked for and cannot run says what it needs', () => {
     "not applicable: the peer's `kinds` must include an append or a heartbeat",
     'not applicable: the peer must be the built-in Raft of scenario audit',
   ]);
+});
+
+test.each([
+  [[1, 2, 3, 4], null],
+  [[3, 4, 5], 'elected-behind'],
+])('a leader that has not applied its changes to %j needs overlapping quorums', (voters, code) => {
+  const cluster = new FakeCluster(5, [oneChangeAtATime]);
+  const node = cluster.node(1);
+  node.design = designOf({ design: ['applied-configurations'] });
+  Object.defineProperty(node, 'configuration', { value: votersOnly([1, 2, 3]) });
+  const change = { term: 1, kind: 'config', configuration: votersOnly(voters) };
+  cluster.follow(1, 1, 2, write(0, change, change));
+  cluster.elect(1, 2);
+  expect(cluster.checker.violation?.code ?? null).toBe(code);
+});
+
+test.each([
+  [0, 'rejected-but-appended'],
+  [1, null],
+  [null, null],
+])(
+  'a rejected change must not be appended after its request, at last index %p',
+  (lastIndexBefore, code) => {
+    const cluster = new FakeCluster(3, [changeAnswerTruth]);
+    const wanted = votersOnly([1, 2]);
+    cluster.elect(1, 1, write(0, { term: 1, kind: 'config', configuration: wanted }));
+    cluster.checker.changeAnswered(cluster.node(1), { wanted, accepted: null, lastIndexBefore });
+    expect(cluster.checker.violation?.code ?? null).toBe(code);
+  },
+);
+
+test('a majority of an earlier configuration in its log may elect a leader', () => {
+  const cluster = new FakeCluster(3, [electedByMajority]);
+  const changes = [[1], [1, 2]].map((voters) => ({
+    term: 1,
+    kind: 'config',
+    configuration: votersOnly(voters),
+  }));
+  cluster.step(1, { role: 'candidate', term: 2, votedFor: 1 }, write(0, ...changes));
+  cluster.elect(1, 2);
+  expect(cluster.broken).toBeNull();
 });

@@ -135,3 +135,18 @@ test('the loser of an election must not depose its winner', () => {
   });
   expect(afterLateRequest(second())).toBeNull();
 });
+
+test('a vote of an earlier term must not elect a candidate', () => {
+  const afterLateVote = (peer) =>
+    violationIn(() => {
+      const cluster = new Cluster(peer);
+      cluster.hold(({ to }) => to === 1);
+      cluster.campaign(1, 2);
+      cluster.deliver(cluster.messages()[0]);
+    });
+  expect(afterLateVote(second(onStale('becomeLeader(server);')))).toMatchObject({
+    property: CHECK,
+    facts: { server: 1, term: 1, ownTerm: 2, changed: 'role' },
+  });
+  expect(afterLateVote(second())).toBeNull();
+});
