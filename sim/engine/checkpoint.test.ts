@@ -21,6 +21,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import type { Intervention } from '../world/interventions.ts';
 import type { Simulation } from './simulation.ts';
+import { Client } from '../node/clients.ts';
 
 type AnySimulation = Simulation<unknown, PeerMessage>;
 
@@ -207,4 +208,24 @@ describe('restore recovers the entire state', () => {
       }
     }
   });
+});
+
+test('restore goes back to before the first lease, and forward to after it', () => {
+  const [subject, twin] = [1, 2].map(() =>
+    simulate({ peer: leasing, seed: 1, config: CALM_CONFIG, faults: [] }),
+  );
+  const before = subject.save();
+  subject.runTo(100);
+  expect(subject.nodes.some(({ timers }) => timers.hasLeases)).toBe(true);
+  const after = subject.save();
+  subject.restore(before);
+  expect(difference(subject, twin)).toBeNull();
+  subject.restore(after);
+  twin.runTo(100);
+  expect(difference(subject, twin)).toBeNull();
+});
+
+test('the copy of a client that is reading goes on reading', () => {
+  const client = Object.assign(new Client(1), { reads: true, waiting: true });
+  expect(client.clone()).toEqual(client);
 });

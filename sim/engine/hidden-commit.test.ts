@@ -34,3 +34,19 @@ test.each([
     );
   },
 );
+
+test('a snapshot of a hidden commit waits for the write, and so does all that follows it', () => {
+  const node = {
+    id: 1,
+    view: { role: 'leader', term: 1, commitIndex: 1 },
+    disk: { log: new LogImage() },
+    deferred: [],
+  };
+  const append = { type: 'appendEntries', token: 1, after: 0, entries: [{ term: 1, command: 7 }] };
+  const later = [
+    { type: 'saveSnapshot', token: 2, snapshot: { index: 1, term: 1, data: null } },
+    { type: 'saveHardState', token: 3, term: 1, votedFor: 1 },
+  ];
+  expect(block(node, { commitIndex: 0 }, [append, ...later])).toEqual([append]);
+  expect(node).toMatchObject({ blockedOn: 1, deferred: later });
+});

@@ -7,6 +7,12 @@ import { runSchedule } from '../run.ts';
 import { raft } from '../../raft/index.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { commandOf, requestOf } from '../node/clients.ts';
+import { simulate } from '../simulate.ts';
+import { CALM_CONFIG } from '../schedule/config.ts';
+import { store } from '../../linearizability/model/register.ts';
+import { inPlace } from '../../test/peers/in-place.ts';
+import { replicaAgreement } from '../check/invariants/state-machine.ts';
+import { violationIn } from '../../test/violation-in.ts';
 
 const ACKNOWLEDGED = 'Acknowledged Means Committed';
 const [FIRST, SECOND] = [commandOf(1, 1), commandOf(1, 2)];
@@ -109,4 +115,69 @@ describe('Acknowledged Means Committed', () => {
     tell(2, FIRST);
     expect(check()).toMatchObject({ status: 'not applicable' });
   });
+});
+
+describe('a peer with its own store', () => {
+  /** Starts three servers, whose steps do nothing but return the given effects. */
+  function startStore(effectsOf) {
+    const reporting = {
+      ...raft,
+      step: (config, state, input) => ({ state, effects: effectsOf(config, input) }),
+    };
+    const peer = {
+      ...inPlace(reporting, { saves: false }),
+      service: { ...store, request: () => ({ f: 'write', key: 'x', value: 1 }) },
+      adapterTraits: { ownStore: { isLoggedAs: () => true } },
+    };
+    const config = { ...CALM_CONFIG, peers: 3 };
+    return simulate({ peer, seed: 1, config, faults: [], invariants: [replicaAgreement] });
+  }
+
+  test('answers the probe of a recovery only by acknowledging that write', () => {
+    const simulation = startStore((_config, { id, call }) =>
+      call
+        ? [{ type: 'callReturned', id, call: call.number, outcome: 'acknowledged', output: null }]
+        : [],
+    );
+    const { services } = simulation.host;
+    services.probeCommand = SECOND;
+    const indices = [FIRST, SECOND].map((command) => {
+      simulation.intervene({ kind: 'propose', node: 1, command });
+      return services.probeIndex;
+    });
+    expect([simulation.violation, indices]).toEqual([null, [0, 1]]);
+  });
+
+  test.each([
+    ['agree', () => 7, null],
+    ['differ', (id) => id, { index: 5, state: 2, agreed: 1, isSampled: true }],
+  ])('has its skipped last states compared when the run ends: they %s', (_, stateAt, facts) => {
+    const simulation = startStore(({ id, comparedIndices = [] }) =>
+      [4, 5].map((index) => {
+        const isSkipped = !comparedIndices.includes(index);
+        const state = isSkipped ? undefined : stateAt(id);
+        return { type: 'storeApplied', index, previous: index - 1, state, isSkipped };
+      }),
+    );
+    for (const node of [1, 2]) simulation.intervene({ kind: 'propose', node, command: FIRST });
+    simulation.ledger.recordCommit(5, { term: 1, command: FIRST }, 1, 1);
+    // Another replica has reported the state that these two always skip.
+    simulation.ledger.recordApply(4, 9);
+    expect(simulation.violation).toBeNull();
+    simulation.host.replies.finish();
+    expect(simulation.violation?.facts ?? null).toEqual(facts && { server: 2, ...facts });
+  });
+});
+
+test.each([
+  [{}, 'not-logged'],
+  [{ isWrite: false }, undefined],
+  [{ id: 'never asked' }, undefined],
+])('a return vouches for an entry only if it answers a write: %j gives %s', (members, code) => {
+  const step = (_config, state, { id }) => ({
+    state,
+    effects: [{ type: 'callReturned', id, outcome: 'acknowledged', ...members }],
+  });
+  const cluster = new Cluster({ ...raft, acknowledges: 'committed', step });
+  expect(violationIn(() => cluster.propose(1, FIRST))?.code).toBe(code);
 });

@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
 import { raft } from '../../raft/index.ts';
 import type { Peer } from '../../contract/peer.ts';
@@ -363,4 +363,68 @@ describe('limits', () => {
       limit: { code: 'events' },
     });
   });
+});
+
+test('messages on clogged links count towards the limit of pending events', () => {
+  const simulation = simulate({ peer: raft, ...calm() });
+  jest.spyOn(simulation.network, 'waiting', 'get').mockReturnValue(200_000);
+  simulation.runTo(1);
+  expect(simulation.limit?.code).toBe('pending');
+});
+
+test('a server whose disk is about to fail may take a step without effects', () => {
+  const peer = {
+    ...raft,
+    adapterTraits: { diskFaults: { errors: true } },
+    step: (_config, state) => ({ state, effects: [] }),
+  };
+  const simulation = simulate({ peer, ...calm() });
+  const fault = { kind: 'write', code: 'EIO', after: 0, count: 1, keptPercent: 0 };
+  simulation.intervene({ kind: 'fail-disk', node: 1, fault });
+  simulation.intervene({ kind: 'propose', node: 1, command: 'x' });
+  expect(simulation.violation).toBeNull();
+  expect(simulation.nodes[1]).toMatchObject({ up: true, steps: 1, disk: { fault } });
+});
+
+test.each([true, false])(
+  'a peer without a design follows `uniqueIds: %p` of its run',
+  (uniqueIds) => {
+    const { nodes } = simulate({ peer: raft, ...calm(uniqueIds ? { uniqueIds } : {}) });
+    expect(nodes[1].design['unique-ids']).toBe(uniqueIds);
+  },
+);
+
+test.each([
+  [[], [2, 4]],
+  [['single-writes'], [1, 2, 3, 4]],
+  [['grouped-writes'], [4]],
+])(
+  'with the freedoms %j, two steps of two writes each are confirmed as %j',
+  (freedoms, expected) => {
+    const confirmed = [];
+    const peer = {
+      ...raft,
+      step(_config, state, { type, token, command = [] }) {
+        if (type === 'persisted') confirmed.push(token);
+        const effects = command.map((each) => ({
+          type: 'saveHardState',
+          token: each,
+          term: 0,
+          votedFor: 0,
+        }));
+        return { state, effects };
+      },
+    };
+    const clients = { ...CALM_CONFIG.clients, count: 0 };
+    const simulation = simulate({ peer, ...calm({ freedoms, clients }) });
+    simulation.intervene({ kind: 'propose', node: 1, command: [1, 2] });
+    simulation.intervene({ kind: 'propose', node: 1, command: [3, 4] });
+    simulation.runTo(6);
+    expect([simulation.violation, confirmed]).toEqual([null, expected]);
+  },
+);
+
+test("an invariant can read a server's own state", () => {
+  const simulation = simulate({ peer: raft, ...calm() });
+  expect(simulation.stateOf(2)).toBe(simulation.nodes[2].state);
 });

@@ -11,6 +11,9 @@ import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import type { Observer } from '../world/observer.ts';
 import { runSchedule, type RunOptions } from '../run.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
+import { simulate } from '../simulate.ts';
+import { CALM_CONFIG } from '../schedule/config.ts';
+import { keyValue } from '../peer/key-value.ts';
 
 interface Seen {
   /** How often each command was applied; a client repeats a command until it is answered. */
@@ -64,4 +67,11 @@ test('a nondeterministic state machine violates Replica Agreement', () => {
   const impure: StateMachine<number, null> = { initial: 0, apply: () => [calls++, null] };
   const { violation } = run(1, raft, { machine: impure });
   expect(violation?.property).toBe('Replica Agreement');
+});
+
+test("a given machine, or null, replaces the peer's service and the checks of its answers", () => {
+  const peer = { ...raft, service: keyValue };
+  const hasHistory = (machine) =>
+    simulate({ peer, seed: 1, config: CALM_CONFIG, faults: [], machine }).ledger.history !== null;
+  expect([undefined, counting, null].map(hasHistory)).toEqual([true, false, false]);
 });

@@ -9,7 +9,7 @@ import { plainConfig } from '../../search/exhaustive/options.ts';
 import { searchExhaustively } from '../../search/exhaustive/testing.ts';
 import { portfolio } from '../../search/strategies/portfolio.ts';
 import { alarmsOf } from '../../test/metamorphic/alarms.ts';
-import { isTimer, layered, type AnyPeer } from '../../test/metamorphic/layer.ts';
+import { isTimer, layered, setTimer, type AnyPeer } from '../../test/metamorphic/layer.ts';
 import { withTicks, type TickOptions } from '../../test/metamorphic/timers.ts';
 import { sized } from '../../test/tier.ts';
 import { Cluster } from '../../api/cluster/index.ts';
@@ -230,4 +230,24 @@ test('a paused server that counts a lease gets its missed ticks before anything 
   const missed = (600_000 * 10) / CALM_CONFIG.raft.electionTimeoutMinUs;
   expect(ticksAfterPause(true)).toBe(missed);
   expect(ticksAfterPause(false)).toBe(1);
+});
+
+test.each([
+  ['do nothing', [], false],
+  ['act', [setTimer('other', 1_000)], true],
+])('single ticks prove the end of a lease only if they act: they %s', (_, acts, isOver) => {
+  const tick = setTimer('tick', 1_000);
+  const cluster = new Cluster({
+    ...raft,
+    timer: (name) => (name === 'other' ? null : name),
+    init: (config, durable) => ({ ...raft.init(config, durable), effects: [tick] }),
+    step: (_config, state, { type }) => ({
+      state,
+      effects: type === 'propose' ? [setTimer('lease', 100)] : [tick, ...acts],
+    }),
+  });
+  cluster.propose(1, 'x');
+  cluster.timeout(2, 'tick');
+  cluster.timeout(2, 'tick');
+  expect(cluster.simulation.nodes[1].timers.leases).toMatchObject([{ isOver }]);
 });
