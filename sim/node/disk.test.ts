@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import type { Effect, LogEntry } from '../../contract/peer.ts';
 import { Disk } from './disk.ts';
+import { sizeOf } from './blobs.ts';
 
 const entry = (term: number, command: number): LogEntry => ({ term, command });
 
@@ -197,4 +198,19 @@ test('a clone has every scalar of its original', () => {
   const values = Object.fromEntries(scalars.map((name) => [name, `the ${name}`]));
   expect(scalars).toContain('hasFailed');
   expect(Object.assign(disk, values).clone()).toMatchObject(values);
+});
+
+test('a blob is measured in characters, bytes or records, and other data as JSON', () => {
+  expect(['abc', Uint8Array.of(1, 2), [{}], { a: 1n }, undefined].map(sizeOf)).toEqual([
+    3, 2, 1, 9, 0,
+  ]);
+});
+
+test('a tear beyond the end of a write interrupts its last file call', () => {
+  const disk = new Disk(false, true);
+  disk.files = { crashed: (_loss, interrupted) => ({ interrupted }) };
+  const file = { call: 'fsync', after: null };
+  disk.submit([{ type: 'saveBlob', token: 1, key: 'wal', data: '', file }], 1, 0, 0);
+  disk.crash({ writes: 0, torn: { parts: 5, entries: 0 } });
+  expect(disk.files).toEqual({ interrupted: 'fsync' });
 });

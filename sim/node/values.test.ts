@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { describeFields } from '../peer/complete-peer.ts';
-import { commandOf, describeCommand } from './clients.ts';
-import { textOf } from './values.ts';
+import { commandOf, describeCommand, describeConfiguration } from './clients.ts';
+import { isLog, textOf } from './values.ts';
+import { LogImage } from './log-image.ts';
 
 test('client commands are shown by name wherever a peer stores them', () => {
   const command = commandOf(3, 9);
@@ -48,5 +49,24 @@ test('a command is described even if it is missing', () => {
     'undefined',
     'null',
     'c1.2 "get"',
+  ]);
+});
+
+test('only a configuration with outgoing voters is shown as joint', () => {
+  const texts = [[], [3]].map((outgoing) =>
+    describeConfiguration({ voters: [1, 2], outgoing, learners: [] }),
+  );
+  expect(texts).toEqual(['n1 n2', 'n3 -> n1 n2 (joint)']);
+});
+
+test('a number beyond the commands of the last client stays a number', () => {
+  expect(textOf(commandOf(500, 1))).toBe(String(commandOf(500, 1)));
+});
+
+test('a log is recognised by its bounds and `entryAt`', () => {
+  expect([new LogImage(), { lastIndex: 0, snapshotIndex: 0 }, null].map(isLog)).toEqual([
+    true,
+    false,
+    false,
   ]);
 });
