@@ -160,7 +160,6 @@ describe('a peer with its own store', () => {
       }),
     );
     for (const node of [1, 2]) simulation.intervene({ kind: 'propose', node, command: FIRST });
-    simulation.ledger.recordCommit(5, { term: 1, command: FIRST }, 1, 1);
     // Another replica has reported the state that these two always skip.
     simulation.ledger.recordApply(4, 9);
     expect(simulation.violation).toBeNull();
