@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { run } from '../../index.ts';
+import { run, modernRaft } from '../../index.ts';
 import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
 import { redefine, replace } from '../../tools/mutants/edits.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
@@ -11,6 +11,7 @@ import { second } from '../recovery/peers.ts';
 import { sized } from '../tier.ts';
 import { anyPeer, peerOf, ROWS } from './choices.ts';
 import { DESIGNS } from './designs.ts';
+import { inBlobs } from '../peers/in-blobs.ts';
 
 const PEERS = sized({ check: 24, nightly: 150 });
 const SEEDS = sized({ check: 4, nightly: 30 });
@@ -255,4 +256,8 @@ test.each([
     },
   });
   expect(occurs(name, watch)).toBe(true);
+});
+
+test('a removed server with an opaque log may cost a transfer another election', () => {
+  expect(run(inBlobs(modernRaft), { scenario: 'adaptive-5', seed: 2011 }).verdict).toBe('pass');
 });
