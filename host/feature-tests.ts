@@ -186,7 +186,13 @@ function isWrapped({ node, parent }: Site, module: BundledModule): boolean {
     (site) => site.node !== parameter && pathOf(site.node) === parameter.name,
   );
   const roles = reads.map(roleOf);
-  return roles[0] === 'used' && !roles.includes('tested') && !isGuarded([module], reads[0]!.line);
+  if (roles[0] !== 'used' || roles.includes('tested')) return false;
+  return parametersAround(reads[0]!) === parameters && !isGuarded([module], reads[0]!.line);
+}
+
+/** Returns the parameters of the innermost function around a site. */
+function parametersAround({ node, parent }: Site): readonly AnyNode[] | null {
+  return 'params' in node ? node.params : parent && parametersAround(parent);
 }
 
 export interface Read {

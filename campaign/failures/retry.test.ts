@@ -22,22 +22,26 @@ test('each run that adapts a repaired failure has its own bounds in the watchdog
   expect(runs).toEqual([...new Set(runs)]);
 });
 
-test('a peer may refuse the size of a shrunk run, but not that of the original', () => {
-  const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
-  const schedule = decided([timeout(1, 'election')]);
-  const [small, large] = [3, 5].map((peers) => ({
-    ...file,
-    schedule: { ...schedule, config: { ...schedule.config, peers } },
-  }));
-  const init = (config, ...rest) => {
-    if (config.peers.length < 5) throw new Error('five servers are needed');
-    return raft.init(config, ...rest);
-  };
-  const fails = (files, minServers) =>
-    retry({ ...raft, init }, { files, minServers }).status === 'failing';
-  expect([fails([small, large], 5), fails([small, large], 3), fails([small], 5)]).toEqual([
-    false,
-    true,
-    true,
-  ]);
-});
+test.each(['Vote Once', 'Peer Contract'])(
+  'a peer may refuse the size of a shrunk run of %s, but not that of the original',
+  (property) => {
+    const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+    const schedule = decided([timeout(1, 'election')]);
+    const [small, large] = [3, 5].map((peers) => ({
+      ...file,
+      expect: { ...file.expect, property },
+      schedule: { ...schedule, config: { ...schedule.config, peers } },
+    }));
+    const init = (config, ...rest) => {
+      if (config.peers.length < 5) throw new Error('five servers are needed');
+      return raft.init(config, ...rest);
+    };
+    const fails = (files, minServers) =>
+      retry({ ...raft, init }, { files, minServers }).status === 'failing';
+    expect([fails([small, large], 5), fails([small, large], 3), fails([small], 5)]).toEqual([
+      false,
+      true,
+      true,
+    ]);
+  },
+);

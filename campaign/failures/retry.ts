@@ -116,7 +116,9 @@ function mayBeTooSmall(
   { run }: Retried,
   { files, minServers = 0 }: RetryRequest,
 ): boolean {
-  const isOther = run !== undefined && run.result.violation!.property !== run.recorded;
+  if (run === undefined) return false;
+  // A peer that refuses to start breaks the same check as any other exception.
+  const isOther = run.result.events === 0 || run.result.violation!.property !== run.recorded;
   return isOther && file !== files.at(-1) && file.schedule.config.peers < minServers;
 }
 

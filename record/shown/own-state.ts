@@ -61,6 +61,6 @@ export function ownStateAt<S, M extends PeerMessage>(
     };
     return copyForDisplay(partAt(root, path, style), style, root);
   });
-  if (copy === undefined && recorded === null) return UNDEFINED_ITEM;
+  if (copy === undefined) return recorded === null ? UNDEFINED_ITEM : recorded;
   return copy === UNREADABLE_STATE ? otherwise : copy;
 }

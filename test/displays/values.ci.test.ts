@@ -370,9 +370,10 @@ test('`diff` admits the private fields that it has not read, and a quoted key ke
 
 test('a predicate on a class compares what its host has recorded, and no getter that has not run', async () => {
   const fields =
-    '{ list: [undefined], set: new Set([2, 3]), own: { get a() { return 1; } }, wait: new (class { ms = 5; hasRef() {} })() }';
+    '{ boxes: new Set([{ a: 1 }]), list: [undefined], set: new Set([2, 3]), own: { get a() { return 1; } }, wait: new (class { ms = 5; hasRef() {} })() }';
   const recording = recordingOf(await peerWith('class', fields));
   const holds = (text) => evaluateExpression(recording, { position: 9 }, `n1.state.${text}`);
+  expect(holds('boxes.n0 != null')).toBe(true);
   expect(['list.0 == null', 'set.n1 == 3', 'wait.ms == 5', 'own.a != 9'].map(holds)).toEqual([
     true,
     true,

@@ -33,7 +33,13 @@ const FACTS = [
 ];
 const FEATURE_TEST = '[isFunction(server.getConnections)]';
 const CONNECT = `void http.request('http://localhost').on('socket', (socket) => socket.on('connect', () => console.log('1')))`;
-const FALLBACKS = ['bound(server[key])', 'bind(server[key])', 'tried(server[key])', 'picked(key)'];
+const FALLBACKS = [
+  'bound(server[key])',
+  'bind(server[key])',
+  'tried(server[key])',
+  'picked(key)',
+  'chosen(server[key])',
+];
 const CASES = [...FALLBACKS, ...WRAPPERS, ...FACTS, FEATURE_TEST, CONNECT];
 
 const CODE = `const http = require('http'), util = require('util');
@@ -43,6 +49,7 @@ const CODE = `const http = require('http'), util = require('util');
   function bind(it) { return it ? it.bind(server) : 'fallback'; }
   function tried(it) { try { return it.bind(server); } catch { return 'fallback'; } }
   function picked(it) { try { return server[it].bind(server); } catch { return 'fallback'; } }
+  function chosen(it) { const call = () => it(); return isFunction(it) ? call : 'fallback'; }
   function spy(original) {
     original.isSpied = true;
     const wrapper = Object.assign(function (...args) { return original.apply(this, args); }, original);

@@ -176,7 +176,10 @@ test('a result that was killed during its reports, or before its first seed, blo
   reopen(team, () => true, 'out');
   expect((await team.run(`save out/${named('.json')} --as bug`)).code).toBe(0);
   expect((await team.run(shard)).code).toBe(1);
-  expect((await team.run('merge out early --no-shrink')).code).toBe(1);
+  expect(await team.run('merge out early --no-shrink')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('a.journal is skipped'),
+  });
 });
 
 test('shards of crash points merge whether or not their file has a `fallbackScenario`', async () => {
