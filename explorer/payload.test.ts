@@ -14,7 +14,6 @@ import { changesOf } from '../record/changes.ts';
 import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { fatesOf } from '../record/message-fate.ts';
 import type { Recording } from '../record/recording.ts';
-import { changesIn } from '../record/server.ts';
 import { describeEntry } from '../sim/node/clients.ts';
 import { decodeRun, unpackRun } from './decode.ts';
 import { packRun } from './payload.ts';
@@ -25,6 +24,7 @@ import { recordingOfBug } from '../test/marked-bugs.ts';
 import { terse } from '../test/peers/terse.ts';
 import { leading, sized } from '../test/tier.ts';
 import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { shownChanges } from '../record/shown/server.ts';
 
 const encodeRun = (...args: Parameters<typeof packRun>): string => zip(packRun(...args));
 
@@ -243,7 +243,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     let told = 0;
     for (const number of positionsOf(recording, 300).slice(0, -1)) {
       const found = run.changesIn(number);
-      for (const { node, changes } of changesIn(recording, number)) {
+      for (const { node, changes } of shownChanges(recording, number)) {
         const before = recording.touchAt(node, number);
         const after = recording.touchAt(node, number + 1);
         // The page clears the state of a crashed server and shows a new one at restart.
