@@ -187,6 +187,8 @@ function isWrapped({ node, parent }: Site, module: BundledModule): boolean {
   );
   const roles = reads.map(roleOf);
   if (roles[0] !== 'used' || roles.includes('tested')) return false;
+  const earlier = within.slice(0, within.indexOf(reads[0]!));
+  if (earlier.some((site) => pathOf(site.node) === 'arguments')) return false;
   return parametersAround(reads[0]!) === parameters && !isGuarded([module], reads[0]!.line);
 }
 

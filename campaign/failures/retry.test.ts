@@ -32,16 +32,19 @@ test.each(['Vote Once', 'Peer Contract'])(
       expect: { ...file.expect, property },
       schedule: { ...schedule, config: { ...schedule.config, peers } },
     }));
-    const init = (config, ...rest) => {
+    const step = (config, ...rest) => {
       if (config.peers.length < 5) throw new Error('five servers are needed');
-      return raft.init(config, ...rest);
+      return raft.step(config, ...rest);
     };
-    const fails = (files, minServers) =>
-      retry({ ...raft, init }, { files, minServers }).status === 'failing';
-    expect([fails([small, large], 5), fails([small, large], 3), fails([small], 5)]).toEqual([
-      false,
-      true,
-      true,
+    const retried = (files, minServers) => retry({ ...raft, step }, { files, minServers });
+    expect([
+      retried([small, large], 5),
+      retried([small, large], 3),
+      retried([small], 5),
+    ]).toMatchObject([
+      { status: 'drifted', reason: expect.stringContaining('a cluster of 3') },
+      { status: 'failing' },
+      { status: 'failing' },
     ]);
   },
 );

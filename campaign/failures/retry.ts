@@ -48,7 +48,7 @@ export interface RetryRequest extends KnownSpec {
   readonly files: readonly StoredRun[];
   /** The run that the failure's seed generates now. */
   readonly seed?: Schedule | undefined;
-  /** A peer need not work with fewer servers, so a shrunk run that has fewer counts only for its recorded check. */
+  /** The caller's smallest cluster. The peer need not work with fewer servers, which a shrunk run may have. */
   readonly minServers?: number;
   /** The pass of the only file, if the caller has run it. Such a file must hold even for a known bug. */
   readonly passed?: RunResult;
@@ -96,8 +96,7 @@ export function retry(peer: Peer, request: RetryRequest): Retried {
   return unobserved(() => {
     const tried: Retried[] = [];
     for (const file of files) {
-      const retried = retryFile(peer, file, request, strict);
-      if (mayBeTooSmall(file, retried, request)) continue;
+      const retried = unlessTooSmall(file, retryFile(peer, file, request, strict), request);
       if (retried.status === 'failing') return retried;
       tried.push(retried);
     }
@@ -111,15 +110,19 @@ export function retry(peer: Peer, request: RetryRequest): Retried {
   });
 }
 
-function mayBeTooSmall(
+/** A peer may refuse a small cluster with an exception or fail there in a new way, so either is only a doubt. */
+function unlessTooSmall(
   file: StoredRun,
-  { run }: Retried,
+  retried: Retried,
   { files, minServers = 0 }: RetryRequest,
-): boolean {
-  if (run === undefined) return false;
-  // A peer that refuses to start breaks the same check as any other exception.
-  const isOther = run.result.events === 0 || run.result.violation!.property !== run.recorded;
-  return isOther && file !== files.at(-1) && file.schedule.config.peers < minServers;
+): Retried {
+  const { run } = retried;
+  const { peers } = file.schedule.config;
+  if (run === undefined || file === files.at(-1) || peers >= minServers) return retried;
+  const { kind, property } = run.result.violation!;
+  if (kind !== 'contract' && property === run.recorded) return retried;
+  const reason = `its shrunk run violates ${property}, but in a cluster of ${peers}, which the peer may not support`;
+  return { status: 'drifted', reason };
 }
 
 function execute(peer: Peer, schedule: Schedule, strict: boolean): RetriedRun {

@@ -11,7 +11,7 @@ import { second } from '../recovery/peers.ts';
 import { sized } from '../tier.ts';
 import { anyPeer, peerOf, ROWS } from './choices.ts';
 import { DESIGNS } from './designs.ts';
-import { inBlobs } from '../peers/in-blobs.ts';
+import { storingBlobs } from '../peers/in-blobs.ts';
 
 const PEERS = sized({ check: 24, nightly: 150 });
 const SEEDS = sized({ check: 4, nightly: 30 });
@@ -259,5 +259,6 @@ test.each([
 });
 
 test('a removed server with an opaque log may cost a transfer another election', () => {
-  expect(run(inBlobs(modernRaft), { scenario: 'adaptive-5', seed: 2011 }).verdict).toBe('pass');
+  const peer = { ...modernRaft, ...storingBlobs(modernRaft), rules: [] };
+  expect(run(peer, { scenario: 'adaptive-5', seed: 2011 }).verdict).toBe('pass');
 });

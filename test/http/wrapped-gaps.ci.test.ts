@@ -38,6 +38,7 @@ const FALLBACKS = [
   'bind(server[key])',
   'tried(server[key])',
   'picked(key)',
+  'early(server[key])',
   'chosen(server[key])',
 ];
 const CASES = [...FALLBACKS, ...WRAPPERS, ...FACTS, FEATURE_TEST, CONNECT];
@@ -50,6 +51,7 @@ const CODE = `const http = require('http'), util = require('util');
   function tried(it) { try { return it.bind(server); } catch { return 'fallback'; } }
   function picked(it) { try { return server[it].bind(server); } catch { return 'fallback'; } }
   function chosen(it) { const call = () => it(); return isFunction(it) ? call : 'fallback'; }
+  function early(it) { return isFunction(arguments[0]) ? it.bind(server) : 'fallback'; }
   function spy(original) {
     original.isSpied = true;
     const wrapper = Object.assign(function (...args) { return original.apply(this, args); }, original);

@@ -94,13 +94,15 @@ function store(
   return { state: { raft: state, journal }, effects: stored };
 }
 
-export const inBlobs: Peer<State, RaftMessage> = {
-  name: 'in-blobs',
+/** Returns the members that make a built-in Raft keep its state in blobs. */
+export const storingBlobs = (
+  inner: typeof raft,
+): Pick<Peer<State, RaftMessage>, 'storage' | 'init' | 'step' | 'view'> => ({
   storage: 'blobs',
   init(config, { blobs = {} }) {
     const files = blobs as Files;
     const durable = read(files);
-    const { state, effects } = store(journalOf(files), raft.init(config, durable));
+    const { state, effects } = store(journalOf(files), inner.init(config, durable));
     const { snapshot } = durable;
     // The simulator cannot see the snapshot inside a blob, so the peer must restore the service.
     return snapshot === null
@@ -110,9 +112,14 @@ export const inBlobs: Peer<State, RaftMessage> = {
   step(config, { raft: before, journal }, input) {
     const innerInput =
       input.type === 'persisted' ? { ...input, token: Math.floor(input.token / 2) } : input;
-    return store(journal, raft.step(config, before, innerInput));
+    return store(journal, inner.step(config, before, innerInput));
   },
   view: (state) => state.raft,
+});
+
+export const inBlobs: Peer<State, RaftMessage> = {
+  name: 'in-blobs',
+  ...storingBlobs(raft),
   kinds: raft.kinds,
   kind: (message) => raft.kind(message),
   claims: (message, from, to) => raft.claims(message, from, to),
