@@ -175,7 +175,7 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
     },
   );
 
-  nightlyTest('choosing the default next event changes only the time', () => {
+  ciTest('choosing the default next event changes only the time', () => {
     session.switchTo(0);
     const { recording } = session;
     fc.assert(
@@ -196,7 +196,7 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
     );
   });
 
-  nightlyTest('every listed choice can be chosen', () => {
+  ciTest('every listed choice can be chosen', () => {
     const { recording } = session;
     fc.assert(
       fc.property(fc.nat({ max: recording.length - 1 }), fc.nat(), (at, which) => {

@@ -23,7 +23,7 @@ import { HOSTILE, hostilePeer, recordScenario } from './testing.ts';
 import { recordingOfBug } from '../test/marked-bugs.ts';
 import { terse } from '../test/peers/terse.ts';
 import { leading, sized } from '../test/tier.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { ciTest } from '../test/tiered-test.ts';
 import { shownChanges } from '../record/shown/server.ts';
 
 const encodeRun = (...args: Parameters<typeof packRun>): string => zip(packRun(...args));
@@ -239,7 +239,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     expect([...run.nodes]).toEqual(recording.events.map(({ node }) => node));
   });
 
-  nightlyTest('reports the same changes as the debugger', () => {
+  ciTest('reports the same changes as the debugger', () => {
     let told = 0;
     for (const number of positionsOf(recording, 300).slice(0, -1)) {
       const found = run.changesIn(number);

@@ -200,7 +200,7 @@ describe('a JavaScript debugger', () => {
     });
   }
 
-  nightlyTest('may attach as soon as the port is open', async () => {
+  test('may attach as soon as the port is open', async () => {
     const { url } = await start(
       '--inspect-port=0',
       MAIN,
@@ -282,7 +282,7 @@ describe('an editor', () => {
     expect([count(output(), LINE), count(output(), 'before you changed raft.ts')]).toEqual([1, 1]);
   });
 
-  nightlyTest('takes servers, and rejects an unknown field', async () => {
+  test('takes servers, and rejects an unknown field', async () => {
     editor = new Editor([MAIN]);
     const launch = editor.send('launch', { run: 1, server: 3 });
     await expect(launch).rejects.toThrow(/found "server".*Did you mean .servers/);

@@ -144,7 +144,7 @@ describe('a power loss', () => {
     expect(power.files).toEqual([{ path: '/raft.wal', lost: 2, keptBytes: 5, zeros: true }]);
   });
 
-  nightlyTest('shrinks to the loss of one write', async () => {
+  test('shrinks to the loss of one write', async () => {
     const { peer, schedule } = await failed();
     const { decisions } = shrink(peer, schedule, 1_000).best.schedule;
     expect(decisions.flatMap(({ power }) => power ?? [])).toEqual([
@@ -214,7 +214,7 @@ describe('a storage that keeps everything in one file', () => {
     expect(codesOf(peer)).toEqual({ kill: ['forgot-term'], power: [] });
   });
 
-  nightlyTest('crash points include power losses, which a correct storage survives', async () => {
+  test('crash points include power losses, which a correct storage survives', async () => {
     expect(codesOf(await host([]))).toEqual({ kill: [], power: [] });
     const { kill, power } = codesOf(await host([[', { flush: true }', '']]));
     expect([kill, power]).toEqual([[], expect.arrayContaining(['threw'])]);

@@ -63,7 +63,7 @@ describe('a correct store passes', () => {
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
   });
 
-  nightlyTest('if it encodes its values, and is told which check it loses', async () => {
+  ciTest('if it encodes its values, and is told which check it loses', async () => {
     const peer = await hostEdited(folder, STORE_CLASS, ENCODED);
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
     expect(peer.adapterTraits?.notes).toContainEqual(
@@ -71,7 +71,7 @@ describe('a correct store passes', () => {
     );
   });
 
-  nightlyTest('if it encodes only some of its values', async () => {
+  ciTest('if it encodes only some of its values', async () => {
     const edits: Edit[] = [
       [
         'propose({ key, value })',
@@ -87,15 +87,12 @@ describe('a correct store passes', () => {
     expect(evaluationsOf(results, ACKNOWLEDGED)).toBeGreaterThan(0);
   });
 
-  nightlyTest(
-    'if it hides its state, and is read again after a restart of its leader',
-    async () => {
-      const peer = await hostEdited(folder, STORE_CLASS, [SNAPSHOTS, UNREPORTED], {
-        acknowledges: 'committed',
-      });
-      expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
-    },
-  );
+  ciTest('if it hides its state, and is read again after a restart of its leader', async () => {
+    const peer = await hostEdited(folder, STORE_CLASS, [SNAPSHOTS, UNREPORTED], {
+      acknowledges: 'committed',
+    });
+    expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
+  });
 
   ciTest('conformance omits the cases that need a scripted command', async () => {
     const cases = conformanceCases(await hostEdited(folder, STORE_CLASS));
@@ -146,7 +143,7 @@ describe('a faulty store fails', () => {
     expect(violation?.message).toMatch(/^no write succeeded .* failed with "oops"/);
   });
 
-  nightlyTest('if it applies a retry twice', async () => {
+  ciTest('if it applies a retry twice', async () => {
     const peer = await hostEdited(
       folder,
       SESSION_STORE,
@@ -265,13 +262,13 @@ describe('with deletions', () => {
     expect(check(service, operations).verdict).toBe(verdict);
   });
 
-  nightlyTest('a correct store passes, and its writes are still found in the log', async () => {
+  ciTest('a correct store passes, and its writes are still found in the log', async () => {
     const results = runSeeds(await hostEdited(folder, STORE_CLASS, DELETES, { service }), 1, 4);
     expect(outcomeOf(results)).toBeNull();
     expect(evaluationsOf(results, ACKNOWLEDGED)).toBeGreaterThan(0);
   });
 
-  nightlyTest('a restore that keeps old keys is found', async () => {
+  ciTest('a restore that keeps old keys is found', async () => {
     const merges: Edit = [
       'new Map(data as [string, string][])',
       'new Map([...this.values, ...data])',

@@ -105,7 +105,7 @@ describe('the runs of a campaign', () => {
 });
 
 describe('a lab campaign', () => {
-  nightlyTest(
+  ciTest(
     'gives the same result with any number of workers, in whatever order they answer',
     async () => {
       const outcomes: LabOutcome[] = [];

@@ -107,7 +107,7 @@ test.each([
   expect(new SourceText().functionAt({ file, line })?.name).toBe(name);
 });
 
-nightlyTest('a pure peer is named at the line that changed its state', () => {
+ciTest('a pure peer is named at the line that changed its state', () => {
   const { source } = locateConflict(record(doubleVote, TWO_VOTES))!.misstep!;
   const { action, line, code } = source!;
   expect([action, code.lines[line - code.first]]).toEqual([

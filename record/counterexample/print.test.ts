@@ -9,7 +9,7 @@ import { printCounterexample } from './print.ts';
 import { buildCounterexample, type CounterexampleTrace } from './counterexample.ts';
 import { crash, decided, deliver, drawn, restart, saying, timeout, TWO_VOTES } from './testing.ts';
 import { anyText } from '../../test/any-text.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const canary = scenarioNamed('canary')!.peer;
 
@@ -164,21 +164,18 @@ describe('a printed counterexample', () => {
     expect([...parts].toSorted()).toEqual(['broken', 'faint', 'lost', 'reference']);
   });
 
-  nightlyTest(
-    'a long counterexample fits as text and as a diagram that reports what it omits',
-    () => {
-      const scenario = scenarioNamed('canary')!;
-      const story = buildCounterexample(scenario.peer, drawn(scenario, 11));
-      const lines = printCounterexample(story);
-      expect(lines.length).toBeGreaterThan(story.steps.length);
-      expect(lines.filter((line) => line.length > 78)).toEqual([]);
-      const diagram = printMermaid(story);
-      expect(faultOf(diagram)).toBeNull();
-      expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are omitted\n/);
-      expect(diagram).toContain(`#35;${story.steps.length - 1} `);
-      expect(diagram.length).toBeGreaterThan(40_000);
-    },
-  );
+  ciTest('a long counterexample fits as text and as a diagram that reports what it omits', () => {
+    const scenario = scenarioNamed('canary')!;
+    const story = buildCounterexample(scenario.peer, drawn(scenario, 11));
+    const lines = printCounterexample(story);
+    expect(lines.length).toBeGreaterThan(story.steps.length);
+    expect(lines.filter((line) => line.length > 78)).toEqual([]);
+    const diagram = printMermaid(story);
+    expect(faultOf(diagram)).toBeNull();
+    expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are omitted\n/);
+    expect(diagram).toContain(`#35;${story.steps.length - 1} `);
+    expect(diagram.length).toBeGreaterThan(40_000);
+  });
 });
 
 test.each([30, 50, 80, 120])('every line of a counterexample fits %d columns', (columns) => {

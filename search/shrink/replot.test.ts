@@ -9,7 +9,7 @@ import { runSchedule } from '../../sim/run.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import { enact } from './enactment.ts';
 import { outlineOf, type Goal } from './outline.ts';
 import { Punctuality } from './punctuality.ts';
@@ -73,7 +73,7 @@ describe('a peer that reads a clock', () => {
     expect(observer.isBroken).toBe(isBroken);
   });
 
-  nightlyTest('is shrunk to a run with times that the correct peer passes', () => {
+  ciTest('is shrunk to a run with times that the correct peer passes', () => {
     const name = 'bug-commit-during-old-lease';
     const { best } = shrink(scenarioNamed(name)!.peer, drawn(name, '6'), 150)!;
     expect(best.decisions.length).toBeLessThanOrEqual(20);

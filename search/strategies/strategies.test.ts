@@ -11,7 +11,7 @@ import { portfolio, timed } from './portfolio.ts';
 import type { Strategy } from './strategy.ts';
 import { MOVE_KINDS, uniform } from './uniform.ts';
 import { sized } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 function runs(strategy: Strategy, count: number, peers = 3): RunResult[] {
   return Array.from({ length: count }, (_, low) => {
@@ -96,7 +96,7 @@ describe('link priorities', () => {
     }
   });
 
-  nightlyTest('preserve the order of each link unless messages have their own priorities', () => {
+  ciTest('preserve the order of each link unless messages have their own priorities', () => {
     const orderly: Strategy = {
       ...links,
       draw: (seed, peers) => withPriorities(links.draw(seed, peers), false),

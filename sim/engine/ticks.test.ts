@@ -18,7 +18,7 @@ import { CALM_CONFIG } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
 import { simulate } from '../simulate.ts';
 import { toDecisions, withDecisions } from '../to-decisions.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 function ticking(peer: object, options?: TickOptions): Peer {
   return withTicks(peer as AnyPeer, options);
@@ -155,12 +155,12 @@ describe.each([
     expect(() => readAtDeposedLeader(ticking(modernRaft, options))).not.toThrow();
   });
 
-  nightlyTest('is caught if it is too long', () => {
+  ciTest('is caught if it is too long', () => {
     const greedy = createModernRaftPeer({ leaseUs: (promiseUs) => 20 * promiseUs });
     expect(() => readAtDeposedLeader(ticking(greedy, options))).toThrow('Fresh Reads');
   });
 
-  nightlyTest(
+  ciTest(
     'is caught if a restarted server forgets its promise to a candidate that heard nothing',
     () => {
       function readAfterRestart(mayHavePromised: boolean): void {
@@ -190,7 +190,7 @@ describe.each([
     },
   );
 
-  nightlyTest('would look too long if the ticks were not declared', () => {
+  ciTest('would look too long if the ticks were not declared', () => {
     const peer = ticking(modernRaft, options);
     const hidden: Peer = {
       ...peer,

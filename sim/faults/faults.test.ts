@@ -23,7 +23,7 @@ import type { Fault, Link } from '../schedule/fault.ts';
 import { describeFault, describeNote } from '../../record/format/notes.ts';
 import { drawPartition } from './partition-shapes.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const SEED = { high: 0, low: 3 };
 
@@ -358,7 +358,7 @@ describe('partition shapes', () => {
   const has = (links: readonly Link[], from: number, to: number): boolean =>
     links.some(([a, b]) => a === from && b === to);
 
-  nightlyTest(
+  ciTest(
     'every shape is generated, and each link joins two different servers and appears once',
     () => {
       const shapes = new Set<string>();

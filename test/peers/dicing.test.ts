@@ -9,7 +9,7 @@ import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { dicing, type DicingState } from './dicing.ts';
-import { nightlyTest } from '../tiered-test.ts';
+import { ciTest, nightlyTest } from '../tiered-test.ts';
 
 function drawnFrom(low: number, strategy: string): Schedule {
   const seed = { high: 0, low };
@@ -41,7 +41,7 @@ nightlyTest('runs are deterministic', () => {
   }
 });
 
-nightlyTest('removing an event does not change the draws of another', () => {
+ciTest('removing an event does not change the draws of another', () => {
   const whole = toDecisions(dicing, drawnFrom(3, 'portfolio')).schedule;
   const decisions = whole.decisions!.slice(0, 150);
   const all = draws({ ...whole, decisions });

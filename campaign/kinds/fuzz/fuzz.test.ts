@@ -22,7 +22,7 @@ import {
 } from './fuzz.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { fuzzRuns, runCount, createFuzzRunner, type FuzzSpec } from './runs.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 /** A scenario whose runs take three simulated seconds. */
 function short(name: string, peer?: Peer): Scenario {
@@ -236,7 +236,7 @@ describe('a campaign', () => {
     expect(found.map(({ identity }) => identity)).toContain(counted[0]!.identity);
   });
 
-  nightlyTest('distinguishes repeated failure kinds from new ones', async () => {
+  ciTest('distinguishes repeated failure kinds from new ones', async () => {
     const outcome = await campaign({
       scenario: short('bug-double-vote'),
       spec: spec(1n, 60n),

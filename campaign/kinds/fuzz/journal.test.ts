@@ -29,7 +29,7 @@ import { fuzzKind } from './definition.ts';
 import { thisProcess } from '../../journal/ownership.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { leading, sized } from '../../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -67,14 +67,15 @@ describe('an interrupted campaign', () => {
     }
   });
 
-  nightlyTest('resumes with its remaining time', async () => {
+  ciTest('resumes with its remaining time', async () => {
     const timed = { ...request, timeMs: 40 };
     const states: FuzzState[] = [];
     await campaign((state) => states.push(state), directory, undefined, timed);
     const { state } = openJournal(cutOff(directory, states[0]!, timed));
     const enough = await campaign(() => undefined, directory, state, { ...timed, timeMs: 10_000 });
     expect(enough.endedBy).toBe('done');
-    const used = { ...state, elapsedMs: 40 };
+    // A campaign would overrun its time to reach a failure that it has announced.
+    const used = { ...state, announcedSeed: undefined, elapsedMs: 40 };
     const rest = await campaign(() => undefined, directory, used, timed);
     expect([rest.endedBy, rest.lastSeed]).toEqual(['time', state.lastSeed]);
   });
@@ -143,7 +144,7 @@ describe('a journal', () => {
     expect(hint).toContain(two);
   });
 
-  nightlyTest('however damaged, is read or rejected with a reason', () => {
+  ciTest('however damaged, is read or rejected with a reason', () => {
     const path = cutOff(directory, state);
     const text = readFileSync(path, 'utf8');
     const pretty = JSON.stringify(JSON.parse(text), null, 1);

@@ -123,7 +123,7 @@ describe('raft-sim coverage', () => {
     300_000,
   );
 
-  nightlyTest(
+  ciTest(
     'counts violations and continues (exit code 1)',
     async () => {
       const { code, out } = await coverage('--scenario', 'canary', '--seeds', '1..4');

@@ -6,7 +6,7 @@ import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
 const POINTS = sized({ check: 15, nightly: 250 });
@@ -49,7 +49,7 @@ describe('raft-sim crash-points', () => {
     expect(twice.code).toBe(1);
   });
 
-  nightlyTest('truncates a long run, and reports that', async () => {
+  ciTest('truncates a long run, and reports that', async () => {
     const { code, out } = await crash('1 --scenario chaos --servers 3 --decisions 300 --limit 10');
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       'of them different; --limit leaves 10, spread evenly; 10 tried Runs',

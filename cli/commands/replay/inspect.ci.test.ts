@@ -128,7 +128,7 @@ describe('--inspect-at', () => {
 });
 
 describe('--break-at-violation', () => {
-  nightlyTest('stops before the event that violates the invariant', async () => {
+  test('stops before the event that violates the invariant', async () => {
     const { out } = await plainly(...DOUBLE_VOTE);
     const number = Number(/at event #([0-9]+)/.exec(out)![1]);
     const { url, ended } = await start(...DOUBLE_VOTE, '--break-at-violation');
@@ -289,7 +289,7 @@ describe('the user of the debugger', () => {
     });
   });
 
-  nightlyTest('may cancel the wait with SIGINT', async () => {
+  test('may cancel the wait with SIGINT', async () => {
     const { child, ended } = await start(...CANARY, '--inspect-at', '100');
     child.kill('SIGINT');
     expect(await ended).toMatchObject({ signal: 'SIGINT', out: '' });

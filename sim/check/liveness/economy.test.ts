@@ -83,7 +83,7 @@ test('a rewound run counts nothing twice', () => {
   }
 });
 
-nightlyTest('waste that needs no fault shrinks to an empty schedule', () => {
+ciTest('waste that needs no fault shrinks to an empty schedule', () => {
   expect(shrink(hastyHeartbeats, calm(), 40)?.best.decisions).toEqual([]);
 });
 

@@ -138,8 +138,8 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
         const page = unpackRun(packRun(recording, { story: [], commands: [] }));
         return Array.from({ length: page.length }, (__, number) => [
           page.serverAt(1 + (number % page.servers), number),
-          // The built-in Raft exposes more bookkeeping than is required.
-          page.changesIn(number).filter(({ path }) => !path.includes('progress')),
+          // The built-in Raft exposes more bookkeeping than is required, and the other peer has a private copy.
+          page.changesIn(number).filter(({ path }) => !/progress|#state/.test(path)),
         ]);
       },
     );
@@ -147,7 +147,7 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
     expect(mine).toEqual(theirs);
   });
 
-  nightlyTest('can be searched and branched in the debugger', () => {
+  ciTest('can be searched and branched in the debugger', () => {
     const schedule = drawn('portfolio', 3);
     const [mine, theirs] = [new Session(changing, schedule), new Session(raft, schedule)];
     for (const session of [mine, theirs]) session.seek(session.recording.length - 10);

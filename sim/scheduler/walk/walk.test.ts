@@ -83,7 +83,7 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
     },
   );
 
-  nightlyTest('resumes identically from any checkpoint', () => {
+  ciTest('resumes identically from any checkpoint', () => {
     fc.assert(
       fc.property(seeds, fc.nat(300), (seed, position) => {
         const schedule = drawn(strategy, seed, 3);
