@@ -1,6 +1,6 @@
 /** Puts `Date` on virtual time and in UTC. */
 import type { Unchecked } from './runtime.ts';
-import type { Replacements } from './replacements.ts';
+import type { Method, Replacements } from './replacements.ts';
 
 const Native = Date;
 
@@ -70,9 +70,13 @@ export function createDate(replace: Replacements, nowMs: () => number): DateCons
   // Packages such as date-fns create a date through the `constructor` of another.
   const construct: ProxyHandler<DateConstructor>['construct'] = (_, args, Subclass) =>
     Reflect.construct(replace.areActive() ? Simulated : Native, args, Subclass) as Date;
+  const constructor = new Proxy(Simulated, { construct });
+  replace.value(members, 'constructor', constructor);
   // Others recognise a date by the text of its constructor, in which a proxy has no name.
-  const get = (_: unknown, key: PropertyKey): unknown =>
-    key === 'toString' ? () => Native.toString() : Reflect.get(Simulated, key);
-  replace.value(members, 'constructor', new Proxy(Simulated, { construct, get }));
+  const toString: Method = new Proxy(Reflect.get(Function.prototype, 'toString') as Method, {
+    apply: (native, self) =>
+      native.call(self === constructor ? Native : self === toString ? native : self),
+  });
+  replace.value(Function.prototype, 'toString', toString);
   return Simulated;
 }

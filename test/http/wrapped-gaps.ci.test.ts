@@ -22,6 +22,8 @@ const WRAPPERS = [
 ];
 const FACTS = [
   'new Date(0).constructor.toString()',
+  'Function.prototype.toString.call(new Date(0).constructor)',
+  'String(Function.prototype.toString)',
   'server.getConnections.name',
   'server.getConnections.length',
   'server.getConnections.isSpy',
