@@ -8,7 +8,7 @@ import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { expectSafe } from './expect-safe.ts';
-import { fileOf, schedulesFrom } from './recorded.ts';
+import { fileOf, recordSchedule, schedulesFrom } from './recorded.ts';
 import { runOfSeed, runs } from './runs.ts';
 import { hideWarnings } from '../../test/expected-warnings.ts';
 
@@ -243,4 +243,24 @@ ciTest("the seed in the report of a test's own assertion gives an example that f
   const again = fc.check(property, { numRuns: 1, examples: [[runOfSeed(raft, seed, options)]] });
   expect(again.counterexample[0].hash).toBe(first.counterexample[0].hash);
   expect(errorOf(() => runOfSeed(raft, seed, { scenario: 'chaos' })).code).toBe('E_USAGE');
+});
+
+ciTest('an exception that only a shrunk run of three servers shows still fails a property', () => {
+  const throwing = (sizes) => ({
+    ...raft,
+    step(config, ...rest) {
+      if (sizes.includes(config.peers.length)) throw new Error('bug');
+      return raft.step(config, ...rest);
+    },
+  });
+  const failures = temporaryFolder();
+  const generated = fc.sample(runs(raft, { failures: null }), { seed: 1, numRuns: 12 });
+  for (const [name, size] of [
+    ['a.json', 5],
+    ['a.shrunk.json', 3],
+  ]) {
+    const { schedule } = generated.find((each) => each.schedule.config.peers === size);
+    recordSchedule(join(failures, name), throwing([3, 5]), schedule);
+  }
+  expect(retries(throwing([3]), { failures })).toBe(true);
 });

@@ -117,8 +117,9 @@ function unlessTooSmall(
   { files, minServers = 0 }: RetryRequest,
 ): Retried {
   const { run } = retried;
+  if (run === undefined || file === files.at(-1)) return retried;
   const { peers } = file.schedule.config;
-  if (run === undefined || file === files.at(-1) || peers >= minServers) return retried;
+  if (peers >= minServers) return retried;
   const { kind, property } = run.result.violation!;
   if (kind !== 'contract' && property === run.recorded) return retried;
   const reason = `its shrunk run violates ${property}, but in a cluster of ${peers}, which the peer may not support`;
