@@ -75,7 +75,7 @@ export function createDate(replace: Replacements, nowMs: () => number): DateCons
   // Others recognise a date by the text of its constructor, in which a proxy has no name.
   const toString: Method = new Proxy(Reflect.get(Function.prototype, 'toString') as Method, {
     apply: (native, self) =>
-      native.call(self === constructor ? Native : self === toString ? native : self),
+      Reflect.apply(native, self === constructor ? Native : self === toString ? native : self, []),
   });
   replace.value(Function.prototype, 'toString', toString);
   return Simulated;
