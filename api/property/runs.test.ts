@@ -16,6 +16,9 @@ import type { SafetyViolation, SimulatedRun } from './failure.ts';
 import { schedulesFrom } from './recorded.ts';
 import { runs, type RunsOptions } from './runs.ts';
 import { simulate } from './simulate.ts';
+import { hideWarnings } from '../../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_UNTESTED');
 
 const correct = raft as Peer;
 const votesTwice = createRaftPeer({ mayVoteFor: () => true }) as Peer;
