@@ -211,7 +211,8 @@ export function toJsonValue(value: unknown, within: readonly unknown[] = []): un
     if (shape.kind === 'Set' && shape === value) return parts.map(([member]) => plain(member));
     if (shape.kind === 'list' && shape.name === 'Set')
       return parts.map(([, member]) => plain(member));
-    const hasTextKeys = parts.every(([key]) => typeof key === 'string');
+    const texts = parts.flatMap(([key]) => (isObject(key) || isCode(key) ? [] : String(key)));
+    const hasTextKeys = new Set(texts).size === parts.length;
     return Object.fromEntries(
       (hasTextKeys ? parts : [...namedParts(shape)]).map(([name, child]) => [
         String(name),
