@@ -26,6 +26,8 @@ test.each([5, NEWEST])('a class that meets a gap from version %d on', async (ver
   );
   for (const later of [version, undefined])
     expect(() => runAs(peer, later)).toThrow(refusal('WeakRef'));
+  // An error outside a run must not reach the next one.
+  expect(() => peer.init({ id: 1, peers: [1] }, {})).toThrow(refusal('WeakRef'));
   expect(runAs(peer, version - 1)).toEqual(runAs(await hostClass(''), version - 1));
 });
 
