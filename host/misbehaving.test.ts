@@ -8,6 +8,9 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 import { hostRaft } from './host-raft.ts';
 import { leading } from '../test/tier.ts';
 import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { hideWarnings } from '../test/expected-warnings.ts';
+
+hideWarnings('RAFT_SIM_STORES_NOTHING');
 
 const folder = temporaryFolder();
 

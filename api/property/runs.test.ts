@@ -18,7 +18,7 @@ import { runs, type RunsOptions } from './runs.ts';
 import { simulate } from './simulate.ts';
 import { hideWarnings } from '../../test/expected-warnings.ts';
 
-hideWarnings('RAFT_SIM_UNTESTED');
+hideWarnings('RAFT_SIM_UNTESTED', 'RAFT_SIM_WRONG_ANSWER');
 
 const correct = raft as Peer;
 const votesTwice = createRaftPeer({ mayVoteFor: () => true }) as Peer;
