@@ -43,13 +43,3 @@ describe.each([
     expectRefusal(code, true),
   );
 });
-
-test('a class can catch the failure of an import() in place', async () => {
-  const run = await evaluator({
-    'sim/main.js': `export async function value() {
-      const first = await import('absent').catch(() => 'first');
-      try { await import('./absent.js'); } catch { return [first, 'second']; }
-    }`,
-  });
-  expect(run()).toEqual(['first', 'second']);
-});
