@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -11,8 +11,9 @@ import { expectSafe } from './expect-safe.ts';
 import { fileOf, recordSchedule, schedulesFrom } from './recorded.ts';
 import { runOfSeed, runs } from './runs.ts';
 import { hideWarnings } from '../../test/expected-warnings.ts';
+import { run } from '../../index.ts';
 
-hideWarnings('RAFT_SIM_UNTESTED');
+hideWarnings('RAFT_SIM_UNTESTED', 'RAFT_SIM_STALE');
 
 const votesTwice = createRaftPeer({ mayVoteFor: () => true });
 const withOptions = {
@@ -245,22 +246,34 @@ ciTest("the seed in the report of a test's own assertion gives an example that f
   expect(errorOf(() => runOfSeed(raft, seed, { scenario: 'chaos' })).code).toBe('E_USAGE');
 });
 
-ciTest('an exception that only a shrunk run of three servers shows still fails a property', () => {
-  const throwing = (sizes) => ({
-    ...raft,
-    step(config, ...rest) {
-      if (sizes.includes(config.peers.length)) throw new Error('bug');
-      return raft.step(config, ...rest);
-    },
-  });
-  const failures = temporaryFolder();
-  const generated = fc.sample(runs(raft, { failures: null }), { seed: 1, numRuns: 12 });
-  for (const [name, size] of [
-    ['a.json', 5],
-    ['a.shrunk.json', 3],
-  ]) {
-    const { schedule } = generated.find((each) => each.schedule.config.peers === size);
-    recordSchedule(join(failures, name), throwing([3, 5]), schedule);
-  }
-  expect(retries(throwing([3]), { failures })).toBe(true);
-});
+/** In `adaptive-4`, this seed draws five servers, so its own run shows no exception. */
+const SEED_OF_FIVE = 2;
+
+// The scenario `calm` draws only clusters of five.
+ciTest.each([
+  ['a.shrunk.json', 'adaptive-4', true],
+  ['.shrunk/a.json', 'adaptive-4', true],
+  ['a.shrunk.json', 'calm', true],
+  ['.shrunk/a.json', 'calm', false],
+])(
+  'an exception on the three servers of %s fails a property in %s: %s',
+  (shrunk, scenario, fails) => {
+    const throwing = (sizes) => ({
+      ...raft,
+      step(config, ...rest) {
+        if (sizes.includes(config.peers.length)) throw new Error('bug');
+        return raft.step(config, ...rest);
+      },
+    });
+    const failures = temporaryFolder();
+    mkdirSync(join(failures, '.shrunk'));
+    for (const [name, servers] of [
+      ['a.json', 5],
+      [shrunk, 3],
+    ]) {
+      const { schedule } = run(throwing([3, 5]), { scenario, servers, seed: SEED_OF_FIVE });
+      recordSchedule(join(failures, name), throwing([3, 5]), schedule);
+    }
+    expect(retries(throwing([3]), { failures, scenario })).toBe(fails);
+  },
+);
