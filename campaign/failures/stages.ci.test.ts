@@ -86,7 +86,7 @@ nightlyTest.each([
   expect(out).toMatch(/raft\.ts:\d+/);
 });
 
-nightlyTest('the stall of an HTTP program takes three whole runs, and no later seed', async () => {
+nightlyTest('the stall of an HTTP program takes four whole runs, and no later seed', async () => {
   const cwd = temporaryFolder();
   cpSync('examples/express', cwd, { recursive: true });
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
@@ -94,7 +94,8 @@ nightlyTest('the stall of an HTTP program takes three whole runs, and no later s
   edit(join(cwd, 'server.js'), [['prevIndex = matchIndex.get(peer)', lag]]);
   const { read, run } = observed(cwd, LONG.class, "import raft from './peer.ts';");
   const { code, out } = await run('fuzz --servers 3 --jobs 1');
-  expect([code, read('long').length]).toEqual([1, 3]);
+  // The fourth explains the original run, so that the report need not wait for the slow shrink.
+  expect([code, read('long').length]).toEqual([1, 4]);
   expect(out).toMatch(/replicate server\.js:\d+.* 1 run violated/s);
 });
 
