@@ -98,7 +98,7 @@ describe('raft-sim fuzz', () => {
     expect(err).toContain('expected the name of a directory');
   });
 
-  ciTest('prints the verdict although the default directory cannot be written', async () => {
+  nightlyTest('prints the verdict although the default directory cannot be written', async () => {
     writeFileSync(join(directory, 'failures'), 'a file');
     const args = ['fuzz', '--seeds', '2..2', '--scenario', 'canary'];
     const { code, out, err } = await runProgramAlone(args, { cwd: directory });

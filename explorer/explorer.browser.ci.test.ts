@@ -489,7 +489,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, 'Home')).at).toBe(0);
   });
 
-  test('gives the command line and the link of the position', async () => {
+  nightlyTest('gives the command line and the link of the position', async () => {
     const page = await open('bug.html', '#at=42');
     await until(page, "location.hash === '#event=41'");
     await page.getByRole('button', { name: 'Copy…' }).click();

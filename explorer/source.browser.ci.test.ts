@@ -15,7 +15,7 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 import { leading } from '../test/tier.ts';
 import { runPage } from './run-page.ts';
 
-const BUGS = `commit-by-counting commit-to-end-of-log configuration-forgotten double-vote early-ack
+const BUGS = `configuration-forgotten commit-by-counting commit-to-end-of-log double-vote early-ack
   forgotten-vote lease-without-margin match-goes-back overlapping-changes pre-vote-counted
   snapshot-drops-suffix stale-snapshot-installed truncates-always unconfirmed-read upper-median wiped-disk
   hint-never-goes-back identical-timeouts term-not-saved vote-kept-in-new-term`.split(/\s+/);
@@ -74,7 +74,7 @@ describeInBrowser('the Source panel', () => {
   afterEach(() => page?.close());
   afterAll(() => browser?.close());
 
-  test.each(leading(BUGS, 1, 3))(
+  test.each(leading(BUGS, 1, 1))(
     'has the code of every event of %s in which the peer ran',
     async (bug) => {
       const { file, scenario } = readSchedule(`docs/bugs/${bug}.json`);

@@ -87,7 +87,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
   });
 
-  ciTest('is deterministic, also as decisions, in other processes and in version 1', () => {
+  nightlyTest('is deterministic, also as decisions, in other processes and in version 1', () => {
     const peer = python();
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
@@ -251,7 +251,7 @@ describe('no process outlives its use', () => {
   });
 });
 
-ciTest('an uncaught violation of a program is printed, and ends its script', () => {
+nightlyTest('an uncaught violation of a program is printed, and ends its script', () => {
   const leads = { role: 'leader', term: 1 };
   const timer = { type: 'setTimer', timer: 'election', minUs: 1, maxUs: 2 };
   const script = `while read l; do case $l in *'"type":"timer"'*) echo '${JSON.stringify({ view: leads })}';;

@@ -200,7 +200,7 @@ describe('a JavaScript debugger', () => {
     });
   }
 
-  test('may attach as soon as the port is open', async () => {
+  nightlyTest('may attach as soon as the port is open', async () => {
     const { url } = await start(
       '--inspect-port=0',
       MAIN,

@@ -50,7 +50,7 @@ function register(name: string, check: () => void): void {
 describe('a modern Raft', () => {
   withTripwires(() => testConformance(Object.assign(register, { skip: test.skip }), modern));
 
-  ciTest('skips only the case about refused writes', () => {
+  nightlyTest('skips only the case about refused writes', () => {
     const skipped = conformanceCases(modern).filter(({ expected }) => expected === 'missing');
     expect(skipped.map(({ needs }) => needs)).toEqual([['writeFailed']]);
   });
@@ -70,7 +70,7 @@ nightlyTest('a case that does not apply is registered as skipped', () => {
   expect(run).toEqual(names.filter((name) => !name.startsWith('missing')));
 });
 
-ciTest('a missing case skips its own test if the runner passes a context', () => {
+nightlyTest('a missing case skips its own test if the runner passes a context', () => {
   const { check } = conformanceCases(raft).find(({ expected }) => expected === 'missing')!;
   let skips = 0;
   Reflect.apply(check, undefined, [{ skip: () => skips++ }]);
@@ -295,7 +295,7 @@ describe('the outcome', () => {
     ]);
   });
 
-  ciTest('may deviate as documented', () => {
+  nightlyTest('may deviate as documented', () => {
     const page = readFileSync('docs/testing.md', 'utf8');
     const [, fact, reason] = /deviations = \{\s*'([^']+)':\s*'([^']+)'/.exec(page)!;
     const cases = conformanceCases(raft, { deviations: { [fact!]: reason! } });

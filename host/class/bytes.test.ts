@@ -3,7 +3,7 @@ import { expect } from '@jest/globals';
 import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   drawSeed,
@@ -86,21 +86,27 @@ ciTest('the options that read messages and entries get the same types', async ()
   expect([...seen].sort()).toEqual(['Buffer', 'bigint']);
 });
 
-ciTest('a class that saves new copies of all its entries writes only the new ones', async () => {
-  const hashes = async (convert: string) => {
-    const edits: Edit[] = [
-      ['file.log),', `${convert}.map((entry) => ({ ...entry, term: BigInt(entry.term) }))),`],
-      ['disk.entries()', 'disk.entries().map((entry) => ({ ...entry, term: Number(entry.term) }))'],
-    ];
-    const results = runSeeds(
-      await hostEdited(temporaryFolder(), SYNC_CLASS, convert ? edits : []),
-      1,
-      3,
-    );
-    return [outcomeOf(results), results.map(({ hash }) => hash)];
-  };
-  expect(await hashes('file.log')).toEqual(await hashes(''));
-});
+nightlyTest(
+  'a class that saves new copies of all its entries writes only the new ones',
+  async () => {
+    const hashes = async (convert: string) => {
+      const edits: Edit[] = [
+        ['file.log),', `${convert}.map((entry) => ({ ...entry, term: BigInt(entry.term) }))),`],
+        [
+          'disk.entries()',
+          'disk.entries().map((entry) => ({ ...entry, term: Number(entry.term) }))',
+        ],
+      ];
+      const results = runSeeds(
+        await hostEdited(temporaryFolder(), SYNC_CLASS, convert ? edits : []),
+        1,
+        3,
+      );
+      return [outcomeOf(results), results.map(({ hash }) => hash)];
+    };
+    expect(await hashes('file.log')).toEqual(await hashes(''));
+  },
+);
 
 ciTest(
   'a Buffer has the members of its JSON, and is only that in a run that 0.6.0 stored',

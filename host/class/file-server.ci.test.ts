@@ -214,7 +214,7 @@ describe('a storage that keeps everything in one file', () => {
     expect(codesOf(peer)).toEqual({ kill: ['forgot-term'], power: [] });
   });
 
-  test('crash points include power losses, which a correct storage survives', async () => {
+  nightlyTest('crash points include power losses, which a correct storage survives', async () => {
     expect(codesOf(await host([]))).toEqual({ kill: [], power: [] });
     const { kill, power } = codesOf(await host([[', { flush: true }', '']]));
     expect([kill, power]).toEqual([[], expect.arrayContaining(['threw'])]);

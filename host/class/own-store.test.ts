@@ -63,7 +63,7 @@ describe('a correct store passes', () => {
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
   });
 
-  ciTest('if it encodes its values, and is told which check it loses', async () => {
+  nightlyTest('if it encodes its values, and is told which check it loses', async () => {
     const peer = await hostEdited(folder, STORE_CLASS, ENCODED);
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
     expect(peer.adapterTraits?.notes).toContainEqual(
@@ -71,7 +71,7 @@ describe('a correct store passes', () => {
     );
   });
 
-  ciTest('if it encodes only some of its values', async () => {
+  nightlyTest('if it encodes only some of its values', async () => {
     const edits: Edit[] = [
       [
         'propose({ key, value })',
@@ -87,12 +87,15 @@ describe('a correct store passes', () => {
     expect(evaluationsOf(results, ACKNOWLEDGED)).toBeGreaterThan(0);
   });
 
-  ciTest('if it hides its state, and is read again after a restart of its leader', async () => {
-    const peer = await hostEdited(folder, STORE_CLASS, [SNAPSHOTS, UNREPORTED], {
-      acknowledges: 'committed',
-    });
-    expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
-  });
+  nightlyTest(
+    'if it hides its state, and is read again after a restart of its leader',
+    async () => {
+      const peer = await hostEdited(folder, STORE_CLASS, [SNAPSHOTS, UNREPORTED], {
+        acknowledges: 'committed',
+      });
+      expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
+    },
+  );
 
   ciTest('conformance omits the cases that need a scripted command', async () => {
     const cases = conformanceCases(await hostEdited(folder, STORE_CLASS));

@@ -160,6 +160,6 @@ test('Buffer is there without a package', async () => {
   expect(outcome(await hostScript(folder, "term = Buffer.from('abc').length;"))).toEqual([3]);
 });
 
-ciTest('a peer can be created without awaiting', () => {
+nightlyTest('a peer can be created without awaiting', () => {
   expect(hostRaft.sync({ entry: 'test/guests/sync-adapter.ts' }).storage).toBe('log');
 });

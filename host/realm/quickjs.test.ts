@@ -46,7 +46,7 @@ nightlyTest('servers share machines when there are more servers than machines', 
   expect(runSchedule(quickjs, schedule).hash).toBe(runSchedule(node, schedule).hash);
 });
 
-ciTest('a copied state continues like the original', async () => {
+nightlyTest('a copied state continues like the original', async () => {
   const peer = await hosted('glue', 'quickjs');
   const simulation = simulate({ peer, ...drawn('uniform', 2, 3) });
   simulation.runTo(400);

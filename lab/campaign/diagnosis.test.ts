@@ -5,7 +5,7 @@ import forgetful from '../examples/figure-2-raft.ts';
 import type { MakeRaft } from '../api/api.ts';
 import { classSubject } from '../project/subject.ts';
 import { Steps } from '../../record/cause/steps.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import { diagnoseLabFailure, type LabDiagnosis } from './diagnosis.ts';
 import { registeredTest } from './runs.ts';
@@ -32,7 +32,7 @@ test("a server's first start is no restart", async () => {
   expect(steps.ids.flatMap((id) => steps.restartOf(id) ?? [])).toEqual([]);
 });
 
-ciTest('a failure that only an invariant sees leaves the grade unaffected', async () => {
+nightlyTest('a failure that only an invariant sees leaves the grade unaffected', async () => {
   const { passesCourse } = await diagnose(voteResetByAppendEntries, 'TestManyElections2A', 4n);
   expect(passesCourse).toBe(true);
 });

@@ -6,8 +6,14 @@ import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { Peer, SourceNote } from '../../contract/index.ts';
 import { hostRaft } from '../../host/index.ts';
-import { crash, decided, deliver, restart } from '../../record/counterexample/testing.ts';
-import { timeout, TWO_VOTES } from '../../record/counterexample/testing.ts';
+import {
+  crash,
+  decided,
+  deliver,
+  restart,
+  timeout,
+  TWO_VOTES,
+} from '../../record/counterexample/testing.ts';
 import { Recording } from '../../record/recording.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
@@ -107,7 +113,7 @@ test.each([
   expect(new SourceText().functionAt({ file, line })?.name).toBe(name);
 });
 
-ciTest('a pure peer is named at the line that changed its state', () => {
+nightlyTest('a pure peer is named at the line that changed its state', () => {
   const { source } = locateConflict(record(doubleVote, TWO_VOTES))!.misstep!;
   const { action, line, code } = source!;
   expect([action, code.lines[line - code.first]]).toEqual([

@@ -76,7 +76,7 @@ describe('double votes', () => {
     expect(runSchedule(doubleVote, schedule!).violation).toEqual(violation);
   });
 
-  ciTest('lead to two leaders in no fewer steps than the shrinker finds', () => {
+  nightlyTest('lead to two leaders in no fewer steps than the shrinker finds', () => {
     const invariants = endToEndInvariants;
     const found = [2, 3].map((peers) => search(doubleVote, peers, { invariants }));
     expect(found.map(({ violation }) => violation?.property)).toEqual([
@@ -99,12 +99,12 @@ describe('double votes', () => {
   });
 });
 
-ciTest('the search is deterministic', () => {
+nightlyTest('the search is deterministic', () => {
   expect(search(doubleVote, 3)).toEqual(search(doubleVote, 3));
   expect(search(raft, 3)).toEqual(search(raft, 3));
 });
 
-ciTest('untouched servers are interchangeable', () => {
+nightlyTest('untouched servers are interchangeable', () => {
   for (const options of [{}, { invariants: endToEndInvariants }]) {
     const all = search(doubleVote, 3, { ...options, interchangeable: false });
     const some = search(doubleVote, 3, options);

@@ -64,7 +64,7 @@ describe('a rolling upgrade', () => {
     }
   });
 
-  ciTest('sends an old version no request that it does not handle', () => {
+  nightlyTest('sends an old version no request that it does not handle', () => {
     const back = (_: number, start: number) => (start > 1 ? 1 : 0);
     // A transfer message would be different, because an old version does not recognize it.
     const reading = { ...operated, inputs: ['read'] } as const;

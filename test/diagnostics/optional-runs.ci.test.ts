@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { projectWith } from '../linked-project.ts';
 import { ended } from '../program.ts';
+import { leading } from '../tier.ts';
 
 /** No requested run restarts a server, but the run with known answers does. */
 const adapterWith = (onRestart) => `import boot from './adapter.ts';
@@ -113,14 +114,18 @@ const BUSY = 'The run with known answers was omitted: it made no progress for 10
 
 test('a class that hangs in an optional run keeps its verdicts and files', async () => {
   // The class has a bug in a cluster of two. A passing test starts no child, and so omits nothing.
-  const cases = [
-    [fuzzOf(3), 0, [BUSY]],
-    [fuzzOf(2), 1, [BUSY]],
-    [replayOf(3), 0, [BUSY]],
-    [replayOf(2), 1, [BUSY]],
-    [libraryOf(3), 0, []],
-    [libraryOf(2), 1, [BUSY]],
-  ];
+  const cases = leading(
+    [
+      [libraryOf(2), 1, [BUSY]],
+      [libraryOf(3), 0, []],
+      [fuzzOf(3), 0, [BUSY]],
+      [replayOf(2), 1, [BUSY]],
+      [fuzzOf(2), 1, [BUSY]],
+      [replayOf(3), 0, [BUSY]],
+    ],
+    4,
+    4,
+  );
   const all = (ADAPTER) => Promise.all(cases.map(([words]) => run({ ADAPTER }, words)));
   const [usual, hung] = [await all('harmless'), await all('hangs')];
   for (const [at, [, code, omitted]] of cases.entries()) {
@@ -128,8 +133,8 @@ test('a class that hangs in an optional run keeps its verdicts and files', async
     expect(hung[at]).toMatchObject({ outcome: usual[at].outcome, omitted });
     expect(hung[at].outcome.files).not.toContain('tool-ran');
   }
-  expect(hung.at(-1).text.match(/FAILED/g)).toHaveLength(4);
-  expect(hung.at(-1).text).toContain("--peer '../peer.js#default'");
+  expect(hung[0].text.match(/FAILED/g)).toHaveLength(4);
+  expect(hung[0].text).toContain("--peer '../peer.js#default'");
 });
 
 test.each([

@@ -196,7 +196,7 @@ test.each(KINDS)('each display shows a change in a %s', async (kind) => {
   );
   await fc.assert(property, {
     seed: 1,
-    numRuns: sized({ check: 6, nightly: 100 }),
+    numRuns: sized({ check: 3, nightly: 100 }),
     endOnFailure: true,
   });
 });

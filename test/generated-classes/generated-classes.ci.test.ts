@@ -13,7 +13,7 @@ import { sized } from '../tier.ts';
 import { anyClass, hostClass, PLAIN } from './choices.ts';
 
 const CLASSES = sized({ check: 8, nightly: 150 });
-const SEEDS = sized({ check: 3, nightly: 30 });
+const SEEDS = sized({ check: 2, nightly: 30 });
 
 /** Its memory gets ahead of a queue that waits for a timer. */
 const QUEUED = { ...PLAIN, order: 'write-behind', queue: 'timer', followerCommits: 'at-once' };

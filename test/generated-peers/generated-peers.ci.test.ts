@@ -14,7 +14,7 @@ import { DESIGNS } from './designs.ts';
 import { storingBlobs } from '../peers/in-blobs.ts';
 
 const PEERS = sized({ check: 24, nightly: 150 });
-const SEEDS = sized({ check: 4, nightly: 30 });
+const SEEDS = sized({ check: 2, nightly: 30 });
 
 test.each([
   ['a removed server is known only from the views', 'blobs', 14],

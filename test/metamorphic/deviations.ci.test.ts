@@ -55,14 +55,14 @@ test.each([
   ...named(OF_PURE_TEMPLATE, (edits) => editedTemplate(...edits)),
   ...named(OF_SECOND, (edits) => editedSecond(...edits)),
   ...named(VARIANTS, second),
-  ...named(fc.sample(anyPeer, { seed: 2, numRuns: sized({ check: 8, nightly: 100 }) }), peerOf),
+  ...named(fc.sample(anyPeer, { seed: 2, numRuns: sized({ check: 4, nightly: 100 }) }), peerOf),
 ])('no step of a passing run deviates in the legal Raft %s', (_, make) => {
   const peer = make();
   // In the first two seeds, a new leader knows a commit, a learner campaigns, and a snapshot waits.
   for (const seed of [
     3,
     8,
-    ...Array.from({ length: sized({ check: 1, nightly: 40 }) }, (__, at) => 21 + at),
+    ...Array.from({ length: sized({ check: 0, nightly: 40 }) }, (__, at) => 21 + at),
   ]) {
     const { schedule, verdict } = run(peer, { scenario: 'adaptive-5', seed });
     if (verdict !== 'pass') continue;

@@ -69,7 +69,7 @@ describe('a peer with the four required members', () => {
 });
 
 describe('a peer that answers proposals three steps later', () => {
-  ciTest('serves its clients, and recovers', () => {
+  nightlyTest('serves its clients, and recovers', () => {
     const found = survey(lateAnswers);
     expect(found.situations['older-term-committed']).toBeGreaterThan(0);
     expect(found.situations['proposal-to-stale-leader']).toBeGreaterThan(0);

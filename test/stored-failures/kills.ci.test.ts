@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { Sequence } from '../../sim/random/choose.ts';
 import { ended, runProgramAlone, startProgram } from '../program.ts';
-import { tierOf } from '../tier.ts';
+import { tierOf, leading } from '../tier.ts';
 import { Team } from './team.ts';
 
 const REPORTS = '--reporter console --reporter json=r.json --reporter junit=r.xml --report pages';
@@ -47,27 +47,27 @@ function reportsOf(team, { code, out }) {
 const random = new Sequence({ high: 0, low: 1 }, 'kills');
 const IS_WHOLE = tierOf() === 'nightly';
 
-describe.each([
-  ['--max-failures 2 --results failures', ['reporting']],
-  ['--max-failures 1', ['search', 'shrinking']],
-])('fuzz %s', (options, sample) => {
-  const stages = IS_WHOLE ? Object.keys(STAGES).flatMap((it) => [it, it, it, it, it]) : sample;
-  const command = `fuzz --runs 80 ${options} ${REPORTS}`;
-  const SWITCHES = 'voteCleared figure8';
-  let expected;
+describe.each(leading(['--max-failures 1', '--max-failures 2 --results failures'], 1, 1))(
+  'fuzz %s',
+  (options) => {
+    const stages = Object.keys(STAGES).flatMap((it) => (IS_WHOLE ? [it, it, it, it, it] : [it]));
+    const command = `fuzz --runs 80 ${options} ${REPORTS}`;
+    const SWITCHES = 'voteCleared figure8';
+    let expected;
 
-  test.each(stages.map((stage, at) => [random.int(0, STAGES[stage][1]), stage, 1 + (at % 2)]))(
-    'a kill %i ms into the %s, with %i workers',
-    async (delayMs, stage, jobs) => {
-      const [team, quiet] = [new Team(SWITCHES), new Team(SWITCHES)];
-      const argsOf = (text) => `${text} --jobs ${jobs}`.split(' ');
-      expected ??= reportsOf(quiet, await runProgramAlone(argsOf(command), quiet));
-      expect(expected.code).toBe(1);
-      const killed = await kill(team, argsOf(command), STAGES[stage][0], delayMs);
-      const resumed = await runProgramAlone(argsOf(`fuzz --resume ${REPORTS}`), team);
-      // On a fast machine, the kill may come after the last report.
-      const wasDone = resumed.code === 3 && existsSync(join(team.cwd, 'r.xml'));
-      expect(reportsOf(team, wasDone ? { ...killed, code: 1 } : resumed)).toEqual(expected);
-    },
-  );
-});
+    test.each(stages.map((stage, at) => [random.int(0, STAGES[stage][1]), stage, 1 + (at % 2)]))(
+      'a kill %i ms into the %s, with %i workers',
+      async (delayMs, stage, jobs) => {
+        const [team, quiet] = [new Team(SWITCHES), new Team(SWITCHES)];
+        const argsOf = (text) => `${text} --jobs ${jobs}`.split(' ');
+        expected ??= reportsOf(quiet, await runProgramAlone(argsOf(command), quiet));
+        expect(expected.code).toBe(1);
+        const killed = await kill(team, argsOf(command), STAGES[stage][0], delayMs);
+        const resumed = await runProgramAlone(argsOf(`fuzz --resume ${REPORTS}`), team);
+        // On a fast machine, the kill may come after the last report.
+        const wasDone = resumed.code === 3 && existsSync(join(team.cwd, 'r.xml'));
+        expect(reportsOf(team, wasDone ? { ...killed, code: 1 } : resumed)).toEqual(expected);
+      },
+    );
+  },
+);

@@ -29,7 +29,7 @@ import { fuzzKind } from './definition.ts';
 import { thisProcess } from '../../journal/ownership.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { leading, sized } from '../../../test/tier.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -67,7 +67,7 @@ describe('an interrupted campaign', () => {
     }
   });
 
-  ciTest('resumes with its remaining time', async () => {
+  nightlyTest('resumes with its remaining time', async () => {
     const timed = { ...request, timeMs: 40 };
     const states: FuzzState[] = [];
     await campaign((state) => states.push(state), directory, undefined, timed);

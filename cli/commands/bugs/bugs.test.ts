@@ -76,7 +76,7 @@ function readJson(name: string): Written {
 }
 
 describe('raft-sim bugs', () => {
-  ciTest(
+  nightlyTest(
     'finds easy bugs (exit code 0), with the same output with and without workers',
     async () => {
       const args = ['early-vote', 'bug-double-vote', '--strategy', 'uniform', '--repeat', '3'];

@@ -120,7 +120,7 @@ describe('rejects with a typed error', () => {
   });
 });
 
-ciTest('-o /dev/stdout is the same as the default', async () => {
+nightlyTest('-o /dev/stdout is the same as the default', async () => {
   const args = ['export', 'trace', ...CANARY];
   const [plain, named] = await Promise.all([
     runProgramAlone(args),

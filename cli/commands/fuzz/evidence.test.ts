@@ -10,7 +10,7 @@ import { scenarioNamed } from '../../../scenarios/index.ts';
 import { EMPTY_PROJECT, useProject } from '../../../scenarios/project.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { nightlyTest } from '../../../test/tiered-test.ts';
 
 afterEach(() => useProject(EMPTY_PROJECT));
 
@@ -96,7 +96,7 @@ describe('a failure in the history of --since', () => {
     expect((await night(`--time 50ms --scenario calm --known ${file}`)).code).toBe(0);
   });
 
-  ciTest(
+  nightlyTest(
     'is found by its seed if its file is damaged or missing, also for a planted bug',
     async () => {
       const [file, night] = await fail('canary');

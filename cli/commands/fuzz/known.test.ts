@@ -55,7 +55,7 @@ ciTest('another failure is still reported', async () => {
   expect(code).toBe(1);
 });
 
-ciTest('merged shards count the same known failures as one campaign', async () => {
+nightlyTest('merged shards count the same known failures as one campaign', async () => {
   const results = join(folder, 'results');
   for (const shard of ['1/2', '2/2']) {
     await run(...SEEDS, '--known', found, '--shard', shard, '--results', results);

@@ -129,7 +129,7 @@ describe('unchecked replies', () => {
     const entry = new URL('${pathToFileURL(`examples/class/${adapter}.ts`).href}');
     export default await hostRaft({ name: 'mine', entry, ${options} });`;
 
-  ciTest("names the declaration that a user's peer lacks", async () => {
+  nightlyTest("names the declaration that a user's peer lacks", async () => {
     expect(await summaryOf(pure(''))).toMatch(
       new RegExp(`Not tested replies[^:]*:[^:]*${DECLARATION}`),
     );

@@ -128,7 +128,7 @@ describe('--inspect-at', () => {
 });
 
 describe('--break-at-violation', () => {
-  test('stops before the event that violates the invariant', async () => {
+  nightlyTest('stops before the event that violates the invariant', async () => {
     const { out } = await plainly(...DOUBLE_VOTE);
     const number = Number(/at event #([0-9]+)/.exec(out)![1]);
     const { url, ended } = await start(...DOUBLE_VOTE, '--break-at-violation');

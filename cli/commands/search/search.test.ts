@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { nightlyTest } from '../../../test/tiered-test.ts';
 
 describe('raft-sim search', () => {
   test('reports the depth up to which there is no violation', async () => {
@@ -38,7 +38,7 @@ describe('raft-sim search', () => {
     expect(out).toContain('no violation within 3 decisions');
   });
 
-  ciTest('stops cleanly on SIGINT', async () => {
+  nightlyTest('stops cleanly on SIGINT', async () => {
     const running = run('search', '--depth', '20');
     setTimeout(() => process.emit('SIGINT', 'SIGINT'), 300);
     const { code, out } = await running;

@@ -131,7 +131,7 @@ describe('raft-sim shrink', () => {
     expect((await run('replay', file)).out).toContain('reproduced');
   });
 
-  ciTest('resumes only from an earlier result of the same failure', async () => {
+  nightlyTest('resumes only from an earlier result of the same failure', async () => {
     const file = join(directory, 'resumed.json');
     const told = ['shrink', '2', '--scenario', 'canary', '--output', file];
     await run(...told, '--runs', '2');

@@ -77,7 +77,7 @@ test('branches from step-in targets and from the console, as they go over the wi
   expect(transcript()).toMatchSnapshot();
 });
 
-test('breakpoints and the end of the configuration may come before the run', async () => {
+nightlyTest('breakpoints and the end of the configuration may come before the run', async () => {
   const { exceptionBreakpointFilters } = (await editor.initializeRequest()).body!;
   expect(exceptionBreakpointFilters!.map(({ filter }) => filter)).toContain('Log Matching');
   const { body } = await editor.setFunctionBreakpointsRequest({ breakpoints: [{ name: '#170' }] });
@@ -109,7 +109,7 @@ test('steps by server, along a message, to a line, and never past an end', async
   expect([await at('reverseContinue'), await at('stepBack')]).toEqual([0, 0]);
 });
 
-test('frames below the top show the past', async () => {
+nightlyTest('frames below the top show the past', async () => {
   await editor.open({ ...CANARY, at: 'violation' });
   expect([await value('n4.votedFor'), await value('n4.votedFor', 'hover', 2)]).toEqual(['1', '4']);
   expect(await editor.values(await editor.scope('State', 2))).toMatchObject({ votedFor: '4' });
