@@ -77,11 +77,15 @@ function wrongAnswers({ scripts, findings }: NotesRequest, options: HostOptions)
     maxSteps: 2_000,
     awaitsCalls: options.acknowledges !== undefined,
   };
-  const realms = nodeRealms(scripts, false, { missing: withoutReports(scripts) });
+  let hasMetGap = false;
+  const missing = withoutReports(scripts, () => (hasMetGap = true));
+  const realms = nodeRealms(scripts, false, { missing });
   const run = new ScriptedRun(realms, conventions, settings);
-  return unobserved(() =>
-    findWrongAnswers(run, size, storesNothing ? { ...options, restarts: false } : options),
-  );
+  const declared = storesNothing ? { ...options, restarts: false } : options;
+  const notes = unobserved(() => findWrongAnswers(run, size, declared, () => hasMetGap));
+  return hasMetGap && notes.length === 0
+    ? [omission({ run: 'known answers' }, 'the code uses something that a realm lacks')]
+    : notes;
 }
 
 function swallowedErrors({ scripts, findings }: NotesRequest, options: HostOptions): ReportNote[] {

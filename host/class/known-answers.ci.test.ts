@@ -115,3 +115,8 @@ test.each([
 test('a program with a correct `execute` gets no note', async () => {
   expect(notesOf(await executing('value')())).toEqual([]);
 });
+
+test('a global that the realm lacks is not blamed on the class', async () => {
+  const gap = "...(storage.term > 0 && { locale: new Intl.Locale('en') })";
+  expect(notesOf(await loading(gap)())).toMatchObject([{ code: 'omitted-run' }]);
+});
