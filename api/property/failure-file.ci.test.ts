@@ -34,7 +34,7 @@ test('a command that would run another peer has a placeholder in its place', () 
     [null, 'correct', " --peer 'peer.mjs#faulty' --no-config"],
   ];
   const args = ['main.mjs', JSON.stringify(cases)];
-  const printed = execFileSync(process.execPath, args, { cwd, encoding: 'utf8' });
+  const printed = execFileSync(process.execPath, args, { cwd, encoding: 'utf8', stdio: 'pipe' });
   expect(printed.split('\n').slice(0, -1)).toEqual(cases.map(([, , options]) => options));
 });
 
