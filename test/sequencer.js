@@ -1,5 +1,5 @@
 /**
- * Groups the selected test files into one batch per worker, and those of the CI tier into small batches.
+ * Groups the selected test files into one batch per worker.
  *
  * Jest gives each file a fresh copy of every module, and the simulator is up to ten times slower
  * until V8 has optimised it. The files of a batch share one copy, so a worker warms up once. See
@@ -20,14 +20,6 @@ const Base = Sequencer.default ?? Sequencer;
 /** Fewer files than this gain little, and Jest's report per file is easier to read. */
 const MIN_FILES_PER_BATCH = 4;
 
-/** The files of the CI tier take long, so only small batches of them keep the workers' load even. */
-const CI_FILES_PER_BATCH = 8;
-
-/** @param {Test} test */
-function isOfCi({ path }) {
-  return path.endsWith('.ci.test.ts');
-}
-
 /** @param {Test} test */
 function isRegression({ path }) {
   return /[\\/]scenarios[\\/]regressions(?:[\\/]|\.test\.ts$)/.test(path);
@@ -43,19 +35,15 @@ function isInstalling({ path }) {
 }
 
 /**
- * A file that mostly waits for an installation or a browser gains nothing from a batch. A snapshot file is
- * found by the path of the test file, so a batch would write a new one and pass. A file of the CI tier may
- * use `jest` to set its own timeout or to mock a module, which would apply to a whole batch.
+ * Files of the higher tiers mostly wait for other processes, and even out the workers' load. A
+ * snapshot file is found by the path of the test file, so a batch would write a new one and pass.
  *
  * @param {Test} test
  */
-function runsAlone(test) {
-  const text = readFileSync(test.path, 'utf8');
+function runsAlone({ path }) {
   return (
-    isInstalling(test) ||
-    /\.(?:browser\.ci|nightly)\.test\.ts$/.test(test.path) ||
-    /@isolated|with-tracing\.ts|Match(?:ing)?Snapshot\(/.test(text) ||
-    (isOfCi(test) && /\bjest\./.test(text))
+    /\.(?:ci|nightly)\.test\.ts$/.test(path) ||
+    /@isolated|with-tracing\.ts|Match(?:ing)?Snapshot\(/.test(readFileSync(path, 'utf8'))
   );
 }
 
@@ -95,13 +83,13 @@ export default class BatchingSequencer extends Base {
    * @param {Parameters<Sequencer['shard']>[1]} options
    */
   shard(tests, { shardIndex, shardCount }) {
-    const slow = new Set(tests.filter((test) => isOfCi(test) || runsAlone(test)));
+    const alone = new Set(tests.filter(runsAlone));
     const sizes = new Map(tests.map((test) => [test, statSync(test.path).size]));
     return tests
       .toSorted(
         (a, b) =>
           isInstalling(b) - isInstalling(a) ||
-          slow.has(b) - slow.has(a) ||
+          alone.has(b) - alone.has(a) ||
           sizes.get(b) - sizes.get(a) ||
           (a.path < b.path ? -1 : 1),
       )
@@ -114,14 +102,11 @@ export default class BatchingSequencer extends Base {
     const shared = tests
       .filter((test) => !runsAlone(test))
       .toSorted((a, b) => isRegression(b) - isRegression(a) || (a.path < b.path ? -1 : 1));
-    const [fast, slow] = [shared.filter((test) => !isOfCi(test)), shared.filter(isOfCi)];
-    const count = Math.min(this.maxBatches, Math.floor(fast.length / MIN_FILES_PER_BATCH));
+    const count = Math.min(this.maxBatches, Math.floor(shared.length / MIN_FILES_PER_BATCH));
     if (count === 0) return super.sort(tests);
     const batches = Array.from({ length: count }, (_, batch) =>
-      batchOf(fast.filter((_test, i) => i % count === batch)),
+      batchOf(shared.filter((_test, i) => i % count === batch)),
     );
-    for (let at = 0; at < slow.length; at += CI_FILES_PER_BATCH)
-      batches.push(batchOf(slow.slice(at, at + CI_FILES_PER_BATCH)));
     const alone = await super.sort(tests.filter((test) => !shared.includes(test)));
     return [...batches, ...alone.toSorted((a, b) => isInstalling(b) - isInstalling(a))];
   }

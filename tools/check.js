@@ -13,7 +13,7 @@ if (!/^[1-9]\d*\/[1-9]\d*$/.test(shard)) {
 }
 
 console.log(
-  'Jest counts few suites because most test files run in batches, and it skips the tests that belong to a higher tier or need a missing tool.',
+  'Jest counts few suites because most test files run in one batch per worker, and it skips the tests that belong to a higher tier or need a missing tool.',
 );
 
 // One thread saves the type checker and the linter CPU time, while the tests occupy every core.

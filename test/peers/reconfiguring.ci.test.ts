@@ -1,4 +1,4 @@
-/** The checker takes the voters from the written configurations, not from what peers count. @isolated */
+/** The checker takes the voters from the written configurations, not from what peers count. */
 import { expect, test } from '@jest/globals';
 import { countingHeads } from './counting-heads.ts';
 import { Recording } from '../../record/recording.ts';
