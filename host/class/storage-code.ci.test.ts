@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { hostWal } from '../../test/guests/files/mistakes.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { sized, leading } from '../../test/tier.ts';
+import { sized } from '../../test/tier.ts';
 import { hostRaft } from '../host-raft.ts';
 import { write } from '../realm/testing.ts';
 import { ASYNC_CLASS, hostEdited, outcomeOf, runSeeds } from './testing.ts';
@@ -33,19 +33,17 @@ test.each(['Compressed', 'Locked'])(
   TIMEOUT_MS,
 );
 
-const MISTAKES = [
+test.each([
   ['EarlySync', false],
   ['IgnoredFlush', false],
   ['IgnoredPosition', false],
   ['ReusedBuffer', false],
   ['InPlace', false],
-  ['EmptyAfterError', true],
-  ['RetriedSync', true],
-  ['SwallowedError', true],
   ['EarlyHeader', false],
-];
-
-test.each(leading(MISTAKES, 7, 7))(
+  ['SwallowedError', true],
+  ['RetriedSync', true],
+  ['EmptyAfterError', true],
+])(
   'the mistake %s is found',
   async (name, diskErrors) => {
     expect(outcomeOf(runSeeds(await hostVariant(name, { diskErrors }), 1, 100))).toMatch(LOST);
