@@ -5,6 +5,7 @@ import { expect, test } from '@jest/globals';
 import type { CampaignReport } from '../../../project/config/reporter.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { sized } from '../../../test/tier.ts';
 import { fitLines } from '../../output/terminal.ts';
 import { writeScaffold } from '../init/scaffold.ts';
 import type { Template } from '../init/templates.ts';
@@ -161,7 +162,7 @@ test('the checks that a class loses are named, with what `show` lacks', async ()
 
 test('a late commit that an unrelated timer excuses is named, and the remedy finds it', async () => {
   const cwd = project('class');
-  const flags = '--seeds 1..30 --servers 3';
+  const flags = `--seeds 1..${sized({ check: 4, nightly: 30 })} --servers 3`;
   replaceIn(cwd, 'raft.ts', 'async start(): Promise<void> {', '$& setInterval(() => {}, 10_000);');
   expect(await passOf(cwd, flags)).not.toContain('Commit Keeps Up');
   replaceIn(
