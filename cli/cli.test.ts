@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { run, type Outcome } from '../test/command-line.ts';
 import { readSchedule } from '../project/files/read-schedule.ts';
+import { isJournalWithSeeds } from '../test/kill.ts';
 import { ended, runProgramAlone, startProgram, type Program } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { withoutSpeed } from '../test/timeless.ts';
@@ -126,7 +127,9 @@ describe('raft-sim fuzz', () => {
       // The first failure is printed before its run is counted, and the journal is written afterwards.
       const hasJournal = () =>
         existsSync(join(directory, 'failures')) &&
-        readdirSync(join(directory, 'failures')).some((name) => name.endsWith('.journal'));
+        readdirSync(join(directory, 'failures')).some((name) =>
+          isJournalWithSeeds(join(directory, 'failures', name)),
+        );
       while (!hasJournal() && child.exitCode === null) await sleep(20);
       child.kill('SIGINT');
       const { code, out } = await outcome;

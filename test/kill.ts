@@ -2,8 +2,10 @@
  * Runs the command line in a separate process and kills it at a random moment, like a power cut. A
  * seed chooses the moments, but the progress made by then depends on the machine.
  */
-import { existsSync, mkdirSync, watch } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, watch } from 'node:fs';
 import { join } from 'node:path';
+import { parseJournal } from '../campaign/journal/file.ts';
+import { fuzzKind } from '../campaign/kinds/fuzz/definition.ts';
 import { Sequence } from '../sim/random/choose.ts';
 import { ended, startProgram, type Ended } from './program.ts';
 
@@ -52,8 +54,20 @@ export interface KillOptions {
   readonly kill?: Kill;
   /** The directory that is watched for file changes. */
   readonly files?: string;
-  /** Matches the name of the milestone file in `files`. */
-  readonly milestone?: RegExp;
+  /** Whether a file that has changed in `files` is the milestone. */
+  readonly milestone?: (path: string) => boolean;
+}
+
+/** The milestone of `fuzz`. Its first journal is empty, and resuming that would only start again. */
+export function isJournalWithSeeds(path: string): boolean {
+  if (!path.endsWith('.journal')) return false;
+  try {
+    return parseJournal(readFileSync(path, 'utf8'), path, fuzzKind).state.lastSeed !== null;
+  } catch (error) {
+    // A campaign removes its journal when it ends.
+    if (!existsSync(path)) return false;
+    throw error;
+  }
 }
 
 /** Runs `raft-sim` with these arguments until it ends or is killed. */
@@ -73,7 +87,7 @@ export function runKilled({ args, cwd, kill, files, milestone }: KillOptions): P
       : watch(files, (_event, name) => {
           reached('file');
           // Removing the file also triggers the watcher.
-          if (name === null || milestone?.test(name) !== true) return;
+          if (name === null || milestone?.(join(files, name)) !== true) return;
           if (existsSync(join(files, name))) reached('milestone');
         });
   child.stdout.on('data', () => reached('output'));

@@ -67,7 +67,7 @@ test(`a shrink that is killed ${KILLS} times loses nothing and resumes`, async (
       cwd,
       kill,
       files,
-      milestone: /^small\.json$/,
+      milestone: (path) => path === join(files, 'small.json'),
     });
     if (signal === null) expect(code).toBe(0);
     const left = examine(files);

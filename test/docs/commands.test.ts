@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { AT_MILESTONE, runKilled } from '../kill.ts';
+import { AT_MILESTONE, isJournalWithSeeds, runKilled } from '../kill.ts';
 import { runProgramAlone, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { tierOf } from '../tier.ts';
@@ -21,7 +21,7 @@ const RUN_ELSEWHERE: readonly (readonly [command: RegExp, file: string])[] = [
 ];
 
 /** Campaigns that would take a minute or more get a second. */
-const TIME_LIMITED = /^fuzz(?:$| --resume$| --since | --scenario adaptive-\d$)/;
+const TIME_LIMITED = /^fuzz(?:$| --resume$|.* --since | --scenario adaptive-\d$)/;
 
 /** Commands that are meant to fail, with their exit codes. */
 const FAILING: readonly (readonly [command: RegExp, code: number])[] = [
@@ -49,7 +49,7 @@ async function follow(page: string): Promise<(Ended | null)[]> {
   for (const { command } of commandsOn(page)) {
     if (command.endsWith(' --resume')) {
       const [args, files] = [['fuzz', '--time', '10m'], join(cwd, 'failures')];
-      await runKilled({ args, cwd, kill: AT_MILESTONE, files, milestone: /\.journal$/ });
+      await runKilled({ args, cwd, kill: AT_MILESTONE, files, milestone: isJournalWithSeeds });
     }
     const isRunHere = runElsewhere(command) === undefined;
     const ended = isRunHere ? await runProgramAlone(argumentsOf(command), { cwd }) : null;

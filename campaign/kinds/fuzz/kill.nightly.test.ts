@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import type { Ended } from '../../../test/program.ts';
-import { AT_MILESTONE, drawKills, runKilled } from '../../../test/kill.ts';
+import { AT_MILESTONE, drawKills, isJournalWithSeeds, runKilled } from '../../../test/kill.ts';
 import { parseJournal } from '../../journal/file.ts';
 import { fuzzKind } from './definition.ts';
 import { readSchedule } from '../../../project/files/read-schedule.ts';
@@ -44,20 +44,17 @@ function printedIn({ out }: Ended): readonly string[] {
 }
 
 /**
- * Checks that every file is complete, except for temporary ones. Returns whether there is a
- * journal.
+ * Checks that every file is complete, except for temporary ones. Returns the state in the journal,
+ * if there is one.
  */
-function examine(failures: string): boolean {
-  let hasJournal = false;
+function examine(failures: string) {
+  let state;
   for (const name of filesIn(failures)) {
     const path = join(failures, name);
     if (name.endsWith('.json')) {
       expect(readSchedule(path).file.expect?.verdict).toBe('violation');
     } else if (name.endsWith('.journal')) {
-      hasJournal = true;
-      expect(
-        parseJournal(readFileSync(path, 'utf8'), path, fuzzKind).state.lastSeed,
-      ).not.toBeNull();
+      ({ state } = parseJournal(readFileSync(path, 'utf8'), path, fuzzKind));
     } else if (name === '.shrunk') {
       for (const shrunk of filesIn(path).filter((each) => each.endsWith('.json'))) {
         expect(readSchedule(join(path, shrunk)).file.expect?.verdict).toBe('violation');
@@ -66,7 +63,7 @@ function examine(failures: string): boolean {
       expect(name).toMatch(/^\..*\.(?:[0-9]+\.tmp|[0-9a-f]+\.claim)$/);
     }
   }
-  return hasJournal;
+  return state;
 }
 
 test(`campaigns that are killed ${KILLS} times end with the same result`, async () => {
@@ -83,21 +80,24 @@ test(`campaigns that are killed ${KILLS} times end with the same result`, async 
   const check = (ended: Ended): void => {
     counts.ended++;
     expect(summaryOf(ended)).toBe(summaryOf(expected));
-    expect(examine(join(cwd, 'failures'))).toBe(false);
+    expect(examine(join(cwd, 'failures'))).toBeUndefined();
     expect(filesIn(join(cwd, 'failures')).filter((name) => !name.startsWith('.'))).toEqual(found);
     expect(contents(cwd)).toEqual(contents(quiet));
     cwd = newDirectory();
   };
-  const milestone = /^campaign-.*\.journal$/;
-  const next = (): readonly string[] => (examine(join(cwd, 'failures')) ? RESUME : REQUEST);
+  const next = (): readonly string[] => {
+    const state = examine(join(cwd, 'failures'));
+    if (state === undefined) return REQUEST;
+    if (state.lastSeed !== null) counts.resumed++;
+    return RESUME;
+  };
   const kills = drawKills(KILLS, 1);
   // Retries if a busy machine killed too late.
   for (let i = 0; i < kills.length || (counts.resumed === 0 && i < kills.length + 5); i++) {
     const args = next();
-    if (args === RESUME) counts.resumed++;
     const files = join(cwd, 'failures');
     const kill = kills[i] ?? AT_MILESTONE;
-    const ended = await runKilled({ args, cwd, kill, files, milestone });
+    const ended = await runKilled({ args, cwd, kill, files, milestone: isJournalWithSeeds });
     if (ended.signal === null) {
       check(ended);
       continue;

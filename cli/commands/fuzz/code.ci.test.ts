@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'nod
 import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import type { CampaignReport, CodeCoverage } from '../../../project/config/reporter.ts';
-import { AT_MILESTONE, runKilled } from '../../../test/kill.ts';
+import { AT_MILESTONE, isJournalWithSeeds, runKilled } from '../../../test/kill.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { repairedTemplate } from '../../../test/pure-template.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
@@ -153,7 +153,13 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
     // A killed process cannot remove its temporary files.
     const { TMPDIR } = process.env;
     process.env['TMPDIR'] = cwd;
-    const ended = runKilled({ args, cwd, kill: AT_MILESTONE, files, milestone: /\.journal$/ });
+    const ended = runKilled({
+      args,
+      cwd,
+      kill: AT_MILESTONE,
+      files,
+      milestone: isJournalWithSeeds,
+    });
     process.env['TMPDIR'] = TMPDIR;
     expect((await ended).signal).toBe('SIGKILL');
     expect(await codeOf(cwd, 'fuzz --resume --peer sized.ts')).toEqual(await codeOf(cwd, command));
