@@ -124,13 +124,13 @@ describe('raft-sim fuzz', () => {
         '1',
       ]);
       const outcome = ended(child);
-      // The first failure is printed before its run is counted, and the journal is written afterwards.
-      const hasJournal = () =>
+      // The first failure is printed before its run is counted, and reaches the journal afterwards.
+      const hasSeeds = () =>
         existsSync(join(directory, 'failures')) &&
         readdirSync(join(directory, 'failures')).some((name) =>
           isJournalWithSeeds(join(directory, 'failures', name)),
         );
-      while (!hasJournal() && child.exitCode === null) await sleep(20);
+      while (!hasSeeds() && child.exitCode === null) await sleep(20);
       child.kill('SIGINT');
       const { code, out } = await outcome;
       expect(out).toMatch(/seeds 1\.\.[0-9]+: [0-9]+ runs; interrupted/);

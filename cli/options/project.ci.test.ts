@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from '@jest/globals';
 import { edit } from '../../test/journals.ts';
+import { isJournalWithSeeds } from '../../test/kill.ts';
 import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
@@ -81,13 +82,16 @@ nightlyTest('shards merge to the same report, also if one is run twice', async (
 });
 
 nightlyTest('an interrupted campaign resumes to the same report', async () => {
-  // A campaign has no journal in its first two seconds.
+  // The journal holds no seed in the first two seconds.
   writeFileSync(join(cwd, 'slow'), '');
   const child = startProgram(`${FUZZ} --seeds 1..120 --jobs 1`.split(' '), { cwd });
   const end = ended(child);
-  while (journalsIn('found').length === 0 && child.exitCode === null) await sleep(2);
+  const hasSeeds = () =>
+    journalsIn('found').some((name) => isJournalWithSeeds(join(cwd, 'found', name)));
+  while (!hasSeeds() && child.exitCode === null) await sleep(2);
   child.kill('SIGINT');
   await end;
+  expect(hasSeeds()).toBe(true);
   rmSync(join(cwd, 'slow'));
   expect(await reportOf('fuzz --resume --jobs 1')).toEqual(whole);
 });

@@ -15,7 +15,7 @@ jest.setTimeout(600_000);
 
 const SEEDS = '1..3000';
 
-/** Kills the third task once it has a journal, and waits for all tasks to finish. */
+/** Kills the third task once any task has a journal, and waits for all tasks to finish. */
 const RUN = `
 bash slurm.sh
 until ls results/*.journal > /dev/null 2>&1; do sleep 0.1; done
