@@ -1,10 +1,13 @@
 /** What the trial run says about a class that is wired wrongly, or that encodes its messages. */
 import { describe, expect, test } from '@jest/globals';
+import { hideWarnings } from '../../test/expected-warnings.ts';
 import { leading } from '../../test/tier.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { Vocabulary } from './messages.ts';
 import { ASYNC_CLASS, drawSeed, hostEdited } from './testing.ts';
+
+hideWarnings('RAFT_SIM_STORES_NOTHING');
 
 const host = (...edits) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits);
 const trialOf = async (...edits) => (await host(...edits)).adapterTraits.failedTrial;
@@ -35,10 +38,15 @@ test('a flood ends the trial run', async () => {
   expect((await trialOf(['rpc: call,', flood])).shortfall).toContain('without any pause');
 });
 
-test.each([
-  'async () => { try { id(); } catch {} return null; }',
-  '() => Promise.resolve().then(() => id()).catch(() => null)',
-])('the error is found that %s swallows', async (rpc) => {
+test.each(
+  leading(
+    [
+      'async () => { try { id(); } catch {} return null; }',
+      '() => Promise.resolve().then(() => id()).catch(() => null)',
+    ],
+    1,
+  ),
+)('the error is found that %s swallows', async (rpc) => {
   const { caught } = await trialOf(['rpc: call,', `rpc: ${rpc},`]);
   expect(caught()).toEqual([
     { code: 'swallowed-error', text: 'TypeError: id is not a function (adapter.ts:10)' },

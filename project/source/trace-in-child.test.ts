@@ -27,7 +27,8 @@ function withChild(fails = false) {
   const ask = (numbers, more = {}) =>
     traceInChild(recording, {
       events: numbers.map((number) => ({ number })),
-      modules: [{ path: 'peer.ts' }],
+      // For an unnamed module, the inspector would list every script of the batch, which takes seconds.
+      modules: [{ path: 'peer.ts', isNamed: true }],
       replicaCalls: [],
       ...more,
     });
