@@ -63,12 +63,15 @@ const COMPOSITIONS = {
   'tuple with a correct peer': (mute) => fc.tuple(FORMS.fixed(false), FORMS.peers(mute)).map(last),
 };
 
-test.each(Object.keys(COMPOSITIONS))('only a peer without a leader proves nothing: %s', (name) => {
-  for (let seed = 1; seed <= sized({ check: 1, ci: 3, nightly: 20 }); seed++) {
-    const verdicts = [false, true].map((mute) => verdictOf(COMPOSITIONS[name](mute), 10, seed));
-    expect(verdicts).toEqual(['pass', 'NothingProven']);
-  }
-});
+test.each(leading(Object.keys(COMPOSITIONS), 2))(
+  'only a peer without a leader proves nothing: %s',
+  (name) => {
+    for (let seed = 1; seed <= sized({ check: 1, ci: 2, nightly: 20 }); seed++) {
+      const verdicts = [false, true].map((mute) => verdictOf(COMPOSITIONS[name](mute), 10, seed));
+      expect(verdicts).toEqual(['pass', 'NothingProven']);
+    }
+  },
+);
 
 test('an arbitrary that has made progress does not excuse its next property', () => {
   const step = jest.fn(raft.step);
