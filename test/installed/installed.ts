@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { tierOf } from '../tier.ts';
 
 /** The folder of the tarball. All test files share it, and it is removed after the last. */
 const PACKED = join(PACKAGE, 'packed');
@@ -13,6 +14,9 @@ const OF_THE_MACHINE =
   /^(?:PATH|HOME|TMPDIR|NODE_EXTRA_CA_CERTS|SSL_CERT_(?:FILE|DIR)|GOPROXY|(?:HTTPS?|NO)_PROXY)$/i;
 
 const OF_WINDOWS = /^(?:SystemRoot|ComSpec|PATHEXT|TE?MP|USERPROFILE|(?:LOCAL)?APPDATA)$/i;
+
+/** Below the nightly tier, npm does not ask the registry about a package that it has in its cache. */
+const OF_NPM = tierOf() === 'nightly' ? {} : { npm_config_prefer_offline: 'true' };
 
 /** A folder in which the package is installed. */
 export class User {
@@ -29,7 +33,7 @@ export class User {
     const kept = Object.entries(process.env).filter(
       ([name]) => OF_THE_MACHINE.test(name) || OF_WINDOWS.test(name),
     );
-    const env = { ...Object.fromEntries(kept), NO_COLOR: '1', ...this.env };
+    const env = { ...Object.fromEntries(kept), NO_COLOR: '1', ...OF_NPM, ...this.env };
     const maxBuffer = 64 * 1024 * 1024;
     return spawnSync(command, { cwd, env, shell: true, encoding: 'utf8', maxBuffer });
   }

@@ -47,7 +47,6 @@ async function install(setUp: SetUp): Promise<void> {
   const path = [join(home, 'node_modules/.bin'), dirname(node), process.env['PATH']];
   // The runners leave their caches in the temporary folder.
   Object.assign(user.env, { PATH: path.join(delimiter), TMPDIR: scratch, WINEPREFIX: home });
-  if (tierOf() === 'ci') user.env['npm_config_prefer_offline'] = 'true';
   const devDependencies = { ...packages, 'raft-sim': 'file:./raft-sim.tgz' };
   writeFiles(user.folder, { ...files, 'package.json': { ...manifest, devDependencies } });
   copyFileSync(await tarball(), join(user.folder, 'raft-sim.tgz'));

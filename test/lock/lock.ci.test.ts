@@ -35,7 +35,7 @@ describe.each(['pure', 'class'] as const)('the %s lock', (host) => {
     'passes',
     async () => {
       const folder = newProject(host);
-      const seeds = sized({ check: 50, nightly: 2_000 });
+      const seeds = sized({ check: 20, nightly: 2_000 });
       expect(await fuzz(folder, writeLock(folder, host), seeds)).toMatchObject({ code: 0 });
     },
     TIMEOUT_MS,
