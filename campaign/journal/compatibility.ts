@@ -31,6 +31,7 @@ export const CHECKS_OF_VERSIONS: ReadonlyMap<string, number> = new Map([
   ['0.10.0', 7],
   ['0.11.0', 7],
   ['0.12.0', 8],
+  ['0.13.0', 9],
 ]);
 
 const COMPATIBLE_VERSIONS: readonly string[] = [...CHECKS_OF_VERSIONS.keys()];
