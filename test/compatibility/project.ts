@@ -16,6 +16,7 @@ export const RELEASES = [
   '05839f2f',
   'e65e4486',
   '23eba653',
+  'a072b775',
 ] as const;
 
 /** Copies a project to a temporary folder, with the package at `root` installed as `raft-sim`. */

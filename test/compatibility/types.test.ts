@@ -13,15 +13,7 @@ const releasedReport = readFileSync('test/compatibility/released-api-report.txt'
 const released = unionsIn(releasedReport);
 
 /** Each change since the last release, as `changedMembers` lists it, with the reason why no program breaks. */
-const HARMLESS = {
-  'Checker.append: append(step: Step, after: number, entries: readonly LogEntry[]): void;':
-    'Only the name of a parameter differs.',
-  'Checker.stepped: stepped(step: Step): void;': 'Only the name of a parameter differs.',
-  'Clients.read: read(server: PeerId, request: RequestId, state: unknown, isWrite?: boolean): void;':
-    'The new parameter is optional.',
-  'Workload.read: read(server: PeerId, id: RequestId, state: unknown, isWrite?: boolean): void;':
-    'The new parameter is optional.',
-};
+const HARMLESS = {};
 
 test('no released member has changed without a reason', () => {
   expect(changedMembers(releasedReport, report)).toEqual(Object.keys(HARMLESS));
