@@ -65,12 +65,13 @@ export function readRegressions(directory: string, optional = false): readonly R
   );
 }
 
-/** The regressions that a campaign of `scenario` replays. */
+/** The regressions that a campaign of `scenario` replays. They name their modules by paths from `home`. */
 export function regressionsFor(
   scenario: Scenario,
   all: readonly Regression[],
+  home?: string,
 ): readonly Regression[] {
-  return all.filter(({ file }) => isOfScenario(scenario, file));
+  return all.filter(({ file }) => isOfScenario(scenario, file, home));
 }
 
 /** The same regression with a campaign's selection of checks. */

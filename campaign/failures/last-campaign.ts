@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { describeSystemError } from '../../lib/errors.ts';
-import { currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
+import { configUnderTest, currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
 import { nameFor, recordsFolder } from '../../project/files/state-directory.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
@@ -42,6 +42,11 @@ const recordSchema = z.object({
 
 export type LastFailure = z.infer<typeof failureSchema>;
 export type LastCampaign = z.infer<typeof recordSchema>;
+
+/** The option values of the configuration file, as {@link LastFailure} holds them. */
+export function configuredOptions(): string {
+  return JSON.stringify(configUnderTest().options ?? {});
+}
 
 /** The configuration file and the value of `--peer` that are loaded now. */
 export function loadedModules(): Pick<LastCampaign, 'config' | 'peer'> {

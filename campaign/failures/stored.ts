@@ -1,6 +1,6 @@
 /** Finds and reads the files of stored failures. The module that a file names is only compared, and never loaded. */
 import { existsSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { OptionValues, Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { currentSetup, originOf } from '../../project/config/under-test.ts';
@@ -36,9 +36,16 @@ export function shrunkFileOf(file: string): string | undefined {
   return paths.find((path) => existsSync(path));
 }
 
+const configFolder = (): string => dirname(currentSetup().config?.path ?? '.');
+
+/** The directory in which a campaign has written the files of `folder`, one of the {@link foldersCalled} `name`. */
+export function homeOf(folder: string, name: string): string {
+  return folder === name ? '.' : configFolder();
+}
+
 /** Lists the folders called `name` that exist: the one here, and the one beside the configuration. */
 export function foldersCalled(name: string): readonly string[] {
-  const beside = relative('.', join(dirname(currentSetup().config?.path ?? '.'), name)) || '.';
+  const beside = relative('.', join(configFolder(), name)) || '.';
   const [first, second] = [name, beside].filter((each) => existsSync(each));
   if (first === undefined) return [];
   return second === undefined || realpathSync(first) === realpathSync(second)
@@ -104,12 +111,21 @@ function read(path: string): StoredFailure {
 /**
  * Whether a campaign of `scenario` repeats a file. For a planted bug, the file must be of that scenario, and
  * otherwise of a peer with the same name or module. The built-in Raft repeats no file of a user's peer.
+ * The file names its module by a path from `home`.
  */
-export function isOfScenario(scenario: Scenario, { peer, schedule }: ScheduleFile): boolean {
+export function isOfScenario(
+  scenario: Scenario,
+  { peer, schedule }: ScheduleFile,
+  home = '.',
+): boolean {
   if (scenario.planted) return schedule.scenario === scenario.name && peer.file === undefined;
   const tested = originOf(scenario.peer);
   if (peer.file === undefined) return peer.name === tested.name;
-  return tested.file !== undefined && (peer.name === tested.name || peer.file === tested.file);
+  if (tested.file === undefined) return false;
+  if (peer.name === tested.name) return true;
+  return home === '.'
+    ? peer.file === tested.file
+    : resolve(home, peer.file) === resolve(tested.file);
 }
 
 /** Whether a test or a campaign that fixes the options `fixed` could have run with those of the file. */

@@ -29,9 +29,12 @@ export class Team extends Project {
     cpSync(join('test/stored-failures', name), join(this.cwd, folder, name));
   }
 
-  /** The output has no line breaks, so that a test need not know where its sentences wrap. */
+  /** An underscore stands for a space within an argument. The output has no line breaks, so that a test need not know where its sentences wrap. */
   async run(command: string, folder = '.'): Promise<Ended> {
-    const args = command.replace(/^fuzz/, 'fuzz --jobs 1').split(' ');
+    const args = command
+      .replace(/^fuzz/, 'fuzz --jobs 1')
+      .split(' ')
+      .map((word) => word.replaceAll('_', ' '));
     const ended = await runProgramAlone(args, { env: this.env, cwd: join(this.cwd, folder) });
     return { ...ended, out: ended.out.replaceAll(/\s+/g, ' ') };
   }

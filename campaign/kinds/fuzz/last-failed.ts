@@ -4,29 +4,20 @@
  */
 import { resolve, relative } from 'node:path';
 import { RaftSimError } from '../../../lib/errors.ts';
-import { configUnderTest } from '../../../project/config/under-test.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { catchUserError } from '../../engine/errors.ts';
 import { FailureLog, identityDigest } from '../../engine/failure-log.ts';
 import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
-import type { LastFailure } from '../../failures/last-campaign.ts';
+import { configuredOptions, type LastFailure } from '../../failures/last-campaign.ts';
 import { rerun } from '../../failures/rerun.ts';
 import type { FuzzSpec } from './runs.ts';
 import { Abandoned } from '../../watchdog/watchdog.ts';
 import { tokenOf } from '../../../sim/random/seed-token.ts';
-import {
-  foldersCalled,
-  hasOptions,
-  isOfScenario,
-  readFailure,
-  storedFailures,
-  type StoredRun,
-} from '../../failures/stored.ts';
+import { readFailure } from '../../failures/stored.ts';
 import type { Retried, RetriedRun, RetryStatus } from '../../failures/retry.ts';
 import { retryRequest } from './earlier.ts';
-import { formatSeed } from '../../../sim/random/choose.ts';
 import { mayBeChance } from '../../failures/baseline.ts';
-import { scenarioNamed } from '../../../scenarios/index.ts';
+import { withoutUnwantedChecks } from './unrecorded.ts';
 
 export interface LastFailedRequest {
   readonly scenario: Scenario;
@@ -52,11 +43,6 @@ export interface LastFailedOutcome {
   readonly failed: number;
   readonly limited: number;
   readonly error: RaftSimError | null;
-}
-
-/** The option values of the configuration file, as {@link LastFailure} holds them. */
-export function configuredOptions(): string {
-  return JSON.stringify(configUnderTest().options ?? {});
 }
 
 /** Gives the status of every failure, and reports up to `maxFailures` distinct ones. */
@@ -122,10 +108,14 @@ function replayedFile(
 async function retryLast(request: LastFailedRequest, failure: LastFailure): Promise<Retried> {
   const { scenario, spec, maxFailures } = request;
   let reason = whyExcluded(request, failure);
-  const files =
+  const stored =
     reason === undefined
       ? readFailure(relative('.', failure.file!), ({ message }) => (reason = message))
       : [];
+  const files =
+    failure.isUnrecorded === true
+      ? stored.map((file) => withoutUnwantedChecks(request, file))
+      : stored;
   const origin = { ...spec, scenario: failure.scenario, seed: BigInt(failure.seed) };
   const input = { ...retryRequest(scenario, spec, files, origin), needsIdentity: maxFailures > 1 };
   const source = files.at(-1)?.path ?? `seed ${tokenOf(failure)}`;
@@ -155,34 +145,4 @@ function whyExcluded(
   const isExcluded =
     scenario.size === undefined && (servers < spec.peersMin || servers > spec.peersMax);
   return isExcluded ? `--servers excludes its cluster of ${servers}` : undefined;
-}
-
-/** Matches the file of a campaign's original run. Any other may have lost servers in shrinking. */
-const ORIGINAL_FILE = /-[0-9a-f]{16}\.json$/;
-
-/** Lists the peer's failures that lie in the campaign's folder, such as those from CI or from a property. */
-export function unrecordedFailures(
-  { scenario, spec, failuresDirectory }: LastFailedRequest,
-  isRecorded: (path: string) => boolean,
-  onUnreadable: (error: RaftSimError) => void,
-): readonly LastFailure[] {
-  const isOwn = (file: StoredRun): boolean =>
-    file.expect?.property != null &&
-    isOfScenario(scenario, file) &&
-    (scenario.planted || scenarioNamed(file.schedule.scenario)?.planted !== true) &&
-    hasOptions(scenario, file, configUnderTest().options ?? {});
-  return (failuresDirectory === 'failures' ? foldersCalled(failuresDirectory) : [failuresDirectory])
-    .flatMap((folder) => storedFailures(folder, isOwn, onUnreadable, isRecorded))
-    .map((files) => {
-      const { path, schedule, expect } = files.at(-1)!;
-      return {
-        property: expect!.property!,
-        scenario: schedule.scenario,
-        seed: formatSeed(schedule.seed),
-        servers: Math.max(schedule.config.peers, ORIGINAL_FILE.test(path) ? 0 : spec.peersMin),
-        options: configuredOptions(),
-        file: resolve(path),
-        isUnrecorded: true,
-      };
-    });
 }

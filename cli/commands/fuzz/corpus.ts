@@ -12,7 +12,7 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import { usageError } from '../../options/parse.ts';
 import { plural } from '../../output/format.ts';
-import { foldersCalled } from '../../../campaign/failures/stored.ts';
+import { foldersCalled, homeOf } from '../../../campaign/failures/stored.ts';
 
 /** The regressions that a campaign replays before its seeds. */
 export interface Corpus {
@@ -34,10 +34,13 @@ export function loadCorpus(
   before?: string,
 ): Corpus {
   const folders = directory === undefined ? foldersCalled(CORPUS_DIRECTORY) : [directory];
-  const whole = corpusIn(folders, scenario, rules);
-  if (before === undefined || whole.digest === before) return whole;
-  // A campaign of 0.12.0 or earlier did not look beside the configuration.
   const found = directory ?? CORPUS_DIRECTORY;
+  const whole = corpusIn(folders, scenario, rules, (folder) => homeOf(folder, found));
+  if (before === undefined || whole.digest === before) return whole;
+  // A campaign of 0.13.0 read the module of each regression as a path from the current directory.
+  const literal = corpusIn(folders, scenario, rules);
+  if (literal.digest === before) return literal;
+  // A campaign of 0.12.0 or earlier did not look beside the configuration.
   const local = corpusIn(
     folders.filter((each) => each === found),
     scenario,
@@ -55,9 +58,17 @@ export function loadCorpus(
   });
 }
 
-function corpusIn(folders: readonly string[], scenario: Scenario, rules: RuleChoice): Corpus {
-  const all = folders.flatMap((folder) => readRegressions(folder));
-  const own = regressionsFor(scenario, all);
+function corpusIn(
+  folders: readonly string[],
+  scenario: Scenario,
+  rules: RuleChoice,
+  homeOfFolder?: (folder: string) => string,
+): Corpus {
+  const lists = folders.map((folder) => readRegressions(folder));
+  const all = lists.flat();
+  const own = lists.flatMap((list, at) =>
+    regressionsFor(scenario, list, homeOfFolder?.(folders[at]!)),
+  );
   const regressions = own.map((each) => watchedRegression(each, rules));
   const others = scenario.planted ? [] : all.filter((each) => !own.includes(each));
   return { regressions, digest: corpusDigest(regressions), skipped: describeOthers(others) };
