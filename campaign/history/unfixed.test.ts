@@ -130,6 +130,16 @@ describe('with a baseline', () => {
     ).toEqual([1, 0]);
   });
 
+  test('a campaign that lacks a shard is judged only by its checks', () => {
+    const totals = { runs: 4, violations: 2 };
+    const [first, second] = [1, 5].map((firstSeed) =>
+      past([FAILING], { firstSeed, totals, shardCount: 2 }),
+    );
+    const count = (all, checks = baseline.checks) =>
+      unfixed(always(FAILING), all, { known, baseline: { ...baseline, checks } }).length;
+    expect([count([first]), count([first], []), count([first, second])]).toEqual([0, 1, 1]);
+  });
+
   test('what a shard has tolerated stays so, however often another shard has failed', () => {
     const shard = past([FAILING], { firstSeed: 1, totals: { runs: 100, violations: 1 } });
     const other = past([], { firstSeed: 101, totals: { runs: 100, violations: 90 } });
