@@ -1,22 +1,27 @@
 /** Gives an optional run to the child process of a report. */
+import { existsSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
 import type { ReportNote } from '../lib/notes.ts';
-import { evaluatedModules } from '../project/config/evaluated.ts';
+import { uneditedPath } from '../project/config/transpile.ts';
+import { exportUnderTest, loadedUnderTest } from '../project/config/under-test.ts';
 import { askChild } from '../project/source/child.ts';
-import { callSites } from '../project/source/running-step.ts';
-import { usersFiles } from '../project/source/stack-files.ts';
+import { filesIn } from '../project/source/stack-files.ts';
 import { neededFunctions, omission, type NotesRequest } from './find-notes.ts';
 
-/** Says which modules may be loaded to create the peer again. */
-export interface Origin {
-  /** The files that have called `hostRaft`, innermost first, and those that have asked for the report. */
-  readonly files: readonly string[];
-  readonly callers: readonly string[];
-  readonly evaluated: readonly string[];
+export interface ChildRequest extends NotesRequest {
+  /** The URLs of the modules that may create the peer again. There are none unless the run needs the user's functions. */
+  readonly modules: readonly string[];
 }
 
-export interface ChildRequest extends NotesRequest {
-  /** This is present only if the run needs the user's functions. */
-  readonly origin?: Origin;
+/**
+ * Only a module that a command has bundled may run again, because each worker of a campaign runs it too. A
+ * program that calls the library expects its modules to run once.
+ */
+function bundledModules(sites: readonly NodeJS.CallSite[]): string[] {
+  const callers = filesIn(sites).filter((file) => existsSync(uneditedPath(file)));
+  // If the bundle imports the peer by a computed path, it is not on the stack.
+  const tested = loadedUnderTest()?.peer == null ? [] : [exportUnderTest()!.module.url];
+  return [...new Set([...callers.map((file) => pathToFileURL(file).href), ...tested])];
 }
 
 /** `sites` is the stack that has called `hostRaft`. Never throws. */
@@ -25,12 +30,8 @@ export function notesFromChild(
   sites: readonly NodeJS.CallSite[],
 ): ReportNote[] {
   try {
-    const files = neededFunctions(request).length > 0 ? usersFiles(sites) : [];
-    const callers = [...process.argv.slice(1, 2), ...usersFiles(callSites())];
-    const whole: ChildRequest =
-      files.length === 0
-        ? request
-        : { ...request, origin: { files, callers, evaluated: evaluatedModules(files) } };
+    const modules = neededFunctions(request).length > 0 ? bundledModules(sites) : [];
+    const whole: ChildRequest = { ...request, modules };
     const answer = askChild('host/notes-main', whole) as ReportNote[] | string;
     return typeof answer === 'string' ? [omission(request, answer)] : answer;
   } catch (error) {

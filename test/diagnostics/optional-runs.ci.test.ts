@@ -42,6 +42,7 @@ const FILES = {
     export const tool = () => import('./tool.js');
     export const options = { name: 'mine', entry: new URL(process.env.ADAPTER + '.js', import.meta.url), showsLog: true };
     export default await hostRaft({ ...options, ...(process.env.CLAIMS && { claims: () => undefined }) });`,
+  'computed.js': `export default (await import(new URL('peer.js', import.meta.url))).default;`,
   'main.js': `import childProcess from 'node:child_process';
     import { syncBuiltinESMExports } from 'node:module';
     import fc from 'fast-check';
@@ -162,7 +163,7 @@ test('the search for swallowed errors can be dropped too', async () => {
 test.each([
   ['a campaign', 'in the module', fuzzOf(3)],
   ['a replay', 'in the module', replayOf(3)],
-  ['a failing test', 'in the module', '../main.js 2 Cluster'],
+  ['a computed import', 'in the module', replayOf(3).replace('peer.js', 'computed.js')],
   ['a failing test', '', '../main.js 2 fuzz'],
 ])('%s gets the wrong answers of a class with the functions "%s"', async (_, CLAIMS, words) => {
   const { text, omitted, outcome } = await run({ ADAPTER: 'throws', CLAIMS }, words);
@@ -171,13 +172,20 @@ test.each([
   expect(outcome.files.filter((name) => name.startsWith('main-'))).toHaveLength(CLAIMS ? 1 : 0);
 });
 
-test('a test is not loaded again for the functions that it has given to hostRaft', async () => {
+test.each([
+  ['here', 'Cluster'],
+  ['in the module', 'Cluster'],
+  ['in the module', 'fuzz'],
+])('the library runs no module again for the functions "%s" of %s', async (CLAIMS, name) => {
+  const IN_CHILD =
+    "process.argv[1]?.includes('trace-main') || process.getBuiltinModule('fs').writeFileSync('again', '')";
   const { text, outcome } = await run(
-    { ADAPTER: 'throws', CLAIMS: 'here' },
-    '../main.js 2 Cluster',
+    { ADAPTER: 'throws', CLAIMS, IN_CHILD },
+    `../main.js 2 ${name}`,
   );
   expect(text).toContain('was omitted: it needs the option `claims`');
-  expect(outcome.verdicts).toEqual(['FAILED:Cluster']);
+  expect(outcome.verdicts[0]).toBe(`FAILED:${name}`);
+  expect(outcome.files).not.toContain('again');
 });
 
 test.each([
