@@ -25,6 +25,11 @@ const ADVICE = [
   ],
 ] as const;
 
+/** Says what a class can use in place of the modules `names`. */
+export function adviceFor(names: readonly string[]): string[] {
+  return ADVICE.flatMap(([group, text]) => (names.some((name) => group.test(name)) ? text : []));
+}
+
 export const NATIVE_ADVICE =
   'A native addon cannot run in a realm. Replace it through `stubs`, or give the class a storage on `node:fs` or `runtime.storage`.';
 
@@ -69,9 +74,7 @@ export function explainErrors(
     if (!problems.has(problem)) problems.set(problem, place + problem);
   }
   const names = [...lacking];
-  const advice: string[] = ADVICE.flatMap(([group, text]) =>
-    names.some((name) => group.test(name)) ? text : [],
-  );
+  const advice = adviceFor(names);
   if (errors.some(({ text, location }) => /\.node\b/.test(text) && location !== null))
     advice.push(NATIVE_ADVICE);
   if ([...problems.keys()].some((text) => /^Could not resolve "[^./]/.test(text)))

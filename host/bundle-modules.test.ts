@@ -61,6 +61,47 @@ test('a package that only tries to load a module keeps its fallback', async () =
   expect(await inRealm(tries)).toBe('fallback');
 });
 
+describe('a module that a realm lacks', () => {
+  const FORMS = [
+    ['main.js', (name) => `import m from '${name}'; export const value =`],
+    ['main.ts', (name) => `import * as m from 'node:${name}'; export const value =`],
+    ['main.cjs', (name) => `const m = require('${name}'); exports.value =`],
+  ];
+
+  describe.each(FORMS)('in %s', (file, importing) => {
+    const calling = (name, call) =>
+      evaluator({
+        [`sim/${file}`]: `${importing(name)} (uses) => { try { if (uses) m.${call}; } catch {} return 'started'; };`,
+      });
+
+    test.each([
+      [
+        'http',
+        'get()',
+        /main\.\w+:1: the class uses `http.get`.* pass `main`.*\{ 'http': \.{3} \}/,
+      ],
+      ['fs', "promises.writeFile('a', '')", /uses `fs.promises.*files: 'auto'/],
+      ['net', 'connect(1)', /uses `net.connect`.*Sockets are not simulated/],
+    ])('%s is refused only when it is used, even in a try', async (name, call, message) => {
+      const run = await calling(name, call);
+      expect(run()).toBe('started');
+      expect(() => run({ argument: true })).toThrow(message);
+    });
+  });
+
+  const MEMBERS = `import os from 'os';
+    const tried = (() => { try { return typeof require('v8'); } catch { return 'fallback'; } })();
+    export const value = [os.totalmem?.() ?? 0, process.cpuUsage?.().user ?? 'none', tried];`;
+
+  test.each([
+    ["import 'http';", [2 ** 31, 0, 'fallback']],
+    ["globalThis.never = () => require('http');", [0, 'none', 'fallback']],
+    ['', [0, 'none', 'fallback']],
+  ])('only an import statement adds the constants of a program: %s', async (line, value) => {
+    expect(await evaluate({ 'sim/main.js': line + MEMBERS })).toEqual(value);
+  });
+});
+
 describe('no module is the main program', () => {
   const COMMON_JS = [
     'require.main === module',
@@ -121,11 +162,10 @@ describe('stubs', () => {
 
 describe('an error names the place and the remedy', () => {
   test.each<[string, Stubs, RegExp]>([
-    ["'é'; import 'node:http';", {}, /ts:1: a realm lacks Node's module "http"\. .*examples\/http/],
     [
-      "import 'path';\nimport 'fs';",
+      "import 'path';\n'é'; import 'node:test';",
       {},
-      /ts:2: [^;]*"fs"\. .*files: 'auto'.*`stubs: \{ 'fs': false \}`/,
+      /ts:2: a realm lacks Node's module "test"\. .*`stubs: \{ 'test': false \}`/,
     ],
     ["import 'fs';", { fs: './none.ts' }, /ts:1: the stub "\.\/none\.ts" for "fs" was not found/],
     ["import './none.ts';", {}, /^cannot bundle \S+: \S+ts:1: Could not resolve "\.\/none\.ts"\.$/],
@@ -135,8 +175,8 @@ describe('an error names the place and the remedy', () => {
   });
 
   ciTest('also without `await`', () => {
-    const entry = write({ 'sim/adapter.ts': "import 'net'; export default 1;" });
-    expect(() => bundleGuestSync(entry, {})).toThrow(/^cannot bundle .* Sockets are not simulated/);
+    const entry = write({ 'sim/adapter.ts': "import 'absent'; export default 1;" });
+    expect(() => bundleGuestSync(entry, {})).toThrow(/^cannot bundle .* Install each package/);
   });
 });
 

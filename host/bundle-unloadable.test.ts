@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { evaluator } from './realm/testing.ts';
 
 const ABSENT = ["require('absent')", "require('./absent.js')", "import('absent')"];
-const GAPS = ["require('node:net')", "require('./addon.node')", "require('only-node')"];
+const GAPS = ["require('./addon.node')", "require('only-node')"];
 const LOADS = [...ABSENT, ...GAPS];
 
 describe.each([
@@ -41,5 +41,43 @@ describe.each([
 
   test.each(GAPS)('is refused for %s, even if it catches the error', (code) =>
     expectRefusal(code, true),
+  );
+});
+
+describe('a guarded import()', () => {
+  const LOAD = {
+    'in a try': (name) =>
+      `(async () => { try { return await import(${name}); } catch (error) { return error; } })()`,
+    'with a catch': (name) => `import(${name}).catch((error) => error)`,
+  };
+  const NAMES = ["'absent'", "'./absent.js'", "await Promise.resolve('absent')"];
+
+  test.each(Object.keys(LOAD))('of an absent module is caught %s', async (form) => {
+    const loads = NAMES.map((name) => `(await ${LOAD[form](name)}).code`);
+    const run = await evaluator({
+      'sim/main.js': `export { value } from 'helper';`,
+      'node_modules/helper/index.js': `export const value = async () => [${loads.join()}];`,
+    });
+    expect(run()).toEqual(NAMES.map(() => 'ERR_MODULE_NOT_FOUND'));
+  });
+
+  test("gets Node's module, and leaves a guarded `require` its fallback", async () => {
+    const run = await evaluator({
+      'sim/main.js': `const tried = (() => { try { return typeof require('crypto'); } catch { return 'fallback'; } })();
+        export const value = async () => [tried, typeof (await import('crypto').catch(() => null)).randomUUID()];`,
+    });
+    expect(run()).toEqual(['fallback', 'string']);
+  });
+
+  test.each(["'only-node'", "['node', 'os'].join(':')"])(
+    'of %s is refused, because Node would load it',
+    async (name) => {
+      const run = await evaluator({
+        'sim/main.js': `export const value = () => import(${name}).catch(() => 'caught');`,
+        'node_modules/only-node/package.json': '{ "exports": { "node": "./index.js" } }',
+        'node_modules/only-node/index.js': '',
+      });
+      expect(run).toThrow(expect.objectContaining({ code: 'E_USAGE' }));
+    },
   );
 });

@@ -87,11 +87,17 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
     expect(await outcome(engine, 'midnight', midnight)).toBe('');
   });
 
-  test.each(['fs', 'node:net'])('imports %s is rejected', async (name) => {
+  test.each([
+    ['fs', 'open'],
+    ['node:net', 'connect'],
+  ])('uses %s is rejected', async (name, member) => {
     const entry = join(folder, 'imports.js');
-    writeFileSync(entry, `import * as all from '${name}';\nexport default () => all;\n`);
+    writeFileSync(
+      entry,
+      `import * as all from '${name}';\nexport default () => all.${member}();\n`,
+    );
     await expect(hostRaft({ entry, engine })).rejects.toThrow(
-      /imports\.js:1: a realm lacks Node's module (?:"fs"\. .*`files: |"net"\. Sockets are not simulated: ).*`stubs: /,
+      /the class uses (?:`fs.open`.*`files: |`net.connect`.* Sockets are not simulated: ).*`stubs: /,
     );
   });
 });

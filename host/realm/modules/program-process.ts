@@ -2,6 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
 import type { Inside } from '../inside.ts';
+import { PROCESS_CONSTANTS } from './process-constants.ts';
 
 declare const raftSim: Inside;
 
@@ -30,7 +31,7 @@ export function completeProcess(): void {
     stderr: createOutput(2),
     allowedNodeEnvironmentFlags: new Set(),
     emitWarning: () => undefined,
-    memoryUsage: () => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0, arrayBuffers: 0 }),
+    memoryUsage: PROCESS_CONSTANTS.memoryUsage,
     [Symbol.toStringTag]: 'process',
   });
   const events: EventEmitter = process;
