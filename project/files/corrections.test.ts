@@ -47,3 +47,18 @@ test.each([
     false,
   ]);
 });
+
+test.each(['Monotone Applied', 'Effect Ordering', 'Snapshot Truth'])(
+  '%s is corrected in a file of 0.13.0 that a command has repeated',
+  (property) => {
+    const corrects = (version, code) =>
+      isCorrected(PEERS.pure, {
+        engine: { version },
+        peer: { name: 'mine', file: 'peer.ts', code },
+        schedule: { config: { checksVersion: 9 } },
+        expect: { property },
+      });
+    expect([corrects('0.13.0', 'abc'), corrects('0.9.0', 'abc')]).toEqual([true, true]);
+    expect([corrects('0.13.0'), corrects('0.14.0', 'abc')]).toEqual([false, false]);
+  },
+);

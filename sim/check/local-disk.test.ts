@@ -226,6 +226,18 @@ describe('Effect Ordering', () => {
     );
   });
 
+  test.each([
+    ['the winner', 3, null],
+    ['a loser', 1, 'Effect Ordering'],
+  ])('a batch that has replaced a vote by one for %s', (_, votedFor, broken) => {
+    const cluster = new FakeCluster(3, [effectOrdering]);
+    cluster.elect(3, 1);
+    cluster.step(2, { term: 1, votedFor });
+    cluster.flush(2);
+    cluster.send(2, 1, { type: 'Vote', term: 1, vote: 2 });
+    expect(cluster.broken).toBe(broken);
+  });
+
   test('breaks when an acknowledgement is sent before its entries are durable', () => {
     const cluster = spread(new FakeCluster(3));
     vote(cluster, 2, 1, 1);
@@ -407,6 +419,26 @@ describe('Snapshot Truth', () => {
     expect(cluster.checker.violation?.message).toBe(
       'n1 stored a snapshot up to entry 1 of term 1, but only 0 was the highest index ever committed.',
     );
+  });
+
+  test.each([
+    ['the deposed leader, which commits it', 1, 1, null],
+    ['the deposed leader, which commits nothing', 1, 0, 'Snapshot Truth'],
+    ['a server that has not led', 2, 1, 'Snapshot Truth'],
+  ])('a first snapshot of an entry by %s', (_, id, commitIndex, broken) => {
+    const cluster = spread(new FakeCluster(3, [snapshotTruth]));
+    cluster.follow(id, 2, 3);
+    cluster.snapshot(id, 1, 1, undefined, { commitIndex });
+    expect(cluster.broken).toBe(broken);
+  });
+
+  test('a deposed leader may commit an entry of its term, and compact only an older one', () => {
+    const cluster = spread(new FakeCluster(3, [snapshotTruth]));
+    const { lastIndex } = cluster.node(2).memory;
+    cluster.elect(2, 2, write(lastIndex, entry(2)));
+    cluster.follow(2, 3, 3);
+    cluster.snapshot(2, 1, 1, undefined, { commitIndex: lastIndex + 1 });
+    expect(cluster.broken).toBeNull();
   });
 
   test('breaks when the term is not that of the committed entry', () => {

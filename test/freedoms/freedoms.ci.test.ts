@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { FREEDOMS } from '../../contract/freedoms.ts';
 import { run, shrink } from '../../index.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { firstAlarm } from '../first-alarm.ts';
 import {
   editedClass,
@@ -68,5 +70,10 @@ test('a class whose writes wait for a timer reaches the bug in its rare snapshot
 
 test('a deposed leader may commit on a late reply, and compact in the same step', async () => {
   const peer = await editedClass([['!reply || this.leadership !== leadership', '!reply']]);
-  expect(firstAlarm(peer, 1, 580_623_791, scenario)).toBeNull();
+  const { verdict, schedule } = run(peer, { scenario, seed: 580_623_791 });
+  const unclaimed = runSchedule(
+    { ...peer, claims: undefined },
+    toDecisions(peer, schedule).schedule,
+  );
+  expect([verdict, unclaimed.verdict]).toEqual(['pass', 'pass']);
 });
