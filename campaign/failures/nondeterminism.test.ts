@@ -31,11 +31,11 @@ const moody: typeof raft = {
 };
 
 test('a deterministic run has no divergence', () => {
-  expect(findDivergence(raft, schedule)).toBeNull();
+  expect(findDivergence(raft, schedule).parting).toBeNull();
 });
 
 test('reports the first differing result by event, server and field', () => {
-  const parting = findDivergence(moody, schedule)!;
+  const { parting } = findDivergence(moody, schedule);
   expect(parting.field).toBe('setTimer.maxUs');
   expect(parting.first).not.toBe(parting.second);
   const recording = new Recording(raft, schedule);

@@ -1,6 +1,8 @@
 /** Finds where two runs of the same schedule diverge, and reports it. */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import type { ReportNote } from '../../lib/notes.ts';
+import { noteOnChangedState } from '../../sim/clients/changed-states.ts';
 import { OutputLog, compareOutputLogs, type RunDivergence } from '../../record/divergence.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -8,9 +10,18 @@ import { simulate } from '../../sim/simulate.ts';
 const HINT =
   'The run depends on more than its schedule: a clock, randomness, or state kept between runs.';
 
-/** Runs `schedule` twice more and returns where the runs diverge; null if they agree. */
-export function findDivergence(peer: Peer, schedule: Schedule): RunDivergence | null {
-  return compareOutputLogs(recordOutputs(peer, schedule), recordOutputs(peer, schedule));
+/** What two more runs of a schedule have shown. */
+export interface Divergence {
+  /** Where they diverge; null if they agree. */
+  readonly parting: RunDivergence | null;
+  /** A likely reason. */
+  readonly note?: ReportNote | undefined;
+}
+
+/** Runs `schedule` twice more. */
+export function findDivergence(peer: Peer, schedule: Schedule): Divergence {
+  const parting = compareOutputLogs(recordOutputs(peer, schedule), recordOutputs(peer, schedule));
+  return { parting, note: noteOnChangedState(peer.service) };
 }
 
 function recordOutputs(peer: Peer, schedule: Schedule): OutputLog {
@@ -22,12 +33,11 @@ function recordOutputs(peer: Peer, schedule: Schedule): OutputLog {
 }
 
 /** Two runs that differ. */
-export interface DifferingRuns {
+export interface DifferingRuns extends Divergence {
   readonly source: string;
   /** The outcome of each run: its hash, and optionally its number of events. */
   readonly first: string;
   readonly second: string;
-  readonly parting: RunDivergence | null;
   readonly hint?: string;
 }
 
@@ -37,6 +47,7 @@ export function nondeterminismError({
   first,
   second,
   parting,
+  note,
   hint = HINT,
 }: DifferingRuns): RaftSimError {
   const [was, is] = parting === null ? [first, second] : [parting.first, parting.second];
@@ -45,7 +56,7 @@ export function nondeterminismError({
     ...(parting === null ? {} : { path: describeDivergence(parting) }),
     found: `${is ?? 'nothing'} in a second run`,
     expected: `${was ?? 'nothing'}, as in the first run`,
-    hint,
+    hint: note === undefined ? hint : `${note.text} ${hint}`,
   });
 }
 

@@ -79,7 +79,7 @@ export function replay(
     source,
     first: `hash ${first.result.hash}`,
     second: `hash ${second.result.hash}`,
-    parting: unobserved(() => findDivergence(peer, schedule)),
+    ...unobserved(() => findDivergence(peer, schedule)),
   });
 }
 

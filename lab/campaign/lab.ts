@@ -93,7 +93,9 @@ export async function runLabCampaign(
     signatureOf: labSignatureOf,
     triage: (finding) => reportLabFailure(subject, finding, failuresDirectory),
     confirm: (report) => confirmLabFailure(subject, report, failuresDirectory),
-    findDivergence: ({ test = '', seed }) => findLabDivergence(subject, { test, seed }),
+    findDivergence: async ({ test = '', seed }) => ({
+      parting: await findLabDivergence(subject, { test, seed }),
+    }),
   };
   const outcome = await runCampaign(plan, request, workers, host);
   return { ...outcome, spec, sums, ...labTotalsOf(spec, sums) };

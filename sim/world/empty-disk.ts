@@ -8,7 +8,7 @@ import type { Configuration, PeerId, PeerMessage } from '../../contract/peer.ts'
 import { Revealed } from '../check/ledger.ts';
 import { isQuorum, membersOf } from '../check/quorum.ts';
 import { LogImage } from '../node/log-image.ts';
-import type { Node } from '../node/node.ts';
+import type { Node, OpenRequest } from '../node/node.ts';
 import type { World } from './world.ts';
 import type { Envelope } from '../node/envelope.ts';
 
@@ -46,8 +46,23 @@ function hasForgotten<S, M extends PeerMessage>(node: Node<S, M>, id: PeerId): b
   return true;
 }
 
+/**
+ * A leader may let a server catch up before any configuration has it (dissertation §4.2.1), and then relies on
+ * its log. Seeds keep their runs, so that disk may still be emptied, and a later violation is excused.
+ */
+function countsOnJoiner<S, M extends PeerMessage>(
+  { up, view, open }: Node<S, M>,
+  id: PeerId,
+): boolean {
+  const isAdding = ({ wanted, sinceStep }: OpenRequest): boolean =>
+    wanted !== undefined && sinceStep < Infinity && membersOf(wanted).includes(id);
+  return up && (view.progress?.[id]?.matchIndex ?? 0) > 0 && open.some(isAdding);
+}
+
 /** Empties the disk of a server that is down. Check {@link mayEmptyDisk} first. */
 export function emptyDisk<S, M extends PeerMessage>(world: World<S, M>, node: Node<S, M>): void {
+  if (world.nodes.some((other) => other.id > 0 && countsOnJoiner(other, node.id)))
+    world.ledger.emptiedJoiner = node.id;
   node.disk = node.disk.replacement();
   node.memory.copyFrom(new LogImage());
   node.firstMessage = world.network.sent;

@@ -1,0 +1,61 @@
+/** A service that changes a state in place gets a note, and keeps its verdict. */
+import { expect, test } from '@jest/globals';
+import { nondeterminism } from '../../api/fuzz.ts';
+import { run } from '../../api/run.ts';
+import { replay } from '../../campaign/failures/replay.ts';
+import { raft } from '../../raft/index.ts';
+import { errorOf } from '../../test/error-of.ts';
+import { replicaOf } from './sessions.ts';
+
+const model = { name: 'counter', initial: 0, request: () => 1, apply: (n) => [n + 1, n + 1] };
+const peerWith = (initial, apply) => ({
+  ...raft,
+  service: { ...model, replica: replicaOf({ initial, apply }) },
+});
+const runOf = (peer) => run(peer, { scenario: 'calm', seed: 1, servers: 3 });
+const NOTE = 'Check the service counter first: it changes a state in place';
+
+const counting = () => peerWith({ n: 0 }, (state) => [state, ++state.n]);
+
+test.each([
+  ['a field', counting],
+  ['a Map', () => peerWith(new Map(), (state) => [state, state.set(state.size, 1).size])],
+  [
+    'a list that only later states have',
+    () =>
+      peerWith({}, ({ list = [] }) => {
+        const length = list.push(1);
+        return [{ list }, length > 3 ? 0 : length];
+      }),
+  ],
+])('the first note of a violation names a change of %s', (_, make) => {
+  expect(runOf(make()).violation.notes[0]).toEqual({
+    code: 'changed-in-place',
+    text: expect.stringContaining(NOTE),
+  });
+});
+
+test('a wrong service that copies its states gets no such note', () => {
+  const { violation } = runOf(peerWith({ n: 0 }, ({ n }) => [{ n: n + 2 }, n + 2]));
+  expect([violation.property, violation.notes]).toEqual(['Linearizability', undefined]);
+});
+
+test.each([
+  [1, 'pass', undefined],
+  [2, 'violation', 'Linearizability'],
+])('with a harmless cache, a step of %i keeps the verdict %s', (step, verdict, property) => {
+  const peer = peerWith({ n: 0, cache: new Set() }, ({ n, cache }) => [
+    { n: n + step, cache: cache.add('warm') },
+    n + step,
+  ]);
+  const result = runOf(peer);
+  expect([result.verdict, result.violation?.property]).toEqual([verdict, property]);
+});
+
+test('E_NONDETERMINISM has the note too', () => {
+  const peer = counting();
+  const { schedule, hash } = runOf(peer);
+  const { code, hint } = errorOf(() => replay(peer, schedule, 'seed 1'));
+  expect([code, hint.slice(0, NOTE.length)]).toEqual(['E_NONDETERMINISM', NOTE]);
+  expect(nondeterminism(peer, schedule, hash, 'another').message).toContain(NOTE);
+});
