@@ -43,7 +43,7 @@ export function writesFileToStdout(command: Command): boolean {
  */
 export function outputDirectory(option: string): (path: string) => string {
   return (path) => {
-    const isFile = statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
+    const isFile = existsSync(path) && !statSync(path).isDirectory();
     if (path === '' || path === STDOUT || isFile)
       throw usage(option, path, 'the name of a directory');
     requireWritableDirectory(path, option);
@@ -63,7 +63,7 @@ export function requireOther(
 
 function isSameFile(a: string, b: string): boolean {
   if (resolve(a) === resolve(b)) return true;
-  const [one, other] = [a, b].map((path) => statSync(path, { throwIfNoEntry: false }));
+  const [one, other] = [a, b].map((path) => (existsSync(path) ? statSync(path) : undefined));
   return one?.isFile() === true && one.ino === other?.ino && one.dev === other.dev;
 }
 

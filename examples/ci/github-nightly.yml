@@ -37,9 +37,13 @@ jobs:
           key: raft-sim-${{ github.run_id }}-${{ github.run_attempt }}
       - if: always()
         run: npx --no raft-sim trends campaigns --html site/index.html
+      # A re-run keeps the artefact of the first attempt, and a deployment needs a unique name.
       - if: always()
         uses: actions/upload-pages-artifact@v5
         with:
+          name: github-pages-${{ github.run_attempt }}
           path: site
       - if: always()
         uses: actions/deploy-pages@v5
+        with:
+          artifact_name: github-pages-${{ github.run_attempt }}

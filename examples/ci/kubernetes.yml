@@ -25,10 +25,11 @@ spec:
           image: registry.example.com/my-raft:latest
           workingDir: /app
           # Kubernetes provides the index of the shard, but not the number of shards.
+          # A pod sees every core of its node, so --jobs repeats the number of CPUs that it requests.
           command:
             - sh
             - -c
-            - npx --no raft-sim fuzz --scenario adaptive-5 --seeds 1..10000000 --shard auto/16 --results /results
+            - npx --no raft-sim fuzz --scenario adaptive-5 --seeds 1..10000000 --shard auto/16 --jobs 2 --results /results
           resources:
             requests:
               cpu: '2'
