@@ -2,7 +2,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Peer } from '../contract/index.ts';
 import { Session } from '../debugger/session.ts';
 import { Recording } from '../record/recording.ts';
@@ -110,11 +109,15 @@ describe('a class that uses timers and promises', () => {
     });
   });
 
-  test('is rejected with a list of the modules that a realm lacks', async () => {
-    const entry = fileURLToPath(new URL('../test/program.ts', import.meta.url));
+  test('is rejected with a list of the modules that cannot be bundled', async () => {
+    const entry = join(temporaryFolder(), 'adapter.js');
+    writeFileSync(
+      entry,
+      "import 'node:http'; import 'absent'; import 'node:test'; export default 1;",
+    );
     await expect(hostRaft({ entry })).rejects.toMatchObject({
       code: 'E_SYNTAX',
-      found: expect.stringMatching(/"child_process"; .*"module"/),
+      found: expect.stringMatching(/^[^;]*"absent"; [^;]*"test"$/),
     });
   });
 

@@ -31,6 +31,15 @@ export function createCrypto(word: () => number): Ids {
 
 type Callback = (...args: unknown[]) => unknown;
 
+/** Creates the members of `process` that describe an imaginary machine, on which nothing uses any resources. */
+export function processConstants(): Record<'cpuUsage' | 'execPath' | 'memoryUsage', unknown> {
+  return {
+    cpuUsage: () => ({ user: 0, system: 0 }),
+    execPath: '/node',
+    memoryUsage: () => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0, arrayBuffers: 0 }),
+  };
+}
+
 /** The process of the current server. */
 export interface Identity {
   readonly pid: number;

@@ -2,7 +2,6 @@
 import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
 import type { Inside } from '../inside.ts';
-import { PROCESS_CONSTANTS } from './process-constants.ts';
 
 declare const raftSim: Inside;
 
@@ -31,7 +30,7 @@ export function completeProcess(): void {
     stderr: createOutput(2),
     allowedNodeEnvironmentFlags: new Set(),
     emitWarning: () => undefined,
-    memoryUsage: PROCESS_CONSTANTS.memoryUsage,
+    memoryUsage: raftSim.processConstants().memoryUsage,
     [Symbol.toStringTag]: 'process',
   });
   const events: EventEmitter = process;
