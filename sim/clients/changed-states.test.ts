@@ -5,6 +5,7 @@ import { run } from '../../api/run.ts';
 import { replay } from '../../campaign/failures/replay.ts';
 import { raft } from '../../raft/index.ts';
 import { errorOf } from '../../test/error-of.ts';
+import { watchStates } from './changed-states.ts';
 import { replicaOf } from './sessions.ts';
 
 const model = { name: 'counter', initial: 0, request: () => 1, apply: (n) => [n + 1, n + 1] };
@@ -20,6 +21,14 @@ const counting = () => peerWith({ n: 0 }, (state) => [state, ++state.n]);
 test.each([
   ['a field', counting],
   ['a Map', () => peerWith(new Map(), (state) => [state, state.set(state.size, 1).size])],
+  [
+    'a field that `toJSON` omits, beside a large part',
+    () =>
+      peerWith({ n: 0, toJSON: () => 0, large: Array(5_000).fill('text') }, (state) => [
+        state,
+        state.n++,
+      ]),
+  ],
   [
     'a list that only later states have',
     () =>
@@ -50,6 +59,19 @@ test.each([
   ]);
   const result = runOf(peer);
   expect([result.verdict, result.violation?.property]).toEqual([verdict, property]);
+});
+
+test('watching a state calls none of its code', () => {
+  let calls = 0;
+  const state = () => ({
+    get lazy() {
+      return calls++;
+    },
+    toJSON: () => calls++,
+  });
+  const early = watchStates({ ...model, initial: state() });
+  early.remember(state());
+  expect([early.hasChanged(), calls]).toEqual([false, 0]);
 });
 
 test('E_NONDETERMINISM has the note too', () => {

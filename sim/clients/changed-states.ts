@@ -4,44 +4,53 @@
  */
 import type { Service } from '../../contract/index.ts';
 import type { ReportNote } from '../../lib/notes.ts';
-import { shownText } from '../../lib/value-text.ts';
 import { keyValue } from '../peer/key-value.ts';
 
-/** Each violation reads the remembered states again, so no more are added beyond this length of their texts. */
-const MAX_CHARACTERS = 20_000;
+/** Each violation reads the remembered values again. The initial states and the later ones each get this many. */
+const MAX_VALUES = 2_000;
 
-/** The initial states of a service and the first ones that it has returned, each with its text at that time. */
+/** The objects in the initial states of a service and in the first ones that it has returned. */
 export class EarlyStates {
-  readonly #texts = new Map<unknown, string | null>();
-  #room: number;
+  /** The content of each object when it was first seen. */
+  readonly #contents = new Map<object, readonly unknown[]>();
+  #room = 0;
 
   constructor(service: Service) {
-    this.#room = service === keyValue ? 0 : MAX_CHARACTERS;
-    for (const state of [service.initial, service.replica?.initial]) this.#add(state);
+    if (service === keyValue) return;
+    for (const state of [service.initial, service.replica?.initial]) {
+      this.#room = MAX_VALUES;
+      this.remember(state);
+    }
+    this.#room = MAX_VALUES;
   }
 
-  remember(state: unknown): void {
-    if (this.#room > 0) this.#add(state);
-  }
-
-  #add(state: unknown): void {
-    if (typeof state !== 'object' || this.#texts.has(state)) return;
-    const text = textOf(state);
-    this.#texts.set(state, text);
-    this.#room -= text?.length ?? MAX_CHARACTERS;
+  remember(value: unknown): void {
+    if (this.#room <= 0 || typeof value !== 'object' || value === null) return;
+    if (this.#contents.has(value)) return;
+    const content = contentOf(value);
+    this.#contents.set(value, content);
+    this.#room -= 1 + content.length;
+    for (const part of content) this.remember(part);
   }
 
   hasChanged(): boolean {
-    return [...this.#texts].some(([state, text]) => text !== null && text !== textOf(state));
+    return [...this.#contents].some(([value, before]) => {
+      const now = contentOf(value);
+      return now.length !== before.length || now.some((part, at) => !Object.is(part, before[at]));
+    });
   }
 }
 
-/** Returns null for a state that is nested too deeply. */
-function textOf(state: unknown): string | null {
+/** Lists an object's keys and values. It calls no getter or method of the user's, because that could change a run. */
+function contentOf(value: object): readonly unknown[] {
   try {
-    return shownText(state);
+    if (value instanceof Map) return [...Map.prototype.entries.call(value)].flat();
+    if (value instanceof Set) return [...Set.prototype.values.call(value)];
+    const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
+    return fields.flatMap(([key, field]): unknown[] => [key, field.value]);
   } catch {
-    return null;
+    // A proxy may have been revoked.
+    return [];
   }
 }
 
