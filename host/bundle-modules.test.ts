@@ -89,6 +89,20 @@ describe('a module that a realm lacks', () => {
     });
   });
 
+  test.each([
+    ['', 'fallback'],
+    ["import 'http';", 'loaded'],
+  ])(
+    "a package's failure to load one can be caught, unless a statement imports one: %s",
+    async (line, value) => {
+      const files = {
+        'sim/main.js': `${line} export let value = 'loaded'; try { require('helper'); } catch { value = 'fallback'; }`,
+        'node_modules/helper/index.js': "require('v8');",
+      };
+      expect(await evaluate(files)).toBe(value);
+    },
+  );
+
   const MEMBERS = `import os from 'os';
     const tried = (() => { try { return typeof require('v8'); } catch { return 'fallback'; } })();
     export const value = [os.totalmem?.() ?? 0, process.cpuUsage?.().user ?? 'none', tried];`;

@@ -3,7 +3,8 @@ import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { Message, Plugin } from 'esbuild';
 import { builtInOf, explainErrors, specifierOf } from './bundle-errors.ts';
-import type { ImportedAs } from './bundle-packages.ts';
+import type { ModuleSet } from './bundle-modules.ts';
+import { packageOf, type ImportedAs } from './bundle-packages.ts';
 import type { GuestBuild } from './bundle-script.ts';
 import { sitesIn } from './feature-tests.ts';
 
@@ -78,8 +79,8 @@ export function findUnloadable(errors: readonly Message[], importedAs: ImportedA
   return found;
 }
 
-/** If the module is one of Node's, and `fallbacks` has it, only the use of a missing member fails. */
-export const failingWhenLoaded = (unloadable: Unloadable, fallbacks: object = {}): Plugin => ({
+/** If a class's `set` has a fallback for one of Node's modules, only the use of a missing member fails. */
+export const failingWhenLoaded = (unloadable: Unloadable, set?: ModuleSet): Plugin => ({
   name: 'unloadable modules',
   setup(build) {
     if (unloadable.size === 0) return;
@@ -89,7 +90,10 @@ export const failingWhenLoaded = (unloadable: Unloadable, fallbacks: object = {}
       if (kind === 'import-statement' || replacement === undefined) return undefined;
       if (replacement.isOnlyImported && kind !== 'dynamic-import') return undefined;
       const name = path.replace(/^node:/, '');
-      if (Object.hasOwn(fallbacks, name)) return { path: name, namespace: 'ours' };
+      // While a package loads, any caller may catch the failure and take a fallback, on which its runs depend.
+      const mayBeCaught = packageOf(importer) !== undefined && !replacement.isOnlyImported;
+      if (set !== undefined && Object.hasOwn(set.fallbacks, name) && (set.isLast || !mayBeCaught))
+        return { path: name, namespace: 'ours' };
       const number = [...unloadable.keys()].indexOf(key);
       const code = kind === 'dynamic-import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
       return {

@@ -84,8 +84,15 @@ describe('the advice names the package that the user imports', () => {
     'node_modules/channel/index.js': "const { HTTP2_HEADER_PATH } = require('http2').constants;",
   };
 
-  test('if it uses a module that is missing', async () => {
-    const using = { ...files, 'node_modules/channel/index.js': "require('http2').connect('a');" };
+  test('if a module is missing', async () => {
+    expect(await evaluator(files)).toThrow("`stubs: { '@some/rpc': false }`");
+  });
+
+  test('if it uses an empty module', async () => {
+    const using = {
+      ...files,
+      'node_modules/channel/index.js': "import { connect } from 'http2'; connect('a');",
+    };
     expect(await evaluator(using)).toThrow(/Sockets are not simulated.*`stubs: \{ '@some\/rpc': /);
   });
 
