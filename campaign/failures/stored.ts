@@ -111,7 +111,7 @@ function read(path: string): StoredFailure {
 /**
  * Whether a campaign of `scenario` repeats a file. For a planted bug, the file must be of that scenario, and
  * otherwise of a peer with the same name or module. The built-in Raft repeats no file of a user's peer.
- * The file names its module by a path from `home`.
+ * The file names its module by a path from `home`, if that has such a module, and else from the current directory.
  */
 export function isOfScenario(
   scenario: Scenario,
@@ -123,9 +123,8 @@ export function isOfScenario(
   if (peer.file === undefined) return peer.name === tested.name;
   if (tested.file === undefined) return false;
   if (peer.name === tested.name) return true;
-  return home === '.'
-    ? peer.file === tested.file
-    : resolve(home, peer.file) === resolve(tested.file);
+  const isAway = home !== '.' && existsSync(resolve(home, peer.file.replace(/#[^#/\\]*$/, '')));
+  return isAway ? resolve(home, peer.file) === resolve(tested.file) : peer.file === tested.file;
 }
 
 /** Whether a test or a campaign that fixes the options `fixed` could have run with those of the file. */
