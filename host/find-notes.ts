@@ -61,7 +61,7 @@ export function findNotes(request: NotesRequest): ReportNote[] {
   // Until the first request of a client, the servers swallow the same errors with any service.
   const service = { ...ownStore(), request: endRun };
   const early = find === swallowedErrors ? find(request, { ...plain, service }) : [];
-  const reason = `it needs the option \`${needed}\`, so run \`raft-sim fuzz --peer\` on a module that calls hostRaft at its top level`;
+  const reason = `it needs the option \`${needed}\`, so run \`raft-sim fuzz --peer\` on a module that calls hostRaft at its top level, with a unique \`name\``;
   return early.length > 0 ? early : [omission(request, reason)];
 }
 

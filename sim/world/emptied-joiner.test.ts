@@ -43,7 +43,9 @@ test('a violation after the loss of counted entries is excused, and ends the run
   cluster.propose(1, 'boom');
   const { verdict, excused, expected } = runSchedule(peer, cluster.schedule());
   expect([verdict, excused, expected.code]).toEqual(['pass', 1, 'threw']);
-  expect(describeExpected(expected)).toContain('emptied the disk of n3');
+  expect(describeExpected(expected)).toMatch(
+    /^Peer Contract: n1 threw .* emptied the disk of n3 [^.]*\.$/,
+  );
   expect(errorOf(() => cluster.propose(1, 'more')).code).toBe('E_INAPPLICABLE');
 });
 
