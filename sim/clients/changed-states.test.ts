@@ -74,6 +74,19 @@ test('watching a state calls none of its code', () => {
   expect([early.hasChanged(), calls]).toEqual([false, 0]);
 });
 
+test.each([
+  ['bytes', (size) => new Uint8Array(size)],
+  ['a list', (size) => Array(size).fill(0)],
+])('the elements of %s are read only if they are few', (_, make) => {
+  const changes = (size) => {
+    const initial = make(size);
+    const early = watchStates({ ...model, initial });
+    initial[0] = 1;
+    return early.hasChanged();
+  };
+  expect([changes(100), changes(100_000)]).toEqual([true, false]);
+});
+
 test('E_NONDETERMINISM has the note too', () => {
   const peer = counting();
   const { schedule, hash } = runOf(peer);

@@ -11,8 +11,8 @@ const MAX_VALUES = 2_000;
 
 /** The objects in the initial states of a service and in the first ones that it has returned. */
 export class EarlyStates {
-  /** The content of each object when it was first seen. */
-  readonly #contents = new Map<object, readonly unknown[]>();
+  /** The content of each object when it was first seen, or null if it was not read. */
+  readonly #contents = new Map<object, readonly unknown[] | null>();
   #room = 0;
 
   constructor(service: Service) {
@@ -29,28 +29,39 @@ export class EarlyStates {
     if (this.#contents.has(value)) return;
     const content = contentOf(value);
     this.#contents.set(value, content);
-    this.#room -= 1 + content.length;
-    for (const part of content) this.remember(part);
+    this.#room -= 1 + (content?.length ?? MAX_VALUES / 4);
+    for (const part of content ?? []) this.remember(part);
   }
 
   hasChanged(): boolean {
     return [...this.#contents].some(([value, before]) => {
+      if (before === null) return false;
       const now = contentOf(value);
-      return now.length !== before.length || now.some((part, at) => !Object.is(part, before[at]));
+      return now?.length !== before.length || now.some((part, at) => !Object.is(part, before[at]));
     });
   }
 }
 
-/** Lists an object's keys and values. It calls no getter or method of the user's, because that could change a run. */
-function contentOf(value: object): readonly unknown[] {
+function sizeOf(value: object): number {
+  if (value instanceof Map || value instanceof Set) return value.size;
+  if (ArrayBuffer.isView(value)) return value.byteLength;
+  return Array.isArray(value) ? value.length : Object.keys(value).length;
+}
+
+/**
+ * Lists an object's keys and values, or returns null if it has too many. It calls no getter and no `toJSON`,
+ * because those could change a run.
+ */
+function contentOf(value: object): readonly unknown[] | null {
   try {
+    if (sizeOf(value) > MAX_VALUES) return null;
     if (value instanceof Map) return [...Map.prototype.entries.call(value)].flat();
     if (value instanceof Set) return [...Set.prototype.values.call(value)];
     const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
     return fields.flatMap(([key, field]): unknown[] => [key, field.value]);
   } catch {
     // A proxy may have been revoked.
-    return [];
+    return null;
   }
 }
 
