@@ -18,8 +18,8 @@ const peer = {
 };
 
 /** Removes n3, asks to add it again, and empties its disk before or after n1 counts its entries. */
-function emptied(isAsked, isCounted) {
-  const cluster = new Cluster(peer, { raft: { maxEntriesPerMessage: 1 } });
+function emptied(isAsked, isCounted, tested = peer, without = []) {
+  const cluster = new Cluster(tested, { raft: { maxEntriesPerMessage: 1 }, without });
   const change = (id, voters) => cluster.ask(1, { type: 'reconfigure', id, voters, learners: [] });
   cluster.elect(1);
   cluster.heartbeat(1, 2);
@@ -55,4 +55,15 @@ test.each([
 ])('a disk that is emptied %s excuses nothing', (_, isAsked) => {
   const cluster = emptied(isAsked, false);
   expect(() => cluster.propose(1, 'boom')).toThrow(/Peer Contract/);
+});
+
+test('a match index that a leader has kept since the removal excuses nothing', () => {
+  const view = (state) => {
+    const shown = peer.view(state);
+    const progress = shown.progress?.with(3, shown.progress[3] ?? { matchIndex: 1, nextIndex: 2 });
+    return { ...shown, progress: progress ?? null };
+  };
+  const cluster = emptied(false, false, { ...peer, view }, ['Monotone Match', 'Match Truth']);
+  expect(cluster.view(1).progress[3].matchIndex).toBeGreaterThan(0);
+  expect(() => cluster.propose(1, 'boom')).toThrow(/boom/);
 });
