@@ -140,6 +140,6 @@ ciTest('a package that only tries to load fs or zlib gets them only with the opt
 ciTest('without the option, zlib is offered and the refusal of fs names the option', async () => {
   const checksum = "import { crc32 } from 'zlib'; export const value = crc32('a');";
   expect((await evaluator({ 'sim/main.js': checksum }))()).toBe(crc32('a'));
-  const main = "import fs from 'node:fs/promises'; export const value = fs;";
-  await expect(evaluator({ 'sim/main.js': main })).rejects.toThrow("files: 'auto'");
+  const main = "import fs from 'node:fs/promises'; export const value = fs.readFile('a');";
+  expect(await evaluator({ 'sim/main.js': main })).toThrow("files: 'auto'");
 });
