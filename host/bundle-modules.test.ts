@@ -66,7 +66,7 @@ describe('a module that a realm lacks', () => {
     ['main.js', (name) => `import m from '${name}'; export const value =`],
     ['main.ts', (name) => `import * as m from 'node:${name}'; export const value =`],
     ['main.cjs', (name) => `const m = require('${name}'); exports.value =`],
-  ];
+  ] as const;
 
   describe.each(FORMS)('in %s', (file, importing) => {
     const calling = (name, call) =>
