@@ -28,8 +28,8 @@ function emptied(isAsked, isCounted, tested = peer, without = []) {
   for (let n = 0; n < 6; n++) cluster.propose(1, `c${n}`);
   cluster.heartbeat(1, 2);
   if (isAsked) change('in', [1, 2, 3]);
-  const counts = () => cluster.view(1).progress[3].matchIndex > 0;
-  while (isCounted && !counts()) {
+  const isWaiting = () => isCounted && cluster.view(1).progress[3].matchIndex === 0;
+  while (isWaiting()) {
     const next = cluster.underWay().find((it) => it.do === 'deliver' || it.do === 'persist');
     cluster.execute(next ?? { do: 'timeout', node: 1, timer: 'heartbeat' });
   }
