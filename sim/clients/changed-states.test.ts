@@ -63,7 +63,13 @@ test.each([
 
 test('watching a state calls none of its code', () => {
   let calls = 0;
+  class Lazy extends Map {
+    get size() {
+      return calls++;
+    }
+  }
   const state = () => ({
+    map: new Lazy(),
     get lazy() {
       return calls++;
     },
@@ -76,6 +82,7 @@ test('watching a state calls none of its code', () => {
 
 test.each([
   ['bytes', (size) => new Uint8Array(size)],
+  ['numbers', (size) => new Float64Array(size)],
   ['a list', (size) => Array(size).fill(0)],
 ])('the elements of %s are read only if they are few', (_, make) => {
   const changes = (size) => {
@@ -84,7 +91,17 @@ test.each([
     initial[0] = 1;
     return early.hasChanged();
   };
-  expect([changes(100), changes(100_000)]).toEqual([true, false]);
+  expect([changes(1_000), changes(100_000)]).toEqual([true, false]);
+});
+
+test.each([
+  ['a hash', 17, false],
+  ['a text', 'leader', true],
+])('an undefined field that gets %s', (_, value, isChange) => {
+  const initial = { key: { memo: undefined } };
+  const early = watchStates({ ...model, initial });
+  initial.key.memo = value;
+  expect(early.hasChanged()).toBe(isChange);
 });
 
 test('E_NONDETERMINISM has the note too', () => {

@@ -4,15 +4,19 @@
  */
 import type { Service } from '../../contract/index.ts';
 import type { ReportNote } from '../../lib/notes.ts';
+import { contentOf, hasChanged, type Content } from '../../lib/saved-fields.ts';
+import { bytesOf, kindOf } from '../../lib/values.ts';
 import { keyValue } from '../peer/key-value.ts';
 
 /** Each violation reads the remembered values again. The initial states and the later ones each get this many. */
 const MAX_VALUES = 2_000;
+/** Bytes are compared much faster than other items. */
+const BYTES_PER_VALUE = 8;
 
 /** The objects in the initial states of a service and in the first ones that it has returned. */
 export class EarlyStates {
   /** The content of each object when it was first seen, or null if it was not read. */
-  readonly #contents = new Map<object, readonly unknown[] | null>();
+  readonly #contents = new Map<object, Content | null>();
   #room = 0;
 
   constructor(service: Service) {
@@ -27,42 +31,48 @@ export class EarlyStates {
   remember(value: unknown): void {
     if (this.#room <= 0 || typeof value !== 'object' || value === null) return;
     if (this.#contents.has(value)) return;
-    const content = contentOf(value);
+    const content = isSmall(value) ? contentOf(value) : null;
     this.#contents.set(value, content);
-    this.#room -= 1 + (content?.length ?? MAX_VALUES / 4);
-    for (const part of content ?? []) this.remember(part);
+    const parts = content && [
+      ...content.fields.map((field): unknown => field.value),
+      ...content.items,
+    ];
+    this.#room -=
+      1 + (parts?.length ?? MAX_VALUES / 4) + (content?.bytes?.length ?? 0) / BYTES_PER_VALUE;
+    for (const part of parts ?? []) this.remember(part);
   }
 
   hasChanged(): boolean {
-    return [...this.#contents].some(([value, before]) => {
-      if (before === null) return false;
-      const now = contentOf(value);
-      return now?.length !== before.length || now.some((part, at) => !Object.is(part, before[at]));
-    });
+    return [...this.#contents].some(
+      ([value, before]) =>
+        before !== null &&
+        hasChanged(value, before) &&
+        hasChanged(value, withHashes(value, before)),
+    );
   }
 }
 
-function sizeOf(value: object): number {
-  if (value instanceof Map || value instanceof Set) return value.size;
-  if (ArrayBuffer.isView(value)) return value.byteLength;
-  return Array.isArray(value) ? value.length : Object.keys(value).length;
-}
-
-/**
- * Lists an object's keys and values, or returns null if it has too many. It calls no getter and no `toJSON`,
- * because those could change a run.
- */
-function contentOf(value: object): readonly unknown[] | null {
+/** Whether an object has few enough items to be read. This calls no getter, because that could change a run. */
+function isSmall(value: object): boolean {
   try {
-    if (sizeOf(value) > MAX_VALUES) return null;
-    if (value instanceof Map) return [...Map.prototype.entries.call(value)].flat();
-    if (value instanceof Set) return [...Set.prototype.values.call(value)];
-    const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
-    return fields.flatMap(([key, field]): unknown[] => [key, field.value]);
+    const kind = kindOf(value);
+    if (kind === 'bytes') return bytesOf(value).length <= BYTES_PER_VALUE * MAX_VALUES;
+    if (kind === 'Map' || kind === 'Set')
+      return Reflect.get((kind === 'Map' ? Map : Set).prototype, 'size', value) <= MAX_VALUES;
+    return (Array.isArray(value) ? value : Object.keys(value)).length <= MAX_VALUES;
   } catch {
     // A proxy may have been revoked.
-    return null;
+    return false;
   }
+}
+
+/** A library of immutable collections stores a hash in an undefined field when it first needs it. That is no change. */
+function withHashes(value: object, before: Content): Content {
+  const now = contentOf(value)?.fields ?? [];
+  const fields = before.fields.map((field, at) =>
+    field.value === undefined && typeof now[at]?.value === 'number' ? now[at] : field,
+  );
+  return { ...before, fields };
 }
 
 const watched = new WeakMap<Service, EarlyStates>();
