@@ -32,6 +32,13 @@ export function decodeSource(url: string): string {
   return /^\/[A-Za-z]:\//.test(path) ? path.slice(1).replaceAll('/', '\\') : path;
 }
 
+/** Whether an entry of a source map names a source. A bundler maps the wrapper of an empty module to none. */
+export function hasSource<T extends object>(
+  entry: T,
+): entry is Extract<T, { readonly originalSource: string }> {
+  return 'originalSource' in entry && entry.originalSource !== undefined;
+}
+
 /** How a server gave its service something wrong: at the wrong index, also after an older snapshot, or other content. */
 export type Misapplication = 'index' | 'after-older-snapshot' | 'content';
 

@@ -11,14 +11,14 @@ import { label } from './format.ts';
 import type { Terminal } from './terminal.ts';
 
 /** The line that a report names first, or that of the last row of its history, for reporters. */
-export function suspectOf(conflict: Conflict | null): ReportedFailure['suspect'] {
-  const [place] = conflict === null ? [] : linesToLookAt(conflict);
+export function suspectOf(conflict: Conflict | string | null): ReportedFailure['suspect'] {
+  const [place] = conflict === null || typeof conflict === 'string' ? [] : linesToLookAt(conflict);
   return place && { file: place.file, line: place.line };
 }
 
 export function printConflict(
   terminal: Terminal,
-  conflict: Conflict | null,
+  conflict: Conflict | string | null,
   verbose = false,
 ): void {
   const columns = Number.isFinite(terminal.columns) ? terminal.columns : COLUMNS;
@@ -26,8 +26,11 @@ export function printConflict(
 }
 
 /** The cause and the history of a run that was not shrunk. Without a history, the conflicting fact has a row. */
-export function conflictLines(conflict: Conflict | null, options: ReportOptions = {}): string[] {
-  if (conflict === null) return [];
+export function conflictLines(
+  conflict: Conflict | string | null,
+  options: ReportOptions = {},
+): string[] {
+  if (conflict === null || typeof conflict === 'string') return findingLines(conflict, options);
   const { earlier, later, history } = conflict;
   const lines = findingLines(conflict, options);
   if (history !== undefined) return [...lines, ''];

@@ -7,8 +7,8 @@ import { toSeed } from '../../campaign/engine/seeds.ts';
 import { registeredTest, type LabFinding } from './runs.ts';
 
 export interface LabDiagnosis {
-  /** The cause or the suspects, with their lines. */
-  readonly conflict: Conflict | null;
+  /** The cause or the suspects, with their lines, or a clause that says why they are unknown. */
+  readonly conflict: Conflict | string | null;
   /** Whether the same run passes the test's own assertions, which are all that the course checks. */
   readonly passesCourse: boolean;
 }

@@ -9,6 +9,7 @@ import type {
 import type { ExecutedCode } from '../../lib/executed-code.ts';
 import { moduleProbes, type ProbeChannel } from '../../lib/probes.ts';
 import type { Recording } from '../../record/recording.ts';
+import { noteUntraced } from '../../record/untraced.ts';
 import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -106,7 +107,10 @@ export function recordCode(
   );
   const recorder = new CodeRecorder(limit);
   const fingerprint = repeatWith(recorder, peer, schedule, events);
-  if (fingerprint === null) return null;
+  if (fingerprint === null) {
+    noteUntraced(recording, 'the run that records values differed from the real one');
+    return null;
+  }
   if (isHosted) return recorder.code;
   return codeInChild(recording, { modules: modules!, events, fingerprint, codeLimit: limit });
 }

@@ -11,6 +11,7 @@ import { countBelow } from '../../lib/arrays.ts';
 import type { ProbeChannel } from '../../lib/probes.ts';
 import type { Field } from '../../record/history/keys.ts';
 import type { Recording } from '../../record/recording.ts';
+import { divergedAt, noteUntraced } from '../../record/untraced.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { ClassTracer, kindOfInput } from './class-tracer.ts';
@@ -72,16 +73,23 @@ function repeat(
   const simulation = simulate({ peer, ...recording.schedule, strict: false });
   peer.tracer = null;
   notes.get(-1)?.push(...peer.notes.splice(0));
-  if (!peer.probes.isConnected) return undefined;
+  const { isConnected, failure = "the class's engine takes no probes" } = peer.probes;
+  noteUntraced(recording, isConnected ? tracer.gap : failure);
+  if (!isConnected) return undefined;
+  const differsAfter = (number: number): boolean => {
+    const differs = number >= 0 && simulation.hash.digest() !== recording.events[number]?.hash;
+    noteUntraced(recording, tracer.gap ?? (differs ? divergedAt(number) : undefined));
+    return differs;
+  };
   for (const number of [...new Set(followed)].toSorted((a, b) => a - b)) {
-    if (number < 0) continue;
+    if (number < 0 || number >= recording.length) continue;
     simulation.runTo(number);
-    if (number > 0 && simulation.hash.digest() !== recording.events[number - 1]!.hash)
-      return number - 1;
+    if (differsAfter(number - 1)) return number - 1;
     [peer.tracer, peer.compares] = [tracer, notes.has(number)];
     simulation.runTo(number + 1);
     peer.tracer = null;
     for (const note of peer.notes.splice(0)) notes.get(number)!.push(note);
+    if (differsAfter(number)) return number;
     if (isDone()) break;
   }
   return undefined;
@@ -137,7 +145,10 @@ export function traceWait(
   text: SourceText,
 ): SourceLocation[] {
   const later = recording.historyOf(recording.events[asked]!.node).filter((each) => each >= asked);
-  if (later.length > MAX_WAITING_EVENTS) return [];
+  if (later.length > MAX_WAITING_EVENTS) {
+    noteUntraced(recording, `${request} waited for too many events to be traced`);
+    return [];
+  }
   const tracer = new ClassTracer(text, []);
   const heal = recording.events.findIndex(({ name }) => name === 'heal');
   let moved = countBelow(later, heal);
