@@ -22,6 +22,7 @@ import { isSeed } from '../../options/target.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { printViolation } from '../../output/print-violation.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { fillHelp } from '../../output/help.ts';
 import { doubtsAbout } from '../../../campaign/failures/doubts.ts';
@@ -116,7 +117,7 @@ function print(terminal: Terminal, name: string, saved: SavedRegression): void {
   const servers = plural(file.schedule.config.peers, 'server');
   const title = `Saved ${name}: ${what}, ${servers}, ${plural(count, 'decision')}`;
   terminal.out(terminal.style('bold', title));
-  if (result.violation !== null) prose('Violation', printable(result.violation.message));
+  if (result.violation !== null) printViolation(terminal, result.violation, { hasRule: false });
   prose('Peer', describePeer(scenario.peer));
   line('Schedule', printable(schedulePath));
   line('Test', printable(testPath));

@@ -22,8 +22,6 @@ import {
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
-import { noteLines } from '../../../record/counterexample/rows.ts';
-import { sentenceOf } from '../../../sim/check/violation.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import { printRows } from '../../output/report.ts';
@@ -34,6 +32,7 @@ import { outputFile, requireOther } from '../../options/output.ts';
 import { parseDuration, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { printDisabled } from '../../output/violation.ts';
+import { printViolation } from '../../output/print-violation.ts';
 import { nowMs } from '../../output/progress.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
@@ -166,11 +165,8 @@ function announce(terminal: Terminal, subject: RerunSubject, { violation }: RunR
   const title = terminal.style('red', `VIOLATION of ${violation.property}`);
   terminal.out('');
   terminal.out(`${title} in ${printable(subject.source)}`);
-  printRows(terminal, [
-    ['Peer', describePeer(subject.scenario.peer)],
-    ['Violation', printable(sentenceOf(violation))],
-  ]);
-  for (const line of noteLines(violation.notes, terminal.columns)) terminal.out(line);
+  printRows(terminal, [['Peer', describePeer(subject.scenario.peer)]]);
+  printViolation(terminal, violation, { hasRule: false });
 }
 
 /** Writes the schedule, unless the file holds one of an earlier shrink that is no longer. */
