@@ -3,6 +3,7 @@
  * so that a mistake in the wiring shows only as a stall.
  */
 import type { Bundle } from './bundle.ts';
+import { withHelpers, type Patch } from './bundle-script.ts';
 import { guestLinesIn, nameOf } from './class/server.ts';
 import { marked, withInsertions, type Insertion } from './counters/syntax.ts';
 import { sitesIn } from './feature-tests.ts';
@@ -32,18 +33,32 @@ const REPORT_REJECTIONS = `
   };
 }`;
 
+const NOTED_MODULES = ['__esm', '__commonJS'].map((helper): Patch => [
+  helper,
+  /\(0, /,
+  'raftSim.evaluating(',
+]);
+
 export interface CaughtError {
   readonly message: string;
   /** The guest's line at which the error was created, such as `raft.ts:12`, if it is known. */
   readonly place: string | undefined;
 }
 
-/** Has `run` use realms that watch for errors. Returns one error per line, the most frequent first. */
-export function caughtErrors(scripts: Bundle, run: (realms: Realms) => void): CaughtError[] {
+/**
+ * Has `run` use realms that watch for errors. Returns one error per line, the most frequent first. A module that
+ * loads often tries a feature, so what it catches is omitted if the server `hasStarted`.
+ */
+export function caughtErrors(
+  scripts: Bundle,
+  hasStarted: boolean,
+  run: (realms: Realms) => void,
+): CaughtError[] {
   const errors = new Map<string, CaughtError & { count: number }>();
   const answer = withoutReports(scripts);
   const missing: MissingHook = (question, message, stack) => {
-    if (question !== 'caught') return answer(question, message, stack);
+    const isListed = question === 'caught' || (question === 'caught while loading' && !hasStarted);
+    if (!isListed) return answer(question, message, stack);
     const [line] = guestLinesIn({ name: '', message, stack });
     const place = line && nameOf(line);
     const error = errors.get(place ?? message) ?? { message, place, count: 0 };
@@ -51,7 +66,10 @@ export function caughtErrors(scripts: Bundle, run: (realms: Realms) => void): Ca
     errors.set(place ?? message, error);
     return '';
   };
-  const guest = { ...scripts.guest, text: withReports(scripts.guest.text) + REPORT_REJECTIONS };
+  const guest = {
+    ...scripts.guest,
+    text: withReports(withHelpers(scripts.guest.text, NOTED_MODULES)) + REPORT_REJECTIONS,
+  };
   run(nodeRealms({ ...scripts, guest }, false, { missing }));
   return [...errors.values()].toSorted((a, b) => b.count - a.count);
 }

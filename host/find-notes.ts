@@ -98,7 +98,7 @@ function swallowedErrors({ scripts, findings }: NotesRequest, options: HostOptio
     isFaultFree: true,
   };
   return (
-    caughtErrors(scripts, (realms) => runTrial(realms, options, settings))
+    caughtErrors(scripts, findings.hasStarted, (realms) => runTrial(realms, options, settings))
       // The error that has ended the run may have passed through a handler.
       .filter(({ message }) => !shortfall.includes(message.replace(/^\w*Error: /, '')))
       .map(({ message, place }) => ({

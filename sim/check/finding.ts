@@ -194,6 +194,8 @@ export interface Finding<C extends string = string, F extends Facts = Facts> {
   readonly detail?: string | undefined;
   /** A guess about the reason. @internal */
   readonly note?: ReportNote | undefined;
+  /** Whether no safe Raft does this, although the check is stricter than safety. @internal */
+  readonly isUnsafe?: boolean;
   /** The answer at fault. Like `advice`, it has no part in comparing failures. @internal */
   readonly wrongAnswer?: WrongAnswer | undefined;
 }

@@ -150,3 +150,23 @@ test('a vote of an earlier term must not elect a candidate', () => {
   });
   expect(afterLateVote(second())).toBeNull();
 });
+
+test('a report calls the check stricter than safety, unless a stale vote has made a leader', () => {
+  const notesOf = (violation) => (violation.notes ?? []).map(({ code }) => code);
+  expect(notesOf(afterLateAppend(second(onStale('adoptTerm(server, state.term + 1);'))))).toEqual([
+    'stricter-than-safety',
+  ]);
+  const counts = second(onStale("if (state.role === 'candidate') becomeLeader(server);"));
+  const violation = violationIn(() => {
+    const cluster = new Cluster({ ...counts, withoutRules: ['Elected By Majority'] });
+    const late = cluster.hold(({ to }) => to === 1);
+    cluster.campaign(1, 2);
+    cluster.release(late);
+    cluster.settle();
+  });
+  expect([violation.property, violation.facts.changed, notesOf(violation)]).toEqual([
+    CHECK,
+    'role',
+    [],
+  ]);
+});
