@@ -48,6 +48,7 @@ test('runs() fails at its first run, and stores it', () => {
   const failures = temporaryFolder();
   const { numRuns, errorInstance } = fc.check(fc.property(runs(peer, { failures }), expectSafe));
   expect(numRuns).toBe(1);
+  expect(errorInstance.message).toMatch(/History of the stall[^]+campaign raft\.ts:\d+/);
   expect(errorInstance.message).toContain(SWALLOWED);
   expect(readdirSync(failures)).toHaveLength(1);
 });

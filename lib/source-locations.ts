@@ -1,6 +1,6 @@
 /** Source locations for error reports, where the stack trace does not show the user's code. */
 
-type OriginOf = (line: number, column: number) => string | null;
+type OriginOf = (line: number, column: number, isExact: boolean) => string | null;
 
 const scripts = new Map<string, OriginOf>();
 
@@ -12,10 +12,13 @@ export function registerSourceMap(path: string, map: OriginOf): void {
   scripts.set(path, map);
 }
 
-/** Maps `path:line:column` to its original location. Unmapped locations are returned unchanged. */
-export function originalLocation(place: string): string {
+/**
+ * Maps `path:line:column` to its original location. Unmapped locations are returned unchanged. A line that a compiler
+ * has added, such as one of its helpers, may get the location before it, unless the result must be exact.
+ */
+export function originalLocation(place: string, isExact = false): string {
   const [, path = '', line, column] = /^(.*):([0-9]+):([0-9]+)$/.exec(place) ?? [];
-  return scripts.get(path)?.(Number(line), Number(column)) ?? place;
+  return scripts.get(path)?.(Number(line), Number(column), isExact) ?? place;
 }
 
 /**

@@ -86,7 +86,9 @@ test('a run that does not repeat keeps its violation, and shows its last events'
     'A repeat of the run differs: the peer is not deterministic.',
     'commands: a.json, Vote Once, false',
   ]);
-  expect(run.story()[0]).toMatch(/^all \d+ events/);
+  expect(run.story().join('\n')).toMatch(
+    /^ {2}Cause +unknown: the recorded run differed from the real one\n\nall \d+ events/,
+  );
 });
 
 test('a run that reaches a limit has commands, but no file', () => {

@@ -1,7 +1,7 @@
 /** The timers, immediates and ticks of one server. The host decides when a timer fires. */
 import { reportIfMissing } from './missing.ts';
 import { requireCallback } from './errors.ts';
-import { enqueue, reportUnhandled, runJobs } from './promises.ts';
+import { enqueue, origins, reportUnhandled, runJobs } from './promises.ts';
 import type { Port } from './realm.ts';
 import { refuseInGetter } from '../../lib/instances.ts';
 
@@ -184,8 +184,12 @@ export class EventLoop {
     enqueue(() => this.attempt(run));
   }
 
-  nextTick(run: () => unknown): void {
+  nextTick(given: () => unknown): void {
     refuseInGetter();
+    // Streams and callbacks work in ticks, so a tracer must follow their callers as across an `await`.
+    const { tasks } = origins;
+    const token = tasks?.attached();
+    const run = tasks === undefined ? given : (): unknown => (tasks.resumed(token), given());
     if (this.followsNode) this.ticks.push(run);
     else this.queueMicrotask(run);
   }

@@ -1,5 +1,6 @@
 /** How the notes of a trace become the lines of a history. The tests state the notes, so nothing is traced. */
 import { describe, expect, test } from '@jest/globals';
+import { whyUntraced } from '../../record/untraced.ts';
 import { logOf, send, setTimer, Sketch } from '../../test/reports/sketch.ts';
 import { traceHistory } from './locate-history.ts';
 import { SourceText } from './source-text.ts';
@@ -159,11 +160,13 @@ describe('the history of a fact', () => {
   });
 
   test('keeps its rows if the trace fails', () => {
-    expect(trace(raised(), null).history).toEqual({
+    const run = raised();
+    expect(trace(run, null).history).toEqual({
       subject: 'the term',
       rows: [{ event: 0, node: 1, text: 'enters term 1', stack: [], isContext: false }],
       isTraced: false,
     });
+    expect(whyUntraced(run.recording)).toContain('tracing threw');
   });
 
   test('traces only the latest hundred events that can have a line', () => {
@@ -171,10 +174,12 @@ describe('the history of a fact', () => {
     const terms = Array.from({ length: 101 }, (_, at) => at + 1);
     for (const term of terms) run.fire(1, { term });
     const notes = terms.map((term) => [note(`term=${term}`, 'raise')]);
-    expect(lines(run.crash(1).fail(TERM), notes).slice(0, 2)).toEqual([
+    const failed = run.crash(1).fail(TERM);
+    expect(lines(failed, notes).slice(0, 2)).toEqual([
       '#0 enters term 1',
       '#1 enters term 2 < raise',
     ]);
+    expect(whyUntraced(failed.recording)).toContain('only the last 100 events');
   });
 
   const plain = (more = {}) => ({ action: 'term', stack: [frame('raise')], ...more });

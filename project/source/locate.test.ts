@@ -15,6 +15,7 @@ import {
   TWO_VOTES,
 } from '../../record/counterexample/testing.ts';
 import { Recording } from '../../record/recording.ts';
+import { whyUntraced } from '../../record/untraced.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
@@ -90,7 +91,8 @@ describe('a peer that reports its own lines', () => {
   });
 
   test('gets no line, but keeps its cause, if the repeated run differs', () => {
-    const { misstep } = locateConflict(record(reporting(NOTES, false), TWO_VOTES))!;
+    const { misstep, untraced } = locateConflict(record(reporting(NOTES, false), TWO_VOTES))!;
+    expect(untraced).toMatch(/the traced run differed from the real one by event #\d+\.$/);
     expect(misstep).toMatchObject({ rule: 'Raft §5.2' });
     expect(misstep!.source).toBeUndefined();
   });
@@ -201,7 +203,9 @@ describe('a class', () => {
     const busy = 'for (let i = 0; i < 9000; i++) {\nMath.abs(i);\n}\n$&';
     const peer = await mistaken([/this\.role = 'candidate';/, busy]);
     const focus = { actions: ['write'] } as const;
-    expect(locateEvents(record(peer, [stand(1)]), [{ event: 0, focus }])).toEqual([null]);
+    const recording = record(peer, [stand(1)]);
+    expect(locateEvents(recording, [{ event: 0, focus }])).toEqual([null]);
+    expect(whyUntraced(recording)).toContain('a step ran too many statements');
   });
 
   ciTest('is named where it throws, with its callers', async () => {

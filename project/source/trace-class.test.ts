@@ -5,6 +5,7 @@ import { raft } from '../../raft/index.ts';
 import { decided, timeout } from '../../record/counterexample/testing.ts';
 import { TERM } from '../../record/history/keys.ts';
 import { Recording } from '../../record/recording.ts';
+import { whyUntraced } from '../../record/untraced.ts';
 import { Sketch } from '../../test/reports/sketch.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -69,6 +70,34 @@ test('after a traced step has changed the run, the later events get a new run', 
     [1, [2]],
   ]);
   expect(traced).not.toContain('n1 t1');
+});
+
+test.each([
+  ['nothing', () => undefined, undefined],
+  [
+    'a last step that changes the run',
+    (_, state) => ({ state, effects: [] }),
+    'the traced run differed from the real one by event #0',
+  ],
+  [
+    'an exception that the server has caught',
+    ({ probes }) => expect(() => probes.listener.call('answer', [null])).toThrow(TypeError),
+    'tracing threw TypeError',
+  ],
+])('the reason for missing lines names %s', (_, onTraced, reason) => {
+  const { recording } = watched(onTraced);
+  traceClass(recording, [0], [], new SourceText());
+  expect(whyUntraced(recording)).toEqual(reason && expect.stringContaining(reason));
+});
+
+test('a class that could not be instrumented has the reason of its host', () => {
+  const init = (config, durable) => {
+    if (config.probes) config.probes.failure = 'its syntax is too new';
+    return raft.init(config, durable);
+  };
+  const recording = new Recording({ ...raft, init }, decided([timeout(1)], 1));
+  traceClass(recording, [0], [], new SourceText());
+  expect(whyUntraced(recording)).toBe('Source lines may be missing: its syntax is too new.');
 });
 
 test('a wait is traced from its request on, so that earlier events do not count against the limit', () => {

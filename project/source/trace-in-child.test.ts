@@ -6,6 +6,7 @@ import { expect, jest, test } from '@jest/globals';
 import { decided, timeout } from '../../record/counterexample/testing.ts';
 import { TERM } from '../../record/history/keys.ts';
 import { Recording } from '../../record/recording.ts';
+import { whyUntraced } from '../../record/untraced.ts';
 import { editedRaft } from '../../test/reports/peers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -47,8 +48,11 @@ test('another child starts only for a further event, field or replica', () => {
 });
 
 test('a child that has failed is not started again', () => {
-  const { starts, ask } = withChild(true);
-  expect([ask([1], { fields: [] }), ask([2]), starts.length]).toEqual([null, null, 1]);
+  const { starts, ask, recording } = withChild(true);
+  expect([ask([1], { fields: [] }), ask([2]), starts.length]).toEqual([[], [], 1]);
+  expect(whyUntraced(recording)).toContain(
+    'the process that repeats the run ended with exit code 0',
+  );
 });
 
 test("the child gets the peer's options, and leaves no file behind", () => {
@@ -80,7 +84,7 @@ test("the child has neither the user's debugger nor their coverage tool, and sta
     env: { NODE_OPTIONS: ' --no-warnings', VSCODE_INSPECTOR_OPTIONS: '', NODE_V8_COVERAGE: '' },
   });
   env.replaceValue(options.env);
-  expect(ask([2])).toBeNull();
+  expect(ask([2])).toEqual([]);
   env.restore();
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { describeStack, EXPORT_ADVICE, printHistory, tableOf } from './print.ts';
+import { describeStack, printHistory, tableOf } from './print.ts';
 
 const row = (event, text, isContext = false) => ({ event, node: 1, text, stack: [], isContext });
 const rows = [row(1, 'votes for n2'), row(2, 'crashes', true), row(3, 'votes for n3')];
@@ -38,10 +38,6 @@ test('the heading explains "<" only if a row has a caller', () => {
     printHistory({ ...history, rows: [rows[0], { ...rows[2], stack }] }, 100)[0];
   expect(heading(frame('f'))).toBe('History of the votes:');
   expect(heading(frame('f'), frame('g'))).toBe('History of the votes ("<" reads "called from"):');
-});
-
-test('a history advises an export if the lines need one', () => {
-  expect(printHistory({ ...history, needsExport: true }, 200).at(-1)).toBe(EXPORT_ADVICE);
 });
 
 test('all locations begin in one column, and wrap before a caller', () => {

@@ -30,7 +30,8 @@ function outputOf(...words: string[]): string {
   return (stdout + stderr).replaceAll(/\s+/g, ' ');
 }
 
-const ADVICE = 'For source lines, export this very peer';
+const ADVICE =
+  'Source lines may be missing: no instrumented copy of the peer repeats the run. Export this very peer';
 
 test.each(['wrapped', 'spied', 'unnamed', 'package'])(
   'a reducer is named, and neither its glue nor a discarded copy: %s',

@@ -37,6 +37,12 @@ test('every reporter has the failure and the swallowed error', () => {
   expect(first.out).toContain(`Swallowed  ${SWALLOWED}`);
 });
 
+test('the stall is explained after its verdict', () => {
+  expect(first.out).toMatch(
+    /Swallowed[^]+Awaited[^]+History of the stall[^]+campaign raft\.ts:\d+/,
+  );
+});
+
 test('nothing is searched or shrunk', () => {
   expect(JSON.parse(read('out.json'))).toMatchObject({
     verdict: 'failed',
