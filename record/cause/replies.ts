@@ -94,7 +94,9 @@ export function traceReplies(steps: Steps, violation: Violation): Lead[] {
       ? []
       : [answerLead(steps, step, request, 95, 'refused-possible-write', words)];
   }
-  if (recording.peer.adapterTraits?.ownStore === undefined) return [];
+  // The stored identities of a pure peer's failures have no leads from here.
+  const isOfStates = property === replicaAgreement.name && !steps.isForIdentity;
+  if (recording.peer.adapterTraits?.ownStore === undefined && !isOfStates) return [];
   const shown = shownStates(steps);
   if (property === replicaAgreement.name && shown.length > 0)
     return traceDisagreement(steps, shown);

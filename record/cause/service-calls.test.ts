@@ -112,7 +112,7 @@ describe('a replica', () => {
     });
     calls = 0;
     expect(named(recording)).toEqual([
-      '#29 applied-differently: n2 applied c100.2 with another result than before: 8 instead of 7 {"replica":3}',
+      '#29 applied-differently: n2 applied c100.2 with another result than before: 8 at n2, and earlier 7 at n1 {"replica":3}',
     ]);
   });
 
@@ -175,9 +175,19 @@ describe('the store of a class', () => {
     expect(
       named(restoring(9).fail(DISAGREES).recording, { suspects: [side(2, 'restored-at-restart')] }),
     ).toEqual([
-      '#3 applied-differently: n1 applied entry 3 and reached another state {"index":3}',
       '#2 restored-at-restart: n1 did so {"at":0}',
+      '#3 applied-differently: n1 applied entry 3 and reached another state {"index":3}',
     ]);
+  });
+
+  test('is named where each of two replicas that disagree was restored', () => {
+    const suspects = [
+      side(2, 'restored-at-restart'),
+      { ...side(1, 'restored-at-restart'), node: 2 },
+    ];
+    expect(
+      named(restoring(9).fail(DISAGREES).recording, { suspects }).map((each) => each.slice(0, 11)),
+    ).toEqual(['#2 restored', '#1 restored', '#3 applied-']);
   });
 
   test('is looked for in the step before, only if a write has blocked the server', () => {

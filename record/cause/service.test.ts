@@ -5,6 +5,10 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { replicaOf } from '../../index.ts';
 import { Recording } from '../recording.ts';
+import { Cluster } from '../../api/cluster/index.ts';
+import { locateConflict } from '../../project/source/locate.ts';
+import { violationIn } from '../../test/violation-in.ts';
+import { findingLines } from '../counterexample/report.ts';
 import { withSources } from './conflict.ts';
 import { untracedHistory } from '../history/history.ts';
 
@@ -31,6 +35,35 @@ ciTest('the stores of a class are shown with the key that differs', async () => 
     ['(this.values = new Map(data as [string, string][]))', 'data'],
   ]);
   expect(untracedHistory(disagreementOf(peer)).rows.at(-1).text).toMatch(
-    / in `"[xyz]"`: .+ instead of .+/,
+    / in `"[xyz]"`: .+ at n\d, and earlier .+ at n\d/,
   );
 });
+
+ciTest(
+  'a store that is not restored at its start has that start as its suspect, above the history',
+  async () => {
+    const peer = await hostEdited(temporaryFolder(), STORE_CLASS, [
+      ['EVERY = 20', 'EVERY = 3'],
+      [
+        '!== null) this.restore(snapshot);',
+        '!== null) this.commitIndex = (this.snapshot = snapshot).index;',
+      ],
+    ]);
+    const cluster = new Cluster(peer, { servers: 2 });
+    const write = (key) => cluster.call(1, { f: 'write', key, value: 'a' });
+    const violation = violationIn(() => {
+      cluster.elect(1);
+      for (const key of 'xy') write(key);
+      cluster.heartbeat(1);
+      cluster.crash(2);
+      cluster.restart(2);
+      write('z');
+      cluster.heartbeat(1);
+    });
+    expect(violation.notes.map(({ code }) => code)).toEqual(['inferred-log']);
+    const conflict = locateConflict(new Recording(peer, cluster.schedule(), { strict: false }));
+    expect(findingLines(conflict).join('\n')).toMatch(
+      /^ {2}Suspect +#\d+: n2 restarted with the snapshot[^#]+raft\.ts:\d+ in start\n[^]+History of entry 4/,
+    );
+  },
+);

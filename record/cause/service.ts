@@ -9,7 +9,7 @@ import { sameCommand } from '../../sim/node/commands.ts';
 import { textOf } from '../../sim/node/values.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Recording } from '../recording.ts';
-import type { Locator, ServiceCall } from '../source.ts';
+import type { Focus, Locator, ServiceCall } from '../source.ts';
 import type { Conflict } from './conflict.ts';
 import { findFileCrashes } from './file-crashes.ts';
 import type { FindingKind } from './kinds.ts';
@@ -22,6 +22,8 @@ import { answerText } from '../../lib/hidden-content.ts';
 interface ServiceSuspect {
   readonly side: Side;
   readonly call: ServiceCall;
+  /** If this is present, a step that has made no such call still gets a line. */
+  readonly focus?: Focus | undefined;
 }
 
 /**
@@ -39,11 +41,11 @@ export function withServiceLines(
   if (culprit) return null;
   const sources = locate(
     recording,
-    calls.map(({ side, call }) => ({ event: side.event, call })),
+    calls.map(({ side, call, focus }) => ({ event: side.event, call, focus })),
   );
   const suspects = calls
     .flatMap(({ side }, at) => (sources[at] ? { ...side, source: sources[at] } : []))
-    .filter(({ kind }, at, all) => kind !== all[at - 1]?.kind);
+    .filter(({ kind, node }, at, all) => kind !== all[at - 1]?.kind || node !== all[at - 1]?.node);
   if (suspects.length === 0) return null;
   return { ...conflict, suspects, cause: suspects[0]!.event, ...(files && { files }) };
 }
@@ -76,23 +78,39 @@ function computed({ violation }: Recording): string {
   return `computed the answer ${answerText(output)} to ${request}`;
 }
 
-/** Names the first field in which two states differ, with both values. */
-function describeDifference(expected: unknown, found: unknown): string {
+/**
+ * Names the first field in which two states differ, with both values. Either of two replicas may be the wrong one,
+ * so if `servers` have the states, neither is called the expected one.
+ */
+function describeDifference(
+  expected: unknown,
+  found: unknown,
+  servers?: readonly [number, number],
+): string {
   const [leaf] = diff(expected, found, { most: 1 }).leaves;
   if (leaf === undefined) return '';
-  return `${leaf.path && ` in \`${leaf.path}\``}: ${textOf(leaf.after)} instead of ${textOf(leaf.before)}`;
+  const [before, after] = [leaf.before, leaf.after].map((each) => textOf(each));
+  const values = servers
+    ? `${after} at n${servers[1]}, and earlier ${before} at n${servers[0]}`
+    : `${after} instead of ${before}`;
+  return `${leaf.path && ` in \`${leaf.path}\``}: ${values}`;
 }
 
 /** Compares the two states of a class that have violated Replica Agreement, if the recording holds both. */
 export function describeDisagreement({ events, violation }: Recording): string {
-  const reports = events.flatMap(({ effects }) =>
-    effects.filter((each) => each.type === 'storeApplied'),
+  const { facts, peer } = violation!;
+  const reports = events.flatMap(({ effects, node }) =>
+    effects.flatMap((each) =>
+      each.type === 'storeApplied' && 'content' in each ? { ...each, node } : [],
+    ),
   );
-  const [agreed, found] = ['agreed', 'state'].map((fact) => {
-    const report = reports.find(({ state }) => state === violation!.facts[fact]);
-    return report && 'content' in report ? report.content : undefined;
-  });
-  return agreed === undefined || found === undefined ? '' : describeDifference(agreed, found);
+  // Several servers may have had the agreed state, at other indices.
+  const first = reports.find(({ index }) => index === facts['index']);
+  const [agreed, found] = ['agreed', 'state'].map((fact) =>
+    reports.find(({ state }) => state === facts[fact]),
+  );
+  if (agreed?.content === undefined || found?.content === undefined) return '';
+  return describeDifference(agreed.content, found.content, [(first ?? agreed).node, peer]);
 }
 
 type Observed = ReplicaCall & {
@@ -118,7 +136,8 @@ function inReplica(recording: Recording): ServiceSuspect[] {
   const at = (call: Observed, kind: FindingKind, words: string): ServiceSuspect =>
     suspect(recording, call.event, kind, words, { replica: calls.indexOf(call) });
   const own = (state: unknown): unknown => simulation.replicated!.withoutSessions(state);
-  const inField = (a: unknown, b: unknown): string => describeDifference(own(a), own(b));
+  const inField = (a: unknown, b: unknown, servers?: [number, number]): string =>
+    describeDifference(own(a), own(b), servers);
   const snapshotBehind = (call: Observed): ServiceSuspect[] => {
     const lossy = lineageOf(calls, call).findLast(
       ({ method, before, after }) => method === 'capture' && !sameCommand(before, after),
@@ -146,11 +165,12 @@ function inReplica(recording: Recording): ServiceSuspect[] {
       );
     const impure = last.find(rivalOf);
     if (impure === undefined) return alike.flatMap(snapshotBehind).slice(0, 1);
+    const rival = rivalOf(impure)!;
     return [
       at(
         impure,
         'applied-differently',
-        `applied ${impure.request} with another result than before${inField(rivalOf(impure)!.after, impure.after)}`,
+        `applied ${impure.request} with another result than before${inField(rival.after, impure.after, [rival.node, impure.node])}`,
       ),
     ];
   }
@@ -194,10 +214,10 @@ function lineageOf(calls: readonly Observed[], call: Observed): Observed[] {
 function inClass(steps: Steps, suspects: readonly Side[]): ServiceSuspect[] {
   const { recording } = steps;
   const { wrongAnswer, facts, peer: node } = recording.violation!;
-  const restored = suspects.find(
+  const restored = suspects.filter(
     ({ kind }) => kind === 'restored-at-restart' || kind === 'restored-from-snapshot',
   );
-  const snapshot = restored === undefined ? [] : snapshotCalls(steps, restored);
+  const snapshot = restored[0] === undefined ? [] : snapshotCalls(steps, restored[0]);
   // A server that is blocked by a write reports what it has done only when the write is durable.
   const around = (
     event: number,
@@ -213,7 +233,10 @@ function inClass(steps: Steps, suspects: readonly Side[]): ServiceSuspect[] {
   if (wrongAnswer === undefined) {
     const index = facts['index'] as number;
     const words = `applied entry ${index} and reached another state${describeDisagreement(recording)}`;
-    return [...around(recording.violationAt, 'applied-differently', words, { index }), ...snapshot];
+    // A store that is not restored at all has made no call.
+    const restorations = restored.map((side) => ({ side, call: { at: 0 }, focus: side.focus }));
+    const applied = around(recording.violationAt, 'applied-differently', words, { index });
+    return [...restorations, ...snapshot.slice(0, -1), ...applied];
   }
   const answered = suspects.find(({ kind }) => kind === 'answered-from-wrong-state');
   if (answered === undefined) return [];

@@ -20,7 +20,7 @@ function located({ recording }, history, cause?) {
   locate.history = (_, request) =>
     history && { history, cause: request && cause, quote: ({ stack }) => stack[0] };
   const found = withSources(recording, locate);
-  expect(found.history).toBe(history);
+  expect(found.history).toEqual(history);
   const lineOf = (side) => side?.source?.line;
   return {
     misstep: lineOf(found.misstep),

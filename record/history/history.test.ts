@@ -141,7 +141,7 @@ test('states that disagree end the history with their first difference', () => {
       }).recording,
     ).rows.at(-1);
   expect(last('a', 'b')).toMatchObject({
-    text: 'has another state in `x`: 2 instead of 1',
+    text: 'has another state in `x`: 2 at n1, and earlier 1 at n2',
     keys: [],
     isFirst: false,
   });
