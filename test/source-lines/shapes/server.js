@@ -10,10 +10,10 @@ async function call(to, request) {
 const id = Number(process.env.ID);
 const raft = new Raft({ id, others: JSON.parse(process.env.OTHERS), call });
 await raft.start();
-http
-  .createServer(async (request, response) => {
-    let body = '';
-    for await (const chunk of request) body += chunk;
-    response.end(JSON.stringify(await raft.handle(JSON.parse(body))));
-  })
-  .listen(3000 + id);
+async function serve(request, response) {
+  let body = '';
+  for await (const chunk of request) body += chunk;
+  response.end(JSON.stringify(await raft.handle(JSON.parse(body))));
+}
+
+http.createServer((request, response) => void serve(request, response)).listen(3000 + id);
