@@ -43,3 +43,12 @@ test('a class that never starts has those of its modules too', async () => {
     ['in CommonJS', 'in a module'],
   );
 });
+
+test('a program that listens and then fails in its main file has that error', async () => {
+  const server =
+    readFileSync(join(SHAPES, 'server.js'), 'utf8').replace('await raft.start();', '') +
+    trying('in the start');
+  await expect(
+    caughtBy({ entry: 'program.js', main: './server.js' }, { 'server.js': server }),
+  ).rejects.toThrow(/caught the error in/);
+});

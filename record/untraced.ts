@@ -11,6 +11,9 @@ export function noteUntraced(recording: Recording, reason: string | undefined): 
 /** Returns the sentence of a report's note, or undefined if all tracing of the run has succeeded so far. */
 export function whyUntraced(recording: Recording): string | undefined {
   const reason = reasons.get(recording);
+  // A traced run freezes nothing, so it goes on where a change of a frozen value has ended the real one.
+  const { violation, violationAt } = recording;
+  if (violation?.place !== undefined && reason === divergedAt(violationAt)) return undefined;
   return reason && `Source lines may be missing: ${reason.replace(/\.$/, '')}.`;
 }
 

@@ -24,7 +24,7 @@ import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
-import { locateConflict, locateEvents } from './locate.ts';
+import { explainResult, locateConflict, locateEvents } from './locate.ts';
 import { inspectorSession, request, scripts } from './own-inspector.ts';
 import { SourceText } from './source-text.ts';
 
@@ -240,4 +240,14 @@ ciTest('a row that receives a message names its handler, and not the dispatcher'
   const { history } = locateConflict(recordingOfBug('votes-counted-not-collected'));
   const { stack } = history.rows.findLast(({ text }) => text.startsWith('receives the vote'));
   expect(stack.map((each) => each.function)).toContainEqual(expect.stringMatching(/^on.*Vote/));
+});
+
+test('a peer whose states cannot be repeated gets a reason in place of an explanation', () => {
+  const { peer, schedule, result } = record(raft, [stand(1)]);
+  expect(explainResult({ ...peer, states: 'unrepeatable' }, schedule, result)).toBe(
+    "the peer's states are 'unrepeatable'",
+  );
+  expect(explainResult(peer, schedule, { ...result, events: 200_001 })).toContain(
+    'too many events',
+  );
 });

@@ -210,13 +210,16 @@ function lineageOf(calls: readonly Observed[], call: Observed): Observed[] {
   return lineage.toReversed();
 }
 
+/** Whether a server had to take its state from a snapshot in this step. */
+export function isRestoration({ kind }: Side): boolean {
+  return kind === 'restored-at-restart' || kind === 'restored-from-snapshot';
+}
+
 /** Chooses the steps in which the Raft of a class has called its state machine. */
 function inClass(steps: Steps, suspects: readonly Side[]): ServiceSuspect[] {
   const { recording } = steps;
   const { wrongAnswer, facts, peer: node } = recording.violation!;
-  const restored = suspects.filter(
-    ({ kind }) => kind === 'restored-at-restart' || kind === 'restored-from-snapshot',
-  );
+  const restored = suspects.filter((side) => isRestoration(side));
   const snapshot = restored[0] === undefined ? [] : snapshotCalls(steps, restored[0]);
   // A server that is blocked by a write reports what it has done only when the write is durable.
   const around = (

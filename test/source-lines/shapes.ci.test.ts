@@ -167,3 +167,17 @@ test('the start of a program that loads nothing is not the timer that it sets', 
   const files = { 'raft.js': edited(RAFT, ...GIVEN), 'server.js': server, 'is-program': '' };
   expect(reportOf(files, 'start')).toMatch(/restarts in term 0 server\.js:\d+ /);
 });
+
+test('a start that also reads its configuration, after a long loading, is named at the caller of both', () => {
+  const raft = edited(
+    mistaken('start'),
+    [IMPORT, `${IMPORT}\nconst table = [];\nfor (let i = 0; i < 60_000; i++) {\ntable.push(i);\n}`],
+    [
+      '  async start() {',
+      "configure() {\nif (fs.existsSync('state')) fs.readFileSync('state');\n}\nasync start() {\nthis.configure();",
+    ],
+  );
+  const report = reportOf({ 'raft.js': raft }, 'start');
+  expect(report).toMatch(/restarts in term 1, with no vote start raft\.js/);
+  expect(report).not.toContain('may be missing');
+});
