@@ -243,7 +243,7 @@ ciTest('a row that receives a message names its handler, and not the dispatcher'
 });
 
 test('a peer whose states cannot be repeated gets a reason in place of an explanation', () => {
-  const { peer, schedule, result } = record(raft, [stand(1)]);
+  const { peer, schedule, result } = record(doubleVote, TWO_VOTES);
   expect(explainResult({ ...peer, states: 'unrepeatable' }, schedule, result)).toBe(
     "the peer's states are 'unrepeatable'",
   );
