@@ -11,6 +11,8 @@ import express from 'express';
 const HEARTBEAT_MS = 100;
 const ELECTION_MS = 300;
 const REQUEST_MS = 250;
+/** The entries of one request have at most this size, and so has each entry. */
+const BATCH_BYTES = 100_000;
 
 const self = `http://localhost:${process.env.PORT}`;
 const peers = process.env.PEERS ? process.env.PEERS.split(',') : [];
@@ -35,6 +37,8 @@ const waiting = new Map();
 const isMajority = (count) => 2 * count > peers.length + 1;
 /** @param {number} index Indices start at 1. */
 const termAt = (index) => log[index - 1]?.term ?? 0;
+/** @param {Entry} entry It is followed by a comma. */
+const bytesOf = (entry) => Buffer.byteLength(JSON.stringify(entry)) + 1;
 
 function restartElectionTimer() {
   clearTimeout(timer);
@@ -106,14 +110,24 @@ function sendHeartbeats() {
   advanceCommit();
 }
 
+/** @param {number} index */
+function batchAfter(index) {
+  let end = index;
+  for (let bytes = 0; end < log.length; end++) {
+    bytes += bytesOf(log[end]);
+    if (bytes > BATCH_BYTES) break;
+  }
+  return log.slice(index, end);
+}
+
 /**
- * Sends all that the follower has not confirmed in this term, which needs no backtracking.
+ * Sends the first entries that the follower has not confirmed in this term, which needs no backtracking.
  *
  * @param {string} peer
  */
 async function replicate(peer) {
   const prevIndex = matchIndex.get(peer);
-  const entries = log.slice(prevIndex);
+  const entries = batchAfter(prevIndex);
   const request = { term, prevIndex, prevTerm: termAt(prevIndex), entries, commitIndex };
   const reply = await call(`${peer}/append`, request);
   if (!reply?.success || term !== request.term) return;
@@ -177,13 +191,16 @@ function onAppend({ body }, response) {
  */
 function onClient({ params, body }, response) {
   if (role !== 'leader') return void response.status(421).json({ error: 'not the leader' });
-  log.push({ term, key: params.key, value: body?.value });
+  const entry = { term, key: params.key, value: body?.value };
+  if (bytesOf(entry) > BATCH_BYTES) return void response.status(413).json({ error: 'too large' });
+  log.push(entry);
   waiting.set(log.length, response);
   sendHeartbeats();
 }
 
 const app = express();
-app.use(express.json());
+// A full batch must fit, together with the other fields of its request.
+app.use(express.json({ limit: 2 * BATCH_BYTES }));
 app.post('/vote', onVote);
 app.post('/append', onAppend);
 app.post('/keys/:key', onClient);

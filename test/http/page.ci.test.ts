@@ -64,7 +64,7 @@ test("the stepper shows an event's code and the program's variables", () => {
     input: 'goto 5\ncode\n',
     encoding: 'utf8',
   });
-  expect(out).toMatch(/> +166 +log\.splice/);
+  expect(out).toMatch(/> +180 +log\.splice/);
   expect(out).toMatch(/D n\d\.state\.log\.1:/);
 });
 
