@@ -263,7 +263,7 @@ const RULES: readonly (readonly [RegExp, Rule])[] = [
     (f) => f.event.name === 'persisted',
   ],
   [/crashes/, (f) => f.event.crashes.some(({ node }) => node === f.node)],
-  [/gets a new, empty disk after its removal/, (f) => f.after.term === 0],
+  [/gets a new, empty disk/, (f) => f.after.term === 0],
   [
     /(?:re)?starts:? ?(.*)/,
     (f, rest) =>

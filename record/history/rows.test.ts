@@ -293,7 +293,7 @@ describe('restarts', () => {
       rows(new Sketch([HOLDING]).crash(1).restart(1, { term: 0 }, true), { term: true }),
     ).toEqual([
       '#0 crash: crashes []',
-      '#1 change: gets a new, empty disk after its removal [first]',
+      '#1 change: gets a new, empty disk [first]',
       '#1 restart: restarts in term 0 [load,input; watches term,vote,last index; loss]',
     ]);
   });

@@ -4,7 +4,8 @@ import { longestElectionUs } from '../check/liveness/liveness.ts';
 import { commandOf, OPERATOR_CLIENT, requestOf, sequenceOf } from '../node/clients.ts';
 import { hasExtra } from '../schedule/config.ts';
 import type { World } from '../world/world.ts';
-import { intervene, pollIntervalUs } from './recovery-requests.ts';
+import { intervene } from './intervene.ts';
+import { pollIntervalUs } from './recovery-requests.ts';
 
 const CLIENT = OPERATOR_CLIENT - 1;
 

@@ -28,7 +28,8 @@ import { Sequence } from '../random/choose.ts';
 import type { SimulationConfig } from '../schedule/config.ts';
 import type { World } from '../world/world.ts';
 import { drawEpisode, type Action, type Plan } from './calm-episodes.ts';
-import { intervene, pollIntervalUs } from './recovery-requests.ts';
+import { intervene } from './intervene.ts';
+import { pollIntervalUs } from './recovery-requests.ts';
 
 const EPISODES = 16;
 

@@ -12,7 +12,7 @@ import {
 import { findLeader, longestElectionUs, patienceUs } from '../check/liveness/liveness.ts';
 import type { Violation } from '../check/violation.ts';
 import type { World } from '../world/world.ts';
-import { intervene } from './recovery-requests.ts';
+import { intervene } from './intervene.ts';
 
 /** The service derives a read from its id, so this many ids are tried to find one for each key. */
 const READ_BACK_IDS = 64;

@@ -116,6 +116,7 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
         ),
       },
       followerReads: versions.every(({ followerReads }) => followerReads === true),
+      rejoinsEmpty: versions.every(({ rejoinsEmpty }) => rejoinsEmpty === true),
       learners: versions.every(({ learners }) => learners !== false),
       lateReplies: versions.every(({ lateReplies }) => lateReplies !== false),
       // A version that makes no promise does not report that its calls return.

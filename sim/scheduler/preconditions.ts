@@ -72,7 +72,7 @@ function checkDecision<S, M extends PeerMessage>(
     return { code: 'not-removed', node: place };
   }
   if (peer.adapterTraits?.restarts === false && ['crash', 'restart'].includes(decision.do)) {
-    return { code: 'never-restarts' };
+    return 'empty' in decision && decision.empty === true ? null : { code: 'never-restarts' };
   }
   const reason = blockedReasonAt(node, decision);
   if (reason !== null || decision.do !== 'deliver') return reason;

@@ -32,7 +32,7 @@ export type Intervention =
   | { readonly kind: 'crash'; readonly node: PeerId; readonly survival?: Survival }
   /**
    * Restarts a server from its disk, if it is down. With `empty` it gets a new disk, which is safe
-   * only after its removal (see sim/world/empty-disk.ts).
+   * only at some moments (see sim/world/empty-disk.ts).
    */
   | { readonly kind: 'boot'; readonly node: PeerId; readonly empty?: true }
   | InternalInterventions[keyof InternalInterventions]
@@ -60,7 +60,9 @@ export function perform<S, M extends PeerMessage>(
       return null;
     case 'boot': {
       const node = world.nodes[action.node]!;
-      if (!node.up) world.host.boot(node, action.empty);
+      // A server that stores nothing may be down only for good, so it stops and starts in one event.
+      const stops = action.empty === true && world.peer.adapterTraits?.restarts === false;
+      if (!node.up || stops) world.host.boot(node, action.empty);
       return null;
     }
     case 'fail-disk':

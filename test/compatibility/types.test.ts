@@ -13,7 +13,12 @@ const releasedReport = readFileSync('test/compatibility/released-api-report.txt'
 const released = unionsIn(releasedReport);
 
 /** Each change since the last release, as `changedMembers` lists it, with the reason why no program breaks. */
-const HARMLESS = {};
+const HARMLESS = {
+  "DESIGN_MEMBERS: const DESIGN_MEMBERS: readonly ['design', 'commitQuorum', 'clockLease', 'followerReads', 'learners', 'lateReplies', 'minVoters', 'rejoinsEmpty', 'rules'];":
+    'The list is not exported, and only adds an optional member to the options of the hosts.',
+  'RequestSpec: type RequestSpec = {} | {} | {} | {} | {} | InternalRequests[keyof InternalRequests];':
+    'The interface is empty in the published types, so the union has the same members.',
+};
 
 test('no released member has changed without a reason', () => {
   expect(changedMembers(releasedReport, report)).toEqual(Object.keys(HARMLESS));

@@ -2,7 +2,9 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
+import { runInNewContext } from 'node:vm';
 import { expect, jest, test } from '@jest/globals';
+import { ownStore } from '../../host/index.ts';
 import { Cluster } from '../../api/cluster/cluster.ts';
 import { run } from '../../api/run.ts';
 import { hostRaft } from '../../host/host-raft.ts';
@@ -105,6 +107,14 @@ test("the manual's `execute` passes, and finds a read that bypasses the log", as
   expect(search(await hostVariant({ adapter, server: [stale] }), 20)).toMatchObject({
     property: 'Read Quorum',
   });
+});
+
+test("the manual's service has writes that exceed a limit on size together", () => {
+  const [code] = /^const store = ownStore[^]*?^\};/m.exec(readFileSync('docs/http.md', 'utf8'));
+  const service = runInNewContext(`${code} service`, { ownStore });
+  const sizeOf = (reads) =>
+    JSON.stringify(service.request({ client: 1, sequence: 1, word: 0, reads })).length;
+  expect([sizeOf(false) > 20_000, sizeOf(true) < 100]).toEqual([true, true]);
 });
 
 test('a program recovers from its files, and fails without them', async () => {

@@ -95,7 +95,8 @@ test('a stall names the line that does nothing', async () => {
     // Elections become rare, so that the stall has few events.
     ['ELECTION_MS * (1', 'ELECTION_MS * (term > 5 ? 20 : 1) * (1'],
   );
-  // In this seed of the earlier scenario, a server stays down.
+  // In this seed of the earlier scenario, a server stays down. It is silent unless the option is removed.
+  writeFiles(folder, { 'peer.ts': blocks('ts')[0].replace(', silentServers: true', '') });
   const { out } = await raftSim(
     folder,
     ...FUZZ.with(2, 'adaptive-4'),

@@ -146,8 +146,9 @@ function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashReq
     formatVersion: number;
   };
   // Shards merge only if their requests are equal, so a file keeps the version that earlier releases stored.
-  const { freedoms, defaultService } = file.schedule.config;
-  if (freedoms === undefined) stored.formatVersion = defaultService === undefined ? 9 : 10;
+  const { freedoms, defaultService, silentServers } = file.schedule.config;
+  if (silentServers === undefined)
+    stored.formatVersion = freedoms !== undefined ? 11 : defaultService === undefined ? 9 : 10;
   return { source: target, scenario: scenario.name, drawn: null, file: stored, ...asked };
 }
 

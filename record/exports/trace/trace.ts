@@ -13,7 +13,7 @@ import type { Plain } from '../format/plain.ts';
 import type { ServerState, StateChange } from './server-state.ts';
 
 export const TRACE_FORMAT = 'raft-sim/trace';
-export const TRACE_VERSION = 8;
+export const TRACE_VERSION = 9;
 /** The number of events between keyframes. */
 export const KEYFRAME_EVERY = 500;
 

@@ -1,0 +1,59 @@
+/**
+ * The last stage of a thorough recovery, for a peer that declares `rejoinsEmpty`. The cluster first settles, and in
+ * half of the runs compacts its logs. One follower then restarts with an empty disk, and must catch up.
+ */
+import { NONE, type PeerId, type PeerMessage } from '../../contract/peer.ts';
+import { findLeader } from '../check/liveness/liveness.ts';
+import { membersOf } from '../check/quorum.ts';
+import { commandOf, OPERATOR_CLIENT } from '../node/clients.ts';
+import { cannotRejoin } from '../../contract/rejoins-empty.ts';
+import { Sequence } from '../random/choose.ts';
+import { mayEmptyDisk } from '../world/empty-disk.ts';
+import type { World } from '../world/world.ts';
+import { COMPACTING_COMMANDS, takeSnapshot } from './idle-stage.ts';
+import { intervene } from './intervene.ts';
+
+/** The commands of this stage are numbered from here, which is beyond those of the idle stage. */
+const FIRST_COMMAND = 1_000;
+
+/** Whether the run can come to this stage. */
+export function mayRejoin<S, M extends PeerMessage>({
+  peer,
+  ledger,
+  nodes,
+  size,
+}: World<S, M>): boolean {
+  const areAllUp = nodes.every(({ id, up }) => up || id === NONE);
+  return peer.rejoinsEmpty === true && size > 1 && areAllUp && ledger.emptiedFollower === NONE;
+}
+
+/** Makes the servers take snapshots in half of the runs. */
+export function compactLogs<S, M extends PeerMessage>(world: World<S, M>, leader: PeerId): void {
+  if (!new Sequence(world.seed, 'compacted before emptying').chance(500_000)) return;
+  for (const node of world.nodes) takeSnapshot(world, node);
+  // Hosted code may take its snapshots itself, once its log is long enough.
+  for (let i = 1; world.peer.adapterTraits !== undefined && i <= COMPACTING_COMMANDS; i++) {
+    const command = commandOf(OPERATOR_CLIENT, FIRST_COMMAND + i);
+    intervene(world, { kind: 'propose', node: leader, command }, i);
+  }
+}
+
+/**
+ * Returns a member whose disk may be emptied now, or NONE. Throws RaftSimError E_USAGE if even the leader's view
+ * names no leader, because then no disk would ever be emptied.
+ */
+export function chooseFollower<S, M extends PeerMessage>(world: World<S, M>): PeerId {
+  const { nodes, peer, seed } = world;
+  const leader = nodes[findLeader(world)]!;
+  if (leader.id === NONE) return NONE;
+  if (nodes.every(({ id, view }) => id === NONE || view.leader === NONE))
+    throw cannotRejoin(peer.name, 'its view must show the `leader`');
+  const able = membersOf(leader.configuration).filter((id) => mayEmptyDisk(world, id));
+  return able.length === 0 ? NONE : new Sequence(seed, 'emptied follower').pick(able);
+}
+
+/** Nothing else is due at the time of a poll, so the disk may still be emptied when these events occur. */
+export function emptyFollower<S, M extends PeerMessage>(world: World<S, M>, node: PeerId): void {
+  if (world.peer.adapterTraits?.restarts !== false) intervene(world, { kind: 'crash', node });
+  intervene(world, { kind: 'boot', node, empty: true });
+}

@@ -1,0 +1,137 @@
+/** A follower that comes back empty, and a server that dies in silence, fail the faulty Rafts and no correct one. */
+import { resolve } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import { run } from '../../api/run.ts';
+import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
+import { hostRaft, wasmPeer } from '../../host/index.ts';
+import { shrink } from '../../index.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { errorOf } from '../error-of.ts';
+import { hasPython } from '../python.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { leading, sized } from '../tier.ts';
+import { awaitingAllVotes, CLASSES, FAULTY, PURE, pythonRaft, rejoiningProgram } from './peers.ts';
+
+jest.setTimeout(1_800_000);
+
+const scenario = 'adaptive-5';
+
+/** Runs the seeds up to `last`, which must pass, and returns how many have met each fault. */
+function meetingsOf(peer, last, options = {}) {
+  const met = { emptied: 0, silent: 0 };
+  for (let seed = 1; seed <= last; seed++) {
+    const { schedule, verdict, violation } = run(peer, { scenario, seed, ...options });
+    expect([seed, verdict, violation?.message]).toEqual([seed, 'pass', undefined]);
+    const simulation = simulate({ peer, ...schedule });
+    simulation.run();
+    met.emptied += Number(simulation.ledger.emptiedFollower > 0);
+    met.silent += Number(simulation.ledger.usedFreedoms.includes('silent-servers'));
+  }
+  return met;
+}
+
+test.each(leading(Object.keys(PURE), 0, 3))('%s rejoins', (name) => {
+  expect(meetingsOf(PURE[name](), sized({ check: 10, nightly: 2_000 })).emptied).toBeGreaterThan(0);
+});
+
+test.each(Object.keys(CLASSES))('%s rejoins', async (name) => {
+  expect(
+    meetingsOf(await CLASSES[name](), sized({ check: 2, nightly: 200 })).emptied,
+  ).toBeGreaterThan(0);
+});
+
+test('a program rejoins', async () => {
+  expect(
+    meetingsOf(await rejoiningProgram(), sized({ check: 2, nightly: 100 })).emptied,
+  ).toBeGreaterThan(0);
+});
+
+(hasPython ? test : test.skip)('a process rejoins', () => {
+  const met = meetingsOf(pythonRaft(), sized({ check: 2, nightly: 200 }), {
+    without: ['Monotone Match'],
+  });
+  expect(met.emptied).toBeGreaterThan(0);
+});
+
+test('a program that waits briefly for all votes survives a silent server', async () => {
+  const met = meetingsOf(await awaitingAllVotes(100), sized({ check: 4, nightly: 100 }), {
+    servers: 3,
+  });
+  expect(met.silent).toBeGreaterThan(0);
+});
+
+test('one that waits for long does not, and only with the option', async () => {
+  const options = { scenario, seed: 4, servers: 3 };
+  const { violation, schedule } = run(await awaitingAllVotes(2_000), options);
+  expect([violation.code, violation.notes.map(({ code }) => code)]).toEqual([
+    'no-leader',
+    ['silent-servers'],
+  ]);
+  expect(schedule.config.silentServers).toBe(true);
+  const refused = await awaitingAllVotes(2_000, {});
+  expect(run(refused, options).verdict).toBe('pass');
+  expect(refused.adapterTraits.caveats.at(-1).what).toContain('pass `silentServers: true`');
+});
+
+const wasm = () => wasmPeer({ module: resolve('examples/wasm/raft.wasm'), rejoinsEmpty: true });
+
+test.each([...leading(Object.entries(FAULTY), 0, 5), ['WebAssembly', [wasm, 2]]])(
+  'the report names the emptied disk of %s',
+  async (_, [make, seed]) => {
+    const { violation } = run(await make(), { scenario, seed });
+    expect([violation.property, violation.notes[0].code]).toEqual([
+      'Liveness After Heal',
+      'emptied-follower',
+    ]);
+  },
+);
+
+test('a shrunk run keeps the steps that make its empty disk safe', async () => {
+  // This follower takes the leader's commit index as it comes, which is right only while it keeps its disk.
+  const correct = PURE['a plain Raft']();
+  const step = (config, state, input) => {
+    if (input.message?.matched > correct.view(state).log.lastIndex)
+      throw new Error('the log was lost');
+    return correct.step(config, state, input);
+  };
+  const peer = { ...correct, step };
+  const { best } = shrink(peer, run(peer, { scenario, seed: 2, servers: 3 }).schedule, 300);
+  expect(best.decisions).toContainEqual(expect.objectContaining({ do: 'restart', empty: true }));
+  expect(runSchedule(peer, best.schedule)).toMatchObject({
+    violation: { code: 'threw' },
+    inapplicable: [],
+  });
+  // Without any one decision, the restart is skipped or still safe for the correct Raft.
+  for (const left of best.decisions) {
+    const decisions = best.decisions.filter((each) => each !== left);
+    expect(runSchedule(correct, { ...best.schedule, decisions }).violation).toBeNull();
+  }
+});
+
+const WAL_CLASS = ['wal-adapter', 'wal', 'raft'].map((name) => `examples/class/${name}.ts`);
+
+test.each([
+  ['`show` must return `leader`', ASYNC_CLASS, [[' leader, commitIndex', ' commitIndex']], {}],
+  ['`show` must return `commitIndex`', ASYNC_CLASS, [['leader, commitIndex', 'leader']], {}],
+  ['what the files of a server hold', WAL_CLASS, [], { files: 'kill' }],
+])(
+  'a class with `rejoinsEmpty` gets the usage error: %s',
+  async (reason, files, edits, options) => {
+    const peer = await hostEdited(temporaryFolder(), files, edits, {
+      ...options,
+      rejoinsEmpty: true,
+    });
+    expect(errorOf(() => run(peer, { seed: 1 }))).toMatchObject({
+      code: 'E_USAGE',
+      message: expect.stringContaining(reason),
+    });
+  },
+);
+
+test('a class that is no program cannot have silent servers', async () => {
+  await expect(hostRaft({ entry: ASYNC_CLASS[0], silentServers: true })).rejects.toMatchObject({
+    code: 'E_USAGE',
+    message: expect.stringContaining('an HTTP program, which `silentServers` needs'),
+  });
+});
