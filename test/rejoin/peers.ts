@@ -1,33 +1,39 @@
 /** Rafts that declare `rejoinsEmpty` or `silentServers`: correct ones, and their faulty twins. */
 import { readFileSync } from 'node:fs';
-import { ASYNC_CLASS, hostEdited, STORE_CLASS } from '../../host/class/testing.ts';
+import type { Peer, PeerMessage } from '../../contract/index.ts';
+import { ASYNC_CLASS, hostEdited, STORE_CLASS, type Edit } from '../../host/class/testing.ts';
 import { processPeer } from '../../host/index.ts';
 import { probing } from '../../raft/core/progress.ts';
 import { guardedRaft, modernRaft } from '../../raft/index.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
-import { adding, hostVariant } from '../http/programs.ts';
+import { adding, hostVariant, type Edit as ProgramEdit } from '../http/programs.ts';
 import { second } from '../recovery/peers.ts';
 import { template } from '../same-run/peers.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles } from '../write-files.ts';
 
-export const declaring = (peer) => ({ ...peer, rejoinsEmpty: true });
+/** The wrapper reads the states and messages of several Rafts. */
+// oxlint-disable-next-line typescript/no-explicit-any
+type Any = any;
+
+export const declaring = (peer: Peer<Any, Any>): Peer => ({ ...peer, rejoinsEmpty: true });
+
+const isOwn = (message: PeerMessage) => message.type === 'Emptied';
 
 /**
  * Teaches a pure peer to rejoin. Each request carries the leader's match index, so a follower with a shorter log
  * knows that it has lost its disk, and says so. `restart` returns the leader's new progress for that follower.
  */
-function rejoining(peer, restart) {
-  const isOwn = (message) => message.type === 'Emptied';
+function rejoining(peer: Peer<Any, Any>, restart: (old: object, state: Any) => object): Peer {
   return declaring({
     ...peer,
     kinds: { ...peer.kinds, Emptied: null },
     kind: (message) => (isOwn(message) ? 'Emptied' : (peer.kind?.(message) ?? message.type)),
-    claims: (message, ...ends) => (isOwn(message) ? null : peer.claims(message, ...ends)),
+    claims: (message, ...ends) => (isOwn(message) ? null : peer.claims!(message, ...ends)),
     describe: (message) =>
       isOwn(message) ? 'Emptied' : (peer.describe?.(message) ?? message.type),
-    digest: undefined,
-    step(config, before, input) {
+    digest: undefined as never,
+    step(config, before, input: Any) {
       const { message, from } = input;
       if (message !== undefined && isOwn(message)) {
         const old =
@@ -40,7 +46,8 @@ function rejoining(peer, restart) {
       const { state, effects } = peer.step(config, before, input);
       const { progress, term, log } = peer.view(state);
       const tagged = effects.map((effect) => {
-        const matched = effect.type === 'send' && progress?.[effect.to]?.matchIndex;
+        if (effect.type !== 'send') return effect;
+        const matched = progress?.[effect.to]?.matchIndex;
         return matched ? { ...effect, message: { ...effect.message, matched } } : effect;
       });
       if (message?.term === term && message.matched > log.lastIndex)
@@ -50,8 +57,8 @@ function rejoining(peer, restart) {
   });
 }
 
-const secondWith = (...names) =>
-  rejoining(second(...names.map((name) => VARIANTS[name])), (old) => ({
+const secondWith = (...names: string[]) =>
+  rejoining(second(...names.map((name) => VARIANTS[name]!)), (old) => ({
     ...old,
     matchIndex: 0,
     nextIndex: 1,
@@ -65,26 +72,26 @@ export const PURE = {
   'a Raft with leases on a clock': () => rejoining(guardedRaft, () => probing(0, 1)),
 };
 
-const BELIEVES_FOLLOWER = [
+const BELIEVES_FOLLOWER: Edit[] = [
   ['const last = prevLogTerm', 'const known = this.matchIndex.get(to)!;\nconst last = prevLogTerm'],
   [
     'const match = Math.max(',
     'if (!success && lastIndex < known) this.matchIndex.set(to, 0);\nconst match = Math.max(',
   ],
 ];
-const hostClass = (files, edits, options = {}) =>
+const hostClass = (files: readonly string[], edits: Edit[], options = {}) =>
   hostEdited(temporaryFolder(), files, edits, {
     acknowledges: 'committed',
     showsLog: true,
     rejoinsEmpty: true,
     ...options,
   });
-const IN_MEMORY = [
+const IN_MEMORY: Edit[] = [
   [
     'load: async () => ({ ...storage, log: storage.entries() })',
     'load: async () => ({ term: 0, votedFor: null, snapshot: null, log: [] })',
   ],
-  ...['saveState', 'append', 'saveSnapshot'].map((call) => [
+  ...['saveState', 'append', 'saveSnapshot'].map((call): Edit => [
     `: storage.${call},`,
     ': async () => {},',
   ]),
@@ -99,7 +106,7 @@ export const CLASSES = {
 };
 
 /** The example with the member `leader`. */
-const hostProgram = (...edits) =>
+const hostProgram = (...edits: ProgramEdit[]) =>
   hostVariant({
     server: [
       adding('let leader = null;'),
@@ -121,7 +128,7 @@ export const rejoiningProgram = () =>
   ]);
 
 /** The example counts its votes once every request has ended, which takes `requestMs` at a silent server. */
-export const awaitingAllVotes = (requestMs, options = { silentServers: true }) =>
+export const awaitingAllVotes = (requestMs: number, options: object = { silentServers: true }) =>
   hostVariant({
     server: [
       ['function startElection', 'async $&'],

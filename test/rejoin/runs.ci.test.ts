@@ -1,6 +1,6 @@
 /** A follower that comes back empty, and a server that dies in silence, fail the faulty Rafts and no correct one. */
 import { resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { run } from '../../api/run.ts';
 import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
 import { hostRaft, wasmPeer } from '../../host/index.ts';
@@ -47,11 +47,13 @@ test('a program rejoins', async () => {
   ).toBeGreaterThan(0);
 });
 
-(hasPython ? test : test.skip)('a process rejoins', () => {
-  const met = meetingsOf(pythonRaft(), sized({ check: 2, nightly: 200 }), {
-    without: ['Monotone Match'],
+(hasPython ? describe : describe.skip)('a process', () => {
+  test('rejoins', () => {
+    const met = meetingsOf(pythonRaft(), sized({ check: 2, nightly: 200 }), {
+      without: ['Monotone Match'],
+    });
+    expect(met.emptied).toBeGreaterThan(0);
   });
-  expect(met.emptied).toBeGreaterThan(0);
 });
 
 test('a program that waits briefly for all votes survives a silent server', async () => {

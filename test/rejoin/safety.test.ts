@@ -11,7 +11,7 @@ import { VARIANTS } from '../../tools/mutants/second/variants.ts';
 import { errorOf } from '../error-of.ts';
 import { second } from '../recovery/peers.ts';
 import { violationIn } from '../violation-in.ts';
-import { declaring, PURE } from './peers.ts';
+import { declaring } from './peers.ts';
 
 const PEER = declaring(raft);
 
