@@ -1,68 +1,17 @@
 // @isolated: it waits for processes, which would hold up a batch.
-/** Runs the Express example as three real processes on loopback. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+/** The Express example works on real Node. */
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { ask, killServers, startServers } from './real-servers.ts';
 
 jest.setTimeout(120_000);
-
-/** The example listens on every interface, so its processes get this module first. */
-const ON_LOOPBACK = `import { Server } from 'node:http';
-  const { listen } = Server.prototype;
-  Server.prototype.listen = function (port, done) { return listen.call(this, port, '127.0.0.1', done); };`;
 
 let servers;
 
 beforeEach(async () => {
-  const listeners = [1, 2, 3].map(() => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(listeners.map((each) => once(each, 'listening')));
-  const ports = listeners.map((each) => each.address().port);
-  await Promise.all(listeners.map((each) => once(each.close(), 'close')));
-  const urlOf = (port) => `http://127.0.0.1:${port}`;
-  const words = [
-    '--import',
-    `data:text/javascript,${encodeURIComponent(ON_LOOPBACK)}`,
-    'examples/express/server.js',
-  ];
-  servers = ports.map((port) => {
-    const env = {
-      PORT: port,
-      PEERS: ports
-        .filter((other) => other !== port)
-        .map(urlOf)
-        .join(),
-    };
-    const child = spawn(process.execPath, words, { env, stdio: 'ignore' });
-    return { url: urlOf(port), child, exit: once(child, 'exit') };
-  });
+  servers = await startServers();
 });
 
-afterEach(async () => {
-  for (const { child } of servers) child.kill('SIGKILL');
-  await Promise.all(servers.map(({ exit }) => exit));
-});
-
-/** Offers a request to each server in turn until a leader answers. Throws Error after many rounds. */
-async function ask(among, key, body) {
-  for (let round = 0; round < 300; round++) {
-    for (const server of among) {
-      const options = {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify(body),
-        signal: AbortSignal.timeout(5_000),
-      };
-      const response = await fetch(`${server.url}/keys/${key}`, options).catch(() => null);
-      const text = await response?.text().catch(() => null);
-      if (response?.ok || response?.status === 413)
-        return { server, status: response.status, text };
-    }
-    await sleep(50);
-  }
-  throw new Error('no leader has answered');
-}
+afterEach(() => killServers(servers));
 
 async function readAfter(signal, leader, key) {
   leader.child.kill(signal);
