@@ -52,3 +52,15 @@ test('a program that listens and then fails in its main file has that error', as
     caughtBy({ entry: 'program.js', main: './server.js' }, { 'server.js': server }),
   ).rejects.toThrow(/caught the error in/);
 });
+
+test('a mistake in the wiring omits what the imports of a program catch', async () => {
+  const server = readFileSync(join(SHAPES, 'server.js'), 'utf8').replace('await raft.start();', '');
+  const options = { entry: 'program.js', main: './server.js' };
+  const { code, message } = await caughtBy(options, { 'server.js': server }).catch(
+    (error) => error,
+  );
+  expect([code, message]).toEqual([
+    'E_USAGE',
+    expect.not.stringMatching(/in CommonJS|in a module/),
+  ]);
+});

@@ -47,17 +47,21 @@ export interface CaughtError {
 
 /**
  * Has `run` use realms that watch for errors. Returns one error per line, the most frequent first. A module that
- * loads often tries a feature, so what it catches is omitted if the server `hasStarted`.
+ * loads often tries a feature, so what it catches is omitted if the server `hasStarted`. A program's main file is its
+ * start, and may fail after it has begun to listen, so a mistake in the wiring keeps the errors of that file.
  */
 export function caughtErrors(
   scripts: Bundle,
-  hasStarted: boolean,
+  { hasStarted, wiringMistake }: { hasStarted: boolean; wiringMistake?: string | undefined },
   run: (realms: Realms) => void,
 ): CaughtError[] {
   const errors = new Map<string, CaughtError & { count: number }>();
   const answer = withoutReports(scripts);
   const missing: MissingHook = (question, message, stack) => {
-    const isListed = question === 'caught' || (question === 'caught while loading' && !hasStarted);
+    const isListed =
+      question === 'caught' ||
+      (question.startsWith('caught') && !hasStarted) ||
+      (question === 'caught in the outermost module' && wiringMistake !== undefined);
     if (!isListed) return answer(question, message, stack);
     const [line] = guestLinesIn({ name: '', message, stack });
     const place = line && nameOf(line);

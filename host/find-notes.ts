@@ -97,10 +97,8 @@ function swallowedErrors({ scripts, findings }: NotesRequest, options: HostOptio
     maxSteps: 1_000,
     isFaultFree: true,
   };
-  // The top level of a program is its start, and may fail after it has begun to listen.
-  const hasStarted = findings.hasStarted && findings.wiringMistake === undefined;
   return (
-    caughtErrors(scripts, hasStarted, (realms) => runTrial(realms, options, settings))
+    caughtErrors(scripts, findings, (realms) => runTrial(realms, options, settings))
       // The error that has ended the run may have passed through a handler.
       .filter(({ message }) => !shortfall.includes(message.replace(/^\w*Error: /, '')))
       .map(({ message, place }) => ({
