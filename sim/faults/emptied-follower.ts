@@ -39,15 +39,15 @@ export function compactLogs<S, M extends PeerMessage>(world: World<S, M>, leader
 }
 
 /**
- * Returns a member whose disk may be emptied now, or NONE. Throws RaftSimError E_USAGE if even the leader's view
- * names no leader, because then no disk would ever be emptied.
+ * Returns a member whose disk may be emptied now, or NONE. Throws RaftSimError E_USAGE if followers commit
+ * without ever showing their leader, because then no disk would ever be emptied.
  */
 export function chooseFollower<S, M extends PeerMessage>(world: World<S, M>): PeerId {
-  const { nodes, peer, seed } = world;
+  const { nodes, peer, seed, checker } = world;
   const leader = nodes[findLeader(world)]!;
   if (leader.id === NONE) return NONE;
-  if (nodes.every(({ id, view }) => id === NONE || view.leader === NONE))
-    throw cannotRejoin(peer.name, 'its view must show the `leader`');
+  if (checker.shows.leader === false)
+    throw cannotRejoin(peer.name, 'the view of a follower must show its `leader`');
   const able = membersOf(leader.configuration).filter((id) => mayEmptyDisk(world, id));
   return able.length === 0 ? NONE : new Sequence(seed, 'emptied follower').pick(able);
 }

@@ -11,7 +11,7 @@ import { VARIANTS } from '../../tools/mutants/second/variants.ts';
 import { errorOf } from '../error-of.ts';
 import { second } from '../recovery/peers.ts';
 import { violationIn } from '../violation-in.ts';
-import { declaring } from './peers.ts';
+import { declaring, PURE } from './peers.ts';
 
 const PEER = declaring(raft);
 
@@ -150,9 +150,51 @@ test('mixed versions have the declaration only if all do', () => {
   ]);
 });
 
+const hidingLeader = (role) => (state) => {
+  const view = raft.view(state);
+  return view.role === role ? { ...view, leader: 0 } : view;
+};
+
+test('a leader need not show itself as the leader', () => {
+  const peer = PURE['a Raft with leases']();
+  const { verdict } = run(
+    { ...peer, view: hidingLeader('leader') },
+    { scenario: 'adaptive-5', seed: 32 },
+  );
+  expect(verdict).toBe('pass');
+});
+
+test.each([
+  [2, undefined],
+  [3, 'Match Truth'],
+])(
+  'a leader that raises the match index to %i after the loss of 2 entries violates: %s',
+  (index, check) => {
+    const late = declaring({
+      ...raft,
+      view(state) {
+        const view = raft.view(state);
+        if (view.role !== 'leader') return view;
+        const matchIndex = view.log.lastIndex > 2 ? index : 0;
+        return {
+          ...view,
+          progress: view.progress.with(3, { matchIndex, nextIndex: matchIndex + 1 }),
+        };
+      },
+    });
+    const violation = violationIn(() => {
+      const cluster = settled(late);
+      wipe(cluster);
+      cluster.isolate(3);
+      cluster.propose(1, 'b');
+    });
+    expect(violation?.property).toBe(check);
+  },
+);
+
 test.each([
   ["cannot read the storage 'blobs'", { storage: 'blobs' }],
-  ['its view must show the `leader`', { view: (state) => ({ ...raft.view(state), leader: 0 }) }],
+  ['a follower must show its `leader`', { view: hidingLeader('follower') }],
 ])('the declaration is a usage error that says: %s', (reason, members) => {
   const { code, message } = errorOf(() =>
     run({ ...PEER, ...members }, { scenario: 'adaptive-5', seed: 2, servers: 3 }),
