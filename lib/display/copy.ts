@@ -1,5 +1,5 @@
 /** Copies a value that will change, so that it can be displayed later. The copy has the same shape. */
-import { isLongList, commonPrefix } from '../arrays.ts';
+import { isLongList } from '../arrays.ts';
 import { isObject, type Part } from '../values.ts';
 import { leaf, Shape, shapeOf, type Reader, namedFieldsOf, UNREAD_NAME } from './shape.ts';
 
@@ -50,7 +50,12 @@ export function copyForDisplay(root: unknown, style: CopyStyle, owner?: unknown)
     const made = assemble(shape, parts);
     const isRecord = name === '' && kind === 'fields';
     if (isRecord && own.every(([key, item]) => typeof key === 'string' && !isObject(item)))
-      flatCopies.set(value, { names: Object.keys(made), record: made as Record<string, unknown> });
+      flatCopies.set(value, {
+        names: Object.keys(made),
+        values: own.map(([, item]) => item),
+        isFrozen: Object.isFrozen(value),
+        made,
+      });
     else lastCopies.set(value, { name, parts, made });
     return made;
   }
@@ -72,39 +77,71 @@ function areSame(before: readonly Part[], after: readonly Part[]): boolean {
     before.length === after.length &&
     before.every(
       ([key, item], at) =>
-        Object.is(key, after[at]![0]) && Object.is(item, after[at]![1]) && key !== UNREAD_NAME,
+        Object.is(key, after[at]![0]) && isSameCopy(item, after[at]![1]) && key !== UNREAD_NAME,
     )
   );
 }
 
-/** The frozen records at the start of each long list, and their copies. */
-const fixedStarts = new WeakMap<object, { items: unknown[]; copies: unknown[] }>();
-
-function copyLongList(list: readonly unknown[], copyPart: (part: unknown) => unknown): unknown[] {
-  const fixed = fixedStarts.get(list) ?? { items: [], copies: [] };
-  fixed.items.length = commonPrefix(list, fixed.items);
-  const copies = fixed.copies.slice(0, fixed.items.length);
-  // V8 has no fast iterator for an array of another realm.
-  for (let at = copies.length; at < list.length; at++) {
-    const item = list[at];
-    copies.push(copyPart(item));
-    if (fixed.items.length === at && flatCopies.has(item as object) && Object.isFrozen(item))
-      fixed.items.push(item);
-  }
-  fixedStarts.set(list, { items: fixed.items, copies });
-  return copies;
+/** Each reading of a timer, a promise or a date makes a new leaf. */
+function isSameCopy(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  const areLeaves =
+    a instanceof Shape && b instanceof Shape && a.kind === 'leaf' && b.kind === 'leaf';
+  return areLeaves && a.name === b.name;
 }
 
-/** The last copy of each record that holds no object. The steps of a run thus share their log entries. */
-const flatCopies = new WeakMap<object, { names: string[]; record: Record<string, unknown> }>();
+/** The last copy of a record that holds no object. */
+interface FlatCopy {
+  readonly names: readonly string[];
+  readonly values: readonly unknown[];
+  readonly isFrozen: boolean;
+  readonly made: object;
+}
+
+/** The steps of a run share their log entries through this map. */
+const flatCopies = new WeakMap<object, FlatCopy>();
+
+function isUnchanged(value: object, { names, values }: FlatCopy): boolean {
+  let count = 0;
+  for (const name in value) {
+    if (name !== names[count] || !Object.is(value[name as never], values[count++])) return false;
+  }
+  return count === names.length;
+}
 
 function unchangedCopy(value: object): object | undefined {
   const last = flatCopies.get(value);
-  if (last === undefined) return undefined;
-  let count = 0;
-  for (const name in value) {
-    if (name !== last.names[count++] || !Object.is(value[name as never], last.record[name]))
-      return undefined;
+  return last !== undefined && isUnchanged(value, last) ? last.made : undefined;
+}
+
+/** The last copy of each long list, with the items from which it was made. */
+const listCopies = new WeakMap<
+  object,
+  { readonly items: unknown[]; readonly flats: (FlatCopy | undefined)[]; readonly made: unknown[] }
+>();
+
+/** Returns the last copy if nothing has changed. Any item may change in place, so each is read again. */
+function copyLongList(list: readonly unknown[], copyPart: (part: unknown) => unknown): unknown[] {
+  const { items = [], flats = [], made: last = [] } = listCopies.get(list) ?? {};
+  const { length } = list;
+  let made = last.length === length ? last : last.slice(0, length);
+  flats.length = Math.min(flats.length, length);
+  for (let at = 0; at < length; at++) {
+    const item = list[at];
+    const flat = flats[at];
+    if (
+      flat !== undefined &&
+      Object.is(item, items[at]) &&
+      (flat.isFrozen || isUnchanged(item as object, flat))
+    )
+      continue;
+    const copy = copyPart(item);
+    const found = flatCopies.get(item as object);
+    items[at] = item;
+    flats[at] = found?.made === copy ? found : undefined;
+    if (made === last && !Object.is(copy, last[at])) made = [...last];
+    if (made !== last) made[at] = copy;
   }
-  return count === last.names.length ? last.record : undefined;
+  listCopies.set(list, { items, flats, made });
+  return made;
 }

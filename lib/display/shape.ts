@@ -75,12 +75,7 @@ function read(value: object, reader: Reader): Shape {
   }
   const builtIn = kind === 'instance' ? builtInLeaf(value, tag, reader) : undefined;
   if (builtIn !== undefined) return builtIn;
-  const keys: PropertyKey[] = Reflect.ownKeys(value).filter(
-    (key) =>
-      Object.prototype.propertyIsEnumerable.call(value, key) ||
-      (tag === 'Error' && key === 'cause'),
-  );
-  let parts = keys.map((key): Part => [key, memberOf(value, key, reader)]);
+  let parts = keysOf(value, tag).map((key): Part => [key, memberOf(value, key, reader)]);
   if (kind === 'Map' || kind === 'Set') return collectionShape(value, kind, parts, reader);
   const constructor: unknown = kind === 'instance' && inherited(value, 'constructor')?.value;
   const given: unknown = constructor && Object.getOwnPropertyDescriptor(constructor, 'name')?.value;
@@ -99,6 +94,17 @@ function read(value: object, reader: Reader): Shape {
   // Such an instance keeps its content where nothing can read it, as a WeakMap does.
   if (kind === 'instance' && parts.length === 0) return leaf(`${name}{…}`);
   return new Shape(name, 'fields', () => parts);
+}
+
+function keysOf(value: object, tag: string): PropertyKey[] {
+  // V8 caches only this list of keys.
+  if (tag !== 'Error' && Object.getOwnPropertySymbols(value).length === 0)
+    return Object.keys(value);
+  return Reflect.ownKeys(value).filter(
+    (key) =>
+      Object.prototype.propertyIsEnumerable.call(value, key) ||
+      (tag === 'Error' && key === 'cause'),
+  );
 }
 
 function builtInLeaf(value: object, tag: string, reader: Reader): Shape | undefined {

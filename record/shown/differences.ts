@@ -1,7 +1,7 @@
 /** Compares two values for display. It reads them as they are printed, but compares all that they hold. */
 import { commonPrefix, isLongList } from '../../lib/arrays.ts';
-import { shapeOf, leaf, namedFieldsOf, UNREAD_NAME } from '../../lib/display/shape.ts';
-import { isObject } from '../../lib/values.ts';
+import { shapeOf, leaf, namedFieldsOf, UNREAD_NAME, type Shape } from '../../lib/display/shape.ts';
+import { isObject, type Part } from '../../lib/values.ts';
 import { isLog, textOf } from '../../sim/node/values.ts';
 import { diff, type Difference, type DiffOptions, type TextDifference } from '../diff.ts';
 import { isOfRaft, namedParts, show, SHOWN } from './values.ts';
@@ -104,7 +104,7 @@ class Comparison {
       const [old, now] =
         isLongList(before) && isLongList(after)
           ? withoutCommonStart(before, after, this.options)
-          : [namedParts(was), namedParts(is)];
+          : withoutCommonParts(was, is);
       if (old.has(UNREAD_NAME) || now.has(UNREAD_NAME)) {
         this.options.onUnread?.();
         for (const side of [old, now])
@@ -130,6 +130,23 @@ class Comparison {
     yield { path, before, after };
     return true;
   }
+}
+
+/** Two states mostly have the same fields, few of which differ. Only those need their names. */
+function withoutCommonParts(was: Shape, is: Shape): [Map<string, unknown>, Map<string, unknown>] {
+  if (was.kind !== 'fields' && was.kind !== 'list') return [namedParts(was), namedParts(is)];
+  const [before, after] = [[...was.parts()], [...is.parts()]];
+  const isAligned = ([key]: Part, at: number): boolean =>
+    key === after[at]![0] && key !== UNREAD_NAME && typeof key !== 'symbol';
+  if (before.length !== after.length || !before.every(isAligned))
+    return [namedParts(was), namedParts(is)];
+  const [old, now] = [new Map<string, unknown>(), new Map<string, unknown>()];
+  before.forEach(([key, item], at) => {
+    if (Object.is(item, after[at]![1])) return;
+    old.set(String(key), item);
+    now.set(String(key), after[at]![1]);
+  });
+  return [old, now];
 }
 
 /** Two states share most entries of a long log, which must cost almost nothing. */

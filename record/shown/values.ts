@@ -49,17 +49,18 @@ export function show(value: unknown, width = TEXT_WIDTH): string {
   return isBare ? value : printValue(value, width, SHOWN);
 }
 
-/** Prints a value on several lines, for the page. A long field leaves room for the others. */
+/** Prints a value on several lines, for the page. A long field leaves room for the others. `describe` may replace a part. */
 export function showIndented(
   value: unknown,
   width: number,
   texts = new WeakMap<object, string>(),
+  describe: PrintStyle['describe'] = () => undefined,
 ): string {
   return printValue(value, width, {
     texts,
     ...SHOWN,
     callsToJson: hasToJson,
-    describe: () => undefined,
+    describe,
     isIndented: true,
     share: 0.9,
   });
