@@ -9,6 +9,7 @@ import {
   Field,
   decodeOptional,
   progressTrack,
+  resolveReferences,
   decodeSet,
   trackCount,
   ValueKind,
@@ -73,9 +74,9 @@ export class ServerReader {
       lastApplied: this.valueAt(Field.LastApplied, moment),
       configuration: this.configurationAt(moment),
       ...(this.valueAt(Field.PreCandidate, moment) === 1 ? { preCandidate: true } : {}),
-      ...(state === 0 ? {} : { state: this.states.at(state - 1)! }),
-      ...(files === 0 ? {} : { files: this.states.at(files - 1)! }),
-      ...(service === 0 ? {} : { service: this.states.at(service - 1)! }),
+      ...(state === 0 ? {} : { state: this.textOf(state) }),
+      ...(files === 0 ? {} : { files: this.textOf(files) }),
+      ...(service === 0 ? {} : { service: this.textOf(service) }),
       get log(): LogData {
         return log();
       },
@@ -114,6 +115,11 @@ export class ServerReader {
     if (more > 0)
       changes.push({ node, path: '', before: null, after: `(and ${more} more changes)` });
     return [...changes, ...this.own.at(node, moment)];
+  }
+
+  private textOf(number: number): string {
+    const stored = (each: number): string => this.states.at(each - 1) ?? '';
+    return resolveReferences(stored(number), stored);
   }
 
   private roleAt(moment: number): ServerData['role'] {

@@ -13,7 +13,7 @@ import type { Packer } from '../columns/pack.ts';
 import { PrivateChangeColumns, privateChanges, type OwnState } from './private-state.ts';
 import { LogTrack, type EntryPool } from './log-track.ts';
 import { encodeOptional, encodeSet, trackCount } from './fields.ts';
-import { showIndented } from '../../record/shown/values.ts';
+import { StateTexts } from './state-texts.ts';
 import { viewedIn } from '../../record/shown/server.ts';
 import { ownStateAt } from '../../record/shown/own-state.ts';
 import { HIDEABLE_FIELDS } from '../../record/hidden-fields.ts';
@@ -34,12 +34,10 @@ class ServerTracks<S, M extends PeerMessage> {
   /** The event before each moment, from moment 1 on. */
   readonly events: number[] = [];
   private readonly own = new PrivateChangeColumns();
-  /** Maps the text of each state or list of files to a number, so that the page stores it only once. */
-  private readonly states = new Map<string, number>();
+  private readonly states = new StateTexts();
   private readonly tracks: readonly Track[];
   private readonly log: LogTrack;
   private readonly recording: Recording<S, M>;
-  private readonly texts = new WeakMap<object, string>();
   private readonly hidden: number;
   private newest: Touch<S>;
   /** The peer's private state as of `newest`. */
@@ -80,7 +78,7 @@ class ServerTracks<S, M extends PeerMessage> {
     }
     this.log.pack(packer);
     this.own.pack(packer);
-    packer.texts([...this.states.keys()]);
+    this.states.pack(packer);
   }
 
   private ownStateIn(touch: Touch<S>): OwnState {
@@ -91,14 +89,8 @@ class ServerTracks<S, M extends PeerMessage> {
     };
   }
 
-  private numberOf(state: unknown, width = STATE_LENGTH): number {
-    const text = showIndented(state, width, this.texts);
-    if (!this.states.has(text)) this.states.set(text, this.states.size + 1);
-    return this.states.get(text)!;
-  }
-
   private note({ up, incarnation, state, view, files, service }: Touch<S>, moment: number): void {
-    const { tracks } = this;
+    const { tracks, states } = this;
     const { size, peer } = this.recording;
     const { progress, configuration } = view;
     let place = 0;
@@ -124,10 +116,10 @@ class ServerTracks<S, M extends PeerMessage> {
     const isInView = view !== state && view.state !== undefined;
     const isShown = isInView || peer.adapterTraits?.ownStateOf !== undefined;
     put(
-      isShown ? this.numberOf(this.state.state, isInView ? STATE_LENGTH : LARGE_STATE_LENGTH) : 0,
+      isShown ? states.numberOf(this.state.state, isInView ? STATE_LENGTH : LARGE_STATE_LENGTH) : 0,
     );
-    put(files === undefined ? 0 : this.numberOf(describeFiles(files)));
-    put(service === undefined ? 0 : this.numberOf(service));
+    put(files === undefined ? 0 : states.numberOf(describeFiles(files), STATE_LENGTH));
+    put(service === undefined ? 0 : states.numberOf(service, STATE_LENGTH));
     put(this.hidden);
     put(progress === null ? 0 : 1);
     if (progress !== null) {
