@@ -48,9 +48,7 @@ function outcomeOf<S, M extends PeerMessage>(
 }
 
 /** Maps each pair of servers to the last event in which their connection broke. */
-function lastBreaksIn<S, M extends PeerMessage>({
-  events,
-}: Recording<S, M>): ReadonlyMap<string, number> {
+function lastBreaksIn({ events }: Recording): ReadonlyMap<string, number> {
   const breaks = new Map<string, number>();
   for (const { notes, number } of events) {
     for (const note of notes) {
@@ -65,11 +63,7 @@ function pairOf(one: PeerId, other: PeerId): string {
 }
 
 /** Returns the messages that arrived after a later message on the same link. */
-function overtakenIn<S, M extends PeerMessage>({
-  events,
-  messages,
-  size,
-}: Recording<S, M>): ReadonlySet<number> {
+function overtakenIn({ events, messages, size }: Recording): ReadonlySet<number> {
   const overtaken = new Set<number>();
   /** For each link, the newest message that has arrived. */
   const newest = new Int32Array((size + 1) * (size + 1)).fill(-1);

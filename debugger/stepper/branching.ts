@@ -1,11 +1,5 @@
 /** Commands that ask "what if": each creates a branch and leaves its parent unchanged. */
-import {
-  DISK_ERRORS,
-  type PeerMessage,
-  type PeerId,
-  type PeerRequest,
-  type RequestId,
-} from '../../contract/peer.ts';
+import { DISK_ERRORS, type PeerId, type PeerRequest, type RequestId } from '../../contract/peer.ts';
 import { plural } from '../../record/format/format.ts';
 import type { WhatIf } from '../branch.ts';
 import { describePosition, type BranchPoint, type Line, type Session } from '../session.ts';
@@ -23,7 +17,7 @@ import {
 const SCREEN_LINES = 20;
 
 /** Creates a branch and prints its outcome. */
-function branch<S, M extends PeerMessage>(stepping: Stepping<S, M>, make: () => Line<S, M>): void {
+function branch(stepping: Stepping, make: () => Line): void {
   const { session, io } = stepping;
   const { number, recording, origin } = make();
   const { violation, result } = recording;
@@ -49,18 +43,12 @@ function branch<S, M extends PeerMessage>(stepping: Stepping<S, M>, make: () => 
 }
 
 /** `m3 is dropped (before #14 of branch 0)`. */
-function describeOrigin<S, M extends PeerMessage>(
-  { lines }: Session<S, M>,
-  { parent, position, text }: BranchPoint,
-): string {
+function describeOrigin({ lines }: Session, { parent, position, text }: BranchPoint): string {
   return `${text} (${describePosition(lines[parent]!.recording, position)} of branch ${parent})`;
 }
 
 /** Lists what could happen next. Unless `all` is set, the list is cut to one screen. */
-function listPending<S, M extends PeerMessage>(
-  { session, io }: Stepping<S, M>,
-  all: boolean,
-): void {
+function listPending({ session, io }: Stepping, all: boolean): void {
   const pending = session.enabled();
   const shown = all ? pending : pending.slice(0, SCREEN_LINES - 2);
   shown.forEach(({ text, happensIn, dueUs }, place) => {
@@ -79,7 +67,7 @@ function listPending<S, M extends PeerMessage>(
   if (pending.length === 0) io.out('only crashes and proposals are possible');
 }
 
-function inject<S, M extends PeerMessage>(stepping: Stepping<S, M>, turn: WhatIf): void {
+function inject(stepping: Stepping, turn: WhatIf): void {
   branch(stepping, () => stepping.session.inject(turn));
 }
 

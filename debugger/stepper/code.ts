@@ -1,5 +1,5 @@
 /** The two views of the command `code`: what an event executed, and where a line ran. */
-import type { PeerMessage, SourceLocation } from '../../contract/peer.ts';
+import type { SourceLocation } from '../../contract/peer.ts';
 import {
   callsIn,
   eventsOfLine,
@@ -31,8 +31,8 @@ interface Row {
   readonly values?: string | undefined;
 }
 
-function record<S, M extends PeerMessage>(
-  { session, io }: Stepping<S, M>,
+function record(
+  { session, io }: Stepping,
   isWanted: (event: number) => boolean,
   limit: number,
 ): ExecutedCode {
@@ -48,11 +48,7 @@ function record<S, M extends PeerMessage>(
 }
 
 /** Prints the function that acted in an event, or the calls of `name`, or `all`. Event -1 is the first start. */
-export function printCode<S, M extends PeerMessage>(
-  stepping: Stepping<S, M>,
-  event: number,
-  name: string | undefined,
-): void {
+export function printCode(stepping: Stepping, event: number, name: string | undefined): void {
   const { io } = stepping;
   const limit = name === undefined || name === 'all' ? LIMIT : NAMED_LIMIT;
   const code = record(stepping, (each) => each === event, limit);
@@ -86,8 +82,8 @@ function resultsOf(calls: readonly ListedCall[], name: string): string {
 }
 
 /** The line that the report names for an event, or else that of its most important change or its handler. */
-function actingLine<S, M extends PeerMessage>(
-  { session: { recording }, io: { locate } }: Stepping<S, M>,
+function actingLine(
+  { session: { recording }, io: { locate } }: Stepping,
   event: number,
 ): SourceLocation | undefined {
   if (locate === undefined) return undefined;
@@ -179,11 +175,7 @@ function slashed(file: string): string {
 }
 
 /** Prints the events of the whole run in which a line ran. `path` is the end of its file's path. */
-export function printLine<S, M extends PeerMessage>(
-  stepping: Stepping<S, M>,
-  path: string,
-  line: number,
-): void {
+export function printLine(stepping: Stepping, path: string, line: number): void {
   const { session, io } = stepping;
   const code = record(stepping, () => true, 0);
   const paths = code.files.map(({ file }) => file);

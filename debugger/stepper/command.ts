@@ -114,11 +114,7 @@ export function parseField(
 }
 
 /** Parses a message: `m77`, or the number of a pending event in which one arrives. */
-export function parseMessage<S, M extends PeerMessage>(
-  command: string,
-  session: Session<S, M>,
-  text: string | undefined,
-): number {
+export function parseMessage(command: string, session: Session, text: string | undefined): number {
   const expected = 'a message, as m77, or the number of one in the list that ls shows';
   const named = /^m([0-9]{1,9})$/.exec(text ?? '')?.[1];
   if (named !== undefined) {
@@ -139,10 +135,7 @@ export function parseMessage<S, M extends PeerMessage>(
 }
 
 /** Returns the event marked `=>`, or the last event at the end of the run. */
-export function currentEvent<S, M extends PeerMessage>({
-  position,
-  recording,
-}: Session<S, M>): number {
+export function currentEvent({ position, recording }: Session): number {
   return Math.min(position, recording.length - 1);
 }
 
@@ -150,9 +143,9 @@ export function currentEvent<S, M extends PeerMessage>({
  * Like {@link parseMessage}, but defaults to the message that arrives in the current event.
  * If none arrives, it is the first that the event sends.
  */
-export function parseMessageOrCurrent<S, M extends PeerMessage>(
+export function parseMessageOrCurrent(
   command: string,
-  session: Session<S, M>,
+  session: Session,
   text: string | undefined,
 ): number {
   if (text !== undefined) return parseMessage(command, session, text);

@@ -3,7 +3,6 @@
  * after the event, shown only for the servers involved), then the event's sentence. Modelled
  * on the trace of TigerBeetle's VOPR.
  */
-import type { PeerMessage } from '../../contract/peer.ts';
 import { formatMicros, formatRoleMark } from '../../record/format/format.ts';
 import { describeEvent, describeSent, isTimed, wordsOf } from '../../record/format/events.ts';
 import type { Recording } from '../../record/recording.ts';
@@ -12,11 +11,7 @@ import { describeChanges, unseenIn } from '../../record/format/unseen.ts';
 const COLUMN = 6;
 
 /** The role and term of a server at `position`. */
-export function roleMark<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  node: number,
-  position: number,
-): string {
+export function roleMark(recording: Recording, node: number, position: number): string {
   return formatRoleMark(recording.viewAt(node, position));
 }
 
@@ -24,20 +19,13 @@ export function roleMark<S, M extends PeerMessage>(
 const WIDE = 110;
 
 /** The heading of {@link eventLine}. */
-export function headLine<S, M extends PeerMessage>(
-  { size }: Recording<S, M>,
-  width = Infinity,
-): string {
+export function headLine({ size }: Recording, width = Infinity): string {
   const servers = Array.from({ length: size }, (_, i) => `n${i + 1}`.padEnd(COLUMN)).join('');
   return `${'event'.padStart(8)}  ${'time'.padStart(12)}  ${width < WIDE ? 'role' : servers}`;
 }
 
 /** Event `number` in one line, for a window of `width` characters. */
-export function eventLine<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  number: number,
-  width = Infinity,
-): string {
+export function eventLine(recording: Recording, number: number, width = Infinity): string {
   const event = recording.events[number]!;
   const sent = unseenIn(recording).sent.get(number);
   const outcome = sent

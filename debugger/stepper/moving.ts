@@ -1,5 +1,4 @@
 /** Commands that move to another position. */
-import type { PeerMessage } from '../../contract/peer.ts';
 import { vocabularyOf } from '../event-facts.ts';
 import { parsePredicate, requirePlaces } from '../../record/predicates/predicate.ts';
 import type { Direction } from '../session.ts';
@@ -20,18 +19,14 @@ import { printConflict } from './inspecting.ts';
 const HOW_MANY = 'a number of events';
 
 /** Performs `move` and prints the new position, or prints `nothing` if `move` returns false. */
-function go<S, M extends PeerMessage>(
-  stepping: Stepping<S, M>,
-  move: () => unknown,
-  nothing: string,
-): void {
+function go(stepping: Stepping, move: () => unknown, nothing: string): void {
   const from = stepping.session.position;
   if (move() === false) stepping.io.out(nothing);
   else stepping.showMove(from);
 }
 
-function until<S, M extends PeerMessage>(
-  stepping: Stepping<S, M>,
+function until(
+  stepping: Stepping,
   command: string,
   args: readonly string[],
   direction: Direction,
@@ -51,10 +46,7 @@ function until<S, M extends PeerMessage>(
 }
 
 /** Returns the first event of the counterexample step that `goto step N` names. Earlier releases printed such numbers. */
-function findStep<S, M extends PeerMessage>(
-  { recording }: Stepping<S, M>['session'],
-  args: readonly string[],
-): number {
+function findStep({ recording }: Stepping['session'], args: readonly string[]): number {
   const events = stepEvents(recording);
   const expected = `a step from 1 to ${events.length}`;
   const step = parseNumber('goto', args, 1, expected);

@@ -51,10 +51,7 @@ export function recordSteps<S, M extends PeerMessage>(
 }
 
 /** Like {@link recordSteps}, for a run that is already recorded. */
-export function stepsOf<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  settled: NormalisedRun,
-): RunRecord {
+export function stepsOf(recording: Recording, settled: NormalisedRun): RunRecord {
   const { peer } = recording;
   const events = decidedEvents(recording.events);
   const isHealed = events.length < recording.length;

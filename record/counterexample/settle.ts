@@ -51,7 +51,7 @@ export function normalise<S, M extends PeerMessage>(
 }
 
 /** Returns, for each step of the counterexample of `recording`, the number of its first event. */
-export function stepEvents<S, M extends PeerMessage>(recording: Recording<S, M>): number[] {
+export function stepEvents(recording: Recording): number[] {
   const { events, schedule, violation } = recording;
   const heal = events.findIndex(({ name }) => name === 'heal');
   // As in `normalise`, the heal phase has steps only if a safety violation occurs in it.

@@ -38,10 +38,7 @@ export function unseenIn<S, M extends PeerMessage>(recording: Recording<S, M>): 
 }
 
 /** Describes what event `number` changed, without the messages that wait for its writes. */
-export function describeChanges<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  number: number,
-): string[] {
+export function describeChanges(recording: Recording, number: number): string[] {
   const event = recording.events[number]!;
   return changesOf(recording, number).flatMap((change) => describeOutcome(change, event));
 }

@@ -19,7 +19,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export const UNKNOWN = leaf('<unknown>');
 
 /** Returns the standard fields of a view. */
-function knownIn<S, M extends PeerMessage>(recording: Recording<S, M>, view: PeerView): Fields {
+function knownIn(recording: Recording, view: PeerView): Fields {
   const known: Record<string, unknown> = shownBy(view);
   for (const name of recording.hiddenFields) {
     if (name === 'nextIndex')
@@ -66,8 +66,8 @@ export function isRepeated(known: Fields, name: string, value: unknown): boolean
 }
 
 /** Returns the value at `path` of a server, or undefined. A part of its disk is valid only until the run moves. */
-export function shownAt<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
+export function shownAt(
+  recording: Recording,
   node: PeerId,
   position: number,
   [first, ...rest]: Path,
@@ -85,8 +85,8 @@ export function shownAt<S, M extends PeerMessage>(
 }
 
 /** Returns all fields of a server, in display order. */
-export function shownServer<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
+export function shownServer(
+  recording: Recording,
   node: PeerId,
   position: number,
   hasState = true,
@@ -106,8 +106,8 @@ export function shownServer<S, M extends PeerMessage>(
 }
 
 /** Returns the changes that event `number` made, for each server that it changed. See `differences` for `onUnread`. */
-export function shownChanges<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
+export function shownChanges(
+  recording: Recording,
   number: number,
   onUnread?: () => void,
 ): { readonly node: PeerId; readonly changes: readonly TextDifference[] }[] {

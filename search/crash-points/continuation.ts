@@ -8,7 +8,7 @@
  * the crashed server and the least up-to-date ones. If the crash lost a vote or an acknowledged
  * entry, no server in this majority remembers it.
  */
-import type { PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { PeerId } from '../../contract/peer.ts';
 import { electorateOf } from '../../sim/check/quorum.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
@@ -54,8 +54,8 @@ export function describeContinuation(node: PeerId, continuation: Continuation): 
  * Returns the smallest majority that contains `node` and `by`, filled with the least up-to-date
  * voters: lowest term first, then oldest log. Empty if too few are up or `by` is not a voter.
  */
-export function weakestMajority<S, M extends PeerMessage>(
-  { nodes }: Simulation<S, M>,
+export function weakestMajority(
+  { nodes }: Simulation,
   node: PeerId,
   by: PeerId,
 ): readonly PeerId[] {

@@ -154,12 +154,7 @@ interface CrashState {
   readonly view: PeerView;
 }
 
-function captureCrashState<S, M extends PeerMessage>({
-  up,
-  disk,
-  held,
-  view,
-}: Node<S, M>): CrashState {
+function captureCrashState({ up, disk, held, view }: Node): CrashState {
   return { up, disk: disk.clone(), held: held.slice(), view };
 }
 

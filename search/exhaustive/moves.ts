@@ -76,14 +76,14 @@ export function enabledMoves<S, M extends PeerMessage>(
 }
 
 /** Whether a server can take input: it is up and has no expired lease timer waiting to fire. */
-function isFree<S, M extends PeerMessage>(node: Node<S, M>): boolean {
+function isFree(node: Node): boolean {
   return node.up && leaseBefore(node) < 0;
 }
 
-function localMoves<S, M extends PeerMessage>(
+function localMoves(
   moves: Move[],
   state: State,
-  node: Node<S, M>,
+  node: Node,
   {
     crashes,
     proposals,

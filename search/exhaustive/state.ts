@@ -101,7 +101,7 @@ export function ledgerText(ledger: Ledger): string {
   return canonical(Object.assign({}, ledger, { history: isAnswered ? operations : null }));
 }
 
-export function nodeText<S, M extends PeerMessage>(node: Node<S, M>): string {
+export function nodeText(node: Node): string {
   const { timers } = node;
   const stored = diskText(node.disk) + heardText(node.heard);
   if (!node.up) return `${node.id} down ${stored}`;
@@ -173,7 +173,7 @@ function logText({
  * Marks the node's held replies to `to` as addressed to a crashed incarnation. Returns whether
  * there were any.
  */
-export function orphanHeldReplies<S, M extends PeerMessage>(node: Node<S, M>, to: PeerId): boolean {
+export function orphanHeldReplies(node: Node, to: PeerId): boolean {
   const isAnswer = (each: { readonly to: PeerId; readonly incarnation: number }): boolean =>
     each.to === to && each.incarnation === PRESENT;
   if (!node.held.some(isAnswer)) return false;

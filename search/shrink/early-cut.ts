@@ -5,7 +5,7 @@
  * - A candidate has passed once its recovery gets further than that of the original did.
  * - It has probably failed if it fails in a preview, in which the checks wait only briefly.
  */
-import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { Peer } from '../../contract/peer.ts';
 import { checkLiveness, recoveryProgress } from '../../sim/check/liveness/liveness.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
@@ -52,10 +52,7 @@ export function withCut(schedule: Schedule, { preview }: Cut): Schedule {
 }
 
 /** Runs to the end, or until the run is past the last milestone. Returns the furthest one seen. */
-export function runWithin<S, M extends PeerMessage>(
-  simulation: Simulation<S, M>,
-  cut: Cut,
-): number {
+export function runWithin(simulation: Simulation, cut: Cut): number {
   if (cut === WHOLE) {
     simulation.run();
     return Infinity;
@@ -71,7 +68,7 @@ export function runWithin<S, M extends PeerMessage>(
   return reached;
 }
 
-function hasRecovered<S, M extends PeerMessage>(simulation: Simulation<S, M>): boolean {
+function hasRecovered(simulation: Simulation): boolean {
   const { probeIndex } = simulation.host.services;
   if (probeIndex === 0) return false;
   const progress = recoveryProgress(simulation);

@@ -3,13 +3,7 @@
  * without the messages that achieve it. A decision of a run means something only in its exact
  * context, but a goal survives the removal of a leadership, a server or an option.
  */
-import {
-  NONE,
-  type PeerId,
-  type PeerMessage,
-  type PeerView,
-  type Us,
-} from '../../contract/peer.ts';
+import { NONE, type PeerId, type PeerView, type Us } from '../../contract/peer.ts';
 import { asksToRead } from '../../record/cause/reads.ts';
 import {
   actionsOf,
@@ -54,10 +48,7 @@ const LAST_READS = 3;
  * the leader's requests instead of what they achieve, which needs no view of the logs, and also the
  * snapshots that are taken in the heal phase.
  */
-export function outlineOf<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  inRounds = false,
-): Goal[] {
+export function outlineOf(recording: Recording, inRounds = false): Goal[] {
   const { events, size, schedule } = recording;
   const steps = new Steps(recording);
   const starts = stepEvents(recording);

@@ -219,7 +219,7 @@ function drawThreads(dice: Dice, size: number): Thread[] {
   return threads;
 }
 
-function isBusy<S, M extends PeerMessage>(moves: Moves<S, M>, id: number): boolean {
+function isBusy(moves: Moves, id: number): boolean {
   const { up, disk, service, timers } = moves.node(id);
   if (!up) return false;
   if (disk.oldestToken !== 0 || service.busy) return true;
@@ -229,7 +229,7 @@ function isBusy<S, M extends PeerMessage>(moves: Moves<S, M>, id: number): boole
   return false;
 }
 
-function localMove<S, M extends PeerMessage>(moves: Moves<S, M>, id: number): SimEvent | null {
+function localMove(moves: Moves, id: number): SimEvent | null {
   return moves.runOut(id, true) ?? moves.persist(id) ?? moves.apply(id);
 }
 

@@ -82,7 +82,7 @@ const WEIGHTS: readonly (readonly number[])[] = THEMES.map((theme) =>
   MACRO_NAMES.map((name) => MACROS[name].weight * (theme[name] ?? 1)),
 );
 
-function someBurst<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+function someBurst(director: Director): Step[] {
   return burst(director.someLeader() || director.anyone(), 1 + director.dice.below(4));
 }
 

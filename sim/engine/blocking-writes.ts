@@ -45,7 +45,7 @@ function sendsAfterWrites<M extends PeerMessage>(effects: readonly Effect<M>[]):
  * Keeps the entries that a leader is still writing out of its own match index and its commit index.
  * Returns whether it had committed any.
  */
-function hidesCommit<S, M extends PeerMessage>(node: Node<S, M>, before: PeerView | null): boolean {
+function hidesCommit(node: Node, before: PeerView | null): boolean {
   const { view, disk, id } = node;
   if (view.role !== 'leader') return false;
   const { snapshotIndex } = disk.log;

@@ -1,6 +1,5 @@
 /** Turns an error during a step into a violation that names whose code has failed. */
 import { hasBehaviour } from '../../contract/behaviours.ts';
-import type { PeerMessage } from '../../contract/peer.ts';
 import { asNotedError, type ReportNote } from '../../lib/notes.ts';
 import { adviceIn, misapplicationIn } from '../../lib/source-locations.ts';
 import { contractViolation } from '../check/contract.ts';
@@ -11,8 +10,8 @@ import { asShapeError, findViewError } from '../peer/shapes.ts';
 import { declarationBehind, describeThrown, isOwnFailure, thrownThrough } from '../peer/thrown.ts';
 import type { World } from '../world/world.ts';
 
-export function reportThrown<S, M extends PeerMessage>(
-  world: World<S, M>,
+export function reportThrown(
+  world: World,
   { peer, input: during }: StepUnderWay,
   error: unknown,
 ): void {
@@ -54,19 +53,12 @@ const OWN_FAILURE: ReportNote = {
 };
 
 /** Whether reports may name `claims` and `view`. Those of a hosted peer are not the user's code. */
-export function namesDeclarations<S, M extends PeerMessage>({
-  peer,
-  config,
-}: World<S, M>): boolean {
+export function namesDeclarations({ peer, config }: World): boolean {
   return peer.adapterTraits === undefined && hasBehaviour(config, 'namedDeclarations');
 }
 
 /** Rewords the violation if the Raft's own code has not thrown. Its facts, and so its identity, stay. */
-function withThrower<S, M extends PeerMessage>(
-  world: World<S, M>,
-  violation: Violation,
-  error: unknown,
-): Violation {
+function withThrower(world: World, violation: Violation, error: unknown): Violation {
   const { peer, place } = violation;
   const text = describeThrown(error);
   // The functions of a view's log are called after `view` has returned.

@@ -128,10 +128,7 @@ function looksSame(a: PeerView, b: PeerView): boolean {
 }
 
 /** A tick that acts counts as the heartbeat or election timer that it stands for. */
-function countTick<S, M extends PeerMessage>(
-  { tally, nodes }: EngineWorld<S, M>,
-  node: Node<S, M>,
-): void {
+function countTick({ tally, nodes }: EngineWorld, node: Node): void {
   const { role } = node.view;
   if (role === 'candidate') electionSplit(tally, node, nodes);
   countTimer(tally, node, role === 'leader' ? 'heartbeat' : 'election');

@@ -2,7 +2,7 @@
  * The checks see a server's log through `view`. If that function is wrong, they accuse a correct Raft, so
  * after a check of the log has failed, the view is compared with the server's own writes.
  */
-import type { LogView, PeerMessage } from '../../contract/peer.ts';
+import type { LogView } from '../../contract/peer.ts';
 import { isObject } from '../../lib/values.ts';
 import { entryFact, entryName, peerName } from '../check/explain.ts';
 import { invariantOf } from '../check/invariants/index.ts';
@@ -13,10 +13,7 @@ import { findViewError } from '../peer/shapes.ts';
 import { describeThrown } from '../peer/thrown.ts';
 
 /** Returns `violation`, with both logs in a note if they differ at a running server. */
-export function withWrongView<S, M extends PeerMessage>(
-  violation: Violation,
-  nodes: readonly Node<S, M>[],
-): Violation {
+export function withWrongView(violation: Violation, nodes: readonly Node[]): Violation {
   if (!isAboutLog(violation)) return violation;
   const readable = nodes.filter(({ id, up, view }) => id > 0 && up && findViewError(view) === null);
   const offender = readable.filter(({ id }) => id === violation.peer);
@@ -68,11 +65,7 @@ function findContradiction(log: LogView): string | null {
 }
 
 /** Returns null if the view has every written entry. It may be ahead, because a Raft may delay its writes. */
-function findDifference<S, M extends PeerMessage>({
-  state,
-  view,
-  memory,
-}: Node<S, M>): string | null {
+function findDifference({ state, view, memory }: Node): string | null {
   const { log } = view;
   // If the Raft's own log serves as the view, no declaration lies between them.
   if (isObject(state) && Object.values(state).includes(log)) return null;

@@ -1,5 +1,5 @@
 /** With the extra `busy-clients`, a client keeps asking the servers that cannot serve it. */
-import type { PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { PeerId } from '../../contract/peer.ts';
 import { longestElectionUs } from '../check/liveness/liveness.ts';
 import { commandOf, OPERATOR_CLIENT, requestOf, sequenceOf } from '../node/clients.ts';
 import { hasExtra } from '../schedule/config.ts';
@@ -13,10 +13,7 @@ const CLIENT = OPERATOR_CLIENT - 1;
 const REQUESTS = 3;
 
 /** Queues proposals and reads for `servers` until the next poll of the recovery. */
-export function keepAsking<S, M extends PeerMessage>(
-  world: World<S, M>,
-  servers: readonly PeerId[],
-): void {
+export function keepAsking(world: World, servers: readonly PeerId[]): void {
   const { config, nodes, nowUs, peer, size } = world;
   if (!hasExtra(config, 'busy-clients')) return;
   const gapUs = Math.ceil(longestElectionUs(world) / REQUESTS);

@@ -1,5 +1,5 @@
 /** Draws the episodes of a calm period: what clients and the operator do to an idle cluster. */
-import { NONE, type PeerId, type PeerMessage, type Us } from '../../contract/peer.ts';
+import { NONE, type PeerId, type Us } from '../../contract/peer.ts';
 import { wasRemoved } from '../check/configurations.ts';
 import { longestRoundUs } from '../check/liveness/liveness.ts';
 import type { Occasion } from '../check/liveness/without-faults.ts';
@@ -39,11 +39,7 @@ export interface Plan {
 type Role = 'voter' | 'learner' | 'outsider';
 
 /** Draws an episode for an idle cluster that `leader` leads, and whose members are all up. */
-export function drawEpisode<S, M extends PeerMessage>(
-  world: World<S, M>,
-  leader: Node<S, M>,
-  draw: Sequence,
-): Plan {
+export function drawEpisode(world: World, leader: Node, draw: Sequence): Plan {
   const { config, nodes, peer, ledger } = world;
   const { heartbeatUs, electionTimeoutMinUs, electionTimeoutMaxUs } = config.raft;
   const { configuration, design } = leader;
@@ -100,7 +96,7 @@ export function drawEpisode<S, M extends PeerMessage>(
   }
 
   /** A server that believes that it votes, or that has a later term, may rightly cause an election. */
-  function mayJoin(node: Node<S, M>): boolean {
+  function mayJoin(node: Node): boolean {
     if (design['unique-ids'] && wasRemoved(ledger, leader.bootstrap, node.id)) return false;
     return node.view.term <= leader.view.term && !mayVote(node);
   }

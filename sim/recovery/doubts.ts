@@ -1,5 +1,5 @@
 /** The extras `lasting-leader` and `all-answers` examine a cluster that seems to have recovered. */
-import type { PeerMessage, Us } from '../../contract/peer.ts';
+import type { Us } from '../../contract/peer.ts';
 import {
   MAX_LEADERSHIPS,
   whyRecoveryIsImpossible,
@@ -23,8 +23,8 @@ const SEVERAL_LEADERS = 3;
  * Returns a finding, `wait` if only more time can tell, or null if all is well. `earlier` is the
  * progress at the start of the last phase, and `start` is that of the probe.
  */
-export function doubtAbout<S, M extends PeerMessage>(
-  world: World<S, M>,
+export function doubtAbout(
+  world: World,
   earlier: Progress,
   healedUs: Us,
   start: StageStart,

@@ -2,7 +2,7 @@
  * The end of a run in which the cluster has recovered, for a peer whose replies are checked. What its
  * own store holds is read back, and the calls that are still open get time to return.
  */
-import { NONE, type PeerMessage, type Us } from '../../contract/peer.ts';
+import { NONE, type Us } from '../../contract/peer.ts';
 import {
   callsReturn,
   findOpenCall,
@@ -28,7 +28,7 @@ export interface LastCalls {
 }
 
 /** Whether the run checks Calls Return. */
-export function awaitsReturns<S, M extends PeerMessage>({ peer, checker }: World<S, M>): boolean {
+export function awaitsReturns({ peer, checker }: World): boolean {
   const isDisabled = checker.unwatched.some(({ name }) => name === callsReturn.name);
   return peer.acknowledges !== undefined && !isDisabled;
 }
@@ -37,7 +37,7 @@ export function awaitsReturns<S, M extends PeerMessage>({ peer, checker }: World
  * Begins the wait, or returns null if the run can end now. A call that has only just begun is no
  * reason to wait, so most runs of a correct peer take no longer.
  */
-export function beginLastCalls<S, M extends PeerMessage>(world: World<S, M>): LastCalls | null {
+export function beginLastCalls(world: World): LastCalls | null {
   const { config, nowUs, peer } = world;
   if (peer.adapterTraits?.ownStore !== undefined) readBack(world);
   else if (!awaitsReturns(world)) return null;
@@ -51,7 +51,7 @@ export function beginLastCalls<S, M extends PeerMessage>(world: World<S, M>): La
  * transfers go to leaders. A server that has missed its own removal campaigns for ever, so only there
  * does it show if a candidate leaves such a call waiting (hashicorp/raft#413).
  */
-function askCandidates<S, M extends PeerMessage>(world: World<S, M>): boolean {
+function askCandidates(world: World): boolean {
   const { nodes, peer } = world;
   const to = findLeader(world);
   if (
@@ -71,10 +71,7 @@ function askCandidates<S, M extends PeerMessage>(world: World<S, M>): boolean {
  * only at the leader, so one that was restored wrongly from a snapshot shows only when another server
  * leads. Unless the states are compared directly, the leader is restarted and the store is read again.
  */
-export function failOver<S, M extends PeerMessage>(
-  world: World<S, M>,
-  { failover }: LastCalls,
-): LastCalls | null {
+export function failOver(world: World, { failover }: LastCalls): LastCalls | null {
   const { nodes, peer } = world;
   const node = findLeader(world);
   // This is a fault again, so no call is awaited from here on.
@@ -96,7 +93,7 @@ export function failOver<S, M extends PeerMessage>(
 }
 
 /** Asks the leader for one read of each part of the store that the history has used. */
-function readBack<S, M extends PeerMessage>(world: World<S, M>): void {
+function readBack(world: World): void {
   const history = world.ledger.history!;
   const { service } = history;
   const node = findLeader(world);
@@ -110,10 +107,7 @@ function readBack<S, M extends PeerMessage>(world: World<S, M>): void {
 }
 
 /** Returns null if all calls have returned, and the violation if one has had its time to do so. */
-export function pollLastCalls<S, M extends PeerMessage>(
-  world: World<S, M>,
-  { sinceUs }: LastCalls,
-): Violation | 'waiting' | null {
+export function pollLastCalls(world: World, { sinceUs }: LastCalls): Violation | 'waiting' | null {
   const { nowUs } = world;
   const call = awaitsReturns(world) ? findOpenCall(world, sinceUs) : undefined;
   if (call === undefined) return null;

@@ -2,7 +2,7 @@
  * A choice is something that can happen next in a run, as readable plain data. This module defines
  * choices and turns them into events.
  */
-import type { PeerMessage, Us } from '../../contract/peer.ts';
+import type { Us } from '../../contract/peer.ts';
 import {
   disconnectEvent,
   EventKind,
@@ -83,11 +83,7 @@ export function choiceKey(choice: Choice): string {
  * `blockedReason`). For a timeout, this also makes the timer due. The scheduler remains responsible
  * for removing the event from what is pending.
  */
-export function eventForChoice<S, M extends PeerMessage>(
-  world: World<S, M>,
-  choice: Choice,
-  timeUs: Us = world.nowUs,
-): SimEvent {
+export function eventForChoice(world: World, choice: Choice, timeUs: Us = world.nowUs): SimEvent {
   switch (choice.do) {
     case 'deliver':
     case 'discard': {

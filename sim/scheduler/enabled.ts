@@ -3,7 +3,7 @@
  * search and the debugger each use a subset, and none can do anything that is not listed here (see
  * enabled.test.ts).
  */
-import { DISK_ERRORS, type Command, type PeerMessage } from '../../contract/peer.ts';
+import { DISK_ERRORS, type Command } from '../../contract/peer.ts';
 import { commandOf } from '../node/clients.ts';
 import { messageName } from '../node/envelope.ts';
 import { EventKind } from '../node/events.ts';
@@ -24,7 +24,7 @@ import { crashOutcomes } from './survivals.ts';
  * const [first] = enabled(simulation);
  * const event = eventForChoice(simulation, first); // blockedReason(simulation, first) is null
  */
-export function enabled<S, M extends PeerMessage>(world: World<S, M>): Choice[] {
+export function enabled(world: World): Choice[] {
   const command = freshCommand(world);
   const nodes = world.nodes.slice(1);
   return [
@@ -43,17 +43,14 @@ export function enabled<S, M extends PeerMessage>(world: World<S, M>): Choice[] 
 }
 
 /** Lists only first deliveries and local events. It is cheaper than {@link enabled}. */
-export function pendingDecisions<S, M extends PeerMessage>(world: World<S, M>): Decision[] {
+export function pendingDecisions(world: World): Decision[] {
   return [...arrivals(world, false), ...world.nodes.slice(1).flatMap((node) => enabledAt(node))]
     .filter(isDecision)
     .filter((decision) => blockedReason(world, decision) === null);
 }
 
 /** Lists deliveries and discards. With `repeated`, it includes duplicate deliveries. */
-function arrivals<S, M extends PeerMessage>(
-  { queue, peer }: World<S, M>,
-  repeated = true,
-): Choice[] {
+function arrivals({ queue, peer }: World, repeated = true): Choice[] {
   return queue.messages().flatMap(({ event, again }): Choice[] => {
     if (again && !repeated) return [];
     const name = messageName(peer, event.envelope as never);
@@ -66,7 +63,7 @@ function arrivals<S, M extends PeerMessage>(
 }
 
 /** Lists a server's enabled local events: restart, timeouts, persist, apply and snapshot. */
-export function enabledAt<S, M extends PeerMessage>(node: Node<S, M>): LocalDecision[] {
+export function enabledAt(node: Node): LocalDecision[] {
   const { id, timers } = node;
   const possible: LocalDecision[] = [
     { do: 'restart', node: id },
@@ -79,8 +76,8 @@ export function enabledAt<S, M extends PeerMessage>(node: Node<S, M>): LocalDeci
 }
 
 /** Returns the decision that fires a timer. A tick timer fires until something happens. */
-export function timeoutOf<S, M extends PeerMessage>(
-  { id: node, timers }: Node<S, M>,
+export function timeoutOf(
+  { id: node, timers }: Node,
   timer: string,
 ): Extract<Decision, { do: 'timeout' }> {
   const decision = { do: 'timeout', node, timer } as const;
@@ -88,7 +85,7 @@ export function timeoutOf<S, M extends PeerMessage>(
 }
 
 /** Lists one crash of the server for each distinct resulting disk state. */
-export function crashesOf<S, M extends PeerMessage>({ id, disk }: Node<S, M>): LocalDecision[] {
+export function crashesOf({ id, disk }: Node): LocalDecision[] {
   if (disk.pendingWrites === 0 && !disk.hasFiles)
     return [{ do: 'crash', node: id, writes: 0, torn: null }];
   return crashOutcomes(disk).different.map(({ survival }): LocalDecision => {
@@ -97,13 +94,13 @@ export function crashesOf<S, M extends PeerMessage>({ id, disk }: Node<S, M>): L
 }
 
 /** Lists the ways in which the server's pending writes can fail. */
-export function diskErrorsOf<S, M extends PeerMessage>({ id, disk }: Node<S, M>): LocalDecision[] {
+export function diskErrorsOf({ id, disk }: Node): LocalDecision[] {
   if (disk.pendingWrites === 0) return [];
   return DISK_ERRORS.map((reason): LocalDecision => ({ do: 'fail-write', node: id, reason }));
 }
 
 /** Every connection that can break. */
-export function disconnects<S, M extends PeerMessage>(world: World<S, M>): Decision[] {
+export function disconnects(world: World): Decision[] {
   if (world.network.connections === null) return [];
   const ids = world.nodes.slice(1).map(({ id }) => id);
   return ids
@@ -114,7 +111,7 @@ export function disconnects<S, M extends PeerMessage>(world: World<S, M>): Decis
 }
 
 /** Lists the queued client and fault events, earliest first, and then the heal. */
-function worldChoices<S, M extends PeerMessage>({ queue, workload }: World<S, M>): Choice[] {
+function worldChoices({ queue, workload }: World): Choice[] {
   const choices = queue.pending().flatMap(({ kind, ordinal, payload }): Choice[] => {
     if (kind === EventKind.Client) {
       const isCurrent = payload === workload.clients[ordinal]!.plan;
@@ -127,7 +124,7 @@ function worldChoices<S, M extends PeerMessage>({ queue, workload }: World<S, M>
 }
 
 /** Returns the next command of client 1 that is in no log. */
-function freshCommand<S, M extends PeerMessage>({ nodes, workload }: World<S, M>): Command {
+function freshCommand({ nodes, workload }: World): Command {
   let newest = commandOf(1, workload.clients[0]?.sequence ?? 0);
   for (const { memory, disk } of nodes) {
     for (const { entries } of [memory, disk.log]) {

@@ -2,7 +2,7 @@
  * Creates the events of untimed runs. Each is built from the node's state at the moment when it is
  * chosen. The caller must first check that it is enabled.
  */
-import type { DiskError, PeerMessage, Us } from '../../contract/peer.ts';
+import type { DiskError, Us } from '../../contract/peer.ts';
 import {
   EventKind,
   failedWrite,
@@ -19,20 +19,15 @@ import type { Node } from '../node/node.ts';
  * Makes a running timer due, and returns the event that fires it. With `repeats`, a tick timer fires
  * until something happens.
  */
-export function timeoutEvent<S, M extends PeerMessage>(
-  node: Node<S, M>,
-  slot: number,
-  timeUs: Us,
-  repeats = true,
-): SimEvent {
+export function timeoutEvent(node: Node, slot: number, timeUs: Us, repeats = true): SimEvent {
   node.timers.makeDue(slot, timeUs);
   const ticks = repeats && node.timers.isTick(slot) ? REPEATED_TICKS : null;
   return nodeEvent(node, EventKind.Timer, timeUs, slot, ticks);
 }
 
 /** Returns the expiry of a lease that must precede an immediate write or apply, or null. */
-export function leaseEndBefore<S, M extends PeerMessage>(
-  nodes: readonly Node<S, M>[],
+export function leaseEndBefore(
+  nodes: readonly Node[],
   { kind, node: id }: SimEvent,
   timeUs: Us,
 ): SimEvent | null {
@@ -43,21 +38,17 @@ export function leaseEndBefore<S, M extends PeerMessage>(
 }
 
 /** Returns the event that completes the node's oldest pending write. */
-export function persistEvent<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
+export function persistEvent(node: Node, timeUs: Us): SimEvent {
   return nodeEvent(node, EventKind.Persisted, timeUs, node.disk.oldestToken);
 }
 
 /** Returns the event that fails all of the node's pending writes. */
-export function writeFailureEvent<S, M extends PeerMessage>(
-  node: Node<S, M>,
-  reason: DiskError,
-  timeUs: Us,
-): SimEvent {
+export function writeFailureEvent(node: Node, reason: DiskError, timeUs: Us): SimEvent {
   return failedWrite(persistEvent(node, timeUs), reason);
 }
 
 /** Returns the event in which the node's service applies its queued work. */
-export function applyEvent<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
+export function applyEvent(node: Node, timeUs: Us): SimEvent {
   return nodeEvent(node, EventKind.Applied, timeUs, 0);
 }
 

@@ -1,5 +1,5 @@
 /** The preconditions of choices. All schedulers and tools use this one definition. */
-import { NONE, type PeerMessage } from '../../contract/peer.ts';
+import { NONE } from '../../contract/peer.ts';
 import { ANY_INCARNATION, EventKind } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { decisionNode, type Decision, type MessageName } from '../schedule/decision.ts';
@@ -15,8 +15,8 @@ import { mayEmptyDisk, predatesDisk } from '../world/empty-disk.ts';
 export type FindMessage = (name: MessageName, again: boolean) => PendingMessage | Reason;
 
 /** Finds a message by name in the run's scheduler. */
-export function messageIn<S, M extends PeerMessage>(
-  { queue, peer }: World<S, M>,
+export function messageIn(
+  { queue, peer }: World,
   name: MessageName,
   again: boolean,
 ): PendingMessage | Reason {
@@ -30,8 +30,8 @@ export function messageIn<S, M extends PeerMessage>(
  * @example
  * blockedReason(simulation, { do: 'persist', node: 2 }); // { code: 'no-write', node: 2 }
  */
-export function blockedReason<S, M extends PeerMessage>(
-  world: World<S, M>,
+export function blockedReason(
+  world: World,
   choice: Choice,
   find: FindMessage = (name, again) => messageIn(world, name, again),
 ): Reason | null {
@@ -49,11 +49,7 @@ export function blockedReason<S, M extends PeerMessage>(
   }
 }
 
-function checkDecision<S, M extends PeerMessage>(
-  world: World<S, M>,
-  decision: Decision,
-  find: FindMessage,
-): Reason | null {
+function checkDecision(world: World, decision: Decision, find: FindMessage): Reason | null {
   const { nodes, network, peer } = world;
   const place = decisionNode(decision);
   const node = nodes[place];
@@ -89,8 +85,8 @@ function checkDecision<S, M extends PeerMessage>(
 }
 
 /** An unused connection cannot break, because that would have no observable effect. */
-function checkDisconnect<S, M extends PeerMessage>(
-  { nodes, network }: World<S, M>,
+function checkDisconnect(
+  { nodes, network }: World,
   { node, other }: Extract<Decision, { do: 'disconnect' }>,
 ): Reason | null {
   if (nodes[other] === undefined || other === NONE) return { code: 'no-server', node: other };
@@ -101,8 +97,8 @@ function checkDisconnect<S, M extends PeerMessage>(
 }
 
 /** Checks only the preconditions that depend on the server's own state. */
-export function blockedReasonAt<S, M extends PeerMessage>(
-  node: Node<S, M>,
+export function blockedReasonAt(
+  node: Node,
   decision: Exclude<Decision, { do: 'disconnect' }>,
 ): Reason | null {
   const { id, up, paused, timers, disk, service } = node;
@@ -147,8 +143,8 @@ function isForIncarnation(
   return event.incarnation === ANY_INCARNATION || event.incarnation === incarnation;
 }
 
-function checkDiscard<S, M extends PeerMessage>(
-  { nodes, queue, network }: World<S, M>,
+function checkDiscard(
+  { nodes, queue, network }: World,
   message: PendingMessage | Reason,
 ): Reason | null {
   if ('code' in message) return message;
@@ -159,10 +155,7 @@ function checkDiscard<S, M extends PeerMessage>(
   return node.up && isForIncarnation(message, node) ? { code: 'heard' } : null;
 }
 
-function hasTurn<S, M extends PeerMessage>(
-  { queue, workload }: World<S, M>,
-  client: number,
-): boolean {
+function hasTurn({ queue, workload }: World, client: number): boolean {
   const plan = workload.clients[client]?.plan;
   return queue
     .pending()
@@ -172,8 +165,8 @@ function hasTurn<S, M extends PeerMessage>(
     );
 }
 
-function isDue<S, M extends PeerMessage>(
-  { queue, healed, injector }: World<S, M>,
+function isDue(
+  { queue, healed, injector }: World,
   { fault, ends }: { readonly fault: number; readonly ends: boolean },
 ): boolean {
   if (healed || (ends && !injector.isActive(fault))) return false;
@@ -181,6 +174,6 @@ function isDue<S, M extends PeerMessage>(
   return queue.pending().some(({ kind, ordinal }) => kind === EventKind.Fault && ordinal === code);
 }
 
-function canHeal<S, M extends PeerMessage>({ healed, config }: World<S, M>): boolean {
+function canHeal({ healed, config }: World): boolean {
   return !healed && config.healAtUs < config.durationUs;
 }

@@ -1,11 +1,5 @@
 /** Enumerates the client and operator requests other than proposals. */
-import type {
-  Command,
-  OptionalInput,
-  PeerId,
-  PeerMessage,
-  PeerRequest,
-} from '../../contract/peer.ts';
+import type { Command, OptionalInput, PeerId, PeerRequest } from '../../contract/peer.ts';
 import { requestOf } from '../node/clients.ts';
 import type { World } from '../world/world.ts';
 import { serverIds } from '../schedule/bootstrap.ts';
@@ -14,9 +8,9 @@ import { serverIds } from '../schedule/bootstrap.ts';
  * Lists the requests of one type to try at server `id`: a read, a transfer to each other server, or
  * the configurations with at most one learner. Their id is derived from `operation`.
  */
-export function requestsOf<S, M extends PeerMessage>(
+export function requestsOf(
   type: OptionalInput,
-  { size }: Pick<World<S, M>, 'size'>,
+  { size }: Pick<World, 'size'>,
   id: PeerId,
   operation: Command,
 ): PeerRequest[] {

@@ -3,13 +3,13 @@
  * set up beforehand, and the host of the class decides which calls meet it.
  */
 import type { DiskFault } from '../../contract/disk-faults.ts';
-import type { PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { PeerId } from '../../contract/peer.ts';
 import type { Fault } from '../schedule/fault.ts';
 import type { World } from './world.ts';
 
 /** Damaged and permanently failed servers together must stay a minority of every configuration. */
-export function mayFailDisk<S, M extends PeerMessage>(
-  { peer, nodes, ledger, config, healed }: World<S, M>,
+export function mayFailDisk(
+  { peer, nodes, ledger, config, healed }: World,
   id: PeerId,
   { kind }: DiskFault,
 ): boolean {
@@ -28,11 +28,7 @@ export function mayFailDisk<S, M extends PeerMessage>(
 }
 
 /** Returns false if the fault is not allowed now. */
-export function failDisk<S, M extends PeerMessage>(
-  world: World<S, M>,
-  id: PeerId,
-  fault: DiskFault,
-): boolean {
+export function failDisk(world: World, id: PeerId, fault: DiskFault): boolean {
   if (!mayFailDisk(world, id, fault)) return false;
   world.nodes[id]!.disk.fault = fault;
   return true;

@@ -4,13 +4,7 @@
  * interventions still has a trace hash and can be listed event by event.
  */
 import type { DiskFault } from '../../contract/disk-faults.ts';
-import {
-  NONE,
-  type Command,
-  type PeerId,
-  type PeerMessage,
-  type PeerRequest,
-} from '../../contract/peer.ts';
+import { NONE, type Command, type PeerId, type PeerRequest } from '../../contract/peer.ts';
 import type { Survival } from '../schedule/decision.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { ProposalOutcome } from '../node/step.ts';
@@ -44,10 +38,7 @@ export type Intervention =
   | { readonly kind: 'note'; readonly text: string };
 
 /** Executes an intervention. Returns the answer to a proposal or request, otherwise null. */
-export function perform<S, M extends PeerMessage>(
-  world: World<S, M>,
-  action: Intervention,
-): ProposalOutcome | null {
+export function perform(world: World, action: Intervention): ProposalOutcome | null {
   switch (action.kind) {
     case 'propose':
       return world.host.requests.propose(world.nodes[action.node]!, action.command);

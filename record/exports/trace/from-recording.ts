@@ -23,10 +23,7 @@ import {
 } from './trace.ts';
 
 /** Throws RaftSimError E_USAGE if the window is invalid. */
-export function traceOf<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  options: ExportOptions = {},
-): Trace {
+export function traceOf(recording: Recording, options: ExportOptions = {}): Trace {
   const { from, end } = windowOf(recording, options);
   const { result, length, peer, schedule } = recording;
   const events: TraceEvent[] = [];
@@ -68,10 +65,7 @@ function withoutPlan({ scenario, seed, config, faults, decisions }: Schedule): S
   return decisions === undefined ? drawn : { ...drawn, decisions };
 }
 
-function keyframeAt<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  position: number,
-): TraceKeyframe {
+function keyframeAt(recording: Recording, position: number): TraceKeyframe {
   const { size, events } = recording;
   const hash = position === 0 ? new TraceHash().digest() : events[position - 1]!.hash;
   const servers = Array.from({ length: size }, (_, i) =>
@@ -80,10 +74,7 @@ function keyframeAt<S, M extends PeerMessage>(
   return { position, hash, servers };
 }
 
-function eventOf<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  event: RunEvent<S, M>,
-): TraceEvent {
+function eventOf(recording: Recording, event: RunEvent): TraceEvent {
   const { number, timeUs, name, node, from, message, what, notes, hash } = event;
   return {
     number,
@@ -184,10 +175,7 @@ function effectOf<S, M extends PeerMessage>(
   }
 }
 
-function violationOf<S, M extends PeerMessage>({
-  violation,
-  violationAt,
-}: Recording<S, M>): TraceViolation | null {
+function violationOf({ violation, violationAt }: Recording): TraceViolation | null {
   if (violation === null) return null;
   const { property, kind, statement, source, message, peer } = violation;
   const words = truncate(message);

@@ -45,10 +45,7 @@ export function verifyTrace<S, M extends PeerMessage>(
 }
 
 /** Like {@link verifyTrace}, for a run that is already recorded. */
-export function compareTrace<S, M extends PeerMessage>(
-  trace: Trace,
-  recording: Recording<S, M>,
-): TraceDifference | null {
+export function compareTrace(trace: Trace, recording: Recording): TraceDifference | null {
   const { from } = trace.header;
   const { events: recorded, violation, end } = trace;
   const before = trace.keyframes[0];

@@ -1,5 +1,5 @@
 /** Macros for requests from outside the cluster: reads, client retries and operator requests. */
-import type { PeerId, PeerMessage, Command } from '../../../contract/peer.ts';
+import type { PeerId, Command } from '../../../contract/peer.ts';
 import { crashAndRestart, exchange, type Director } from './director.ts';
 import { elect, reign } from './elections.ts';
 import { replicate } from './replications.ts';
@@ -8,7 +8,7 @@ import type { Step } from './script.ts';
 /** One in this many macros is a read, if the peer handles any. */
 export const READS_ONE_IN = 6;
 
-export function isReadable<S, M extends PeerMessage>({ moves }: Director<S, M>): boolean {
+export function isReadable({ moves }: Director): boolean {
   return moves.world.peer.inputs.includes('read');
 }
 
@@ -16,7 +16,7 @@ export function isReadable<S, M extends PeerMessage>({ moves }: Director<S, M>):
  * Commits a new entry, then reads from a server that may not know of it, preferably a deposed
  * leader.
  */
-export function read<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function read(director: Director): Step[] {
   const leader = director.newestLeader();
   if (leader === 0) return reign(director);
   const hasLeases = director.moves.node(leader).timers.meanings.includes('lease');
@@ -40,7 +40,7 @@ export function read<S, M extends PeerMessage>(director: Director<S, M>): Step[]
  * A leader obtains a lease, and a successor commits before it expires, either because the servers
  * that granted it restart or because leadership is transferred.
  */
-function overlapLease<S, M extends PeerMessage>(director: Director<S, M>, leader: PeerId): Step[] {
+function overlapLease(director: Director, leader: PeerId): Step[] {
   const [successor, ...others] = director.some(director.voters(leader), director.moves.size);
   if (successor === undefined) return [];
   const granting = others.slice(0, director.needed(leader));
@@ -59,11 +59,7 @@ function overlapLease<S, M extends PeerMessage>(director: Director<S, M>, leader
   ];
 }
 
-function renewLease<S, M extends PeerMessage>(
-  director: Director<S, M>,
-  leader: PeerId,
-  granting: readonly PeerId[],
-): Step[] {
+function renewLease(director: Director, leader: PeerId, granting: readonly PeerId[]): Step[] {
   return [{ do: 'timeout', at: leader }, ...director.round(leader, granting, true)];
 }
 
@@ -77,11 +73,7 @@ function transferLeadership(leader: PeerId, successor: PeerId): Step[] {
 }
 
 /** Reads from `server` right after `leader` has committed an entry without it. */
-function readAfterCommit<S, M extends PeerMessage>(
-  director: Director<S, M>,
-  leader: PeerId,
-  server: PeerId,
-): Step[] {
+function readAfterCommit(director: Director, leader: PeerId, server: PeerId): Step[] {
   const others = director.voters(leader).filter((id) => id !== server);
   const informed = director.some(others, director.needed(leader));
   // The reply to a call counts for its request, even if it comes from a later term.
@@ -95,11 +87,7 @@ function readAfterCommit<S, M extends PeerMessage>(
   ];
 }
 
-function commitEntry<S, M extends PeerMessage>(
-  director: Director<S, M>,
-  leader: PeerId,
-  followers: readonly PeerId[],
-): Step[] {
+function commitEntry(director: Director, leader: PeerId, followers: readonly PeerId[]): Step[] {
   return [
     { do: 'propose', at: leader },
     ...director.round(leader, director.some(followers, director.needed(leader)), true),
@@ -117,7 +105,7 @@ const COMMANDS = 4;
  * A client retries commands at a server that knows them only from its snapshot. A second client
  * sends commands before and after the retry, and would observe a repeated execution.
  */
-export function retry<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function retry(director: Director): Step[] {
   const { moves } = director;
   const leader = director.newestLeader();
   // Retries matter only if the peer has a service whose history is checked.
@@ -155,7 +143,7 @@ function commitCommands(
 export const OPERATES_ONE_IN = 3;
 
 /** Whether the peer supports membership changes or leadership transfer. */
-export function isOperable<S, M extends PeerMessage>({ moves }: Director<S, M>): boolean {
+export function isOperable({ moves }: Director): boolean {
   const { inputs } = moves.world.peer;
   return inputs.includes('reconfigure') || inputs.includes('transfer');
 }
@@ -164,7 +152,7 @@ export function isOperable<S, M extends PeerMessage>({ moves }: Director<S, M>):
  * Requests a membership change or a transfer, and replicates it to some servers. The leader may
  * then crash or be replaced, leaving the operation half done.
  */
-export function operate<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function operate(director: Director): Step[] {
   const { inputs } = director.moves.world.peer;
   const leader = director.someLeader();
   if (leader === 0) return reign(director);

@@ -17,7 +17,7 @@ export interface Habits {
   readonly cast: readonly PeerId[];
 }
 
-export class Director<S, M extends PeerMessage> {
+export class Director<S = unknown, M extends PeerMessage = PeerMessage> {
   readonly moves: Moves<S, M>;
   readonly dice: Dice;
   readonly cast: readonly PeerId[];

@@ -1,15 +1,11 @@
 /** Macros that delay, repeat or lose messages. */
-import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
+import type { PeerId } from '../../../contract/peer.ts';
 import type { Director } from './director.ts';
 import type { Step } from './script.ts';
 import { countOn } from './protocol-messages.ts';
 
 /** Old messages reach a server, some of them for the second time. */
-export function late<S, M extends PeerMessage>(
-  { dice }: Director<S, M>,
-  at: PeerId,
-  againOneIn = 4,
-): Step[] {
+export function late({ dice }: Director, at: PeerId, againOneIn = 4): Step[] {
   const steps: Step[] = [];
   for (let i = dice.below(4); i >= 0; i--) {
     const again = dice.below(againOneIn) === 0;
@@ -19,7 +15,7 @@ export function late<S, M extends PeerMessage>(
 }
 
 /** Picks a server to receive old messages: a leader, a candidate, or any server. */
-export function listener<S, M extends PeerMessage>({ dice, moves }: Director<S, M>): PeerId {
+export function listener({ dice, moves }: Director): PeerId {
   const wanted = dice.pick(['leader', 'candidate', 'anyone'] as const);
   const first = dice.below(moves.size);
   for (let i = 0; i < moves.size; i++) {
@@ -31,7 +27,7 @@ export function listener<S, M extends PeerMessage>({ dice, moves }: Director<S, 
 }
 
 /** A server crashes, perhaps during a write, and usually restarts. */
-export function bounce<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function bounce(director: Director): Step[] {
   const at = director.anyone();
   const steps: Step[] = [];
   if (director.oneIn(2)) steps.push({ do: director.oneIn(2) ? 'again' : 'late', at });
@@ -41,7 +37,7 @@ export function bounce<S, M extends PeerMessage>(director: Director<S, M>): Step
 }
 
 /** Delivers up to four pending messages per link, and lets every server finish its work. */
-export function calm<S, M extends PeerMessage>({ moves }: Director<S, M>): Step[] {
+export function calm({ moves }: Director): Step[] {
   const steps: Step[] = [];
   for (let from = 1; from <= moves.size; from++) {
     for (let to = 1; to <= moves.size; to++) {

@@ -1,5 +1,5 @@
 /** Macros that change the leader. */
-import type { PeerId, PeerMessage, PeerView } from '../../../contract/peer.ts';
+import type { PeerId, PeerView } from '../../../contract/peer.ts';
 import { hasVote } from '../../../sim/check/quorum.ts';
 import { sameEntry } from '../../../sim/node/commands.ts';
 import { crashAndRestart, burst, exchange, type Director } from './director.ts';
@@ -7,7 +7,7 @@ import { late } from './disorder.ts';
 import type { Step } from './script.ts';
 
 /** One term of leadership: an election, some proposals, and replication to any followers. */
-export function reign<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function reign(director: Director): Step[] {
   const { dice, moves } = director;
   const candidate = nextCandidate(director);
   const steps = elect(director, candidate, votersFor(director, candidate));
@@ -22,7 +22,7 @@ export function reign<S, M extends PeerMessage>(director: Director<S, M>): Step[
 }
 
 /** Chooses a candidate, usually one that can win. The preferred candidates take turns. */
-function nextCandidate<S, M extends PeerMessage>(director: Director<S, M>): PeerId {
+function nextCandidate(director: Director): PeerId {
   const { dice, moves, cast } = director;
   let candidate = director.anyone();
   if (dice.below(10) < 7) {
@@ -36,7 +36,7 @@ function nextCandidate<S, M extends PeerMessage>(director: Director<S, M>): Peer
   return candidate;
 }
 
-function canWin<S, M extends PeerMessage>(director: Director<S, M>, candidate: PeerId): boolean {
+function canWin(director: Director, candidate: PeerId): boolean {
   return (
     hasVote(director.moves.node(candidate)) &&
     votersFor(director, candidate).length >= director.needed(candidate)
@@ -44,10 +44,7 @@ function canWin<S, M extends PeerMessage>(director: Director<S, M>, candidate: P
 }
 
 /** The voters whose logs are no more up-to-date than the candidate's (Raft §5.4.1). */
-function votersFor<S, M extends PeerMessage>(
-  director: Director<S, M>,
-  candidate: PeerId,
-): PeerId[] {
+function votersFor(director: Director, candidate: PeerId): PeerId[] {
   const { moves } = director;
   const { view } = moves.node(candidate);
   return director.voters(candidate).filter((id) => !isNewer(moves.node(id).view, view));
@@ -59,11 +56,7 @@ function isNewer(a: PeerView, b: PeerView): boolean {
 }
 
 /** A candidate requests votes from as many of `voters` as it needs, and retries if it loses. */
-export function elect<S, M extends PeerMessage>(
-  director: Director<S, M>,
-  candidate: PeerId,
-  voters: readonly PeerId[],
-): Step[] {
+export function elect(director: Director, candidate: PeerId, voters: readonly PeerId[]): Step[] {
   const needed = director.needed(candidate);
   const willing = voters.length < needed ? director.voters(candidate) : voters;
   const asked = director.some(willing, needed);
@@ -72,11 +65,7 @@ export function elect<S, M extends PeerMessage>(
   return steps;
 }
 
-function campaign<S, M extends PeerMessage>(
-  director: Director<S, M>,
-  candidate: PeerId,
-  voters: readonly PeerId[],
-): Step[] {
+function campaign(director: Director, candidate: PeerId, voters: readonly PeerId[]): Step[] {
   return [
     ...director.restartDown([candidate, ...voters]),
     ...director.deposeLeaders([candidate]),
@@ -88,7 +77,7 @@ function campaign<S, M extends PeerMessage>(
 }
 
 /** A voter may time out first, and so forget its leader. It may crash while it votes for itself. */
-function rival<S, M extends PeerMessage>({ dice }: Director<S, M>, at: PeerId): Step[] {
+function rival({ dice }: Director, at: PeerId): Step[] {
   const timeout: Step = { do: 'timeout', at };
   const crashes = [timeout, ...crashAndRestart(at)];
   return dice.pick([[], [timeout, { do: 'settle', at }], crashes, crashes]);
@@ -108,7 +97,7 @@ export function ballot(candidate: PeerId, voters: readonly PeerId[]): Step[] {
  * A server that lacks committed entries starts an election. A correct cluster rejects it; a faulty
  * one loses those entries permanently.
  */
-export function unfit<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function unfit(director: Director): Step[] {
   const { moves, dice } = director;
   const lacking = votersLackingCommit(director);
   if (lacking.length === 0) return [];
@@ -125,7 +114,7 @@ export function unfit<S, M extends PeerMessage>(director: Director<S, M>): Step[
 }
 
 /** The voters that lack the newest committed entry. */
-function votersLackingCommit<S, M extends PeerMessage>({ moves }: Director<S, M>): PeerId[] {
+function votersLackingCommit({ moves }: Director): PeerId[] {
   const { ledger } = moves.world;
   const index = ledger.committedIndex;
   const committed = ledger.committedAt(index);
@@ -144,7 +133,7 @@ function votersLackingCommit<S, M extends PeerMessage>({ moves }: Director<S, M>
 }
 
 /** Two candidates of one term ask the same voters, some of whom may crash in between. */
-export function duel<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function duel(director: Director): Step[] {
   const { moves } = director;
   const servers = director
     .some(director.others(0), moves.size)
@@ -195,7 +184,7 @@ function learnTerm(candidate: PeerId, at: PeerId): Step[] {
 }
 
 /** A former leader leads again, and the old messages of its earlier terms arrive. */
-export function comeback<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function comeback(director: Director): Step[] {
   const { dice } = director;
   const candidate = serverWithMostStaleMessages(director);
   if (candidate === 0) return [];
@@ -209,7 +198,7 @@ export function comeback<S, M extends PeerMessage>(director: Director<S, M>): St
 }
 
 /** Returns the server with the most pending messages from past terms, or 0 if there are none. */
-function serverWithMostStaleMessages<S, M extends PeerMessage>({ moves }: Director<S, M>): PeerId {
+function serverWithMostStaleMessages({ moves }: Director): PeerId {
   const { newestLeaderTerm } = moves.world.ledger;
   let best = 0;
   let most = 0;

@@ -9,10 +9,7 @@ import { exchange } from './director.ts';
  * Whether a message is not part of Raft, such as gossip: its kind has no declared meaning and it
  * claims no term. Macros skip such messages and leave them to the random moves.
  */
-export function isAuxiliary<S, M extends PeerMessage>(
-  { world }: Moves<S, M>,
-  event: SimEvent,
-): boolean {
+export function isAuxiliary({ world }: Moves, event: SimEvent): boolean {
   const { kind, term } = event.envelope!;
   if (term !== 0) return false;
   const { meanings, makesClaims, inputs } = world.peer;
@@ -23,11 +20,7 @@ export function isAuxiliary<S, M extends PeerMessage>(
 }
 
 /** The number of Raft's own messages on a link. */
-export function countOn<S, M extends PeerMessage>(
-  moves: Moves<S, M>,
-  from: PeerId,
-  to: PeerId,
-): number {
+export function countOn(moves: Moves, from: PeerId, to: PeerId): number {
   if (moves.allClaimTerms) return moves.onLink(from, to).length;
   let count = 0;
   for (const event of moves.onLink(from, to)) if (!isAuxiliary(moves, event)) count++;
@@ -35,12 +28,7 @@ export function countOn<S, M extends PeerMessage>(
 }
 
 /** Delivers the `nth` of Raft's own messages on a link, counted from 0. */
-export function deliverOwn<S, M extends PeerMessage>(
-  moves: Moves<S, M>,
-  from: PeerId,
-  to: PeerId,
-  nth: number,
-): SimEvent | null {
+export function deliverOwn(moves: Moves, from: PeerId, to: PeerId, nth: number): SimEvent | null {
   const link = moves.onLink(from, to);
   if (moves.allClaimTerms && nth < link.length) return moves.deliver(from, to, nth);
   for (let place = 0, left = nth; place < link.length; place++) {
@@ -51,11 +39,7 @@ export function deliverOwn<S, M extends PeerMessage>(
 }
 
 /** The newest of Raft's own messages on a link. */
-export function newestOn<S, M extends PeerMessage>(
-  moves: Moves<S, M>,
-  from: PeerId,
-  to: PeerId,
-): SimEvent | undefined {
+export function newestOn(moves: Moves, from: PeerId, to: PeerId): SimEvent | undefined {
   return moves.onLink(from, to).findLast((event) => !isAuxiliary(moves, event));
 }
 
@@ -63,10 +47,7 @@ export function newestOn<S, M extends PeerMessage>(
  * For a peer that makes calls, the place from which all messages on a link must arrive, because each
  * holds up its caller. Those of earlier terms do not, nor does a vote request that others follow.
  */
-export function firstAwaited<S, M extends PeerMessage>(
-  moves: Moves<S, M>,
-  link: readonly SimEvent[],
-): number {
+export function firstAwaited(moves: Moves, link: readonly SimEvent[]): number {
   const newest = Math.max(...link.map((event) => moves.termOf(event)));
   const isOver = (event: SimEvent): boolean =>
     (moves.termOf(event) > 0 && moves.termOf(event) < newest) ||
@@ -75,11 +56,7 @@ export function firstAwaited<S, M extends PeerMessage>(
 }
 
 /** Whether the newest message from `candidate` to `voter` asks for support in a pre-vote. */
-export function isPreVotePending<S, M extends PeerMessage>(
-  moves: Moves<S, M>,
-  candidate: PeerId,
-  voter: PeerId,
-): boolean {
+export function isPreVotePending(moves: Moves, candidate: PeerId, voter: PeerId): boolean {
   const newest = newestOn(moves, candidate, voter);
   if (newest === undefined) return false;
   return moves.world.peer.meanings[newest.envelope!.kind] === 'pre-vote request';

@@ -1,15 +1,11 @@
 /** Macros that replicate and compact logs. */
-import type { PeerMessage } from '../../../contract/peer.ts';
 import { crashAndRestart, burst, exchange, type Director } from './director.ts';
 import { late } from './disorder.ts';
 import { elect } from './elections.ts';
 import type { Step } from './script.ts';
 
 /** A leader replicates to some followers. */
-export function replicate<S, M extends PeerMessage>(
-  director: Director<S, M>,
-  leader = director.someLeader(),
-): Step[] {
+export function replicate(director: Director, leader = director.someLeader()): Step[] {
   const { dice, moves } = director;
   if (leader === 0) return [];
   const followers = director.some(director.others(leader), 1 + dice.below(moves.size - 1 || 1));
@@ -26,7 +22,7 @@ export function replicate<S, M extends PeerMessage>(
  * A leader's entries are on the disks of some followers before they are on its own, and then it
  * crashes.
  */
-export function hasty<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function hasty(director: Director): Step[] {
   const leader = director.someLeader();
   if (leader === 0) return [];
   const needed = director.needed(leader);
@@ -45,7 +41,7 @@ export function hasty<S, M extends PeerMessage>(director: Director<S, M>): Step[
  * then hears from the previous leader. This needs five servers, so that the election can do without
  * the follower's vote.
  */
-export function relapse<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function relapse(director: Director): Step[] {
   const leader = director.newestLeader();
   if (leader === 0) return [];
   const needed = director.needed(leader);
@@ -69,7 +65,7 @@ export function relapse<S, M extends PeerMessage>(director: Director<S, M>): Ste
 /**
  * A deposed leader keeps replicating to a server that may know or may have forgotten its successor.
  */
-export function revenant<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function revenant(director: Director): Step[] {
   const leader = director.oldLeader();
   if (leader === 0) return [];
   const followers = director.some(director.others(leader), 1);
@@ -85,7 +81,7 @@ export function revenant<S, M extends PeerMessage>(director: Director<S, M>): St
 }
 
 /** A server compacts entries that others may still need; then an old message may reach it. */
-export function compact<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function compact(director: Director): Step[] {
   const leader = director.someLeader();
   const at = leader === 0 || director.oneIn(2) ? director.anyone() : leader;
   const steps: Step[] = director.oneIn(2) ? [{ do: 'settle', at }] : [];
@@ -98,7 +94,7 @@ export function compact<S, M extends PeerMessage>(director: Director<S, M>): Ste
  * A leader commits with a majority, compacts its log, and sends a snapshot to the server left
  * behind. Other messages between the two arrive before or after it.
  */
-export function overtake<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
+export function overtake(director: Director): Step[] {
   const { dice, moves } = director;
   const leader = director.someLeader();
   const [laggard, ...others] = director.some(director.others(leader), moves.size);

@@ -200,7 +200,7 @@ export class Cycle {
 const MEANWHILE: readonly Action[] = ['snapshot', 'snapshot', 'propose', 'propose', 'reconfigure'];
 
 /** The slots of a server's running timers that have no declared meaning. */
-function runningTimers<S, M extends PeerMessage>(moves: Moves<S, M>, id: PeerId): number[] {
+function runningTimers(moves: Moves, id: PeerId): number[] {
   const { timers } = moves.node(id);
   const slots = timers.names.map((_, slot) => slot);
   return slots.filter((slot) => timers.isRunning(slot) && timers.meanings[slot] === null);
