@@ -2,7 +2,8 @@
  * Encodes a recorded run as the page's payload: columns (see columns/pack.ts) that decode.ts reads.
  * It must not use Node, because the page's engine encodes branches with it.
  */
-import { conflictOf, type Conflict } from '../record/cause/conflict.ts';
+import { conflictOf } from '../record/cause/conflict.ts';
+import type { Conflict } from '../record/cause/conflict-type.ts';
 import { findFileCrashes } from '../record/cause/file-crashes.ts';
 import { joinEvents } from '../record/format/grouping.ts';
 import {

@@ -5,7 +5,7 @@ import type { ExecutedCode } from '../lib/executed-code.ts';
 import { locateConflict, locateEvents } from '../project/source/locate.ts';
 import { recordCode } from '../project/source/record-code.ts';
 import { SourceText } from '../project/source/source-text.ts';
-import type { Conflict } from '../record/cause/conflict.ts';
+import type { Conflict } from '../record/cause/conflict-type.ts';
 import { findFileCrashes } from '../record/cause/file-crashes.ts';
 import { openingRows } from '../record/cause/opening-rows.ts';
 import type { Recording } from '../record/recording.ts';

@@ -2,7 +2,7 @@
 import type { Peer } from '../../contract/peer.ts';
 import { hashAt } from '../../project/files/decided-run.ts';
 import { locateConflict } from '../../project/source/locate.ts';
-import type { Conflict } from '../../record/cause/conflict.ts';
+import type { Conflict } from '../../record/cause/conflict-type.ts';
 import { Recording } from '../../record/recording.ts';
 import { previewsOf, WHOLE, withCut } from '../../search/shrink/early-cut.ts';
 import { symptomOf } from '../../sim/check/signature.ts';

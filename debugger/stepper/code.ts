@@ -8,7 +8,7 @@ import {
   type ListedCall,
 } from '../../lib/executed-code.ts';
 import { wrap, wrapBelow } from '../../lib/wrap.ts';
-import { withSources } from '../../record/cause/conflict.ts';
+import { withSources } from '../../record/cause/sources.ts';
 import { openingRows } from '../../record/cause/opening-rows.ts';
 import { plural } from '../../record/format/format.ts';
 import { rejectArgument, truncateLine, type Stepping } from './command.ts';

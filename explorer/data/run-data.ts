@@ -3,7 +3,7 @@
  * and needs the peer's code only for branches. At position k, events 0 to k - 1 have been executed.
  */
 import type { ExecutedCode } from '../../lib/executed-code.ts';
-import type { Conflict } from '../../record/cause/conflict.ts';
+import type { Conflict } from '../../record/cause/conflict-type.ts';
 import type { DisabledCheck } from '../../record/format/checks.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
 import type { TestOutline } from './test-run.ts';

@@ -1,7 +1,7 @@
 /** Explains the failed lab run of lab-style servers, which cannot be shrunk. */
 import type { LabSubject } from '../project/subject.ts';
 import { locateConflict } from '../../project/source/locate.ts';
-import type { Conflict } from '../../record/cause/conflict.ts';
+import type { Conflict } from '../../record/cause/conflict-type.ts';
 import { optionalCheckNames } from '../../sim/check/invariants/rules.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import { registeredTest, type LabFinding } from './runs.ts';

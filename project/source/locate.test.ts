@@ -19,7 +19,7 @@ import { whyUntraced } from '../../record/untraced.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { listedSuspects, suspectRequests } from '../../record/cause/conflict.ts';
+import { listedSuspects, suspectRequests } from '../../record/cause/sources.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';

@@ -7,7 +7,7 @@ import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
-import { suspectRequests } from './conflict.ts';
+import { suspectRequests } from './sources.ts';
 import { identify as identifyFailure, identityOf } from './identity.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 

@@ -1,6 +1,6 @@
 /** Chooses the line at which a debugger opens an event. */
 import type { HistoryRow } from '../source.ts';
-import type { Conflict } from './conflict.ts';
+import type { Conflict } from './conflict-type.ts';
 
 /**
  * Orders the rows that have a line, as those that rank before the lines of the suspects and those that rank after.

@@ -9,7 +9,7 @@ import { Cluster } from '../../api/cluster/index.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { violationIn } from '../../test/violation-in.ts';
 import { findingLines } from '../counterexample/report.ts';
-import { withSources } from './conflict.ts';
+import { withSources } from './sources.ts';
 import { untracedHistory } from '../history/history.ts';
 
 function disagreementOf(faulty) {

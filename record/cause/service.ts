@@ -10,7 +10,7 @@ import { textOf } from '../../sim/node/values.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Recording } from '../recording.ts';
 import type { Focus, Locator, ServiceCall } from '../source.ts';
-import type { Conflict } from './conflict.ts';
+import type { Conflict } from './conflict-type.ts';
 import { findFileCrashes } from './file-crashes.ts';
 import type { FindingKind } from './kinds.ts';
 import type { Side } from './references.ts';

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { send, Sketch } from '../../test/reports/sketch.ts';
-import { describeLines, diagnosisRows, withSources } from './conflict.ts';
+import { describeLines, diagnosisRows } from './print.ts';
+import { withSources } from './sources.ts';
 
 const row = (event, line, isContext = false) => ({
   event,

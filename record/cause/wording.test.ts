@@ -27,7 +27,8 @@ jest.doMock('../../sim/check/violation.ts', () => {
 });
 
 const { MARKS, recordingOfBug } = jest.requireActual('../../test/marked-bugs.ts');
-const { conflictOf, suspectRequests } = jest.requireActual('./conflict.ts');
+const { conflictOf } = jest.requireActual('./conflict.ts');
+const { suspectRequests } = jest.requireActual('./sources.ts');
 const { identify } = jest.requireActual('./identity.ts');
 
 function diagnose(bug, isChanged) {

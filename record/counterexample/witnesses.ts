@@ -3,7 +3,8 @@
  * leader of a term. A reader looks for them next, and their causal pasts are part of the
  * violation's.
  */
-import { conflictOf, type Conflict, type Side } from '../cause/conflict.ts';
+import { conflictOf, type Side } from '../cause/conflict.ts';
+import type { Conflict } from '../cause/conflict-type.ts';
 import { resolveReference } from '../cause/references.ts';
 import { clocksOf, type Cone } from '../causality.ts';
 import type { RunRecord } from './record.ts';

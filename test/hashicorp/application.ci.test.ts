@@ -7,7 +7,7 @@ import { fuzz as runCampaign } from '../../api/fuzz.ts';
 import { drawSeed } from '../../host/class/testing.ts';
 import { hashicorpPeer, ownStore } from '../../host/index.ts';
 import { locateConflict } from '../../project/source/locate.ts';
-import { linesToLookAt } from '../../record/cause/conflict.ts';
+import { linesToLookAt } from '../../record/cause/sources.ts';
 import { findDeviation } from '../../record/cause/deviations.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { Recording } from '../../record/recording.ts';

@@ -6,7 +6,7 @@ import { beforeAll, expect, jest, test } from '@jest/globals';
 import { LEASE_MS } from '../../examples/lock/lock.ts';
 import { hashicorpPeer } from '../../host/index.ts';
 import { locateConflict } from '../../project/source/locate.ts';
-import { linesToLookAt } from '../../record/cause/conflict.ts';
+import { linesToLookAt } from '../../record/cause/sources.ts';
 import { describeWithHashicorp, goProject, IS_DEBIAN } from '../go-libraries/tools.ts';
 import { sized } from '../tier.ts';
 import { firstFailure } from './first-failure.ts';

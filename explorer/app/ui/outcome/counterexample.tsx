@@ -4,7 +4,8 @@
  */
 import { formatPosition, plural } from '../../../../record/format/format.ts';
 import { useContext, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { Conflict, Side } from '../../../../record/cause/conflict.ts';
+import type { Conflict } from '../../../../record/cause/conflict-type.ts';
+import type { Side } from '../../../../record/cause/conflict.ts';
 import type { ServerData } from '../../../data/run-data.ts';
 import type { Scene } from '../../diagram/scene.ts';
 import { outlineViolation } from '../../model/summary.ts';
