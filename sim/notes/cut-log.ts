@@ -1,7 +1,7 @@
 /** A class with files hides entries from the checks if it cuts its log before it takes its snapshot. */
 import type { ReportNote } from '../../lib/notes.ts';
-import type { InvariantContext } from './invariant.ts';
-import { withNotes, type Violation } from './violation.ts';
+import type { InvariantContext } from '../check/invariant.ts';
+import { withNotes, type Violation } from '../check/violation.ts';
 
 const CUT_BEFORE_SNAPSHOT: ReportNote = {
   code: 'cut-before-snapshot',
