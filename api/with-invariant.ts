@@ -3,7 +3,7 @@ import type { Peer } from '../contract/index.ts';
 import type { ClassShown } from '../host/realm/runtime.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { withMembers } from '../lib/with-members.ts';
-import { Freezer } from '../lib/freeze.ts';
+import { Freezer } from '../lib/values/freeze.ts';
 import { allChecks } from '../sim/check/invariants/catalogue.ts';
 import { declareOwnName, type Checked, type StateInvariant } from '../sim/check/invariants/own.ts';
 import { checkPeer } from '../sim/peer/check-peer.ts';

@@ -5,7 +5,7 @@
  * is not enough. This module is pure, and also runs in browsers.
  */
 import type { RaftSimError } from '../lib/errors.ts';
-import { ExitCode, exitCodeFor } from '../lib/exit-codes.ts';
+import { ExitCode, exitCodeFor } from '../lib/node/exit-codes.ts';
 import { plural } from '../record/format/format.ts';
 import type { CheckResult } from '../sim/check/invariants/catalogue.ts';
 import type { RunOutcome } from '../sim/run.ts';

@@ -1,8 +1,8 @@
 /** The copy of a guest's bundle that has counters, which the runs of a campaign use. */
 import { sep } from 'node:path';
 import { getEnvironmentData } from 'node:worker_threads';
-import { shareWithWorkers } from '../lib/inheritance.ts';
-import { countableCode, COUNTERS, countersOf } from '../lib/code-counters.ts';
+import { shareWithWorkers } from '../lib/node/inheritance.ts';
+import { countableCode, COUNTERS, countersOf } from '../lib/node/code-counters.ts';
 import { IN_REALM, isGuestFile, PACKAGE_ROOT, registerInlineMap, type Bundle } from './bundle.ts';
 import { addCounters, type CountableBundle, type CountedBundle } from './counters/add-counters.ts';
 import type { CountedGuest } from './realm/node-realm.ts';

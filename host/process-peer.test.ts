@@ -19,7 +19,7 @@ import { leading, sized } from '../test/tier.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { startServer } from './lines/testing/one-server.ts';
 import { releaseIdle } from './process/idle.ts';
-import { setProgramPatience } from '../lib/program-waits.ts';
+import { setProgramPatience } from '../lib/node/program-waits.ts';
 import { getSupervisor } from './process/supervisor.ts';
 import { processPeer } from './process-peer.ts';
 import { ciTest, nightlyTest } from '../test/tiered-test.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { inheritance } from '../lib/inheritance.ts';
+import { inheritance } from '../lib/node/inheritance.ts';
 import { sharedTrials } from './shared-trials.ts';
 
 const isShared = (cache: object): boolean => [...inheritance().values()].includes(cache);

@@ -1,7 +1,7 @@
 /** Passes what the main thread has learned about a class to its workers, which then need no trial run. */
 import { createHash } from 'node:crypto';
 import { getEnvironmentData, isMainThread } from 'node:worker_threads';
-import { shareWithWorkers } from '../lib/inheritance.ts';
+import { shareWithWorkers } from '../lib/node/inheritance.ts';
 import type { Findings, Overrides } from './class/calibration.ts';
 import type { TrialCache } from './class/learn.ts';
 

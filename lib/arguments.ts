@@ -23,7 +23,7 @@ export class Arguments {
 
   /** An object that has all of `members`. */
   object(path: string, value: unknown, ...members: readonly string[]): this {
-    this.that(path, value, isObject(value), 'an object');
+    this.that(path, value, isRecord(value), 'an object');
     for (const name of members) {
       if (Reflect.get(value as object, name) !== undefined) continue;
       this.that(`${path}.${name}`, undefined, false, 'a value');
@@ -59,7 +59,7 @@ export class Arguments {
 
   /** A recorded run. */
   recording(path: string, value: unknown): this {
-    const isValid = isObject(value) && 'events' in value && 'peer' in value;
+    const isValid = isRecord(value) && 'events' in value && 'peer' in value;
     return this.that(path, value, isValid, 'a Recording');
   }
 }
@@ -68,6 +68,6 @@ export function argumentsOf(source: string): Arguments {
   return new Arguments(source);
 }
 
-export function isObject(value: unknown): value is object {
+export function isRecord(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { packAnswer, unpackAnswer } from '../host/realm/answers.ts';
 import { check } from '../linearizability/index.ts';
-import { agreeBeyondFields, hiddenContentOf, hiddenDifference } from './hidden-content.ts';
+import { agreeBeyondFields, hiddenContentOf, hiddenDifference } from './values/hidden-content.ts';
 import { hideWarnings } from '../test/expected-warnings.ts';
 
 hideWarnings('RAFT_SIM_PARTLY_COMPARED');

@@ -1,7 +1,7 @@
 /** The library's warnings. Node prints them under every test runner, even one that hides the console. */
 /* oxlint-disable no-restricted-globals -- only the library's entry points warn, and never the engine */
+import { abridge } from './arrays.ts';
 import { printable } from './errors.ts';
-import { describeUnread, UNREAD_REMEDY } from './hidden-content.ts';
 import type { ReportNote } from './notes.ts';
 
 interface Process {
@@ -34,6 +34,16 @@ export function warnOfWrongAnswers(notes: readonly ReportNote[] = []): void {
   for (const { code, text } of notes)
     warnOnce(code === 'omitted-run' ? 'RAFT_SIM_OMITTED' : 'RAFT_SIM_WRONG_ANSWER', text);
 }
+
+const MAX_LISTED = 6;
+
+/** Names what a pass leaves untested, for a list of `HiddenContent.unread` that is not empty. */
+export function describeUnread(unread: readonly string[]): string {
+  return `content hidden in ${abridge(unread, MAX_LISTED)} (only fields and getters were compared)`;
+}
+
+export const UNREAD_REMEDY =
+  'give such answers and states a `toJSON` that returns all their content';
 
 /** Completes a clause of `RunOutcome.stubGaps`. */
 export function describeStubGap(gap: string): string {

@@ -4,8 +4,8 @@ import { RegisterSearch, type PartitionSearch } from './search/partition-search.
 import { argumentsOf } from '../lib/arguments.ts';
 import { ConfirmedSearch } from './search/confirmed-search.ts';
 import { isRegister, register } from './model/register.ts';
-import { hiddenContentOf, withUnread } from '../lib/hidden-content.ts';
-import { isObject } from '../lib/values.ts';
+import { hiddenContentOf, withUnread } from '../lib/values/hidden-content.ts';
+import { isObject } from '../lib/values/values.ts';
 import { warnOfGaps } from '../lib/warnings.ts';
 
 /** The operations of one partition (see `Model.part`), in order of invocation. */

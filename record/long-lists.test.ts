@@ -1,7 +1,7 @@
 /** Long lists are frozen, copied and compared without visiting their unchanged items. */
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../contract/peer.ts';
-import { Freezer } from '../lib/freeze.ts';
+import { Freezer } from '../lib/values/freeze.ts';
 import { copying, longRun } from '../test/long-run.ts';
 import { diff } from './diff.ts';
 import { Recording } from './recording.ts';

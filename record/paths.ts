@@ -3,7 +3,7 @@
  * `state.votes`. The stepper, predicates and the explorer all resolve and validate them here.
  */
 import { childrenOf, isLog, LOG_FIELDS } from '../sim/node/values.ts';
-import { isMap, isSet } from '../lib/values.ts';
+import { isMap, isSet } from '../lib/values/values.ts';
 
 export type Path = readonly string[];
 

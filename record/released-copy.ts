@@ -1,7 +1,7 @@
 /** Copies a mutable state as `serverAt` and `Recording.ownStateIn` return it, without its private class fields. */
 import type { PeerMessage } from '../contract/peer.ts';
 import { commonPrefix, isLongList } from '../lib/arrays.ts';
-import { isMap, isSet, tagOf } from '../lib/values.ts';
+import { isMap, isSet, tagOf } from '../lib/values/values.ts';
 import { CapturedLog } from '../sim/peer/mutable/captured-view.ts';
 import type { Memento } from '../sim/peer/mutable/replaying-peer.ts';
 import { isEntry, isLog } from '../sim/node/values.ts';

@@ -1,7 +1,7 @@
 /** Generates the sections of docs/reference that list the error codes and the checks. */
 import { readFileSync } from 'node:fs';
 import type { ErrorCode } from '../lib/errors.ts';
-import { exitCodeFor } from '../lib/exit-codes.ts';
+import { exitCodeFor } from '../lib/node/exit-codes.ts';
 import { allChecks, type Check } from '../sim/check/invariants/catalogue.ts';
 import { OBSERVATIONS, observationsOf } from '../sim/check/observations.ts';
 

@@ -1,6 +1,6 @@
 /** Rewrites each `await` at the top level of a module, because CommonJS has none. */
 import type * as Parser from '@babel/parser';
-import { loadOnDemand } from '../../lib/on-demand.ts';
+import { loadOnDemand } from '../../lib/node/on-demand.ts';
 
 /** The members of Babel's nodes that matter here. */
 interface Node {

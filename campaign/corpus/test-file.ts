@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { jestCommand, placeJestTest, type JestTest } from '../../project/files/jest-setup.ts';
-import { shellQuote } from '../../lib/shell.ts';
+import { shellQuote } from '../../lib/node/shell.ts';
 import { packageManagerOf } from '../../project/files/package-manager.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { describeDecision, describeReceipt } from '../../record/format/events.ts';

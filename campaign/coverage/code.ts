@@ -10,7 +10,7 @@ import {
   type CodeBlock,
   type CountedCode,
   type ReachedCode,
-} from '../../lib/code-counters.ts';
+} from '../../lib/node/code-counters.ts';
 import { printable } from '../../lib/errors.ts';
 import type { CodeCoverage, UnreachedCode } from '../../project/config/reporter.ts';
 import { plural } from '../../record/format/format.ts';

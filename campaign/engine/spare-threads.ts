@@ -1,5 +1,5 @@
 /** Threads that are started before they have work, such as for the next round of `fuzz --watch`. */
-import { inheritance } from '../../lib/inheritance.ts';
+import { inheritance } from '../../lib/node/inheritance.ts';
 import { currentSetup } from '../../project/config/under-test.ts';
 import { createThreads, type Threads } from './threads.ts';
 

@@ -6,7 +6,7 @@ import { describeReason } from '../../record/format/notes.ts';
 import { NONE, type Peer } from '../../contract/peer.ts';
 import { describeDecision } from '../../record/format/events.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { withBinding } from '../../lib/program-waits.ts';
+import { withBinding } from '../../lib/node/program-waits.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';

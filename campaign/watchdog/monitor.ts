@@ -4,7 +4,7 @@
  */
 import { writeSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
-import { isStepTimeoutSuspended, programWaitTicks } from '../../lib/program-waits.ts';
+import { isStepTimeoutSuspended, programWaitTicks } from '../../lib/node/program-waits.ts';
 import { askIfDebugged, locateMainThread } from './inspector.ts';
 
 /** Each array holds one counter, which the main thread increments. */

@@ -1,1 +1,1 @@
-export { ExitCode, exitCodeFor } from '../../lib/exit-codes.ts';
+export { ExitCode, exitCodeFor } from '../../lib/node/exit-codes.ts';

@@ -7,7 +7,7 @@ import { isAbsolute, relative, sep } from 'node:path';
 import { repositoryRoot } from '../../project/files/find-upwards.ts';
 import type { CampaignReport, ReportedFailure } from '../../project/config/reporter.ts';
 import { printable, systemErrorCode } from '../../lib/errors.ts';
-import { codeBlock, htmlText, markdownText } from '../../lib/markdown.ts';
+import { codeBlock, htmlText, markdownText } from '../../lib/node/markdown.ts';
 import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 import { shorten as shortenTo } from './format.ts';

@@ -9,6 +9,7 @@ import { ValueKind } from './fields.ts';
 import { asTexts, differences } from '../../record/shown/differences.ts';
 import { isRepeated } from '../../record/shown/server.ts';
 import { partAt } from '../../record/shown/values.ts';
+import { isObject } from '../../lib/values/values.ts';
 
 /** A changed leaf. A safe integer is a number, any other value is text, and null means absent. */
 export interface LeafChange {
@@ -77,10 +78,6 @@ function displayPath(path: string, hasProgress: boolean): string {
 
 function remark(words: string): LeafChange {
   return { path: 'state', before: null, after: shorten(words, REMARK_LENGTH) };
-}
-
-function isObject(value: unknown): boolean {
-  return typeof value === 'object' && value !== null;
 }
 
 function asInteger(value: unknown): number | undefined {

@@ -3,7 +3,7 @@
  * a text of its own, so an event that leaves it alone does not print or store it again.
  */
 import { isLongList } from '../../lib/arrays.ts';
-import { isObject } from '../../lib/values.ts';
+import { isObject } from '../../lib/values/values.ts';
 import { showIndented } from '../../record/shown/values.ts';
 import type { Packer } from '../columns/pack.ts';
 import { referenceTo } from './fields.ts';

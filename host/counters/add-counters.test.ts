@@ -7,7 +7,7 @@ import { expect, test } from '@jest/globals';
 import { buildSync, transformSync } from 'esbuild';
 import { measureCode } from '../../campaign/coverage/code.ts';
 import { formatLcov } from '../../cli/output/lcov.ts';
-import { CodeObserver, countableCode, COUNTERS, countersOf } from '../../lib/code-counters.ts';
+import { CodeObserver, countableCode, COUNTERS, countersOf } from '../../lib/node/code-counters.ts';
 import type { CodeCoverage } from '../../project/config/reporter.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { withoutProbes } from '../realm/instrument.ts';

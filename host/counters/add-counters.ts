@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, relative, resolve, sep } from 'node:path';
 import type * as Codec from '@jridgewell/sourcemap-codec';
-import type { CountedCode } from '../../lib/code-counters.ts';
+import type { CountedCode } from '../../lib/node/code-counters.ts';
 import { decodeSource } from '../../lib/source-locations.ts';
 import { BlockFinder, type Origin } from './blocks.ts';
 import {

@@ -1,6 +1,6 @@
 /** Divides the functions of a bundle into blocks, and says where the counter of each belongs. */
 import type { AnyNode, Function as FunctionNode, Node, Program } from 'acorn';
-import { COUNTERS, type CodeBlock } from '../../lib/code-counters.ts';
+import { COUNTERS, type CodeBlock } from '../../lib/node/code-counters.ts';
 import { calls, type Insertion } from './syntax.ts';
 
 /** A place in one of the user's files. The line counts from 1. */

@@ -1,5 +1,5 @@
 /** Reads and checks the syntax of a bundle, for the code that rewrites it. */
-import { loadOnDemand } from '../../lib/on-demand.ts';
+import { loadOnDemand } from '../../lib/node/on-demand.ts';
 import { Script } from 'node:vm';
 import type * as Acorn from 'acorn';
 

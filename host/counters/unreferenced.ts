@@ -2,7 +2,7 @@
  * Finds the functions and classes that the bundler has dropped because nothing refers to them. They
  * are in no bundle to parse, so this reads the source, where each begins at the left margin.
  */
-import type { CodeBlock } from '../../lib/code-counters.ts';
+import type { CodeBlock } from '../../lib/node/code-counters.ts';
 
 const DEFINITION =
   /^(?:export )?(?:default )?(?:(?:abstract )?class |(?:async )?function\b[ *]*|(?:const|let|var) (?=[\w$]+(?::.*)? = (?:async )?(?:function\b|class\b|[(<].*=>|\($|[\w$]+ =>)))([\w$]+)/;

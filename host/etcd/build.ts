@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { getEnvironmentData } from 'node:worker_threads';
-import { shareWithWorkers } from '../../lib/inheritance.ts';
+import { shareWithWorkers } from '../../lib/node/inheritance.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { cacheDirectory, findCached, storeCached } from '../toolchain/cache.ts';
 import { compilationKey, compile, type Compilation } from '../toolchain/compile.ts';

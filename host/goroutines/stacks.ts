@@ -8,7 +8,7 @@ import {
   namedFrames,
   printedFrames,
   type NamedFrame,
-} from '../../lib/go-stacks.ts';
+} from '../../lib/node/go-stacks.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
 
 /** What reports call the user's files, by their paths in stack traces. */

@@ -1,6 +1,6 @@
 /** Resolves the return addresses that guest/shared/record.go records into the user's lines. */
 import type { SourceLocation, SourceNote } from '../../contract/index.ts';
-import { withoutPackage } from '../../lib/go-stacks.ts';
+import { withoutPackage } from '../../lib/node/go-stacks.ts';
 import type { GoCrash } from './stacks.ts';
 
 export type Stack = readonly SourceLocation[];

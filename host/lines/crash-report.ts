@@ -1,5 +1,5 @@
 /** Finds the reason and the source line in what a runtime prints when a program crashes. */
-import { belowPanic, goroutinesIn, printedFrames } from '../../lib/go-stacks.ts';
+import { belowPanic, goroutinesIn, printedFrames } from '../../lib/node/go-stacks.ts';
 import { framesOf } from '../../sim/peer/thrown.ts';
 
 export interface Crash {

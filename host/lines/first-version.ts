@@ -12,7 +12,7 @@ import {
   type PeerMessage,
   type Role,
 } from '../../contract/index.ts';
-import { isObject } from '../../lib/arguments.ts';
+import { isRecord } from '../../lib/arguments.ts';
 import { closest } from '../../lib/errors.ts';
 import { envelope, SIMULATOR } from './input.ts';
 import { UNNUMBERED, type Reply, type ViewChange } from './reply.ts';
@@ -99,7 +99,7 @@ function readView(view: unknown): ViewChange {
 }
 
 function expectObject(path: string, value: unknown): Fields {
-  return isObject(value) ? (value as Fields) : reject(value, 'an object', path);
+  return isRecord(value) ? (value as Fields) : reject(value, 'an object', path);
 }
 
 function readServer(path: string, name: unknown): PeerId {

@@ -9,7 +9,7 @@ import {
   type Snapshot,
   type SourceNote,
 } from '../../contract/index.ts';
-import { isObject } from '../../lib/arguments.ts';
+import { isRecord } from '../../lib/arguments.ts';
 import {
   anything,
   base64,
@@ -82,7 +82,7 @@ export const snapshot: Shape<Snapshot> = named(
 
 export const message: Shape<PeerMessage> = named('message', {
   read(value) {
-    if (!isObject(value)) reject(value, 'an object');
+    if (!isRecord(value)) reject(value, 'an object');
     const { type } = value as Partial<PeerMessage>;
     return typeof type === 'string' ? (value as PeerMessage) : reject(type, 'a string', 'type');
   },

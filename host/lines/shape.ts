@@ -6,7 +6,7 @@
  * error is built only while it propagates.
  */
 import { NONE, type PeerId } from '../../contract/index.ts';
-import { isObject } from '../../lib/arguments.ts';
+import { isRecord } from '../../lib/arguments.ts';
 import { closest, describeValue } from '../../lib/errors.ts';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
@@ -158,7 +158,7 @@ export function list<T>({ read, schema }: Shape<T>): Shape<T[]> {
 export function pairs<K, V>(key: Shape<K>, item: Shape<V>): Shape<(readonly [K, V])[]> {
   return {
     read(value) {
-      if (!isObject(value)) reject(value, 'an object');
+      if (!isRecord(value)) reject(value, 'an object');
       return Object.keys(value).map((name) => {
         try {
           return [key.read(name), item.read((value as Fields)[name])];
@@ -189,7 +189,7 @@ export function record<F extends FieldShapes>(shapes: F): Shape<RecordOf<F>> {
   );
   return {
     read(value) {
-      if (!isObject(value)) reject(value, 'an object');
+      if (!isRecord(value)) reject(value, 'an object');
       const given = value as Fields;
       let present = 0;
       for (const name in given) {
@@ -246,7 +246,7 @@ export function variants<V extends FieldShapes>(
   if (implied !== undefined) byName.set(undefined, shapes[implied]!);
   return {
     read(value) {
-      if (!isObject(value)) reject(value, 'an object');
+      if (!isRecord(value)) reject(value, 'an object');
       const name = (value as Fields)[key];
       const shape = byName.get(name) ?? reject(name, expectedName(name, Object.keys(shapes)), key);
       return shape.read(value) as ValueOf<V[keyof V]>;

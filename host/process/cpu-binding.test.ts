@@ -1,6 +1,6 @@
 /** The binding policy, against a model of /proc and `taskset`. @isolated */
 import { expect, test } from '@jest/globals';
-import { BINDING, bindingState, onUnbind, withBinding } from '../../lib/program-waits.ts';
+import { BINDING, bindingState, onUnbind, withBinding } from '../../lib/node/program-waits.ts';
 import { BINDING_SOURCE } from './cpu-binding.ts';
 
 const [THREAD, PROGRAM] = [11, 22];

@@ -8,7 +8,7 @@
  * need no coordination. It needs Linux and `taskset`, and `RAFT_SIM_PIN=0` turns it off.
  */
 import { readlinkSync } from 'node:fs';
-import { BINDING } from '../../lib/program-waits.ts';
+import { BINDING } from '../../lib/node/program-waits.ts';
 
 /** Returns the kernel's ID of the calling thread, or null if the system does not show it. */
 export function kernelThreadId(): number | null {

@@ -1,7 +1,7 @@
 /** @isolated */
 import v8 from 'node:v8';
 import { expect, jest, test } from '@jest/globals';
-import { allowBinding } from '../../lib/program-waits.ts';
+import { allowBinding } from '../../lib/node/program-waits.ts';
 import { limitInlining } from './inlining.ts';
 
 test("sets the flag once, and never in the thread of a library's caller", () => {

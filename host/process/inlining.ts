@@ -4,7 +4,7 @@
  * code costs more CPU time than 100,000 steps do. No run depends on the setting.
  */
 import { setFlagsFromString } from 'node:v8';
-import { BINDING, bindingState } from '../../lib/program-waits.ts';
+import { BINDING, bindingState } from '../../lib/node/program-waits.ts';
 
 /** In bytes of bytecode. This still admits accessors. V8's default is 460. */
 const MAX_INLINED_SIZE = 30;

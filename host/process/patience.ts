@@ -3,8 +3,8 @@
  * threads, before it is reported, so only the first timeout of a program takes its full time.
  */
 import { getEnvironmentData } from 'node:worker_threads';
-import { shareWithWorkers } from '../../lib/inheritance.ts';
-import { programPatienceMs } from '../../lib/program-waits.ts';
+import { shareWithWorkers } from '../../lib/node/inheritance.ts';
+import { programPatienceMs } from '../../lib/node/program-waits.ts';
 
 /** Starting an interpreter can be slow on a loaded machine. */
 const START_MS = 30_000;

@@ -11,7 +11,7 @@ import {
   Worker,
   type MessagePort,
 } from 'node:worker_threads';
-import { bindingState, onUnbind, programWaitTicks } from '../../lib/program-waits.ts';
+import { bindingState, onUnbind, programWaitTicks } from '../../lib/node/program-waits.ts';
 import { BINDING_SOURCE, kernelThreadId } from './cpu-binding.ts';
 
 export interface Start {

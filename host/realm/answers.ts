@@ -1,5 +1,5 @@
 /** Carries a store's answer out of its realm as JSON, with boxes for what JSON would lose. */
-import { isCode, isObject, kindOf, partsOf } from '../../lib/values.ts';
+import { isCode, isObject, kindOf, partsOf } from '../../lib/values/values.ts';
 import type { Json } from './runtime.ts';
 import {
   classesOf,
@@ -7,7 +7,7 @@ import {
   gettersOf,
   MAX_GETTER_DEPTH,
   withoutClass,
-} from '../../lib/instances.ts';
+} from '../../lib/values/instances.ts';
 
 const BOX = '<value>';
 const INSTANCE = 'instance';

@@ -3,7 +3,7 @@ import { reportIfMissing } from './missing.ts';
 import { requireCallback } from './errors.ts';
 import { enqueue, origins, reportUnhandled, runJobs } from './promises.ts';
 import type { Port } from './realm.ts';
-import { refuseInGetter } from '../../lib/instances.ts';
+import { refuseInGetter } from '../../lib/values/instances.ts';
 
 export type Callback = (...args: unknown[]) => unknown;
 

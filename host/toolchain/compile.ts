@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describeSystemError, printable } from '../../lib/errors.ts';
-import { withoutStepTimeout } from '../../lib/program-waits.ts';
+import { withoutStepTimeout } from '../../lib/node/program-waits.ts';
 import { cacheDirectory, cacheKey, writing } from './cache.ts';
 import {
   goProgram,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describeSystemError, RaftSimError } from '../../lib/errors.ts';
-import { withoutStepTimeout } from '../../lib/program-waits.ts';
+import { withoutStepTimeout } from '../../lib/node/program-waits.ts';
 import { cacheDirectory, cacheKey, writing } from './cache.ts';
 
 /** Where and how `go` runs. It is plain data. */

@@ -4,7 +4,7 @@
  * second time, with its `async` functions built on this class.
  */
 
-import { STEP_PROMISE } from '../../lib/step-promise-key.ts';
+import { STEP_PROMISE } from '../../lib/node/step-promise-key.ts';
 
 type Settle = (value: unknown) => void;
 

@@ -1,5 +1,5 @@
 /** A lab campaign: runs lab tests with many seeds and sums up the results. */
-import { addReachedCode, NO_REACHED_CODE, type ReachedCode } from '../../lib/code-counters.ts';
+import { addReachedCode, NO_REACHED_CODE, type ReachedCode } from '../../lib/node/code-counters.ts';
 import type { LabSubject } from '../project/subject.ts';
 import {
   addCheckCounts,

@@ -2,7 +2,7 @@
 import type { LabTest } from '../suite/lab-test.ts';
 import type { LabRun } from '../run.ts';
 import { testOfAnyEdition } from '../suite/index.ts';
-import { CodeObserver, type ReachedCode } from '../../lib/code-counters.ts';
+import { CodeObserver, type ReachedCode } from '../../lib/node/code-counters.ts';
 import { chunkedKind, type Runner, type ChunkedKind } from '../../campaign/engine/chunk.ts';
 import type { RunId } from '../../campaign/engine/kind.ts';
 import { seedAt, seedCount, type SeedSet } from '../../campaign/engine/seed-set.ts';

@@ -3,7 +3,7 @@
  * under the inspector, so the stacks are taken while the run is recorded, and read only on demand.
  */
 import type { SourceAction, SourceLocation, SourceNote } from '../../contract/index.ts';
-import { variableNamed } from '../../lib/raft-fields.ts';
+import { variableNamed } from '../../lib/values/raft-fields.ts';
 import { thrownAt } from '../../sim/peer/thrown.ts';
 import { brief } from '../acts/brief.ts';
 

@@ -5,7 +5,7 @@ import {
   goroutinesIn,
   printedFrames,
   type GoFrame,
-} from '../../lib/go-stacks.ts';
+} from '../../lib/node/go-stacks.ts';
 import { followsCourse } from './course.ts';
 import {
   describeBlocked,

@@ -1,6 +1,6 @@
 /** Describes the state in which a watched run has left each server. */
 import { groupBy } from '../../lib/arrays.ts';
-import { topicOfField } from '../../lib/raft-fields.ts';
+import { topicOfField } from '../../lib/values/raft-fields.ts';
 import { CLIENT } from './network.ts';
 import { inSeconds } from './rpcs.ts';
 import type { Timeline } from './timeline.ts';

@@ -1,8 +1,8 @@
 /** Models of registers and of a key/value store. */
 import { isSame, textOf, type Model } from './operation.ts';
 import { checkByZones } from './zones.ts';
-import { answerText, readingsOf } from '../../lib/hidden-content.ts';
-import { isObject } from '../../lib/values.ts';
+import { answerText, readingsOf } from '../../lib/values/hidden-content.ts';
+import { isObject } from '../../lib/values/values.ts';
 
 /** An operation on a register. Omit `key` if there is only one register. */
 export type RegisterInput = { readonly key?: unknown } & (

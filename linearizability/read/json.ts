@@ -1,5 +1,5 @@
 /** Reads events in JSON: objects one after another, as in JSON Lines, or in lists. */
-import { isObject } from '../../lib/arguments.ts';
+import { isRecord } from '../../lib/arguments.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { JsonScanner } from '../../lib/json-scanner.ts';
 import { exactNumber, mapOf } from '../model/values.ts';
@@ -18,7 +18,7 @@ export function readJsonEvents(source: Source, onEvent: EventListener): void {
     source.checkLength(start, end);
     const json = text.slice(start, end);
     const event: unknown = JSON.parse(json);
-    if (!isObject(event)) throw source.error('E_SCHEMA', start, describeValue(event), AN_EVENT);
+    if (!isRecord(event)) throw source.error('E_SCHEMA', start, describeValue(event), AN_EVENT);
     const { process, type, f, key, value, index, time } = event as Fields;
     const mayRound = hasNumber(value) || hasNumber(key) || isUnsafe(process);
     const numerals = (mayRound ? numeralsOf(json) : undefined) as Fields | undefined;

@@ -4,7 +4,7 @@
  * confirmed by running the model along it. A second search, which merges no such states, decides if that
  * fails, and confirms a rejection.
  */
-import { withUnread } from '../../lib/hidden-content.ts';
+import { withUnread } from '../../lib/values/hidden-content.ts';
 import type { Model, Operation } from '../model/operation.ts';
 import { acceptsOrder, answerDifferently } from './merged-states.ts';
 import { HEAD_START, type PartitionSearch } from './partition-search.ts';

@@ -2,8 +2,8 @@
  * The search merges states whose fields are equal. If they may hide content, that can be wrong, and these
  * functions run the model itself to find out.
  */
-import { answerText } from '../../lib/hidden-content.ts';
-import { visibleKey } from '../../lib/value-text.ts';
+import { answerText } from '../../lib/values/hidden-content.ts';
+import { visibleKey } from '../../lib/values/value-text.ts';
 import { statesAfter } from '../model/nondeterministic.ts';
 import { isSame, type Model, type Operation } from '../model/operation.ts';
 

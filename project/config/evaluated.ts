@@ -5,7 +5,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import type * as Inspector from 'node:inspector';
 import { isAbsolute } from 'node:path';
-import { loadOnDemand, requiredFiles } from '../../lib/on-demand.ts';
+import { loadOnDemand, requiredFiles } from '../../lib/node/on-demand.ts';
 import { decodeSource } from '../../lib/source-locations.ts';
 
 /** Returns the folder of an installed package for each of its files, because runners choose different entry files. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { countableCode, COUNTERS_GLOBAL } from '../../lib/code-counters.ts';
+import { countableCode, COUNTERS_GLOBAL } from '../../lib/node/code-counters.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { copyWithCounters } from './counted-module.ts';
 import { transpile, type UserModule } from './transpile.ts';

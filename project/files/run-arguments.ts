@@ -1,5 +1,5 @@
 /** The arguments with which a command opens a run. Reports of commands and of tests print the same ones. */
-import { shellWord } from '../../lib/shell.ts';
+import { shellWord } from '../../lib/node/shell.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { defaultSize } from '../../scenarios/recipes/sizes.ts';
 import { seedOf, type SeedLike } from '../../sim/random/choose.ts';

@@ -5,7 +5,7 @@
  */
 import { types } from 'node:util';
 import type { PeerView, SourceAction } from '../../contract/index.ts';
-import { fieldsOf } from '../../lib/raft-fields.ts';
+import { fieldsOf } from '../../lib/values/raft-fields.ts';
 import { keyOfChange, type Field } from '../../record/history/keys.ts';
 import { unlessInconsistent } from './field-changes.ts';
 

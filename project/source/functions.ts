@@ -1,5 +1,5 @@
 /** Finds the named functions of a file in JavaScript or TypeScript. */
-import { loadOnDemand } from '../../lib/on-demand.ts';
+import { loadOnDemand } from '../../lib/node/on-demand.ts';
 import type * as Parser from '@babel/parser';
 
 /** A function with its first and last line, from 1. */

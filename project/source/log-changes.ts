@@ -4,7 +4,7 @@
  */
 import { types } from 'node:util';
 import type { LogView } from '../../contract/index.ts';
-import { fieldsOf } from '../../lib/raft-fields.ts';
+import { fieldsOf } from '../../lib/values/raft-fields.ts';
 
 /** A member that holds an array. `owners` are its object and the objects through which that was reached. */
 interface Member {

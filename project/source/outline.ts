@@ -1,6 +1,6 @@
 /** Relates a position in one of the user's files to its function and its statement. */
 import type * as Parser from '@babel/parser';
-import { loadOnDemand } from '../../lib/on-demand.ts';
+import { loadOnDemand } from '../../lib/node/on-demand.ts';
 import { nameOf, type Node as NamedNode } from './functions.ts';
 
 interface Node extends NamedNode {

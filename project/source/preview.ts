@@ -1,8 +1,8 @@
 /** Prints a value in the middle of the user's step, so it runs no getter, proxy trap, iterator or `toJSON` of theirs. */
 import { types } from 'node:util';
-import { printValue, type PrintStyle } from '../../lib/display/print.ts';
-import { leaf } from '../../lib/display/shape.ts';
-import { isObject } from '../../lib/values.ts';
+import { printValue, type PrintStyle } from '../../lib/values/display/print.ts';
+import { leaf } from '../../lib/values/display/shape.ts';
+import { isObject } from '../../lib/values/values.ts';
 
 const STYLE: PrintStyle = {
   share: 0.5,

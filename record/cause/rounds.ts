@@ -3,7 +3,7 @@
  * follows messages and writes from its first step, until a step resembles one that is already shown.
  */
 import type { Effect, PeerId } from '../../contract/peer.ts';
-import { fieldsOf } from '../../lib/raft-fields.ts';
+import { fieldsOf } from '../../lib/values/raft-fields.ts';
 import type { EventName, RunMessage } from '../recorder/run-event.ts';
 import { traceCalm } from './calm.ts';
 import { scopeOf, timerFamily, type StallScope } from './stall.ts';
@@ -15,6 +15,7 @@ import {
   type ServerStep,
   type Steps,
 } from './steps.ts';
+import { groupsOf } from '../../lib/arrays.ts';
 
 export interface Round {
   /** Whether it begins with the awaited request, repeats, or leads to a step that disturbed the cluster. */
@@ -80,7 +81,7 @@ class RoundFinder {
     const role = this.steps.finalView(asked)?.role;
     const own = all.filter(({ node, before }) => node === asked && before.role === role);
     const chosen = own.length > 0 ? own : all.filter(({ before }) => before.role === 'leader');
-    return groupBy(chosen, shapeOf).toSorted((a, b) => a.at(-1)!.number - b.at(-1)!.number);
+    return groupsOf(chosen, shapeOf).toSorted((a, b) => a.at(-1)!.number - b.at(-1)!.number);
   }
 
   /** Adds the step that ended the last leadership or a calm period, after those whose messages led to it. */
@@ -115,7 +116,7 @@ class RoundFinder {
     const acts = ([first]: ServerStep[]): number => Number(this.after(first!).length > 0);
     const rank = (alike: ServerStep[]): number =>
       acts(alike) + (alike[0]!.before.role === 'leader' ? 2 : 0);
-    const groups = groupBy(steps.of(id, scope.since).filter(begins), shapeOf)
+    const groups = groupsOf(steps.of(id, scope.since).filter(begins), shapeOf)
       .filter((alike) => alike.length >= MIN_REPEATS && isRecent(alike.at(-1)!))
       .toSorted((a, b) => rank(b) - rank(a) || b.length - a.length);
     // A follower's ticks do nothing while it has a leader.
@@ -135,7 +136,7 @@ class RoundFinder {
     const outline = (first: ServerStep): string =>
       this.follow(first, []).map(shapeOf).toSorted().join();
     const whole = alike.slice(-MAX_COMPARED).filter((step) => isWhole(step, WHOLE_DEPTH));
-    const [typical = alike] = groupBy(whole.slice(whole.length >> 1), outline).toSorted(
+    const [typical = alike] = groupsOf(whole.slice(whole.length >> 1), outline).toSorted(
       (a, b) => b.length - a.length,
     );
     const last = typical.at(-1)!;
@@ -236,16 +237,6 @@ function flagsOf(message: object, depth = 1): string {
       return (isPart && flagsOf(value, depth - 1)) || [];
     })
     .join(' ');
-}
-
-function groupBy(all: readonly ServerStep[], keyOf: (step: ServerStep) => string): ServerStep[][] {
-  const groups = new Map<string, ServerStep[]>();
-  for (const step of all) {
-    const key = keyOf(step);
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(step);
-  }
-  return [...groups.values()];
 }
 
 /** The steps that every view of a stall shows. */

@@ -17,7 +17,7 @@ import type { Side } from './references.ts';
 import { sentenceOf } from './sentence.ts';
 import { snapshotIndexOf, Steps } from './steps.ts';
 import { diff } from '../diff.ts';
-import { answerText } from '../../lib/hidden-content.ts';
+import { answerText } from '../../lib/values/hidden-content.ts';
 
 interface ServiceSuspect {
   readonly side: Side;

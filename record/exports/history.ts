@@ -5,7 +5,7 @@
 import type { Operation as Answered } from '../../contract/index.ts';
 import { NONE } from '../../contract/peer.ts';
 import { jsonText } from '../../lib/errors.ts';
-import { isMap, isSet } from '../../lib/values.ts';
+import { isMap, isSet } from '../../lib/values/values.ts';
 import type { RegisterInput } from '../../linearizability/model/register.ts';
 import {
   windowOf,

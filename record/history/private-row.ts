@@ -1,6 +1,6 @@
 /** The row that says what a step has changed outside the view of its server. */
 import { printable } from '../../lib/errors.ts';
-import { variableNamed } from '../../lib/raft-fields.ts';
+import { variableNamed } from '../../lib/values/raft-fields.ts';
 import type { ServerStep, Steps } from '../cause/steps.ts';
 import { plural } from '../format/format.ts';
 import { privateChangesIn } from '../shown/server.ts';

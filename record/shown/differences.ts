@@ -1,7 +1,13 @@
 /** Compares two values for display. It reads them as they are printed, but compares all that they hold. */
 import { commonPrefix, isLongList } from '../../lib/arrays.ts';
-import { shapeOf, leaf, namedFieldsOf, UNREAD_NAME, type Shape } from '../../lib/display/shape.ts';
-import { isObject, type Part } from '../../lib/values.ts';
+import {
+  shapeOf,
+  leaf,
+  namedFieldsOf,
+  UNREAD_NAME,
+  type Shape,
+} from '../../lib/values/display/shape.ts';
+import { isObject, type Part } from '../../lib/values/values.ts';
 import { isLog, textOf } from '../../sim/node/values.ts';
 import { diff, type Difference, type DiffOptions, type TextDifference } from '../diff.ts';
 import { isOfRaft, namedParts, show, SHOWN } from './values.ts';

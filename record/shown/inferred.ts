@@ -1,6 +1,6 @@
 /** Marks the values that an adapter hides, and for which the simulator has only an inference. */
 import type { LogView } from '../../contract/peer.ts';
-import { leaf, type Shape } from '../../lib/display/shape.ts';
+import { leaf, type Shape } from '../../lib/values/display/shape.ts';
 import { textOf } from '../../sim/node/values.ts';
 
 export function inferred(value: unknown): Shape {

@@ -1,10 +1,10 @@
 /** Finds the user's own state of a server, and never the state of the host that runs it. */
 import type { PeerMessage } from '../../contract/peer.ts';
-import { copyForDisplay, type CopyStyle } from '../../lib/display/copy.ts';
-import { leaf } from '../../lib/display/shape.ts';
-import { privateReader } from '../../lib/display/inspector.ts';
-import { roughCopies } from '../../lib/display/rough-copies.ts';
-import { isObject } from '../../lib/values.ts';
+import { copyForDisplay, type CopyStyle } from '../../lib/values/display/copy.ts';
+import { leaf } from '../../lib/values/display/shape.ts';
+import { privateReader } from '../../lib/values/display/inspector.ts';
+import { roughCopies } from '../../lib/values/display/rough-copies.ts';
+import { isObject } from '../../lib/values/values.ts';
 import { isLog } from '../../sim/node/values.ts';
 import { CapturedLog } from '../../sim/peer/mutable/captured-view.ts';
 import { Memento } from '../../sim/peer/mutable/replaying-peer.ts';

@@ -1,7 +1,7 @@
 /** A server as the debuggers and reports show it. Unlike in `serverAt`, what an adapter hides is marked as unknown. */
 import type { PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
-import { leaf, shapeOf } from '../../lib/display/shape.ts';
-import { isObject } from '../../lib/values.ts';
+import { leaf, shapeOf } from '../../lib/values/display/shape.ts';
+import { isObject } from '../../lib/values/values.ts';
 import { isLog } from '../../sim/node/values.ts';
 import type { TextDifference } from '../diff.ts';
 import { SURROUNDINGS, type Path } from '../paths.ts';

@@ -1,9 +1,9 @@
 /** How the stepper, the page, the editor and reports print a value, and name its parts. */
-import { printValue, type PrintStyle } from '../../lib/display/print.ts';
-import { Shape, shapeOf, type Reader } from '../../lib/display/shape.ts';
-import { privateReader } from '../../lib/display/inspector.ts';
-import { hasToJson } from '../../lib/instances.ts';
-import { isObject, isPlain, kindOf } from '../../lib/values.ts';
+import { printValue, type PrintStyle } from '../../lib/values/display/print.ts';
+import { Shape, shapeOf, type Reader } from '../../lib/values/display/shape.ts';
+import { privateReader } from '../../lib/values/display/inspector.ts';
+import { hasToJson } from '../../lib/values/instances.ts';
+import { isObject, isPlain, kindOf } from '../../lib/values/values.ts';
 import { isEntry, isLog, isShownAsJson, textOf } from '../../sim/node/values.ts';
 import { valueAt, type Path } from '../paths.ts';
 import { inferred, isInferredLog } from './inferred.ts';

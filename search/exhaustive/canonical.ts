@@ -4,7 +4,7 @@
  */
 import type { LogView } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { kindOf, tagOf } from '../../lib/values.ts';
+import { kindOf, tagOf } from '../../lib/values/values.ts';
 
 /**
  * Returns the canonical text of plain data, maps, sets and bytes, independent of key order. A class

@@ -3,7 +3,7 @@
  * that order is a linearization, and no search is needed.
  */
 import type { Model, Operation } from '../../contract/index.ts';
-import { visibleKey } from '../../lib/value-text.ts';
+import { visibleKey } from '../../lib/values/value-text.ts';
 import { statesAfter } from '../../linearizability/model/nondeterministic.ts';
 
 /** Further states are dropped, as are those with the fields of another. That can only cause a needless search. */

@@ -3,7 +3,7 @@ import type { Operation } from '../../contract/index.ts';
 import { allowedAnswers } from '../../linearizability/allowed.ts';
 import type { WrongAnswer } from './finding.ts';
 import type { History } from './history.ts';
-import { answerText } from '../../lib/hidden-content.ts';
+import { answerText } from '../../lib/values/hidden-content.ts';
 
 /** `unexplained` is what `history.unexplained` has returned. */
 export function wrongAnswerIn(history: History, unexplained: readonly Operation[]): WrongAnswer {

@@ -4,8 +4,8 @@
  */
 import type { Service } from '../../contract/index.ts';
 import type { ReportNote } from '../../lib/notes.ts';
-import { contentOf, hasChanged, type Content } from '../../lib/saved-fields.ts';
-import { bytesOf, kindOf } from '../../lib/values.ts';
+import { contentOf, hasChanged, type Content } from '../../lib/values/saved-fields.ts';
+import { bytesOf, kindOf } from '../../lib/values/values.ts';
 import { keyValue } from '../peer/key-value.ts';
 
 /** Each violation reads the remembered values again. The initial states and the later ones each get this many. */

@@ -3,9 +3,9 @@
  * for an instance in a digest. Digests enter the hash, so the runs that it has stored must decide alike.
  */
 import { hasBehaviour, type Versioned } from '../../contract/behaviours.ts';
-import { classesOf, hasToJson } from '../../lib/instances.ts';
-import { isReadAsJson } from '../../lib/value-text.ts';
-import { kindOf, partsOf } from '../../lib/values.ts';
+import { classesOf, hasToJson } from '../../lib/values/instances.ts';
+import { isReadAsJson } from '../../lib/values/value-text.ts';
+import { kindOf, partsOf } from '../../lib/values/values.ts';
 
 /** Matches the use of a private field, as written or as a compiler has lowered it. */
 const PRIVATE_FIELD = /this\.#[\w$]+(?![\w$(])|_(?:classPrivateField|private)Get/;

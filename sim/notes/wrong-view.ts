@@ -3,7 +3,7 @@
  * after a check of the log has failed, the view is compared with the server's own writes.
  */
 import type { LogView } from '../../contract/peer.ts';
-import { isObject } from '../../lib/values.ts';
+import { isObject } from '../../lib/values/values.ts';
 import { entryFact, entryName, peerName } from '../check/explain.ts';
 import { invariantOf } from '../check/invariants/index.ts';
 import { withNotes, type Violation } from '../check/violation.ts';

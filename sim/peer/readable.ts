@@ -1,6 +1,6 @@
 /** Finds a value that cannot be read in the step that returns it, and not in the one that receives it. */
 import type { Effect } from '../../contract/peer.ts';
-import { exactKey } from '../../lib/value-text.ts';
+import { exactKey } from '../../lib/values/value-text.ts';
 import {
   isCode,
   isObject,
@@ -9,9 +9,9 @@ import {
   partsOf,
   pathTo,
   ValueError,
-} from '../../lib/values.ts';
+} from '../../lib/values/values.ts';
 import { structuralDigest } from '../node/commands.ts';
-import { hasToJson } from '../../lib/instances.ts';
+import { hasToJson } from '../../lib/values/instances.ts';
 
 /** Throws ValueError if a message has no digest, or if entries or a snapshot cannot be read. */
 export function requireReadable(effects: readonly Effect[]): void {

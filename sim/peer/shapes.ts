@@ -13,7 +13,7 @@ import type {
   StepResult,
 } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
-import { ValueError } from '../../lib/values.ts';
+import { ValueError } from '../../lib/values/values.ts';
 import { safeStringify } from '../node/commands.ts';
 import type { Claims } from '../../contract/messages.ts';
 

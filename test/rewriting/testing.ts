@@ -7,9 +7,9 @@ import { countedGuest } from '../../host/bundle-counters.ts';
 import { bundleGuest, registerBundle } from '../../host/bundle.ts';
 import { nodeRealms } from '../../host/realm/node-realm.ts';
 import type { Port } from '../../host/realm/realm.ts';
-import { countableCode, COUNTERS_GLOBAL, withCountedCode } from '../../lib/code-counters.ts';
+import { countableCode, COUNTERS_GLOBAL, withCountedCode } from '../../lib/node/code-counters.ts';
 import type { ProbeChannel } from '../../lib/probes.ts';
-import { STEP_PROMISE } from '../../lib/step-promise-key.ts';
+import { STEP_PROMISE } from '../../lib/node/step-promise-key.ts';
 import { copyWithCounters } from '../../project/config/counted-module.ts';
 import { transpile } from '../../project/config/transpile.ts';
 

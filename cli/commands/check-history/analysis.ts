@@ -1,5 +1,5 @@
 /** Checks a history file, shrinks its violation, and notes the assumptions that the verdict rests on. */
-import { shellWord } from '../../../lib/shell.ts';
+import { shellWord } from '../../../lib/node/shell.ts';
 import {
   check,
   partsOf,

@@ -6,7 +6,7 @@ import type { TraceSink } from '../../../campaign/failures/replay.ts';
 import { NONE, type Peer, type PeerId } from '../../../contract/peer.ts';
 import { summariseServer, factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
-import { withoutStepTimeout } from '../../../lib/program-waits.ts';
+import { withoutStepTimeout } from '../../../lib/node/program-waits.ts';
 import type { RecordedRun } from '../../../project/files/recorded-run.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { describeEvent, wordsOf } from '../../../record/format/events.ts';

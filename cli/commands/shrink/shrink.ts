@@ -10,7 +10,7 @@ import {
 } from '../../../campaign/failures/rerun.ts';
 import { Abandoned } from '../../../campaign/watchdog/watchdog.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
-import { inlineCode, markdownText } from '../../../lib/markdown.ts';
+import { inlineCode, markdownText } from '../../../lib/node/markdown.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { describePeer } from '../../../project/config/under-test.ts';
 import { readSchedule } from '../../../project/files/read-schedule.ts';

@@ -3,7 +3,7 @@
  * equal text. A value that JSON cannot hold becomes an object with a single key that begins with
  * `#`. JSON numbers are integers; other numbers are encoded as text.
  */
-import { isMap, isSet } from '../../../lib/values.ts';
+import { isMap, isSet } from '../../../lib/values/values.ts';
 
 export type Plain =
   | null

@@ -11,6 +11,7 @@ import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import type { EventName, RunMessage } from '../../recorder/run-event.ts';
 import type { Plain } from '../format/plain.ts';
 import type { ServerState, StateChange } from './server-state.ts';
+import { hex } from '../../../sim/engine/trace-hash.ts';
 
 export const TRACE_FORMAT = 'raft-sim/trace';
 export const TRACE_VERSION = 9;
@@ -172,8 +173,4 @@ export class LineDigest {
     this.b = Math.imul(b ^ 0x0a, 0xc2b2ae35) ^ (a >>> 15);
     return hex(this.a) + hex(this.b);
   }
-}
-
-function hex(word: number): string {
-  return (word >>> 0).toString(16).padStart(DIGEST_LENGTH / 2, '0');
 }

@@ -2,7 +2,7 @@
  * What answers and states hold beyond their fields. A snapshot or a transport may drop a class, so this
  * is no part of a value's text or digest. It is compared separately, wherever both values have it.
  */
-import { abridge } from './arrays.ts';
+import { abridge } from '../arrays.ts';
 import {
   callGetters,
   classesOf,
@@ -186,11 +186,3 @@ export function withUnread(known: readonly string[], more?: readonly string[]): 
   if (more === undefined || more.every((name) => known.includes(name))) return known;
   return [...new Set([...known, ...more])].sort();
 }
-
-/** Names what a pass leaves untested, for a list of {@link HiddenContent.unread} that is not empty. */
-export function describeUnread(unread: readonly string[]): string {
-  return `content hidden in ${abridge(unread, MAX_LISTED)} (only fields and getters were compared)`;
-}
-
-export const UNREAD_REMEDY =
-  'give such answers and states a `toJSON` that returns all their content';

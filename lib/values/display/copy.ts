@@ -1,5 +1,5 @@
 /** Copies a value that will change, so that it can be displayed later. The copy has the same shape. */
-import { isLongList } from '../arrays.ts';
+import { isLongList } from '../../arrays.ts';
 import { isObject, type Part } from '../values.ts';
 import { leaf, Shape, shapeOf, type Reader, namedFieldsOf, UNREAD_NAME } from './shape.ts';
 

@@ -2,6 +2,7 @@
  * Recognises Raft's variables in a program's own objects, by the names that implementations give
  * them. It reads only data properties, so none of the program's code runs.
  */
+import { isObject } from './values.ts';
 
 export type Variable = 'term' | 'votedFor' | 'role' | 'log' | 'commitIndex' | 'progress';
 
@@ -88,10 +89,6 @@ export function fieldsOf(
   return Object.keys(value)
     .slice(-4 * limit)
     .map((name) => [name, Object.getOwnPropertyDescriptor(value, name)?.value]);
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
 }
 
 /** Returns the variables in an object and in its direct members, or null if it is no Raft state. */

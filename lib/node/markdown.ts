@@ -1,5 +1,5 @@
 /** Puts arbitrary text into GitHub Flavored Markdown, so that it is shown as it is. */
-import { printable } from './errors.ts';
+import { printable } from '../errors.ts';
 
 /** Markup anywhere in a line, GitHub's mathematics and emoji, and markup at the start of a line. */
 const MARKUP = /[\\`*_{}[\]<>|#~&$]|:(?=[\w+-]+:)|^[-+=]|(?<=^[0-9]{1,9})[.)](?= |$)/g;

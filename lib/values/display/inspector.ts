@@ -1,8 +1,8 @@
 /** Reads what only V8's inspector can: the variables of a closure, and the private fields of an instance. */
 import { leaf, UNREAD_NAME } from './shape.ts';
-import { held, HELD_GLOBAL } from '../held.ts';
+import { held, HELD_GLOBAL } from '../../held.ts';
 import type { Part } from '../values.ts';
-import { inspector, type InspectorSession, realGlobal } from '../debugging.ts';
+import { inspector, type InspectorSession, realGlobal } from '../../debugging.ts';
 import { copyForDisplay } from './copy.ts';
 
 /** These are the parts of the inspector's protocol that this file uses. It also loads in browsers. */

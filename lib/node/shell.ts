@@ -1,5 +1,5 @@
 /** Quoting for the commands that reports suggest. */
-import { printable } from './errors.ts';
+import { printable } from '../errors.ts';
 
 // oxlint-disable-next-line no-restricted-globals -- the explorer's page may load this module
 const PLATFORM: string = typeof process === 'undefined' ? '' : process.platform;

@@ -1,5 +1,5 @@
 /** The exit codes of the command line, and the code for each error. */
-import type { ErrorCode } from './errors.ts';
+import type { ErrorCode } from '../errors.ts';
 
 export const ExitCode = {
   Pass: 0,
