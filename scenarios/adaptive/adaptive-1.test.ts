@@ -1,16 +1,17 @@
 import { expect, test } from '@jest/globals';
-import { run } from '../api/run.ts';
-import { firstFailure } from '../bench/public-bugs/search.ts';
-import { guardedRaft, modernRaft, raft } from '../raft/index.ts';
-import { runSchedule } from '../sim/run.ts';
-import { simulate } from '../sim/simulate.ts';
-import { toDecisions } from '../sim/to-decisions.ts';
-import { carefulClockLeases, ELUSIVE } from '../test/peers/elusive.ts';
-import { sized } from '../test/tier.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
-import { adaptive, drawAdaptive } from './adaptive.ts';
-import { defaultSize, peersOf } from './recipes/sizes.ts';
-import { withClients } from './subject.ts';
+import { run } from '../../api/run.ts';
+import { firstFailure } from '../../bench/public-bugs/search.ts';
+import { guardedRaft, modernRaft, raft } from '../../raft/index.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
+import { carefulClockLeases, ELUSIVE } from '../../test/peers/elusive.ts';
+import { sized } from '../../test/tier.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { adaptive } from '../adaptive.ts';
+import { drawAdaptive } from './adaptive-1.ts';
+import { defaultSize, peersOf } from '../recipes/sizes.ts';
+import { withClients } from '../subject.ts';
 
 const seeds = (count) => Array.from({ length: count }, (_, i) => ({ high: 0, low: i + 1 }));
 

@@ -4,20 +4,18 @@
  *
  * A seed of a named scenario keeps its run, so a better mix needs a new name.
  */
-import type { Peer } from '../contract/peer.ts';
-import { traffic, type TrafficPlan } from '../search/strategies/traffic.ts';
-import { MIN_VOTERS } from '../search/strategies/traffic/returning-entries.ts';
-import { withHealPhase } from '../search/strategies/world.ts';
-import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
-import { Sequence, type Seed } from '../sim/random/choose.ts';
-import { withBootstrap } from '../sim/schedule/bootstrap.ts';
-import { withLost } from '../sim/schedule/lost-for-good.ts';
-import type { GeneratedSchedule } from '../sim/schedule/schedule.ts';
-import { adaptive2, commandsOf, drawAdaptive2 } from './adaptive-2.ts';
-import { drawBusyFiles } from './adaptive.ts';
-import type { Scenario } from './recipes/scenario.ts';
-import { peerUnderTest } from './subject.ts';
-import type { Direction } from '../search/strategies/traffic/director.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { traffic, type TrafficPlan } from '../../search/strategies/traffic.ts';
+import { MIN_VOTERS } from '../../search/strategies/traffic/returning-entries.ts';
+import { withHealPhase } from '../../search/strategies/world.ts';
+import { adaptToPeer } from '../../sim/faults/adapt-to-peer.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
+import { withBootstrap } from '../../sim/schedule/bootstrap.ts';
+import { withLost } from '../../sim/schedule/lost-for-good.ts';
+import type { GeneratedSchedule } from '../../sim/schedule/schedule.ts';
+import { commandsOf, drawAdaptive2 } from './adaptive-2.ts';
+import { drawBusyFiles } from './adaptive-1.ts';
+import type { Direction } from '../../search/strategies/traffic/director.ts';
 
 /** The share of the runs of large clusters that begin with returning entries. */
 const RETURNING_PPM = 125_000;
@@ -25,19 +23,6 @@ const RETURNING_PPM = 125_000;
 const MAX_FURTHER_EVENTS = 120;
 /** In this share of the other runs, busy clients make a class with files fill several sectors. */
 const LARGE_FILES_PPM = 100_000;
-
-export const adaptive3: Scenario = {
-  name: 'adaptive-3',
-  description: 'adaptive-2, with entries that return to a former leader, and larger files',
-  get peer() {
-    return peerUnderTest();
-  },
-  planted: false,
-  faults: adaptive2.faults,
-  thorough: false,
-  sizeWeights: adaptive2.sizeWeights,
-  draw: (seed, peers) => drawAdaptive3(peerUnderTest(), seed, peers),
-};
 
 /** Generates the run of `adaptive-3` for `peer`. */
 export function drawAdaptive3(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {

@@ -1,19 +1,20 @@
 import { expect, test } from '@jest/globals';
-import type { Peer } from '../contract/peer.ts';
-import { ASYNC_CLASS, hostEdited } from '../host/class/testing.ts';
-import { modernRaft, raft } from '../raft/index.ts';
-import type { TrafficPlan } from '../search/strategies/traffic.ts';
-import { runToEnd } from '../sim/run.ts';
-import type { Schedule } from '../sim/schedule/schedule.ts';
-import type { Observer } from '../sim/world/observer.ts';
-import { temporaryFolder } from '../test/temporary-folder.ts';
-import { sized } from '../test/tier.ts';
-import { ciTest } from '../test/tiered-test.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
+import { modernRaft, raft } from '../../raft/index.ts';
+import type { TrafficPlan } from '../../search/strategies/traffic.ts';
+import { runToEnd } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import type { Observer } from '../../sim/world/observer.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { drawAdaptive2 } from './adaptive-2.ts';
-import { adaptive3, drawAdaptive3 } from './adaptive-3.ts';
-import { defaultSize } from './recipes/sizes.ts';
-import { resolvePeer } from './resolve-subject.ts';
-import { withClients } from './subject.ts';
+import { adaptive3 } from '../adaptive.ts';
+import { drawAdaptive3 } from './adaptive-3.ts';
+import { defaultSize } from '../recipes/sizes.ts';
+import { resolvePeer } from '../resolve-subject.ts';
+import { withClients } from '../subject.ts';
 
 function firstRuns(peer: Peer, length: number): Schedule[] {
   return Array.from({ length }, (_, i) => {
