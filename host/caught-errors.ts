@@ -2,12 +2,12 @@
  * Finds the errors that a class catches. A transport often takes any error for an unreachable server,
  * so that a mistake in the wiring shows only as a stall.
  */
-import type { Bundle } from './bundle.ts';
-import { withHelpers, type Patch } from './bundle-script.ts';
+import type { Bundle } from './bundle/bundle.ts';
+import { withHelpers, type Patch } from './bundle/script.ts';
 import { guestLinesIn, nameOf } from './class/server.ts';
 import { marked, withInsertions, type Insertion } from './counters/syntax.ts';
-import { sitesIn } from './feature-tests.ts';
-import { withoutReports } from './missing-names.ts';
+import { sitesIn } from './bundle/feature-tests.ts';
+import { withoutReports } from './bundle/missing-names.ts';
 import { nodeRealms } from './realm/node-realm.ts';
 import type { MissingHook, Realms } from './realm/realm.ts';
 

@@ -4,7 +4,7 @@
  */
 import type { ReportNote } from '../lib/notes.ts';
 import { unobserved } from '../sim/peer/printing.ts';
-import type { Bundle } from './bundle.ts';
+import type { Bundle } from './bundle/bundle.ts';
 import { caughtErrors } from './caught-errors.ts';
 import { calibrate, runTrial, type Findings } from './class/calibration.ts';
 import { findWrongAnswers } from './class/known-answers.ts';
@@ -12,7 +12,7 @@ import { defaultsOf } from './class/learn.ts';
 import { ownStore } from './class/own-store.ts';
 import { ScriptedRun } from './class/scripted-run.ts';
 import type { HostOptions } from './host-raft.ts';
-import { withoutReports } from './missing-names.ts';
+import { withoutReports } from './bundle/missing-names.ts';
 import { nodeRealms } from './realm/node-realm.ts';
 
 /** The options of `hostRaft` that hold the user's functions, which no other process can receive. */

@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join } from 'node:path';
 import { SetUpError } from '../lib/errors.ts';
-import { NATIVE_ADVICE } from './bundle-errors.ts';
-import { PACKAGE } from './bundle-packages.ts';
-import { isGuestFile, type Bundle } from './bundle.ts';
+import { NATIVE_ADVICE } from './bundle/errors.ts';
+import { PACKAGE } from './bundle/packages.ts';
+import { isGuestFile, type Bundle } from './bundle/bundle.ts';
 
 /** The folders of the packages that the user's own files import. */
 export function packagesOf({ imports }: Bundle): string[] {

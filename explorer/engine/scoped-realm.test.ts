@@ -1,6 +1,6 @@
 /** @isolated because the runtime changes `Date.prototype`. */
 import { expect, test } from '@jest/globals';
-import { bundleGuest } from '../../host/bundle.ts';
+import { bundleGuest } from '../../host/bundle/bundle.ts';
 import { write } from '../../host/realm/testing.ts';
 import { scopedRealms } from './scoped-realm.ts';
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
-import { bundleGuest } from '../bundle.ts';
+import { bundleGuest } from '../bundle/bundle.ts';
 
 const entry = join(temporaryFolder(), 'guest.ts');
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { compilerSettings } from '../../cli/watch/project-files.ts';
 import { bundleEngine } from '../../explorer/code/bundle-engine.ts';
-import { bundleGuest } from '../../host/bundle.ts';
+import { bundleGuest } from '../../host/bundle/bundle.ts';
 import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { writeFiles } from '../../test/write-files.ts';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { bundleGuest } from '../../host/bundle.ts';
+import { bundleGuest } from '../../host/bundle/bundle.ts';
 import { nodeBinary } from '../node-binaries.ts';
 import { MAIN } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';

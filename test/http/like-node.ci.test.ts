@@ -4,8 +4,8 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from '@jest/globals';
-import { bundleGuest, registerBundle } from '../../host/bundle.ts';
-import { missingNames } from '../../host/missing-names.ts';
+import { bundleGuest, registerBundle } from '../../host/bundle/bundle.ts';
+import { missingNames } from '../../host/bundle/missing-names.ts';
 import { nodeRealms } from '../../host/realm/node-realm.ts';
 import { installFrameworks } from './programs.ts';
 

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { bundleGuest, registerBundle } from '../../host/bundle.ts';
-import { missingNames } from '../../host/missing-names.ts';
+import { bundleGuest, registerBundle } from '../../host/bundle/bundle.ts';
+import { missingNames } from '../../host/bundle/missing-names.ts';
 import { nodeRealms } from '../../host/realm/node-realm.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles } from '../write-files.ts';

@@ -2,10 +2,10 @@
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { Message, Plugin } from 'esbuild';
-import { builtInOf, explainErrors, specifierOf } from './bundle-errors.ts';
-import type { ModuleSet } from './bundle-modules.ts';
-import { packageOf, type ImportedAs } from './bundle-packages.ts';
-import type { GuestBuild } from './bundle-script.ts';
+import { builtInOf, explainErrors, specifierOf } from './errors.ts';
+import type { ModuleSet } from './modules.ts';
+import { packageOf, type ImportedAs } from './packages.ts';
+import type { GuestBuild } from './script.ts';
 import { sitesIn } from './feature-tests.ts';
 
 interface Replacement {

@@ -1,11 +1,11 @@
 import { dirname, join } from 'node:path';
 import { writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { ciTest } from '../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { bundleGuest } from './bundle.ts';
-import { hostRaft } from './host-raft.ts';
-import { write } from './realm/testing.ts';
-import { hideWarnings } from '../test/expected-warnings.ts';
+import { hostRaft } from '../host-raft.ts';
+import { write } from '../realm/testing.ts';
+import { hideWarnings } from '../../test/expected-warnings.ts';
 
 hideWarnings('RAFT_SIM_STORES_NOTHING');
 

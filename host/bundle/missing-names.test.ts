@@ -1,9 +1,9 @@
 /** A name that Node has and a realm lacks causes a usage error, unless the code only tests for it. */
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { temporaryFolder } from '../test/temporary-folder.ts';
-import { ciTest } from '../test/tiered-test.ts';
-import { ASYNC_CLASS, hostEdited, runSeeds } from './class/testing.ts';
-import { evaluator, type Settings } from './realm/testing.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import { ASYNC_CLASS, hostEdited, runSeeds } from '../class/testing.ts';
+import { evaluator, type Settings } from '../realm/testing.ts';
 
 const USES = [
   ['Intl', 'new Intl.NumberFormat();'],

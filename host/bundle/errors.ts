@@ -1,8 +1,8 @@
 /** Explains why a guest cannot be bundled, and what to do about it. */
 import { isBuiltin } from 'node:module';
 import type { Message } from 'esbuild';
-import type { ErrorDetails } from '../lib/errors.ts';
-import { packageOf, type ImportedAs } from './bundle-packages.ts';
+import type { ErrorDetails } from '../../lib/errors.ts';
+import { packageOf, type ImportedAs } from './packages.ts';
 
 /** What to use in place of each group of Node's modules. */
 const ADVICE = [

@@ -1,5 +1,5 @@
 /** The child process of `bundleGuestSync`. Its arguments are the entry, and the rest as JSON. */
-import { RaftSimError } from '../lib/errors.ts';
+import { RaftSimError } from '../../lib/errors.ts';
 import { bundleGuest, type BundleOptions, type BundleOutcome, type Stubs } from './bundle.ts';
 
 const [entry, rest] = process.argv.slice(2);

@@ -1,8 +1,8 @@
 /** Tests what imports mean in a realm: stubs, Node's modules and main programs. */
 import { describe, expect, jest, test } from '@jest/globals';
-import { ciTest } from '../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { bundleGuest, bundleGuestSync, registerBundle, type Stubs } from './bundle.ts';
-import { evaluator, write, type Files } from './realm/testing.ts';
+import { evaluator, write, type Files } from '../realm/testing.ts';
 
 const evaluate = async (files: Files, stubs: Stubs = {}, seed = 1): Promise<unknown> =>
   (await evaluator(files, stubs))({ seed });
