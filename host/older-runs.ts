@@ -5,7 +5,8 @@
 import { BEHAVIOURS } from '../contract/behaviours.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import { rejectRun } from './class/program-trial.ts';
-import type { HostedPeer, HostOptions } from './host-raft.ts';
+import type { HostedPeer } from './host-raft.ts';
+import type { HostOptions } from './class/host-options.ts';
 
 /** Each `checksVersion` that lacks a behaviour of the next, from the newest to the oldest. */
 export const OLDER_VERSIONS = [...new Set(Object.values(BEHAVIOURS))]

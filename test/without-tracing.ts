@@ -14,6 +14,7 @@ jest.mock('../project/source/trace-in-child.ts', () => ({
   codeInChild: () => null,
 }));
 
-jest.mock('../host/notes-in-child.ts', () => ({
-  notesFromChild: jest.requireActual<{ findNotes: unknown }>('../host/find-notes.ts').findNotes,
+jest.mock('../host/optional-runs/notes-in-child.ts', () => ({
+  notesFromChild: jest.requireActual<{ findNotes: unknown }>('../host/optional-runs/find-notes.ts')
+    .findNotes,
 }));

@@ -1,7 +1,7 @@
 /** The browser version of `raft-sim/host`. It supports embedded modules and classes. */
 import { learn } from '../../host/class/learn.ts';
 import { hostedPeer } from '../../host/class/peers.ts';
-import type { HostOptions } from '../../host/host-raft.ts';
+import type { HostOptions } from '../../host/class/host-options.ts';
 import { createModulePeer, type WasmOptions } from '../../host/wasm/module-peer.ts';
 import { decodeBase64 } from '../columns/unpack.ts';
 import { scopedRealms, type Evaluator } from './scoped-realm.ts';

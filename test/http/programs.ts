@@ -2,7 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { hostRaft, type HostedPeer, type HostOptions } from '../../host/host-raft.ts';
+import { hostRaft, type HostedPeer } from '../../host/host-raft.ts';
+import type { HostOptions } from '../../host/class/host-options.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles, type Files } from '../write-files.ts';
 

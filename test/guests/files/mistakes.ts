@@ -1,7 +1,7 @@
 /** Mistakes in storage code, as edits of the class template's write-ahead log. */
 import { hostEdited, type Edit } from '../../../host/class/testing.ts';
 import type { Peer } from '../../../contract/index.ts';
-import type { HostOptions } from '../../../host/host-raft.ts';
+import type { HostOptions } from '../../../host/class/host-options.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 
 const CLASS = ['wal-adapter.ts', 'raft.ts', 'wal.ts'].map((file) => `examples/class/${file}`);

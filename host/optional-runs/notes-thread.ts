@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { deserialize } from 'node:v8';
 import { workerData, type MessagePort } from 'node:worker_threads';
-import { countStepsIn } from '../sim/peer/purity-guard.ts';
-import { registerInlineMap } from './bundle/bundle.ts';
+import { countStepsIn } from '../../sim/peer/purity-guard.ts';
+import { registerInlineMap } from '../bundle/bundle.ts';
 import { declaredFor, findNotes } from './find-notes.ts';
 import type { ChildRequest } from './notes-in-child.ts';
 

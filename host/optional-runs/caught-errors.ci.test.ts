@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { temporaryFolder } from '../test/temporary-folder.ts';
-import { writeFiles } from '../test/write-files.ts';
-import { hostRaft } from './index.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { writeFiles } from '../../test/write-files.ts';
+import { hostRaft } from '../index.ts';
 
 const SHAPES = 'test/source-lines/shapes';
 const trying = (text) => `try { throw new Error('${text}'); } catch {}\n`;
