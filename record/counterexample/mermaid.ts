@@ -1,14 +1,12 @@
 /** Renders a counterexample as a Mermaid sequence diagram, for example for a GitHub comment. */
+import { allServers, diagram, renderLast, type StepLines } from '../format/mermaid-frame.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
 import { isNecessary } from './necessity.ts';
 import { describeHealing, lostWriteReason, describeSize, nameOf } from './summary.ts';
 import type { CounterexampleTrace, CounterexampleStep } from './counterexample.ts';
 
-/** Mermaid rejects longer texts (`maxTextSize`, counted as drawn) and more arrows (`maxEdges`). */
-const MAX_CHARACTERS = 50_000;
+/** Mermaid rejects more arrows (`maxEdges`). */
 const MAX_ARROWS = 500;
-/** Characters reserved for the header and footer. */
-const RESERVED = 4_000;
 
 /**
  * Returns a `sequenceDiagram` without a code fence. A message is drawn where it arrives, a lost
@@ -17,50 +15,23 @@ const RESERVED = 4_000;
  */
 export function printMermaid(counterexample: CounterexampleTrace): string {
   const { servers, violation, scenario } = counterexample.header;
-  const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`);
-  const over = servers > 1 ? `n1,n${servers}` : 'n1';
+  const { steps } = counterexample;
+  const over = allServers(servers);
   const title =
     violation === null ? `No violation (${scenario})` : `${violation.property} is broken`;
-  const { lines, omitted } = renderLastSteps(counterexample);
+  const { lines, omitted } = renderLast(steps.length, MAX_ARROWS, (at) =>
+    stepLines(counterexample, steps[at]!),
+  );
   const note = (text: string): string => `  Note over ${over}: ${mermaidText(text)}`;
   const left =
-    omitted === 0
-      ? []
-      : [note(`The first ${omitted} of ${counterexample.steps.length} steps are omitted`)];
-  return [
-    'sequenceDiagram',
-    ...ids.map((id) => `  participant ${id}`),
+    omitted === 0 ? [] : [note(`The first ${omitted} of ${steps.length} steps are omitted`)];
+  const body = [
     note(`${title} (${describeSize(counterexample)})`),
     ...left,
     ...lines,
     ...describeHealing(counterexample).map(note),
-    ...ending(counterexample, over),
-    '',
-  ].join('\n');
-}
-
-/** Renders as many of the last steps as fit. */
-function renderLastSteps(counterexample: CounterexampleTrace): {
-  readonly lines: string[];
-  readonly omitted: number;
-} {
-  const kept: string[][] = [];
-  let characters = 0;
-  let arrows = 0;
-  for (let at = counterexample.steps.length - 1; at >= 0; at--) {
-    const { lines, arrows: more } = stepLines(counterexample, counterexample.steps[at]!);
-    for (const line of lines) characters += line.length + 1;
-    arrows += more;
-    if (characters > MAX_CHARACTERS - RESERVED || arrows > MAX_ARROWS) break;
-    kept.push(lines);
-  }
-  return { lines: kept.toReversed().flat(), omitted: counterexample.steps.length - kept.length };
-}
-
-interface StepLines {
-  readonly lines: string[];
-  /** How many of the lines are messages. */
-  readonly arrows: number;
+  ];
+  return diagram(servers, body, ending(counterexample, over));
 }
 
 function stepLines(counterexample: CounterexampleTrace, step: CounterexampleStep): StepLines {
@@ -101,11 +72,9 @@ function ending(
   const last = steps.at(-1);
   const place = violation.kind === 'liveness' || last === undefined ? over : `n${last.node}`;
   return [
-    '  rect rgb(255, 225, 225)',
     `  Note over ${place}: ${mermaidText(violation.message)}`,
     ...references.map(
       (each) => `  Note over ${place}: ${mermaidText(`${nameOf(each)}: ${each.text}`)}`,
     ),
-    '  end',
   ];
 }

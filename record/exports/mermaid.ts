@@ -4,6 +4,7 @@
  * a shrunk run, counterexample/mermaid.ts gives a better diagram.
  */
 import { NONE } from '../../contract/peer.ts';
+import { allServers, diagram, renderLast, type StepLines } from '../format/mermaid-frame.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
 import { changesOf, type Change } from '../changes.ts';
 import { describeEventWithReason, describeOutcome } from '../format/events.ts';
@@ -15,11 +16,8 @@ import {
 } from './format/options.ts';
 import { tokenOf } from '../../sim/random/seed-token.ts';
 
-/** Mermaid rejects longer texts (`maxTextSize`), and takes seconds to draw more messages. */
-const MAX_CHARACTERS = 50_000;
+/** Mermaid takes seconds to draw more messages. */
 const MAX_MESSAGES = 1_000;
-/** Characters reserved for the header and footer. */
-const RESERVED = 4_000;
 
 export const mermaid: ExportFormat = {
   name: 'mermaid',
@@ -35,47 +33,22 @@ export const mermaid: ExportFormat = {
 export function printMermaidRun(recording: AnyRecording, options: ExportOptions = {}): string {
   const { from, end } = windowOf(recording, options);
   const { size, schedule, violation, length } = recording;
-  const over = size > 1 ? `n1,n${size}` : 'n1';
+  const over = allServers(size);
   const note = (text: string): string => `  Note over ${over}: ${mermaidText(text)}`;
-  const { lines, first } = renderLastEvents(recording, from, end, over);
+  const { lines, omitted } = renderLast(end - from, MAX_MESSAGES, (at) =>
+    eventLines(recording, from + at, over),
+  );
+  const first = from + omitted;
   const title = `seed ${tokenOf(schedule)}: events ${first} to ${end - 1} of ${length}`;
-  return [
-    'sequenceDiagram',
-    ...Array.from({ length: size }, (_, i) => `  participant n${i + 1}`),
-    note(title),
-    ...(first > from ? [note(`Events ${from} to ${first - 1} are omitted: too many to draw`)] : []),
-    ...lines,
-    ...(violation === null || end < length
+  const left =
+    omitted > 0 ? [note(`Events ${from} to ${first - 1} are omitted: too many to draw`)] : [];
+  const ending =
+    violation === null || end < length
       ? []
       : [
-          '  rect rgb(255, 225, 225)',
           `  Note over ${violation.peer === NONE ? over : `n${violation.peer}`}: ${mermaidText(`${violation.property} is broken: ${violation.message}`)}`,
-          '  end',
-        ]),
-    '',
-  ].join('\n');
-}
-
-/** Renders as many of the last events as fit. */
-function renderLastEvents(
-  recording: AnyRecording,
-  from: number,
-  end: number,
-  over: string,
-): { readonly lines: string[]; readonly first: number } {
-  const kept: string[][] = [];
-  let characters = 0;
-  let messages = 0;
-  let first = end;
-  while (first > from) {
-    const { lines, arrows } = eventLines(recording, first - 1, over);
-    for (const line of lines) characters += line.length + 1;
-    messages += arrows;
-    if (characters > MAX_CHARACTERS - RESERVED || messages > MAX_MESSAGES) break;
-    kept.push(lines);
-    first--;
-  }
-  return { lines: kept.toReversed().flat(), first };
+        ];
+  return diagram(size, [note(title), ...left, ...lines], ending);
 }
 
 /** The changes that the diagram shows. */
@@ -90,13 +63,7 @@ const SHOWN_CHANGES: ReadonlySet<Change['code']> = new Set<Change['code']>([
   'commits',
 ]);
 
-interface EventLines {
-  readonly lines: string[];
-  /** How many of the lines are messages. */
-  readonly arrows: number;
-}
-
-function eventLines(recording: AnyRecording, number: number, over: string): EventLines {
+function eventLines(recording: AnyRecording, number: number, over: string): StepLines {
   const event = recording.events[number]!;
   const { name, node, from } = event;
   const what = describeEventWithReason(event);
