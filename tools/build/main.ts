@@ -18,7 +18,7 @@ const [form, directory = 'dist'] = process.argv.slice(2);
 if (form === 'package') await buildPackage(root, resolve(root, directory));
 else if (form === 'checkout') console.log(await buildCheckout(root));
 else if (form === 'types') {
-  const tsc = ['node_modules/typescript/bin/tsc', '-p', 'tsconfig.build.json'];
+  const tsc = ['node_modules/typescript/bin/tsc', '-p', 'tools/tsconfig.build.json'];
   execFileSync(process.execPath, [...tsc, '--outDir', directory], { cwd: root, stdio: 'inherit' });
   keepPublicDeclarations(root, resolve(root, directory));
   declareCommonJs(root, resolve(root, directory));
