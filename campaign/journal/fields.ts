@@ -9,6 +9,12 @@ import type { FieldCheck } from './campaign-kind.ts';
 import { MAX_SHARDS } from '../engine/shard.ts';
 import { LACK_NAMES } from '../../sim/check/invariants/catalogue.ts';
 
+/**
+ * The shape of a schema satisfies this type for the value that it stores. A field that the schema lacks is then a
+ * type error, even an optional one. Otherwise it would be written, and refused when the file is read.
+ */
+export type FieldsOf<T> = Record<keyof T, z.ZodType>;
+
 export const count = int(0, Number.MAX_SAFE_INTEGER);
 
 /** The name of a peer, scenario, strategy or check, which the user may have chosen. */

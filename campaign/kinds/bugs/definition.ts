@@ -14,7 +14,14 @@ import type { Plan } from '../../engine/kind.ts';
 import { sizeOf } from '../../engine/shard.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import type { CampaignKind } from '../../journal/campaign-kind.ts';
-import { amount, count, name as nameField, seed, shard } from '../../journal/fields.ts';
+import {
+  amount,
+  count,
+  name as nameField,
+  seed,
+  shard,
+  type FieldsOf,
+} from '../../journal/fields.ts';
 import {
   trialAt,
   trialCount,
@@ -66,7 +73,7 @@ export const bugsKind: CampaignKind<TrialRequest, TrialsState, TrialsOutcome, ne
     series: int(1, MAX_SERIES),
     rules: ruleChoice.optional(),
     shard: shard.optional(),
-  }),
+  } satisfies FieldsOf<TrialRequest>),
   done: stateSchema,
   validate(request, { hunts }, check) {
     const unknown = request.strategies.find((name) => strategyNamed(name) === undefined);

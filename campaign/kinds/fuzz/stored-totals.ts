@@ -2,7 +2,15 @@
 import { z } from 'zod';
 import { FAULT_NAMES, SITUATION_NAMES } from '../../../sim/coverage/tally.ts';
 import { list } from '../../../sim/schedule/file/list.ts';
-import { checkCounts, count, each, name, reachedCode, seed } from '../../journal/fields.ts';
+import {
+  checkCounts,
+  count,
+  each,
+  name,
+  reachedCode,
+  seed,
+  type FieldsOf,
+} from '../../journal/fields.ts';
 import { mapCounters, storedCounters, type Counter, type Sums } from './counters.ts';
 import type { Totals } from './totals.ts';
 
@@ -41,7 +49,7 @@ export const totalsSchema: z.ZodType<Totals> = z.strictObject({
   }),
   code: reachedCode,
   ...checkCounts,
-});
+} satisfies FieldsOf<Totals>);
 
 /** The form of `totals` that {@link totalsSchema} reads, once its bigints have become strings. */
 export function totalsJson(totals: Totals): object {

@@ -32,6 +32,7 @@ import {
   seed,
   seedSet,
   shard,
+  type FieldsOf,
 } from '../../../campaign/journal/fields.ts';
 import { MAX_FAILURES } from '../../../campaign/kinds/fuzz/definition.ts';
 import { labRunCount, type LabRunId, type LabSpec } from '../runs.ts';
@@ -120,7 +121,7 @@ export const ownTestsKind: CampaignKind<
     ...runConditions,
     timeMs: amount.nullable(),
     maxFailures: int(1, MAX_FAILURES),
-  }),
+  } satisfies FieldsOf<OwnTestsRequest>),
   done: z.strictObject({
     tests: list(
       z.strictObject({
@@ -152,7 +153,7 @@ export const ownTestsKind: CampaignKind<
     virtualUs: amount,
     digest: hex(64),
     elapsedMs: amount,
-  }),
+  } satisfies FieldsOf<OwnTestsState>),
   validate(request, state, check) {
     checkSeedSet(request, check);
     const { tests, found } = state;
