@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestEnvironment } from 'jest-environment-node';
+import { cpuMs } from './cpu-time.ts';
 import { tierFor } from './tier.ts';
 
 /** tsx's cache of transpiled sources, which all test files share. */
@@ -20,6 +21,7 @@ export default class IsolatedEnvironment extends TestEnvironment {
   private readonly folder: string;
   private failed = false;
   private hasLoaded = false;
+  private chargedMs = cpuMs();
 
   constructor(...[config, context]: ConstructorParameters<typeof TestEnvironment>) {
     const outer = process.env['TMPDIR'];
@@ -35,7 +37,19 @@ export default class IsolatedEnvironment extends TestEnvironment {
     this.folder = folder;
   }
 
-  handleTestEvent({ name }: { readonly name: string }): void {
+  handleTestEvent({
+    name,
+    test,
+  }: {
+    readonly name: string;
+    readonly test?: { duration?: number | null };
+  }): void {
+    // A test is also charged with the loading and the hooks before it.
+    if (name === 'test_done' && process.env['CPU_TIMES'] === '1') {
+      const nowMs = cpuMs();
+      test!.duration = Math.round(nowMs - this.chargedMs);
+      this.chargedMs = nowMs;
+    }
     // A test that failed halfway may leave files; another error would hide the failure.
     this.hasLoaded ||= name === 'run_start';
     this.failed ||= name === 'test_fn_failure' || name === 'hook_failure';

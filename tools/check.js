@@ -19,7 +19,10 @@ console.log(
 // One thread saves the type checker and the linter CPU time, while the tests occupy every core.
 const env = { GOMAXPROCS: '1', GOGC: '400' };
 const staticChecks = shard.startsWith('1/') ? [{ command: 'npm run check:static', env }] : [];
-const tests = `npm test -- --shard ${shard} --reporters default ./test/slowest-tests.cjs`;
+const tests = {
+  command: `npm test -- --shard ${shard} --reporters default ./test/costliest-tests.cjs`,
+  env: { CPU_TIMES: '1' },
+};
 
 const before = listCheckout('.');
 const { result } = concurrently([...staticChecks, tests], { raw: true });
