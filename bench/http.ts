@@ -1,4 +1,5 @@
 /** Measures the Express example in the simulator, and as three real processes on loopback. */
+import assert from 'node:assert';
 import { join } from 'node:path';
 import { run } from '../api/run.ts';
 import { simulate } from '../sim/simulate.ts';
@@ -26,10 +27,12 @@ async function simulatedCalls(): Promise<number> {
   let calls = 0;
   for (let seed = 2; seed <= SEEDS; seed++) {
     const { schedule } = run(example, { scenario: 'adaptive-5', seed, servers: 3 });
+    // Only the body of a request has a `$type`, which is its method and route.
     const onSend = ({ message }: { message: object }): void =>
-      void (calls += Number('$type' in message));
+      void (calls += Number('$type' in (message as { body: object }).body));
     simulate({ peer: example, ...schedule, observer: { onSend, onEvent() {} } }).run();
   }
+  assert(calls > 0, 'the servers call each other');
   return calls;
 }
 
