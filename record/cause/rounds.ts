@@ -73,7 +73,7 @@ class RoundFinder {
   }
 
   /** The awaited requests, grouped by what became of them. The latest group comes last. */
-  private requests(): ServerStep[][] {
+  private requests(): (readonly ServerStep[])[] {
     const { since, request, asked } = this.scope;
     const all = this.steps.all.filter(
       (step) => step.number >= since && request !== undefined && requestIn(step)?.type === request,
@@ -104,7 +104,7 @@ class RoundFinder {
   }
 
   /** The timers of a server that still fire, or its messages in a livelock. Those of a leader come first. */
-  private repetitionsAt(id: PeerId): ServerStep[][] {
+  private repetitionsAt(id: PeerId): (readonly ServerStep[])[] {
     const { steps, scope } = this;
     const { events, violation } = steps.recording;
     const begins = ({ event, arrived }: ServerStep): boolean =>
@@ -113,8 +113,8 @@ class RoundFinder {
         : WAKING_EVENTS.has(event.name);
     const isRecent = ({ event }: ServerStep): boolean =>
       2 * event.timeUs >= events[scope.since]!.timeUs + events[steps.end - 1]!.timeUs;
-    const acts = ([first]: ServerStep[]): number => Number(this.after(first!).length > 0);
-    const rank = (alike: ServerStep[]): number =>
+    const acts = ([first]: readonly ServerStep[]): number => Number(this.after(first!).length > 0);
+    const rank = (alike: readonly ServerStep[]): number =>
       acts(alike) + (alike[0]!.before.role === 'leader' ? 2 : 0);
     const groups = groupsOf(steps.of(id, scope.since).filter(begins), shapeOf)
       .filter((alike) => alike.length >= MIN_REPEATS && isRecent(alike.at(-1)!))
