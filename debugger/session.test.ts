@@ -6,7 +6,6 @@ import { fileOfRun, recordRun } from '../project/files/recorded-run.ts';
 import type { WhatIf } from './branch.ts';
 import { vocabularyOf } from './event-facts.ts';
 import { parsePredicate } from '../record/predicates/predicate.ts';
-import type { PeerMessage } from '../contract/peer.ts';
 import { Session, type Line } from './session.ts';
 import { drawn, SOME_RUNS } from '../record/testing.ts';
 import { leading, sized } from '../test/tier.ts';
@@ -121,10 +120,7 @@ function turns(session: Session): fc.Arbitrary<WhatIf> {
 }
 
 /** Returns the branch, or null if the decision is not possible, which must change nothing. */
-function possible(
-  session: Session,
-  make: () => Line<unknown, PeerMessage>,
-): ReturnType<typeof make> | null {
+function possible(session: Session, make: () => Line): ReturnType<typeof make> | null {
   const { lines, line, position } = session;
   const count = lines.length;
   try {

@@ -4,7 +4,7 @@ import { checksRecovery, fuzzEvidence } from '../../campaign/kinds/fuzz/evidence
 import { progressCountsOf } from '../../campaign/kinds/fuzz/progress.ts';
 import { RunningTotals } from '../../campaign/kinds/fuzz/totals.ts';
 import { decide } from '../../campaign/verdict.ts';
-import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { Peer } from '../../contract/peer.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import { checksOfCampaign } from '../fuzz.ts';
 import type { SimulatedRun } from './failure.ts';
@@ -21,7 +21,7 @@ export class Series {
   private readonly seeds = new Set<number>();
 
   /** Adds a run that has passed. Returns the reason if the runs prove nothing, and otherwise null. */
-  add(peer: Peer, simulation: Simulation<unknown, PeerMessage>, run: SimulatedRun): string | null {
+  add(peer: Peer, simulation: Simulation, run: SimulatedRun): string | null {
     const { seed, config } = run.schedule;
     if (this.isProven || this.seeds.has(seed.low)) return null;
     this.seeds.add(seed.low);
@@ -60,7 +60,7 @@ export type StreakPlace = readonly [streaks: Map<string, Streak>, key: string];
  */
 export function extendStreaks(
   places: readonly StreakPlace[],
-  simulation: Simulation<unknown, PeerMessage>,
+  simulation: Simulation,
   run: SimulatedRun,
   servers: number | undefined,
 ): boolean {

@@ -6,7 +6,6 @@
  * That decision need not be a step in which the code misbehaved. It may be the crash that exposes a
  * faulty recovery.
  */
-import type { PeerMessage } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { countBelow } from '../../lib/arrays.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -138,7 +137,7 @@ const LOST_AFTER_MESSAGES = 16;
 /** Runs random walks that take over a failing run at one of its decisions. */
 class Futures {
   private readonly run: Recording;
-  private readonly simulation: Simulation<unknown, PeerMessage>;
+  private readonly simulation: Simulation;
   private readonly horizon: number;
   /** Checkpoints of the original run, keyed by the number of decisions taken. */
   private readonly saved = new Map<number, Checkpoint>();

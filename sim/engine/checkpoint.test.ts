@@ -5,7 +5,7 @@
  */
 import { completePeer } from '../peer/complete-peer.ts';
 import { describe, expect, test } from '@jest/globals';
-import type { LogView, Peer, PeerMessage } from '../../contract/peer.ts';
+import type { LogView, Peer } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { inPlace } from '../../test/peers/in-place.ts';
@@ -23,7 +23,7 @@ import type { Intervention } from '../world/interventions.ts';
 import type { Simulation } from './simulation.ts';
 import { Client } from '../node/clients.ts';
 
-type AnySimulation = Simulation<unknown, PeerMessage>;
+type AnySimulation = Simulation;
 
 /** The first difference between two values; null if there is none. */
 function difference(a: unknown, b: unknown): string | null {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { DiskError, Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { DiskError, Peer, PeerId } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { crashBase } from '../../search/crash-points/base.ts';
@@ -24,7 +24,7 @@ import { blockedReason } from './preconditions.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 
 type AnyPeer = Peer;
-type World = Simulation<unknown, PeerMessage>;
+type World = Simulation;
 
 /**
  * Positions examined in all runs of a kind and in one run, and choices carried out at one position.

@@ -7,7 +7,6 @@
  */
 import type { Debugger } from 'node:inspector';
 import { isDeepStrictEqual } from 'node:util';
-import type { PeerMessage } from '../../../contract/peer.ts';
 import { held, HELD_GLOBAL } from '../../../lib/held.ts';
 import type { Recording } from '../../../record/recording.ts';
 import type { Simulation } from '../../../sim/engine/simulation.ts';
@@ -77,7 +76,7 @@ const SLICE = 500;
 
 interface Scan {
   /** A new simulation, because rewinding the recording's would make a mutable peer repeat steps. */
-  readonly simulation: Simulation<unknown, PeerMessage>;
+  readonly simulation: Simulation;
   readonly events: Set<number>;
   /** The first event that has not been executed. */
   next: number;

@@ -4,7 +4,6 @@
  */
 import { basename } from 'node:path';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
-import type { PeerMessage } from '../../../contract/peer.ts';
 import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { changesRole, type Direction, type Line, type Session } from '../../../debugger/session.ts';
 import { rejectArgument, parseField } from '../../../debugger/stepper/command.ts';
@@ -319,7 +318,7 @@ export function whenFiltered(filter: string): MakeTrigger {
   };
 }
 
-const divergences = new WeakMap<Line<unknown, PeerMessage>, number>();
+const divergences = new WeakMap<Line, number>();
 
 /** The first position at which a branch differs from its parent, or -1. */
 function findDivergence({ line, lines }: Session): number {

@@ -1,5 +1,5 @@
 /** Measures whether a cluster keeps committing under partial connectivity, and if not, why. */
-import type { OptionValues, Peer, PeerId, PeerMessage, Us } from '../../../contract/index.ts';
+import type { OptionValues, Peer, PeerId, Us } from '../../../contract/index.ts';
 import { electionObstacles, type Obstacle } from '../../../sim/check/liveness/electability.ts';
 import type { Simulation } from '../../../sim/engine/simulation.ts';
 import { Sequence, type Seed } from '../../../sim/random/choose.ts';
@@ -63,7 +63,7 @@ export function tryPartially(peer: Peer, trial: PartialTrial): PartialOutcome | 
 
 /** Runs until the links are cut and returns them, or null if there is no leader. */
 function cutPartially(
-  simulation: Simulation<unknown, PeerMessage>,
+  simulation: Simulation,
   { graph, peers, seed }: PartialTrial,
 ): readonly Link[] | null {
   runUntil(simulation, AWAY_US);
@@ -88,7 +88,7 @@ function cutPartially(
   return links;
 }
 
-function runUntil(simulation: Simulation<unknown, PeerMessage>, timeUs: Us): void {
+function runUntil(simulation: Simulation, timeUs: Us): void {
   simulation.wakeAt(timeUs, 0);
   while (!simulation.ended && simulation.takeWoken() !== 0) simulation.runTo(Infinity);
 }

@@ -3,12 +3,11 @@
  * timer as unfinished work. A timer that polls would make that work endless, so they fire in rounds: each
  * fires once, and another round follows only if the cluster has made progress.
  */
-import type { PeerMessage } from '../../../contract/peer.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
 import type { Node } from '../../../sim/node/node.ts';
 import type { Context } from './script.ts';
 
-type Server = Node<unknown, PeerMessage>;
+type Server = Node;
 
 const MAX_BRIEF_US = 10_000;
 
