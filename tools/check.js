@@ -13,7 +13,7 @@ if (!/^[1-9]\d*\/[1-9]\d*$/.test(shard)) {
 }
 
 console.log(
-  'Jest counts few suites because most test files run in one batch per worker, and it skips the tests that belong to a higher tier or need a missing tool.',
+  'Jest counts few suites because most test files run in one batch per worker. A skipped test needs a tool that this machine lacks.',
 );
 
 // One thread saves the type checker and the linter CPU time, while the tests occupy every core.
@@ -34,3 +34,6 @@ if (left.length > 0) {
   for (const path of left) console.error(`  ${path}`);
   process.exitCode = 1;
 }
+
+const next = { check: 'npm run test:ci', ci: 'npm run test:nightly' }[process.env.TIER ?? 'check'];
+if (next !== undefined) console.log(`To include the slower tests of the next tier, run: ${next}`);

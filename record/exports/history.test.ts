@@ -94,8 +94,8 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
   });
 
   // This need not hold for a broken peer.
-  const testIfPassed = recording.violation === null ? test : test.skip;
-  testIfPassed('the log order is consistent with what clients observed', () => {
+  if (recording.violation !== null) return;
+  test('the log order is consistent with what clients observed', () => {
     expect(contradictions(operations)).toEqual([]);
     for (const { end, index } of operations) {
       if (end === 'ok') expect(index).toBeGreaterThan(0);

@@ -2,12 +2,12 @@
 /** Runs the `sh` blocks of the manual. test/installed/tutorial.ts runs those that need a project. */
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { AT_MILESTONE, isJournalWithSeeds, runKilled } from '../kill.ts';
 import { runProgramAlone, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { tierOf } from '../tier.ts';
-import { ciTest } from '../tiered-test.ts';
+import { describeCi } from '../tiered-test.ts';
 import { expectExcerpt } from './excerpt.ts';
 import { commandsIn, PAGES, read } from './pages.ts';
 
@@ -76,8 +76,8 @@ test('commands that are not run here occur in the file that runs them', () => {
   expect(absent).toEqual([]);
 });
 
-describe('commands', () => {
-  const followed = { check: [], ci: ['README.md'], nightly: pages }[tierOf()];
+describeCi('commands', () => {
+  const followed = tierOf() === 'nightly' ? pages : ['README.md'];
   const outcomes = new Map<string, (Ended | null)[]>();
 
   // Pages run concurrently, because they often wait for files or for threads to start.
@@ -91,13 +91,13 @@ describe('commands', () => {
     await Promise.all(Array.from({ length: availableParallelism() }, next));
   }, 900_000);
 
-  const documented = (followed.length > 0 ? followed : ['README.md']).flatMap((page) =>
+  const documented = followed.flatMap((page) =>
     commandsOn(page)
       .map(({ command, shown }, i) => [page, command, shown, i] as const)
       .filter(([, command]) => runElsewhere(command) === undefined),
   );
 
-  ciTest.each(documented)('%s: %s', (page, command, shown, i) => {
+  test.each(documented)('%s: %s', (page, command, shown, i) => {
     expect(command).toMatch(PREFIX);
     const { code, out, err } = outcomes.get(page)![i]!;
     const expected = FAILING.find(([each]) => each.test(command.replace(PREFIX, '')))?.[1] ?? 0;

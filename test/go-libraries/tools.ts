@@ -10,7 +10,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { describe, test } from '@jest/globals';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { tierOf } from '../tier.ts';
-import { nightlyTest } from '../tiered-test.ts';
+import { ciTest, describeCi, nightlyTest } from '../tiered-test.ts';
 
 const MODULE = resolve('test/go-libraries');
 const GOPATH = [process.env['GOPATH'], '/usr/share/gocode'].filter(Boolean).join(delimiter);
@@ -61,17 +61,19 @@ export function projectWithFork(library: string, text: string, replacement: stri
   return project;
 }
 
-function isAvailable(library: string, variable: string): boolean {
+/** The check tier declares no test of a library, and so does not look for one. */
+function isMissing(library: string, variable: string): boolean {
   if (tierOf() === 'check') return false;
-  if (process.env[variable] !== undefined || goPackage(library) !== '') return true;
+  if (process.env[variable] !== undefined || goPackage(library) !== '') return false;
   console.warn(`no Go or ${library}: its tests are skipped`);
-  return false;
+  return true;
 }
 
-const hasEtcd = isAvailable(ETCD, 'ETCD_TESTS');
+const lacksEtcd = isMissing(ETCD, 'ETCD_TESTS');
 
-export const etcdTest: typeof test.skip = hasEtcd ? test : test.skip;
-export const nightlyEtcdTest: typeof test.skip = hasEtcd ? nightlyTest : test.skip;
-export const describeWithHashicorp: typeof describe.skip = isAvailable(HASHICORP, 'HASHICORP_TESTS')
-  ? describe
-  : describe.skip;
+export const etcdTest: typeof test.skip = lacksEtcd ? test.skip : ciTest;
+export const nightlyEtcdTest: typeof test.skip =
+  lacksEtcd && tierOf() === 'nightly' ? test.skip : nightlyTest;
+export const describeWithHashicorp: typeof describe.skip = isMissing(HASHICORP, 'HASHICORP_TESTS')
+  ? describe.skip
+  : describeCi;

@@ -1,12 +1,13 @@
 /** Follows the manual in a repository, and runs the generated workflow in a fresh clone of it. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { describe, expect, jest, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { createLinter } from 'actionlint';
 import { read } from '../docs/pages.ts';
 import { describeWithHashicorp, etcdTest } from '../go-libraries/tools.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { sized, tierOf } from '../tier.ts';
+import { sized } from '../tier.ts';
+import { describeNightly } from '../tiered-test.ts';
 import { stepsOf } from '../workflow.ts';
 import { tarball, User } from './installed.ts';
 
@@ -89,7 +90,7 @@ async function expectLibraryToPass(kind: string): Promise<void> {
   expect(await failureOfWorkflow(clone)).toBeNull();
 }
 
-(tierOf() === 'nightly' ? describe : describe.skip)('with Go', () => {
+describeNightly('with Go', () => {
   etcdTest('it passes for etcd/raft', () => expectLibraryToPass('etcd'));
 
   describeWithHashicorp('hashicorp/raft', () => {

@@ -25,7 +25,7 @@ import type { Terminal } from '../../output/terminal.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest, describeCi, nightlyTest } from '../../../test/tiered-test.ts';
 
 jest.setTimeout(120_000);
 
@@ -221,7 +221,7 @@ describe('reports usage errors (exit code 2)', () => {
   });
 });
 
-describe('the tables', () => {
+describeCi('the tables', () => {
   const strategies = ['uniform', 'one', 'two', 'three', 'four', 'five', 'six'];
   const request: TrialRequest = {
     bugs: PLANTED_BUGS.map(({ name }) => name),

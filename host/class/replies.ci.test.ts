@@ -1,11 +1,10 @@
 /** What a class tells its callers: acknowledgements, calls that never return, and errors. */
-import { describe, expect } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { fuzz } from '../../api/fuzz.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 import { violationIn } from '../../test/violation-in.ts';
 import {
   ASYNC_CLASS,
@@ -26,7 +25,7 @@ const SILENT: Edit = ["caller.reject(new Error('leadership was lost'))", 'void c
 const folder = temporaryFolder();
 
 describe('a class that declares `acknowledges`', () => {
-  ciTest('passes if it is correct, with both checks evaluated', async () => {
+  test('passes if it is correct, with both checks evaluated', async () => {
     const peer = await hostEdited(folder, ASYNC_CLASS, [], DECLARED);
     const results = runSeeds(peer, 1, sized({ check: 10, nightly: 2_000 }));
     expect(outcomeOf(results)).toBeNull();
@@ -43,7 +42,7 @@ describe('a class that declares `acknowledges`', () => {
     ['never, after it has lost the lead', SILENT, 'Calls Return: call-hangs'],
   ] as const;
 
-  ciTest.each(leading(FAULTS, 1))('fails if it answers %s', async (_, edit, outcome) => {
+  test.each(leading(FAULTS, 1))('fails if it answers %s', async (_, edit, outcome) => {
     const peer = await hostEdited(folder, ASYNC_CLASS, [edit], DECLARED);
     expect(outcomeOf(runSeeds(peer, 1, 5))).toBe(outcome);
     expect(outcomeOf(runSeeds({ ...peer, acknowledges: undefined }, 1))).toBeNull();
@@ -67,19 +66,19 @@ describe('a refusal', () => {
     });
   }
 
-  ciTest('is definite if `propose` returns `refused`', async () => {
+  test('is definite if `propose` returns `refused`', async () => {
     expect(await afterDeposal(REFUSES_WHEN_DEPOSED)).toMatchObject({
       property: 'Refusal Truth',
       facts: { server: 1, entry: { index: 2 } },
     });
   });
 
-  ciTest('proves nothing if `propose` returns false or throws', async () => {
+  test('proves nothing if `propose` returns false or throws', async () => {
     expect(await afterDeposal(REFUSES_WHEN_DEPOSED, PASSES_FALSE)).toBeNull();
     expect(await afterDeposal()).toBeNull();
   });
 
-  ciTest('of a store is left to its clients, and the summary says so', async () => {
+  test('of a store is left to its clients, and the summary says so', async () => {
     const { checks } = runSeeds(await hostEdited(folder, STORE_CLASS, [], DECLARED), 1)[0];
     expect(checks.find(({ name }) => name === 'Refusal Truth')).toMatchObject({
       status: 'not applicable',
@@ -87,7 +86,7 @@ describe('a refusal', () => {
     });
   });
 
-  ciTest('is asked for if the class has made none', async () => {
+  test('is asked for if the class has made none', async () => {
     const peer = await hostEdited(folder, ASYNC_CLASS, [PASSES_FALSE], DECLARED);
     const { checks } = runSeeds(peer, 1)[0]!;
     expect(checks!.find(({ name }) => name === 'Refusal Truth')).toMatchObject({
@@ -121,12 +120,12 @@ describe('an error in a request', () => {
     "const invariant = () => { throw new Error('corrupt'); }; invariant();",
   ];
 
-  ciTest.each(leading(ASSERTIONS, 1))('fails the run if it is an assertion: %s', async (code) => {
+  test.each(leading(ASSERTIONS, 1))('fails the run if it is an assertion: %s', async (code) => {
     const peer = await hostEdited(folder, ASYNC_CLASS, throwing(code));
     expect(runSeeds(peer, 1, 3).at(-1)!.violation?.property).toBe('Peer Contract');
   });
 
-  ciTest('has the primitive arguments of a failed `console.assert`', async () => {
+  test('has the primitive arguments of a failed `console.assert`', async () => {
     const peer = await hostEdited(
       folder,
       ASYNC_CLASS,
@@ -137,7 +136,7 @@ describe('an error in a request', () => {
     );
   });
 
-  ciTest('is otherwise counted by its message', async () => {
+  test('is otherwise counted by its message', async () => {
     const peer = await hostEdited(
       folder,
       ASYNC_CLASS,
@@ -148,17 +147,14 @@ describe('an error in a request', () => {
   });
 });
 
-ciTest(
-  'an error that answers a call fails the run, and the report says how to pass it on',
-  async () => {
-    const peer = await hostEdited(folder, ASYNC_CLASS, [
-      ['raft.handle(from, request)', "Promise.reject(new Error('busy'))"],
-    ]);
-    expect(runSeeds(peer, 1)[0]!.violation?.message).toMatch(/busy .* catch them in `receive`/);
-  },
-);
+test('an error that answers a call fails the run, and the report says how to pass it on', async () => {
+  const peer = await hostEdited(folder, ASYNC_CLASS, [
+    ['raft.handle(from, request)', "Promise.reject(new Error('busy'))"],
+  ]);
+  expect(runSeeds(peer, 1)[0]!.violation?.message).toMatch(/busy .* catch them in `receive`/);
+});
 
-ciTest('a class that batches commands is told to use `execute`', async () => {
+test('a class that batches commands is told to use `execute`', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, [
     ['raft.propose(command)', 'raft.propose(raft.term > 1 ? [command] : command)'],
     [
@@ -169,24 +165,21 @@ ciTest('a class that batches commands is told to use `execute`', async () => {
   expect(runSeeds(peer, 1, 3).at(-1)!.violation?.message).toContain('holds a list of commands');
 });
 
-ciTest(
-  'a livelock ends the run whatever `describe` returns, and its exchange is named',
-  async () => {
-    const retry = `if (success) return this.advanceCommit();
+test('a livelock ends the run whatever `describe` returns, and its exchange is named', async () => {
+  const retry = `if (success) return this.advanceCommit();
       this.nextIndex.set(to, Math.max(2, this.nextIndex.get(to)!));
       void this.replicate(to);`;
-    const stuck = await hostEdited(folder, ASYNC_CLASS, [
-      ['if (success) await this.advanceCommit();', retry],
-    ]);
-    const { peer, schedule } = drawSeed(stuck, 13);
-    const { violation, events, hash } = runSchedule(peer, schedule);
-    expect(violation).toMatchObject({ property: 'Liveness After Heal', code: 'livelock' });
-    expect(violation!.message).toMatch(/sends "AppendEntries .*prevLogIndex 1.*success false/);
-    expect(events).toBeLessThan(10_000);
-    let text = '';
-    for (const wording of [() => '', () => (text += 'x')]) {
-      const other = drawSeed({ ...stuck, describe: wording }, 13).peer;
-      expect(runSchedule(other, schedule)).toMatchObject({ hash, violation: { code: 'livelock' } });
-    }
-  },
-);
+  const stuck = await hostEdited(folder, ASYNC_CLASS, [
+    ['if (success) await this.advanceCommit();', retry],
+  ]);
+  const { peer, schedule } = drawSeed(stuck, 13);
+  const { violation, events, hash } = runSchedule(peer, schedule);
+  expect(violation).toMatchObject({ property: 'Liveness After Heal', code: 'livelock' });
+  expect(violation!.message).toMatch(/sends "AppendEntries .*prevLogIndex 1.*success false/);
+  expect(events).toBeLessThan(10_000);
+  let text = '';
+  for (const wording of [() => '', () => (text += 'x')]) {
+    const other = drawSeed({ ...stuck, describe: wording }, 13).peer;
+    expect(runSchedule(other, schedule)).toMatchObject({ hash, violation: { code: 'livelock' } });
+  }
+});

@@ -1,5 +1,5 @@
 /** LeaseGuard (arXiv 2512.15659) stays correct in the runs that find its planted bugs. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { guardedRaft } from '../raft/index.ts';
 import { runSchedule } from '../sim/run.ts';
 import { run } from '../test/command-line.ts';
@@ -7,9 +7,8 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { LONG_LEASES } from './bugs/clocks.ts';
 import { withUnevenLeases } from './recipes/uneven-leases.ts';
-import { nightlyTest } from '../test/tiered-test.ts';
 
-nightlyTest.each([
+test.each([
   ['the same', guardedRaft],
   ['different', withUnevenLeases(guardedRaft)],
 ])('no read is stale when servers have %s leases', (_, peer) => {
@@ -24,21 +23,18 @@ nightlyTest.each([
   }
 });
 
-nightlyTest(
-  "a report gives the scenario's size and offers to shrink a run that must be timed",
-  async () => {
-    const args = [
-      '--scenario',
-      'bug-read-in-limbo',
-      '--seeds',
-      '1..1',
-      '--no-shrink',
-      '--failures',
-      temporaryFolder(),
-    ];
-    const { out } = await run('fuzz', ...args, '--verbose');
-    expect(out).toContain('Scenario bug-read-in-limbo, 3 servers');
-    expect(out).toContain('  Replay  ');
-    expect(out).toContain('  Shrink  ');
-  },
-);
+test("a report gives the scenario's size and offers to shrink a run that must be timed", async () => {
+  const args = [
+    '--scenario',
+    'bug-read-in-limbo',
+    '--seeds',
+    '1..1',
+    '--no-shrink',
+    '--failures',
+    temporaryFolder(),
+  ];
+  const { out } = await run('fuzz', ...args, '--verbose');
+  expect(out).toContain('Scenario bug-read-in-limbo, 3 servers');
+  expect(out).toContain('  Replay  ');
+  expect(out).toContain('  Shrink  ');
+});

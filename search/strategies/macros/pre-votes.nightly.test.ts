@@ -1,13 +1,12 @@
 /**
  * Planned walks make as much progress with a Raft that uses pre-votes as with one that does not.
  */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Peer } from '../../../contract/index.ts';
 import { modernRaft } from '../../../raft/index.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { sized } from '../../../test/tier.ts';
 import { macros } from '../macros.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 100, nightly: 5_000 });
 
@@ -23,6 +22,6 @@ function elections(preVote: boolean): number {
   return sum;
 }
 
-nightlyTest('pre-votes cost a walk less than two thirds of its elections', () => {
+test('pre-votes cost a walk less than two thirds of its elections', () => {
   expect(elections(true)).toBeGreaterThan(elections(false) / 3);
 });

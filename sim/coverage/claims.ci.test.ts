@@ -2,7 +2,7 @@
  * Tests coverage of Rafts whose messages expose less than the built-in one's. Unknown values never
  * contradict a declaration.
  */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Claims, Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
@@ -11,14 +11,13 @@ import { runSchedule } from '../run.ts';
 import { catalogueOf } from './catalogue.ts';
 import { countCells } from './matrix.ts';
 import { leading } from '../../test/tier.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 
 const { claims: _ours, ...silent } = raft;
 
 const forVotes = (message: RaftMessage, from: number, to: number): Claims | null =>
   message.type.startsWith('RequestVote') ? raft.claims(message, from, to) : null;
 
-ciTest.each<readonly [string, Peer<RaftState, RaftMessage>, string]>(
+test.each<readonly [string, Peer<RaftState, RaftMessage>, string]>(
   leading(
     [
       ['nothing claimed', silent, 'leader Heartbeat behind'],

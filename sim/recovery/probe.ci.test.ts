@@ -1,12 +1,11 @@
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/cluster.ts';
 import { raft } from '../../raft/index.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 import { commandOf } from '../node/clients.ts';
 import { runSchedule } from '../run.ts';
 import { withDecisions } from '../to-decisions.ts';
 
-ciTest("a request that was open before the probe began is not taken for the probe's", () => {
+test("a request that was open before the probe began is not taken for the probe's", () => {
   const proposed: string[] = [];
   // A server never answers a proposal that arrives in term 0.
   const peer = {

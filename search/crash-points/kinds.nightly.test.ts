@@ -1,5 +1,5 @@
 /** Undeclared kinds of message are numbered as they appear in the process. Crash points must not depend on those numbers. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import type { RaftMessage, RaftState } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
@@ -8,7 +8,6 @@ import { drawn } from '../../sim/scheduler/decisions/testing.ts';
 import { crashBase } from './base.ts';
 import { findCrashPoints } from './find.ts';
 import { CrashTrials } from './trials.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 
 const KINDS = ['AppendEntries', 'AppendEntriesReply', 'RequestVote', 'RequestVoteReply'] as const;
 
@@ -29,12 +28,9 @@ function tried(peer: Peer<RaftState, RaftMessage>) {
   return { schedule, points, trials: points.map((point) => trials.try(point)) };
 }
 
-nightlyTest(
-  'crash points and their continuations do not depend on the order in which kinds were seen',
-  () => {
-    const inOrder = tried(after(KINDS));
-    expect(inOrder.trials.flatMap(({ findings }) => findings).length).toBeGreaterThan(0);
-    expect(tried(after(KINDS.toReversed()))).toEqual(inOrder);
-    expect(tried(after([]))).toEqual(inOrder);
-  },
-);
+test('crash points and their continuations do not depend on the order in which kinds were seen', () => {
+  const inOrder = tried(after(KINDS));
+  expect(inOrder.trials.flatMap(({ findings }) => findings).length).toBeGreaterThan(0);
+  expect(tried(after(KINDS.toReversed()))).toEqual(inOrder);
+  expect(tried(after([]))).toEqual(inOrder);
+});

@@ -1,7 +1,7 @@
 /** A guess about the messages and entries of a class is used only if the learning run proves it. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   evaluationsOf,
@@ -27,7 +27,7 @@ const GRANTS_OLD: Edit = [
   "if (request.type !== 'RequestVote' && request.term < this.term)",
 ];
 
-ciTest('the flag of an envelope is not taken for a vote', async () => {
+test('the flag of an envelope is not taken for a vote', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, ENVELOPE);
   expect(peer.adapterTraits!.notes![0]).toContain('a vote is `body.success: true`');
   const results = runSeeds(peer, 1, 2);
@@ -35,7 +35,7 @@ ciTest('the flag of an envelope is not taken for a vote', async () => {
   expect(evaluationsOf(results, 'Vote Once')).toBeGreaterThan(0);
 });
 
-ciTest('the flag of an envelope does not turn a request into a reply', async () => {
+test('the flag of an envelope does not turn a request into a reply', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, [
     ['rpc: call,', 'rpc: (to, body) => call(to, { ok: true, body }),'],
     ['raft.handle(from, request)', 'raft.handle(from, request.body)'],
@@ -53,14 +53,14 @@ nightlyTest.each([
   expect(runSeeds(peer, 1, 10).at(-1)!.violation?.property).toBe(check);
 });
 
-ciTest('a flag that never changes is not used, and the lost checks are named', async () => {
+test('a flag that never changes is not used, and the lost checks are named', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, [GRANTS_ALL, GRANTS_OLD]);
   expect(peer.adapterTraits?.notes).toContainEqual(
     expect.stringMatching(/^not checked: Vote Once, Election Restriction/),
   );
 });
 
-ciTest('an error of `content` is reported, although the class catches it', async () => {
+test('an error of `content` is reported, although the class catches it', async () => {
   const catches: Edit = [
     'saveEntries: storage.append',
     'saveEntries: async (...all) => { try { await storage.append(...all); } catch {} }',
@@ -73,7 +73,7 @@ ciTest('an error of `content` is reported, although the class catches it', async
   );
 });
 
-ciTest('an option that returns undefined leaves the case to inference', async () => {
+test('an option that returns undefined leaves the case to inference', async () => {
   const edits: Edit[] = [
     ['raft.propose(command)', "raft.propose({ op: 'set', value: command })"],
     [

@@ -1,7 +1,7 @@
 /**
  * Peers that declare more or fewer optional members than the built-in Raft raise no false alarm.
  */
-import { describe, expect } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { raft } from '../../raft/index.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
@@ -19,7 +19,7 @@ import { lateAnswers } from './late-answers.ts';
 import { hasty, operated } from './operated.ts';
 import { preVoting } from './pre-vote.ts';
 import { terse } from './terse.ts';
-import { ciTest, nightlyTest } from '../tiered-test.ts';
+import { nightlyTest } from '../tiered-test.ts';
 
 /** The number of seeds for each of two strategies: timed runs and walks. */
 const SEEDS = sized({ check: 20, nightly: 20_000 });
@@ -61,7 +61,7 @@ describe('a peer with the four required members', () => {
     }
   });
 
-  ciTest('declares no message kinds, so coverage that needs them is not counted', () => {
+  test('declares no message kinds, so coverage that needs them is not counted', () => {
     const found = surveyTerse();
     expect(found.situations['vote-refused-log']).toBe(0);
     expect(Object.keys(found.cells)).toContain('follower message equal');

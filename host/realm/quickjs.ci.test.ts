@@ -1,5 +1,5 @@
 /** The guests of ../host-raft.test.ts in QuickJS: identical runs, and QuickJS-only features. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -7,7 +7,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../../test/tier.ts';
 import { hostRaft } from '../index.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 500 });
 
@@ -21,7 +21,7 @@ function drawn(strategy: string, low: number, peers: number): Schedule {
   return { scenario: 'hosted', seed, ...strategyNamed(strategy)!.draw(seed, peers) };
 }
 
-ciTest('runs take the same steps as in a Node realm', async () => {
+test('runs take the same steps as in a Node realm', async () => {
   const node = await hosted('glue', 'node');
   const quickjs = await hosted('glue', 'quickjs');
   for (let low = 1; low <= SEEDS; low++) {

@@ -1,11 +1,11 @@
 /** The clock of a class runs between its timers, and never makes a correct lease wrong. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { runSchedule } from '../../sim/run.ts';
 import { withRules } from '../../sim/schedule/config.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   drawSeed,
@@ -98,27 +98,24 @@ nightlyTest.each(leading(SCENARIOS, 0, 3))(
   },
 );
 
-ciTest('a lease that outlasts the promise not to vote fails', async () => {
+test('a lease that outlasts the promise not to vote fails', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, lease(2_000));
   expect(outcomeOf(runSeeds(peer, 1, 10))).toBe('Fresh Reads: stale');
 });
 
-ciTest(
-  'the clock advances with each message, also after the run is reduced to decisions',
-  async () => {
-    const { peer, schedule } = drawSeed(
-      await hostEdited(folder, ASYNC_CLASS, NOTICES_TIME),
-      1,
-      'calm',
-    );
-    expect(runSchedule(peer, schedule).violation?.message).toContain('the clock runs');
-    const decided = toDecisions(peer, schedule).schedule;
-    expect(decided.decisions).toBeDefined();
-    expect(runSchedule(peer, decided).violation?.message).toContain('the clock runs');
-  },
-);
+test('the clock advances with each message, also after the run is reduced to decisions', async () => {
+  const { peer, schedule } = drawSeed(
+    await hostEdited(folder, ASYNC_CLASS, NOTICES_TIME),
+    1,
+    'calm',
+  );
+  expect(runSchedule(peer, schedule).violation?.message).toContain('the clock runs');
+  const decided = toDecisions(peer, schedule).schedule;
+  expect(decided.decisions).toBeDefined();
+  expect(runSchedule(peer, decided).violation?.message).toContain('the clock runs');
+});
 
-ciTest('it stands still in a run that an earlier release has stored', async () => {
+test('it stands still in a run that an earlier release has stored', async () => {
   const { peer, schedule } = drawSeed(
     await hostEdited(folder, ASYNC_CLASS, NOTICES_TIME),
     1,

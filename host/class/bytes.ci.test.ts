@@ -1,9 +1,9 @@
 /** Classes whose messages, entries and snapshots hold bytes and bigints. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   drawSeed,
@@ -52,17 +52,13 @@ const ENCODED: readonly Edit[] = [
 const SEEDS = sized({ check: 2, ci: 5, nightly: 500 });
 const CHECKS = ['Vote Once', 'Acknowledged Kept', 'Log Matching', 'Restart Truth'];
 
-ciTest(
-  'a class gets back the types that it sent and stored, and keeps its checks',
-  async () => {
-    const results = runSeeds(await hostEdited(temporaryFolder(), ASYNC_CLASS, ENCODED), 1, SEEDS);
-    expect(outcomeOf(results)).toBeNull();
-    expect(CHECKS.filter((check) => evaluationsOf(results, check) === 0)).toEqual([]);
-  },
-  600_000,
-);
+test('a class gets back the types that it sent and stored, and keeps its checks', async () => {
+  const results = runSeeds(await hostEdited(temporaryFolder(), ASYNC_CLASS, ENCODED), 1, SEEDS);
+  expect(outcomeOf(results)).toBeNull();
+  expect(CHECKS.filter((check) => evaluationsOf(results, check) === 0)).toEqual([]);
+}, 600_000);
 
-ciTest('a bug is found through the bytes', async () => {
+test('a bug is found through the bytes', async () => {
   const forgets: Edit = [
     'saveVote: storage.saveState',
     'saveVote: (term) => storage.saveState(term, null)',
@@ -71,7 +67,7 @@ ciTest('a bug is found through the bytes', async () => {
   expect(outcomeOf(runSeeds(peer, 1, 5))).toMatch(/^Effect Ordering/);
 });
 
-ciTest('the options that read messages and entries get the same types', async () => {
+test('the options that read messages and entries get the same types', async () => {
   const seen = new Set<string>();
   // With `content`, a class applies the command that the option returns.
   const edits = ENCODED.filter(([old]) => !old.includes('apply'));
@@ -108,20 +104,17 @@ nightlyTest(
   },
 );
 
-ciTest(
-  'a Buffer has the members of its JSON, and is only that in a run that 0.6.0 stored',
-  async () => {
-    const hosted = await hostEdited(temporaryFolder(), ASYNC_CLASS, [
-      ['rpc: call,', "rpc: (to, request) => call(to, { ...request, mark: Buffer.from('a') }),"],
-      [
-        'raft.handle(from, request),',
-        '{ throw new Error(`${Buffer.isBuffer(request.mark)} ${request.mark.data}`); },',
-      ],
-    ]);
-    const { peer, schedule } = drawSeed(hosted, 1, 'calm');
-    const errorIn = (checksVersion) =>
-      runSchedule(peer, { ...schedule, config: { ...schedule.config, checksVersion } }).violation
-        .facts.error;
-    expect([errorIn(3), errorIn(4)]).toEqual(['Error: false 97', 'Error: true 97']);
-  },
-);
+test('a Buffer has the members of its JSON, and is only that in a run that 0.6.0 stored', async () => {
+  const hosted = await hostEdited(temporaryFolder(), ASYNC_CLASS, [
+    ['rpc: call,', "rpc: (to, request) => call(to, { ...request, mark: Buffer.from('a') }),"],
+    [
+      'raft.handle(from, request),',
+      '{ throw new Error(`${Buffer.isBuffer(request.mark)} ${request.mark.data}`); },',
+    ],
+  ]);
+  const { peer, schedule } = drawSeed(hosted, 1, 'calm');
+  const errorIn = (checksVersion) =>
+    runSchedule(peer, { ...schedule, config: { ...schedule.config, checksVersion } }).violation
+      .facts.error;
+  expect([errorIn(3), errorIn(4)]).toEqual(['Error: false 97', 'Error: true 97']);
+});

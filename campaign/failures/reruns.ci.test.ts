@@ -1,4 +1,4 @@
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { ASYNC_CLASS, drawSeed, hostEdited } from '../../host/class/testing.ts';
 import { recordRun } from '../../project/files/recorded-run.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
@@ -6,10 +6,9 @@ import { Recording } from '../../record/recording.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 import { RERUNS } from './reruns.ts';
 
-ciTest('a repeat that formats only its end has the last lines of a full trace', () => {
+test('a repeat that formats only its end has the last lines of a full trace', () => {
   const scenario = scenarioNamed('chaos')!;
   const seed = { high: 0, low: 2 };
   const drawn = scenario.draw(seed, 3);
@@ -25,7 +24,7 @@ ciTest('a repeat that formats only its end has the last lines of a full trace', 
   }
 });
 
-ciTest('a recording of a class leaves out the diagnostics that nobody reads', async () => {
+test('a recording of a class leaves out the diagnostics that nobody reads', async () => {
   // In Jest's sandbox, the inspector cannot find a state in a closure.
   const edit = [
     '  return {\n    receive',

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { createRaftPeer } from '../../../raft/index.ts';
@@ -11,7 +11,6 @@ import { edit } from '../../../test/journals.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { leading, sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
 
 interface Campaign {
   readonly command: string;
@@ -114,29 +113,26 @@ describe.each(leading(Object.entries(CAMPAIGNS), 1, 1))(
     );
     afterAll(() => testPeer());
 
-    ciTest(
-      'matches one machine for any number and order of shards, even if they are restarted',
-      async () => {
-        const unsplit = temporaryFolder();
-        const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);
-        await fc.assert(
-          fc.asyncProperty(parts, places, turns, async (count, order, stops) => {
-            const results = temporaryFolder();
-            for (let index = 1; index <= count; index++) {
-              // Results are read in the order of their names.
-              const folder = join(results, String(order[index - 1]));
-              mkdirSync(folder, { recursive: true });
-              const words = `${command} --shard ${index}/${count} --results ${folder}${inShard}`;
-              const { code, err } = await runStopped(words.split(' '), folder, stops[index - 1]!);
-              expect([0, 1]).toContain(code);
-              expect(err).not.toContain('E_');
-            }
-            expect(await told(`merge ${results}`, results, files)).toEqual(whole);
-            rmSync(results, { recursive: true });
-          }),
-          { numRuns: sized({ check: 1, nightly: 100 }), examples: [[7, BACKWARDS, STOPS]] },
-        );
-      },
-    );
+    test('matches one machine for any number and order of shards, even if they are restarted', async () => {
+      const unsplit = temporaryFolder();
+      const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);
+      await fc.assert(
+        fc.asyncProperty(parts, places, turns, async (count, order, stops) => {
+          const results = temporaryFolder();
+          for (let index = 1; index <= count; index++) {
+            // Results are read in the order of their names.
+            const folder = join(results, String(order[index - 1]));
+            mkdirSync(folder, { recursive: true });
+            const words = `${command} --shard ${index}/${count} --results ${folder}${inShard}`;
+            const { code, err } = await runStopped(words.split(' '), folder, stops[index - 1]!);
+            expect([0, 1]).toContain(code);
+            expect(err).not.toContain('E_');
+          }
+          expect(await told(`merge ${results}`, results, files)).toEqual(whole);
+          rmSync(results, { recursive: true });
+        }),
+        { numRuns: sized({ check: 1, nightly: 100 }), examples: [[7, BACKWARDS, STOPS]] },
+      );
+    });
   },
 );

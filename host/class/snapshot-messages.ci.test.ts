@@ -1,9 +1,8 @@
 /** The snapshots of a class and their replies, which no trial run has. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 import { violationIn } from '../../test/violation-in.ts';
 import { ASYNC_CLASS, hostEdited } from './testing.ts';
 
@@ -38,12 +37,12 @@ async function afterCatchUp(edits, options = {}) {
   return { peer, cluster, violation };
 }
 
-ciTest('a correct installation passes', async () => {
+test('a correct installation passes', async () => {
   const { cluster, violation } = await afterCatchUp([]);
   expect([violation, cluster.hasSnapshot(3)]).toEqual([null, true]);
 });
 
-ciTest('a follower may restore a snapshot while its write waits behind another', async () => {
+test('a follower may restore a snapshot while its write waits behind another', async () => {
   const { cluster, violation } = await afterCatchUp([
     installing(`
       const { storage } = this.options;
@@ -56,7 +55,7 @@ ciTest('a follower may restore a snapshot while its write waits behind another',
   expect([violation, cluster.hasSnapshot(3)]).toEqual([null, true]);
 });
 
-ciTest.each([
+test.each([
   ['has not stored', installing('')],
   ['is still writing', installing(UNAWAITED)],
   ['is still writing, with only its term', installing(UNAWAITED, '{ term: this.term }')],
@@ -70,7 +69,7 @@ ciTest.each([
   }
 });
 
-ciTest.each([
+test.each([
   ['a refusal', installing(UNAWAITED, '{ term: this.term, success: false }')],
   ['an empty reply', installing(UNAWAITED, 'null')],
   ['a bare term without a write', installing('', '{ term: this.term }')],
@@ -78,7 +77,7 @@ ciTest.each([
   expect((await afterCatchUp([edit])).violation).toBeNull();
 });
 
-ciTest('consent to a part of a snapshot acknowledges nothing', async () => {
+test('consent to a part of a snapshot acknowledges nothing', async () => {
   const { violation } = await afterCatchUp([
     installing(''),
     ["'InstallSnapshot', term, snapshot }", "'InstallSnapshot', term, snapshot, done: false }"],
@@ -87,7 +86,7 @@ ciTest('consent to a part of a snapshot acknowledges nothing', async () => {
   expect(violation).toBeNull();
 });
 
-ciTest('a snapshot must carry a term that its sender has led', async () => {
+test('a snapshot must carry a term that its sender has led', async () => {
   const edit = ["'InstallSnapshot', term,", "'InstallSnapshot', term: snapshot.term,"];
   expect((await afterCatchUp([edit])).violation).toMatchObject({
     property: 'Only Leaders Replicate',
@@ -95,7 +94,7 @@ ciTest('a snapshot must carry a term that its sender has led', async () => {
   });
 });
 
-ciTest('a follower must keep its timer after an installation', async () => {
+test('a follower must keep its timer after an installation', async () => {
   const edit = [INSTALL, INSTALL.replace(/}$/, 'clearTimeout(this.timer); }')];
   expect((await afterCatchUp([edit], { rules: ['Voter Keeps Timer'] })).violation).toMatchObject({
     property: 'Voter Keeps Timer',

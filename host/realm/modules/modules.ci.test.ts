@@ -2,9 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { beforeAll, expect } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { evaluator, write, type Settings } from '../testing.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
 
 const EXPRESSIONS = readFileSync(new URL('expressions.txt', import.meta.url), 'utf8')
   .split('\n')
@@ -69,6 +68,6 @@ beforeAll(async () => {
   inRealm = await evaluator({ 'sim/main.cjs': PRELUDE });
 }, 60_000);
 
-ciTest.each(EXPRESSIONS.map((each, at) => [each, at] as const))('%s', (_, argument) => {
+test.each(EXPRESSIONS.map((each, at) => [each, at] as const))('%s', (_, argument) => {
   expect(inRealm({ argument })).toBe(inNode[argument]);
 });

@@ -1,12 +1,11 @@
 /** Tests the key-value store in complete runs. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { modernRaft } from '../../raft/index.ts';
 import { withExpiringSessions } from '../clients/sessions.ts';
 import { runSchedule } from '../run.ts';
 import { sized } from '../../test/tier.ts';
 import { modernChaos } from '../../scenarios/modern.ts';
 import { keyValue } from './key-value.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 
 function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
   for (let low = 1; low <= seeds; low++) {
@@ -21,7 +20,7 @@ function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
   return null;
 }
 
-ciTest('is linearizable with expiring sessions', () => {
+test('is linearizable with expiring sessions', () => {
   const service = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
   expect(brokenBy({ ...modernRaft, service }, sized({ check: 5, nightly: 500 }))).toBeNull();
 });

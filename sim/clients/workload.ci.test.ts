@@ -1,5 +1,5 @@
 /** Tests responses to clients from peers that answer late. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { LogEntry, StateMachine } from '../../contract/index.ts';
 import { answeringLate } from '../../test/peers/late-answers.ts';
 import { recognising } from '../../test/peers/recognising.ts';
@@ -9,7 +9,6 @@ import { runSchedule } from '../run.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { raft } from '../../raft/index.ts';
 import { ownerOf } from '../node/clients.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 
 // Clients were once answered for commands that no server had applied; the lowest seeds were 53 and
 // 115.
@@ -25,7 +24,7 @@ const echo: StateMachine<null> = {
   apply: (_, { command }: LogEntry) => [null, command],
 };
 
-ciTest.each([
+test.each([
   ['each time it was asked', false],
   ['once for all', true],
 ])(
@@ -66,17 +65,14 @@ function brokenBy(late: number, runs: number): Set<string | undefined> {
   return broken;
 }
 
-ciTest(
-  'a server may answer 200 steps late, but one that never answers is detected in every run',
-  () => {
-    expect(brokenBy(200, sized({ check: 25, nightly: 5_000 }))).toEqual(new Set([undefined]));
-    expect(brokenBy(Infinity, 10)).toEqual(
-      new Set(['_ has applied what request _ asked for, and never answered it']),
-    );
-  },
-);
+test('a server may answer 200 steps late, but one that never answers is detected in every run', () => {
+  expect(brokenBy(200, sized({ check: 25, nightly: 5_000 }))).toEqual(new Set([undefined]));
+  expect(brokenBy(Infinity, 10)).toEqual(
+    new Set(['_ has applied what request _ asked for, and never answered it']),
+  );
+});
 
-ciTest('a client that retries an already applied command is answered', () => {
+test('a client that retries an already applied command is answered', () => {
   // It gives up before the cluster can have committed anything.
   const config = { ...CALM_CONFIG, clients: { ...CALM_CONFIG.clients, timeoutUs: 5_000 } };
   const schedule = { scenario: 'hasty', seed: { high: 0, low: 1 }, config, faults: [] };
@@ -85,7 +81,7 @@ ciTest('a client that retries an already applied command is answered', () => {
   expect(committed - answered).toBeLessThan(5);
 });
 
-ciTest('a client that leaves never retries, and another replaces it', () => {
+test('a client that leaves never retries, and another replaces it', () => {
   const faults = [1, 2, 3].map((node) => ({
     kind: 'pause' as const,
     node,

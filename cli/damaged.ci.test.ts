@@ -1,17 +1,16 @@
 /** Damaged schedule files on the command line: every command prints a verdict or says what is wrong. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { mutantOf } from '../test/mutate.ts';
 import { validScheduleFiles } from '../test/schedule-files.ts';
 import { runProgram } from './program.ts';
 import type { Terminal } from './output/terminal.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
-import { ciTest } from '../test/tiered-test.ts';
 
 const MUTANTS = 60;
 
-ciTest('replay of damaged files never ends in an internal error', async () => {
+test('replay of damaged files never ends in an internal error', async () => {
   const path = join(temporaryFolder(), 'x.json');
   // Keeps runs short; their length does not affect how a file is read.
   const files = validScheduleFiles().map((text) =>
