@@ -74,17 +74,21 @@ export function decodeSet(code: number): number[] {
   return ids;
 }
 
-/** Stands for text `number` within another text. A printed string has no control characters. */
+/**
+ * Stands for text `number` within another text. The names of a user's fields are printed as they are, so the marker is
+ * too long to occur by chance. Like the list that it replaces, it does not fit on a line with other fields.
+ */
 export function referenceTo(number: number): string {
-  return `\u0002${number}\u0003`;
+  return `\u0002raft-sim prints a long list here, as text ${number}\u0003`;
 }
 
 /** Replaces each reference by its text, and indents that like the line of the reference. */
 export function resolveReferences(text: string, textOf: (number: number) => string): string {
   return text.replace(/^( *).*/gm, (line, indent: string) =>
     // oxlint-disable-next-line no-control-regex -- see `referenceTo`
-    line.replace(/\u0002(\d+)\u0003/g, (_, number: string) =>
-      textOf(Number(number)).replaceAll('\n', `\n${indent}`),
+    line.replace(
+      /\u0002raft-sim prints a long list here, as text (\d+)\u0003/g,
+      (_, number: string) => textOf(Number(number)).replaceAll('\n', `\n${indent}`),
     ),
   );
 }

@@ -4,7 +4,7 @@ import { resolveReferences } from './fields.ts';
 import { StateTexts } from './state-texts.ts';
 
 test('a long list is stored once, and reads as if it were printed in its place', () => {
-  const log = Array.from({ length: 100 }, (_, term) => ({ term, command: '\u00021\u0003' }));
+  const log = Array.from({ length: 100 }, (_, term) => ({ term, command: 'x' }));
   const name = 'a name that is too long for one line';
   const states = [1, 2, 3].map((term) => ({ term, name, disk: { name, log } }));
   const texts = new StateTexts();
@@ -16,4 +16,29 @@ test('a long list is stored once, and reads as if it were printed in its place',
   expect(numbers.map((number) => resolveReferences(textOf(number), textOf))).toEqual(
     states.map((state) => showIndented(state, 20_000)),
   );
+});
+
+function revoked() {
+  const { proxy, revoke } = Proxy.revocable({}, {});
+  revoke();
+  return proxy;
+}
+
+function owner() {
+  const server = { other: Array.from({ length: 60 }, (_, term) => ({ term })) };
+  return Object.assign(server, { log: Array.from({ length: 70 }, (_, at) => ({ at, server })) });
+}
+
+test.each([
+  ['a revoked proxy', () => ({ draft: revoked() })],
+  ['control characters in a name', () => ({ '\u00021\u0003': 7, '\u0002999\u0003': 8 })],
+  ['a list that refers to its owner', () => ({ server: owner() })],
+  ['a list as its only field', () => ({ log: Array.from({ length: 70 }, (_, at) => at) })],
+])('a state with %s reads as if it were printed whole', (_, make) => {
+  const [state, texts] = [make(), new StateTexts()];
+  const number = texts.numberOf(state, 20_000);
+  let stored;
+  texts.pack({ texts: (list) => (stored = list) });
+  const textOf = (each) => stored[each - 1];
+  expect(resolveReferences(textOf(number), textOf)).toBe(showIndented(state, 20_000));
 });

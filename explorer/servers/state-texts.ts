@@ -20,20 +20,51 @@ export class StateTexts {
 
   /** Returns a number from 1. The value must never change. It and each long list in it get about `width` characters. */
   numberOf(value: unknown, width: number): number {
+    const known = this.known(value, width);
+    if (known !== undefined) return known;
+    const describe = (part: unknown, parents: readonly unknown[]): string | undefined =>
+      this.referenceToList(part, width, parents);
+    const style = isReadableLongList(value)
+      ? { texts: this.inner }
+      : { texts: this.outer, describe };
+    return this.store(value, width, showIndented(value, width, style));
+  }
+
+  pack(packer: Packer): void {
+    packer.texts([...this.numbers.keys()]);
+  }
+
+  private referenceToList(
+    part: unknown,
+    width: number,
+    parents: readonly unknown[],
+  ): string | undefined {
+    if (!isReadableLongList(part)) return undefined;
+    const known = this.known(part, width);
+    if (known !== undefined) return referenceTo(known);
+    const text = showIndented(part, width, { texts: this.inner }, parents);
+    // The text of a list that refers to its owner is right only in that owner.
+    return text.includes('<cycle>') ? undefined : referenceTo(this.store(part, width, text));
+  }
+
+  private known(value: unknown, width: number): number | undefined {
     const known = isObject(value) ? this.printed.get(value) : undefined;
-    if (known?.width === width) return known.number;
-    const text = isLongList(value)
-      ? showIndented(value, width, this.inner)
-      : showIndented(value, width, this.outer, (part) =>
-          isLongList(part) ? referenceTo(this.numberOf(part, width)) : undefined,
-        );
+    return known?.width === width ? known.number : undefined;
+  }
+
+  private store(value: unknown, width: number, text: string): number {
     const number = this.numbers.get(text) ?? this.numbers.size + 1;
     this.numbers.set(text, number);
     if (isObject(value)) this.printed.set(value, { width, number });
     return number;
   }
+}
 
-  pack(packer: Packer): void {
-    packer.texts([...this.numbers.keys()]);
+/** A proxy throws if it was revoked. */
+function isReadableLongList(value: unknown): boolean {
+  try {
+    return isLongList(value);
+  } catch {
+    return false;
   }
 }

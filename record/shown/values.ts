@@ -49,21 +49,15 @@ export function show(value: unknown, width = TEXT_WIDTH): string {
   return isBare ? value : printValue(value, width, SHOWN);
 }
 
-/** Prints a value on several lines, for the page. A long field leaves room for the others. `describe` may replace a part. */
+/** Prints a value on several lines, for the page. A long field leaves room for the others. */
 export function showIndented(
   value: unknown,
   width: number,
-  texts = new WeakMap<object, string>(),
-  describe: PrintStyle['describe'] = () => undefined,
+  own: Pick<PrintStyle, 'texts' | 'describe'> = {},
+  parents: readonly unknown[] = [],
 ): string {
-  return printValue(value, width, {
-    texts,
-    ...SHOWN,
-    callsToJson: hasToJson,
-    describe,
-    isIndented: true,
-    share: 0.9,
-  });
+  const style = { ...SHOWN, callsToJson: hasToJson, isIndented: true, share: 0.9, ...own };
+  return printValue(value, width, style, parents);
 }
 
 /** Returns the parts of an object by the names that they have in a path. */

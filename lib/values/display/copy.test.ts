@@ -35,6 +35,28 @@ test('a frozen record may compute its fields', () => {
   expect(copy(facade)).not.toEqual(copy(facade));
 });
 
+test('a frozen entry of a long log may compute its fields', () => {
+  let term = 1;
+  const log = [
+    ...entries(),
+    Object.freeze(Object.defineProperty({}, 'term', { enumerable: true, get: () => term })),
+  ];
+  copy(log);
+  term = 2;
+  expect(copy(log).at(-1)).toEqual({ term: 2 });
+});
+
+test('a long log whose copy begins another copy of it shows a change in both', () => {
+  class Owned {}
+  const log = [new Owned(), ...entries()];
+  const inner = [];
+  const privateParts = () => (inner.push(copy(log)), []);
+  const outer = () => copyForDisplay(log, { privateParts });
+  outer();
+  log[5].term = -1;
+  expect([outer()[5], inner.at(-1)[5]]).toEqual([{ term: -1 }, { term: -1 }]);
+});
+
 test('another date is a change', () => {
   const state = { at: new Date(0) };
   const before = copy(state);

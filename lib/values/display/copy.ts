@@ -53,7 +53,7 @@ export function copyForDisplay(root: unknown, style: CopyStyle, owner?: unknown)
       flatCopies.set(value, {
         names: Object.keys(made),
         values: own.map(([, item]) => item),
-        isFrozen: Object.isFrozen(value),
+        isFixed: Object.isFrozen(value) && own.every(([key]) => isStored(value, key as string)),
         made,
       });
     else lastCopies.set(value, { name, parts, made });
@@ -94,12 +94,17 @@ function isSameCopy(a: unknown, b: unknown): boolean {
 interface FlatCopy {
   readonly names: readonly string[];
   readonly values: readonly unknown[];
-  readonly isFrozen: boolean;
+  /** Whether the record is frozen, and has neither a getter nor a private field. */
+  readonly isFixed: boolean;
   readonly made: object;
 }
 
 /** The steps of a run share their log entries through this map. */
 const flatCopies = new WeakMap<object, FlatCopy>();
+
+function isStored(record: object, name: string): boolean {
+  return 'value' in (Object.getOwnPropertyDescriptor(record, name) ?? {});
+}
 
 function isUnchanged(value: object, { names, values }: FlatCopy): boolean {
   let count = 0;
@@ -123,6 +128,8 @@ const listCopies = new WeakMap<
 /** Returns the last copy if nothing has changed. Any item may change in place, so each is read again. */
 function copyLongList(list: readonly unknown[], copyPart: (part: unknown) => unknown): unknown[] {
   const { items = [], flats = [], made: last = [] } = listCopies.get(list) ?? {};
+  // The private fields of an item may lead to another copy of this list, which must not see a half-updated entry.
+  listCopies.delete(list);
   const { length } = list;
   let made = last.length === length ? last : last.slice(0, length);
   flats.length = Math.min(flats.length, length);
@@ -132,7 +139,7 @@ function copyLongList(list: readonly unknown[], copyPart: (part: unknown) => unk
     if (
       flat !== undefined &&
       Object.is(item, items[at]) &&
-      (flat.isFrozen || isUnchanged(item as object, flat))
+      (flat.isFixed || isUnchanged(item as object, flat))
     )
       continue;
     const copy = copyPart(item);

@@ -10,7 +10,7 @@ export interface PrintStyle extends Reader {
   /** It keeps the complete texts of objects, for a caller that prints many states with shared parts. */
   readonly texts?: WeakMap<object, string>;
   /** Returns the text of a value that has a notation of its own. */
-  readonly describe?: (value: unknown) => string | undefined;
+  readonly describe?: (value: unknown, parents: readonly unknown[]) => string | undefined;
 }
 
 const MIN_STRING = 24;
@@ -26,7 +26,7 @@ export function printValue(
   style: PrintStyle,
   parents: readonly unknown[] = [],
 ): string {
-  const described = style.describe?.(value);
+  const described = style.describe?.(value, parents);
   if (described !== undefined) return described;
   if (!isObject(value)) return printPrimitive(value, Math.max(width, MIN_STRING));
   if (parents.includes(value)) return '<cycle>';
