@@ -1,13 +1,15 @@
 /**
- * Locates the running copy of this library. Worker threads and the user's modules must import that
- * very copy: a second one would have its own registries, classes and purity guard.
+ * Locates the running copy of this library, and starts its modules. Worker threads and the user's
+ * modules must import that very copy: a second one would have its own registries, classes and purity guard.
  *
  * The library runs in three forms: from its sources under a loader, as the built package, and as
  * the cached build of a checkout. In the last, `import.meta.url` still names the source file.
  */
 import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { Worker, type WorkerOptions } from 'node:worker_threads';
 
 /** The URL of the cached build's directory. Only that build defines it (tools/build/bundle.ts). */
 declare const CHECKOUT_BUILD: string | undefined;
@@ -39,6 +41,26 @@ function moduleIndex(cache: string): ModuleIndex {
 export function workerUrl(entry = 'campaign/kinds/worker'): string {
   const file = `${entry}.${HAS_SOURCES && CACHE === null ? 'ts' : 'js'}`;
   return new URL(file, CACHE ?? pathToFileURL(libraryDirectory())).href;
+}
+
+/** From the sources, each process and thread needs a TypeScript loader. */
+const loaderFor = (url: string, name: string): string =>
+  pathToFileURL(createRequire(url).resolve(name)).href;
+
+/** The arguments with which Node runs the module at `url`. */
+export function nodeArguments(url: string): string[] {
+  return [...(url.endsWith('.ts') ? ['--import', loaderFor(url, 'tsx')] : []), fileURLToPath(url)];
+}
+
+/** Starts the module `entry`, such as `campaign/watchdog/monitor`, without this thread's flags. */
+export function startThread(entry: string, options: WorkerOptions): Worker {
+  const url = workerUrl(entry);
+  if (!url.endsWith('.ts')) return new Worker(new URL(url), { ...options, execArgv: [] });
+  // `require` finds the CommonJS build of tsx, which cannot register its hooks. The other build lies beside it.
+  const api = new URL('index.mjs', loaderFor(url, 'tsx/esm/api')).href;
+  const [loader, module] = [api, url].map((it) => JSON.stringify(it));
+  const load = `import(${loader}).then((tsx) => (tsx.register(), import(${module})))`;
+  return new Worker(load, { ...options, eval: true, execArgv: [] });
 }
 
 /** The file behind a name such as `raft-sim/testing`, a source in a checkout. Null if unknown. */
