@@ -27,3 +27,13 @@ export function firstAlarm(
   }
   return null;
 }
+
+/** Tries `likely`, which is at most `count`. Only if that seed passes does this search from 1 to `count`. */
+export function searchAlarm(
+  peer: Peer,
+  likely: number,
+  count: number,
+  scenario?: string,
+): Alarm | null {
+  return firstAlarm(peer, 1, likely, scenario) ?? firstAlarm(peer, count, 1, scenario);
+}

@@ -5,7 +5,7 @@ import { FREEDOMS } from '../../contract/freedoms.ts';
 import { run, shrink } from '../../index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
-import { firstAlarm } from '../first-alarm.ts';
+import { firstAlarm, searchAlarm } from '../first-alarm.ts';
 import {
   editedClass,
   flushingClass,
@@ -16,7 +16,16 @@ import {
 } from './mistakes.ts';
 
 const scenario = 'adaptive-5';
-const search = (peer) => firstAlarm(peer, 200, 1, scenario);
+/** These mistakes need many runs, so their first failing seed is tried before the others. */
+const KNOWN_SEEDS = {
+  'Acknowledges an entry that was replaced meanwhile': 27,
+  'Appends after it was deposed': 27,
+  'Counts the entries of a later write': 43,
+  'Passes on an outdated snapshot': 30,
+  'Takes back an entry whose message failed': 49,
+  'Waits for one particular token': 66,
+};
+const search = (peer, name) => searchAlarm(peer, KNOWN_SEEDS[name] ?? 1, 200, scenario);
 const checkOf = (alarm) => alarm?.what.split(':')[0];
 
 test('each row of the table has a mistake here, or is not modelled', () => {
@@ -33,9 +42,9 @@ test('each row of the table has a mistake here, or is not modelled', () => {
 
 test.each(Object.entries(NEEDING_FREEDOMS))(
   '%s: it fails only with its freedom, which the report names',
-  (_, [make, check, note]) => {
+  (name, [make, check, note]) => {
     const peer = make();
-    const alarm = search(peer);
+    const alarm = search(peer, name);
     expect([checkOf(alarm), alarm.notes]).toEqual([check, expect.arrayContaining([note])]);
     expect(firstAlarm(peer, 1, alarm.seed, 'adaptive-4')).toBeNull();
   },
@@ -51,16 +60,16 @@ test('shrinking drops the freedoms that a failure does not need', () => {
 });
 
 test('the rule about outdated snapshots can be disabled', () => {
-  const { seed } = search(rewinding);
+  const { seed } = search(rewinding, 'Passes on an outdated snapshot');
   expect(run(rewinding, { scenario, seed, without: ['Snapshot Order'] }).verdict).toBe('pass');
 });
 
-test.each(Object.entries(OTHERS))('%s: it fails', (_, [make, check]) => {
-  expect(checkOf(search(make()))).toBe(check);
+test.each(Object.entries(OTHERS))('%s: it fails', (name, [make, check]) => {
+  expect(checkOf(search(make(), name))).toBe(check);
 });
 
-test.each(Object.entries(OVERTAKEN))('%s: the class fails', async (_, [edits, check]) => {
-  expect(checkOf(search(await editedClass(edits)))).toBe(check);
+test.each(Object.entries(OVERTAKEN))('%s: the class fails', async (name, [edits, check]) => {
+  expect(checkOf(search(await editedClass(edits), name))).toBe(check);
 });
 
 test('a class whose writes wait for a timer reaches the bug in its rare snapshot', async () => {

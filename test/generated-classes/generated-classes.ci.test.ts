@@ -7,7 +7,7 @@ import { findIrregularities } from '../../record/cause/irregularities.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { changesOf } from '../../record/changes.ts';
 import { Recording } from '../../record/recording.ts';
-import { firstAlarm } from '../first-alarm.ts';
+import { firstAlarm, searchAlarm } from '../first-alarm.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { sized } from '../tier.ts';
 import { anyClass, hostClass, PLAIN } from './choices.ts';
@@ -51,7 +51,7 @@ test.each([
 });
 
 test('a false alarm from an inferred log names `showsLog`, which ends it', async () => {
-  const { seed, notes, message } = firstAlarm(await host(QUEUED, false), 30);
+  const { seed, notes, message } = searchAlarm(await host(QUEUED, false), 27, 30);
   expect(notes).toContain('inferred-log');
   expect(message).toContain('`showsLog: true`');
   expect(firstAlarm(await host(QUEUED), 1, seed)).toBeNull();
