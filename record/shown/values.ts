@@ -53,10 +53,13 @@ export function show(value: unknown, width = TEXT_WIDTH): string {
 export function showIndented(
   value: unknown,
   width: number,
-  own: Pick<PrintStyle, 'texts' | 'describe'> = {},
+  {
+    texts = new WeakMap(),
+    describe = () => undefined,
+  }: Pick<PrintStyle, 'texts' | 'describe'> = {},
   parents: readonly unknown[] = [],
 ): string {
-  const style = { ...SHOWN, callsToJson: hasToJson, isIndented: true, share: 0.9, ...own };
+  const style = { ...SHOWN, texts, describe, callsToJson: hasToJson, isIndented: true, share: 0.9 };
   return printValue(value, width, style, parents);
 }
 
