@@ -85,8 +85,8 @@ export function referenceTo(number: number): string {
 /** Replaces each reference by its text, and indents that like the line of the reference. */
 export function resolveReferences(text: string, textOf: (number: number) => string): string {
   return text.replace(/^( *).*/gm, (line, indent: string) =>
-    // oxlint-disable-next-line no-control-regex -- see `referenceTo`
     line.replace(
+      // oxlint-disable-next-line no-control-regex -- see `referenceTo`
       /\u0002raft-sim prints a long list here, as text (\d+)\u0003/g,
       (_, number: string) => textOf(Number(number)).replaceAll('\n', `\n${indent}`),
     ),

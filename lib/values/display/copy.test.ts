@@ -47,7 +47,9 @@ test('a frozen entry of a long log may compute its fields', () => {
 });
 
 test('a long log whose copy begins another copy of it shows a change in both', () => {
-  class Owned {}
+  class Owned {
+    term = 0;
+  }
   const log = [new Owned(), ...entries()];
   const inner = [];
   const privateParts = () => (inner.push(copy(log)), []);
