@@ -29,7 +29,22 @@ function owner() {
   return Object.assign(server, { log: Array.from({ length: 70 }, (_, at) => ({ at, server })) });
 }
 
+function nested() {
+  const list = Array.from({ length: 70 }, (_, at) => at);
+  let history = { list };
+  for (let depth = 0; depth < 49; depth++) history = { history };
+  return { history, list };
+}
+
+test('numbers in a long list are not taken for commands', () => {
+  const texts = new StateTexts();
+  texts.numberOf({ list: Array.from({ length: 70 }, () => 16_777_217) }, 20_000);
+  texts.pack({ texts: ([list]) => expect(list.match(/16777217/g)).toHaveLength(70) });
+  expect.assertions(1);
+});
+
 test.each([
+  ['a list that it also holds beyond the deepest level', nested],
   ['a revoked proxy', () => ({ draft: revoked() })],
   ['control characters in a name', () => ({ '\u00021\u0003': 7, '\u0002999\u0003': 8 })],
   ['a list that refers to its owner', () => ({ server: owner() })],

@@ -3,6 +3,7 @@
  * a text of its own, so an event that leaves it alone does not print or store it again.
  */
 import { isLongList } from '../../lib/arrays.ts';
+import { MAX_DEPTH } from '../../lib/values/display/print.ts';
 import { isObject } from '../../lib/values/values.ts';
 import { showIndented } from '../../record/shown/values.ts';
 import type { Packer } from '../columns/pack.ts';
@@ -42,9 +43,13 @@ export class StateTexts {
     if (!isReadableLongList(part)) return undefined;
     const known = this.known(part, width);
     if (known !== undefined) return referenceTo(known);
-    const text = showIndented(part, width, { texts: this.inner }, parents);
-    // The text of a list that refers to its owner is right only in that owner.
-    return text.includes('<cycle>') ? undefined : referenceTo(this.store(part, width, text));
+    // If a list refers to its owner or lies too deep to be printed whole, its text is right only in this place.
+    let isLocal = false;
+    const describe = (item: unknown, above: readonly unknown[]): undefined => {
+      isLocal ||= above.length > MAX_DEPTH || parents.includes(item);
+    };
+    const text = showIndented(part, width, { texts: this.inner, describe }, parents);
+    return isLocal ? undefined : referenceTo(this.store(part, width, text));
   }
 
   private known(value: unknown, width: number): number | undefined {

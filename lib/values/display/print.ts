@@ -14,7 +14,7 @@ export interface PrintStyle extends Reader {
 }
 
 const MIN_STRING = 24;
-const MAX_DEPTH = 50;
+export const MAX_DEPTH = 50;
 const LINE_WIDTH = 40;
 /** So short a list of numbers, such as one of servers, takes less space than its abbreviation. */
 const SHORT_LIST = 7;
