@@ -1,5 +1,5 @@
 /**
- * Crosses bad peers with every way to get a verdict, on the built package. The snapshot holds each
+ * Crosses bad peers with every way to get a verdict, on the built package. cells.json holds each
  * cell. A cell may pass only if its runs do not show the fault and it says what it tested.
  */
 import { execFile } from 'node:child_process';
@@ -9,7 +9,6 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading } from '../tier.ts';
-import { nightlyTest } from '../tiered-test.ts';
 import { COLUMNS } from './commands.ts';
 
 /** `recordedWith` is the peer as it was when its failure was saved. A row starts 20 processes. */
@@ -26,6 +25,8 @@ const ALL_ROWS = [
   { name: 'notAwaited', seed: 1, recordedWith: 'votesTwice' },
 ];
 const ROWS = leading(ALL_ROWS, 0, 1);
+/** Jest would fail for the snapshot of a row that this tier does not declare, so this is a plain file. */
+const CELLS = JSON.parse(readFileSync('test/entry-points/cells.json', 'utf8'));
 
 const root = temporaryFolder();
 /** The test runners leave files here. */
@@ -86,12 +87,10 @@ async function checkRow({ name, seed, recordedWith = name }): Promise<void> {
     if (!/^(fuzz|replay|bisect|save|merge|simulate|expectSafe|toBeSafe)/.test(column)) continue;
     expect(`${column}: ${outcome}`).not.toMatch(/: (0|pass)$/);
   }
-  expect(cells).toMatchSnapshot();
+  expect(cells).toEqual(CELLS[name]);
 }
 
-// The other rows are declared as skipped, because Jest fails for a snapshot without a test.
-for (const row of ALL_ROWS)
-  (ROWS.includes(row) ? test : nightlyTest)(row.name, () => checkRow(row));
+for (const row of ROWS) test(row.name, () => checkRow(row));
 
 const RUNNERS = {
   node: ['--import', 'tsx', '--test', '--test-reporter=tap'],
