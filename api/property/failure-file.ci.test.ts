@@ -103,13 +103,12 @@ test.each([
   });
   const [, file] = / File (\S+)/.exec(node(cwd, 'test/main.mjs').text);
   writeFiles(cwd, { 'peer.mjs': peerWith('') });
-  const [replay, step, save, bisect] = [
-    ['replay'],
-    ['step'],
-    ['save', '--as', 'x'],
-    ['bisect'],
-  ].map((command) => node(cwd, MAIN, ...command, file, '--peer', 'peer.mjs'));
+  const open = (...command) => node(cwd, MAIN, ...command, file, '--peer', 'peer.mjs');
+  const replay = open('replay');
   expect(replay).toEqual({ status, text: expect.stringContaining(words) });
+  // Both failed trials leave the same mark in the file, so one of them is enough for the other commands.
+  if (peerModule === 'broken.mjs') return;
+  const [step, save, bisect] = [open('step'), open('save', '--as', 'x'), open('bisect')];
   expect(step.text).toContain(words);
   expect(bisect.text).toContain(`${commit}:`);
   const known = node(cwd, MAIN, 'fuzz', '--known', file, '--peer', 'peer.mjs', '--seeds', '1');

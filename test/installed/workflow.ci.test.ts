@@ -39,15 +39,15 @@ async function cloneAfter(commands: string[], folder: string, files: Record<stri
 
 /**
  * Runs the workflow's commands, and returns the first that fails, with its output. Except in a whole
- * nightly run, each campaign ends at `lastSeed`.
+ * nightly run, each campaign gets `flags`.
  */
-async function failureOfWorkflow(clone: User, only = /^/, lastSeed = 4) {
+async function failureOfWorkflow(clone: User, only = /^/, flags = '--seeds 1..4') {
   const workflow = readFileSync(join(clone.folder, '.github/workflows/raft.yml'), 'utf8');
   expect((await createLinter())(workflow, 'raft.yml')).toEqual([]);
   const isWhole = sized({ check: 1, nightly: 100 }) === 100;
   for (const { command, directory } of stepsOf(workflow)) {
     if (!only.test(command)) continue;
-    const seeds = !isWhole && command.includes('simulate') ? ` -- --seeds 1..${lastSeed}` : '';
+    const seeds = !isWhole && command.includes('simulate') ? ` -- ${flags}` : '';
     const line = `export GITHUB_ACTIONS=true; ${command}${seeds}`;
     const { status, stdout, stderr } = clone.run(line, join(clone.folder, directory));
     if (status !== 0) return { command, status, output: stdout + stderr };
@@ -78,7 +78,10 @@ test('in a subfolder of a project, it passes, and then points at a bug in the st
   const store = join(clone.folder, 'packages/raft/store.ts');
   const call = 'await this.raft.propose({ key, value })';
   writeFileSync(store, readFileSync(store, 'utf8').replace(call, `${call}.catch(() => false)`));
-  expect(await failureOfWorkflow(clone, /simulate:/, 20)).toEqual({
+  const failure =
+    (await failureOfWorkflow(clone, /simulate:/, '--seeds 11..11 --no-shrink')) ??
+    (await failureOfWorkflow(clone, /simulate:/, '--seeds 1..20'));
+  expect(failure).toEqual({
     command: 'npm run simulate:store',
     status: 1,
     output: expect.stringMatching(/^::error file=packages\/raft\/store-adapter\.ts,line=\d+,/m),
