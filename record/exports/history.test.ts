@@ -93,6 +93,8 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
     if (!isWalk) expect(ok).toBe(answers.length);
   });
 
+  test("has the format that Porcupine's visualizer expects", () => expectPorcupine(recording));
+
   // This need not hold for a broken peer.
   if (recording.violation !== null) return;
   test('the log order is consistent with what clients observed', () => {
@@ -102,8 +104,6 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
       if (end === 'fail') expect(index).toBe(0);
     }
   });
-
-  test("has the format that Porcupine's visualizer expects", () => expectPorcupine(recording));
 });
 
 ciTest('reads are operations positioned at the last log entry that they observe', () => {
