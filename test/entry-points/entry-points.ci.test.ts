@@ -68,7 +68,7 @@ beforeAll(async () => {
   }
 });
 
-async function checkRow({ name, seed, recordedWith = name }): Promise<void> {
+async function expectRow({ name, seed, recordedWith = name }): Promise<void> {
   const row = { peer: `${name}.js`, seed, file: `${recordedWith}.json` };
   const cells: Record<string, number | string> = {};
   for (const [column, call] of Object.entries(COLUMNS)) {
@@ -90,7 +90,7 @@ async function checkRow({ name, seed, recordedWith = name }): Promise<void> {
   expect(cells).toEqual(CELLS[name]);
 }
 
-for (const row of ROWS) test(row.name, () => checkRow(row));
+test.each(ROWS)('$name', (row) => expectRow(row));
 
 const RUNNERS = {
   node: ['--import', 'tsx', '--test', '--test-reporter=tap'],
