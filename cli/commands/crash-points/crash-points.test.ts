@@ -32,7 +32,7 @@ describe('raft-sim crash-points', () => {
     expect(found.code).toBe(1);
     const unwrapped = found.out.replaceAll(/\s+/g, ' ');
     expect(unwrapped).toMatch(
-      /VIOLATION of .* Invariant .* Violation .* Crash after decision [0-9]+, n[1-3] crashes/,
+      /VIOLATION of .* Violation .* Rule .* Crash after decision [0-9]+, n[1-3] crashes/,
     );
     expect(unwrapped).toContain('--max-failures was reached');
     const file = join(directory, readdirSync(directory)[0]!);
