@@ -32,7 +32,9 @@ function meetingsOf(peer, last, options = {}) {
 }
 
 test.each(leading(Object.keys(PURE), 0, 3))('%s rejoins', (name) => {
-  expect(meetingsOf(PURE[name](), sized({ check: 10, nightly: 2_000 })).emptied).toBeGreaterThan(0);
+  // A Raft with a clock gets only timed runs, which seldom empty a disk. The first such seed is 58.
+  const check = name === 'a Raft with leases on a clock' ? 58 : 10;
+  expect(meetingsOf(PURE[name](), sized({ check, nightly: 2_000 })).emptied).toBeGreaterThan(0);
 });
 
 test.each(Object.keys(CLASSES))('%s rejoins', async (name) => {
