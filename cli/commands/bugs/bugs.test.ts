@@ -156,13 +156,14 @@ describe('raft-sim bugs', () => {
     expect(out).toContain('Updated    docs/bug-finding.md');
     expect(code).toBe(6);
     const updated = readFileSync(page, 'utf8');
-    const head = text.indexOf('<!-- measured');
-    expect(updated.slice(0, head)).toBe(text.slice(0, head));
-    expect(updated.slice(updated.indexOf('<!-- to here'))).toBe(
-      text.slice(text.indexOf('<!-- to here')),
-    );
+    expect(updated.slice(0, updated.indexOf('<!-- measured'))).toBe(`${text}\n`);
     for (const { name } of PLANTED_BUGS) expect(updated).toContain(`\n| ${name} `);
     await promisify(execFile)(FORMATTER, ['--check', page]);
+
+    writeFileSync(page, `${updated}\nA remark.\n`);
+    await bugs(...args);
+    const untimed = (it) => it.replaceAll(/\| \d\.\d\d +\|/g, '| seconds |');
+    expect(untimed(readFileSync(page, 'utf8'))).toBe(untimed(`${updated}\nA remark.\n`));
   });
 
   nightlyTest('writes them from shards as well', async () => {

@@ -22,6 +22,7 @@ import { grouped } from '../../output/format.ts';
 
 /** Relative to the working directory, which must be a checkout of this project. */
 const PAGE = 'docs/bug-finding.md';
+const TITLE = '# Comparing strategies\n';
 const BEGIN = '<!-- measured: raft-sim bugs --update writes from here -->';
 const END = '<!-- to here -->';
 
@@ -37,10 +38,12 @@ export function updatePage(request: TrialRequest, tables: readonly OracleSummary
   return writeArtefactTo(PAGE, text, '--update');
 }
 
+/** The page has no markers until its first update, which appends the tables. */
 function cutPage(): { readonly before: string; readonly after: string } {
   const text = readTextFile(PAGE, 'the page with the tables, in a checkout of raft-sim');
   const from = text.indexOf(BEGIN);
   const to = text.indexOf(END, from);
+  if (from === -1 && text.startsWith(TITLE)) return { before: `${text}\n`, after: '\n' };
   if (from === -1 || to === -1) {
     const found = 'no place for tables';
     throw new RaftSimError('E_FORMAT', {
