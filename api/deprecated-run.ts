@@ -71,6 +71,14 @@ export class Simulation<S, M extends PeerMessage> extends Engine<S, M> {
 /**
  * Runs `schedule` with `peer` to its end, deterministically. A violation is returned, not thrown.
  * Throws RaftSimError E_SCHEMA for an invalid peer.
+ *
+ * A fault names a server, not a role. To hit the leader, give the fault to each server in turn, or find the
+ * leader at that time in a run without the fault. The seed decides which messages are lost or delayed, so
+ * try several. A schedule does not list the clients' requests: they send writes throughout, and reads too
+ * if the peer declares them.
+ *
+ * With the settings of `drawSwarm`, a run lasts 30 simulated seconds (`durationUs`), and faults stop after
+ * 20 (`healAtUs`). A run that reaches ten million events (`limits.maxEvents`) ends without a verdict.
  */
 export function runSchedule<S, M extends PeerMessage>(
   peer: Peer<S, M>,

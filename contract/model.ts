@@ -36,6 +36,9 @@ export interface Operation<I = unknown, O = unknown> {
  * Inputs, outputs and states are immutable data, which may hold Maps, Sets, bigints, bytes and class
  * instances. An output that cannot be compared is refused with RaftSimError E_USAGE.
  *
+ * The check skips states that it has seen before, and two Maps or Sets with a different order count as
+ * different. With many keys it therefore becomes slow, unless the model has `part`.
+ *
  * @example
  * const counter: Model<number, 'add' | 'get', number> = {
  *   name: 'counter',

@@ -27,7 +27,13 @@ export interface ProgressView {
   readonly nextIndex: number;
 }
 
-/** The Raft state of one server. A state that has these members can serve as its own view. */
+/**
+ * The Raft state of one server. A state that has these members can serve as its own view.
+ *
+ * A server may start as a candidate or a leader, in a later term, or with a commit index above 0. A
+ * follower or candidate may truncate its log in memory first, and on its disk later. That is allowed only
+ * for entries of earlier terms which it has neither committed nor acknowledged in its current term.
+ */
 export interface PeerView {
   readonly role: Role;
   readonly term: number;
@@ -57,6 +63,8 @@ export interface PeerView {
    * starts, such as throughout a leadership. While it is set the server misses no tick: before any
    * other event it receives the ticks for the time that has provably passed, also after a pause. A
    * promise not to vote needs no such flag, because late ticks only prolong it.
+   *
+   * Any other server does not get the ticks that fall in a pause.
    */
   readonly tickLease?: boolean | undefined;
   /**

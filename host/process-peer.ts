@@ -94,6 +94,10 @@ const OPTION_NAMES: OptionNames<ProcessOptions> = {
  * Creates a peer from a command. Throws RaftSimError E_USAGE if an option is invalid or the command
  * does not start.
  *
+ * The processes and their descendants are killed when raft-sim ends, and in a test runner after a few idle
+ * seconds. On Linux, a worker thread and its programs may be pinned to one CPU, because waking a second one
+ * for each line is slow. `RAFT_SIM_PIN=0` turns that off.
+ *
  * @example
  * // peer.ts, for `raft-sim fuzz --peer peer.ts`
  * export default processPeer({ command: ['python3', 'raft.py'], protocol: 2 });

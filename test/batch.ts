@@ -3,6 +3,10 @@
  *
  * A file that mocks a module or registers something needs a separate copy. Mark it with
  * `@isolated` in a comment.
+ *
+ * Most tests end before optimised code has repaid its compilation, so `npm test` limits V8's inlining. It
+ * also enlarges the young generation, which saves collections. `npx jest` and the nightly tier keep V8's
+ * defaults.
  */
 // oxlint-disable import/no-unassigned-import -- its hook applies to the whole batch
 import './temporary-folder.ts';

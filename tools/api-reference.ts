@@ -39,7 +39,7 @@ const RECOMMENDED: Readonly<Record<string, string>> = {
   'raft-sim/raft':
     'Peer PeerConfig Durable Input Effect StepResult PeerView LogView ProgressView LogEntry Snapshot Configuration Claims RaftLog Service Replica ClientTurn raft modernRaft createRaftPeer',
   'raft-sim/sim':
-    'Schedule SimulationConfig NetworkConfig LimitConfig Fault adaptToPeer runSchedule RunResult shrink invariant Invariant Hooks breach',
+    'Schedule SimulationConfig NetworkConfig LimitConfig Fault Decision adaptToPeer runSchedule RunResult shrink invariant Invariant Hooks breach',
   'raft-sim/host':
     'hostRaft HostOptions ClassRuntime ClassGuest RaftStorage ownStore wasmPeer WasmOptions processPeer ProcessOptions LineOptions etcdPeer EtcdOptions hashicorpPeer HashicorpOptions goroutinePeer',
   'raft-sim/testing': 'Cluster ClusterOptions MessageFilter contractCases',

@@ -286,6 +286,15 @@ export interface ConformanceOutcome extends Pick<ConformanceCase, 'title' | 'tie
 /**
  * Checks all cases and returns how each ended.
  *
+ * A scripted case has no clock. If the peer misses its expectation, the case is repeated with the timers
+ * that have no meaning. Those of up to 5 ms fire whenever the cluster settles. Longer ones, such as the
+ * timeout of a lost call, fire if 40 heartbeats have not brought every follower up to date.
+ *
+ * The cases allow for the peer's declared design. One that needs something which the peer does not declare
+ * or never does has the outcome `missing`. A case is also skipped if it loses or repeats a single message
+ * and the peer is written for TCP, or if it tests something optional, such as obeying `maxInflight`, that
+ * the peer does not do.
+ *
  * @example
  * console.log(printConformance(checkConformance(mine)));
  */

@@ -1,6 +1,12 @@
 /**
  * The record of a peer's last campaign: its failures, and the modules that it loaded. Because a record
  * selects code, it is kept in the user's state directory, where no checkout or download can put one.
+ *
+ * `--last-failed` retries these failures with their own checks. Any other file of the peer gets only the
+ * optional checks that the new campaign enables, and is skipped if it records a violation of another one.
+ * With a baseline, such a file counts as known if the baseline has failures of its check, because its
+ * campaign may have tolerated it. If `options` or `--servers` now exclude a file, only its seed is tried. A
+ * file that has passed is tried again after the next edit, except by `--watch`.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

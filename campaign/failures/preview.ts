@@ -1,4 +1,11 @@
-/** Explains a liveness failure from the beginning of its run, when an interrupt leaves no time for all of it. */
+/**
+ * Explains a liveness failure from the beginning of its run, when an interrupt leaves no time for all of
+ * it.
+ *
+ * Such a report has the history of the first few election timeouts, without the rows `Awaited` and
+ * `Repeats` and the final states. An interrupted command has 20 seconds to finish. If it is already
+ * shrinking and a whole run takes longer than that, the report has no history.
+ */
 import type { Peer } from '../../contract/peer.ts';
 import { hashAt } from '../../project/files/decided-run.ts';
 import { locateConflict } from '../../project/source/locate.ts';

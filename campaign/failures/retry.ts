@@ -1,6 +1,13 @@
 /**
  * Decides what has become of a stored failure. Every command and test that repeats one asks here, and
  * docs/ci.md lists what each does with the answer.
+ *
+ * `bisect` calls a commit bad only if the file's own run violates the recorded check. It tries 100 seeds if
+ * that run has strayed from the file, and skips a test's file that a command has tried in vain. A
+ * regression whose related runs fail only as `--known` allows passes, if its own run and its adaptation do.
+ *
+ * No command repeats the files of `recordSchedule`. If `--peer` names their peer, `replay` passes a
+ * repaired one with a warning. It does so for any test's file from before 0.11.0 too.
  */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';

@@ -1,4 +1,9 @@
-/** Finds the journal of an interrupted campaign of any kind, and makes this process its owner. */
+/**
+ * Finds the journal of an interrupted campaign of any kind, and makes this process its owner.
+ *
+ * The journal of a campaign that was stopped at once, or after its search, is chosen only if there is no
+ * other.
+ */
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describeSystemError, printable, RaftSimError } from '../../lib/errors.ts';

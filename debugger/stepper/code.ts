@@ -1,4 +1,14 @@
-/** The two views of the command `code`: what an event executed, and where a line ran. */
+/**
+ * The two views of the command `code`: what an event executed, and where a line ran.
+ *
+ * By default, `code` opens the function that made the event's change, or else its handler. Its callers
+ * follow if they fit on the screen, and a long function is cut to the lines that led to the change.
+ *
+ * A line in a loop or a callback lists its values for each iteration, or only the first and last ones
+ * unless the function was named. `…` stands for an operand that `&&` or `||` skipped, or for the rest of a
+ * long value. In a `switch`, only the label that matched is marked. If a function continues after an
+ * `await`, the later event lists it as `resumed`.
+ */
 import type { SourceLocation } from '../../contract/peer.ts';
 import {
   callsIn,

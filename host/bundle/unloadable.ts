@@ -1,4 +1,8 @@
-/** As in Node, a `require` or an `import()` of what cannot be loaded fails only when it runs. */
+/**
+ * As in Node, a `require` or an `import()` of what cannot be loaded fails only when it runs.
+ *
+ * A name that is computed at run time is never found.
+ */
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { Message, Plugin } from 'esbuild';

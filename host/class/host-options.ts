@@ -40,7 +40,10 @@ export interface HostOptions extends DesignDeclarations {
   /**
    * Promises that `show` returns `commitIndex`, and the `log` and the `snapshot` in the memory of the class.
    * The checks then keep those apart from the ones in `storage` or `syncStorage`. Default: false, with which
-   * the log is inferred from the writes, so that a class that queues its writes may get a false alarm.
+   * the log is inferred from the writes, so that a class that queues its writes gets a false alarm.
+   *
+   * `show` is then also called inside `apply`, `applied` and `snapshot`, to see entries before they are
+   * compacted.
    */
   readonly showsLog?: boolean;
   /** The peer's name in reports and files. Default: the name of the entry. */
@@ -65,6 +68,9 @@ export interface HostOptions extends DesignDeclarations {
    * Gives each server simulated files under `node:fs`, in place of the runtime's `storage`. A crash
    * kills the process between any two system calls. With `power` it may also drop or tear what was not
    * synced. `auto` is `power` if the class syncs in a run without faults, and otherwise `kill`.
+   *
+   * Needing a file from the real disk, a native addon or the module `v8` is a usage error.
+   * `process.platform` is `linux`, and each start has a new `process.pid`.
    */
   readonly files?: 'auto' | 'kill' | 'power';
   /**
@@ -80,6 +86,10 @@ export interface HostOptions extends DesignDeclarations {
   /**
    * Substitutes for modules that a realm lacks, such as `net`, by module name. Each is a file or
    * package resolved from the entry, or false for an empty module.
+   *
+   * Calling a function or a method that a stub lacks throws a TypeError, which is a usage error unless the
+   * class catches it. A call that tests for the member first, such as `request.abort?.()`, throws nothing.
+   * Only a stub's exports and the instances of its exported classes are watched in this way.
    */
   readonly stubs?: Stubs;
   /**
@@ -92,11 +102,18 @@ export interface HostOptions extends DesignDeclarations {
   /**
    * Gives each start of a server its own built-in objects, which is several times slower. Default:
    * true if the class changes one, such as `Array.prototype`, in a run without faults.
+   *
+   * Each server has its own copy of the modules in either case.
    */
   readonly isolate?: boolean;
   /** Returns the purpose of a message, or null if none fits. `request` is the call that it answers. */
   readonly kind?: (message: Unchecked, request: Unchecked) => MessageMeaning | null | undefined;
-  /** Returns what a message asserts about its sender, which must be durable, or null for nothing. */
+  /**
+   * Returns what a message asserts about its sender, which must be durable, or null for nothing.
+   *
+   * If a successful reply to a snapshot means only that it has arrived, and the leader does not count it as
+   * stored, return only `{ term }` for that reply.
+   */
   readonly claims?: (
     message: Unchecked,
     from: PeerId,

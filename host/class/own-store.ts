@@ -76,6 +76,9 @@ export function mayHoldWrite({ operation }: StoreCall, command: Command): boolea
  * Returns the `service` for an adapter whose `execute` calls a key/value store. Throws RaftSimError
  * E_USAGE if an option is invalid.
  *
+ * To export the client history of such a store, give `raft-sim export history` a file from `failures/`,
+ * because an exported trace lacks the store's answers.
+ *
  * @example
  * await hostRaft({ entry, service: ownStore({ writes: ['write', 'cas'], sessions: true }) });
  */

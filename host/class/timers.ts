@@ -1,6 +1,11 @@
 /**
  * Maps the timers of a class, which has any number, to the simulator's few named ones. Timers that
  * share a name wait in a queue, and only the earliest runs in the simulator.
+ *
+ * A walk may pick any running timer as its next event, and the clock then first jumps ahead to the time at
+ * which that timer is due. The timeout of the runtime's `call` may fire after a timer that was due later.
+ * As in Node, messages and finished I/O may be handled before a callback of `setImmediate`. While a server
+ * starts, those callbacks run at once.
  */
 import type { Effect } from '../../contract/index.ts';
 import type { TimerKind } from '../realm/event-loop.ts';

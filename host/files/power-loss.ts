@@ -1,4 +1,16 @@
-/** Draws the outcome of a power loss, applies it to a volume, and simplifies it for the shrinker. */
+/**
+ * Draws the outcome of a power loss, applies it to a volume, and simplifies it for the shrinker.
+ *
+ * A power loss may tear the first write that it loses:
+ *
+ * - An append to a file that is not empty can end at any byte. The missing part may read as zeros.
+ * - Any other write tears only between sectors of 512 bytes. A header that fits in one sector is therefore
+ *   written atomically.
+ * - If a write overwrites several sectors, they reach the disk in any order. If it holds both a header and
+ *   a record, the header may survive while the record is lost.
+ * - With the option `diskDamage`, appended sectors reach the disk in any order too, which leaves holes of
+ *   zeros.
+ */
 import { another, below } from '../../sim/random/choose.ts';
 import type { FileLoss, PowerLoss } from './syscalls.ts';
 import { SECTOR } from './contents.ts';

@@ -7,7 +7,8 @@
  * 3. It becomes a stub: those of its declarations for Linux that compile, with functions that all panic.
  *    That suits a database such as BoltDB, which only holds the stores that the adapter replaces.
  *
- * In the application itself, only a function that uses a missing system call panics.
+ * In the application itself, only a function that uses a missing system call panics. While packages are
+ * initialised, a function that would panic returns zero values instead.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

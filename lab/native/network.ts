@@ -1,4 +1,9 @@
-/** Follows the course's network: which servers its ends join, and what the tester does to them. */
+/**
+ * Follows the course's network: which servers its ends join, and what the tester does to them.
+ *
+ * labrpc does not identify callers, so each sender is inferred from the order in which the tester connects
+ * its servers. An unknown one is shown as `client`.
+ */
 import { groupBy } from '../../lib/arrays.ts';
 import type { RunEvent } from './types.ts';
 

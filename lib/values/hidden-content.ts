@@ -1,6 +1,9 @@
 /**
  * What answers and states hold beyond their fields. A snapshot or a transport may drop a class, so this
  * is no part of a value's text or digest. It is compared separately, wherever both values have it.
+ *
+ * Functions are ignored, and symbols are compared by their descriptions. The results of `run` and `check`
+ * list what may hide more in `partlyCompared`.
  */
 import { abridge } from '../arrays.ts';
 import {

@@ -1,6 +1,19 @@
 /**
  * Reads instances of the user's classes. An instance may keep content outside its fields: in private
  * fields, in a WeakMap or in a closure. Nothing shows whether it does, except its getters and `toJSON`.
+ *
+ * A getter may change its object, as `get total() { return (this.cache ??= sum(this.#items)); }` does. Its
+ * result is compared as it was returned, and the visible fields are then restored at every depth. That has
+ * these limits:
+ *
+ * - Each getter is first tried on a copy without hidden content. If it works there and changes an object in
+ *   a field, as `this.queue.pop()` does, it is skipped. So is one whose change cannot be undone.
+ * - If a getter reads a private field first, that trial cannot reveal its changes. An object that it
+ *   freezes, or a field that it defines as not configurable, stays that way.
+ * - If a getter fills a field once but changes another at each call, such as a counter, the filled part is
+ *   not compared as it was returned.
+ * - A getter in an object literal counts as a field, as it does for JSON, and is called without these
+ *   precautions.
  */
 import {
   hasChanged,

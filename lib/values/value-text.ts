@@ -1,6 +1,18 @@
 /**
  * Writes a value as text, in order to compare or to print it. The text is JSON wherever JSON loses
  * nothing, and otherwise looks like `Map{1:Set{2n}}`.
+ *
+ * Values are compared by content:
+ *
+ * - The order in which keys or elements were inserted into an object, a Map or a Set does not matter,
+ *   except in the states of a model.
+ * - `-0` equals `0`.
+ * - Methods are ignored, and so are fields that are not enumerable or have a symbol as their key.
+ * - The result of a client's operation also equals a copy that has gone through JSON. So `{ a: undefined }`
+ *   equals `{}`, and a Date equals its text. However, a Map never equals `{}`, and `NaN` never equals
+ *   `null`.
+ * - In the states that a hosted class reports, the names of classes are ignored, because a snapshot may
+ *   turn an instance into a plain object.
  */
 import {
   classesOf,

@@ -3,6 +3,10 @@
  * but states that look equal may differ in what they hide. If any such were merged, an accepted order is
  * confirmed by running the model along it. A second search, which merges no such states, decides if that
  * fails, and confirms a rejection.
+ *
+ * If the second search takes too long, some pairs of merged states get the same operations. If each pair
+ * answers alike, the rejection stands, and is reported as likely but not proven. Otherwise the verdict is
+ * `unknown`.
  */
 import { withUnread } from '../../lib/values/hidden-content.ts';
 import type { Model, Operation } from '../model/operation.ts';

@@ -5,6 +5,9 @@
  *
  * They are complete for code that can read only its inputs. For a program, or a module that uses
  * files, they cover what its sources name, which detects most changes but proves nothing.
+ *
+ * That includes JavaScript that uses `process` beyond `process.env.NAME`. The digests of Go tests cover
+ * only code and `testdata`.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';

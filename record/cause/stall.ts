@@ -1,4 +1,9 @@
-/** What a run that fails a liveness check waits for, which servers that concerns, and their final states. */
+/**
+ * What a run that fails a liveness check waits for, which servers that concerns, and their final states.
+ *
+ * A stall has no cause, because a broken rule does not prove why progress stopped. The exception is one
+ * that the adapter of etcd/raft or hashicorp/raft recognises as a bug of that library.
+ */
 import { NONE, type PeerId, type PeerView } from '../../contract/peer.ts';
 import { membersOf } from '../../sim/check/quorum.ts';
 import type { Violation } from '../../sim/check/violation.ts';

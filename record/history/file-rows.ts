@@ -1,4 +1,8 @@
-/** The rows of a history for a class's own files: the calls that led up to a loss, and those of recovery. */
+/**
+ * The rows of a history for a class's own files: the calls that led up to a loss, and those of recovery.
+ *
+ * They reach from the write of the lost data to the restart, and mark the calls that the crash undid.
+ */
 import type { FileCall, FileWrite, PeerId, SourceLocation } from '../../contract/index.ts';
 import type { Steps } from '../cause/steps.ts';
 import { keyOfEffect } from './keys.ts';

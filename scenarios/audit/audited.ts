@@ -6,6 +6,9 @@
  * Its rules read the fields of the built-in messages, which the invariant checker must not depend
  * on, so they wrap the peer instead. They observe inputs, effects and views without changing them.
  * Their memory is part of the peer state, so rewinding and shrinking work as usual.
+ *
+ * These checks were derived from the source of the built-in Rafts, so they can neither test another peer
+ * nor detect a misunderstanding of Raft.
  */
 import type { Peer, Snapshot, StepResult } from '../../contract/index.ts';
 import type { RaftState } from '../../raft/core/state.ts';

@@ -1,6 +1,9 @@
 /**
  * Notices that a service changes a state in place. Servers, snapshots and runs share their states, so such a
  * change looks like a bug of the Raft. It may also be a harmless cache, and so it only gets a note.
+ *
+ * It misses a change in private fields, from `undefined` to a number, in a collection of thousands of
+ * items, or beyond the first few thousand values of the service's states.
  */
 import type { Service } from '../../contract/index.ts';
 import type { ReportNote } from '../../lib/notes.ts';

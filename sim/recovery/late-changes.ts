@@ -1,6 +1,9 @@
 /**
  * A leader may hold a membership change, for example until a new server has caught up (dissertation §4.2.1).
  * The change may then begin after the recovery has chosen its quorum or its request, and invalidate that choice.
+ *
+ * A request that it overtakes may remain unmet, and the run is excused. If it makes the healthy quorum of a
+ * partial heal insufficient, that quorum need not serve.
  */
 import type { Configuration, PeerId } from '../../contract/peer.ts';
 import { isQuorum, isSameConfiguration } from '../check/quorum.ts';

@@ -32,7 +32,18 @@ export interface MessageName {
   readonly says?: string | undefined;
 }
 
-/** One event of a run. */
+/**
+ * One event of a run, as a file stores it.
+ *
+ * A delivery names the `nth` message of its kind on the link, or else the nearest one whose description
+ * equals `says`, or differs only by added, removed or reordered fields. `persist` is not needed if
+ * `config.disk.writeMaxUs` is 0, nor `apply` if `config.service.applyMaxUs` is 0.
+ *
+ * The file of a class may also hold `{ do: 'fail-disk', node, fault }`. A fault of the `kind` `damage`
+ * flips one `bit`, with `inRenamed` also in files that are replaced by renaming. With the `kind` `write`,
+ * `sync`, `read` or `name`, `after` such calls succeed, and then `count` fail with the `code` `EIO` or
+ * `ENOSPC`. A failed write stores `keptPercent` of its data; at 0, a failed sync discards unsynced writes.
+ */
 export type Decision = UntimedDecision & {
   /**
    * The earliest virtual time of the event, for a peer that needs a clock. Default: 1 microsecond

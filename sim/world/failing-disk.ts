@@ -1,6 +1,10 @@
 /**
  * When the disk of a hosted class may fail. A synchronous call returns within its step, so a fault is
  * set up beforehand, and the host of the class decides which calls meet it.
+ *
+ * When the heal phase begins, every server whose disk is still faulty restarts, even one that has kept
+ * working. A repair restores a flipped bit, but not the data that a failed call has lost. In every
+ * configuration, a majority of the voters is neither damaged nor permanently down.
  */
 import type { DiskFault } from '../../contract/disk-faults.ts';
 import type { PeerId } from '../../contract/peer.ts';

@@ -1,4 +1,9 @@
-/** Copies a value that will change, so that it can be displayed later. The copy has the same shape. */
+/**
+ * Copies a value that will change, so that it can be displayed later. The copy has the same shape.
+ *
+ * A typed array of over 4,096 elements keeps only its length. In the explorer, so does a hosted collection
+ * of over 4,000 items.
+ */
 import { isLongList } from '../../arrays.ts';
 import { isObject, type Part } from '../values.ts';
 import { leaf, Shape, shapeOf, type Reader, namedFieldsOf, UNREAD_NAME } from './shape.ts';

@@ -1,4 +1,9 @@
-/** Reads what only V8's inspector can: the variables of a closure, and the private fields of an instance. */
+/**
+ * Reads what only V8's inspector can: the variables of a closure, and the private fields of an instance.
+ *
+ * A display reads the private fields of at most 50 instances. Printing a smaller part shows the others,
+ * unless they lie within one private field.
+ */
 import { leaf, UNREAD_NAME } from './shape.ts';
 import { held, HELD_GLOBAL } from '../../held.ts';
 import type { Part } from '../values.ts';

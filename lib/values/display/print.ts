@@ -1,4 +1,10 @@
-/** Prints a value for display, such as `Box{votes: Set{1, 2}, log: [7, "7", … 90 in all]}`. */
+/**
+ * Prints a value for display, such as `Box{votes: Set{1, 2}, log: [7, "7", … 90 in all]}`.
+ *
+ * `…` stands for an omitted rest, and `Name{…}` keeps its content where nothing can read it, as in a
+ * WeakMap. `<getter>`, `<promise>` and `<cycle>` are parts that are not read. The getters and `toJSON` of a
+ * hosted class never run. `diff` and `why` compare whole values, even where a line is abridged.
+ */
 import { isObject, type Part } from '../values.ts';
 import { shapeOf, type Reader, type Shape } from './shape.ts';
 
