@@ -63,8 +63,6 @@ export interface PeerView {
    * starts, such as throughout a leadership. While it is set the server misses no tick: before any
    * other event it receives the ticks for the time that has provably passed, also after a pause. A
    * promise not to vote needs no such flag, because late ticks only prolong it.
-   *
-   * Any other server does not get the ticks that fall in a pause.
    */
   readonly tickLease?: boolean | undefined;
   /**

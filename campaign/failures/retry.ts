@@ -1,6 +1,6 @@
 /**
  * Decides what has become of a stored failure. Every command and test that repeats one asks here, and
- * docs/ci.md lists what each does with the answer.
+ * docs/ci.md lists what most do with the answer.
  *
  * `bisect` calls a commit bad only if the file's own run violates the recorded check. It tries 100 seeds if
  * that run has strayed from the file, and skips a test's file that a command has tried in vain. A

@@ -1,10 +1,6 @@
 /**
  * Writes the journal of a campaign of any kind. Every write is atomic and synced, so a campaign can
  * be killed at any moment. A failure's file is written before the journal records its run as done.
- *
- * A campaign that stops at its first failure counts the seeds up to it. One with a reporter, `--verbose`,
- * `--shard`, `--results`, `--known` or a higher `--max-failures` counts up to three more, because it
- * records its progress in groups of four seeds.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, rmdirSync, rmSync } from 'node:fs';

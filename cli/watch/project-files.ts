@@ -1,9 +1,4 @@
-/**
- * Finds the places that `fuzz --watch` observes, without loading any of the user's code.
- *
- * Hidden files, `node_modules`, `target`, `venv` and the extensions `html`, `log`, `md` and `tmp` are
- * ignored, unless the peer loads them.
- */
+/** Finds the places that `fuzz --watch` observes, without loading any of the user's code. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';

@@ -1,14 +1,6 @@
 /**
  * Tells whether the servers of a trial run have elected a leader and committed everywhere. A shortfall
  * is only a suspicion, because a correct class may be slower than the trial. An ordinary run decides.
- *
- * That run has no faults. It uses the user's checks, and three servers or the nearest number that is
- * allowed. Its failure is not shrunk, and CI reports list it as a regression named `without faults`. An
- * adapter that uses neither storage nor files gets no commands, so it only has to start and elect a leader.
- *
- * The function `fuzz` runs its seeds first, and so does a command that wants several failures, as with
- * `--max-failures`, `--shard`, `--since` or a baseline. They report that failure only if the seeds have
- * missed it. Any known file or baseline that holds a violation of the same check accepts it.
  */
 import { withPrimitives } from '../realm/copy.ts';
 import type { ClassServer, Conventions } from './class-server.ts';

@@ -10,6 +10,9 @@
  *   a record, the header may survive while the record is lost.
  * - With the option `diskDamage`, appended sectors reach the disk in any order too, which leaves holes of
  *   zeros.
+ *
+ * In two respects the model is harsher than ext4 with its default settings. ext4 writes a file's data
+ * before it renames the file. It also tears an append only between blocks, and without leaving zeros.
  */
 import { another, below } from '../../sim/random/choose.ts';
 import type { FileLoss, PowerLoss } from './syscalls.ts';

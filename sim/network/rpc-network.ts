@@ -13,9 +13,6 @@
  *
  * This class does not notify callers of lost calls. The lab's RPC layer does that, and
  * message-based peers do not need it.
- *
- * In that layer, a call to a disabled endpoint or a crashed server fails after up to 7 s, or 100 ms in
- * tests without long delays.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { another, below, between, type Seed } from '../random/choose.ts';

@@ -77,7 +77,7 @@ type UntimedDecision =
   | { readonly do: 'ask'; readonly node: PeerId; readonly request: PeerRequest }
   /** The node crashes. {@link Survival} says which of its pending writes reach the disk. */
   | ({ readonly do: 'crash'; readonly node: PeerId } & Survival)
-  /** The node restarts from its disk, or with `empty` from a new one, if it has been removed. */
+  /** The node restarts from its disk, or with `empty` from a new one, if that is safe. */
   | { readonly do: 'restart'; readonly node: PeerId; readonly empty?: true | undefined }
   /**
    * The connection between two servers breaks. Messages in flight are lost in both directions, and

@@ -70,7 +70,7 @@ function inRealm(framework) {
   return JSON.parse(printed[0]);
 }
 
-/** The outcomes on Node and in a realm, where they differ. The fault model or modules/http.ts lists each. */
+/** The outcomes on Node and in a realm, where they differ. The fault model or realm/program.ts lists each. */
 const DIFFERENCES = {
   'no reply and no timeout': ['still waiting', ['ECONNRESET']],
   'headers of the platform': [true, false],

@@ -14,7 +14,7 @@ import { writeFiles } from '../write-files.ts';
 /** A program sees this version in `process.version`. */
 const PINNED = 'node@20.19.0';
 
-/** These members are undefined, and host/realm/modules/http.ts says so. */
+/** These members are undefined, and host/realm/program.ts says so. */
 const DIFFERENCES = [
   /\[nodejs\.(?:event_target|internal|rejection|stream|util\.inspect)/,
   /(?:console|crypto|globalThis|performance)\.\[Symbol\.toStringTag\]/,

@@ -1,6 +1,14 @@
 /**
  * The run that confirms a failed trial run of a class. Most mistakes in an adapter need no fault, so a
  * search for one failure would only delay their report, and a short search may miss them.
+ *
+ * It uses the user's checks, and three servers or the nearest number that is allowed. Its failure is not
+ * shrunk, and CI reports list it as a regression named `without faults`. An adapter that uses neither
+ * storage nor files gets no commands, so it only has to start and elect a leader.
+ *
+ * The function `fuzz` runs its seeds first, and so does a command that wants several failures, as with
+ * `--max-failures`, `--shard`, `--since` or a baseline. They report that failure only if the seeds have
+ * missed it. Any known file or baseline that holds a violation of the same check accepts it.
  */
 import type { Peer } from '../../../contract/index.ts';
 import { reportRow } from '../../../record/counterexample/report.ts';

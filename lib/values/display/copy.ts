@@ -1,8 +1,7 @@
 /**
  * Copies a value that will change, so that it can be displayed later. The copy has the same shape.
  *
- * A typed array of over 4,096 elements keeps only its length. In the explorer, so does a hosted collection
- * of over 4,000 items.
+ * A typed array of over 4,096 elements keeps only its length.
  */
 import { isLongList } from '../../arrays.ts';
 import { isObject, type Part } from '../values.ts';
