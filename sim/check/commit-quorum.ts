@@ -65,6 +65,20 @@ function loggedConfigurations(
 }
 
 /**
+ * Whether `node` once led the term of its entry at `index`, and a quorum holds that entry. It may then commit
+ * the entry, although it leads no more.
+ */
+export function mayCommitLate(world: InvariantContext, node: NodeFacts, index: number): boolean {
+  const entry = heldEntry(node, index) ?? null;
+  if (entry === null || world.ledger.leaders.get(entry.term) !== node.id) return false;
+  const holds = (id: PeerId): boolean =>
+    (id === node.id && node.design['unstable-log']) || holdsDurably(world.nodes[id]!, index, entry);
+  return countingConfigurations(world, node, index).some((each) =>
+    isQuorum(each, holds, node.design.quorums?.commit),
+  );
+}
+
+/**
  * Returns how much of the commit index of a server with the design `unstable-log` counts. An entry
  * does not count while its quorum lacks only the server's own write, unless the server passes it to
  * its service or another server commits it. `known` counts already.

@@ -238,6 +238,16 @@ describe('Effect Ordering', () => {
     expect(cluster.broken).toBe(broken);
   });
 
+  test('breaks when a server that has voted for the winner sends a second vote without storing it', () => {
+    const cluster = new FakeCluster(3, [effectOrdering]);
+    cluster.elect(3, 1);
+    cluster.step(2, { term: 1, votedFor: 3 });
+    cluster.flush(2);
+    cluster.send(2, 3, { type: 'VoteReply', term: 1, vote: 3 });
+    cluster.send(2, 1, { type: 'VoteReply', term: 1, vote: 1 });
+    expect(cluster.checker.violation?.code).toBe('unsaved-vote');
+  });
+
   test('breaks when an acknowledgement is sent before its entries are durable', () => {
     const cluster = spread(new FakeCluster(3));
     vote(cluster, 2, 1, 1);
@@ -427,18 +437,24 @@ describe('Snapshot Truth', () => {
     ['a server that has not led', 2, 1, 'Snapshot Truth'],
   ])('a first snapshot of an entry by %s', (_, id, commitIndex, broken) => {
     const cluster = spread(new FakeCluster(3, [snapshotTruth]));
+    cluster.flush(2);
     cluster.follow(id, 2, 3);
     cluster.snapshot(id, 1, 1, undefined, { commitIndex });
     expect(cluster.broken).toBe(broken);
   });
 
-  test('a deposed leader may commit an entry of its term, and compact only an older one', () => {
+  test.each([
+    ['a quorum', [1, 3], null],
+    ['nobody else', [], 'Snapshot Truth'],
+  ])('a deposed leader commits an entry that %s holds, and compacts', (_, holders, broken) => {
     const cluster = spread(new FakeCluster(3, [snapshotTruth]));
     const { lastIndex } = cluster.node(2).memory;
     cluster.elect(2, 2, write(lastIndex, entry(2)));
+    for (const id of holders) cluster.follow(id, 2, 2, write(0, ...cluster.node(2).memory.entries));
+    cluster.flush(1, 2, 3);
     cluster.follow(2, 3, 3);
     cluster.snapshot(2, 1, 1, undefined, { commitIndex: lastIndex + 1 });
-    expect(cluster.broken).toBeNull();
+    expect(cluster.broken).toBe(broken);
   });
 
   test('breaks when the term is not that of the committed entry', () => {
