@@ -1,6 +1,9 @@
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { keyValue } from '../../sim/peer/key-value.ts';
+import { currentSetup, useSetup, useTestBinary } from '../config/under-test.ts';
 import { isCorrected } from './corrections.ts';
+
+afterEach(() => useSetup());
 
 const PEERS = {
   pure: { service: keyValue },
@@ -50,15 +53,22 @@ test.each([
 
 test.each(['Monotone Applied', 'Effect Ordering', 'Snapshot Truth'])(
   '%s is corrected in a file of 0.13.0 that a command has repeated',
-  (property) => {
-    const corrects = (version, code) =>
+  async (property) => {
+    // This gives the code under test a digest, as a command does, without loading a peer.
+    const code = 'abc';
+    await useSetup({ ...currentSetup(), ownTests: 'mine' });
+    useTestBinary('', code);
+    const corrects = (version, digest) =>
       isCorrected(PEERS.pure, {
         engine: { version },
-        peer: { name: 'mine', file: 'peer.ts', code },
+        peer: { file: 'mine', code: digest },
         schedule: { config: { checksVersion: 9 } },
         expect: { property },
       });
-    expect([corrects('0.13.0', 'abc'), corrects('0.9.0', 'abc')]).toEqual([true, true]);
-    expect([corrects('0.13.0'), corrects('0.14.0', 'abc')]).toEqual([false, false]);
+    expect([corrects('0.13.0', code), corrects('0.9.0', code)]).toEqual([true, true]);
+    expect([corrects('0.13.0'), corrects('0.14.0', code)]).toEqual([false, false]);
+    // A test does not know the digest of its peer, which may have been repaired since.
+    await useSetup();
+    expect(corrects('0.13.0', code)).toBe(false);
   },
 );

@@ -1,6 +1,7 @@
 /** A leader may let a server catch up before it joins (dissertation §4.2.1), and then counts on its disk. */
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
+import { correctionWarning } from '../../project/files/corrections.ts';
 import { describeExpected } from '../../record/format/checks.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { peerOf } from '../../test/generated-peers/choices.ts';
@@ -57,13 +58,34 @@ test.each([
   expect(() => cluster.propose(1, 'boom')).toThrow(/Peer Contract/);
 });
 
-test('a match index that a leader has kept since the removal excuses nothing', () => {
-  const view = (state) => {
-    const shown = peer.view(state);
-    const progress = shown.progress?.with(3, shown.progress[3] ?? { matchIndex: 1, nextIndex: 2 });
-    return { ...shown, progress: progress ?? null };
-  };
-  const cluster = emptied(false, false, { ...peer, view }, ['Monotone Match', 'Match Truth']);
-  expect(cluster.view(1).progress[3].matchIndex).toBeGreaterThan(0);
-  expect(() => cluster.propose(1, 'boom')).toThrow(/boom/);
+test.each([false, true])(
+  'a match index that a leader has kept since the removal excuses nothing (with a request: %p)',
+  (isAsked) => {
+    const view = (state) => {
+      const shown = peer.view(state);
+      const kept = { matchIndex: 1, nextIndex: 2 };
+      const progress = shown.progress?.with(
+        3,
+        shown.progress[3]?.matchIndex ? shown.progress[3] : kept,
+      );
+      return { ...shown, progress: progress ?? null };
+    };
+    const cluster = emptied(isAsked, false, { ...peer, view }, ['Monotone Match', 'Match Truth']);
+    expect(cluster.view(1).progress[3].matchIndex).toBe(1);
+    expect(() => cluster.propose(1, 'boom')).toThrow(/boom/);
+  },
+);
+
+test('a regression whose violation is excused passes with a warning', () => {
+  const cluster = emptied(true, true);
+  cluster.propose(1, 'boom');
+  const file = { engine: { version: '0.14.0' }, peer: { name: peer.name }, expect: null };
+  const result = runSchedule(peer, cluster.schedule());
+  expect(
+    correctionWarning(peer, { ...file, schedule: cluster.schedule() }, result, 'a.json'),
+  ).toBeNull();
+  const failure = { ...file, schedule: cluster.schedule(), expect: { property: 'Peer Contract' } };
+  expect(correctionWarning(peer, failure, result, 'a.json')).toMatch(
+    /^a.json passes only because its violation of Peer Contract is excused\. .* disk of n3 /,
+  );
 });
