@@ -50,9 +50,12 @@ export function contentOf(object: object): Content | null {
   try {
     const kind = kindOf(object);
     const keys = keysOf(object);
+    const fields = keys.map((key) => Object.getOwnPropertyDescriptor(object, key));
+    // A proxy may list a key that it cannot describe.
+    if (!fields.every((field) => field !== undefined)) return null;
     return {
       keys,
-      fields: keys.map((key) => Object.getOwnPropertyDescriptor(object, key)!),
+      fields,
       items: itemsOf(object, kind),
       bytes: kind === 'bytes' ? bytesOf(object).slice() : null,
     };

@@ -111,3 +111,10 @@ test('E_NONDETERMINISM has the note too', () => {
   expect([code, hint.slice(0, NOTE.length)]).toEqual(['E_NONDETERMINISM', NOTE]);
   expect(nondeterminism(peer, schedule, hash, 'another').message).toContain(NOTE);
 });
+
+test('a proxy that cannot describe its keys is left unread', () => {
+  const limits = new Proxy({}, { ownKeys: () => ['max'], get: () => 10 });
+  const early = watchStates({ ...model, initial: { limits } });
+  early.remember({ limits: new Proxy(limits, {}) });
+  expect(early.hasChanged()).toBe(false);
+});
