@@ -40,7 +40,7 @@ export interface HostOptions extends DesignDeclarations {
   /**
    * Promises that `show` returns `commitIndex`, and the `log` and the `snapshot` in the memory of the class.
    * The checks then keep those apart from the ones in `storage` or `syncStorage`. Default: false, with which
-   * the log is inferred from the writes, so that a class that queues its writes gets a false alarm.
+   * the log is inferred from the writes, so expect a false alarm if the class queues its writes.
    *
    * `show` is then also called inside `apply`, `applied` and `snapshot`, to see entries before they are
    * compacted.
@@ -97,6 +97,8 @@ export interface HostOptions extends DesignDeclarations {
    * has no typed storage, but it copies states, so that rewinding takes the same time however long a
    * server has run, and it interrupts an endless loop at the same event in every run. Runs have the
    * same hash on both engines.
+   *
+   * The exception is a class with a guarded or computed `import()`, which QuickJS always rejects.
    */
   readonly engine?: 'node' | 'quickjs';
   /**
