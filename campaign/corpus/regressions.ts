@@ -88,3 +88,15 @@ export function watchedRegression(regression: Regression, rules: RuleChoice): Re
 export function runRegression({ file, path }: Regression, peer: Peer): RecordedRun {
   return replay(peer, file.schedule, path);
 }
+
+/** Whether `peer` violates the check that a regression records, although it may be another peer's file. */
+export function failsAsRecorded(regression: Regression, peer: Peer): boolean {
+  try {
+    const { violation } = runRegression(regression, peer).result;
+    return violation !== null && violation.property === regression.file.expect?.property;
+  } catch (error) {
+    // The file may name an option or a check that only its own peer has.
+    if (error instanceof RaftSimError) return false;
+    throw error;
+  }
+}

@@ -46,11 +46,11 @@ const OF_FIRST = JSON.stringify({
 
 test('two peers in files of one name stay apart', async () => {
   const team = new Team('oldReplyFits noop');
-  const named = (name) =>
-    `import { make } from '../raft.mjs'; export default { ...make('oldReplyFits noop'), name: '${name}' };`;
+  const named = (name, edits = 'oldReplyFits noop') =>
+    `import { make } from '../raft.mjs'; export default { ...make('${edits}'), name: '${name}' };`;
   for (const folder of ['failures', 'scenarios/regressions'])
     team.write(`${folder}/a.json`, OF_FIRST);
-  team.write('sub/peer.mjs', named('second'));
+  team.write('sub/peer.mjs', named('second', 'noop'));
   team.write('sub/copy.mjs', named('first'));
   const inSub = (peer, more = '') =>
     team.run(`fuzz --runs 2 --no-shrink --peer ${peer}${more}`, 'sub');
@@ -65,6 +65,9 @@ test('two peers in files of one name stay apart', async () => {
       ending(1, 'Last failure still fails'),
     );
   }
+  // The regression may also have been saved from the subfolder, before that peer was renamed.
+  team.write('sub/peer.mjs', named('second'));
+  expect(await inSub('peer.mjs')).toMatchObject(ending(1, 'regression a'));
 });
 
 test('a regression that was saved from another directory keeps its module', async () => {

@@ -1,6 +1,7 @@
 /** Finds the regressions of a campaign or of its merge. */
 import {
   CORPUS_DIRECTORY,
+  failsAsRecorded,
   readRegressions,
   regressionsFor,
   watchedRegression,
@@ -66,8 +67,15 @@ function corpusIn(
 ): Corpus {
   const lists = folders.map((folder) => readRegressions(folder));
   const all = lists.flat();
-  const own = lists.flatMap((list, at) =>
+  const named = lists.flatMap((list, at) =>
     regressionsFor(scenario, list, homeOfFolder?.(folders[at]!)),
+  );
+  // A file beside the configuration may have been saved from here, so that its path means either module.
+  const doubtful = regressionsFor(scenario, all).filter((each) => !named.includes(each));
+  const own = all.filter(
+    (each) =>
+      named.includes(each) ||
+      (doubtful.includes(each) && failsAsRecorded(watchedRegression(each, rules), scenario.peer)),
   );
   const regressions = own.map((each) => watchedRegression(each, rules));
   const others = scenario.planted ? [] : all.filter((each) => !own.includes(each));
