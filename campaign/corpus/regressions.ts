@@ -89,11 +89,10 @@ export function runRegression({ file, path }: Regression, peer: Peer): RecordedR
   return replay(peer, file.schedule, path);
 }
 
-/** Whether `peer` violates the check that a regression records, although it may be another peer's file. */
-export function failsAsRecorded(regression: Regression, peer: Peer): boolean {
+/** Whether `peer` violates a check in a regression that may be another peer's file. */
+export function isFailedBy(regression: Regression, peer: Peer): boolean {
   try {
-    const { violation } = runRegression(regression, peer).result;
-    return violation !== null && violation.property === regression.file.expect?.property;
+    return runRegression(regression, peer).result.violation !== null;
   } catch (error) {
     // The file may name an option or a check that only its own peer has.
     if (error instanceof RaftSimError) return false;

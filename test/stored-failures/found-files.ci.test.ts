@@ -67,6 +67,8 @@ test('two peers in files of one name stay apart', async () => {
   }
   // The regression may also have been saved from the subfolder, before that peer was renamed.
   team.write('sub/peer.mjs', named('second'));
+  // It counts even if the bug now violates another check.
+  team.write('scenarios/regressions/a.json', OF_FIRST.replace(file.expect.property, 'Vote Once'));
   expect(await inSub('peer.mjs')).toMatchObject(ending(1, 'regression a'));
 });
 

@@ -1,7 +1,7 @@
 /** Finds the regressions of a campaign or of its merge. */
 import {
   CORPUS_DIRECTORY,
-  failsAsRecorded,
+  isFailedBy,
   readRegressions,
   regressionsFor,
   watchedRegression,
@@ -75,7 +75,7 @@ function corpusIn(
   const own = all.filter(
     (each) =>
       named.includes(each) ||
-      (doubtful.includes(each) && failsAsRecorded(watchedRegression(each, rules), scenario.peer)),
+      (doubtful.includes(each) && isFailedBy(watchedRegression(each, rules), scenario.peer)),
   );
   const regressions = own.map((each) => watchedRegression(each, rules));
   const others = scenario.planted ? [] : all.filter((each) => !own.includes(each));
