@@ -17,6 +17,7 @@ import { recordRun } from '../../project/files/recorded-run.ts';
 import { measureDrift, type Drift } from '../../project/files/schedule-drift.ts';
 import {
   adaptedFailure,
+  failsOwnSeed,
   otherViolations,
   whyInapplicable,
 } from '../../project/files/stale-schedule.ts';
@@ -211,6 +212,7 @@ function judgePass(
     { ...file, schedule: file.asRead ?? file.schedule },
     result,
     file.path,
+    () => failsOwnSeed(peer, file.schedule, beginNextRun),
   );
   if (correction !== null) return { status: 'corrected', drift, correction };
   if (isTest !== true && !isConfirmed(file.peer))
