@@ -47,7 +47,7 @@ export function withBaselineRules(spec: FuzzSpec, scenario: Scenario): FuzzSpec 
     .map((rule) => ADDED_RULES[rule])
     .filter((name) => config.with?.includes(name) !== true);
   const { version, checks } = spec.baseline!;
-  const isStrict = precedesVersion(version!, '0.14.0') && checks.includes(monotoneApplied.name);
+  const isStrict = precedesVersion(version, '0.14.0') && checks.includes(monotoneApplied.name);
   const baselineRules = {
     without: [...before.filter((name) => !now.includes(name)), ...newerRules],
     with: [
