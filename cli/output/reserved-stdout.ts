@@ -1,4 +1,9 @@
-/** Keeps what the code under test prints out of the reports and files that go to standard output. */
+/**
+ * Keeps what the code under test prints out of the reports and files that go to standard output.
+ *
+ * What the user's code prints goes to stderr, except in `step` and in a custom reporter. A logger that
+ * writes to descriptor 1 directly is not redirected, so its user must give `--reporter` a file.
+ */
 
 let isLent = false;
 

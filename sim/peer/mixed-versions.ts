@@ -46,6 +46,8 @@ export type VersionOf = (server: PeerId, incarnation: number) => number;
  * A peer that runs `versions[versionOf(server, incarnation)]` at each server, with the oldest
  * version first. `versionOf` must be pure. Throws RangeError if there are no versions.
  *
+ * Servers and their starts both count from 1.
+ *
  * @example
  * // Every server comes back with the new version when it restarts.
  * const upgrade = mixedVersions([mine, mineNext], (server, start) => (start > 1 ? 1 : 0));
