@@ -9,13 +9,12 @@ import {
   hasRule,
   type AddedRule,
 } from '../../../contract/behaviours.ts';
-import { precedesVersion } from '../../../project/files/corrections.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { COUNTED_SNAPSHOTS, monotoneApplied } from '../../../sim/check/invariants/monotone.ts';
 import { rulesFor, type CheckedPeer } from '../../../sim/check/invariants/rules.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { seedOf } from '../../../sim/random/choose.ts';
 import { isDefaultChoice, type RuleChoice } from '../../../sim/schedule/config.ts';
+import { hasStrictFalls, STRICT_FALLS } from '../../failures/deprecated-falls.ts';
 import { CHECKS_OF_VERSIONS } from '../../journal/compatibility.ts';
 import type { FuzzSpec } from './runs.ts';
 
@@ -46,13 +45,11 @@ export function withBaselineRules(spec: FuzzSpec, scenario: Scenario): FuzzSpec 
     .filter((rule) => hasRule(config, rule) && !hasBehaviour({ checksVersion }, rule))
     .map((rule) => ADDED_RULES[rule])
     .filter((name) => config.with?.includes(name) !== true);
-  const { version, checks } = spec.baseline!;
-  const isStrict = precedesVersion(version, '0.14.0') && checks.includes(monotoneApplied.name);
   const baselineRules = {
     without: [...before.filter((name) => !now.includes(name)), ...newerRules],
     with: [
       ...now.filter((name) => !before.includes(name)),
-      ...(isStrict ? [COUNTED_SNAPSHOTS] : []),
+      ...(hasStrictFalls(spec.baselineRules) ? STRICT_FALLS.with : []),
     ],
   };
   return isDefaultChoice(baselineRules) ? spec : { ...spec, baselineRules };
