@@ -1,6 +1,7 @@
 /** A leader may let a server catch up before it joins (dissertation §4.2.1), and then counts on its disk. */
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
+import { withFormerChecks } from '../../campaign/failures/deprecated-checks.ts';
 import { correctionWarning } from '../../project/files/corrections.ts';
 import { describeExpected } from '../../record/format/checks.ts';
 import { errorOf } from '../../test/error-of.ts';
@@ -88,4 +89,15 @@ test('a regression whose violation is excused passes with a warning', () => {
   expect(correctionWarning(peer, failure, result, 'a.json')).toMatch(
     /^a.json passes only because its violation of Peer Contract is excused\. .* disk of n3 /,
   );
+});
+
+test('a known file of 0.13.0 whose violation is now excused keeps failing', () => {
+  const cluster = emptied(true, true);
+  cluster.propose(1, 'boom');
+  const schedule = cluster.schedule();
+  const verdictOf = (version) => {
+    const file = { engine: { version }, expect: { property: 'Peer Contract' }, schedule };
+    return runSchedule(peer, withFormerChecks(file, runSchedule(peer, schedule)).schedule).verdict;
+  };
+  expect([verdictOf('0.13.0'), verdictOf('0.14.0')]).toEqual(['violation', 'pass']);
 });

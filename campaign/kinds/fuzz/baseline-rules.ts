@@ -14,9 +14,10 @@ import { rulesFor, type CheckedPeer } from '../../../sim/check/invariants/rules.
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { seedOf } from '../../../sim/random/choose.ts';
 import { isDefaultChoice, type RuleChoice } from '../../../sim/schedule/config.ts';
-import { hasStrictFalls, STRICT_FALLS } from '../../failures/deprecated-falls.ts';
+import { FORMER_CHECKS } from '../../failures/deprecated-checks.ts';
 import { CHECKS_OF_VERSIONS } from '../../journal/compatibility.ts';
 import type { FuzzSpec } from './runs.ts';
+import { isUncorrected } from '../../../sim/check/uncorrected.ts';
 
 const APPLIES_TO: Readonly<Record<AddedRule, (peer: CheckedPeer) => boolean>> = {
   shownConfiguration: ({ adapterTraits, inputs }) =>
@@ -49,7 +50,7 @@ export function withBaselineRules(spec: FuzzSpec, scenario: Scenario): FuzzSpec 
     without: [...before.filter((name) => !now.includes(name)), ...newerRules],
     with: [
       ...now.filter((name) => !before.includes(name)),
-      ...(hasStrictFalls(spec.baselineRules) ? STRICT_FALLS.with : []),
+      ...(isUncorrected(spec.baselineRules) ? FORMER_CHECKS.with : []),
     ],
   };
   return isDefaultChoice(baselineRules) ? spec : { ...spec, baselineRules };

@@ -24,9 +24,9 @@ test('its index may then fall to the one that its service reports', () => {
   expect(falls).toBeGreaterThan(0);
 });
 
-const strictRun = (peer) => run(peer, { seed: 'adaptive-5:451', with: ['Counted Snapshots'] });
+const strictRun = (peer) => run(peer, { seed: 'adaptive-5:451', with: ['Uncorrected Checks'] });
 
-test('the rule Counted Snapshots forbids that', () => {
+test('the rule Uncorrected Checks forbids that', () => {
   expect(strictRun(editedSecond(FIGURE_13)).violation?.code).toBe('applied-index-fell');
 });
 

@@ -1,4 +1,4 @@
-/** Known failures of Monotone Applied keep the rule with which they were found, wherever they are stored. */
+/** Known failures of a corrected check keep the checks with which they were found, wherever they are stored. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -11,7 +11,7 @@ import { editedSecond } from '../../test/edited-peers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { withBaselineRules } from '../kinds/fuzz/baseline-rules.ts';
 import { fuzzKind } from '../kinds/fuzz/definition.ts';
-import { withFallRule } from './deprecated-falls.ts';
+import { markFormerChecks } from './deprecated-checks.ts';
 import { readKnown } from './known.ts';
 import { replay } from './replay.ts';
 
@@ -19,7 +19,7 @@ const INSTALL = "server.effects.push({ type: 'applySnapshot', snapshot });";
 const peer = editedSecond([INSTALL, `${INSTALL} server.state.lastApplied = snapshot.index;`]);
 const POPULATION = { scenario: 'adaptive-5', servers: { min: 3, max: 3 } };
 const FALL = 'Monotone Applied';
-const STRICT = { with: ['Counted Snapshots'] };
+const STRICT = { with: ['Uncorrected Checks'] };
 
 function known(text) {
   const path = join(temporaryFolder(), 'known.json');
@@ -29,9 +29,11 @@ function known(text) {
 
 test.each([
   ['0.13.0', [FALL], STRICT.with],
+  ['0.13.0', ['Snapshot Truth'], STRICT.with],
+  ['0.13.0', ['Effect Ordering'], STRICT.with],
   ['0.13.0', ['Vote Once'], undefined],
   ['0.14.0', [FALL], undefined],
-  ['0.14.0', withFallRule([FALL], STRICT), STRICT.with],
+  ['0.14.0', markFormerChecks([FALL], STRICT), STRICT.with],
 ])('a baseline of %s with %j enables %j', (version, checks, enabled) => {
   const identities = [{ identity: '0123456789abcdef', checks, runs: 1 }];
   const spec = known(
