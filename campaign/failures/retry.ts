@@ -202,7 +202,7 @@ function judgePass(
   peer: Peer,
   file: StoredRun,
   result: RunResult,
-  { isTest }: RetryRequest,
+  { isTest, searches }: RetryRequest,
 ): Retried {
   beginNextRun();
   const measured = measureDrift(peer, file.schedule);
@@ -212,7 +212,8 @@ function judgePass(
     { ...file, schedule: file.asRead ?? file.schedule },
     result,
     file.path,
-    () => failsOwnSeed(peer, file.schedule, beginNextRun),
+    // A property retries its seed by itself, and its peer may not support the seed's default size.
+    () => searches === true && failsOwnSeed(peer, file.schedule, beginNextRun),
   );
   if (correction !== null) return { status: 'corrected', drift, correction };
   if (isTest !== true && !isConfirmed(file.peer))

@@ -52,7 +52,8 @@ test.each([
     },
     expect: { property: 'Monotone Applied' },
   };
-  expect(retry(peer, { files: [file], isTest: true }).status).toBe(status);
+  expect(retry(peer, { files: [file], isTest: true, searches: true }).status).toBe(status);
+  expect(retry(peer, { files: [file], isTest: true }).status).toBe('repaired');
 });
 
 test.each([
