@@ -63,6 +63,21 @@ test('a known failure that has become more frequent is INCOMPLETE', async () => 
   ]);
 });
 
+ciTest('a report passes the rule Uncorrected Checks on, unless --without drops it', async () => {
+  const rule = 'Uncorrected Checks';
+  const marked = report.baseline.identities.map((each) => ({
+    ...each,
+    checks: [...each.checks, rule],
+  }));
+  const recorded = async (...args) => {
+    const file = join(temporaryFolder(), 'next.json');
+    await fuzz(...edited(marked), '--reporter', `json=${file}`, ...args);
+    return JSON.parse(readFileSync(file, 'utf8')).baseline.identities;
+  };
+  expect(await recorded()).toEqual(marked);
+  expect(await recorded('--without', rule)).toEqual(report.baseline.identities);
+});
+
 ciTest('a new check fails, and so do more unseen failures than the baseline predicts', async () => {
   const others = rare(12).map((each) => ({ ...each, checks: ['Other'] }));
   expect(await fuzz(...edited(others))).toEqual({
