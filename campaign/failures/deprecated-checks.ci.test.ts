@@ -1,4 +1,4 @@
-/** Known failures of a corrected check keep the checks with which they were found, wherever they are stored. */
+/** Known failures and results from before 0.14.0 keep the checks with which they were found, wherever they are stored. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -9,6 +9,7 @@ import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { editedSecond } from '../../test/edited-peers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { replayRegressions } from '../corpus/round.ts';
 import { withBaselineRules } from '../kinds/fuzz/baseline-rules.ts';
 import { fuzzKind } from '../kinds/fuzz/definition.ts';
 import { markFormerChecks } from './deprecated-checks.ts';
@@ -29,13 +30,12 @@ function known(text) {
 
 test.each([
   ['0.13.0', [FALL], STRICT.with],
-  ['0.13.0', ['Snapshot Truth'], STRICT.with],
-  ['0.13.0', ['Effect Ordering'], STRICT.with],
-  ['0.13.0', ['Vote Once'], undefined],
+  ['0.13.0', ['State Machine Safety'], STRICT.with],
+  ['0.13.0', [], undefined],
   ['0.14.0', [FALL], undefined],
   ['0.14.0', markFormerChecks([FALL], STRICT), STRICT.with],
 ])('a baseline of %s with %j enables %j', (version, checks, enabled) => {
-  const identities = [{ identity: '0123456789abcdef', checks, runs: 1 }];
+  const identities = checks.length > 0 ? [{ identity: '0123456789abcdef', checks, runs: 1 }] : [];
   const spec = known(
     JSON.stringify({
       format: 'raft-sim/report',
@@ -68,11 +68,43 @@ test('a schedule of 0.13.0 stays known, and enables the rule', () => {
   expect(known(stored('0.14.0'))).toEqual({ known: [] });
 });
 
+test("a regression's related runs have the rule of the known failures", async () => {
+  const { schedule: whole } = toDecisions(peer, run(peer, { seed: 'adaptive-5:451' }).schedule);
+  const schedule = { ...whole, decisions: [] };
+  const passing = fileOfRun(peer, schedule, replay(peer, schedule, 'test'));
+  const file = { ...passing, expect: { ...passing.expect, property: FALL } };
+  const scenario = resolveSubject({ source: 'test', peer, scenario: 'adaptive-5' });
+  const regressions = [{ name: 'a', path: 'a.json', file, decisions: [], scenario }];
+  const stale = async (baselineRules) => {
+    const { totals } = await replayRegressions(
+      { scenario, spec: { known: [], baselineRules }, regressions, maxFailures: 1 },
+      { interrupt: new AbortController().signal },
+    );
+    return totals.stale;
+  };
+  expect(await stale(undefined)).toEqual([]);
+  expect(await stale(STRICT)).toEqual([expect.stringContaining(`runs still violate ${FALL}`)]);
+});
+
 test.each([
-  ['0.13.0', { known: [{ property: FALL }] }, STRICT],
-  ['0.13.0', { baseline: { checks: ['Vote Once', FALL] } }, STRICT],
-  ['0.13.0', { known: [{ property: 'Vote Once' }] }, undefined],
+  ['0.13.0', {}, STRICT],
+  [
+    '0.13.0',
+    { baselineRules: { without: ['Leader Votes'] } },
+    { without: ['Leader Votes'], ...STRICT },
+  ],
   ['0.14.0', { known: [{ property: FALL }] }, undefined],
+  // This campaign has dropped the rule of its baseline with --without.
+  ['0.14.0', { baseline: { checks: markFormerChecks([FALL], STRICT) } }, undefined],
 ])('a journal of %s with %j gets the rules %j', (version, spec, rules) => {
   expect(fuzzKind.migrateRequest({ spec }, version).spec.baselineRules).toEqual(rules);
+});
+
+test.each([
+  [undefined, STRICT],
+  [{ without: ['Leader Votes'] }, { without: ['Leader Votes'], ...STRICT }],
+])('a shard with the rules %j and an older one are merged with %j', (baselineRules, joined) => {
+  const shards = [{ spec: { baselineRules } }, fuzzKind.migrateRequest({ spec: {} }, '0.13.0')];
+  for (const [first, second] of [shards, shards.toReversed()])
+    expect(fuzzKind.joinRequests(first, second).spec.baselineRules).toEqual(joined);
 });

@@ -23,6 +23,7 @@ import {
 } from '../../project/files/stale-schedule.ts';
 import { identityOf } from '../../record/cause/identity.ts';
 import { symptomOf } from '../../sim/check/signature.ts';
+import { isUncorrected } from '../../sim/check/uncorrected.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -30,6 +31,7 @@ import { toDecisions } from '../../sim/to-decisions.ts';
 import { identityDigest, portableDigest } from '../engine/failure-log.ts';
 import { beginNextRun } from '../watchdog/status.ts';
 import { type KnownSpec, mayBeChance } from './baseline.ts';
+import { withFormerChecks } from './deprecated-checks.ts';
 import { findFormerStall } from './deprecated-stalls.ts';
 import type { StoredRun } from './stored.ts';
 
@@ -230,7 +232,9 @@ function hasOtherViolation(
   request: RetryRequest,
 ): boolean {
   if (mayBeChance(peer, property, request)) return false;
-  for (const other of otherViolations(peer, schedule, property, seeds, beginNextRun)) {
+  // A known failure is recognised only with the checks that have found it.
+  const origin = isUncorrected(request.baselineRules) ? withFormerChecks(schedule) : schedule;
+  for (const other of otherViolations(peer, origin, property, seeds, beginNextRun)) {
     if (request.known === undefined) return true;
     if (judgeRun(peer, execute(peer, other, false), request)?.status !== 'known') return true;
   }

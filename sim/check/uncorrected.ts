@@ -1,4 +1,4 @@
-/** The rule that undoes the corrections of 0.14.0. Known failures from before that release enable it. */
+/** The rule that undoes the corrections of 0.14.0. Known failures and results from before that release enable it. */
 import type { RuleChoice } from '../schedule/config.ts';
 
 export const UNCORRECTED = 'Uncorrected Checks';

@@ -91,13 +91,10 @@ test('a regression whose violation is excused passes with a warning', () => {
   );
 });
 
-test('a known file of 0.13.0 whose violation is now excused keeps failing', () => {
+test('the former checks do not excuse the violation', () => {
   const cluster = emptied(true, true);
   cluster.propose(1, 'boom');
   const schedule = cluster.schedule();
-  const verdictOf = (version) => {
-    const file = { engine: { version }, expect: { property: 'Peer Contract' }, schedule };
-    return runSchedule(peer, withFormerChecks(file, runSchedule(peer, schedule)).schedule).verdict;
-  };
-  expect([verdictOf('0.13.0'), verdictOf('0.14.0')]).toEqual(['violation', 'pass']);
+  expect(runSchedule(peer, withFormerChecks(schedule)).verdict).toBe('violation');
+  expect(runSchedule(peer, schedule).verdict).toBe('pass');
 });

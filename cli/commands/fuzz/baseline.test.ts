@@ -71,11 +71,16 @@ ciTest('a report passes the rule Uncorrected Checks on, unless --without drops i
   }));
   const recorded = async (...args) => {
     const file = join(temporaryFolder(), 'next.json');
-    await fuzz(...edited(marked), '--reporter', `json=${file}`, ...args);
-    return JSON.parse(readFileSync(file, 'utf8')).baseline.identities;
+    const reporters = ['--reporter', 'console', '--reporter', `json=${file}`];
+    const { out } = await fuzz(...edited(marked), ...reporters, ...args);
+    const { identities } = JSON.parse(readFileSync(file, 'utf8')).baseline;
+    return [identities, out.match(/enable the rule Uncorrected|Uncorrected Checks \(disabled/g)];
   };
-  expect(await recorded()).toEqual(marked);
-  expect(await recorded('--without', rule)).toEqual(report.baseline.identities);
+  expect(await recorded()).toEqual([marked, ['enable the rule Uncorrected']]);
+  expect(await recorded('--without', rule, '--verbose')).toEqual([
+    report.baseline.identities,
+    null,
+  ]);
 });
 
 ciTest('a new check fails, and so do more unseen failures than the baseline predicts', async () => {
