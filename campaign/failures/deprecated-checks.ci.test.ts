@@ -1,5 +1,5 @@
 /** Known failures and results from before 0.14.0 keep the checks with which they were found, wherever they are stored. */
-import { writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { run } from '../../index.ts';
@@ -7,11 +7,13 @@ import { fileOfRun } from '../../project/files/recorded-run.ts';
 import { resolveSubject } from '../../scenarios/resolve-subject.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
+import { run as runCommand } from '../../test/command-line.ts';
 import { editedSecond } from '../../test/edited-peers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { replayRegressions } from '../corpus/round.ts';
 import { withBaselineRules } from '../kinds/fuzz/baseline-rules.ts';
 import { fuzzKind } from '../kinds/fuzz/definition.ts';
+import { retryRequest } from '../kinds/fuzz/earlier.ts';
 import { markFormerChecks } from './deprecated-checks.ts';
 import { readKnown } from './known.ts';
 import { replay } from './replay.ts';
@@ -87,6 +89,17 @@ test("a regression's related runs have the rule of the known failures", async ()
 });
 
 test.each([
+  [{}, ['Voter Keeps Timer']],
+  [{ baselineRules: STRICT }, ['Voter Keeps Timer', ...STRICT.with]],
+])('a campaign with %j retries an earlier failure with %j', (spec, enabled) => {
+  const scenario = resolveSubject({ source: 'test', peer, scenario: 'adaptive-5' });
+  const file = { schedule: { config: { with: [...STRICT.with, 'Voter Keeps Timer'] } } };
+  const origin = { scenario: scenario.name, peersMin: 3, peersMax: 3, seed: 1n };
+  const { files } = retryRequest(scenario, spec, [file], origin);
+  expect(files[0].schedule.config.with).toEqual(enabled);
+});
+
+test.each([
   ['0.13.0', {}, STRICT],
   [
     '0.13.0',
@@ -108,3 +121,27 @@ test.each([
   for (const [first, second] of [shards, shards.toReversed()])
     expect(fuzzKind.joinRequests(first, second).spec.baselineRules).toEqual(joined);
 });
+
+test.each(['fuzz', 'coverage'])(
+  '%s continues a result of 0.13.0 with the rule',
+  async (command) => {
+    const result = async (seeds, folder = temporaryFolder()) => {
+      await runCommand(command, '--scenario', 'calm', '--seeds', seeds, '--results', folder);
+      const path = join(
+        folder,
+        readdirSync(folder).find((each) => each.endsWith('.journal')),
+      );
+      return { folder, path, journal: JSON.parse(readFileSync(path, 'utf8')) };
+    };
+    // An unfinished journal ends with a whole chunk of seeds.
+    const { done } = (await result('1..4')).journal;
+    const { folder, path, journal } = await result('1..5');
+    const engine = { ...journal.engine, version: '0.13.0' };
+    const owner = { pid: process.pid, started: '1' };
+    writeFileSync(path, JSON.stringify({ ...journal, engine, owner, done, ended: false }));
+    expect((await result('1..5', folder)).journal).toMatchObject({
+      ended: true,
+      request: { baselineRules: STRICT },
+    });
+  },
+);

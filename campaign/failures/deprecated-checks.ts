@@ -6,7 +6,7 @@
  */
 import { precedesVersion } from '../../project/files/corrections.ts';
 import { isUncorrected, UNCORRECTED } from '../../sim/check/uncorrected.ts';
-import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
+import { withRules, type RuleChoice, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 
 export const FORMER_CHECKS = { with: [UNCORRECTED] } as const satisfies RuleChoice;
@@ -23,6 +23,12 @@ export function needsFormerChecks(version: string, checks: readonly string[]): b
 
 export function withFormerChecks(schedule: Schedule): Schedule {
   return { ...schedule, config: withRules(schedule.config, FORMER_CHECKS) };
+}
+
+export function withoutFormerChecks(config: SimulationConfig): SimulationConfig {
+  const { with: asked = [], ...rest } = config;
+  const others = asked.filter((name) => name !== UNCORRECTED);
+  return others.length === 0 ? rest : { ...rest, with: others };
 }
 
 /** Lists the rule with the checks of a failure that was found with it, so that the report can serve as a baseline. */

@@ -2,6 +2,7 @@
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { withRules } from '../../../sim/schedule/config.ts';
+import { withoutFormerChecks } from '../../failures/deprecated-checks.ts';
 import type { RetryRequest } from '../../failures/retry.ts';
 import type { StoredFailure } from '../../failures/stored.ts';
 import { asSearched, generateRun, type FuzzSpec } from './runs.ts';
@@ -35,7 +36,9 @@ export function retryRequest(
     known,
     baseline,
     files: files.map(({ schedule, ...file }) => {
-      const config = withRules(withRules(schedule.config, baselineRules), rules);
+      // A corrected false alarm must not outlast the known failures that have enabled it.
+      const own = withoutFormerChecks(schedule.config);
+      const config = withRules(withRules(own, baselineRules), rules);
       return { ...file, schedule: { ...schedule, scenario: (scenario ?? current).name, config } };
     }),
     seed: scenario && generateRun(scenario, origin, origin.seed).schedule,

@@ -6,7 +6,7 @@ import {
   MAX_FAILURES,
   type CampaignRequest,
 } from '../../../campaign/kinds/fuzz/definition.ts';
-import { openResult } from '../../../campaign/kinds/fuzz/journal.ts';
+import { continuedRequest, openResult } from '../../../campaign/kinds/fuzz/journal.ts';
 import type { FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { withSeeds } from '../fuzz/fuzz.ts';
@@ -129,7 +129,7 @@ async function coverage(
         );
   const options = {
     ...flags,
-    request,
+    request: continuedRequest(request, resumed),
     resumed,
     isResult: true,
     failures: results ?? flags.failures,
