@@ -11,6 +11,8 @@ import { run as runCommand } from '../../test/command-line.ts';
 import { editedSecond } from '../../test/edited-peers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { replayRegressions } from '../corpus/round.ts';
+import { mergeResults } from '../journal/merge.ts';
+import { crashPointsKind } from '../kinds/crash-points/definition.ts';
 import { withBaselineRules } from '../kinds/fuzz/baseline-rules.ts';
 import { fuzzKind } from '../kinds/fuzz/definition.ts';
 import { retryRequest } from '../kinds/fuzz/earlier.ts';
@@ -145,3 +147,28 @@ test.each(['fuzz', 'coverage'])(
     });
   },
 );
+
+test.each([
+  ['0.13.0', STRICT.with],
+  ['0.14.0', undefined],
+])('crash points of %s are numbered in a run with %j', async (version, enabled) => {
+  const folder = temporaryFolder();
+  await runCommand(
+    'crash-points',
+    'calm:1',
+    '--limit',
+    '1',
+    '--decisions',
+    '20',
+    '--results',
+    folder,
+  );
+  const path = join(
+    folder,
+    readdirSync(folder).find((each) => each.endsWith('.journal')),
+  );
+  const journal = JSON.parse(readFileSync(path, 'utf8'));
+  writeFileSync(path, JSON.stringify({ ...journal, engine: { ...journal.engine, version } }));
+  const { base } = await crashPointsKind.restore(mergeResults(crashPointsKind, [path]), {});
+  expect(base.schedule.config.with).toEqual(enabled);
+});

@@ -4,17 +4,12 @@
  * cover. The names of their checks do not tell which are affected: if Snapshot Truth is off, its correction
  * changes what other checks find. All older known failures and results therefore keep the former checks.
  */
-import { precedesVersion } from '../../project/files/corrections.ts';
+import { hadFormerChecks } from '../../project/files/corrections.ts';
 import { isUncorrected, UNCORRECTED } from '../../sim/check/uncorrected.ts';
 import { withRules, type RuleChoice, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 
 export const FORMER_CHECKS = { with: [UNCORRECTED] } as const satisfies RuleChoice;
-
-/** Whether the runs of the package's `version` lacked the corrections. */
-export function hadFormerChecks(version: string): boolean {
-  return precedesVersion(version, '0.14.0');
-}
 
 /** Whether the failures of a baseline were found without the corrections. `checks` lists those that they violate. */
 export function needsFormerChecks(version: string, checks: readonly string[]): boolean {

@@ -72,3 +72,17 @@ test.each(['Monotone Applied', 'Effect Ordering', 'Snapshot Truth'])(
     expect(corrects('0.13.0', code)).toBe(false);
   },
 );
+
+const RULE = { with: ['Uncorrected Checks'] };
+
+test.each([
+  ['Snapshot Truth', '0.14.0', RULE, true],
+  ['Snapshot Truth', '0.14.0', {}, false],
+  ['Vote Once', '0.14.0', RULE, false],
+  ['State Machine Safety', '0.13.0', { checks: 'end-to-end' }, true],
+  ['State Machine Safety', '0.14.0', { ...RULE, without: ['Snapshot Truth'] }, true],
+  ['State Machine Safety', '0.13.0', {}, false],
+])('%s in a file of %s with %j is corrected: %s', (property, version, config, expected) => {
+  const file = { engine: { version }, peer: {}, schedule: { config }, expect: { property } };
+  expect(isCorrected(PEERS.pure, file)).toBe(expected);
+});

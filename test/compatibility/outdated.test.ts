@@ -40,6 +40,12 @@ test.each<[string, Change, number, RegExp]>([
   expectOutcome(await run('merge', changed(name, change)), code, words);
 });
 
+test('the verdict of stored crash points counts every run that failed', async () => {
+  const found = [{ point: 0, signature: OTHER }];
+  const folder = changed('a072b775/shards/crash-points', ['done.found', found], ['done.failed', 3]);
+  expectOutcome(await run('merge', folder), 1, /Stored results.*VIOLATED: 3 runs/);
+});
+
 test('results of this version that no longer repeat are still refused', async () => {
   const folder = changed('0.6.0/shards/fuzz', OTHER_RUN, ['engine.version', packageVersion()]);
   expectOutcome(await run('merge', folder), 4, /E_DIVERGED/);

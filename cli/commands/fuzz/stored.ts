@@ -56,7 +56,10 @@ export function reportOutdated(
       readTextFile(path, 'a result'),
       path,
     ) as StoredResult;
-    failed += done.found?.length ?? 0;
+    // `found` has only one failure of each signature.
+    const tests = done.sums?.tests ?? done.tests ?? [done];
+    const counted = tests.reduce((sum, each) => sum + (each.failed ?? 0), 0);
+    failed += Math.max(counted, done.found?.length ?? 0);
     printRows(terminal, [[LINE, `Stored results of ${path}`]]);
     for (const line of jsonText({ request, done }, 2).split('\n')) terminal.out(printable(line));
   }
@@ -65,7 +68,16 @@ export function reportOutdated(
 
 interface StoredResult {
   readonly request: unknown;
-  readonly done: { readonly found?: readonly unknown[] };
+  /** Crash points have one count of failed runs, and the other kinds one for each test. */
+  readonly done: StoredCount & {
+    readonly found?: readonly unknown[];
+    readonly tests?: readonly StoredCount[];
+    readonly sums?: { readonly tests?: readonly StoredCount[] };
+  };
+}
+
+interface StoredCount {
+  readonly failed?: number;
 }
 
 function printCampaigns(
