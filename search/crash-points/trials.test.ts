@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
+import { withInvariant } from '../../index.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { AT_ONCE, deliver, drawn, timeout } from '../../sim/scheduler/decisions/testing.ts';
@@ -210,4 +211,16 @@ test('describes continuations in words', () => {
 test('a sample of points is spread evenly', () => {
   expect(sampleEvenly([0, 1, 2, 3, 4, 5, 6, 7, 8, 9], 4)).toEqual([0, 2, 5, 7]);
   expect(sampleEvenly([0, 1], 4)).toEqual([0, 1]);
+});
+
+test('a violation in the heal phase replays, even if it precedes the probe', () => {
+  const peer = withInvariant(raft, { name: 'First Term', holds: ({ term }) => term < 2 });
+  // This run's heal phase has a stage before the probe.
+  const world = drawn(scenarioNamed('adaptive-5'), 10, 3);
+  const { schedule } = crashBase(peer, world, 30);
+  const trials = new CrashTrials(peer, schedule, [{ kind: 'down' }]);
+  const { points } = findCrashPoints(peer, schedule);
+  const findings = points.flatMap((point) => trials.try(point).findings);
+  const replayed = findings.map((each) => runSchedule(peer, each.schedule).violation?.property);
+  expect(new Set(replayed)).toEqual(new Set(['First Term']));
 });

@@ -244,8 +244,8 @@ export class CrashTrials<S, M extends PeerMessage> {
   private found(point: CrashPoint, continuation: Continuation, violation: Violation): CrashFinding {
     const { simulation, base } = this;
     const { applied } = decisionsOf(simulation)!;
-    const heals =
-      violation.kind === 'liveness' || simulation.host.services.probeCommand !== undefined;
+    // Each decision is one event, so any further event belongs to the heal phase.
+    const heals = violation.kind === 'liveness' || simulation.position > applied.length;
     const schedule = withDecisions(base, applied, heals);
     return { point, continuation, violation, beforeCrash: !this.hasCrashed, schedule };
   }
