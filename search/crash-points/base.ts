@@ -8,6 +8,7 @@ import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { runDecisions } from './position.ts';
 
 /** The minimum length of the heal phase that is added to a schedule without one. */
 const HEAL_PHASE_US: Us = 10_000_000;
@@ -43,7 +44,7 @@ export function crashBase<S, M extends PeerMessage>(
   const world = { ...schedule, config: withNonZeroLatency(withHealPhase(schedule.config)) };
   const whole = withDecisions(world, decisions, true);
   const control = simulate<S, M>({ peer, ...whole });
-  control.runTo(decisions.length);
+  runDecisions(control, decisions.length);
   if (control.violation === null) {
     control.run();
     return { schedule: whole, violation: control.violation };

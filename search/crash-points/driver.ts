@@ -5,6 +5,7 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import { timeoutOf } from '../../sim/scheduler/enabled.ts';
 import { blockedReason } from '../../sim/scheduler/preconditions.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
+import { decisionsRun, runDecisions } from './position.ts';
 
 /** The maximum number of message rounds in a takeover. One normally takes about five. */
 const MAX_ROUNDS = 12;
@@ -35,7 +36,7 @@ export class Driver<S, M extends PeerMessage> {
     }
     if (reason !== null) return false;
     this.script.push(decision);
-    this.simulation.runTo(this.simulation.position + 1);
+    runDecisions(this.simulation, decisionsRun(this.simulation) + 1);
     return true;
   }
 

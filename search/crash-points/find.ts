@@ -23,6 +23,7 @@ import {
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { crashOutcomes, sameDurable } from '../../sim/scheduler/survivals.ts';
 import { simulate } from '../../sim/simulate.ts';
+import { runDecisions } from './position.ts';
 
 /**
  * When the crash happens: before a write is issued; during a write, of which the disk keeps some or
@@ -94,7 +95,7 @@ export function findCrashPoints<S, M extends PeerMessage>(
     const id = decisionNode(decision);
     const before = captureCrashState(simulation.nodes[id]!);
     const { sent } = simulation.network;
-    simulation.runTo(i + 1);
+    runDecisions(simulation, i + 1);
     if (simulation.violation !== null) break;
     const after = captureCrashState(simulation.nodes[id]!);
     const changed = before.up && after.up && hasChanged(before, after);

@@ -27,6 +27,7 @@ import {
 } from './continuation.ts';
 import { crashAt, type CrashPoint } from './find.ts';
 import { Driver } from './driver.ts';
+import { decisionsRun } from './position.ts';
 
 /** The maximum number of original decisions replayed after a crash. Later ones are unrelated. */
 const MAX_REPLAYED_DECISIONS = 500;
@@ -215,7 +216,8 @@ export class CrashTrials<S, M extends PeerMessage> {
   private placeAt(position: number, known: Place): Place {
     if (position === known.position) return known;
     this.returnTo(position < known.position ? this.start : known);
-    for (let i = this.simulation.position; i < position; i++) this.driver.offer(this.given[i]!);
+    for (let i = decisionsRun(this.simulation); i < position; i++)
+      this.driver.offer(this.given[i]!);
     return { position, world: this.simulation.save() };
   }
 
@@ -244,8 +246,7 @@ export class CrashTrials<S, M extends PeerMessage> {
   private found(point: CrashPoint, continuation: Continuation, violation: Violation): CrashFinding {
     const { simulation, base } = this;
     const { applied } = decisionsOf(simulation)!;
-    // Each decision is one event, so any further event belongs to the heal phase.
-    const heals = violation.kind === 'liveness' || simulation.position > applied.length;
+    const heals = violation.kind === 'liveness' || simulation.healed;
     const schedule = withDecisions(base, applied, heals);
     return { point, continuation, violation, beforeCrash: !this.hasCrashed, schedule };
   }
