@@ -5,6 +5,8 @@ import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import { DecisionRecorder } from '../../sim/scheduler/decisions/decision-recorder.ts';
 import { withNonZeroLatency, withDecisions } from '../../sim/to-decisions.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import { isUncorrected } from '../../sim/check/uncorrected.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
@@ -20,6 +22,8 @@ export interface CrashBase {
   readonly schedule: Schedule;
   /** The violation that occurs without an inserted crash. The decisions end just before it. */
   readonly violation: Violation | null;
+  /** Whether the run counts its decisions as releases before 0.14.0 did, and may lose points by that. */
+  readonly isMiscounted: boolean;
 }
 
 /**
@@ -40,17 +44,38 @@ export function crashBase<S, M extends PeerMessage>(
     simulation.runTo(simulation.position + 1);
   }
   const recorded = recorder.beforeHeal < 0 ? recorder.decisions.length : recorder.beforeHeal;
-  const decisions = recorder.decisions.slice(0, Math.min(recorded, maxDecisions));
   const world = { ...schedule, config: withNonZeroLatency(withHealPhase(schedule.config)) };
+  const converted = recorder.decisions.slice(0, Math.min(recorded, maxDecisions));
+  const decisions = applicable(peer, world, converted);
   const whole = withDecisions(world, decisions, true);
   const control = simulate<S, M>({ peer, ...whole });
   runDecisions(control, decisions.length);
+  const { applied, inapplicable } = decisionsOf(control)!;
+  const isNotified =
+    control.peer.inputs.includes('sendFailed') && control.network.connections !== null;
+  const isMiscounted = isUncorrected(world.config) && (isNotified || inapplicable.length > 0);
   if (control.violation === null) {
     control.run();
-    return { schedule: whole, violation: control.violation };
+    return { schedule: whole, violation: control.violation, isMiscounted };
   }
-  const before = decisions.slice(0, decisionsOf(control)!.applied.length - 1);
-  return { schedule: withDecisions(world, before, true), violation: control.violation };
+  const before = withDecisions(world, decisions.slice(0, applied.length - 1), true);
+  return { schedule: before, violation: control.violation, isMiscounted };
+}
+
+/**
+ * Leaves out the decisions that a replay skips, for example because a lease ends earlier in it. Results
+ * from before 0.14.0 kept them, and name their points by that list.
+ */
+function applicable<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  world: Schedule,
+  decisions: readonly Decision[],
+): readonly Decision[] {
+  if (isUncorrected(world.config)) return decisions;
+  const replay = simulate<S, M>({ peer, ...withDecisions(world, decisions, true) });
+  runDecisions(replay, decisions.length);
+  const { applied, inapplicable } = decisionsOf(replay)!;
+  return inapplicable.length === 0 ? decisions : applied;
 }
 
 function withHealPhase(config: SimulationConfig): SimulationConfig {

@@ -8,7 +8,8 @@
  *
  * Only a server's own decisions change it, so all crashes between two of them are equivalent: they
  * commute with what other servers do meanwhile. Each outcome on disk therefore counts once per
- * interval between two decisions.
+ * interval between two decisions. If a server reacts to a connection that another's decision has
+ * broken, that decision counts as its own.
  */
 import type { PeerId, Durable, Peer, PeerMessage, PeerView } from '../../contract/peer.ts';
 import { describeDecision } from '../../record/format/events.ts';
@@ -23,7 +24,7 @@ import {
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { crashOutcomes, sameDurable } from '../../sim/scheduler/survivals.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { runDecisions } from './position.ts';
+import { countsEvents, runDecisions } from './position.ts';
 
 /**
  * When the crash happens: before a write is issued; during a write, of which the disk keeps some or
@@ -90,24 +91,29 @@ export function findCrashPoints<S, M extends PeerMessage>(
   const simulation = simulate<S, M>({ peer, ...schedule, invariants: [] });
   const search = new Search();
   const intervals = simulation.nodes.map(() => startInterval(0, false, false));
+  const servers = Array.from({ length: simulation.size }, (_, i) => i + 1);
   for (let i = 0; i < decisions.length; i++) {
     const decision = decisions[i]!;
-    const id = decisionNode(decision);
-    const before = captureCrashState(simulation.nodes[id]!);
+    const own = decisionNode(decision);
+    const ids = countsEvents(simulation) ? [own] : servers;
+    const states = ids.map((id) => [id, captureCrashState(simulation.nodes[id]!)] as const);
     const { sent } = simulation.network;
     runDecisions(simulation, i + 1);
     if (simulation.violation !== null) break;
-    const after = captureCrashState(simulation.nodes[id]!);
-    const changed = before.up && after.up && hasChanged(before, after);
-    const interval = intervals[id]!;
-    if (changed) search.addPoints(id, interval, before, interval.changed ? interval.since : i);
-    const silent = isSilent(decision, before, after) && simulation.network.sent === sent;
-    const known = changed && silent ? (interval.outcomes ?? []) : [];
-    // A restart can issue writes, which are then pending.
-    const begun = changed || (decision.do === 'restart' && after.disk.pendingWrites > 0);
-    const next = startInterval(i + 1, decision.do === 'persist', begun, known);
-    intervals[id] = next;
-    if (begun) search.addPoints(id, next, after, i + 1);
+    for (const [id, before] of states) {
+      const after = captureCrashState(simulation.nodes[id]!);
+      const changed = before.up && after.up && hasChanged(before, after);
+      if (id !== own && !changed) continue;
+      const interval = intervals[id]!;
+      if (changed) search.addPoints(id, interval, before, interval.changed ? interval.since : i);
+      const silent = isSilent(decision, before, after) && simulation.network.sent === sent;
+      const known = changed && silent ? (interval.outcomes ?? []) : [];
+      // A restart can issue writes, which are then pending.
+      const begun = changed || (decision.do === 'restart' && after.disk.pendingWrites > 0);
+      const next = startInterval(i + 1, decision.do === 'persist', begun, known);
+      intervals[id] = next;
+      if (begun) search.addPoints(id, next, after, i + 1);
+    }
   }
   search.points.sort((a, b) => a.position - b.position);
   return { points: search.points, ways: search.ways };

@@ -3,7 +3,9 @@ import { createRaftPeer, raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { withRules } from '../../sim/schedule/config.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import { drawn } from '../../sim/scheduler/decisions/testing.ts';
+import { simulate } from '../../sim/simulate.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import { crashBase } from './base.ts';
 import { findCrashPoints, sampleEvenly } from './find.ts';
@@ -51,6 +53,31 @@ test('a base ends before a decision whose inputs cause a violation', () => {
   expect(violation.message).toContain('broken');
   const { decisions } = schedule;
   expect(runSchedule(peer, withDecisions(schedule, decisions, false)).violation).toBeNull();
+});
+
+test('a server that writes because another has broken its connection can crash in that write', () => {
+  const peer = notified({ ...raft, storage: 'log' }, (state) => {
+    const token = state.lastToken + 1;
+    const effects = [{ type: 'saveBlob', token, key: 'failures', data: token }];
+    return { state: { ...state, lastToken: token }, effects };
+  });
+  const { schedule, points } = search(peer, 4, {}, 0);
+  expect(schedule.decisions[8]).toEqual({ do: 'restart', node: 1 });
+  expect(points).toContainEqual(expect.objectContaining({ position: 9, node: 2 }));
+});
+
+test.each([
+  [[], true],
+  [['Uncorrected Checks'], false],
+])('with the rules %j, whether all decisions of a base are applicable is %s', (rules, expected) => {
+  const peer = { ...raft, design: ['blocking-writes'] };
+  const world = drawn(scenarioNamed('connections'), 2, 3);
+  const config = withRules(world.config, { with: rules });
+  const { schedule, isMiscounted } = crashBase(peer, { ...world, config }, 250);
+  const replay = simulate({ peer, ...schedule });
+  replay.run();
+  expect(decisionsOf(replay).inapplicable.length === 0).toBe(expected);
+  expect(isMiscounted).toBe(!expected);
 });
 
 test('results of earlier releases keep their points and runs', () => {

@@ -24,8 +24,11 @@ export function runDecisions(simulation: Simulation, count: number): void {
   }
 }
 
-/** Results from before 0.14.0 counted the inputs as decisions, and name their points by that count. */
-function countsEvents({ peer, config }: Simulation): boolean {
+/**
+ * Whether each event counts as a decision. That is exact for a peer without the input. Results from
+ * before 0.14.0 counted so for every peer, and name their points by that count.
+ */
+export function countsEvents({ peer, config }: Simulation): boolean {
   return !peer.inputs.includes('sendFailed') || isUncorrected(config);
 }
 

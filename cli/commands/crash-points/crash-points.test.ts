@@ -57,6 +57,17 @@ describe('raft-sim crash-points', () => {
     expect(code).toBe(0);
   });
 
+  test.each([
+    ['modern-chaos', ['--with', 'Uncorrected Checks'], true],
+    ['modern-chaos', [], false],
+    ['connections', ['--with', 'Uncorrected Checks'], false],
+  ])('in %s with %j, whether it warns of lost points is %s', async (scenario, rules, warns) => {
+    const line = `2 --scenario ${scenario} --servers 3 --decisions 20 --limit 1 --jobs 1`;
+    const { out } = await run('crash-points', ...line.split(' '), ...rules);
+    expect(out).toMatch(/Failures +none/);
+    expect(/Warning +results from before 0.14.0/.test(out)).toBe(warns);
+  });
+
   test('rejects invalid arguments', async () => {
     for (const line of ['007', '1 --limit 0', '1 --decisions x', 'x.json --servers 3']) {
       expect({ line, ...(await crash(line)) }).toMatchObject({ line, code: 2, out: '' });
