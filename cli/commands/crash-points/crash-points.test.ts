@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
@@ -66,6 +66,19 @@ describe('raft-sim crash-points', () => {
     const { out } = await run('crash-points', ...line.split(' '), ...rules);
     expect(out).toMatch(/Failures +none/);
     expect(/Warning +results from before 0.14.0/.test(out)).toBe(warns);
+  });
+
+  test('a stored result with a negative count of events merges', async () => {
+    const folder = temporaryFolder();
+    await run('crash-points', 'calm:1', '--limit', '1', '--decisions', '20', '--results', folder);
+    const path = join(
+      folder,
+      readdirSync(folder).find((name) => name.endsWith('.journal')),
+    );
+    const result = JSON.parse(readFileSync(path, 'utf8'));
+    writeFileSync(path, JSON.stringify({ ...result, done: { ...result.done, events: -2597 } }));
+    const { code, out } = await run('merge', folder);
+    expect([code, out]).toEqual([0, expect.stringMatching(/Runs +[0-9]+ with 0 events/)]);
   });
 
   test('rejects invalid arguments', async () => {
