@@ -41,7 +41,8 @@ function writePeer(statement: string, imports = '') {
 
 beforeAll(() => {
   for (const name of fs.readdirSync('.')) {
-    if (/^(?:\.|node_modules|dist|docs|examples|test$)/.test(name)) continue;
+    // If the checkout has a folder of failures, a replay loads the parser for them.
+    if (/^(?:\.|node_modules|dist|docs|examples|failures$|test$)/.test(name)) continue;
     fs.cpSync(name, join(root, name), { recursive: true });
   }
   fs.mkdirSync(join(root, 'node_modules'));
