@@ -1,0 +1,3 @@
+import { peerOf, Step } from './raft.js';
+
+export default peerOf('rejoining', Step);
