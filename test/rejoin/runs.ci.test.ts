@@ -7,11 +7,20 @@ import { hostRaft, wasmPeer } from '../../host/index.ts';
 import { shrink } from '../../index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { simulate } from '../../sim/simulate.ts';
+import { second } from '../recovery/peers.ts';
 import { errorOf } from '../error-of.ts';
 import { hasPython } from '../python.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, sized } from '../tier.ts';
-import { awaitingAllVotes, CLASSES, FAULTY, PURE, pythonRaft, rejoiningProgram } from './peers.ts';
+import {
+  awaitingAllVotes,
+  CLASSES,
+  declaring,
+  FAULTY,
+  PURE,
+  pythonRaft,
+  rejoiningProgram,
+} from './peers.ts';
 
 jest.setTimeout(1_800_000);
 
@@ -51,9 +60,7 @@ test('a program rejoins', async () => {
 
 (hasPython ? describe : describe.skip)('a process', () => {
   test('rejoins', () => {
-    const met = meetingsOf(pythonRaft(), sized({ check: 2, nightly: 200 }), {
-      without: ['Monotone Match'],
-    });
+    const met = meetingsOf(pythonRaft(), sized({ check: 2, nightly: 200 }));
     expect(met.emptied).toBeGreaterThan(0);
   });
 });
@@ -84,12 +91,22 @@ test.each([...leading(Object.entries(FAULTY), 0, 5), ['WebAssembly', [wasm, 2]]]
   'the report names the emptied disk of %s',
   async (_, [make, seed]) => {
     const { violation } = run(await make(), { scenario, seed });
-    expect([violation.property, violation.notes[0].code]).toEqual([
+    expect([violation.property, violation.notes.map(({ code }) => code)]).toEqual([
       'Liveness After Heal',
-      'emptied-follower',
+      expect.arrayContaining(['emptied-follower']),
     ]);
   },
 );
+
+test('a note gives the match index that a leader has kept for the emptied follower', () => {
+  const { violation } = run(declaring(second()), { scenario, seed: 2 });
+  expect(violation.notes[0]).toEqual({
+    code: 'stale-match',
+    text: expect.stringMatching(
+      /^n\d still has the match index [1-9]\d* for n\d, whose log ends at 0\./,
+    ),
+  });
+});
 
 test('a shrunk run keeps the steps that make its empty disk safe', async () => {
   // This follower takes the leader's commit index as it comes, which is right only while it keeps its disk.
