@@ -112,14 +112,14 @@ test.each([
   // This campaign has dropped the rule of its baseline with --without.
   ['0.14.0', { baseline: { checks: markFormerChecks([FALL], STRICT) } }, undefined],
 ])('a journal of %s with %j gets the rules %j', (version, spec, rules) => {
-  expect(fuzzKind.migrateRequest({ spec }, version).spec.baselineRules).toEqual(rules);
+  expect(fuzzKind.migrateRequest({ spec }, version, {}).spec.baselineRules).toEqual(rules);
 });
 
 test.each([
   [undefined, STRICT],
   [{ without: ['Leader Votes'] }, { without: ['Leader Votes'], ...STRICT }],
 ])('a shard with the rules %j and an older one are merged with %j', (baselineRules, joined) => {
-  const shards = [{ spec: { baselineRules } }, fuzzKind.migrateRequest({ spec: {} }, '0.13.0')];
+  const shards = [{ spec: { baselineRules } }, fuzzKind.migrateRequest({ spec: {} }, '0.13.0', {})];
   for (const [first, second] of [shards, shards.toReversed()])
     expect(fuzzKind.joinRequests(first, second).spec.baselineRules).toEqual(joined);
 });

@@ -168,7 +168,7 @@ etcdTest('a shipped known file that fails for no known defect is a new failure',
   const read = (peer: Peer): unknown => {
     const failing: string[] = [];
     const onNewFailure = (each: string): number => failing.push(each);
-    return [readKnownFailures(path, withClients(peer), undefined, onNewFailure).length, failing];
+    return [readKnownFailures(path, withClients(peer), { onNewFailure }).length, failing];
   };
   expect(read(etcd())).toEqual([1, []]);
   expect(read({ ...etcd(), adapterTraits: { recogniser: () => null } })).toEqual([0, [path]]);

@@ -96,24 +96,24 @@ test('its disk stays until an entry is committed, or it could win the same term 
   expect(errorOf(() => wipe(cluster)).code).toBe('E_INAPPLICABLE');
 });
 
-test('Monotone Match allows a lower index only for the follower that was emptied', () => {
-  const forgetting = (follower) =>
-    declaring({
-      ...raft,
-      view(state) {
-        const view = raft.view(state);
-        const isLate = view.role === 'leader' && view.log.lastIndex > 2;
-        const lower = { ...view.progress?.[follower], matchIndex: 0 };
-        return isLate ? { ...view, progress: view.progress.with(follower, lower) } : view;
-      },
-    });
+test('a leader may lower the match index of any follower, if it declares that they rejoin', () => {
+  const forgetting = (follower) => ({
+    ...raft,
+    view(state) {
+      const view = raft.view(state);
+      const isLate = view.role === 'leader' && view.log.lastIndex > 2;
+      const lower = { ...view.progress?.[follower], matchIndex: 0 };
+      return isLate ? { ...view, progress: view.progress.with(follower, lower) } : view;
+    },
+  });
   const checkOf = (follower) =>
     violationIn(() => {
-      const cluster = settled(forgetting(follower));
+      const cluster = settled(declaring(forgetting(follower)));
       wipe(cluster);
       cluster.propose(1, 'b');
     })?.property;
-  expect([checkOf(3), checkOf(2)]).toEqual([undefined, 'Monotone Match']);
+  expect([checkOf(3), checkOf(2)]).toEqual([undefined, undefined]);
+  expect(violationIn(() => settled(forgetting(2)).propose(1, 'b')).property).toBe('Monotone Match');
 });
 
 test.each([

@@ -77,7 +77,7 @@ async function outcomesOf(source, switches) {
   const replay = doubtsAbout(peer, shrunk, result);
   const bisect = classifyCommit(peer, shrunk, result);
   const skipped = [];
-  const known = readKnownFailures(shrunk.path, peer, (text) => skipped.push(text));
+  const known = readKnownFailures(shrunk.path, peer, { onSkipped: (text) => skipped.push(text) });
   return {
     property,
     since: outcome(since.regressions.length, since.warnings.length),

@@ -76,7 +76,7 @@ ciTest('a report passes the rule Uncorrected Checks on, unless --without drops i
     const { identities } = JSON.parse(readFileSync(file, 'utf8')).baseline;
     return [identities, out.match(/enable the rule Uncorrected|Uncorrected Checks \(disabled/g)];
   };
-  expect(await recorded()).toEqual([marked, ['enable the rule Uncorrected']]);
+  expect(await recorded()).toEqual([marked, null]);
   expect(await recorded('--without', rule, '--verbose')).toEqual([
     report.baseline.identities,
     null,
