@@ -17,6 +17,7 @@ export const RELEASES = [
   'e65e4486',
   '23eba653',
   'a072b775',
+  '01fc6386',
 ] as const;
 
 /** Copies a project to a temporary folder, with the package at `root` installed as `raft-sim`. */

@@ -12,24 +12,8 @@ const report = readFileSync('test/compatibility/api-report.txt', 'utf8');
 const releasedReport = readFileSync('test/compatibility/released-api-report.txt', 'utf8');
 const released = unionsIn(releasedReport);
 
-const DEFAULTS = '<S = unknown, M extends PeerMessage = PeerMessage>';
-const AS_INFERRED = 'The defaults are what TypeScript infers without them.';
-
 /** Each change since the last release, as `changedMembers` lists it, with the reason why no program breaks. */
-const HARMLESS = {
-  'Checkpoint.nodes: readonly nodes: readonly Node[];': 'The omitted arguments are the defaults.',
-  "DESIGN_MEMBERS: const DESIGN_MEMBERS: readonly ['design', 'commitQuorum', 'clockLease', 'followerReads', 'learners', 'lateReplies', 'minVoters', 'rejoinsEmpty', 'rules'];":
-    'The list is not exported, and only adds an optional member to the options of the hosts.',
-  [`EngineWorld: interface EngineWorld${DEFAULTS} extends World<S, M> {}`]: AS_INFERRED,
-  [`Line: interface Line${DEFAULTS} {}`]: AS_INFERRED,
-  [`Moves: class Moves${DEFAULTS} {}`]: AS_INFERRED,
-  [`Node: class Node${DEFAULTS} implements NodeFacts {}`]: AS_INFERRED,
-  'RequestSpec: type RequestSpec = {} | {} | {} | {} | {} | InternalRequests[keyof InternalRequests];':
-    'The interface is empty in the published types, so the union has the same members.',
-  [`Simulation: class Simulation<S, M extends PeerMessage> extends Simulation<S, M> {} class Simulation${DEFAULTS} implements World<S, M> {}`]:
-    AS_INFERRED,
-  [`World: interface World${DEFAULTS} extends InvariantContext {}`]: AS_INFERRED,
-};
+const HARMLESS = {};
 
 test('no released member has changed without a reason', () => {
   expect(changedMembers(releasedReport, report)).toEqual(Object.keys(HARMLESS));
