@@ -1,0 +1,4 @@
+import { hostRaft } from 'raft-sim/host';
+
+const entry = new URL('./adapter.ts', import.meta.url);
+export default await hostRaft({ entry, main: './waiting.js', restarts: false, silentServers: true });
