@@ -1,4 +1,7 @@
+import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
+import { nodeBinary } from '../../test/node-binaries.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { Freezer } from './freeze.ts';
 
 function freeze(...values) {
@@ -51,4 +54,30 @@ test.each([
   [null, false],
 ])('whether %p leaves a gap is %p', (value, hasGaps) => {
   expect(freeze([value, {}]).hasGaps).toBe(hasGaps);
+});
+
+ciTest('no method of a Map or a Set of Node 26 changes a frozen one', () => {
+  const node = nodeBinary('26');
+  if (node === null) throw new Error('run `npx -y -p node@26 node --version` first');
+  const script = `
+    import { Freezer } from './lib/values/freeze.ts';
+    const [refused, changed] = [[], []];
+    for (const make of [() => new Map([[1, 2]]), () => new Set([1])])
+      for (const name of Object.getOwnPropertyNames(make().constructor.prototype))
+        for (const key of [1, 3]) {
+          const collection = make();
+          new Freezer(() => 'refused').freeze(collection);
+          try {
+            collection[name](key, () => 4);
+          } catch (error) {
+            if (error === 'refused') refused.push(name + ' ' + key);
+          }
+          if (String([...collection]) !== String([...make()])) changed.push(name);
+        }
+    console.log(JSON.stringify({ changed, inserts: refused.filter((each) => /^get/.test(each)) }));`;
+  const out = execFileSync(node, ['--import', 'tsx', '--input-type=module', '-e', script]);
+  expect(JSON.parse(String(out))).toEqual({
+    changed: [],
+    inserts: ['getOrInsert 3', 'getOrInsertComputed 3'],
+  });
 });
