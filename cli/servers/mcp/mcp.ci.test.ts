@@ -6,6 +6,8 @@ import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { fileOfBug, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../../test/marked-bugs.ts';
 import { MAIN } from '../../../test/program.ts';
 import { joinBounded, MAX_BYTES } from './server.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { writeFiles } from '../../../test/write-files.ts';
 import { sized } from '../../../test/tier.ts';
 import { capitalise } from '../../output/format.ts';
 
@@ -98,6 +100,43 @@ test.each([
 ])('%s', async (tool, args, says) => {
   await call('open', { run: fileOfBug('double-vote') });
   expect(await call(tool, args)).toMatch(says);
+});
+
+test('calls that are sent together take effect in their order, even after one that fails', async () => {
+  const folder = writeFiles(temporaryFolder(), { 'raft-sim.config.mjs': 'export default {};\n' });
+  const own = new Client({ name: 'script', version: '1' });
+  const program = { command: process.execPath, args: [MAIN, 'mcp'], cwd: folder };
+  await own.connect(new StdioClientTransport(program));
+  try {
+    const open = (servers) => ({
+      name: 'open',
+      arguments: { run: 2, scenario: 'canary', servers },
+    });
+    await own.callTool(open(3));
+    // The next call of `open` must now wait for the code to load.
+    writeFiles(folder, { 'raft-sim.config.mjs': 'export default {}; // edited\n' });
+    const calls = [
+      open(5),
+      { name: 'servers' },
+      { name: 'print', arguments: { name: '?' } },
+      open(3),
+      { name: 'servers' },
+    ];
+    const answers = await Promise.all(
+      calls.map((each) => own.callTool({ arguments: {}, ...each })),
+    );
+    expect(answers.map(({ isError }) => isError === true)).toEqual([
+      false,
+      false,
+      true,
+      false,
+      false,
+    ]);
+    const listsFifth = ({ content }) => /^\s*n5 /m.test(content[0].text);
+    expect([answers[1], answers[4]].map(listsFifth)).toEqual([true, false]);
+  } finally {
+    await own.close();
+  }
 });
 
 test('no tool writes a file or loads code', async () => {
