@@ -35,7 +35,7 @@ afterEach(() => {
   if (user instanceof WindowsUser) spawnSync('wineserver', ['-k'], { env: user.env });
 });
 
-async function install(setUp: SetUp): Promise<void> {
+async function prepare(setUp: SetUp): Promise<void> {
   const { manager = 'npm', tools, packages, manifest, files } = setUp;
   const [home, scratch] = [temporaryFolder(), temporaryFolder()];
   user =
@@ -82,9 +82,10 @@ test.each(SET_UPS)(
   '$name: a failure has its lines, replays, is saved and is repaired',
   async (setUp) => {
     const { peer = 'raft.ts', property = 'raft.test.ts', imports = '', runner } = setUp;
-    const { exec, run } = MANAGERS[setUp.manager ?? 'npm'];
-    await install(setUp);
+    const { install, exec, run } = MANAGERS[setUp.manager ?? 'npm'];
+    await prepare(setUp);
     const next = user.succeed(`${exec} raft-sim init pure`);
+    if (!('typescript' in setUp.packages)) user.succeed(install);
     const tests = runner ?? /^ +(\w+ (?:run )?test.*)/m.exec(next)![1]!;
     edit(peer, (text) => text + imports);
     edit(property, (text) => text.replace('numRuns: 500', 'seed: 1, numRuns: 20'));

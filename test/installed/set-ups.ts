@@ -43,6 +43,8 @@ function current(...names: readonly string[]): Record<string, string> {
 
 const BASE = current('typescript', 'tsx', '@types/node', 'fast-check');
 const JEST = { ...BASE, ...current('jest', '@jest/globals', '@swc/core', '@swc/jest') };
+/** `init` chooses the compiler of a project that has none. */
+const { typescript: _, ...JEST_WITHOUT_TYPESCRIPT } = JEST;
 const FAST_CHECK_4 = { 'fast-check': isNightly ? '4' : PINNED['fast-check']! };
 const TS_JEST = {
   ...BASE,
@@ -181,7 +183,7 @@ export const NIGHTLY: readonly SetUp[] = [
   },
   {
     name: 'Yarn PnP',
-    packages: { ...JEST, typescript: '5.9.3' },
+    packages: JEST_WITHOUT_TYPESCRIPT,
     tools: current('@yarnpkg/cli-dist'),
     manager: 'yarn',
   },

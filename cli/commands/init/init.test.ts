@@ -47,6 +47,19 @@ test("the workflow uses the project's package manager", async () => {
   expect(workflow).not.toMatch(/\bnpm\b/);
 });
 
+test.each([
+  [{ '.pnp.cjs': '' }, '^5.9.0'],
+  [{ 'package.json': { packageManager: 'yarn@4.9.0' } }, '^5.9.0'],
+  [{ 'yarn.lock': '' }, '^5.9.0'],
+  [{ '.yarnrc.yml': '# nodeLinker: node-modules\n' }, '^5.9.0'],
+  [{ 'yarn.lock': '', '.yarnrc.yml': 'nodeLinker: "node-modules"\n' }, '^7.0.0'],
+  [{ 'package-lock.json': {} }, '^7.0.0'],
+])('a project below %j gets TypeScript %s', async (files, range) => {
+  const folder = join(writeFiles(temporaryFolder(), files), 'raft');
+  await run('init', 'class', '--directory', folder);
+  expect(packageOf(folder).devDependencies.typescript).toBe(range);
+});
+
 test.each(TEMPLATES)('%s: writes a project into a new folder', async (kind) => {
   const folder = join(temporaryFolder(), 'new');
   const { code, out } = await run('init', kind, '--directory', folder);
