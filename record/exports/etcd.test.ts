@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { raft } from '../../raft/index.ts';
+import { modernRaft, raft } from '../../raft/index.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import { errorOf } from '../../test/error-of.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import { sized } from '../../test/tier.ts';
@@ -62,4 +64,81 @@ test('a message that arrives twice appears twice, which the specification reject
   const schedule = { scenario: 'calm', seed: { high: 0, low: 1 }, config, faults: [] };
   const text = printEtcdTrace(new Recording(raft, schedule));
   expect(() => readEtcdTrace(text)).toThrow('a message that is not in flight');
+});
+
+const SHORT = {
+  scenario: 'calm',
+  seed: { high: 0, low: 1 },
+  config: { ...CALM_CONFIG, durationUs: SECOND, healAtUs: SECOND, peers: 3 },
+  faults: [],
+};
+
+/** A short run, in whose record `change` has edited each message of this type. */
+function withMessages(type, change) {
+  const recording = new Recording(raft, SHORT);
+  const copies = new Map();
+  const edited = (message) => {
+    if (!copies.has(message))
+      copies.set(message, { ...message, ...(message.type === type && change(message)) });
+    return copies.get(message);
+  };
+  const edit = (each) =>
+    each?.message === undefined
+      ? each
+      : Object.create(each, { message: { value: edited(each.message) } });
+  const events = recording.events.map((event) =>
+    Object.create(event, {
+      arrived: { value: edit(event.arrived) },
+      sent: { value: event.sent.map(edit) },
+      effects: { value: event.effects.map(edit) },
+    }),
+  );
+  return Object.assign(recording, { events });
+}
+
+test.each([
+  ['RequestVote', 'term', undefined, 'number term'],
+  ['RequestVote', 'lastLogIndex', null, 'number lastLogIndex'],
+  ['RequestVote', 'lastLogTerm', '', 'number lastLogTerm'],
+  ['RequestVoteReply', 'voteGranted', 1, 'boolean voteGranted'],
+  ['AppendEntries', 'entries', undefined, 'list entries'],
+  ['AppendEntries', 'prevLogIndex', [1], 'number prevLogIndex'],
+  ['AppendEntriesReply', 'success', undefined, 'boolean success'],
+  ['AppendEntriesReply', 'matchIndex', undefined, 'number matchIndex'],
+  ['AppendEntries', 'type', 'InstallSnapshot', 'number snapshot.index'],
+])('refuses %s whose %s is %j', (type, field, value, what) => {
+  const recording = withMessages(type, () => ({ [field]: value }));
+  const { code, found } = errorOf(() => printEtcdTrace(recording));
+  expect([code, found]).toEqual(['E_USAGE', expect.stringContaining(what)]);
+});
+
+test('refuses a peer that hides a part of the state', () => {
+  const recording = Object.assign(new Recording(raft, SHORT), { hiddenFields: ['votedFor'] });
+  expect(errorOf(() => printEtcdTrace(recording)).code).toBe('E_USAGE');
+});
+
+test('reads decimal strings, and needs no field of a message after the window', () => {
+  const recording = new Recording(raft, SHORT);
+  const asText = withMessages('RequestVote', ({ term }) => ({ term: String(term) }));
+  expect(printEtcdTrace(asText)).toBe(printEtcdTrace(recording));
+  const window = { to: 0 };
+  const lacking = withMessages('AppendEntries', () => ({ entries: undefined }));
+  expect(printEtcdTrace(lacking, window)).toBe(printEtcdTrace(recording, window));
+});
+
+test('omits messages with other names, and warns', () => {
+  const warnings = [];
+  const recording = withMessages('RequestVoteReply', () => ({ type: 'Vote', term: undefined }));
+  expect(printEtcdTrace(recording, { warn: (each) => warnings.push(each) })).toContain('"MsgApp"');
+  expect(warnings).toEqual(['etcd-trace omits these messages: Vote.']);
+});
+
+test('a line has the configuration that its server uses', () => {
+  const seed = { high: 0, low: 1 };
+  const schedule = { scenario: 'modern', seed, ...scenarioNamed('modern').draw(seed, 3) };
+  const lines = printEtcdTrace(new Recording(modernRaft, schedule)).trim().split('\n');
+  expect(new Set(lines.map((line) => String(JSON.parse(line).event.conf))).size).toBeGreaterThan(1);
+  const view = (state) => ({ ...modernRaft.view(state), configuration: undefined });
+  const unshown = new Recording({ ...modernRaft, view }, schedule);
+  expect(errorOf(() => printEtcdTrace(unshown)).code).toBe('E_USAGE');
 });

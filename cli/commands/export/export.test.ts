@@ -145,3 +145,9 @@ nightlyTest('a closed pipe is not an error', async () => {
   const { code, err } = await outcome;
   expect([code, err]).toEqual([0, '']);
 });
+
+test('etcd-trace warns of omitted messages on stderr', async () => {
+  const { code, out, err } = await run('export', 'etcd-trace', '1', '--scenario', 'modern');
+  expect([code, err]).toEqual([0, expect.stringMatching(/^etcd-trace omits .*PreVote/)]);
+  expect(out).not.toContain('omits');
+});

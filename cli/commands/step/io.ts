@@ -27,8 +27,11 @@ export function stepperFiles(): Omit<StepperIo, 'out' | 'width'> {
     export: (recording: Recording, name, path) => {
       const format = parseFormat(name);
       const file = path ?? `run-${format.name}.${format.extension}`;
-      writeArtefactTo(file, exportText(recording, format), 'export');
-      return file;
+      // The stepper prints the result, so warnings follow the path.
+      const said = [file];
+      const warn = (sentence: string): void => void said.push(sentence);
+      writeArtefactTo(file, exportText(recording, format, { warn }), 'export');
+      return said.join('. ');
     },
     locate: locateEvents,
     recordCode,

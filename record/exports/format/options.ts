@@ -13,6 +13,8 @@ export interface ExportOptions {
   readonly time?: ExportTime | undefined;
   /** The version of raft-sim, for formats that record their writer. */
   readonly version?: string | undefined;
+  /** Receives a sentence about each thing that the format has left out. @internal */
+  readonly warn?: ((sentence: string) => void) | undefined;
 }
 
 /** A recording of any peer. Exports do not depend on its state and message types. */
