@@ -9,6 +9,7 @@ import { float64s } from '../../lib/typed-arrays.ts';
 const REORDERED = situation('reordered');
 const SNAPSHOT_OVERTAKES_APPEND = situation('snapshot-overtakes-append');
 const DUPLICATE_ARRIVED = situation('duplicate-arrived');
+const COMMAND_REPEATED = situation('command-repeated');
 const STALE_MESSAGE = situation('stale-message');
 
 /** How a message arrived on its link. */
@@ -29,6 +30,8 @@ export class Arrivals {
   /** By peer id, whether the server has ever been leader. */
   private hasLed: Uint8Array;
   private latestLeader: PeerId = NONE;
+  /** The commands that a walk has proposed, or null before the first. */
+  private proposed: Set<unknown> | null = null;
 
   constructor(size: number) {
     this.stride = size + 1;
@@ -58,6 +61,13 @@ export class Arrivals {
       tally.reached(DUPLICATE_ARRIVED);
     } else this.last[link] = number;
     if (term !== 0 && term < node.view.term) tally.reached(STALE_MESSAGE);
+  }
+
+  /** Records that a walk proposed a command. @internal */
+  noteProposal(tally: Tally, command: unknown): void {
+    this.proposed ??= new Set();
+    if (this.proposed.has(command)) tally.reached(COMMAND_REPEATED);
+    else this.proposed.add(command);
   }
 
   /** Records a restart. `term` is that of the vote on the server's disk, or 0 if it has none. */
@@ -94,6 +104,7 @@ export class Arrivals {
     copy.restarted = this.restarted.slice();
     copy.hasLed = this.hasLed.slice();
     copy.latestLeader = this.latestLeader;
+    copy.proposed = this.proposed && new Set(this.proposed);
     return copy;
   }
 }

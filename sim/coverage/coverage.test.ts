@@ -1,6 +1,7 @@
 import { ROLES } from '../../contract/index.ts';
 import { describe, expect, test } from '@jest/globals';
 import { modernRaft, raft } from '../../raft/index.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { EventKind } from '../node/events.ts';
@@ -280,5 +281,18 @@ describe('another protocol', () => {
     tally.cells[catalogue.ofMessage(Number.NaN, 0, 0, 0)]!++;
     tally.cells[catalogue.ofTimer(null, 1)]!++;
     expect(tally.report().cells).toEqual({});
+  });
+});
+
+test('a walk counts its retries and its proposals to a stale leader', () => {
+  const seed = { high: 0, low: 12 };
+  const portfolio = scenarioNamed('portfolio');
+  const drawn = portfolio.draw(seed, 3);
+  expect(drawn.walk).toBeDefined();
+  expect(
+    runSchedule(portfolio.peer, { scenario: 'portfolio', seed, ...drawn }).tally.situations,
+  ).toMatchObject({
+    'proposal-to-stale-leader': 4,
+    'command-repeated': 10,
   });
 });

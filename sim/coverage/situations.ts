@@ -134,10 +134,10 @@ export function crashed(
   countOther(tally, node, CRASH);
   const { view, memory, durable, configuration } = node;
   if (node.held.length > 0) tally.reached(UNSENT_REPLY_LOST);
-  if (view.term !== durable.term || view.votedFor !== durable.votedFor)
+  if (!durable.isOpaque && (view.term !== durable.term || view.votedFor !== durable.votedFor))
     tally.reached(UNWRITTEN_VOTE);
   const { lastIndex, lastTerm } = durable.log;
-  if (memory.lastIndex !== lastIndex || memory.lastTerm !== lastTerm)
+  if (!durable.isOpaque && (memory.lastIndex !== lastIndex || memory.lastTerm !== lastTerm))
     tally.reached(UNWRITTEN_ENTRIES);
   const runs = (id: PeerId): boolean => nodes[id]!.up;
   const isLeft = isQuorum(configuration, (id) => id !== node.id && runs(id));
@@ -228,7 +228,7 @@ function voteAsked({ tally, arrivals }: CoverageContext, node: NodeFacts, candid
 
 /** Called after a step that raised a peer's commit index, once the node has been updated. */
 export function committed(tally: Tally, { node, before, after }: Step): void {
-  if (after.role !== 'leader') return;
+  if (after.role !== 'leader' || node.durable.isOpaque) return;
   const { commitIndex, term } = after;
   if (node.memory.termAt(before.commitIndex + 1) < term) tally.reached(OLDER_TERM_COMMITTED);
   if (node.durable.log.termAt(commitIndex) !== node.memory.termAt(commitIndex))

@@ -203,3 +203,27 @@ test('counts take four characters, and marks distinguish missing from impossible
   expect(markOf(reachable, {})).toEqual({ text: '-', kind: 'missing' });
   expect(markOf(reachable, { [reachable.name]: 7 })).toEqual({ text: '7', kind: 'reached' });
 });
+
+test('the table, the page and the JSON do not list an unobservable point as unreached', async () => {
+  const [html, json] = [join(directory, 'calm.html'), join(directory, 'calm.json')];
+  const files = ['--html', html, '--json', json];
+  const { out } = await coverage(
+    '--scenario',
+    'calm',
+    '--servers',
+    '3',
+    '--seeds',
+    '1..1',
+    ...files,
+  );
+  const page = readFileSync(html, 'utf8');
+  const { situations } = JSON.parse(readFileSync(json, 'utf8'));
+  const rows = (name) => [
+    new RegExp(`^${name} +-`, 'm').test(out),
+    page.includes(`>${name}</th>`),
+    situations.some((each) => each.name === name),
+  ];
+  expect(rows('two-leaders')).toEqual([true, true, true]);
+  expect(rows('leader-crashed')).toEqual([false, false, false]);
+  for (const text of [out, page]) expect(text).toMatch(/Not observable [^.]*leader-crashed/);
+});

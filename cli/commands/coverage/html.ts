@@ -3,13 +3,17 @@
  * chosen by the peer are escaped like any other text.
  */
 import { escapeHtml } from '../../../explorer/html.ts';
+import {
+  describeUnobservable,
+  observableSituations,
+} from '../../../campaign/coverage/observable.ts';
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { catalogueOf, LOG_RELATIONS, type Cell } from '../../../sim/coverage/catalogue.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { ROLES } from '../../../contract/index.ts';
 import { matrixOf } from '../../../sim/coverage/matrix.ts';
-import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tally.ts';
+import { FAULT_NAMES, SITUATIONS } from '../../../sim/coverage/tally.ts';
 import { LEGEND, markOf, short } from './table.ts';
 import { htmlPage, htmlText, wideHtml } from '../../output/html-page.ts';
 import { grouped } from '../../output/format.ts';
@@ -48,7 +52,9 @@ export function coverageHtml({ headline, facts, scenario, totals }: CoveragePage
     ({ event, cells: row }) =>
       `<tr><th scope="row">${escapeHtml(event)}</th>${cellsOf(row, cells)}</tr>`,
   );
-  const named = situationsOf(scenario.peer).map(
+  const listed = observableSituations(scenario, totals);
+  const omitted = describeUnobservable(scenario, listed);
+  const named = listed.map(
     (name) =>
       `<tr><th scope="row">${name}</th>${countOf(situations[name])}<td class="text">${escapeHtml(SITUATIONS[name])}</td></tr>`,
   );
@@ -68,7 +74,7 @@ export function coverageHtml({ headline, facts, scenario, totals }: CoveragePage
 ${table('Messages', messageHeads, messages)}
 <p class="note">${escapeHtml(LEGEND.join(' '))} Hover over an impossible cell to see the reason.</p>
 ${table('Other events', textHead('event') + heads(...ROLES), others)}
-${table('Coverage points', textHead('coverage point') + heads('times') + textHead('meaning'), named)}
+${table('Coverage points', textHead('coverage point') + heads('times') + textHead('meaning'), named)}${omitted ? `\n<p class="note">${escapeHtml(omitted)}</p>` : ''}
 ${table('Faults', textHead('fault') + heads('attempted', 'applied'), struck)}`,
   });
 }

@@ -1,4 +1,8 @@
 /** The coverage tables on a terminal, in 80 columns. */
+import {
+  describeUnobservable,
+  observableSituations,
+} from '../../../campaign/coverage/observable.ts';
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
 import { ROLES } from '../../../contract/index.ts';
 import { printable } from '../../../lib/errors.ts';
@@ -11,7 +15,7 @@ import {
   type TermRelation,
 } from '../../../sim/coverage/catalogue.ts';
 import { matrixOf } from '../../../sim/coverage/matrix.ts';
-import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tally.ts';
+import { FAULT_NAMES, SITUATIONS } from '../../../sim/coverage/tally.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import type { Style, Terminal } from '../../output/terminal.ts';
 
@@ -40,18 +44,22 @@ const STYLES: Readonly<Partial<Record<Mark['kind'], Style>>> = {
 };
 
 /** Prints the cells, coverage points and faults of a campaign. */
-export function printCoverage(terminal: Terminal, { tally }: Totals, scenario: Scenario): void {
+export function printCoverage(terminal: Terminal, totals: Totals, scenario: Scenario): void {
+  const { tally } = totals;
+  const listed = observableSituations(scenario, totals);
   printMatrix(terminal, tally.cells, scenario);
   terminal.out('');
   for (const line of LEGEND) terminal.out(terminal.style('dim', line));
   terminal.out('');
   terminal.out(`${'coverage point'.padEnd(NAME)}${'times'.padStart(COUNT)}`);
-  for (const name of situationsOf(scenario.peer)) {
+  for (const name of listed) {
     const [first = '', ...more] = wrap(SITUATIONS[name], WIDTH - NAME - COUNT - 2);
     const count = countText(terminal, tally.situations[name], COUNT);
     terminal.out(`${name.padEnd(NAME)}${count}  ${first}`);
     for (const line of more) terminal.out(`${' '.repeat(NAME + COUNT + 2)}${line}`);
   }
+  const omitted = describeUnobservable(scenario, listed);
+  if (omitted) for (const line of ['', ...wrap(omitted, WIDTH)]) terminal.out(line);
   terminal.out('');
   terminal.out(`${'fault'.padEnd(NAME)}${'times'.padStart(COUNT)}`);
   for (const name of FAULT_NAMES) {
