@@ -38,6 +38,15 @@ test('sums the runs and the coverage of each day', () => {
   expect(trend!.versions.map(({ missing }) => missing)).toEqual([[]]);
 });
 
+test('a point is missing only if the history shows what it needs', () => {
+  // Figure 8 needs a log, which `tail-lost` proves. Nothing else proves the crashes of `tail-lost`.
+  const missing = ['split-vote', 'tail-lost'];
+  expect(trendOfDays({ first: 1, runs: 9, missing }).versions[0].missing).toEqual(['split-vote']);
+  expect(
+    trendOfDays({ first: 1, runs: 9, missing: ['figure-8-window'] }).versions[0].missing,
+  ).toEqual(['figure-8-window']);
+});
+
 describe('the bound', () => {
   test('covers only the newest version', () => {
     const { versions } = trendOfDays(
@@ -98,6 +107,33 @@ describe('a failure', () => {
     );
     const [{ gone }] = failures as [(typeof failures)[number]];
     expect([gone?.since.commit, gone?.runs, gone?.isMended]).toEqual([NEW, 19_000, true]);
+  });
+
+  test.each([
+    ['another violation', { failures: { Other: 1 }, violations: 89_000 }, 1_000],
+    ['a limit', { limits: 89_000 }, 1_000],
+    [
+      'a known failure, which may be this one',
+      { violations: 5, knownRuns: { ab: 4 }, failures: { Other: 1 } },
+      0,
+    ],
+    ['a failure that the result does not name', { violations: 5 }, 0],
+  ])('is not fixed by runs that end in %s', (_name, ends, runs) => {
+    const { failures } = trendOfDays(met, { first: 1, runs: 90_000, commit: NEW, ...ends });
+    const { gone } = failures.find(({ property }) => property === 'Vote Once');
+    expect(gone).toMatchObject({ runs, isMended: false });
+  });
+
+  test('is fixed by the runs that pass beside another failure', () => {
+    const other = { failures: { Other: 1 }, violations: 50 };
+    const { failures } = trendOfDays(met, { first: 1, runs: 90_000, commit: NEW, ...other });
+    expect(failures[1].gone).toMatchObject({ runs: 89_950, isMended: true });
+  });
+
+  test('is not fixed by versions that repeat the same other seeds', () => {
+    const again = { first: 10_001, runs: 10_000 };
+    const { failures } = trendOfDays(met, { ...again, commit: NEW }, { ...again, commit: NEWEST });
+    expect(failures[0].gone).toMatchObject({ runs: 10_000, isMended: false });
   });
 
   test('is reopened if the version that had it is tested again', () => {

@@ -93,5 +93,6 @@ test('a bound is rounded conservatively', () => {
   const words = (bound: number): string => describeBound({ bound } as never);
   expect(words(1 / 167_999)).toBe('fewer than 1 run in 160,000 fails');
   expect(words(0.0501)).toBe('fewer than 1 run in 19 fails');
+  expect(words(1)).toBe('up to all runs fail');
   expect(words(0.423)).toBe('fewer than 43 % of runs fail');
 });

@@ -18,7 +18,9 @@ fuzz --since keeps the result of each campaign in a directory. trends shows the 
 each day, and when each distinct failure was first and last seen.
 
 The bound on the failure rate applies to the newest version of the code, and stays valid however often you check it. A failure
-is marked fixed once its absence from newer code is significant at the 5 % level.
+is marked fixed once its absence from newer code is significant at the 5 % level. Only runs that passed count, and none of
+a version in which it may hide among known failures. Coverage leaves out a point if no run has shown what that point needs,
+such as snapshots.
 
 Unreadable files are reported and skipped. The exit code is 0 if there is any result, even one with failures.
 
