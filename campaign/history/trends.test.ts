@@ -38,15 +38,6 @@ test('sums the runs and the coverage of each day', () => {
   expect(trend!.versions.map(({ missing }) => missing)).toEqual([[]]);
 });
 
-test('a point is missing only if the history shows what it needs', () => {
-  // Figure 8 needs a log, which `tail-lost` proves. Nothing else proves the crashes of `tail-lost`.
-  const missing = ['split-vote', 'tail-lost'];
-  expect(trendOfDays({ first: 1, runs: 9, missing }).versions[0].missing).toEqual(['split-vote']);
-  expect(
-    trendOfDays({ first: 1, runs: 9, missing: ['figure-8-window'] }).versions[0].missing,
-  ).toEqual(['figure-8-window']);
-});
-
 describe('the bound', () => {
   test('covers only the newest version', () => {
     const { versions } = trendOfDays(

@@ -21,6 +21,7 @@ import {
   describeSighting,
   describeState,
   describeSubject,
+  pointsOf,
   versionName,
 } from './report.ts';
 
@@ -57,6 +58,12 @@ function article(trend: Trend): string {
     failures.filter(({ gone }) => (gone?.isMended === true) === isMended),
   );
   const newest = versions.at(-1)!;
+  const { observable, unproven } = pointsOf(trend);
+  const listed = versions.map((each) => ({
+    ...each,
+    missing: each.missing.filter((name) => observable.includes(name)),
+  }));
+  const note = `\n<p class="faint">Perhaps not observable with this peer and scenario: ${text(unproven.join(', '))}.</p>`;
   const found = describeViolations(newest);
   const bound = describeBound(newest);
   const hangs = describeHangs(trend).map(
@@ -68,21 +75,17 @@ function article(trend: Trend): string {
 <p>${text(capitalise(bound))}, with 95 % confidence.</p>${newest.excused === 0 ? '' : `\n<p class="maybe">${text(describeExcused(newest))}.</p>`}${hangs.join('')}
 ${open!.length === 0 ? '' : `<h2>Failures</h2>\n${list(open!)}`}
 <div class="charts">
-${chartsOf(trend)
+${chartsOf(observable.length)
   .map((chart) => renderChart(days, chart))
   .join('\n')}
 </div>
 ${fixed!.length === 0 ? '' : `<h2>Fixed</h2>\n${list(fixed!)}`}
 <h2>Versions</h2>
-${versionTable(versions)}
+${versionTable(listed)}${unproven.length === 0 ? '' : note}
 </article>`;
 }
 
-function chartsOf({ days, versions }: Trend): readonly Chart[] {
-  const names = new Set([
-    ...days.flatMap(({ reached }) => reached),
-    ...versions.flatMap(({ missing }) => missing),
-  ]);
+function chartsOf(points: number): readonly Chart[] {
   return [
     { title: 'Seeds per day', valueOf: ({ runs }) => runs, format: compact, marksFailures: true },
     { title: 'Events per day', valueOf: ({ events }) => events, format: compact },
@@ -94,8 +97,8 @@ function chartsOf({ days, versions }: Trend): readonly Chart[] {
     {
       title: 'Coverage points reached',
       valueOf: ({ reached }) => reached.length,
-      format: (value) => `${value} of ${names.size}`,
-      max: names.size,
+      format: (value) => `${value} of ${points}`,
+      max: points,
     },
   ];
 }

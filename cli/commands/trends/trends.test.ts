@@ -65,6 +65,23 @@ test('reports failures, also as a page and as data', async () => {
   });
 });
 
+test('a point counts as unreached only if the history shows what it needs', async () => {
+  // No other point proves that there are crashes, which `tail-lost` needs.
+  writeFakeResult(history, {
+    date: '2026-03-01',
+    first: 1,
+    runs: 9,
+    missing: ['split-vote', 'tail-lost'],
+  });
+  const html = join(folder, 'a.html');
+  expect((await run('trends', history, '--html', html)).out).toContain(' 2 of 3 ');
+  const [table, note] = readFileSync(html, 'utf8').split('Perhaps not observable');
+  expect([table, note].map((part) => part.match(/split-vote|tail-lost/g))).toEqual([
+    ['split-vote'],
+    ['tail-lost'],
+  ]);
+});
+
 ciTest('reads the results of fuzz --since', async () => {
   await run('fuzz', '--scenario', 'canary@uniform', '--since', history, '--time', '50ms');
   const { code, out } = await run('trends', history);
