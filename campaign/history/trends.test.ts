@@ -102,6 +102,7 @@ describe('a failure', () => {
 
   test.each([
     ['another violation', { failures: { Other: 1 }, violations: 89_000 }, 1_000],
+    ['an undecided history', { undecided: 89_000 }, 1_000],
     ['a limit', { limits: 89_000 }, 1_000],
     [
       'a known failure, which may be this one',
@@ -119,6 +120,27 @@ describe('a failure', () => {
     const other = { failures: { Other: 1 }, violations: 50 };
     const { failures } = trendOfDays(met, { first: 1, runs: 90_000, commit: NEW, ...other });
     expect(failures[1].gone).toMatchObject({ runs: 89_950, isMended: true });
+  });
+
+  test.each([
+    ['Vote Once', false],
+    ['Other', true],
+  ])('beside a known failure of %s, whether it is fixed is %p', (check, isMended) => {
+    const known = {
+      violations: 1,
+      knownRuns: { ab: 1 },
+      failing: [{ checks: [check], seeds: ['7'] }],
+    };
+    const { failures } = trendOfDays(met, { first: 1, runs: 90_000, commit: NEW, ...known });
+    expect(failures[0].gone.isMended).toBe(isMended);
+  });
+
+  test('is not fixed by runs that no longer evaluate its check', () => {
+    const { failures } = trendOfDays(
+      { ...met, evaluations: { 'Vote Once': 9 } },
+      { first: 1, runs: 90_000, commit: NEW, evaluations: { Other: 9 } },
+    );
+    expect(failures[0].gone).toMatchObject({ runs: 0, isMended: false });
   });
 
   test('is not fixed by versions that repeat the same other seeds', () => {

@@ -223,6 +223,7 @@ test('the table, the page and the JSON do not list an unobservable point as unre
     page.includes(`>${name}</th>`),
     situations.some((each) => each.name === name),
   ];
+  expect(out).toContain(` of ${situations.length} Raft situations`);
   expect(rows('two-leaders')).toEqual([true, true, true]);
   expect(rows('leader-crashed')).toEqual([false, false, false]);
   for (const text of [out, page]) expect(text).toMatch(/Not observable [^.]*leader-crashed/);
