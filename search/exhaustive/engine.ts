@@ -177,7 +177,7 @@ export class Engine<S, M extends PeerMessage> {
     };
   }
 
-  /** Adds the sent messages to `on`, except replies to incarnations that have crashed. */
+  /** Adds the sent messages to `on`, except replies that only a crashed incarnation could take. */
   private addSent(sent: readonly SimEvent<M>[], on: readonly number[]): number[] {
     const numbers = on.slice();
     for (const { envelope } of sent) {
@@ -187,8 +187,8 @@ export class Engine<S, M extends PeerMessage> {
   }
 
   /**
-   * Updates messages after `dead` crashes: replies to it are lost, and its own messages can no
-   * longer be answered.
+   * Updates messages after `dead` crashes: replies that cannot arrive late are lost, and its own
+   * messages now come from an earlier incarnation.
    */
   private orphaned(numbers: readonly number[], dead: PeerId): number[] {
     const left: number[] = [];

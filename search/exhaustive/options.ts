@@ -35,7 +35,8 @@ export interface SearchOptions {
 
 /**
  * Returns the simplest configuration for a search. Disks and services finish immediately unless
- * `slow` is set. With `connected`, messages travel over connections.
+ * `slow` is set. With `connected`, messages travel over connections. A reply may reach a server that
+ * has restarted, unless the transport or the peer rules that out, as in `adaptive-5`.
  */
 export function plainConfig(
   peers: number,
@@ -59,6 +60,7 @@ export function plainConfig(
     disk: { writeMinUs: 0, writeMaxUs: us, onCrash: 'tear' },
     service: { applyMinUs: 0, applyMaxUs: us, snapshotEvery: 0 },
     clients: { ...CALM_CONFIG.clients, count: 0 },
+    extras: ['late-replies'],
   };
 }
 

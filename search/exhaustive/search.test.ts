@@ -36,9 +36,9 @@ describe('a correct core', () => {
   ciTest.each(
     leading(
       [
-        [2, { depth: 8 }, {}, [1, 2, 7, 17, 33, 62, 120, 253, 557]],
-        [3, {}, {}, [1, 2, 7, 27, 91, 264, 781]],
-        [2, { depth: 6, duplicates: true, snapshots: true }, {}, [1, 2, 7, 18, 42, 102, 273]],
+        [2, { depth: 8 }, {}, [1, 2, 7, 17, 33, 62, 122, 263, 600]],
+        [3, {}, {}, [1, 2, 7, 27, 91, 264, 783]],
+        [2, { depth: 6, duplicates: true, snapshots: true }, {}, [1, 2, 7, 18, 43, 111, 310]],
         [
           2,
           { depth: 6, promptAtOnce: false },

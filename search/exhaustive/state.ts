@@ -6,7 +6,7 @@
  *   for a write, the running timers, the service, and the log that it believes it has written.
  *   For a server that is down: the disk.
  * - The messages in flight, and whether their sender and receiver incarnations are still current,
- *   because a reply reaches only the incarnation that sent the request.
+ *   because some replies reach only the incarnation that sent the request.
  * - The whole ledger. Invariants compare events with its history of votes, entries and leaders, so
  *   paths with equal servers but different histories must not be merged. Besides the ledger,
  *   invariants read only the current state of running servers and the disks of the others.
@@ -93,12 +93,13 @@ function heardText(heard: Envelope['heard']): string {
 
 /**
  * Until a client has an answer, all operations are concurrent, so the order in which they began
- * does not distinguish states.
+ * does not distinguish states. Neither does `lateReplyTo`, which only adds a note to a violation.
  */
 export function ledgerText(ledger: Ledger): string {
   const operations = ledger.history?.operations ?? [];
   const isAnswered = operations.some(({ output }) => output !== undefined);
-  return canonical(Object.assign({}, ledger, { history: isAnswered ? operations : null }));
+  const history = isAnswered ? operations : null;
+  return canonical(Object.assign({}, ledger, { history, lateReplyTo: null }));
 }
 
 export function nodeText(node: Node): string {
