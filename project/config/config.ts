@@ -34,7 +34,7 @@ export interface Config {
   readonly options?: OptionValues;
   /**
    * The scenario of campaigns and seeds, like `--scenario`. Default: `adaptive-1`, or `lab-1` for
-   * lab-style servers.
+   * lab-style servers. `ask` ignores it, and `search` takes only its transport.
    */
   readonly scenario?: string;
   /** Custom invariants, which are checked in every run. */

@@ -26,6 +26,7 @@ import {
 import {
   campaignPeersOption,
   campaignScenarioOption,
+  otherScenarioNote,
   resolvePopulation,
 } from '../../options/scenario.ts';
 import { seedTarget } from '../../../project/files/run-arguments.ts';
@@ -89,6 +90,9 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
     rules: toRuleChoice(flags),
   };
   const question = parseQuestion(query, population, seeds);
+  // This comes before the runs, because those of another scenario may take much longer.
+  const note = otherScenarioNote(scenario);
+  printRows(terminal, [[LINE, note && `${scenario.name} is ${note}`, 'yellow']]);
   const describeRate = recentRate();
   const display: Display<Progress> = {
     share: ({ done }) => done / Number(seedCount(seeds)),

@@ -8,8 +8,25 @@ describe('raft-sim search', () => {
   test('reports the depth up to which there is no violation', async () => {
     const { code, printed: out } = await run('search', '--depth', '5', '--servers', '2');
     expect(code).toBe(0);
-    expect(out).toContain('EXHAUSTED: no violation within 5 decisions');
-    expect(out).toContain('States     122; by depth: 1 2 7 17 33 62');
+    expect(out.replace(/ +Checks .*\n/, '').replace(/\n +Speed .*/, '')).toMatchInlineSnapshot(`
+"
+EXHAUSTED: no violation within 5 decisions
+  Cluster    scenario portfolio, 2 servers
+  Peer       raft (built in)
+  Bounds     at most 1 crash, 1 proposal, 2 election timeouts
+  Not tested writes that take time, and slow services (--slow)
+             duplicate messages (--duplicates)
+             snapshots that the peer did not request (--snapshots)
+             late zero-delay timers (--unhurried)
+             leaders without a no-op (--no-noop)
+             liveness, so no stall is found
+             retried requests, and other clients and operations
+             other batch sizes, timeouts and clock rates
+             other orders of server ids
+             the freedoms of the contract, such as grouped writes
+  States     122; by depth: 1 2 7 17 33 62
+  Reached    a leader was elected, an entry was committed"
+`);
   });
 
   test('follows a reply that changes no state, such as a pre-vote', async () => {
@@ -30,6 +47,13 @@ describe('raft-sim search', () => {
     expect(replayed.code).toBe(1);
     expect(replayed.printed).toContain('VIOLATION of Election Safety (end-to-end)');
     expect(replayed.printed).toContain('reproduced');
+  });
+
+  test('a file of 0.14.0, whose search dropped late replies, still replays', async () => {
+    expect(await run('replay', 'test/fixtures/search-0.14.0.json')).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('reproduced'),
+    });
   });
 
   test('stops at its limit', async () => {
