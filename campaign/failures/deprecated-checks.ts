@@ -5,11 +5,23 @@
  * changes what other checks find. All older known failures and results therefore keep the former checks.
  */
 import { hadFormerChecks } from '../../project/files/corrections.ts';
+import { effectOrdering } from '../../sim/check/invariants/durability.ts';
+import { monotoneApplied } from '../../sim/check/invariants/monotone.ts';
+import { snapshotTruth } from '../../sim/check/invariants/state-machine.ts';
 import { isUncorrected, UNCORRECTED } from '../../sim/check/uncorrected.ts';
 import { withRules, type RuleChoice, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 
 export const FORMER_CHECKS = { with: [UNCORRECTED] } as const satisfies RuleChoice;
+
+/** Whether 0.14.0 has relaxed the check with this name. */
+export function wasRelaxed(check: string): boolean {
+  return [effectOrdering, monotoneApplied, snapshotTruth].some(({ name }) => name === check);
+}
+
+export function dropsFormerChecks(rules: RuleChoice | undefined): boolean {
+  return rules?.without?.includes(UNCORRECTED) === true;
+}
 
 /** Whether the failures of a baseline were found without the corrections. `checks` lists those that they violate. */
 export function needsFormerChecks(version: string, checks: readonly string[]): boolean {

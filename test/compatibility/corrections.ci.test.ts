@@ -1,5 +1,5 @@
 /** What 0.14.0 stored of a false alarm that has a row in corrections.ts, and no rule. */
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import { edit } from '../journals.ts';
@@ -61,15 +61,16 @@ test('its shards merge, with the outcomes that their seeds have now', async () =
 });
 
 test('a shard that knows it merges with a new one that has skipped its file', async () => {
-  const [first, second] = [1, 2].map((index) =>
-    journalsIn('results').find((path) => read(path).request.shard.index === index),
-  );
-  makeKnown(first);
-  rmSync(second);
+  for (const path of journalsIn('results')) {
+    makeKnown(path);
+    // The name of a result depends on its known failures.
+    renameSync(path, path.replace('campaign-', 'campaign-known-'));
+  }
   const again = await cli(
     `${FUZZ} --seeds 31..34 --shard 2/2 --results results --known interrupted/${ALARM}`,
   );
   expect(again).toMatchObject({ code: 0, isWarned: true });
+  expect(journalsIn('results')).toHaveLength(2);
   expect(await reportOf('merge results --peer peer.js')).toMatchObject({ code: 0, violations: 0 });
 });
 
@@ -127,9 +128,10 @@ test('a journal resumes with the true violation that follows it', async () => {
   expect(merged).toMatchObject({ code: 1, isWarned: false, violations: 1 });
 });
 
-test('--since continues after it', async () => {
+test('--since continues after it, and trends no longer counts it as present', async () => {
   const { code, err } = await cli(`${FUZZ} --since results --time 1ms`);
   expect([code, err]).toEqual([0, expect.stringContaining('starting from seed 35')]);
+  expect((await cli('trends results')).out).toContain('Monotone Match (local): not seen since');
 });
 
 test('its file passes with a warning, also as a regression', async () => {
@@ -139,12 +141,24 @@ test('its file passes with a warning, also as a regression', async () => {
   expect(await cli(`${FUZZ} --seeds 31..34 --regressions saved`)).toMatchObject(passed);
 });
 
-test('a search of crash points is done again', async () => {
+test('a passing shard of crash points is kept, and the others are missed', async () => {
+  const search = 'crash-points adaptive-5:1 --peer peer.js --limit 4 --decisions 30 --jobs 1';
+  for (const index of [1, 2]) {
+    await cli(`${search} --shard ${index}/2 --results points/${index}`);
+    edit(journalsIn(`points/${index}`)[0], ['engine', 'version'], '0.14.0');
+  }
+  expect(await cli('merge points/1 --peer peer.js')).toMatchObject({ code: 6, isWarned: false });
+  expect(await cli('merge points --peer peer.js')).toMatchObject({ code: 0, isWarned: false });
+});
+
+test.each([
+  ['has failed', { failed: 1, found: [{ point: 0, signature: '0123456789abcdef' }] }],
+  ['was cut short', { tried: 3 }],
+])('a search of crash points that %s is done again', async (_, done) => {
   const search = 'crash-points adaptive-5:32 --peer peer.js --limit 4 --decisions 30';
   await cli(`${search} --shard 1/1 --results points`);
   const [path] = journalsIn('points');
   edit(path, ['engine', 'version'], '0.14.0');
-  edit(path, ['done', 'failed'], 1);
-  edit(path, ['done', 'found'], [{ point: 0, signature: '0123456789abcdef' }]);
+  for (const [field, value] of Object.entries(done)) edit(path, ['done', field], value);
   expect(await cli('merge points --peer peer.js')).toMatchObject({ code: 0, isWarned: true });
 });

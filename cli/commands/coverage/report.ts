@@ -2,12 +2,12 @@
 import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { NO_REGRESSIONS } from '../../../campaign/corpus/round.ts';
 import { rulesOf } from '../../../campaign/coverage/gaps.ts';
-import { observableSituations } from '../../../campaign/coverage/observable.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { originOf } from '../../../project/config/under-test.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
+import { situationsOf } from '../../../sim/coverage/tally.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { requireOther } from '../../options/output.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
@@ -61,7 +61,7 @@ export function reportCoverage(
 export const COVERAGE_FORMAT = 'raft-sim/coverage';
 export const COVERAGE_VERSION = 3;
 
-/** Coverage as JSON: the count of every cell and observable coverage point. */
+/** Coverage as JSON: the count of every cell and coverage point. */
 function coverageJson(outcome: FuzzOutcome, scenario: Scenario, summary: FuzzSummary): string {
   const { spec, lastSeed, totals } = outcome;
   const { peer } = scenario;
@@ -87,10 +87,7 @@ function coverageJson(outcome: FuzzOutcome, scenario: Scenario, summary: FuzzSum
       ...cell,
       count: cells[cell.name] ?? 0,
     })),
-    situations: observableSituations(scenario, totals).map((name) => ({
-      name,
-      count: situations[name],
-    })),
+    situations: situationsOf(peer).map((name) => ({ name, count: situations[name] })),
     faults,
   };
   return `${JSON.stringify(file, null, 1)}\n`;

@@ -10,6 +10,7 @@ import { writeFiles } from '../../../test/write-files.ts';
 jest.setTimeout(120_000);
 
 const RULE = 'Uncorrected Checks';
+const MAY_HIDE = `may have been found with the rule ${RULE}`;
 const INSTALL = "server.effects.push({ type: 'applySnapshot', snapshot });";
 /** This Raft counts an installed snapshot as applied, which the rule forbids in seed 451. */
 const CORRECT =
@@ -104,6 +105,26 @@ test('a baseline that counts a false alarm causes a warning, and keeps the way o
   });
   const without = await cli(`${fuzz} --known baseline.json --without RULE`);
   expect(without).toMatchObject({ code: 0, isWarned: false, text: record });
+});
+
+test('a baseline that may hide a real bug behind a false alarm says so, also with --without', async () => {
+  await cli('shrink alarm.json --peer correct.ts -o small.json');
+  const record = '--seeds 449..452 --max-failures 9 --known small.json --reporter json=hides.json';
+  await cli(`${FUZZ} --peer correct.ts ${record}`);
+  const fuzz = `${FUZZ} --peer buggy.ts --seeds 4..7 --known hides.json`;
+  expect(await cli(fuzz)).toMatchObject({ code: 0, isWarned: true });
+  expect((await cli(`${fuzz} --without RULE`)).text).toContain(MAY_HIDE);
+});
+
+test('a shard of 0.14.0 that kept a known false alarm despite --without merges, with a warning', async () => {
+  await cli('shrink alarm.json --peer correct.ts -o small.json');
+  const fuzz = `${FUZZ} --peer buggy.ts --seeds 7..8 --without RULE --results kept`;
+  // The real bug has the identity of the false alarm, so its file gives the result that 0.14.0 wrote.
+  await cli(`${fuzz} --shard 1/2 --known bug.json`);
+  edit(fileIn('kept', '.journal'), ['engine', 'version'], '0.14.0');
+  await cli(`${fuzz} --shard 2/2 --known small.json`);
+  const merged = await cli('merge kept --peer buggy.ts');
+  expect(merged).toMatchObject({ code: 0, text: expect.stringContaining(MAY_HIDE) });
 });
 
 test('a merge of shards from before and after 0.14.0 warns of any failure', async () => {
