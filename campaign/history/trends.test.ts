@@ -116,7 +116,19 @@ describe('a failure', () => {
     expect(gone).toMatchObject({ runs, isMended: false });
   });
 
-  test('is fixed by the runs that pass beside another failure', () => {
+  test.each([
+    ['a new failure', {}, false],
+    ['a failure that it had beside it', { Other: 2 }, true],
+  ])('with %s that ends more runs than it did, whether it is fixed is %p', (_, had, isMended) => {
+    const { failures } = trendOfDays(
+      { ...met, failures: { ...met.failures, ...had } },
+      { first: 1, runs: 90_000, commit: NEW, failures: { Other: 2 }, violations: 500 },
+    );
+    const { gone } = failures.find(({ property }) => property === 'Vote Once');
+    expect(gone).toMatchObject({ runs: 89_500, isMended });
+  });
+
+  test('is fixed by the runs that pass beside a rarer failure', () => {
     const other = { failures: { Other: 1 }, violations: 50 };
     const { failures } = trendOfDays(met, { first: 1, runs: 90_000, commit: NEW, ...other });
     expect(failures[1].gone).toMatchObject({ runs: 89_950, isMended: true });
