@@ -40,10 +40,26 @@ test('a peer has no snapshots only if every kind of its messages means something
   expect(of({ ...kinds, Other: null })).toEqual(['snapshot-unneeded']);
 });
 
-test('the runs show a view without progress, and a point that they reach stays listed', () => {
+test('a peer may take snapshots in a scenario that asks for none', () => {
+  expect(unobservable(scenarioNamed('crashes'))).not.toContain('snapshot-installed');
+});
+
+test('a scenario that rejects some sizes hides no point', () => {
+  const draw = (seed, peers) => {
+    if (seed.low > 1 && peers < 7) throw new Error('needs seven servers');
+    return scenarioNamed('calm').draw(seed, peers);
+  };
+  expect(unobservable({ ...chaos, draw })).toEqual([]);
+});
+
+test('the runs show a view without progress, unless they reach a point that needs it', () => {
+  expect(unobservable(chaos, { ...NO_RUNS, lacks: ['progress'] })).toEqual([
+    'append-backed-off',
+    'old-acknowledgement',
+  ]);
   const situations = { ...NO_RUNS.tally.situations, 'old-acknowledgement': 1 };
   const totals = { ...NO_RUNS, lacks: ['progress'], tally: { ...NO_RUNS.tally, situations } };
-  expect(unobservable(chaos, totals)).toEqual(['append-backed-off']);
+  expect(unobservable(chaos, totals)).toEqual([]);
 });
 
 test.each(
@@ -52,7 +68,6 @@ test.each(
       ['chaos', 'suffix-truncated', inBlobs],
       ['chaos', 'vote-refused-log', terse],
       ['connections', 'reordered', raft],
-      ['crashes', 'snapshot-installed', raft],
       ['lossy', 'leader-crashed', raft],
     ],
     3,

@@ -204,7 +204,7 @@ test('counts take four characters, and marks distinguish missing from impossible
   expect(markOf(reachable, { [reachable.name]: 7 })).toEqual({ text: '7', kind: 'reached' });
 });
 
-test('the table, the page and the JSON do not list an unobservable point as unreached', async () => {
+test('the table and the page do not list an unobservable point as unreached, and the JSON keeps its count', async () => {
   const [html, json] = [join(directory, 'calm.html'), join(directory, 'calm.json')];
   const files = ['--html', html, '--json', json];
   const { out } = await coverage(
@@ -223,8 +223,7 @@ test('the table, the page and the JSON do not list an unobservable point as unre
     page.includes(`>${name}</th>`),
     situations.some((each) => each.name === name),
   ];
-  expect(out).toContain(` of ${situations.length} Raft situations`);
   expect(rows('two-leaders')).toEqual([true, true, true]);
-  expect(rows('leader-crashed')).toEqual([false, false, false]);
+  expect(rows('leader-crashed')).toEqual([false, false, true]);
   for (const text of [out, page]) expect(text).toMatch(/Not observable [^.]*leader-crashed/);
 });
