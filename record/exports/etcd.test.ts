@@ -112,6 +112,23 @@ test.each([
   expect([code, found]).toEqual(['E_USAGE', expect.stringContaining(what)]);
 });
 
+test('reads a field that only some messages omit as zero or false', () => {
+  const refusing = (omits) => {
+    let count = 0;
+    return withMessages('AppendEntriesReply', () => {
+      const rejection = { success: false, rejectedIndex: 0, conflictIndex: 0 };
+      if (++count === 1) return rejection;
+      return (
+        count === 2 &&
+        (omits
+          ? { success: undefined, rejectedIndex: undefined, conflictIndex: undefined }
+          : rejection)
+      );
+    });
+  };
+  expect(printEtcdTrace(refusing(true))).toBe(printEtcdTrace(refusing(false)));
+});
+
 test('refuses a peer that hides a part of the state', () => {
   const recording = Object.assign(new Recording(raft, SHORT), { hiddenFields: ['votedFor'] });
   expect(errorOf(() => printEtcdTrace(recording)).code).toBe('E_USAGE');
