@@ -139,6 +139,23 @@ test('calls that are sent together take effect in their order, even after one th
   }
 });
 
+test('a cancelled call that never ends does not block the later ones', async () => {
+  const folder = writeFiles(temporaryFolder(), { 'raft-sim.config.mjs': 'export default {};\n' });
+  const own = new Client({ name: 'script', version: '1' });
+  const program = { command: process.execPath, args: [MAIN, 'mcp'], cwd: folder };
+  await own.connect(new StdioClientTransport(program));
+  try {
+    const open = { name: 'open', arguments: { run: 2, scenario: 'canary' } };
+    await own.callTool(open);
+    writeFiles(folder, { 'raft-sim.config.mjs': 'await new Promise(() => {});\n' });
+    await expect(own.callTool(open, { timeout: 1_000 })).rejects.toThrow(/timed out/i);
+    writeFiles(folder, { 'raft-sim.config.mjs': 'export default {}; // repaired\n' });
+    expect((await own.callTool(open)).isError).not.toBe(true);
+  } finally {
+    await own.close();
+  }
+});
+
 test('no tool writes a file or loads code', async () => {
   await call('open', { run: 2, scenario: 'canary' });
   await expect(call('what_if', { command: ' save x.json' })).rejects.toThrow("found 'save'");
