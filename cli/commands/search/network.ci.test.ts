@@ -52,18 +52,25 @@ describe('a Raft that relies on connections', () => {
         [`${MINE}(tcp.draw)`, [], 0],
         ["scenario: 'modern-chaos'", [], 1],
         ["scenario: 'connections'", ['--scenario', 'portfolio'], 1],
+        ["scenario: 'connections'", ['--duplicates'], 1],
+        [`${MINE}((seed, n) => (n > 3 ? n.unsupported() : tcp.draw(seed, n)))`, [], 0],
         ["scenario: 'unknown'", [], 1],
         [`${MINE}(() => { throw new Error('needs nine servers'); })`, [], 1],
         ["scenario: 'connections@macros'", [], 0],
         ['scenarios: custom(tcp.draw)', ['--scenario', 'mine'], 0],
       ],
       0,
-      4,
+      6,
     ),
   )('with %s and %j exits with %d', async (fields, flags, code) => {
     const ended = await search(NEEDS_CONNECTIONS, fields, ...flags);
     const shows = code === 0 ? '2 servers on connections' : 'VIOLATION of Acknowledged Kept';
     expect(ended).toMatchObject({ code, out: expect.stringContaining(shows) });
+  });
+
+  test('learns what is left out if the connections were only inferred', async () => {
+    const { out } = await search(NEEDS_CONNECTIONS, `${MINE}(tcp.draw)`);
+    expect(out.replaceAll(/\s+/g, ' ')).toContain('reordered, duplicate and late messages');
   });
 
   test("gets no advice on the scenario if it runs the project's", async () => {

@@ -11,7 +11,7 @@ export interface SearchWorld extends RuleFlags {
   readonly snapshots?: true;
   readonly unhurried?: true;
   readonly noop: boolean;
-  /** Whether messages travel over connections in the search, and in the project's scenario. */
+  /** Whether messages travel over connections in the search, and whether the project's scenario declares that. */
   readonly connected: boolean;
   readonly isProjectConnected: boolean;
 }
