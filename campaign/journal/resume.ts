@@ -20,7 +20,6 @@ import {
   type Claim,
   type ProcessId,
 } from './ownership.ts';
-import { findRenamed } from './renamed.ts';
 import { findResult, JOURNAL_ENDING, resultName } from './writer.ts';
 
 const JOURNAL = 'the journal of an interrupted campaign';
@@ -90,8 +89,7 @@ export function reserveResult<Q, S, Resumable>(
   onRestart: (name: string, reason: string) => void,
 ): Resumable | null {
   const release = reserve(join(directory, resultName(kind, peer, request)));
-  const name =
-    findResult(directory, kind, peer, request) ?? findRenamed(directory, kind, peer, request);
+  const name = findResult(directory, kind, peer, request);
   if (name === null) return null;
   const path = join(directory, name);
   try {

@@ -1,5 +1,5 @@
 /** What 0.14.0 stored of a false alarm that has a row in corrections.ts, and no rule. */
-import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import { edit } from '../journals.ts';
@@ -60,18 +60,16 @@ test('its shards merge, with the outcomes that their seeds have now', async () =
   expect(await reportOf('merge results --peer peer.js')).toMatchObject(passed);
 });
 
-test('a shard that knows it merges with a new one that has skipped its file', async () => {
-  for (const path of journalsIn('results')) {
-    makeKnown(path);
-    // The name of a result depends on its known failures.
-    renameSync(path, path.replace('campaign-', 'campaign-known-'));
-  }
-  const again = await cli(
-    `${FUZZ} --seeds 31..34 --shard 2/2 --results results --known interrupted/${ALARM}`,
-  );
-  expect(again).toMatchObject({ code: 0, isWarned: true });
-  expect(journalsIn('results')).toHaveLength(2);
-  expect(await reportOf('merge results --peer peer.js')).toMatchObject({ code: 0, violations: 0 });
+test('a shard that knows it is replaced by the same command, which skips its file', async () => {
+  const rerun = `${FUZZ} --seeds 31..34 --shard 2/2 --results knowing --known results/${ALARM}`;
+  for (const _ of [1, 2]) expect(await cli(rerun)).toMatchObject({ code: 0, isWarned: true });
+  expect(journalsIn('knowing')).toHaveLength(2);
+  expect(await reportOf('merge knowing --peer peer.js')).toMatchObject({ code: 0, violations: 0 });
+});
+
+test('--with still runs the check', async () => {
+  const words = [...`${FUZZ} --seeds 32 --with`.split(' '), 'Monotone Match'];
+  expect(await runProgramAlone(words, { cwd })).toMatchObject({ code: 1 });
 });
 
 test.each([
@@ -131,6 +129,7 @@ test('a journal resumes with the true violation that follows it', async () => {
 test('--since continues after it, and trends no longer counts it as present', async () => {
   const { code, err } = await cli(`${FUZZ} --since results --time 1ms`);
   expect([code, err]).toEqual([0, expect.stringContaining('starting from seed 35')]);
+  await cli(`${FUZZ} --seeds 100..101 --results results`);
   expect((await cli('trends results')).out).toContain('Monotone Match (local): not seen since');
 });
 

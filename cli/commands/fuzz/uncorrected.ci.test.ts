@@ -1,7 +1,7 @@
 /** A user learns which violations only the rule Uncorrected Checks causes, and can leave the rule behind. */
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { edit } from '../../../test/journals.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
@@ -116,15 +116,34 @@ test('a baseline that may hide a real bug behind a false alarm says so, also wit
   expect((await cli(`${fuzz} --without RULE`)).text).toContain(MAY_HIDE);
 });
 
-test('a shard of 0.14.0 that kept a known false alarm despite --without merges, with a warning', async () => {
-  await cli('shrink alarm.json --peer correct.ts -o small.json');
-  const fuzz = `${FUZZ} --peer buggy.ts --seeds 7..8 --without RULE --results kept`;
-  // The real bug has the identity of the false alarm, so its file gives the result that 0.14.0 wrote.
-  await cli(`${fuzz} --shard 1/2 --known bug.json`);
-  edit(fileIn('kept', '.journal'), ['engine', 'version'], '0.14.0');
-  await cli(`${fuzz} --shard 2/2 --known small.json`);
-  const merged = await cli('merge kept --peer buggy.ts');
-  expect(merged).toMatchObject({ code: 0, text: expect.stringContaining(MAY_HIDE) });
+describe('a shard of 0.14.0 that kept a known false alarm despite --without', () => {
+  const fuzz = `${FUZZ} --peer buggy.ts --seeds 7..8 --without RULE --known kept.json --results`;
+
+  /** The real bug has the identity of the false alarm, so its file gives the result that 0.14.0 wrote. */
+  async function writeShard(folder) {
+    await cli('shrink alarm.json --peer correct.ts -o small.json');
+    cpSync(join(cwd, 'bug.json'), join(cwd, 'kept.json'));
+    await cli(`${fuzz} ${folder} --shard 1/2`);
+    cpSync(join(cwd, 'small.json'), join(cwd, 'kept.json'));
+    const path = fileIn(folder, '.journal');
+    edit(path, ['engine', 'version'], '0.14.0');
+    return path;
+  }
+
+  test('merges with a new one, and warns', async () => {
+    await writeShard('kept');
+    await cli(`${fuzz} kept --shard 2/2`);
+    const merged = await cli('merge kept --peer buggy.ts');
+    expect(merged).toMatchObject({ code: 0, text: expect.stringContaining(MAY_HIDE) });
+  });
+
+  test('starts again if it was killed, and finds the real bug', async () => {
+    const path = await writeShard('killed');
+    edit(path, ['ended'], false);
+    edit(path, ['owner'], { pid: 2 ** 31, started: '' });
+    const again = await cli(`${fuzz} killed --shard 1/2`);
+    expect(again).toMatchObject({ code: 1, text: expect.stringContaining('was a false alarm') });
+  });
 });
 
 test('a merge of shards from before and after 0.14.0 warns of any failure', async () => {
@@ -135,9 +154,11 @@ test('a merge of shards from before and after 0.14.0 warns of any failure', asyn
 });
 
 test('--without continues the history and the trend of a campaign without it', async () => {
-  const fuzz = `${FUZZ} --peer correct.ts --since nights --time 1ms`;
-  await cli(fuzz);
-  expect((await cli(`${fuzz} --without RULE`)).text).toContain('tested with the same code');
+  const fuzz = `${FUZZ} --peer correct.ts`;
+  await cli(`${fuzz} --seeds 1..2 --results nights`);
+  const next = await cli(`${fuzz} --since nights --time 1ms --without RULE`);
+  expect(next.text).toContain('starting from seed 3');
+  await cli(`${fuzz} --seeds 100..101 --results nights --without RULE`);
   await cli('trends nights --json trends.json');
   expect(JSON.parse(readFileSync(join(cwd, 'trends.json'), 'utf8')).trends).toHaveLength(1);
 });

@@ -22,6 +22,9 @@ failing() { "${fuzz[@]}" "$@" || [ $? = 1 ]; }
 for shard in 1/2 2/2; do
   failing --peer peer.js --seeds 31..34 --shard "$shard" --results results
 done
+for shard in 1/2 2/2; do
+  "${fuzz[@]}" --peer peer.js --seeds 31..34 --shard "$shard" --results knowing --known results/monotone-match-6ed6defa4b94df06.json
+done
 failing --peer peer.js --seeds 31..34 --failures found --reporter json=baseline.json
 rm -r found
 
