@@ -7,6 +7,7 @@
 import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import { REMEMBERED_REPLIES } from '../node/clients.ts';
 
 interface SessionReply {
   readonly sequence: number;
@@ -37,7 +38,7 @@ export interface SessionRules {
 }
 
 const standard: SessionRules = {
-  remembered: 8,
+  remembered: REMEMBERED_REPLIES,
   answered(answers, { sequence }) {
     if (answers.length === 0 || answers[0]!.sequence < sequence) return null;
     const known = answers.find((answer) => answer.sequence === sequence);
