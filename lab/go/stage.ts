@@ -210,11 +210,12 @@ function mainFile(
   asks: boolean,
 ): string {
   const body = /\btype ApplyMsg struct \{(.*?)\n \}/s.exec(declaring.code)?.[1] ?? '';
+  // Several fields may share one type, as in `SnapshotTerm, SnapshotIndex int`.
   const hasSnapshots = [
-    'SnapshotValid bool',
-    'Snapshot [ ] byte',
-    'SnapshotIndex int',
-    'SnapshotTerm int',
+    / SnapshotValid(?: , \w+)* bool/,
+    / Snapshot(?: , \w+)* \[ \] byte/,
+    / SnapshotIndex(?: , \w+)* int/,
+    / SnapshotTerm(?: , \w+)* int/,
   ];
   const snapshots = `if m.SnapshotValid {
 					deliver(${HOST}.Applied{IsSnapshot: true, Snapshot: m.Snapshot, Index: int(m.SnapshotIndex), Term: int(m.SnapshotTerm)})
@@ -255,7 +256,7 @@ func init() {
 		}
 		read := func(deliver func(${HOST}.Applied)) {
 			for m := range applyCh {
-				${hasSnapshots.every((each) => body.includes(` ${each}`)) ? snapshots : ''}if m.CommandValid {
+				${hasSnapshots.every((each) => each.test(body)) ? snapshots : ''}if m.CommandValid {
 					deliver(${HOST}.Applied{Command: m.Command, Index: int(m.CommandIndex)})
 				}
 			}
