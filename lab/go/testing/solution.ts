@@ -3,7 +3,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Text of solution/raft.go, and what replaces it. */
+/** Text of a solution, and what replaces it. In the replacement, `$&` stands for that text. */
 export type Change = readonly [old: string, replacement: string];
 
 export const MISTAKES = {
@@ -65,15 +65,21 @@ export const UNWRITTEN = {
 
 const COURSE = fileURLToPath(new URL('course', import.meta.url));
 const TEMPLATE = fileURLToPath(new URL('../../../cli/templates/lab-go', import.meta.url));
-const SOLUTION = fileURLToPath(new URL('solution/raft.go', import.meta.url));
+
+/** The file of the solution that most tests use. */
+export const SOLUTION = fileURLToPath(new URL('solution/raft.go', import.meta.url));
 
 /**
  * Completes the skeleton of `init lab-go` in `folder`, and returns the directory of its package.
- * Throws if a change does not apply.
+ * The changes are applied in order to a copy of `file`. Throws if one does not apply.
  */
-export function writeSolution(folder: string, changes: readonly Change[] = []): string {
+export function writeSolution(
+  folder: string,
+  changes: readonly Change[] = [],
+  file: string = SOLUTION,
+): string {
   cpSync(TEMPLATE, folder, { recursive: true });
-  let text = readFileSync(SOLUTION, 'utf8');
+  let text = readFileSync(file, 'utf8');
   for (const [old, replacement] of changes) {
     if (!text.includes(old)) throw new Error(`the solution does not contain ${old}`);
     text = text.replace(old, replacement);
