@@ -73,14 +73,22 @@ export interface PeerView {
   readonly state?: unknown;
   /** @internal The server's own commit index, while `commitIndex` waits for a blocking write. */
   readonly hiddenCommit?: number | undefined;
+  /** @internal For diagnostics, the index of the snapshot that a hosted server has stored, if `log` hides that. */
+  readonly storedSnapshot?: number | undefined;
   /**
    * For an adapter that checks the invariants in `Peer.rules` from messages, because the view or the
-   * disk shows too little: the first finding of one of them, or null. Absent for any other peer.
+   * disk shows too little: the first finding of one of them or of Effect Consistency, or null.
+   * Absent for any other peer.
    *
    * @internal
    */
   readonly finding?:
-    | { readonly check: string; readonly code: string; readonly facts: object }
+    | {
+        readonly check: string;
+        readonly code: string;
+        readonly facts: object;
+        readonly detail?: string | undefined;
+      }
     | null
     | undefined;
 }

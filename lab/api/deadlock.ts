@@ -7,7 +7,7 @@ import type { Guest } from './guest.ts';
 export const DEADLOCK_US: Us = 4_000_000;
 
 /** The groups of goroutines that a message names. */
-const MAX_WAITS = 4;
+export const MAX_WAITS = 4;
 
 export class Deadlock extends PlacedError {
   override readonly name = 'deadlock';

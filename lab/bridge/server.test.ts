@@ -40,7 +40,7 @@ function findingAfter(...requests: readonly object[]): string | undefined {
     create: () => guest,
     decode: (body) => body,
   } as Solution;
-  const server = new BridgedServer(solution, { vote: '', log: 'log' }, CONFIG, {});
+  const server = new BridgedServer(solution, { vote: '', log: 'log', hidden: {} }, CONFIG, {});
   server.boot();
   for (const [call, request] of requests.entries()) {
     const message = { ...request, call, life: 1, body: {}, claims: null };

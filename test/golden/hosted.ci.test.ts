@@ -29,6 +29,7 @@ async function hashOf(command: string, peer: string, env = {}): Promise<string> 
 const labTests = (part: number): string =>
   `lab TestReElection${part}A TestRejoin${part}B TestPersist1${part}C TestSnapshotInit${part}D --seeds 1..2`;
 const BRIDGED = 'fuzz --scenario lab-1 --seeds 1..4';
+const COURSE_TIMING = 'fuzz --scenario lab-3 --seeds 1..12';
 
 test.each([
   ['glue.ts', '1..8', '0 3425 a6a6834d0cc4eb36'],
@@ -45,6 +46,7 @@ test.each([
   [labTests(2), '0 3526 db89656a13b034b2'],
   // This is the hash of 0.6.0, the first release to read the log of this solution.
   [BRIDGED, '0 2408 4479057b5e184d3f'],
+  [COURSE_TIMING, '0 15344 0890a2fffdfa0fb2'],
 ])('a lab class keeps the runs of %s', async (command, golden) => {
   expect(await hashOf(command, resolve('lab/examples/complete/raft.ts'))).toBe(golden);
 });
@@ -56,6 +58,7 @@ describeWithGo('a solution in Go', () => {
   test.each([
     [labTests(3), '0 7715 6b4eff8ac1389b4f'],
     [BRIDGED, '0 2476 7e65b7b28b74dce4'],
+    [COURSE_TIMING, '0 15060 14814e6a6ee20a27'],
   ])(
     'keeps the runs of %s',
     async (command, golden) => {

@@ -10,27 +10,15 @@ import {
   type AddedRule,
 } from '../../../contract/behaviours.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { rulesFor, type CheckedPeer } from '../../../sim/check/invariants/rules.ts';
+import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { seedOf } from '../../../sim/random/choose.ts';
 import { isDefaultChoice, type RuleChoice } from '../../../sim/schedule/config.ts';
 import { FORMER_CHECKS } from '../../failures/deprecated-checks.ts';
+import { APPLIES_TO } from '../../journal/added-rules.ts';
 import { CHECKS_OF_VERSIONS } from '../../journal/compatibility.ts';
 import type { FuzzSpec } from './runs.ts';
 import { isUncorrected } from '../../../sim/check/uncorrected.ts';
-
-const APPLIES_TO: Readonly<Record<AddedRule, (peer: CheckedPeer) => boolean>> = {
-  shownConfiguration: ({ adapterTraits, inputs }) =>
-    adapterTraits?.hasAdapter === true && inputs.includes('reconfigure'),
-  comparedGetters: ({ adapterTraits, service }) =>
-    adapterTraits?.ownStore !== undefined || (service !== undefined && service.lazy !== true),
-  acknowledgedReads: ({ acknowledges }) => acknowledges !== undefined,
-  readSnapshots: ({ adapterTraits }) => adapterTraits?.hasAdapter === true,
-  leaderVotes: ({ adapterTraits }) => adapterTraits?.showsOwnVote === true,
-  acceptedEntries: ({ adapterTraits }) => adapterTraits?.hasAdapter !== true,
-  rewrittenEntries: ({ adapterTraits, makesClaims, storage }) =>
-    makesClaims && (storage ?? 'log') === 'log' && adapterTraits?.files === undefined,
-};
 
 /** Returns `spec` with its `baselineRules`. `scenario` has the user's own choice of checks, which wins. */
 export function withBaselineRules(spec: FuzzSpec, scenario: Scenario): FuzzSpec {

@@ -146,9 +146,9 @@ function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashReq
     formatVersion: number;
   };
   // Shards merge only if their requests are equal, so a file keeps the version that earlier releases stored.
-  const { freedoms, defaultService, silentServers } = file.schedule.config;
-  if (silentServers === undefined)
-    stored.formatVersion = freedoms !== undefined ? 11 : defaultService === undefined ? 9 : 10;
+  const { freedoms, defaultService, silentServers, courseTiming } = file.schedule.config;
+  const oldest = freedoms !== undefined ? 11 : defaultService === undefined ? 9 : 10;
+  if (courseTiming === undefined) stored.formatVersion = silentServers === undefined ? oldest : 12;
   return { source: target, scenario: scenario.name, drawn: null, file: stored, ...asked };
 }
 

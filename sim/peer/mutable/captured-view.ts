@@ -25,7 +25,7 @@ export function captureView(
   state?: unknown,
 ): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
-  const { preCandidate, tickLease, finding } = view;
+  const { preCandidate, tickLease, finding, storedSnapshot } = view;
   const log = CapturedLog.of(view.log, last === null ? null : last.log, last?.commitIndex);
   const progress = captureProgress(view.progress, last === null ? null : last.progress);
   const configuration = captureConfiguration(view.configuration, last?.configuration);
@@ -43,6 +43,7 @@ export function captureView(
     last.preCandidate === preCandidate &&
     last.tickLease === tickLease &&
     last.finding === finding &&
+    last.storedSnapshot === storedSnapshot &&
     last.state === state;
   if (isLast) return last;
   // Literals, because V8 is many times slower to extend an object that was made by spreading.
@@ -66,6 +67,7 @@ export function captureView(
       tickLease,
       state,
       finding,
+      storedSnapshot,
     };
   }
   return configuration === undefined
