@@ -28,7 +28,9 @@ export function mayBlameOtherInput(
   { recording, isForIdentity }: Steps,
   kind: FindingKind,
 ): boolean {
-  const { peer, schedule } = recording;
-  if (isForIdentity || !ABOUT_INPUT.has(kind)) return false;
+  return !isForIdentity && ABOUT_INPUT.has(kind) && mayPause(recording);
+}
+
+export function mayPause({ peer, schedule }: Steps['recording']): boolean {
   return peer.adapterTraits?.mayPause?.(resolveOptions(peer, schedule.config.options)) === true;
 }

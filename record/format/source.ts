@@ -24,7 +24,7 @@ export function describeCondition(condition: Condition): string {
 
 /** Whether the line only received the input of its step, so that the fault may be in anything that it calls. */
 export function onlyDispatches({ action, text }: SourceExcerpt): boolean {
-  return action === 'handle' && text !== 'throws';
+  return action === 'handle' && text !== 'throws' && text !== 'pauses';
 }
 
 /**
