@@ -135,6 +135,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       without: null,
       unread: null,
       comparedIndices: null,
+      courseTiming: null,
     },
   ],
   ['StepResult', objectsOf('StepResult'), listFields($defs.reply), { state: null }],
@@ -144,7 +145,13 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
     'PeerView',
     objectsOf('PeerView'),
     listFields($defs.view),
-    { lastApplied: null, countedCommit: null, finding: null, hiddenCommit: null },
+    {
+      lastApplied: null,
+      countedCommit: null,
+      finding: null,
+      hiddenCommit: null,
+      storedSnapshot: null,
+    },
   ],
   [
     'ProgressView',

@@ -282,4 +282,4 @@ export const BLIND_MISTAKES = {
       ['rf.recordMatch(peer, args.LastIncludedIndex)', 'rf.recordMatch(peer, rf.baseIndex())'],
     ],
   },
-};
+} as const;

@@ -233,7 +233,7 @@ describe('a file that is not a trace is rejected', () => {
   const CASES: readonly (readonly [string, string, string])[] = [
     ['nothing', '', 'E_EMPTY'],
     ['a schedule file', '{"format":"raft-sim/schedule","formatVersion":2}\n', 'E_FORMAT'],
-    ['a newer one', '{"format":"raft-sim/trace","formatVersion":10}\n', 'E_FORMAT_TOO_NEW'],
+    ['a newer one', '{"format":"raft-sim/trace","formatVersion":11}\n', 'E_FORMAT_TOO_NEW'],
     ['text', 'hello\nworld\n', 'E_SYNTAX'],
     ['a cut header', '{"format":"raft-sim/trace","formatV', 'E_TRUNCATED'],
   ];
