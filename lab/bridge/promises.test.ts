@@ -88,7 +88,8 @@ describe('an AppendEntries of a server that does not lead', () => {
     const body = {
       Term,
       PrevLogIndex: 1,
-      PrevLogTerm: 1,
+      // A receiver rejects a previous entry of a later term, so that is no mistake.
+      PrevLogTerm: 7,
       LeaderCommit: 0,
       Entries: [{ Term: entryTerm }],
     };
