@@ -74,13 +74,16 @@ describeWithGo('lab-3', () => {
     expect((await cli(fuzz, changes)).text).toMatch(/Verdict (PASS|INCOMPLETE)/);
   });
 
-  test.each([
-    ['keeps entries behind its snapshot', LEGAL_VARIANTS['keeps-trailing-entries']],
-    [
-      'declares two fields of ApplyMsg together',
-      [['SnapshotTerm  int\n\tSnapshotIndex int', 'SnapshotTerm, SnapshotIndex int']],
-    ],
-  ])('lab-2 passes a solution that %s', async (_, changes) => {
+  test('reads a log that is trimmed late, and leaves the runs of lab-1 as they were', async () => {
+    const changes = LEGAL_VARIANTS['keeps-trailing-entries'];
+    const { code, text } = await cli('fuzz --seeds lab-3:1..12 --no-shrink', changes);
+    expect([code, text]).toEqual([0, expect.stringContaining(' 20 checks')]);
+    const earlier = await cli('fuzz --seeds lab-1:1..1 --reporter json', changes);
+    expect(JSON.parse(earlier.text).hash).toBe('816dbdd25845f42c');
+  });
+
+  test('lab-2 passes a solution that declares two fields of ApplyMsg together', async () => {
+    const changes = [['SnapshotTerm  int\n\tSnapshotIndex int', 'SnapshotTerm, SnapshotIndex int']];
     expect(await cli('fuzz --seeds lab-2:1..4 --no-shrink', changes)).toMatchObject({ code: 0 });
   });
 });
