@@ -23,6 +23,6 @@ export function withNeededDelays(peer: Peer, schedule: Schedule, violation: Viol
   if (needed.length === 0) return violation;
   return withNotes(violation, {
     code: 'course-delay',
-    text: `This run needs ${needed.map((each) => DELAYS[each]).join(' and ')}. The course's tester seldom causes that, but the mistake is real all the same.`,
+    text: `This run needs ${needed.map((each) => DELAYS[each]).join(' and ')}. The course's tester seldom causes that, but the mistake is real all the same, and other runs may show it without.`,
   });
 }
