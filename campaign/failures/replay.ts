@@ -111,7 +111,7 @@ export function compare(
   file: ScheduleFile,
   run: RecordedRun,
   source: string,
-  hasChanged = hasCodeChanged(file.peer),
+  hasChanged = hasCodeChanged(file),
 ): Comparison {
   const { expect, engine } = file;
   if (expect === null) return { kind: 'unknown' };

@@ -70,7 +70,7 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
         const trace = traceEdits(file.tokens);
         // A mark at the start of a branch must precede a scheduling point there.
         if (insertions === 'all') hooks.push(...trace.edits);
-        hooks.push(...schedulingEdits(file.tokens, name));
+        hooks.push(...schedulingEdits(file.tokens, name, 'TracedPoint'));
         traced[path] = file.path;
         for (const { name: full, line } of directory === raft.directory ? trace.functions : []) {
           functions[full.replace('(*Raft).', '')] = { file: file.path, line, function: full };

@@ -44,20 +44,6 @@ func Sent(channel any, line int) {
 	}
 }
 
-// enter precedes each call that the service or the network makes.
-func enter() {
-	if Tracing {
-		record("enter", 0, "", 0)
-	}
-}
-
-// leave follows the service's call of the named method.
-func leave(method string) {
-	if Tracing {
-		record("leave", 0, method, 0)
-	}
-}
-
 // An openReply is the reply of a handler that has not returned.
 type openReply struct {
 	id     int
