@@ -5,7 +5,15 @@
  */
 import assert from 'node:assert/strict';
 import { HOST } from '../../host/toolchain/scheduling-points.ts';
-import { OURS, type Staged } from './stage.ts';
+import type { Sources } from './sources.ts';
+import {
+  applyMsgOf,
+  DELIVERS_SNAPSHOTS,
+  OURS,
+  stage,
+  type Insertions,
+  type Staged,
+} from './stage.ts';
 
 /** For each file of the guest, these are today's texts and the former ones. */
 const UNDONE: Readonly<Record<string, readonly (readonly [now: string, before: string])[]>> = {
@@ -30,7 +38,17 @@ const UNDONE: Readonly<Record<string, readonly (readonly [now: string, before: s
   'trace.go': [['\tenter()\n', '']],
 };
 
-export function withFormerGuest(staged: Staged): Staged {
+/** Those releases delivered snapshots only if `ApplyMsg` declared each of these by itself. */
+const SNAPSHOT_FIELDS = [
+  'SnapshotValid bool',
+  'Snapshot [ ] byte',
+  'SnapshotIndex int',
+  'SnapshotTerm int',
+];
+
+/** This is {@link stage} as those releases did it. */
+export function stageAsBefore(sources: Sources, guest: string, insertions: Insertions): Staged {
+  const staged = stage(sources, guest, insertions);
   const files = new Map(staged.files);
   const undo = (path: string, now: string, before: string): void =>
     void files.set(path, (files.get(path) as string).replaceAll(now, before));
@@ -43,5 +61,8 @@ export function withFormerGuest(staged: Staged): Staged {
       undo(path, now, before);
     }
   }
+  const message = applyMsgOf(sources);
+  if (!SNAPSHOT_FIELDS.every((field) => message.includes(` ${field}`)))
+    undo(`${OURS}/main.go`, DELIVERS_SNAPSHOTS, '');
   return { ...staged, files };
 }

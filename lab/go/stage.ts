@@ -96,12 +96,12 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
     const head = `package ${each.files[0]!.tokens[1]!.text}\n\nimport "time"\n\nvar _ time.Time\n`;
     files.set(`${folderOf(each.directory)}/${GENERATED}`, head + parts.join(''));
   }
-  const message = findDeclaration(packages, /\btype ApplyMsg struct \{/, 'ApplyMsg');
+  const message = findApplyMsg(sources);
   const paths = packages.map(({ directory }) => `${MODULE}/${folderOf(directory)}`);
   const pathOf = ({ directory }: Declaration): string => `${MODULE}/${folderOf(directory)}`;
   files.set(
     `${OURS}/main.go`,
-    mainFile(paths, pathOf(persister), pathOf(message), message.file, asksToInstall(raft)),
+    mainFile(paths, pathOf(persister), pathOf(message), applyMsgOf(sources), asksToInstall(raft)),
   );
   for (const [name, text] of sharedFiles('host')) files.set(`${OURS}/host/${name}`, text);
   for (const folder of ['host', 'labgob', 'labrpc']) {
@@ -111,6 +111,19 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
   for (const [name, text] of moduleFiles(sources)) files.set(name, text);
   return { files, origins, index: { files: traced, functions } };
 }
+
+function findApplyMsg({ packages }: Sources): Declaration {
+  return findDeclaration(packages, /\btype ApplyMsg struct \{/, 'ApplyMsg');
+}
+
+/** Returns the tokens of the fields of `ApplyMsg`. */
+export function applyMsgOf(sources: Sources): string {
+  return /\btype ApplyMsg struct \{(.*?)\n \}/s.exec(findApplyMsg(sources).file.code)?.[1] ?? '';
+}
+
+export const DELIVERS_SNAPSHOTS = `if m.SnapshotValid {
+					deliver(${HOST}.Applied{IsSnapshot: true, Snapshot: m.Snapshot, Index: int(m.SnapshotIndex), Term: int(m.SnapshotTerm)})
+				} else `;
 
 /** The files have been selected already, so the compiler must not exclude one by its name. */
 function stagedName(path: string): string {
@@ -206,10 +219,9 @@ function mainFile(
   packages: readonly string[],
   persister: string,
   message: string,
-  declaring: SourceFile,
+  body: string,
   asks: boolean,
 ): string {
-  const body = /\btype ApplyMsg struct \{(.*?)\n \}/s.exec(declaring.code)?.[1] ?? '';
   // Several fields may share one type, as in `SnapshotTerm, SnapshotIndex int`.
   const hasSnapshots = [
     / SnapshotValid(?: , \w+)* bool/,
@@ -217,9 +229,6 @@ function mainFile(
     / SnapshotIndex(?: , \w+)* int/,
     / SnapshotTerm(?: , \w+)* int/,
   ];
-  const snapshots = `if m.SnapshotValid {
-					deliver(${HOST}.Applied{IsSnapshot: true, Snapshot: m.Snapshot, Index: int(m.SnapshotIndex), Term: int(m.SnapshotTerm)})
-				} else `;
   // Under go test all servers share one generator, so a constant seed still gives them different numbers.
   return `//go:build go1.21
 
@@ -256,7 +265,7 @@ func init() {
 		}
 		read := func(deliver func(${HOST}.Applied)) {
 			for m := range applyCh {
-				${hasSnapshots.every((each) => each.test(body)) ? snapshots : ''}if m.CommandValid {
+				${hasSnapshots.every((each) => each.test(body)) ? DELIVERS_SNAPSHOTS : ''}if m.CommandValid {
 					deliver(${HOST}.Applied{Command: m.Command, Index: int(m.CommandIndex)})
 				}
 			}
