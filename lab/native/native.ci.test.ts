@@ -23,6 +23,7 @@ jest.setTimeout(900_000);
 
 const SERVICE = 'lab/native/testing/service';
 const VERDICTS = 'lab/native/testing/verdicts';
+const CODEC = 'lab/native/testing/codec';
 const COUNTER = 'lab/native/testing/daemons/src/counter';
 const ECHO = 'lab/native/testing/daemons/src/echo';
 
@@ -224,6 +225,13 @@ describeWithGo("a directory's own tests", () => {
   test('a sync takes time, except under the scheduler of stored runs', async () => {
     expect((await runTest(build, 'TestSyncs', 1n)).outcome).toBe('passed');
     expect((await runTest({ ...build, scheduler: 2 }, 'TestSyncs', 1n)).outcome).toBe('failed');
+  });
+
+  test("gob's shortcuts have the bytes and the cost of plain gob, and keep no memory", async () => {
+    const codec = await buildTests(CODEC);
+    for (let seed = 1n; seed <= sized({ check: 8, nightly: 400 }); seed++)
+      expect(await runTest(codec, 'TestShortcutsAgree', seed)).toMatchObject({ outcome: 'passed' });
+    await printsOf(codec, 'TestKeepsNothing');
   });
 
   describe('a failure is explained', () => {

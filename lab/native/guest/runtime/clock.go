@@ -49,6 +49,9 @@ func (b *simBucket) add(units int64) { *b = simBucket(faketime + b.level() + uni
 // SimCode notes the cost of encoding or decoding.
 func SimCode(cost int) { simCoding += int64(cost) }
 
+// SimCoding returns the cost of gob that has not been charged yet.
+func SimCoding() int { return int(simCoding) }
+
 // simCharge lets time pass for work of the given mean cost. It varies, because programs use the
 // clock as a source of seeds and identifiers.
 func simCharge(cost uint32) {

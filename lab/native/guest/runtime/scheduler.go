@@ -125,6 +125,8 @@ var (
 	simUser, simMaps, simNames SimStream
 	// SimCrypto feeds crypto/rand.
 	SimCrypto SimStream
+	// SimForget empties the caches of package gob when the program itself asks for a collection.
+	SimForget func()
 )
 
 // simNumbers reads decimal numbers that commas separate.
