@@ -33,7 +33,7 @@ export interface TestOutline {
   readonly names: readonly string[];
   /** The lines that describe the failure. Empty if the test did not fail. */
   readonly failure: readonly string[];
-  /** The last changes before the failure, newest first. */
+  /** The last changes before the failure or the wrong answer, newest first, and then the overtaken pauses. */
   readonly suspects: readonly number[];
   /** The number of steps that are left out before the first event. */
   readonly omitted: number;

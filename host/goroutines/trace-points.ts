@@ -15,24 +15,25 @@ export interface Declared {
 /** Statements after which nothing may be inserted, or that change nothing by themselves. */
 const UNMARKED = /^(?:return|panic|goto|break|continue|fallthrough|go|defer|const|type)$/;
 /** An address that is passed on, an atomic operation, decoding, `copy`, `delete`, or the server's first values. */
-const WRITES_INDIRECTLY =
+export const WRITES_INDIRECTLY =
   /[(,] & \S+ \.|\. (?:Store|Add|Swap|CompareAndSwap|Decode|Unmarshal)\w* \(|\b(?:copy|delete) \(|& Raft \{/;
 const ENDS_TYPE = new Set(['\n', ';', ',', ')', ']', '}', '=', ':']);
 
 /**
  * Returns the edits for a file, and its functions. It accepts any tokens. `servers` is a pattern for the
  * types whose allocations are reported. In an application, the start of each function and every return
- * statement are marked too.
+ * statement are marked too. `writes` matches the statements that write without an assignment.
  */
 export function traceEdits(
   tokens: readonly Token[],
   servers = 'Raft',
   isApplication = false,
+  writes: RegExp = WRITES_INDIRECTLY,
 ): {
   readonly edits: readonly Edit[];
   readonly functions: readonly Declared[];
 } {
-  const walker = new Walker(tokens, servers, isApplication);
+  const walker = new Walker(tokens, servers, isApplication, writes);
   const functions: Declared[] = [];
   for (let i = 0; i < tokens.length; i++) {
     const { text, line } = tokens[i]!;
@@ -63,8 +64,15 @@ class Walker {
   private readonly tokens: readonly Token[];
   private readonly allocation: RegExp;
   private readonly isApplication: boolean;
+  private readonly writes: RegExp;
 
-  constructor(tokens: readonly Token[], servers = 'Raft', isApplication = false) {
+  constructor(
+    tokens: readonly Token[],
+    servers = 'Raft',
+    isApplication = false,
+    writes = WRITES_INDIRECTLY,
+  ) {
+    this.writes = writes;
     this.allocation = new RegExp(`^(?:& (?:${servers}) \\{|new \\( (?:${servers}) \\))`);
     this.isApplication = isApplication;
     this.tokens = tokens;
@@ -172,7 +180,7 @@ class Walker {
   /** Assignments to local variables, which are the most frequent, need no mark. */
   private writeMark(from: number, to: number): string {
     let isIndirect = false;
-    let writes = WRITES_INDIRECTLY.test(this.code(from, to));
+    let writes = this.writes.test(this.code(from, to));
     for (let i = from; i < to && !writes; i++) {
       const text = this.text(i);
       writes = isIndirect && (text === '=' || text === '++' || text === '--');

@@ -90,8 +90,11 @@ export async function buildTests(
   const overlayOf = (isWatched: boolean): ReadonlyMap<string, string> => {
     const edited = new Map(plain);
     for (const [path, text] of files)
-      edited.set(path, instrument(text, basename(path), setting, isWatched));
-    for (const name of isRecorded ? ['record.go', 'watch.go'] : []) {
+      edited.set(
+        path,
+        instrument(text, basename(path), setting, isWatched, dirname(path) === directory),
+      );
+    for (const name of isRecorded ? ['record.go', 'watch.go', 'clerk.go'] : []) {
       const text = readFileSync(shippedPath(`lab/native/guest/labrpc/${name}`), 'utf8');
       edited.set(join(network!, `raftsim_${name}`), text);
     }
@@ -130,6 +133,10 @@ export async function buildTests(
     courseTests: testTexts
       .filter((text, i) => roleOf(`${own?.Name}/${testFiles[i]}`, text, setting) === 'tester')
       .flatMap(testsIn),
+    testerFiles: [...files].flatMap(([path, text]) => {
+      const name = `${tokenise(text)[1]?.text}/${basename(path)}`;
+      return roleOf(name, text, setting) === 'tester' ? names.get(path)! : [];
+    }),
     timeoutMs:
       followsCourse(setting) && texts.some((text) => COURSE_LIMIT.test(text))
         ? COURSE_TIMEOUT_MS

@@ -16,7 +16,7 @@ import {
   type PrintedLine,
   type TestBuild,
 } from './index.ts';
-import { watchRun } from './timeline.ts';
+import { watchRun } from './watch.ts';
 
 /** The first build compiles Go's library. */
 jest.setTimeout(900_000);
@@ -25,6 +25,8 @@ const SERVICE = 'lab/native/testing/service';
 const VERDICTS = 'lab/native/testing/verdicts';
 const CODEC = 'lab/native/testing/codec';
 const COUNTER = 'lab/native/testing/daemons/src/counter';
+const STORE = 'lab/native/testing/daemons/src/store';
+const VERSIONS = 'lab/native/testing/daemons/src/versions';
 const ECHO = 'lab/native/testing/daemons/src/echo';
 
 /** `file:line`, for the line of a file in `directory` that ends with this comment. */
@@ -273,7 +275,7 @@ describeWithGo("a directory's own tests", () => {
 
     test('by its last changes, unless the run is another', async () => {
       const { hash } = await runTest(echo, 'TestApplies', 1n);
-      const id = { test: 'TestApplies', seed: 1n, hash };
+      const id = { test: 'TestApplies', seed: 1n, hash, kind: 'assertion' };
       const { changes } = await explainFailure(echo, id, signal);
       const commit = `S1 sets commitIndex from 2 to 4, at ${lineOf(ECHO, 'commit')} in Append`;
       expect(changes).toContainEqual(expect.stringContaining(commit));
@@ -306,13 +308,103 @@ describeWithGo("a directory's own tests", () => {
 
     test('by its last RPCs, whose recording keeps the hash', async () => {
       const { hash } = await runTest(echo, 'TestAsks', 1n);
-      const { rpcs } = await explainFailure(echo, { test: 'TestAsks', seed: 1n, hash }, signal);
+      const { rpcs } = await explainFailure(
+        echo,
+        { test: 'TestAsks', seed: 1n, hash, kind: 'assertion' },
+        signal,
+      );
       expect(rpcs.slice(1).map((line) => line.replaceAll(/\.\d+s/g, 's'))).toEqual([
         '0s S0 to S1: Ask{Term:1 Entries:[len 1]} => {Granted:true} (2 calls, until 1s)',
         '2s S0 to S1: Ask{Term:2 Entries:[len 1]} => {Granted:false}',
         '2s S0 to S2: Ask{Term:2 Entries:[len 0]} => no reply (the last of 3 such calls since 0s)',
         '3s client to S0: Ask{Term:0 Entries:[len 0]} => {Granted:false}',
       ]);
+    });
+  });
+
+  describe('a failure of a service', () => {
+    const builds = new Map<string, TestBuild>();
+    beforeAll(async () => {
+      for (const each of [STORE, VERSIONS]) builds.set(each, await buildTests(each));
+    });
+
+    /** The explanation of seed 1, without its headings and times. */
+    async function explain(directory: string, name: string) {
+      const service = builds.get(directory);
+      const { hash, failure } = await runTest(service, name, 1n);
+      const id = { test: name, seed: 1n, hash, kind: failure.kind };
+      const rows = await explainFailure(service, id, new AbortController().signal);
+      const bare = (line) => line.replaceAll(/(?: at )?\d+\.\d+s(?: to)? ?/g, '').trim();
+      return Object.fromEntries(
+        Object.entries(rows).map(([row, lines]) => [row, lines.slice(1).map(bare)]),
+      );
+    }
+
+    const STALE_READ = [
+      'clerk A: Put("colour", "red")',
+      'RPCs: S0 {Value:""}',
+      'clerk A: Put("colour", "blue")',
+      'RPCs: S0 {Value:"red"}',
+      'clerk A: Get("colour") => "red"',
+      'WRONG after the other answers; right would be "blue"',
+      'RPCs: S0 {Value:"red"}',
+    ];
+
+    test.each(['TestReadsStale', 'TestGoesOnForLong'])(
+      '%s is explained as it stood at the wrong answer, without other keys',
+      async (name) => {
+        const { answer, servers, changes } = await explain(STORE, name);
+        expect(answer).toEqual(STALE_READ);
+        expect(servers[0]).toMatch(/^S0: KVServer.values\["colour"]="blue" [^"]*"colour"]="red"/);
+        expect(changes.map((line) => line.replace(/ in .*/, ''))).toEqual([
+          `client returns "red" from Get("colour"), at ${lineOf(STORE, 'found')}`,
+          `S0 sets values["colour"] from "red" to "blue", at ${lineOf(STORE, 'put')}`,
+          `S0 sets cached["colour"] to "red", at ${lineOf(STORE, 'cache')}`,
+          `S0 sets values["colour"] to "red", at ${lineOf(STORE, 'put')}`,
+        ]);
+      },
+    );
+
+    test('a hang after a wrong answer shows both', async () => {
+      const { answer, changes } = await explain(STORE, 'TestHangsLater');
+      expect(answer).toEqual(STALE_READ);
+      expect(changes[0]).toContain('sets values["0"] from "8" to "9"');
+    });
+
+    test('a refusal that should have been ErrMaybe has the line of its return', async () => {
+      const { answer, changes } = await explain(VERSIONS, 'TestRefusesResend');
+      expect(answer.slice(0, 2)).toEqual([
+        'clerk A: Put("k", "a", 0) => ErrVersion',
+        'WRONG after the other answers; right would be OK, or ErrMaybe after a resend',
+      ]);
+      expect(changes[0]).toContain(`at ${lineOf(VERSIONS, 'refused')} in Put`);
+    });
+
+    test('a race has the pause that another goroutine has overtaken', async () => {
+      const { pauses } = await explain(STORE, 'TestLosesAppend');
+      const place = `${lineOf(STORE, 'between')} in Serve`;
+      expect(pauses).toContainEqual(
+        expect.stringMatching(`^S0 is paused for \\S+ ms, at ${place}.* change values\\["k"]$`),
+      );
+    });
+
+    test.each([
+      [STORE, 'TestNests'],
+      [STORE, 'TestDeletes'],
+      [STORE, 'TestBypassesClerk'],
+      [STORE, 'TestRestarts'],
+      [VERSIONS, 'TestSaysMaybe'],
+      [VERSIONS, 'TestStartsAgain'],
+    ])('no legal answer of %s is called wrong in %s', async (directory, name) => {
+      const { answer, changes } = await explain(directory, name);
+      expect(answer).toEqual([]);
+      expect(changes).not.toEqual([]);
+    });
+
+    test('the controller of 2025 is a client', async () => {
+      const { changes, servers } = await explain(VERSIONS, 'TestSaysMaybe');
+      expect(changes[0]).toMatch(/^client sets number from 0 to 1/);
+      expect(servers.join()).not.toContain('ShardCtrler');
     });
   });
 

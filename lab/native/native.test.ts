@@ -17,6 +17,7 @@ const BUILD: TestBuild = {
   race: true,
   tests: ['TestA'],
   timeoutMs: 1000,
+  testerFiles: ['../tester1/config.go'],
   names: { '/src/raft/raft.go': 'raft.go', '/src/tester1/config.go': '../tester1/config.go' },
 };
 
@@ -73,6 +74,23 @@ describe('the output of a run', () => {
     ).toMatchObject({
       failure: { kind: 'assertion', site: 'raft.go:5', message: 'no leader' },
     });
+  });
+
+  test("a hang lists the user's goroutines before the tester's, and first those that are awaited", () => {
+    const [own, tester] = ['/src/raft/raft.go', '/src/tester1/config.go'];
+    const waiting = (state, seconds, ...places) => {
+      const frames = places.map((place) => `m/raft.f\t${place}\n`).join('');
+      return record('goroutines', frames, state, '1', `${seconds}000000`, '0', '0', '');
+    };
+    const { failure } = verdictOf(
+      record('state', '1', '1', '180000000', '1') +
+        waiting('chan send', 180, `${tester}:1`) +
+        waiting('select', 180, `${own}:2`) +
+        waiting('sleep', 0, `${own}:3`) +
+        waiting('chan receive', 178, `${own}:4`, `${tester}:5`) +
+        record('stop', 'timeout'),
+    );
+    expect(failure.details.map((line) => /:(\d)/.exec(line)[1])).toEqual(['4', '2', '3', '1']);
   });
 
   test('a missed limit on speed is no verdict', () => {
@@ -146,6 +164,13 @@ describe('scheduling points', () => {
     const kill = 'package raft\nfunc (s *S) Kill() {\n}\n';
     expect(instrument(kill, 'raft.go', COURSE)).toContain('Settle()');
     expect(instrument(kill, 'raft.go', OTHER)).not.toContain('Settle()');
+  });
+
+  test('an atomic load is not watched as a write', () => {
+    const watched = (call) =>
+      instrument(`package raft\nfunc f() {\n\tz := atomic.${call}\n}\n`, 'raft.go', COURSE, true);
+    expect(watched('LoadInt32(&rf.dead)')).not.toContain('Wrote(');
+    expect(watched('AddInt32(&rf.dead, 1)')).toContain('Wrote(');
   });
 
   test('never stall the tester', () => {

@@ -231,7 +231,7 @@ export class RunReader {
 
   /** A tester often gives up on goroutines that block each other, before the runtime would. */
   private withBlocked(failure: TestFailure): TestFailure {
-    const blocked = describeBlocked(this.goroutines, this.build.names);
+    const blocked = describeBlocked(this.goroutines, this.build);
     return { ...failure, details: [...failure.details, ...blocked] };
   }
 
@@ -264,7 +264,7 @@ export class RunReader {
 
   private readStop(why: string): void {
     const timeUs = this.state.virtualUs;
-    const hang = explainHang(this.goroutines, this.build.names, timeUs, why);
+    const hang = explainHang(this.goroutines, this.build, timeUs, why);
     if (Object.hasOwn(LIMITS, why))
       this.limit = [LIMITS[why], ...hang.details.slice(0, 3)].join('; ');
     else this.failure ??= hang;

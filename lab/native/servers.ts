@@ -4,12 +4,19 @@ import { topicOfField } from '../../lib/values/raft-fields.ts';
 import { CLIENT } from './network.ts';
 import { inSeconds } from './rpcs.ts';
 import type { Timeline } from './timeline.ts';
+import type { KeyRelation } from './wrong-answer.ts';
 
 /** The characters that the fields of one line may take. */
 const ROOM = 220;
 
-/** Returns a heading, a line for each server, and one for what they have in common. Empty without servers. */
-export function describeServers({ actors, steps, network }: Timeline): readonly string[] {
+/**
+ * Returns a heading, a line for each server, and one for what they have in common. It is empty without
+ * servers. After a wrong answer, the fields of its key come first, and those of other keys are left out.
+ */
+export function describeServers(
+  { actors, steps, network }: Timeline,
+  keyOf: (path: string) => KeyRelation = () => 'none',
+): readonly string[] {
   // A restart replaces the earlier actor of the same type.
   const newest = new Map([...actors.values()].map((each) => [`${each.server} ${each.type}`, each]));
   const values = new Map([...newest.values()].map((actor) => [actor, new Map(actor.earlier)]));
@@ -21,7 +28,10 @@ export function describeServers({ actors, steps, network }: Timeline): readonly 
     .map(([server, own]) => ({
       name: network.hasCrashed(server) ? `${server} (crashed)` : server,
       fields: own.flatMap((actor) =>
-        listFields(values.get(actor)!, actor.type === 'Raft' ? '' : `${actor.type}.`),
+        listFields(
+          [...values.get(actor)!].filter(([path]) => keyOf(path) !== 'other'),
+          actor.type === 'Raft' ? '' : `${actor.type}.`,
+        ),
       ),
     }));
   if (servers.length === 0) return [];
@@ -33,13 +43,18 @@ export function describeServers({ actors, steps, network }: Timeline): readonly 
   ];
   return [
     `their fields as last recorded; the last event was at ${inSeconds(steps.at(-1)!.timeNs)}`,
-    ...lines.map(([name, fields]) => `${name}: ${fit(fields)}`).filter((line) => line !== 'all: '),
+    ...lines
+      .map(([name, fields]) => `${name}: ${fit(fields, keyOf)}`)
+      .filter((line) => line !== 'all: '),
   ];
 }
 
 /** Returns texts such as `currentTerm=2` and `nextIndex=[4 4 1]`. */
-function listFields(values: ReadonlyMap<string, string>, prefix: string): readonly string[] {
-  const present = [...values].filter(([path, text]) => text !== '' && path !== 'me');
+function listFields(
+  values: readonly (readonly [string, string])[],
+  prefix: string,
+): readonly string[] {
+  const present = values.filter(([path, text]) => text !== '' && path !== 'me');
   return [...groupBy(present, ([path]) => path.replace(/\[\d+\]$/, ''))].flatMap(([name, items]) =>
     items.every(([path], i) => path === `${name}[${i}]`)
       ? `${prefix}${name}=[${items.map(([, text]) => text).join(' ')}]`
@@ -47,16 +62,18 @@ function listFields(values: ReadonlyMap<string, string>, prefix: string): readon
   );
 }
 
-/** If there is no room for all fields, those that are recognised as Raft's are kept. */
-function fit(fields: readonly string[]): string {
+/** If there is no room for all fields, those that are recognised as Raft's are kept, and the entries of maps go. */
+function fit(fields: readonly string[], keyOf: (path: string) => KeyRelation): string {
+  const rank = (field: string): number => {
+    const path = field.split('=')[0]!;
+    if (keyOf(path) === 'same') return 0;
+    if (path.includes('[')) return 3;
+    return topicOfField(path) === null ? 2 : 1;
+  };
   let room = ROOM;
   const kept = fields
-    .toSorted((a, b) => Number(isOfRaft(b)) - Number(isOfRaft(a)))
+    .toSorted((a, b) => rank(a) - rank(b))
     .filter(({ length }) => (room -= length + 1) >= 0);
   const more = fields.length - kept.length;
   return [...kept, ...(more > 0 ? [`and ${more} more`] : [])].join(' ');
-}
-
-function isOfRaft(field: string): boolean {
-  return topicOfField(field.split('=')[0]!) !== null;
 }

@@ -2,7 +2,7 @@
  * Finds the edits that connect a solution of the course to guest/labrpc/watch.go. They do nothing
  * unless the run is watched, and no edit adds a line.
  */
-import { traceEdits } from '../../host/goroutines/trace-points.ts';
+import { traceEdits, WRITES_INDIRECTLY } from '../../host/goroutines/trace-points.ts';
 import { HOST } from '../../host/toolchain/scheduling-points.ts';
 import { closing, isOpening, type Edit, type Token } from '../../host/toolchain/tokens.ts';
 
@@ -16,6 +16,9 @@ const TAKES_ACTOR = new RegExp(
 const MAKES_ACTOR = new RegExp(`& (?:${ACTORS}) \\{|new \\( (?:${ACTORS}) \\)`);
 const HANDLER = /^func \([^)]*\) ([A-Z]\w*) \( (?!_ )(\w+) [^,]+ , (?!_ )(\w+) \* [^,]+ \)$/;
 const SAVE = /^func \( \w+ \* Persister \) Save\w* \( (\w+) /;
+
+/** The skeleton's `killed` passes the address of a field to an atomic load, which writes nothing. */
+const WRITES = new RegExp(`(?<!\\. Load\\w* )(?:${WRITES_INDIRECTLY.source})`);
 
 export function watchEdits(tokens: readonly Token[]): readonly Edit[] {
   const code = (from: number, to: number): string =>
@@ -31,7 +34,7 @@ export function watchEdits(tokens: readonly Token[]): readonly Edit[] {
     return [{ at: tokens[open]!.at + 1, length: 0, text: `if ${HOST}.Tracing {${call}};` }];
   });
   // The runtime reports sends, because a test may fail before the sender runs again.
-  const writes = isPersister ? [] : traceEdits(tokens, ACTORS).edits;
+  const writes = isPersister ? [] : traceEdits(tokens, ACTORS, false, WRITES).edits;
   return [...entries, ...writes.filter(({ text }) => !text.includes(`${HOST}.Sent(`))];
 }
 

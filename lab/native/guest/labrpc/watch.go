@@ -13,8 +13,12 @@ import (
 	"strings"
 )
 
-// Of a longer list only the end is compared, and of a larger map only the size.
-const raftsimMaxItems, raftsimMaxKeys, raftsimMaxNesting = 16, 32, 5
+// Of a longer list only the end is compared.
+const raftsimMaxItems, raftsimMaxNesting = 16, 5
+
+// Of a larger map only the size is compared. A service has an entry for each key and each clerk, and
+// changes much less often than its Raft.
+const raftsimMaxRaftKeys, raftsimMaxServiceKeys = 32, 256
 
 // A raftsimActor is a Raft, a service or a clerk.
 type raftsimActor struct {
@@ -35,13 +39,15 @@ var (
 	raftsimSites   = map[raftsimSite]string{}
 	raftsimNames   = map[reflect.Type][]string{}
 	raftsimBuffer  []byte
+	// raftsimMaxKeys is the limit for the actor that is being listed.
+	raftsimMaxKeys int
 )
 
 func init() {
 	runtime.Tracing = runtime.SimIsWatching()
 	runtime.SimMade, runtime.Enter, runtime.Wrote = raftsimBecome, raftsimEnter, raftsimWrote
 	runtime.Returns = func() { raftsimActed("return", nil) }
-	runtime.SimActed = raftsimActed
+	runtime.SimActed, runtime.Operates = raftsimActed, raftsimOperates
 }
 
 // raftsimHere says which actor and which stack the next record belongs to. A line other than 0
@@ -118,7 +124,10 @@ func raftsimCompare(kind string, line int, name string) {
 	// Iterating over a map draws random numbers.
 	defer runtime.SimBeginQuiet().End()
 	actor := raftsimActors[*runtime.SimActor()]
-	raftsimBuffer = raftsimBuffer[:0]
+	raftsimBuffer, raftsimMaxKeys = raftsimBuffer[:0], raftsimMaxServiceKeys
+	if actor.value.Type().Name() == "Raft" {
+		raftsimMaxKeys, raftsimHistory.hasRaft = raftsimMaxRaftKeys, true
+	}
 	raftsimList(make([]byte, 0, 128), actor.value, 0)
 	if bytes.Equal(raftsimBuffer, actor.fields) && kind == "change" {
 		return

@@ -69,6 +69,8 @@ type simState struct {
 	busySince int64
 	// actor is the Raft, service or clerk that it works for in a watched run, or 0.
 	actor int
+	// operation is the call of a clerk that it works for in a watched run, or 0.
+	operation int
 	// wants is the lock that it is taking, or nil.
 	wants any
 }
@@ -176,7 +178,8 @@ func simInit() {
 
 // simCreated prepares a new goroutine.
 func simCreated(gp, parent *g) {
-	gp.sim = simState{isOwn: !isSystemGoroutine(gp, false), thread: simThreads + 1, actor: parent.sim.actor}
+	gp.sim = simState{isOwn: !isSystemGoroutine(gp, false), thread: simThreads + 1}
+	gp.sim.actor, gp.sim.operation = parent.sim.actor, parent.sim.operation
 	if !simStarted || !gp.sim.isOwn {
 		return
 	}
