@@ -36,7 +36,9 @@ export function explainAnswer(found: WrongAnswer, timeline: Timeline): AnswerFac
   const { replies, answered } = timeline.operations.get(found.wrong.process)!;
   const server = replies.at(-1)?.call!.to;
   const ofService = since.filter(
-    ({ actor, changes }) =>
+    ({ kind, actor, changes, frames }) =>
+      // A function without a receiver, such as DPrintf, decides nothing by returning.
+      (kind !== 'return' || frames[0]?.function.startsWith('(') === true) &&
       actor?.server === server &&
       actor?.type !== 'Raft' &&
       (changes.length === 0 || changes.some(([path]) => keyOf(path) !== 'other')),
@@ -79,7 +81,7 @@ function relationTo({ wrong, otherKeys }: WrongAnswer): AnswerFacts['keyOf'] {
 function decisiveOperations({ wrong, right, needed }: WrongAnswer): readonly KeyOperation[] {
   const others = needed.filter(({ process }) => process !== wrong.process);
   const writes = others.filter(({ input }) => input.method !== 'Get');
-  const blamed = writes.filter((each) =>
+  const differing = writes.filter((each) =>
     wrong.input.method === 'Put'
       ? each.output?.[0] === OK &&
         Math.abs(Number(each.input.version) - Number(wrong.input.version)) <= 1
@@ -87,6 +89,14 @@ function decisiveOperations({ wrong, right, needed }: WrongAnswer): readonly Key
         right.length > 0 &&
         right.every((answer) => count(answer, each) !== count(wrong.output!, each)),
   );
+  // A test may reset a key and write the same values again.
+  const reset = writes.findLast(
+    ({ input, ended }) => input.method === 'Put' && ended < wrong.began,
+  );
+  const isRepeated = ({ input, ended }: KeyOperation): boolean =>
+    ended < (reset?.began ?? 0) &&
+    differing.some((later) => later.input.value === input.value && later.ended > reset!.began);
+  const blamed = differing.filter((each) => !isRepeated(each));
   const previous = writes.filter((each) => each.ended < wrong.began && !isRefused(each)).slice(-1);
   const reads = others.filter(({ input }) => input.method === 'Get').slice(-MAX_READS);
   const some = new Set([...(blamed.length > 0 ? blamed.slice(-MAX_WRITES) : previous), ...reads]);

@@ -7,6 +7,7 @@ package gob
 import (
 	"reflect"
 	"runtime"
+	"slices"
 	"unsafe"
 )
 
@@ -51,7 +52,9 @@ func (enc *Encoder) simRecallCommand(b *encBuffer, iv reflect.Value) bool {
 		runtime.SimCode(known.cost)
 		return true
 	}
-	types, isConstant := simTypesIn(iv, nil)
+	// Most commands have few types, and one that can change then costs no allocation.
+	var few [4]reflect.Type
+	types, isConstant := simTypesIn(iv, few[:0])
 	if !isConstant || !enc.simHasSent(types) {
 		return false
 	}
@@ -60,7 +63,7 @@ func (enc *Encoder) simRecallCommand(b *encBuffer, iv reflect.Value) bool {
 	defer func() { simIsLearning = false }()
 	enc.encodeInterface(b, iv)
 	if bytes := b.Bytes()[start:]; len(bytes) <= simMaxCommand {
-		*slot = &simCommand{words, types, append([]byte(nil), bytes...), runtime.SimCoding() - before}
+		*slot = &simCommand{words, slices.Clone(types), slices.Clone(bytes), runtime.SimCoding() - before}
 	}
 	return true
 }
@@ -81,12 +84,12 @@ func simTypesIn(v reflect.Value, types []reflect.Type) (_ []reflect.Type, isCons
 	case !v.CanInterface() || kind == reflect.Chan || kind == reflect.Func:
 		// Package gob does not send such a field.
 		return types, true
-	case userType(v.Type()).externalEnc != 0:
-		return nil, false
 	case kind == reflect.Interface && !v.IsNil():
 		return simTypesIn(v.Elem(), append(types, v.Elem().Type()))
 	case kind == reflect.Interface || kind == reflect.Map || kind == reflect.Slice || kind == reflect.Pointer:
-		return types, v.IsNil()
+		return types, v.IsNil() && userType(v.Type()).externalEnc == 0
+	case userType(v.Type()).externalEnc != 0:
+		return nil, false
 	case kind == reflect.Struct:
 		isConstant = true
 		for i := 0; isConstant && i < v.NumField(); i++ {

@@ -27,6 +27,12 @@ type raftsimActor struct {
 	fields []byte
 }
 
+// A raftsimStruct is what raftsimFieldsOf knows of a type.
+type raftsimStruct struct {
+	names   []string
+	isOther bool
+}
+
 type raftsimSite struct {
 	stack [10]uintptr
 	line  int
@@ -37,7 +43,7 @@ var (
 	raftsimActors  = []*raftsimActor{nil}
 	raftsimNumbers = map[interface{}]int{}
 	raftsimSites   = map[raftsimSite]string{}
-	raftsimNames   = map[reflect.Type][]string{}
+	raftsimStructs = map[reflect.Type]*raftsimStruct{}
 	raftsimBuffer  []byte
 	// raftsimMaxKeys is the limit for the actor that is being listed.
 	raftsimMaxKeys int
@@ -231,16 +237,21 @@ func raftsimListItems(path []byte, v reflect.Value, depth int) {
 func raftsimFieldsOf(t reflect.Type, depth int) []string {
 	const others = " Raft RSM KVServer ShardCtrler ShardMaster ShardKV Clerk Persister Logger "
 	const libraries = " sync log os context rand bufio testing labrpc tester1 "
-	library := t.PkgPath()[strings.LastIndexByte(t.PkgPath(), '/')+1:]
-	if depth > 0 && (strings.Contains(others, " "+t.Name()+" ") || strings.Contains(libraries, " "+library+" ")) {
+	known := raftsimStructs[t]
+	if known == nil {
+		library := t.PkgPath()[strings.LastIndexByte(t.PkgPath(), '/')+1:]
+		known = &raftsimStruct{isOther: strings.Contains(others, " "+t.Name()+" ") || strings.Contains(libraries, " "+library+" ")}
+		raftsimStructs[t] = known
+		for i := 0; i < t.NumField(); i++ {
+			name := "." + t.Field(i).Name
+			if t.PkgPath() == "sync/atomic" {
+				name = ""
+			}
+			known.names = append(known.names, name)
+		}
+	}
+	if depth > 0 && known.isOther {
 		return nil
 	}
-	for i := len(raftsimNames[t]); i < t.NumField(); i++ {
-		name := "." + t.Field(i).Name
-		if t.PkgPath() == "sync/atomic" {
-			name = ""
-		}
-		raftsimNames[t] = append(raftsimNames[t], name)
-	}
-	return raftsimNames[t]
+	return known.names
 }

@@ -25,6 +25,7 @@ func readStale(keys, later int) {
 	for i := range keys {
 		ck.Put(fmt.Sprint(i), "other")
 	}
+	ck.Put("colour", "blue")
 	ck.Put("colour", "red")
 	ck.Get("colour")
 	ck.Put("0", "another")
