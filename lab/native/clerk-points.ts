@@ -29,7 +29,7 @@ export function clerkEdits(tokens: readonly Token[]): readonly Edit[] {
     const begin = (name: string, values: string): Edit => ({
       at: tokens[open]!.at + 1,
       length: 0,
-      text: `var _line int; if ${HOST}.Tracing {defer ${HOST}.Operates("${name}", &_line, ${values})()};`,
+      text: `_raftsimLine := 0; if ${HOST}.Tracing {defer ${HOST}.Operates("${name}", &_raftsimLine, ${values})()};`,
     });
     if (method === undefined) return [begin('', 'nil')];
     if (args === null || args.includes('_')) return [begin(method, 'nil')];
@@ -62,7 +62,9 @@ function nameResults(
     const before = all.slice(0, i).findLast((each) => each.text !== '\n')?.text;
     return /^\w/.test(text) && (before === undefined || before === '(' || before === ',');
   });
-  const names = items.map((_, i) => (own === null || own[i] === '_' ? `_result${i}` : own[i]!));
+  const names = items.map((_, i) =>
+    own === null || own[i] === '_' ? `_raftsimResult${i}` : own[i]!,
+  );
   const edits = items.map(({ at, text }, i) => ({
     at,
     length: own === null ? 0 : text.length,
@@ -79,7 +81,7 @@ function returnEdits(tokens: readonly Token[], open: number): readonly Edit[] {
     const { text, at, line } = tokens[i]!;
     const literal = text === 'func' ? bodyOf(tokens, i) : null;
     if (literal !== null) i = closing(tokens, literal);
-    if (text === 'return') edits.push({ at, length: 0, text: `_line = ${line}; ` });
+    if (text === 'return') edits.push({ at, length: 0, text: `_raftsimLine = ${line}; ` });
   }
   return edits;
 }

@@ -3,9 +3,9 @@
  * Porcupine, so the history is that of the clerks' calls, which guest/labrpc/clerk.go records.
  */
 import { allowedAnswers } from '../../linearizability/allowed.ts';
-import { decide, LIMITS } from '../../linearizability/check.ts';
+import { decide, LIMITS, type Verdict } from '../../linearizability/check.ts';
 import type { Model, Operation } from '../../linearizability/model/operation.ts';
-import { smallest, upTo } from '../../linearizability/smallest.ts';
+import { upTo } from '../../linearizability/smallest.ts';
 import type { RunEvent } from './types.ts';
 
 /** A call of `Get`, `Put` or `Append`. Its strings are escaped as in Go, without the outer quotes. */
@@ -29,8 +29,8 @@ export interface WrongAnswer {
   readonly wrong: KeyOperation;
   /** Some of the answers that would have been right. */
   readonly right: readonly Answer[];
-  /** The operations on its key that are needed to show that, with all writes, in the order of their calls. */
-  readonly needed: readonly KeyOperation[];
+  /** The operations on its key up to its answer, in the order of their calls. */
+  readonly operations: readonly KeyOperation[];
   /** The other keys that the clerks have used. */
   readonly otherKeys: ReadonlySet<string>;
 }
@@ -59,7 +59,6 @@ const SERVICE: Model<State, Request, Answer> = {
   },
   exampleAnswers: (state, input) => [apply(state as State, input)[1]],
   part: ({ key }) => key,
-  // A refused Put counts too, because it was open until then, and others may have seen its effect.
   changes: ({ method }) => method !== 'Get',
 };
 
@@ -76,8 +75,8 @@ function answerOf({ method, version }: Request, results: readonly string[]): Ans
   return results[0] === REFUSED || results[0] === 'ErrNoKey' ? [REFUSED] : undefined;
 }
 
-/** One search takes about a second, and so many may follow each other. */
-const [SEARCH, MAX_SEARCHES] = [{ ...LIMITS, steps: 2_000_000 }, 16];
+/** All searches of a history share these steps, which take a few seconds at most. */
+const [STEPS, STEPS_PER_OPERATION] = [2_000_000, 100];
 
 export class History {
   private readonly operations = new Map<string, KeyOperation>();
@@ -108,26 +107,46 @@ export class History {
   /** Returns null if there is none, or if the search is undecided. */
   firstWrongAnswer(): WrongAnswer | null {
     const all = [...this.operations.values()];
-    let found: Omit<WrongAnswer, 'right' | 'otherKeys'> | null = null;
+    let steps = STEPS + STEPS_PER_OPERATION * all.length;
+    const search: Search = (some) => {
+      const result = decide(SERVICE, some, { ...LIMITS, steps });
+      steps -= result.steps;
+      return result;
+    };
+    let wrong: KeyOperation | null = null;
     // The checker names any key that has a wrong answer, so the history is cut until it has none.
-    for (let i = 0; i < MAX_SEARCHES; i++) {
-      const result = decide(SERVICE, found ? upTo(all, found.wrong.ended - 1) : all, SEARCH);
-      if (result.verdict === 'not-linearizable') {
-        const needed = smallest(SERVICE, result.part) as readonly KeyOperation[];
-        const answered = needed.filter(({ output }) => output !== undefined);
-        found = { needed, wrong: answered.reduce((a, b) => (b.ended > a.ended ? b : a)) };
-        continue;
-      }
-      if (found === null || showsOtherMeaning(found.wrong, all)) return null;
-      const { key } = found.wrong.input;
-      if (result.verdict === 'unknown' && result.open.includes(key)) return null;
-      const part = all.filter(({ input }) => input.key === key);
-      const right = allowedAnswers(SERVICE, part, found.wrong).allowed as readonly Answer[];
-      const otherKeys = new Set(all.flatMap(({ input }) => (input.key === key ? [] : input.key)));
-      return { ...found, right, otherKeys };
+    for (let result = search(all); result.verdict === 'not-linearizable';) {
+      const earlier = firstUnexplained(result.part.operations as KeyOperation[], search);
+      if (earlier === null) break;
+      wrong = earlier;
+      result = search(upTo(all, wrong.ended - 1));
     }
-    return null;
+    if (wrong === null || showsOtherMeaning(wrong, all)) return null;
+    const { key } = wrong.input;
+    const part = all.filter(({ input }) => input.key === key);
+    return {
+      wrong,
+      right: allowedAnswers(SERVICE, part, wrong).allowed as readonly Answer[],
+      operations: upTo(part, wrong.ended) as readonly KeyOperation[],
+      otherKeys: new Set(all.flatMap(({ input }) => (input.key === key ? [] : input.key))),
+    };
   }
+}
+
+type Search = (operations: readonly Operation[]) => Verdict;
+
+/** Bisects the answers of `part`, which is not linearizable. Returns null if a search is undecided. */
+function firstUnexplained(part: readonly KeyOperation[], search: Search): KeyOperation | null {
+  const answered = part.filter(({ output }) => output).sort((a, b) => a.ended - b.ended);
+  let [low, high] = [0, answered.length - 1];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    const { verdict } = search(upTo(part, answered[middle]!.ended));
+    if (verdict === 'unknown') return null;
+    if (verdict === 'linearizable') low = middle + 1;
+    else high = middle;
+  }
+  return answered[high]!;
 }
 
 /**

@@ -234,6 +234,7 @@ describeWithGo("a directory's own tests", () => {
     for (let seed = 1n; seed <= sized({ check: 8, nightly: 400 }); seed++)
       expect(await runTest(codec, 'TestShortcutsAgree', seed)).toMatchObject({ outcome: 'passed' });
     await printsOf(codec, 'TestKeepsNothing');
+    await printsOf(codec, 'TestEncodesUnexportedField');
   });
 
   describe('a failure is explained', () => {
@@ -342,7 +343,7 @@ describeWithGo("a directory's own tests", () => {
 
     const STALE_READ = [
       'clerk A: Put("colour", "red")',
-      'RPCs: S0 {Value:""}',
+      'RPCs: S0 {Value:"blue"}',
       'clerk A: Put("colour", "blue")',
       'RPCs: S0 {Value:"red"}',
       'clerk A: Get("colour") => "red"',
@@ -360,7 +361,7 @@ describeWithGo("a directory's own tests", () => {
           `client returns "red" from Get("colour"), at ${lineOf(STORE, 'found')}`,
           `S0 sets values["colour"] from "red" to "blue", at ${lineOf(STORE, 'put')}`,
           `S0 sets cached["colour"] to "red", at ${lineOf(STORE, 'cache')}`,
-          `S0 sets values["colour"] to "red", at ${lineOf(STORE, 'put')}`,
+          `S0 sets values["colour"] from "blue" to "red", at ${lineOf(STORE, 'put')}`,
         ]);
       },
     );
@@ -373,7 +374,7 @@ describeWithGo("a directory's own tests", () => {
 
     test('a refusal that should have been ErrMaybe has the line of its return', async () => {
       const { answer, changes } = await explain(VERSIONS, 'TestRefusesResend');
-      expect(answer.slice(0, 2)).toEqual([
+      expect(answer.slice(2, 4)).toEqual([
         'clerk A: Put("k", "a", 0) => ErrVersion',
         'WRONG after the other answers; right would be OK, or ErrMaybe after a resend',
       ]);
@@ -392,6 +393,8 @@ describeWithGo("a directory's own tests", () => {
       [STORE, 'TestNests'],
       [STORE, 'TestDeletes'],
       [STORE, 'TestBypassesClerk'],
+      [STORE, 'TestCallsHandler'],
+      [STORE, 'TestPanics'],
       [STORE, 'TestRestarts'],
       [VERSIONS, 'TestSaysMaybe'],
       [VERSIONS, 'TestStartsAgain'],

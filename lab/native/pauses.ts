@@ -17,16 +17,20 @@ export interface OvertakenPause {
 
 /**
  * Returns the last overtaken pause of each of a few lines. Those within the tested package come first,
- * because the Raft below a service has tests of its own, and then those with the most fields.
+ * because the Raft below a service has tests of its own, and then those with the most fields. Only
+ * the fields that `counts` accepts are considered.
  */
-export function overtakenPauses(steps: readonly TestStep[]): readonly OvertakenPause[] {
+export function overtakenPauses(
+  steps: readonly TestStep[],
+  counts: (path: string) => boolean = () => true,
+): readonly OvertakenPause[] {
   const overtaken = new Map<TestStep, readonly string[]>();
   for (const [i, pause] of steps.entries()) {
     if (pause.kind !== 'pause' || pause.frames.length === 0) continue;
     const paths = new Set<string>();
     for (let at = i + 1; at < steps.length && steps[at]!.timeNs < pause.untilNs!; at++)
       if (isOfSameServer(pause, steps[at]!))
-        for (const [path] of steps[at]!.changes) paths.add(path);
+        for (const [path] of steps[at]!.changes) if (counts(path)) paths.add(path);
     if (paths.size > 0) overtaken.set(pause, [...paths]);
   }
   return firstsBy([...overtaken.keys()].toReversed(), placeOf)

@@ -22,6 +22,12 @@ test('a server shows the fields of its newest start, and shared ones appear once
   ).toEqual(['S0: term=3 next=[4 5]', 'S1 (crashed): term=2 next[3]=1', 'all: vote=0']);
 });
 
+test('a map that has grown too large shows none of its earlier entries', () => {
+  expect(linesOf(['S0', { 'values["k"].Text': '"a"', values: '[len 300]' }])).toEqual([
+    'S0: values=[len 300]',
+  ]);
+});
+
 test("Raft's variables are kept if there is no room for all fields", () => {
   expect(linesOf(['S0', { notes: 'x'.repeat(300), term: '3' }])).toEqual(['S0: term=3 and 1 more']);
 });

@@ -54,7 +54,13 @@ function listFields(
   values: readonly (readonly [string, string])[],
   prefix: string,
 ): readonly string[] {
-  const present = values.filter(([path, text]) => text !== '' && path !== 'me');
+  const texts = new Map(values);
+  // A map that has grown too large has a text of its own, and its entries are outdated.
+  const isOutdated = (path: string): boolean =>
+    [...path.matchAll(/\[/g)].some(({ index }) => texts.get(path.slice(0, index)));
+  const present = values.filter(
+    ([path, text]) => text !== '' && path !== 'me' && !isOutdated(path),
+  );
   return [...groupBy(present, ([path]) => path.replace(/\[\d+\]$/, ''))].flatMap(([name, items]) =>
     items.every(([path], i) => path === `${name}[${i}]`)
       ? `${prefix}${name}=[${items.map(([, text]) => text).join(' ')}]`

@@ -2,12 +2,13 @@
 import { abridge } from '../../lib/arrays.ts';
 import { lastChanges } from './changes.ts';
 import { OK, REFUSED, type Answer, type KeyOperation, type WrongAnswer } from './history.ts';
+import { CLIENT } from './network.ts';
 import { overtakenPauses, type OvertakenPause } from './pauses.ts';
 import { inSeconds } from './rpcs.ts';
 import { cut, MAX_TEXT, type TestStep, type Timeline } from './timeline.ts';
 
-/** So many writes, reads, outcomes of an operation's RPCs, and lines of the service are listed. */
-const [MAX_WRITES, MAX_READS, MAX_REPLIES, MAX_CHANGES] = [3, 2, 4, 8];
+/** So many writes, outcomes of an operation's RPCs, and lines of the service are listed. */
+const [MAX_WRITES, MAX_REPLIES, MAX_CHANGES] = [3, 4, 8];
 
 /** A long value is shown from so far before its first difference from the right one. */
 const CONTEXT = 16;
@@ -34,13 +35,15 @@ export function explainAnswer(found: WrongAnswer, timeline: Timeline): AnswerFac
   const sinceNs = timeline.operations.get(shown[0]!.process)!.asked.timeNs;
   const since = timeline.steps.filter(({ timeNs }) => timeNs >= sinceNs);
   const { replies, answered } = timeline.operations.get(found.wrong.process)!;
+  // The RPCs of a clerk that sends through another goroutine are unknown.
   const server = replies.at(-1)?.call!.to;
   const ofService = since.filter(
     ({ kind, actor, changes, frames }) =>
       // A function without a receiver, such as DPrintf, decides nothing by returning.
       (kind !== 'return' || frames[0]?.function.startsWith('(') === true) &&
-      actor?.server === server &&
-      actor?.type !== 'Raft' &&
+      actor !== null &&
+      (server === undefined ? actor.server !== CLIENT : actor.server === server) &&
+      actor.type !== 'Raft' &&
       (changes.length === 0 || changes.some(([path]) => keyOf(path) !== 'other')),
   );
   // One line may write a value twice, so these are listed beside the last change of each line.
@@ -59,7 +62,7 @@ export function explainAnswer(found: WrongAnswer, timeline: Timeline): AnswerFac
       ...describeOperations(found, shown, timeline),
     ],
     changes: [answered!, ...ofService.filter((step) => chosen.has(step)).toReversed()],
-    pauses: overtakenPauses(since),
+    pauses: overtakenPauses(since, (path) => keyOf(path) !== 'other'),
     keyOf,
   };
 }
@@ -75,11 +78,11 @@ function relationTo({ wrong, otherKeys }: WrongAnswer): AnswerFacts['keyOf'] {
 }
 
 /**
- * Every write is needed, because each is part of the later values or versions. The decisive ones are
- * those that the answer holds more or less often than a right one, or whose version is next to its own.
+ * Every write is part of the later values or versions. The decisive ones are those that the answer holds
+ * more or less often than a right one, or whose version is next to its own.
  */
-function decisiveOperations({ wrong, right, needed }: WrongAnswer): readonly KeyOperation[] {
-  const others = needed.filter(({ process }) => process !== wrong.process);
+function decisiveOperations({ wrong, right, operations }: WrongAnswer): readonly KeyOperation[] {
+  const others = operations.filter(({ process }) => process !== wrong.process);
   const writes = others.filter(({ input }) => input.method !== 'Get');
   const differing = writes.filter((each) =>
     wrong.input.method === 'Put'
@@ -98,9 +101,19 @@ function decisiveOperations({ wrong, right, needed }: WrongAnswer): readonly Key
     differing.some((later) => later.input.value === input.value && later.ended > reset!.began);
   const blamed = differing.filter((each) => !isRepeated(each));
   const previous = writes.filter((each) => each.ended < wrong.began && !isRefused(each)).slice(-1);
-  const reads = others.filter(({ input }) => input.method === 'Get').slice(-MAX_READS);
-  const some = new Set([...(blamed.length > 0 ? blamed.slice(-MAX_WRITES) : previous), ...reads]);
-  return needed.filter((each) => some.has(each) || each.process === wrong.process);
+  // A write that had not returned by then counts only because a read had seen it.
+  const isCertain =
+    blamed.length > 0 &&
+    blamed.every(({ began, ended }) => ended < wrong.began || began > wrong.began);
+  const reads = others
+    .filter(({ input, ended }) => !isCertain && input.method === 'Get' && ended < wrong.ended)
+    .sort((a, b) => a.ended - b.ended);
+  const lastBefore = reads.findLast(({ ended }) => ended < wrong.began);
+  const some = new Set([
+    ...(blamed.length > 0 ? blamed.slice(-MAX_WRITES) : previous),
+    lastBefore ?? reads.at(-1),
+  ]);
+  return operations.filter((each) => some.has(each) || each.process === wrong.process);
 }
 
 /** How often the value that `write` has written occurs in an answer. */
@@ -131,7 +144,7 @@ function describeOperations(
       ? 'OK, or ErrMaybe after a resend'
       : tell(wrong, answer.slice(0, wrong.output!.length)),
   );
-  const verdict = `  WRONG after the other answers${right.length === 0 ? '' : `; right would be ${abridge(rightTexts, 2)}`}`;
+  const verdict = `  WRONG after the other answers${right.length === 0 ? '' : `; right would be ${abridge([...new Set(rightTexts)], 2)}`}`;
   return shown.flatMap((each) => {
     const { asked, answered, results, replies } = operations.get(each.process)!;
     const end = answered === undefined ? 'later' : inSeconds(answered.timeNs);
@@ -140,7 +153,7 @@ function describeOperations(
     return [
       `${inSeconds(asked.timeNs)} to ${end} clerk ${clerk}: ${asked.text}${answer}`,
       ...(each.process === wrong.process ? [verdict] : []),
-      `  ${describeReplies(replies)}`,
+      ...(replies.length === 0 ? [] : [`  RPCs: ${describeReplies(replies)}`]),
     ];
   });
 }
@@ -152,5 +165,5 @@ function describeReplies(replies: readonly TestStep[]): string {
   );
   const more = texts.length - (MAX_REPLIES - 1);
   if (more > 1) texts.splice(1, more, `${more} more`);
-  return texts.length === 0 ? 'no RPC has returned' : `RPCs: ${texts.join('; ')}`;
+  return texts.join('; ');
 }

@@ -38,7 +38,7 @@ var (
 
 // simRecallCommand writes what encodeInterface would write, and reports whether it has done so.
 func (enc *Encoder) simRecallCommand(b *encBuffer, iv reflect.Value) bool {
-	if !SimShortcuts || simIsLearning || iv.IsNil() || enc.err != nil {
+	if !SimShortcuts || simIsLearning || iv.IsNil() || !iv.CanInterface() || enc.err != nil {
 		return false
 	}
 	value := iv.Interface()

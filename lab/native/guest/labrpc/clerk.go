@@ -67,6 +67,14 @@ func raftsimOperationOfCall() string {
 	return strconv.Itoa(operation)
 }
 
+// raftsimEntersService is called by raftsimEnter for a goroutine that begins to work for a service.
+func raftsimEntersService() {
+	if *runtime.SimOperation() == raftsimNoOperation && !raftsimHistory.hasEnded {
+		_, caller, _, _ := runtime.Caller(3)
+		raftsimHistory.hasEnded = strings.HasSuffix(caller, "_test.go")
+	}
+}
+
 // raftsimOperates begins a method of a clerk, or with an empty name its constructor. It returns what
 // ends it. results are pointers, and line will be that of the return statement.
 func raftsimOperates(method string, line *int, args []interface{}, results ...interface{}) func() {
@@ -92,8 +100,7 @@ func raftsimOperates(method string, line *int, args []interface{}, results ...in
 		raftsimRecordOperation("ask", 0, method, args)
 	}
 	return func() {
-		// A method with results that has reached no return statement is panicking.
-		if *current > 0 && (*line != 0 || len(results) == 0) {
+		if *current > 0 && !runtime.SimIsUnwinding() {
 			// The course gives the result of Append a meaning only for the single server.
 			if method == "Append" && h.hasRaft {
 				results = nil

@@ -101,6 +101,11 @@ func raftsimEnter(pointer interface{}, method string, args, reply interface{}) f
 	if pointer != nil {
 		raftsimBecome(pointer)
 	}
+	if outer == 0 && *current != 0 && method != "Kill" {
+		if name := raftsimActors[*current].value.Type().Name(); name == "KVServer" || name == "ShardKV" {
+			raftsimEntersService()
+		}
+	}
 	if method != "" && outer != *current && runtime.SimIsRecording() {
 		raftsimHere(0)
 		id = strconv.FormatUint(raftsimHandlers, 10)

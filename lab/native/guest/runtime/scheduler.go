@@ -123,6 +123,8 @@ var (
 	simDeadline int64
 	simSwitches uint64
 	simHash     uint64
+	// simChannels counts the channels that were made.
+	simChannels uintptr
 
 	simUser, simMaps, simNames SimStream
 	// SimCrypto feeds crypto/rand.

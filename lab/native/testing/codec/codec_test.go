@@ -100,6 +100,8 @@ func agree[T any](t *testing.T, action func() T) T {
 		result := action()
 		return result, runtime.SimCoding() - before
 	}
+	// Go 1.24 iterates over a map when it first meets a type.
+	measure(false)
 	plain, plainCost := measure(false)
 	short, shortCost := measure(true)
 	if !reflect.DeepEqual(plain, short) || plainCost != shortCost {
@@ -179,4 +181,9 @@ func TestKeepsNothing(t *testing.T) {
 	if after := heap().HeapAlloc; after > before+1<<20 {
 		t.Fatalf("the heap has grown from %d to %d bytes", before, after)
 	}
+}
+
+func TestEncodesUnexportedField(t *testing.T) {
+	holder := struct{ log []Entry }{[]Entry{{Command: 1}, {Command: 2}}}
+	agree(t, func() error { return gob.NewEncoder(new(bytes.Buffer)).EncodeValue(reflect.ValueOf(holder).Field(0)) })
 }

@@ -54,10 +54,7 @@ func (ck *Clerk) call(method, key, value string) string {
 }
 
 func (ck *Clerk) Get(key string) (value string) {
-	if value = ck.call("Get", key, ""); value != "" {
-		return // found
-	}
-	return ""
+	return ck.call("Get", key, "") // found
 }
 
 func (ck *Clerk) Put(key, value string) { ck.call("Put", key, value) }

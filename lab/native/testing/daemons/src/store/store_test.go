@@ -9,8 +9,10 @@ import (
 	"example.com/daemons/labrpc"
 )
 
+var kv *KVServer
+
 func start(network *labrpc.Network, cached map[string]string) *labrpc.ClientEnd {
-	kv := &KVServer{values: map[string]string{}, cached: cached}
+	kv = &KVServer{values: map[string]string{}, cached: cached}
 	network.AddServer(0, &labrpc.Server{Handle: func(args, reply interface{}) {
 		kv.Serve(args.(*Request), reply.(*Reply))
 	}})
@@ -94,6 +96,14 @@ func TestBypassesClerk(t *testing.T) {
 	failAfter(t, func(_ *labrpc.Network, ck *Clerk) {
 		ck.end.Call("KVServer.Serve", &Request{"Put", "k", "b"}, &Reply{})
 	})
+}
+
+func TestCallsHandler(t *testing.T) {
+	failAfter(t, func(*labrpc.Network, *Clerk) { kv.Serve(&Request{"Put", "k", "b"}, &Reply{}) })
+}
+
+func TestPanics(t *testing.T) {
+	failAfter(t, func(_ *labrpc.Network, ck *Clerk) { ck.end = nil })
 }
 
 func TestRestarts(t *testing.T) {
