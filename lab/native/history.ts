@@ -81,6 +81,8 @@ const [STEPS, STEPS_PER_OPERATION] = [2_000_000, 100];
 export class History {
   private readonly operations = new Map<string, KeyOperation>();
   private position = 0;
+  /** The steps of all searches so far. */
+  private steps = 0;
 
   /** Ignores the events of other kinds. */
   add({ kind, fields }: RunEvent): void {
@@ -107,10 +109,10 @@ export class History {
   /** Returns null if there is none, or if the search is undecided. */
   firstWrongAnswer(): WrongAnswer | null {
     const all = [...this.operations.values()];
-    let steps = STEPS + STEPS_PER_OPERATION * all.length;
+    const budget = STEPS + STEPS_PER_OPERATION * all.length;
     const search: Search = (some) => {
-      const result = decide(SERVICE, some, { ...LIMITS, steps });
-      steps -= result.steps;
+      const result = decide(SERVICE, some, { ...LIMITS, steps: budget - this.steps });
+      this.steps += result.steps;
       return result;
     };
     let wrong: KeyOperation | null = null;

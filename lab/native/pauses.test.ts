@@ -38,3 +38,12 @@ test('four lines are listed: those of the tested package, and then those with th
   const lines = pauses.flatMap((place, i) => [`${i} 0 ${place} 20`, `${i} 0 kv.go:9 field${i}`]);
   expect(pausesIn(...lines).map((line) => /go:(\d)/.exec(line)[1])).toEqual(['5', '1', '2', '3']);
 });
+
+test('a service without the field `me` belongs to the server that the tester adds next', () => {
+  const timeline = new Timeline({ names: {}, isCourse: true, testerFiles: [] });
+  const add = (kind, ...fields) => timeline.add({ kind, timeNs: 0, fields });
+  add('here', '1', '', '0', '');
+  add('made', 'ShardKV');
+  add('server', 'server-101-2');
+  expect(timeline.actors.get('1').server).toBe('S101.2');
+});

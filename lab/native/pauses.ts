@@ -13,29 +13,40 @@ export interface OvertakenPause {
   readonly pause: TestStep;
   /** The fields of its server that changed while it lasted. */
   readonly fields: readonly string[];
+  /** So many of them, the first, are not those of its Raft. */
+  readonly ofService: number;
 }
 
 /**
  * Returns the last overtaken pause of each of a few lines. Those within the tested package come first,
- * because the Raft below a service has tests of its own, and then those with the most fields. Only
- * the fields that `counts` accepts are considered.
+ * because the Raft below a service has tests of its own, and then those with the most fields of the
+ * service and in all. Only the fields that `counts` accepts are considered.
  */
 export function overtakenPauses(
   steps: readonly TestStep[],
   counts: (path: string) => boolean = () => true,
 ): readonly OvertakenPause[] {
-  const overtaken = new Map<TestStep, readonly string[]>();
+  const overtaken = new Map<TestStep, OvertakenPause>();
   for (const [i, pause] of steps.entries()) {
     if (pause.kind !== 'pause' || pause.frames.length === 0) continue;
-    const paths = new Set<string>();
-    for (let at = i + 1; at < steps.length && steps[at]!.timeNs < pause.untilNs!; at++)
-      if (isOfSameServer(pause, steps[at]!))
-        for (const [path] of steps[at]!.changes) if (counts(path)) paths.add(path);
-    if (paths.size > 0) overtaken.set(pause, [...paths]);
+    const [ofService, ofRaft] = [new Set<string>(), new Set<string>()];
+    for (let at = i + 1; at < steps.length && steps[at]!.timeNs < pause.untilNs!; at++) {
+      const step = steps[at]!;
+      if (!isOfSameServer(pause, step)) continue;
+      for (const [path] of step.changes)
+        if (counts(path)) (step.actor!.type === 'Raft' ? ofRaft : ofService).add(path);
+    }
+    const fields = [...new Set([...ofService, ...ofRaft])];
+    if (fields.length > 0) overtaken.set(pause, { pause, fields, ofService: ofService.size });
   }
   return firstsBy([...overtaken.keys()].toReversed(), placeOf)
-    .map((pause) => ({ pause, fields: overtaken.get(pause)! }))
-    .sort((a, b) => Number(isTested(b)) - Number(isTested(a)) || b.fields.length - a.fields.length)
+    .map((pause) => overtaken.get(pause)!)
+    .sort(
+      (a, b) =>
+        Number(isTested(b)) - Number(isTested(a)) ||
+        b.ofService - a.ofService ||
+        b.fields.length - a.fields.length,
+    )
     .slice(0, MAX_PAUSES);
 }
 

@@ -1,5 +1,4 @@
 /** Describes a wrong answer: the operations that contradict it, their RPCs, and what its service did. */
-import { abridge } from '../../lib/arrays.ts';
 import { lastChanges } from './changes.ts';
 import { OK, REFUSED, type Answer, type KeyOperation, type WrongAnswer } from './history.ts';
 import { CLIENT } from './network.ts';
@@ -9,6 +8,8 @@ import { cut, MAX_TEXT, type TestStep, type Timeline } from './timeline.ts';
 
 /** So many writes, outcomes of an operation's RPCs, and lines of the service are listed. */
 const [MAX_WRITES, MAX_REPLIES, MAX_CHANGES] = [3, 4, 8];
+
+const MAX_RIGHT = 2;
 
 /** A long value is shown from so far before its first difference from the right one. */
 const CONTEXT = 16;
@@ -144,7 +145,7 @@ function describeOperations(
       ? 'OK, or ErrMaybe after a resend'
       : tell(wrong, answer.slice(0, wrong.output!.length)),
   );
-  const verdict = `  WRONG after the other answers${right.length === 0 ? '' : `; right would be ${abridge([...new Set(rightTexts)], 2)}`}`;
+  const verdict = `  WRONG after the other answers${right.length === 0 ? '' : `; right would be ${[...new Set(rightTexts)].slice(0, MAX_RIGHT).join(' or ')}`}`;
   return shown.flatMap((each) => {
     const { asked, answered, results, replies } = operations.get(each.process)!;
     const end = answered === undefined ? 'later' : inSeconds(answered.timeNs);
