@@ -7,6 +7,8 @@
  *     bench/own-tests.ts loop DIR TEST RUNS  the failures in a loop of go test, and its time
  *     bench/own-tests.ts repeat DIR TEST     the hashes of one seed in 100 runs, eight at a time
  *     bench/own-tests.ts cost DIR            the virtual cost of code against its processor time
+ *     bench/own-tests.ts rate DIR PART SEEDS REVISION
+ *                                            the tests per CPU second of go test and of two versions
  *
  * `suite` and `find` run dist/, so `npm run build` comes first.
  */
@@ -19,6 +21,7 @@ import { runGo, type GoContext } from '../host/toolchain/go.ts';
 import { buildTests, runTest } from '../lab/native/index.ts';
 import { findLayout } from '../lab/native/layout.ts';
 import { policyOf } from '../lab/native/policy.ts';
+import { buildRevision, buildWorkingTree } from './revision.ts';
 
 const CORES = availableParallelism();
 
@@ -162,7 +165,42 @@ async function calibration(source: string): Promise<void> {
   print('cost', { virtualS, cpuS, ratio: virtualS / cpuS });
 }
 
-async function dispatch([mode, source = '', test = '', runs = '100']: string[]) {
+const PAIRS = 3;
+
+/** Times whole commands with warm builds. Their reports must have the same hash. */
+async function rate(source: string, folder: string, part: string, seeds: number, revision: string) {
+  const tests = (await buildTests(source)).tests.filter((name) => name.includes(part));
+  const words = ['lab', ...tests, '--own-tests', '--peer', realpathSync(source), '--jobs', '1'];
+  const sides = [buildRevision(revision), buildWorkingTree()].map(({ directory }) => {
+    const lab = [process.execPath, join(directory, 'dist/cli/main.js'), ...words, '--seeds'];
+    return { run: (last: number) => measure([...lab, `1..${last}`], folder), costs: [] as Cost[] };
+  });
+  for (const { run } of sides) await run(1);
+  for (let pair = 0; pair < PAIRS; pair++)
+    for (const { run, costs } of pair % 2 === 0 ? sides : sides.toReversed())
+      costs.push(await run(seeds));
+  const [old, now] = [sides[0]!.costs, sides[1]!.costs];
+  const all = [...old, ...now];
+  const rateOf = (costs: readonly Cost[]): number =>
+    (PAIRS * seeds * tests.length) / total(costs, 'cpuS');
+  print(`lab ${part}`, {
+    passed: all.every(({ passed }) => passed),
+    hashes: [...new Set(all.map(({ output }) => /Hash +(\w+)/.exec(output)?.[1]))],
+    ratios: now.map(({ cpuS }, i) => round(cpuS / old[i]!.cpuS)),
+    [`${revision}PerS`]: rateOf(old),
+    perS: rateOf(now),
+  });
+  const native = nativeTests(source, folder);
+  const real = await inParallel(tests.length, OVERLAP, (i) => native(`-test.run=^${tests[i]}$`));
+  const passed = real.every((each) => each.passed);
+  print('go test', {
+    passed,
+    perS: tests.length / total(real, 'cpuS'),
+    wallS: total(real, 'wallS'),
+  });
+}
+
+async function dispatch([mode, source = '', test = '', runs = '100', revision = '']: string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-bench-'));
   try {
     if (mode === 'suite') await suite(source, folder);
@@ -170,7 +208,8 @@ async function dispatch([mode, source = '', test = '', runs = '100']: string[]) 
     else if (mode === 'loop') await loop(source, folder, test, Number(runs));
     else if (mode === 'repeat') await repeat(source, test);
     else if (mode === 'cost') await calibration(source);
-    else throw new Error('expected suite, find, loop, repeat or cost, and a directory');
+    else if (mode === 'rate') await rate(source, folder, test, Number(runs), revision);
+    else throw new Error('expected suite, find, loop, repeat, cost or rate, and a directory');
   } finally {
     rmSync(folder, { recursive: true });
   }
