@@ -43,3 +43,19 @@ test('a word that is longer than a line, such as a path, gains no spaces', () =>
   const lines = wrapBelow(`thrown in a file at ${path}`, 2, 40).slice(1);
   expect(lines.map((line) => line.trim()).join('')).toBe(path);
 });
+
+test('a location is never cut, whatever precedes it', () => {
+  const [before, depth, width] = [fc.nat(40), fc.nat(20), fc.integer({ min: 30, max: 100 })];
+  fc.assert(
+    fc.property(before, depth, width, (words, folders, columns) => {
+      const location = `${'/folder'.repeat(folders)}/raft.ts:24:7`;
+      const lines = wrapRow(
+        '  Cause      ',
+        `${'word '.repeat(words)}${location} in vote`,
+        columns,
+      );
+      expect(lines.flatMap((line) => line.split(' '))).toContain(location);
+      expect(lines.filter((line) => line.length > columns && !line.endsWith(location))).toEqual([]);
+    }),
+  );
+});

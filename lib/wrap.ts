@@ -8,13 +8,24 @@ export const REPORT_COLUMNS = 100;
 /** The minimum width of a wrapped column. */
 const MIN_COLUMN_WIDTH = 24;
 
-/** Splits text into one or more lines of at most `width` characters, at spaces if possible. */
+/** A word such as `src/raft.ts:24`, which a terminal or an editor can open only in one piece. */
+const LOCATION = /\.\w+:\d/;
+
+/**
+ * Splits text into one or more lines of at most `width` characters, at spaces if possible. Only a line that
+ * ends with a location may be longer.
+ */
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let rest = text;
   while (rest.length > width) {
     const space = rest.lastIndexOf(' ', width);
-    const cut = space > width / 3 ? space : width;
+    const end = `${rest} `.indexOf(' ', width);
+    const word = rest.slice(space + 1, end);
+    const isAfterText = rest.slice(0, Math.max(space, 0)).trim() !== '';
+    const startsLine = isAfterText && (space > width / 3 || word.length <= width);
+    const cut = startsLine ? space : LOCATION.test(word) ? end : width;
+    if (cut === rest.length) break;
     lines.push(rest.slice(0, cut).trimEnd());
     rest = rest.slice(cut).trimStart();
   }

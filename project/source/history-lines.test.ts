@@ -279,7 +279,7 @@ describe('the history of a stall', () => {
     expect(
       lines(led().ask(1, READ, asks).deliver(1, 2, replies).deliver(2, 1).stall('not-read'), NOTES),
     ).toEqual([
-      '#1 receives a request: read: sends Append to n2 < a < b < c',
+      '#1 receives a request: read: sends Append to n2 < a < b < c < d',
       '#1 (after leads returned true) < leads',
       '#2 receives Append from n1: sends Ack to n1 < reply',
       '#3 receives Ack from n2: sends nothing < handle',
@@ -297,7 +297,7 @@ describe('the history of a stall', () => {
         NOTES,
       ),
     ).toEqual([
-      '#1 receives a request: read: commit 0 -> 1 < a < b < c',
+      '#1 receives a request: read: commit 0 -> 1 < a < b < c < d',
       '#1 sends Append to n2 < a',
       '#1 (after leads returned true) < leads',
       '#2 receives Append from n1: sends Ack to n1 < reply',
@@ -309,7 +309,7 @@ describe('the history of a stall', () => {
       it.fire(1, { does: [send(2, 'Append'), setTimer('main')] }).deliver(1, 2),
     );
     expect(lines(run.stall(''), NOTES)).toEqual([
-      '#1 main timer fires: sends Append to n2 < a < b < c',
+      '#1 main timer fires: sends Append to n2 < a < b < c < d',
       '#2 receives Append from n1: sends nothing < handle',
     ]);
   });

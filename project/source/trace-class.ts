@@ -16,7 +16,7 @@ import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { ClassTracer, kindOfInput } from './class-tracer.ts';
 import type { SourceText } from './source-text.ts';
-import { notesInError, type TracedNote } from './traced-notes.ts';
+import { needsLaterInputs, notesInError, type TracedNote } from './traced-notes.ts';
 
 /** The callers of a task are known if it began at most this many events of its server earlier. */
 const FOLLOWED_EVENTS = 40;
@@ -117,12 +117,15 @@ export function traceClass(
   listsLines = false,
 ): Map<number, TracedNote[]> {
   const notes = new Map(events.map((number) => [number, [] as TracedNote[]]));
+  const first = new ClassTracer(text, fields, listsLines);
+  if (needsLaterInputs(recording))
+    repeat(recording, first, recording.events.slice(0, FOLLOWED_EVENTS).keys(), new Map());
   // A `show` that saves or draws random numbers changes the run, so the later events get a new one.
   for (let left = [...notes]; left.length > 0;) {
     const followed = left.flatMap(([number]) => eventsUpTo(recording, number, FOLLOWED_EVENTS));
-    const end =
-      repeat(recording, new ClassTracer(text, fields, listsLines), followed, new Map(left)) ??
-      Infinity;
+    const tracer = new ClassTracer(text, fields, listsLines);
+    tracer.inputs = new Map(first.inputs);
+    const end = repeat(recording, tracer, followed, new Map(left)) ?? Infinity;
     const later = left.filter(([number]) => number > end);
     left = later.length < left.length ? later : [];
   }

@@ -98,17 +98,19 @@ test('a routine exchange is folded, unlike a crash, a late message and an event 
   ).toEqual(['#0  n1', '#2  n2', '#4  n1']);
 });
 
-test('a list of more than sixty rows says which events it leaves to --verbose', () => {
-  const events = Array.from({ length: 100 }, (_, event) => ({
+test.each([
+  [60, true, 60],
+  [61, true, 21],
+  [22, false, 21],
+])('of %i rows, where it is %s that the run has shrunk, %i remain', (length, hasShrunk, rows) => {
+  const events = Array.from({ length }, (_, event) => ({
     event,
     sentences: ['acts'],
     isMajor: true,
   }));
-  const lines = printBrief({ events }, { kept: new Set() }, 100);
-  expect([lines.length, ...lines.slice(19, 22)]).toEqual([
-    60,
-    '  #19  acts',
-    '  #20  to #60 are listed by --verbose',
-    '  #61  acts',
-  ]);
+  const lines = printBrief({ events }, { kept: new Set(), hasShrunk }, 100);
+  expect(lines).toHaveLength(rows);
+  expect(lines[7]).toBe(
+    rows === length ? '   #7  acts' : `   #7  to #${length - 14} are listed by --verbose`,
+  );
 });

@@ -2,6 +2,7 @@
  * Describes faults, interventions, and the reasons why a decision does not apply. Traces store some
  * of this text; see exports/trace/notes.ts before changing it.
  */
+import { withoutExitAdvice } from '../../lib/notes.ts';
 import type { DiskFault } from '../../contract/disk-faults.ts';
 import type { DiskError } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -35,7 +36,7 @@ export function describeNote(note: Note): string {
       return describeIntervention(note.action);
     case 'threw': {
       const { node, error, place } = note;
-      return `n${node} throws ${error}${place === '' ? '' : `, at ${place}`}`;
+      return `n${node} throws ${withoutExitAdvice(error)}${place === '' ? '' : `, at ${place}`}`;
     }
   }
 }

@@ -42,7 +42,6 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
   ];
   const head = `${onlyDispatches(source) ? 'noticed in' : 'at'} ${describeLocation(source)}${did}`;
   return [
-    // A path must stay in one piece, so that editors and terminals can open it.
     ...wrapWords(head, width),
     ...frameLines(source, width, isFramed),
     ...(isFramed ? others : others.slice(0, 2)).flatMap((each) => wrapWords(each, width)),
@@ -50,7 +49,7 @@ export function printSource(source: SourceExcerpt, width: number, isFramed: bool
 }
 
 function wrapWords(text: string, width: number): string[] {
-  return wrapBelow(printable(text), 2, Math.max(width, /^.*?:\d+/.exec(text)?.[0].length ?? 0));
+  return wrapBelow(printable(text), 2, width);
 }
 
 /** Quotes the line, with its neighbours if `isFramed`. */

@@ -209,8 +209,9 @@ export function describeStepChanges({
   before,
   after,
   effects,
+  down,
 }: RecordedStep): string[] {
-  if (decision.do === 'crash') return [];
+  if (decision.do === 'crash' || (decision.do === 'restart' && down !== null)) return [];
   const incarnation = decision.do === 'restart' ? 1 : 0;
   const became = statusChanges(
     node,

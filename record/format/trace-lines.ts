@@ -194,7 +194,8 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
       const unsent = this.unsent(waiting);
       words.push(`n${id} was ${role} of t${term}${unsent === '' ? '' : `, never sent: ${unsent}`}`);
     }
-    if (restarted)
+    // A server whose start has failed is down again, and has no state.
+    if (restarted && up)
       words.push(
         `n${id} restarts (start ${incarnation}) as ${formatState(node.view, node.durable.log)}`,
       );

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { linesOf, Sketch } from '../../test/reports/sketch.ts';
-import { foldFileRows, incidentsOf, readRow, withFileRows } from './file-rows.ts';
+import { callRow, foldFileRows, incidentsOf, withFileRows } from './file-rows.ts';
 import { selectRows } from './history.ts';
 
 const withFiles = () => new Sketch([{ term: 1 }], { adapterTraits: { files: {} } });
@@ -229,7 +229,7 @@ test('the consecutive calls of one function share a row', () => {
   });
   const folded = (...rows) => foldFileRows(rows).map(({ text }) => text);
   const [write, sync] = [row('writes', 'a'), row('syncs', 'a')];
-  const read = { ...readRow(restart(0), '/data/a'), stack: [] };
+  const read = { ...callRow(restart(0), { op: 'read', path: '/data/a' }), stack: [] };
   expect(
     folded(write, sync, row('renames', 'a to b', { call: undefined }), row('syncs', 'b')),
   ).toEqual(['writes, syncs a; renames a to b; syncs b']);

@@ -5,12 +5,15 @@
  */
 import type { FileCall, FileWrite, PeerId, SourceLocation } from '../../contract/index.ts';
 import type { Steps } from '../cause/steps.ts';
+import { hasFailedStart } from '../cause/failed-start.ts';
 import { keyOfEffect } from './keys.ts';
 import { baseName } from './print.ts';
 import type { FoundRow } from './rows.ts';
 
 /** This many calls are listed from a failed one on, because they show how its error was handled. */
 const MAX_REACTIONS = 3;
+/** Nothing tells which call has spoilt the files of a server that cannot start, so its last ones are listed. */
+const LAST_CALLS = 5;
 
 /**
  * Adds the file calls of `node` to its rows, if a restart changed the subject. They are the calls from
@@ -41,6 +44,18 @@ export function withFileRows(
   const reactions = incidents.flatMap(({ event }) =>
     calls.filter((row) => row.event >= event).slice(0, MAX_REACTIONS),
   );
+  if (hasFailedStart(recording)) {
+    const last = calls.slice(-LAST_CALLS);
+    // A lost call is the likelier cause, and what precedes it has reached the disk.
+    reactions.push(
+      ...last.slice(
+        Math.max(
+          0,
+          last.findIndex(({ isLoss }) => isLoss),
+        ),
+      ),
+    );
+  }
   const isListed = ({ event, isLoss }: FoundRow): boolean =>
     isLoss === true || event >= start || restarts.some((each) => each.event === event);
   return [
@@ -125,7 +140,8 @@ function callsOf({ recording }: Steps, node: PeerId, end: number): FoundRow[] {
   );
 }
 
-function callRow(
+/** The row for a file call in the event of another row. */
+export function callRow(
   { event, node }: Pick<FoundRow, 'event' | 'node'>,
   { op, path, to, size }: NonNullable<FileWrite['change']>,
 ): FoundRow {
@@ -139,16 +155,12 @@ function callRow(
 }
 
 const VERBS: Readonly<Record<string, string>> = {
+  ftruncate: 'truncates',
   unlink: 'deletes',
   mkdir: 'creates',
   rmdir: 'deletes',
   chmod: 'sets the mode of',
 };
-
-/** The row for a file that `restart` reads. */
-export function readRow(restart: FoundRow, path: string): FoundRow {
-  return callRow(restart, { op: 'read', path });
-}
 
 /**
  * Joins the consecutive file calls of one function, as in `writes, syncs wal.new; renames wal.new to wal`.

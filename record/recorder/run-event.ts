@@ -81,6 +81,8 @@ export interface RunLogLine {
   readonly text: string;
   /** Set if it was printed with `console`: in this event, or as the servers started before it. */
   readonly printed?: 'in-event' | 'at-start';
+  /** Set if the host of the peer has written it, and not the user's code. @internal */
+  readonly isOfHost?: true;
 }
 
 /** Details that few events have. An event lists them in the order they were observed. */

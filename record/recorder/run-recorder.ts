@@ -2,6 +2,7 @@
  * Observes a run and assembles one record per event. Subclasses decide what to do with the records:
  * {@link FullRecorder} keeps them all, while trace lines print each one and drop it.
  */
+import { timerOriginIn } from '../../lib/timer-origin.ts';
 import {
   NONE,
   type Command,
@@ -105,7 +106,12 @@ export abstract class RunRecorder<
 
   onStep({ node, input, effects }: Step<M>): void {
     for (const effect of effects) {
-      if (effect?.type === 'log') this.note({ kind: 'log', node: node.id, text: effect.text });
+      if (effect?.type !== 'log') continue;
+      const { text, incident, isStubGap, snapshotError } = effect;
+      const isOfHost = [incident, isStubGap, snapshotError, timerOriginIn(text)].some(
+        (each) => each !== undefined,
+      );
+      this.note({ kind: 'log', node: node.id, text, ...(isOfHost && { isOfHost }) });
     }
     // The effects of `init` do not belong to the event.
     if (input !== null) this.effects = effects;

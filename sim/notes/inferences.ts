@@ -21,7 +21,7 @@ const INFERRED_COMMIT: ReportNote = {
 
 const INFERRED_CLAIMS: ReportNote = {
   code: 'inferred-claims',
-  text: "This rests on what a message promises, which is inferred from a trial run unless hostRaft's option `claims` says. If the message promises less, say so there.",
+  text: "This rests on what a message is and promises, which is inferred from a trial run. If it is of another kind, or promises less, say so with hostRaft's option `kind` or `claims`.",
 };
 
 export function withInferences(violation: Violation, traits: AdapterTraits): Violation {

@@ -1,6 +1,6 @@
 /** Turns an error during a step into a violation that names whose code has failed. */
 import { hasBehaviour } from '../../contract/behaviours.ts';
-import { asNotedError, type ReportNote } from '../../lib/notes.ts';
+import { asNotedError, withoutExitAdvice, type ReportNote } from '../../lib/notes.ts';
 import { adviceIn, misapplicationIn } from '../../lib/source-locations.ts';
 import { contractViolation } from '../check/contract.ts';
 import { peerName } from '../check/explain.ts';
@@ -24,15 +24,15 @@ export function reportThrown(
     const facts = { error: describeThrown(error), during };
     const [place = '', caller] = thrownThrough(error);
     const noted = asNotedError(error);
-    const observed =
-      noted === null
-        ? facts
-        : { error: describeThrown(`${noted.name}: ${noted.observed}`), during };
+    const seen = noted === null ? facts.error : describeThrown(`${noted.name}: ${noted.observed}`);
+    const observed = { error: withoutExitAdvice(seen), during };
     const remarks = { detail: adviceIn(error), note: noted?.note };
     const threw = contractViolation(peer, { code: 'threw', facts: observed, ...remarks }, place);
     const misapplied = misapplicationIn(error);
     const whole = { ...threw, facts, ...(caller && { caller }), ...(misapplied && { misapplied }) };
     checker.report(withThrower(world, whole, error));
+    // The run ends here. The view of a server that could not start is still that from before its crash.
+    if (during === 'init') world.nodes[peer]!.up = false;
     observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
   } else {
     const { path, found, expected } = shapeError;

@@ -135,6 +135,10 @@ test('the package replays a passing seed from few files, without parsers or diag
 });
 
 describe('the cached build', () => {
+  test('names the lines of a built-in Raft', () => {
+    expect(run(CACHED, 'replay canary:2')).toEqual(ended(1, 'raft/election/voter.ts:'));
+  });
+
   test('gives the running instance of a source file to a peer that imports it by path', () => {
     writePeer(
       `if (stepUnderWay() === null || same !== raft) throw new Error('a second copy');`,

@@ -60,12 +60,11 @@ type TrialRow = readonly [label: string, text: string];
 
 /** What the trial run adds to the report of that schedule, as labelled sentences. */
 export function trialRows(peer: Peer): TrialRow[] {
-  return [
-    ['No faults', 'the cluster fails without any fault'],
-    ['Trial run', peer.adapterTraits!.failedTrial!.shortfall],
-    ...swallowedRows(peer),
-  ];
+  return [['Trial run', peer.adapterTraits!.failedTrial!.shortfall], ...swallowedRows(peer)];
 }
+
+/** This precedes them where no title says that the run had no faults. */
+export const NO_FAULTS: TrialRow = ['No faults', 'the cluster fails without any fault'];
 
 /** What the trial run adds to the first failure of a search. There is no row if it saw no problem. */
 export function searchTrialRows(peer: Peer): TrialRow[] {
@@ -81,7 +80,7 @@ function swallowedRows({ adapterTraits }: Peer): TrialRow[] {
     .map(({ code, text }) => [code === 'omitted-run' ? 'Note' : 'Swallowed', text]);
 }
 
-/** {@link trialRows} as lines of a report. */
+/** {@link NO_FAULTS} and {@link trialRows} as lines of a report. */
 export function trialLines(peer: Peer): string[] {
-  return trialRows(peer).flatMap(([label, text]) => reportRow(label, text));
+  return [NO_FAULTS, ...trialRows(peer)].flatMap(([label, text]) => reportRow(label, text));
 }

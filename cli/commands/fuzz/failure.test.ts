@@ -1,12 +1,13 @@
 /** The report of a failure: the shrunk counterexample, its file and the commands that open it. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
 import { invocation } from '../../output/format.ts';
+import { Shrinker } from './shrinker.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -92,4 +93,14 @@ test('still reports the violation if shrinking fails', async () => {
   expect(out).toMatch(/^History/m);
   expect(out).toContain('VIOLATED: 1 run violated');
   expect(commandIn(out, 'Replay')[1]).toBe('canary@macros:3');
+});
+
+test.each([
+  ['succeeds', false, ['Violation', 'Cause', 'After', 'Violation', 'Rule', 'Cause', 'History']],
+  ['fails', true, ['Violation', 'Cause', 'Rule', 'History', 'Not']],
+])('only the cause precedes a slow shrink that %s', async (_, fails, expected) => {
+  if (fails) writeFileSync(join(folder, '.shrunk'), 'a file');
+  const isSlow = jest.spyOn(Shrinker.prototype, 'isSlow', 'get').mockReturnValue(true);
+  const { out } = await fuzz().finally(() => isSlow.mockRestore());
+  expect(out.match(/(?<=^ {0,2})(?:Violation|Rule|Cause|After|History|Not)\b/gm)).toEqual(expected);
 });

@@ -43,6 +43,11 @@ test('the stall is explained after its verdict', () => {
   );
 });
 
+test('the history replaces the last events, and only the title says that there were no faults', () => {
+  expect(first.out).not.toMatch(/^ {2}(?:Events|No faults) /m);
+  expect(JSON.parse(read('out.json')).failures[0].message).toContain('No faults: ');
+});
+
 test('nothing is searched or shrunk', () => {
   expect(JSON.parse(read('out.json'))).toMatchObject({
     verdict: 'failed',

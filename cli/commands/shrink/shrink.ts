@@ -21,6 +21,7 @@ import {
 } from '../../../project/files/artefact.ts';
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
+import { withoutNotes } from '../../../record/counterexample/report.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
 import type { RunResult } from '../../../sim/run.ts';
@@ -148,7 +149,8 @@ async function shrinkTarget(
       return ExitCode.Limit;
     }
     if (report instanceof RaftSimError) throw report;
-    print(terminal, report, nowMs() - startMs, watch.interrupt.aborted);
+    const story = withoutNotes(report.story, original.result.violation?.notes);
+    print(terminal, { ...report, story }, nowMs() - startMs, watch.interrupt.aborted);
     terminal.out(`${label('Replay')}${terminal.style('cyan', replay)}`);
     if (markdown !== undefined) {
       const text = toMarkdown(report.story, replay);

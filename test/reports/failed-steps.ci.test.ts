@@ -1,0 +1,93 @@
+/** The reports of a start that fails and of a request that is swallowed, from the command line. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, jest, test } from '@jest/globals';
+import { writeScaffold } from '../../cli/commands/init/scaffold.ts';
+import { runProgramAlone } from '../program.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+jest.setTimeout(120_000);
+
+let cwd;
+const run = async (words) => (await runProgramAlone(words.split(' '), { cwd })).out;
+const fuzz = (peer, seed) =>
+  run(`fuzz --peer ${peer} --scenario adaptive-5 --seeds ${seed} --jobs 1`);
+
+beforeAll(() => {
+  cwd = temporaryFolder();
+  writeScaffold('class', cwd);
+});
+
+/** Writes a peer that is a built-in Raft with other members. */
+function writePeer(name, base, members, functions = '') {
+  const text = `import { ${base} as raft } from 'raft-sim/raft';
+${functions}
+export default { ...raft, name: '${name}', ${members} };`;
+  writeFileSync(join(cwd, `${name}.mjs`), text);
+  return `${name}.mjs`;
+}
+
+test('a class that exits at its start gets the history of its disk, and no advice to throw', async () => {
+  const text = readFileSync(join(cwd, 'wal.ts'), 'utf8')
+    .replace('    await this.file!.sync();', '')
+    .replace('await this.read();', 'await this.read().catch(() => this.giveUp());')
+    .replace(
+      '  saveVote(',
+      `  async giveUp() {
+    await rename('/absent', '/other').catch(() => {});
+    await rename(this.path, '/broken');
+    process.exit(1);
+  }
+$&`,
+    );
+  writeFileSync(join(cwd, 'wal.ts'), text);
+  const out = await fuzz('wal-peer.ts', 1);
+  expect(out).toMatch(
+    /^ {2}Files {6}it takes a power loss, not only a kill\n\nHistory of the disk/m,
+  );
+  expect(out).toMatch(/writes raft\.wal \(later partly lost.*\s+append wal\.ts:\d+/);
+  expect(out).toMatch(/ {2}renames raft\.wal to broken; fails to start\s+giveUp wal\.ts:\d+/);
+  expect(out).toContain('process.exit was called (init)');
+  expect(out).not.toMatch(/absent|throw an error|Look at/);
+});
+
+test('a server whose start threw is down, and its note is told once', async () => {
+  const init = `init(config, disk) {
+    if (disk.entries.length > 0) throw new Error('unreadable');
+    return raft.init(config, disk);
+  }`;
+  const peer = writePeer('unreadable', 'raft', init);
+  const out = await fuzz(peer, 1);
+  expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Note', '  Original', '  Rule']);
+  expect(out).toMatch(/STARTS from its disk; n1 throws(?: Error: unreadable, at \S+)?\n\n/);
+  const trace = await run(`replay ${/File +(\S+)/.exec(out)[1]} --peer ${peer} --trace`);
+  expect(trace).toMatch(/down {2}n1 STARTS from its disk\n +!! n1 throws.*\n\S/);
+});
+
+test('a request that is swallowed as the first input has the line of its handler', async () => {
+  const functions = `function onPropose(config, state, input) {
+  if (raft.view(state).leader === 0) return { state, effects: [] };
+  return raft.step(config, state, input);
+}
+function copied(effects) {
+  return [...effects];
+}
+function finish({ state, effects }) {
+  return { state, effects: copied(effects) };
+}
+function step(config, state, input) {
+  if (input.type === 'propose') {
+    return finish(onPropose(config, state, input));
+  }
+  return finish(raft.step(config, state, input));
+}`;
+  const out = await fuzz(writePeer('swallows', 'raft', 'step', functions), 5);
+  expect(out).toMatch(/gives no answer as follower\s+onPropose swallows\.mjs:3/);
+});
+
+test('a failure of the recovery names what its operator has asked for', async () => {
+  const step = `step: (config, state, input) =>
+    input.type === 'transfer' ? { state, effects: [] } : raft.step(config, state, input)`;
+  const out = await fuzz(writePeer('deaf', 'modernRaft', step), '1..20');
+  expect(out.replaceAll('\n', ' ')).toMatch(/An operator asks: [^.]*transfer to n\d/);
+});
