@@ -20,7 +20,8 @@ func init() {
 }
 
 func startSimulated() sim.Server {
-	disk, machine := &simDisk{}, &shownStore{Store: NewStore()}
+	disk := &simDisk{snapshots: map[uint64]sim.Snapshot{}, replaced: map[uint64]sim.Entry{}}
+	machine := &shownStore{NewStore(), disk}
 	s := Start(Config{
 		ID:              uint64(sim.Me),
 		Voters:          voters(),
@@ -30,7 +31,7 @@ func startSimulated() sim.Server {
 		Send:            sendSimulated,
 		Machine:         machine,
 	})
-	var shown sim.View
+	disk.node = s.Node
 	return sim.Server{
 		Serve: func(_ sim.ID, m *sim.Message) *sim.Message {
 			received := &pb.Message{}
@@ -55,16 +56,16 @@ func startSimulated() sim.Server {
 			},
 			State: func() any { return machine.data },
 		},
-		// The library's memory is ahead of the loop, so the view has only what the loop has stored.
+		// The library's memory is ahead of the loop, so the view has only what a Ready has told the loop.
 		View: func(v *sim.View) {
-			if term := sim.LoadState().Term; term != shown.Term {
-				shown = sim.View{Term: term}
+			soft, term := raft.SimLastReady(s.Node)
+			v.Term, v.Leader, v.Role = term, sim.ID(soft.Lead), roles[soft.RaftState]
+			log := raft.SimLog(s.Node)
+			v.Commit, v.Applied = max(disk.commit, log.Advanced), s.applied
+			// The rest of what the library has committed counts as applied once the disk shows it.
+			if s.applied <= log.Commit {
+				v.Applied = min(s.applied, v.Commit)
 			}
-			if status := raft.SimStatus(s.Node); status.GetTerm() == shown.Term {
-				shown.Leader, shown.Role = sim.ID(status.Lead), roles[status.RaftState]
-			}
-			*v = shown
-			v.Commit, v.Applied = disk.commit, s.applied
 		},
 	}
 }
@@ -99,40 +100,112 @@ func sendSimulated(m *pb.Message) {
 }
 
 // shownStore tells the simulator of each call of the state machine.
-type shownStore struct{ *Store }
+type shownStore struct {
+	*Store
+	disk *simDisk
+}
 
 func (s *shownStore) Apply(index uint64, c Command) {
+	s.disk.isChanging = true
 	s.Store.Apply(c)
-	// A loop that applies an entry before it has stored it still passes on its index.
-	entry, _ := sim.Get(index)
-	entry.Index = index
-	sim.Apply(entry)
-	sim.Show(sim.AfterApply, index)
+	s.disk.endCall(machineCall{sim.AfterApply, index})
 }
 
 func (s *shownStore) Snapshot(index uint64) ([]byte, error) {
-	defer sim.Show(sim.AfterSnapshot, index)
+	defer s.disk.endCall(machineCall{sim.AfterSnapshot, index})
 	data, err := s.Store.Snapshot()
 	sim.SnapshotEnded(err)
 	return data, err
 }
 
 func (s *shownStore) Restore(index uint64, snapshot []byte) error {
-	defer sim.Show(sim.AfterRestore, index)
-	stored := sim.LoadSnapshot()
-	if stored == nil || stored.Index != index {
-		panic("the loop restores a snapshot that it has not stored")
-	}
-	sim.Restore(*stored)
+	s.disk.isChanging = true
+	defer s.disk.endCall(machineCall{sim.AfterRestore, index})
 	return s.Store.Restore(snapshot)
 }
 
 // simDisk keeps the commit index only in memory. The library learns it again after a restart.
-type simDisk struct{ commit uint64 }
+type simDisk struct {
+	// node is nil while the server starts.
+	node raft.Node
+	// commit is what the checks see. It follows saved, which is that of the last hard state.
+	commit, saved uint64
+	// calls has the calls of the state machine that are ahead of the disk.
+	calls []machineCall
+	// isChanging is set during Apply and Restore, when the state belongs to no index.
+	isChanging bool
+	// A state machine may also be behind the disk. It then still needs these received snapshots, and
+	// the entries that they have replaced. Both are by index.
+	snapshots map[uint64]sim.Snapshot
+	replaced  map[uint64]sim.Entry
+}
+
+// A machineCall is a finished call of the state machine. index is that of the last entry in its state.
+type machineCall struct {
+	use   sim.Use
+	index uint64
+}
+
+// commitTo shows the entries up to index as committed. They must be stored.
+func (d *simDisk) commitTo(index uint64) {
+	d.commit = max(d.commit, index)
+	d.reportCalls()
+}
+
+// logged is the library's commit index, without a received snapshot that may not be stored yet.
+func (d *simDisk) logged() uint64 {
+	if d.node == nil {
+		return d.saved
+	}
+	return raft.SimLog(d.node).Logged
+}
+
+func (d *simDisk) endCall(call machineCall) {
+	d.calls, d.isChanging = append(d.calls, call), false
+	d.reportCalls()
+}
+
+// reportCalls passes the calls on to the checks, in order. These read committed entries from the disk,
+// so a call that the loop makes before or during a write is passed on after that write.
+func (d *simDisk) reportCalls() {
+	for len(d.calls) > 0 {
+		call := d.calls[0]
+		if call.index > d.commit && d.node != nil {
+			if log := raft.SimLog(d.node); call.index <= log.Stored {
+				d.commit = call.index
+			} else if call.index <= log.Commit {
+				return
+			}
+		}
+		switch call.use {
+		case sim.AfterApply:
+			sim.Apply(d.entryAt(call.index))
+		case sim.AfterRestore:
+			snapshot, isStored := d.snapshots[call.index]
+			if !isStored {
+				panic("the loop restores a snapshot that it has not stored")
+			}
+			sim.Restore(snapshot)
+		}
+		if d.calls = d.calls[1:]; len(d.calls) == 0 && !d.isChanging {
+			sim.Show(call.use, call.index)
+		}
+	}
+}
+
+func (d *simDisk) entryAt(index uint64) sim.Entry {
+	entry, ok := d.replaced[index]
+	if !ok {
+		entry, _ = sim.Get(index)
+	}
+	// An entry that is neither stored nor committed still has its index, for the report.
+	entry.Index = index
+	return entry
+}
 
 func (d *simDisk) Load() (hard *pb.HardState, snapshot *pb.Snapshot, entries []*pb.Entry) {
 	if stored := sim.LoadSnapshot(); stored != nil {
-		snapshot, d.commit = toSnapshot(stored), stored.Index
+		snapshot, d.commit, d.snapshots[stored.Index] = toSnapshot(stored), stored.Index, *stored
 		// A crash may have come between a received snapshot and the removal of the log that it replaces.
 		if last, ok := sim.Get(stored.Index); ok && last.Term != stored.Term {
 			d.truncate(0)
@@ -155,14 +228,25 @@ func (d *simDisk) Save(hard *pb.HardState, snapshot *pb.Snapshot, entries []*pb.
 		must(sim.SaveState(state))
 	}
 	if !raft.IsEmptySnap(snapshot) {
-		must(sim.SaveSnapshot(fromSnapshot(snapshot)))
+		// The checks must see the committed entries of earlier Readys before these are gone.
+		d.commitTo(d.logged())
+		received := fromSnapshot(snapshot)
+		for index := sim.Applied() + 1; index <= received.Index; index++ {
+			if entry, ok := sim.Get(index); ok {
+				d.replaced[index] = entry
+			}
+		}
+		must(sim.SaveSnapshot(received))
 		d.truncate(0)
+		d.snapshots[received.Index], d.commit = received, max(d.commit, received.Index)
 	}
 	if len(entries) > 0 {
 		d.truncate(entries[0].GetIndex() - 1)
 		must(sim.Store(fromEntries(entries)))
 	}
-	d.commit = max(d.commit, hard.GetCommit())
+	// The hard state may also count a snapshot that the loop stores after it.
+	d.saved = max(d.saved, hard.GetCommit())
+	d.commitTo(min(d.saved, d.logged()))
 }
 
 func (*simDisk) truncate(after uint64) {
@@ -171,7 +255,8 @@ func (*simDisk) truncate(after uint64) {
 	}
 }
 
-func (*simDisk) Compact(snapshot *pb.Snapshot) {
+func (d *simDisk) Compact(snapshot *pb.Snapshot) {
+	d.commitTo(min(snapshot.GetMetadata().GetIndex(), d.logged()))
 	must(sim.SaveSnapshot(fromSnapshot(snapshot)))
 	must(sim.Delete(0, snapshot.GetMetadata().GetIndex()))
 }
