@@ -1,4 +1,5 @@
 /** Source locations for error reports, where the stack trace does not show the user's code. */
+import type { ReportNote } from './notes.ts';
 
 type OriginOf = (line: number, column: number, isExact: boolean) => string | null;
 
@@ -52,6 +53,8 @@ export class PlacedError extends Error {
   readonly place: string;
   /** Set if the error is in what the server applied. */
   readonly misapplied?: Misapplication;
+  /** @internal A guess about the reason, which does not enter the identity of the failure. */
+  note?: ReportNote;
 
   constructor(message: string, place: string) {
     super(message);
@@ -79,10 +82,10 @@ export function adviceIn(error: unknown): string | undefined {
   }
 }
 
-/** The {@link PlacedError.misapplied} of any thrown value. Never throws. */
-export function misapplicationIn(error: unknown): Misapplication | undefined {
+/** Returns any thrown value if it is a {@link PlacedError}. Never throws. */
+export function asPlacedError(error: unknown): PlacedError | undefined {
   try {
-    return error instanceof PlacedError ? error.misapplied : undefined;
+    return error instanceof PlacedError ? error : undefined;
   } catch {
     // A revoked proxy throws when it is examined.
     return undefined;

@@ -24,6 +24,7 @@ export const APPLIES_TO: Readonly<Record<AddedRule, (peer: CheckedPeer) => boole
   trimmedLog: isLabSolution,
   // Only lab-3 has this rule, and no older baseline is of that scenario.
   electionTimer: () => false,
+  shortReads: ({ adapterTraits }) => adapterTraits?.hasHadShortRead !== undefined,
 };
 
 function isLabSolution({ adapterTraits }: CheckedPeer): boolean {

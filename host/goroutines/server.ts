@@ -1,5 +1,5 @@
 /** One incarnation of a library's server. guest/sim/step.go is the other side. */
-import { hasBehaviour } from '../../contract/behaviours.ts';
+import { hasBehaviour, hasRule } from '../../contract/behaviours.ts';
 import {
   NONE,
   ROLES,
@@ -15,8 +15,9 @@ import {
   type Service as Model,
   type SourceNote,
 } from '../../contract/index.ts';
+import { AFTER_SHORT_READ } from '../../sim/notes/short-reads.ts';
 import { HostedTasks } from '../../lib/hosted-code.ts';
-import { Application, shownState, snapshotEnd } from './application.ts';
+import { Application, shownState, snapshotEnd, USES } from './application.ts';
 import { Disk } from './disk.ts';
 import { HEADER_BYTES, RECORD_BYTES, TRACED, WARNING, type Machine } from './machine.ts';
 import { Inbox, type CallMessage } from './messages.ts';
@@ -24,7 +25,7 @@ import { notesOf } from './notes.ts';
 import { Tenant, type Pool } from './pool.ts';
 import { Requests } from './requests.ts';
 import { Service } from './service.ts';
-import { GoCrash } from './stacks.ts';
+import { GoCrash, SHORT_READ } from './stacks.ts';
 import type { Write } from './store.ts';
 import type { Symbols } from './symbols.ts';
 import { WallClock } from './wall-clock.ts';
@@ -115,6 +116,7 @@ export class GoroutineServer extends HostedTasks {
   readonly #library: Library;
   readonly #tenant: Tenant<Machine>;
   #config: PeerConfig;
+  #hasHadShortRead = false;
   #effects: Effect<CallMessage>[] = [];
   /** The effects of the start that wait for the first step. */
   #deferred: Effect<CallMessage>[] = [];
@@ -183,6 +185,11 @@ export class GoroutineServer extends HostedTasks {
     };
   }
 
+  /** Whether the application's `Restore` has had a short read, and its state has not changed since. */
+  get hasHadShortRead(): boolean {
+    return this.#hasHadShortRead;
+  }
+
   /** Throws GoCrash. */
   start(): readonly Effect<CallMessage>[] {
     const { id, peers, bootstrap, maxEntriesPerMessage, diagnostics, options = {} } = this.#config;
@@ -197,6 +204,7 @@ export class GoroutineServer extends HostedTasks {
       hasApplication && store.isEmpty && hasBehaviour(this.#config, 'atomicBootstrap');
     writer.number(Number(hasApplication)).number(Number(bootstraps));
     writer.number(Number(hasApplication && hasBehaviour(this.#config, 'bareSnapshots')));
+    writer.number(Number(hasRule(this.#config, 'shortReads')));
     writer.bytes(this.#library.kinds.join('\n'), 'utf8');
     const lines = Object.entries(options).map(([name, value]) => `\n${name}=${value}`);
     writer.bytes(lines.join(''), 'utf8').number(state.term).number(state.votedFor).bytes(state.own);
@@ -352,9 +360,13 @@ export class GoroutineServer extends HostedTasks {
       this.#carryOut(machine, machine.step(kind + traced, a, b, '', data, this.#nowUs, seed));
     } catch (error) {
       if (error instanceof GoCrash && traced !== 0) error.sources = symbols.notesOfCrash(error);
+      // A Restore that waits for a lock may fail in a later step than its read.
+      if (error instanceof GoCrash && this.#hasHadShortRead) error.note = AFTER_SHORT_READ;
       throw error;
     }
-    const printed = machine.wasi.takeOutput();
+    const output = machine.wasi.takeOutput();
+    const printed = output.replaceAll(SHORT_READ, '');
+    this.#hasHadShortRead ||= printed.length < output.length;
     if (diagnostics === true && printed !== '') {
       for (const text of printed.trimEnd().split('\n')) this.#effects.push({ type: 'log', text });
     }
@@ -430,6 +442,7 @@ export class GoroutineServer extends HostedTasks {
         effects.push(this.#application!.returned(a, b, reader));
         break;
       case OUT.shown:
+        if (USES[b] !== 'restore') this.#hasHadShortRead = false;
         effects.push(shownState(a, b, reader));
         break;
       case OUT.snapshotEnded:

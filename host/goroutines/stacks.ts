@@ -10,6 +10,10 @@ import {
   type NamedFrame,
 } from '../../lib/node/go-stacks.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
+import { AFTER_SHORT_READ } from '../../sim/notes/short-reads.ts';
+
+/** The guest prints this at a short read, because a step that crashes has no other output. */
+export const SHORT_READ = '\x00short read\x00';
 
 /** What reports call the user's files, by their paths in stack traces. */
 export type FileNames = Readonly<Record<string, string>>;
@@ -36,6 +40,12 @@ export class GoCrash extends PlacedError {
 
 /** Explains why a guest stopped, from what it has printed and from the engine's error. */
 export function toGoCrash(printed: string, error: unknown, names: FileNames): GoCrash {
+  const crash = crashIn(printed.replaceAll(SHORT_READ, ''), error, names);
+  if (printed.includes(SHORT_READ)) crash.note = AFTER_SHORT_READ;
+  return crash;
+}
+
+function crashIn(printed: string, error: unknown, names: FileNames): GoCrash {
   // A print without a final newline runs into the report.
   const lines = splitLines(printed.replace(/(?<!^|\n)(?=(?:panic|fatal error): )/, '\n'));
   const crash = findCrash(lines);

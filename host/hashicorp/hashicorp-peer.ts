@@ -6,6 +6,7 @@ import type { OptionSpec, OptionSpecs, OptionValue, Peer, Service } from '../../
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { buildPeer, type CallMessage } from '../goroutines/goroutine-peer.ts';
+import { GoroutineServer } from '../goroutines/server.ts';
 import type { Kinds } from '../goroutines/messages.ts';
 import { shippedPath } from '../toolchain/go.ts';
 import { findLibrary, findWorkspace, listPackages } from '../toolchain/packages.ts';
@@ -246,7 +247,11 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     }),
     freedoms: ['unguarded-service'] as const,
     recogniser: defectRecogniser(hasPreVote),
-    ...(isApplication && { countedDefects: unfixedDefects(hasPreVote) }),
+    ...(isApplication && {
+      countedDefects: unfixedDefects(hasPreVote),
+      hasHadShortRead: (state: unknown) =>
+        state instanceof GoroutineServer && state.hasHadShortRead,
+    }),
     caveats: [{ what: 'NetworkTransport and FileSnapshotStore' }],
     ...(isApplication && {
       caveats: [

@@ -5,6 +5,7 @@ import type { World } from '../world/world.ts';
 import { withCutLog } from './cut-log.ts';
 import { withInferences } from './inferences.ts';
 import { namesDeclarations } from './report-thrown.ts';
+import { withShortRead } from './short-reads.ts';
 import { withWrongView } from './wrong-view.ts';
 
 export function annotate(world: World, violation: Violation): Violation {
@@ -14,7 +15,7 @@ export function annotate(world: World, violation: Violation): Violation {
 function withPeerNotes(world: World, violation: Violation): Violation {
   const { adapterTraits, storage } = world.peer;
   if (adapterTraits !== undefined)
-    return withCutLog(withInferences(violation, adapterTraits), world);
+    return withShortRead(withCutLog(withInferences(violation, adapterTraits), world), world);
   const mayCompare = namesDeclarations(world) && storage !== 'blobs';
   return mayCompare ? withWrongView(violation, world.nodes) : violation;
 }

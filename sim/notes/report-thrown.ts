@@ -1,7 +1,7 @@
 /** Turns an error during a step into a violation that names whose code has failed. */
 import { hasBehaviour } from '../../contract/behaviours.ts';
 import { asNotedError, withoutExitAdvice, type ReportNote } from '../../lib/notes.ts';
-import { adviceIn, misapplicationIn } from '../../lib/source-locations.ts';
+import { adviceIn, asPlacedError } from '../../lib/source-locations.ts';
 import { contractViolation } from '../check/contract.ts';
 import { peerName } from '../check/explain.ts';
 import { violationIn, withNotes, withSentence, type Violation } from '../check/violation.ts';
@@ -26,13 +26,11 @@ export function reportThrown(
     const noted = asNotedError(error);
     const seen = noted === null ? facts.error : describeThrown(`${noted.name}: ${noted.observed}`);
     const observed = { error: withoutExitAdvice(seen), during };
-    const remarks = { detail: adviceIn(error), note: noted?.note };
+    const { misapplied, note = noted?.note } = asPlacedError(error) ?? {};
+    const remarks = { detail: adviceIn(error), note };
     const threw = contractViolation(peer, { code: 'threw', facts: observed, ...remarks }, place);
-    const misapplied = misapplicationIn(error);
     const whole = { ...threw, facts, ...(caller && { caller }), ...(misapplied && { misapplied }) };
     checker.report(withThrower(world, whole, error));
-    // The run ends here. The view of a server that could not start is still that from before its crash.
-    if (during === 'init') world.nodes[peer]!.up = false;
     observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
   } else {
     const { path, found, expected } = shapeError;
@@ -40,6 +38,8 @@ export function reportThrown(
     const note = path.startsWith('view') && namesDeclarations(world) ? MISSHAPEN_VIEW : undefined;
     checker.report(contractViolation(peer, { code: 'returned-misshapen', facts, note }));
   }
+  // The run ends here. The view of a server that could not start is still that from before its crash.
+  if (during === 'init' && violation === null) world.nodes[peer]!.up = false;
 }
 
 const MISSHAPEN_VIEW: ReportNote = {

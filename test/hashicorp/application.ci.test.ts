@@ -27,6 +27,12 @@ const EDITS = [
     's.data = data',
     'for k, v := range s.data { if bug == "merge" && data[k] == "" { data[k] = v } }\n$&',
   ],
+  [
+    'if err := json.NewDecoder(source)',
+    `if bug == "no restore" { return errors.New("cannot decode") }
+source = readAgain(source)
+$&`,
+  ],
   ['if err := s.Raft.Barrier', 'if bug == "local" { return s.data[key], nil }\n$&'],
   ['s.Raft.Barrier(timeout).Error()', 's.confirm().Error()'],
   ['err = s.Raft.Apply', 'if bug == "early" { s.Raft.Apply(data, timeout); return nil }\n$&'],
@@ -60,7 +66,9 @@ $&`,
 const EXTRAS = `package main
 
 import (
+	"bytes"
 	"encoding/json"
+	"io"
 	"os/signal"
 	"syscall"
 	"time"
@@ -72,6 +80,17 @@ import (
 )
 
 func awaitResize() { signal.Ignore(syscall.SIGUSR1); syscall.Flock(0, 0) }
+
+// readAgain reads a snapshot in pieces of 8 bytes, and takes a short read for the end.
+func readAgain(source io.ReadCloser) io.ReadCloser {
+	if bug != "short is error" && bug != "short is empty" { return source }
+	var all []byte
+	for piece, n := make([]byte, 8), 8; n == 8; all = append(all, piece[:n]...) {
+		n, _ = source.Read(piece)
+	}
+	if bug == "short is empty" && !json.Valid(all) { all = []byte("{}") }
+	return io.NopCloser(bytes.NewReader(all))
+}
 
 func duringApply() {
 	switch bug {
@@ -237,6 +256,33 @@ else {
       expect(failure.result.hash).toBe(runSchedule(failure.peer, failure.schedule).hash);
       const [first] = linesToLookAt(locateConflict(failure));
       expect(first).toMatchObject({ function: name, owner: 'application' });
+    });
+
+    /** Repeats a schedule with other settings. */
+    const runWith = ({ peer, schedule }, settings) =>
+      runSchedule(peer, { ...schedule, config: { ...schedule.config, ...settings } });
+
+    const hasNote = ({ notes = [] }) => notes.some(({ code }) => code === 'short-read');
+
+    test.each([
+      ['short is error', 'Peer Contract'],
+      ['short is empty', 'Replica Agreement'],
+    ])('a Restore for which %s violates %s, but not with whole reads', (bug, property) => {
+      const { failure } = fuzz(bug, 50);
+      expect([failure.violation.property, hasNote(failure.violation)]).toEqual([property, true]);
+      for (const settings of [{ without: ['Short Reads'] }, { checksVersion: 9 }])
+        expect(runWith(failure, settings).violation).toBeNull();
+    });
+
+    test.each(['no restore', 'merge'])('the mistake "%s" has no note on short reads', (bug) => {
+      expect(hasNote(fuzz(bug, 400).failure.violation)).toBe(false);
+    });
+
+    test('short reads change no run of the correct store', () => {
+      for (const seed of [1, 2, 3]) {
+        const drawn = drawSeed(peerWith(''), seed, 'adaptive-2');
+        expect(runWith(drawn, { without: ['Short Reads'] }).hash).toBe(runWith(drawn, {}).hash);
+      }
     });
 
     test.each([

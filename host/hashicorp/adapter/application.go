@@ -3,7 +3,6 @@ package main
 // Runs the user's own raft.FSM, and tells the simulator what the library has passed to it.
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -99,6 +98,7 @@ func (f *ownFSM) Snapshot() (raft.FSMSnapshot, error) {
 var errCancelled = errors.New("Persist cancelled its sink, but returned nil")
 
 // Restore has the restored state compared with the one of which the snapshot was taken.
+// The application gets short reads, as it does from the library's FileSnapshotStore.
 //
 // The line number of its panic is part of a failure's identity, which baselines hold.
 func (f *ownFSM) Restore(source io.ReadCloser) error {
@@ -110,7 +110,7 @@ func (f *ownFSM) Restore(source io.ReadCloser) error {
 	if !sim.BareSnapshots {
 		changed, content = splitHeader(content)
 	}
-	if err := f.own.Restore(io.NopCloser(bytes.NewReader(content))); err != nil {
+	if err := f.own.Restore(io.NopCloser(sim.SnapshotReader(content))); err != nil {
 		// The library would only log this, and a follower would never catch up.
 		panic("Restore has rejected a snapshot that Persist wrote: " + err.Error())
 	}

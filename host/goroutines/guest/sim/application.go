@@ -6,8 +6,10 @@
 package sim
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 )
 
 // An Operation is a request of a client. Every written value is unique.
@@ -67,6 +69,29 @@ var HasApplication bool
 // BareSnapshots is set if the Data of a Snapshot must hold only the application's bytes. It is false
 // without an application, and in runs that 0.7.0 stored.
 var BareSnapshots bool
+
+// shortReads is false in runs that 0.14.0 stored, and without the rule Short Reads.
+var shortReads bool
+
+// SnapshotReader returns data as the stream from which an application restores its state. A Read
+// returns half of what it asks for, as one from a buffered file does at the end of the buffer.
+func SnapshotReader(data []byte) io.Reader {
+	if !shortReads {
+		return bytes.NewReader(data)
+	}
+	return shortReader{bytes.NewReader(data)}
+}
+
+type shortReader struct{ rest *bytes.Reader }
+
+func (r shortReader) Read(into []byte) (int, error) {
+	half := (len(into) + 1) / 2
+	if half < min(len(into), r.rest.Len()) {
+		// This is SHORT_READ of ../../stacks.ts.
+		print("\x00short read\x00")
+	}
+	return r.rest.Read(into[:half])
+}
 
 // SnapshotEnded reports the result of an attempt to encode the application's state. A campaign counts
 // the errors, and fails if no attempt has succeeded.
