@@ -47,15 +47,23 @@ test('a word that is longer than a line, such as a path, gains no spaces', () =>
 test('a location is never cut, whatever precedes it', () => {
   const [before, depth, width] = [fc.nat(40), fc.nat(20), fc.integer({ min: 30, max: 100 })];
   fc.assert(
-    fc.property(before, depth, width, (words, folders, columns) => {
+    fc.property(before, depth, width, (count, folders, columns) => {
       const location = `${'/folder'.repeat(folders)}/raft.ts:24:7`;
       const lines = wrapRow(
         '  Cause      ',
-        `${'word '.repeat(words)}${location} in vote`,
+        `${'word '.repeat(count)}${location} in vote`,
         columns,
       );
       expect(lines.flatMap((line) => line.split(' '))).toContain(location);
       expect(lines.filter((line) => line.length > columns && !line.endsWith(location))).toEqual([]);
     }),
   );
+});
+
+test('an absolute location stays whole although a folder has a space in its name', () => {
+  const location = '/home/me/My Projects/raft.ts:24:7';
+  expect(wrapBelow(`the server threw, at ${location}`, 0, 40)).toEqual([
+    'the server threw, at',
+    location,
+  ]);
 });

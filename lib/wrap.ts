@@ -10,6 +10,8 @@ const MIN_COLUMN_WIDTH = 24;
 
 /** A word such as `src/raft.ts:24`, which a terminal or an editor can open only in one piece. */
 const LOCATION = /\.\w+:\d/;
+/** The start of an absolute location, whose folders may have spaces in their names. */
+const ABSOLUTE_LOCATION = /(?<=^|\s)(?:\/|[A-Z]:\\)[^:,;"]{1,300}\.\w+:\d/g;
 
 /**
  * Splits text into one or more lines of at most `width` characters, at spaces if possible. Only a line that
@@ -19,8 +21,9 @@ export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let rest = text;
   while (rest.length > width) {
-    const space = rest.lastIndexOf(' ', width);
-    const end = `${rest} `.indexOf(' ', width);
+    const joined = rest.replace(ABSOLUTE_LOCATION, (path) => path.replaceAll(' ', '_'));
+    const space = joined.lastIndexOf(' ', width);
+    const end = `${joined} `.indexOf(' ', width);
     const word = rest.slice(space + 1, end);
     const isAfterText = rest.slice(0, Math.max(space, 0)).trim() !== '';
     const startsLine = isAfterText && (space > width / 3 || word.length <= width);

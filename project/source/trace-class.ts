@@ -12,6 +12,7 @@ import type { ProbeChannel } from '../../lib/probes.ts';
 import type { Field } from '../../record/history/keys.ts';
 import type { Recording } from '../../record/recording.ts';
 import { divergedAt, noteUntraced } from '../../record/untraced.ts';
+import { hasFailedStart } from '../../record/cause/failed-start.ts';
 import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { ClassTracer, kindOfInput } from './class-tracer.ts';
@@ -125,6 +126,7 @@ export function traceClass(
     const followed = left.flatMap(([number]) => eventsUpTo(recording, number, FOLLOWED_EVENTS));
     const tracer = new ClassTracer(text, fields, listsLines);
     tracer.inputs = new Map(first.inputs);
+    tracer.notesChangedFiles = hasFailedStart(recording);
     const end = repeat(recording, tracer, followed, new Map(left)) ?? Infinity;
     const later = left.filter(([number]) => number > end);
     left = later.length < left.length ? later : [];

@@ -9,6 +9,8 @@ import { temporaryFolder } from '../temporary-folder.ts';
 jest.setTimeout(120_000);
 
 let cwd;
+/** The template's wal.ts. */
+let original;
 const run = async (words) => (await runProgramAlone(words.split(' '), { cwd })).out;
 const fuzz = (peer, seed) =>
   run(`fuzz --peer ${peer} --scenario adaptive-5 --seeds ${seed} --jobs 1`);
@@ -16,6 +18,7 @@ const fuzz = (peer, seed) =>
 beforeAll(() => {
   cwd = temporaryFolder();
   writeScaffold('class', cwd);
+  original = readFileSync(join(cwd, 'wal.ts'), 'utf8');
 });
 
 /** Writes a peer that is a built-in Raft with other members. */
@@ -27,8 +30,22 @@ export default { ...raft, name: '${name}', ${members} };`;
   return `${name}.mjs`;
 }
 
+test.each([
+  ['at once', ''],
+  ['after a timer', 'await new Promise((resolve) => setTimeout(resolve, 1));'],
+])('a start that throws %s names the function that has thrown', async (_, wait) => {
+  const count = `count({ log }: Saved) {
+    if (log.length > 0) throw new Error('no index');
+  }`;
+  const text = original
+    .replace('await this.read();', `$&\n${wait}\nthis.count(saved);`)
+    .replace('  saveVote(', `${count}\n$&`);
+  writeFileSync(join(cwd, 'wal.ts'), text);
+  expect(await fuzz('wal-peer.ts', 1)).toMatch(/ {2}fails to start\s+count wal\.ts:\d+/);
+});
+
 test('a class that exits at its start gets the history of its disk, and no advice to throw', async () => {
-  const text = readFileSync(join(cwd, 'wal.ts'), 'utf8')
+  const text = original
     .replace('    await this.file!.sync();', '')
     .replace('await this.read();', 'await this.read().catch(() => this.giveUp());')
     .replace(
@@ -59,7 +76,9 @@ test('a server whose start threw is down, and its note is told once', async () =
   const peer = writePeer('unreadable', 'raft', init);
   const out = await fuzz(peer, 1);
   expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Note', '  Original', '  Rule']);
-  expect(out).toMatch(/STARTS from its disk; n1 throws(?: Error: unreadable, at \S+)?\n\n/);
+  expect(out).toMatch(
+    /STARTS from its disk(?:, and throws|; n1 throws Error: unreadable, at \S+)\n\n/,
+  );
   const trace = await run(`replay ${/File +(\S+)/.exec(out)[1]} --peer ${peer} --trace`);
   expect(trace).toMatch(/down {2}n1 STARTS from its disk\n +!! n1 throws.*\n\S/);
 });

@@ -11,6 +11,8 @@ import { describeNote } from '../../format/notes.ts';
  */
 export function encodeNote(note: Note): string {
   if (note.kind === 'lost-for-good') return `n${note.node} is lost for good`;
+  if (note.kind === 'threw')
+    return `n${note.node} throws ${note.error}${note.place === '' ? '' : `, at ${note.place}`}`;
   if (note.kind === 'disconnected') {
     const { node, other, lost } = note;
     const messages = lost === 0 ? '' : `, with ${lost} message${lost === 1 ? '' : 's'} on the way`;

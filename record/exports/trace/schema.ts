@@ -151,7 +151,8 @@ export const eventSchema = z.strictObject({
 export const violationSchema = z.strictObject({
   violation: words,
   kind: oneOf(['end-to-end', 'local', 'liveness', 'contract']),
-  at: position,
+  // A first start precedes event 0.
+  at: z.union([z.literal(-1), position]),
   node: place,
   message: words,
   statement: words,

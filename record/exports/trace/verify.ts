@@ -62,6 +62,11 @@ export function compareTrace(trace: Trace, recording: Recording): TraceDifferenc
     const found = again?.events[i];
     if (found !== undefined && same(event, found)) continue;
     if (found !== undefined && isOlder && same(stepOf(event), stepOf(found))) continue;
+    // Traces up to 0.14.0 show a server as up although its start has failed.
+    const isFailedStart =
+      event.number === recording.violationAt && recording.violation!.facts['during'] === 'init';
+    if (found !== undefined && isFailedStart && same({ ...event, changes: found.changes }, found))
+      continue;
     return { event: event.number, recorded: event.hash, found: found?.hash ?? null };
   }
   if (end === null) return null;
