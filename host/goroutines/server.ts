@@ -15,7 +15,7 @@ import {
   type Service as Model,
   type SourceNote,
 } from '../../contract/index.ts';
-import { AFTER_SHORT_READ } from '../../sim/notes/short-reads.ts';
+import { AFTER_SHORT_READ } from '../../contract/short-read.ts';
 import { HostedTasks } from '../../lib/hosted-code.ts';
 import { Application, shownState, snapshotEnd, USES } from './application.ts';
 import { Disk } from './disk.ts';

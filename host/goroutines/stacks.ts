@@ -10,7 +10,7 @@ import {
   type NamedFrame,
 } from '../../lib/node/go-stacks.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
-import { AFTER_SHORT_READ } from '../../sim/notes/short-reads.ts';
+import { AFTER_SHORT_READ } from '../../contract/short-read.ts';
 
 /** The guest prints this at a short read, because a step that crashes has no other output. */
 export const SHORT_READ = '\x00short read\x00';

@@ -1,0 +1,8 @@
+/** The note of a failure that follows a short read in an application's `Restore`. */
+import type { ReportNote } from '../lib/notes.ts';
+import { ADDED_RULES } from './behaviours.ts';
+
+export const AFTER_SHORT_READ: ReportNote = {
+  code: 'short-read',
+  text: `A Read in Restore has returned fewer bytes than were asked for and left, as io.Reader allows and a snapshot's file does. Use io.ReadFull. To get whole reads, pass --without "${ADDED_RULES.shortReads}".`,
+};
