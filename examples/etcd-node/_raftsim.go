@@ -218,7 +218,15 @@ func (d *simDisk) Load() (hard *pb.HardState, snapshot *pb.Snapshot, entries []*
 			d.commit = e.Index
 		}
 	}
-	state := sim.LoadState()
+	// A crash may also have come before the hard state. The library panics if it has a log but no term.
+	state, lastTerm := sim.LoadState(), snapshot.GetMetadata().GetTerm()
+	if len(entries) > 0 {
+		lastTerm = entries[len(entries)-1].GetTerm()
+	}
+	if state.Term < lastTerm {
+		state = sim.State{Term: lastTerm}
+		must(sim.SaveState(state))
+	}
 	return &pb.HardState{Term: &state.Term, Vote: proto.Uint64(uint64(state.Vote)), Commit: proto.Uint64(d.commit)}, snapshot, entries
 }
 

@@ -3,7 +3,9 @@
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
+import { drawSeed } from '../../host/class/testing.ts';
 import { goroutinePeer } from '../../host/index.ts';
+import { runSchedule } from '../../sim/run.ts';
 import { etcdTest, IS_DEBIAN } from '../go-libraries/tools.ts';
 import { firstFailure } from '../hashicorp/first-failure.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -70,17 +72,33 @@ function buildLoop() {
 
 let built;
 
-function violationOf(order, seeds) {
+function peerWith(order) {
   built ??= buildLoop();
-  const peer = { ...built, options: { ...built.options, order: { default: order } } };
-  return firstFailure(peer, seeds).failure?.violation;
+  return { ...built, options: { ...built.options, order: { default: order } } };
 }
+
+const violationOf = (order, seeds) => firstFailure(peerWith(order), seeds).failure?.violation;
 
 // An application needs a Go module.
 if (IS_DEBIAN) test.todo('the orders of a Ready loop on etcd/raft 3.4');
 else {
   etcdTest.each(ALLOWED)('a loop may use this order: %s', (_, order) => {
     expect(violationOf(order, sized({ check: 5, nightly: 500 }))).toBeUndefined();
+  });
+
+  etcdTest.each([
+    ['crashes between its first entry and its first term', "that of etcd's server", 521, 3],
+    ['compacts while a snapshot arrives', 'apply before the write', 19, 7],
+    ['receives a snapshot before it has saved a commit', 'no write unless MustSync', 61, 3],
+    ['applies before the library has noted its Ready', 'no write unless MustSync', 40, 5],
+  ])('a server passes if it %s', (_, name, seed, servers) => {
+    const { peer, schedule } = drawSeed(
+      peerWith(new Map(ALLOWED).get(name)),
+      seed,
+      'adaptive-5',
+      servers,
+    );
+    expect(runSchedule(peer, schedule).violation).toBeNull();
   });
 
   etcdTest.each(WRONG)('the order "%s" violates %s', (order, property) => {
