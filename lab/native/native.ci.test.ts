@@ -394,6 +394,7 @@ describeWithGo("a directory's own tests", () => {
       [STORE, 'TestDeletes'],
       [STORE, 'TestBypassesClerk'],
       [STORE, 'TestCallsHandler'],
+      [STORE, 'TestStartsHandler'],
       [STORE, 'TestPanics'],
       [STORE, 'TestRestarts'],
       [VERSIONS, 'TestSaysMaybe'],

@@ -67,11 +67,12 @@ func raftsimOperationOfCall() string {
 	return strconv.Itoa(operation)
 }
 
-// raftsimEntersService is called by raftsimEnter for a goroutine that begins to work for a service.
-func raftsimEntersService() {
+// raftsimEntersService is called by raftsimEnter for a goroutine that begins to work for a service. A
+// handler must be reached through the network, which calls it by reflection.
+func raftsimEntersService(isHandler bool) {
 	if *runtime.SimOperation() == raftsimNoOperation && !raftsimHistory.hasEnded {
 		_, caller, _, _ := runtime.Caller(3)
-		raftsimHistory.hasEnded = strings.HasSuffix(caller, "_test.go")
+		raftsimHistory.hasEnded = strings.HasSuffix(caller, "_test.go") || isHandler && !strings.HasSuffix(caller, "reflect/value.go")
 	}
 }
 

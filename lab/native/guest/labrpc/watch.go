@@ -103,7 +103,7 @@ func raftsimEnter(pointer interface{}, method string, args, reply interface{}) f
 	}
 	if outer == 0 && *current != 0 && method != "Kill" {
 		if name := raftsimActors[*current].value.Type().Name(); name == "KVServer" || name == "ShardKV" {
-			raftsimEntersService()
+			raftsimEntersService(reply != nil)
 		}
 	}
 	if method != "" && outer != *current && runtime.SimIsRecording() {

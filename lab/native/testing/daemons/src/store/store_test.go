@@ -109,3 +109,10 @@ func TestPanics(t *testing.T) {
 func TestRestarts(t *testing.T) {
 	failAfter(t, func(network *labrpc.Network, _ *Clerk) { start(network, nil) })
 }
+
+func TestStartsHandler(t *testing.T) {
+	failAfter(t, func(*labrpc.Network, *Clerk) {
+		go kv.Serve(&Request{"Put", "k", "b"}, &Reply{})
+		time.Sleep(time.Second)
+	})
+}
