@@ -67,3 +67,9 @@ test('an absolute location stays whole although a folder has a space in its name
     location,
   ]);
 });
+
+test('the words between a path and a later location still wrap', () => {
+  const text = 'POST /raft/append failed while n2 was the leader of term 3 in server.js:88';
+  const lines = wrapBelow(text, 0, 30);
+  expect(lines.filter((line) => line.length > 30)).toEqual([]);
+});

@@ -11,7 +11,8 @@ const MIN_COLUMN_WIDTH = 24;
 /** A word such as `src/raft.ts:24`, which a terminal or an editor can open only in one piece. */
 const LOCATION = /\.\w+:\d/;
 /** The start of an absolute location, whose folders may have spaces in their names. */
-const ABSOLUTE_LOCATION = /(?<=^|\s)(?:\/|[A-Z]:\\)[^:,;"]{1,300}\.\w+:\d/g;
+const ABSOLUTE_LOCATION =
+  /(?<=^|\s)(?:[A-Z]:)?(?:[/\\][^\s/\\:,;"]+(?: [^\s/\\:,;"]+){0,3})+[/\\][^\s/\\:]+\.\w+:\d/g;
 
 /**
  * Splits text into one or more lines of at most `width` characters, at spaces if possible. Only a line that

@@ -134,8 +134,8 @@ type simDisk struct {
 	calls []machineCall
 	// isChanging is set during Apply and Restore, when the state belongs to no index.
 	isChanging bool
-	// A state machine may also be behind the disk. It then still needs these received snapshots, and
-	// the entries that they have replaced. Both are by index.
+	// A state machine may also be behind the disk. It then still needs these stored snapshots, and
+	// the entries that the received ones have replaced. Both are by index.
 	snapshots map[uint64]sim.Snapshot
 	replaced  map[uint64]sim.Entry
 }
@@ -265,8 +265,10 @@ func (*simDisk) truncate(after uint64) {
 
 func (d *simDisk) Compact(snapshot *pb.Snapshot) {
 	d.commitTo(min(snapshot.GetMetadata().GetIndex(), d.logged()))
-	must(sim.SaveSnapshot(fromSnapshot(snapshot)))
-	must(sim.Delete(0, snapshot.GetMetadata().GetIndex()))
+	taken := fromSnapshot(snapshot)
+	must(sim.SaveSnapshot(taken))
+	d.snapshots[taken.Index] = taken
+	must(sim.Delete(0, taken.Index))
 }
 
 func fromEntries(entries []*pb.Entry) (converted []sim.Entry) {

@@ -25,7 +25,8 @@ import { notesOf } from './notes.ts';
 import { Tenant, type Pool } from './pool.ts';
 import { Requests } from './requests.ts';
 import { Service } from './service.ts';
-import { GoCrash, SHORT_READ } from './stacks.ts';
+import { isAfterShortRead, withoutMarks } from './short-reads.ts';
+import { GoCrash } from './stacks.ts';
 import type { Write } from './store.ts';
 import type { Symbols } from './symbols.ts';
 import { WallClock } from './wall-clock.ts';
@@ -185,7 +186,7 @@ export class GoroutineServer extends HostedTasks {
     };
   }
 
-  /** Whether the application's `Restore` has had a short read, and its state has not changed since. */
+  /** Whether the application's `Restore` has not coped with a short read, and its state has not changed since. */
   get hasHadShortRead(): boolean {
     return this.#hasHadShortRead;
   }
@@ -360,13 +361,13 @@ export class GoroutineServer extends HostedTasks {
       this.#carryOut(machine, machine.step(kind + traced, a, b, '', data, this.#nowUs, seed));
     } catch (error) {
       if (error instanceof GoCrash && traced !== 0) error.sources = symbols.notesOfCrash(error);
-      // A Restore that waits for a lock may fail in a later step than its read.
-      if (error instanceof GoCrash && this.#hasHadShortRead) error.note = AFTER_SHORT_READ;
+      if (error instanceof GoCrash && isAfterShortRead(error.output, this.#hasHadShortRead))
+        error.note = AFTER_SHORT_READ;
       throw error;
     }
     const output = machine.wasi.takeOutput();
-    const printed = output.replaceAll(SHORT_READ, '');
-    this.#hasHadShortRead ||= printed.length < output.length;
+    const printed = withoutMarks(output);
+    this.#hasHadShortRead = isAfterShortRead(output, this.#hasHadShortRead);
     if (diagnostics === true && printed !== '') {
       for (const text of printed.trimEnd().split('\n')) this.#effects.push({ type: 'log', text });
     }

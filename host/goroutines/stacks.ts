@@ -10,10 +10,7 @@ import {
   type NamedFrame,
 } from '../../lib/node/go-stacks.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
-import { AFTER_SHORT_READ } from '../../contract/short-read.ts';
-
-/** The guest prints this at a short read, because a step that crashes has no other output. */
-export const SHORT_READ = '\x00short read\x00';
+import { withoutMarks } from './short-reads.ts';
 
 /** What reports call the user's files, by their paths in stack traces. */
 export type FileNames = Readonly<Record<string, string>>;
@@ -28,6 +25,8 @@ export class GoCrash extends PlacedError {
   readonly frames: readonly NamedFrame[];
   /** The same for reports, if the guest is traced. */
   sources: readonly SourceNote[] | undefined;
+  /** What the guest has printed in its last step. */
+  output = '';
 
   constructor(name: string, message: string, frames: readonly NamedFrame[] = []) {
     super(message, describeFrames(frames));
@@ -40,8 +39,8 @@ export class GoCrash extends PlacedError {
 
 /** Explains why a guest stopped, from what it has printed and from the engine's error. */
 export function toGoCrash(printed: string, error: unknown, names: FileNames): GoCrash {
-  const crash = crashIn(printed.replaceAll(SHORT_READ, ''), error, names);
-  if (printed.includes(SHORT_READ)) crash.note = AFTER_SHORT_READ;
+  const crash = crashIn(withoutMarks(printed), error, names);
+  crash.output = printed;
   return crash;
 }
 

@@ -81,13 +81,16 @@ import (
 
 func awaitResize() { signal.Ignore(syscall.SIGUSR1); syscall.Flock(0, 0) }
 
-// readAgain reads a snapshot in pieces of 8 bytes, and takes a short read for the end.
+// readAgain reads a snapshot into a buffer that is large enough.
 func readAgain(source io.ReadCloser) io.ReadCloser {
-	if bug != "short is error" && bug != "short is empty" { return source }
-	var all []byte
-	for piece, n := make([]byte, 8), 8; n == 8; all = append(all, piece[:n]...) {
-		n, _ = source.Read(piece)
-	}
+	all := make([]byte, 4096)
+	if bug == "short is error" || bug == "short is empty" {
+		size, _ := source.Read(all)
+		all = all[:size]
+	} else if bug == "merge" {
+		size, _ := io.ReadFull(source, all)
+		all = all[:size]
+	} else { return source }
 	if bug == "short is empty" && !json.Valid(all) { all = []byte("{}") }
 	return io.NopCloser(bytes.NewReader(all))
 }
@@ -274,9 +277,12 @@ else {
         expect(runWith(failure, settings).violation).toBeNull();
     });
 
-    test.each(['no restore', 'merge'])('the mistake "%s" has no note on short reads', (bug) => {
-      expect(hasNote(fuzz(bug, 400).failure.violation)).toBe(false);
-    });
+    test.each(['no restore', 'merge', 'shared'])(
+      'the mistake "%s" has no note on short reads',
+      (bug) => {
+        expect(hasNote(fuzz(bug, 400).failure.violation)).toBe(false);
+      },
+    );
 
     test('short reads change no run of the correct store', () => {
       for (const seed of [1, 2, 3]) {

@@ -74,23 +74,45 @@ var BareSnapshots bool
 var shortReads bool
 
 // SnapshotReader returns data as the stream from which an application restores its state. A Read
-// returns half of what it asks for, as one from a buffered file does at the end of the buffer.
+// returns half of what it could. One from a file is short too, but only beyond the first 4 kB.
 func SnapshotReader(data []byte) io.Reader {
 	if !shortReads {
 		return bytes.NewReader(data)
 	}
-	return shortReader{bytes.NewReader(data)}
+	restoring = &shortReader{rest: data}
+	return restoring
 }
 
-type shortReader struct{ rest *bytes.Reader }
+// These tell ../../short-reads.ts that a read was short, and that Restore has coped with it.
+const readWasShort, readWasRepeated = "\x00short read\x00", "\x00repeated read\x00"
 
-func (r shortReader) Read(into []byte) (int, error) {
-	half := (len(into) + 1) / 2
-	if half < min(len(into), r.rest.Len()) {
-		// This is SHORT_READ of ../../stacks.ts.
-		print("\x00short read\x00")
+// restoring is the stream of a Restore that has not returned.
+var restoring *shortReader
+
+type shortReader struct {
+	rest []byte
+	// wasShort describes the last Read.
+	wasShort bool
+}
+
+func (r *shortReader) Read(into []byte) (int, error) {
+	if len(r.rest) == 0 {
+		return 0, io.EOF
 	}
-	return r.rest.Read(into[:half])
+	whole := min(len(into), len(r.rest))
+	size := copy(into, r.rest[:(whole+1)/2])
+	if r.rest, r.wasShort = r.rest[size:], size < whole; r.wasShort {
+		print(readWasShort)
+	}
+	return size, nil
+}
+
+// endRestore clears the suspicion, unless Restore has stopped at a short read. A decoder may leave a newline.
+func endRestore() {
+	if r := restoring; r != nil && !(r.wasShort && len(bytes.TrimSpace(r.rest)) > 0) {
+		print(readWasRepeated)
+	}
+	restoring = nil
 }
 
 // SnapshotEnded reports the result of an attempt to encode the application's state. A campaign counts
@@ -118,6 +140,9 @@ const (
 // each call of the state machine, in the same goroutine. index is that of the last entry that the
 // state reflects.
 func Show(use Use, index uint64) {
+	if use == AfterRestore {
+		endRestore()
+	}
 	if index == 0 {
 		return
 	}
