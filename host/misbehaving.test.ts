@@ -42,7 +42,7 @@ const BOTH: readonly (readonly [name: string, code: string, words: string])[] = 
   [
     'exits',
     'process.exit(0);',
-    'Error: process.exit was called; to end this server, throw an error',
+    'Error: process.exit was called (timer)',
   ],
   [
     'gets at process by a trick',
