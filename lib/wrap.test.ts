@@ -61,7 +61,7 @@ test('a location is never cut, whatever precedes it', () => {
 });
 
 test('an absolute location stays whole although a folder has a space in its name', () => {
-  const location = '/home/me/My Projects/raft.ts:24:7';
+  const location = '/home/Drive - University of Somewhere/raft.ts:24:7';
   expect(wrapBelow(`the server threw, at ${location}`, 0, 40)).toEqual([
     'the server threw, at',
     location,

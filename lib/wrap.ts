@@ -12,7 +12,7 @@ const MIN_COLUMN_WIDTH = 24;
 const LOCATION = /\.\w+:\d/;
 /** The start of an absolute location, whose folders may have spaces in their names. */
 const ABSOLUTE_LOCATION =
-  /(?<=^|\s)(?:[A-Z]:)?(?:[/\\][^\s/\\:,;"]+(?: [^\s/\\:,;"]+){0,3})+[/\\][^\s/\\:]+\.\w+:\d/g;
+  /(?<=^|\s)(?:[A-Z]:)?(?:[/\\][^\s/\\:,;"]+(?: [^\s/\\:,;"]+){0,6})+[/\\][^\s/\\:]+\.\w+:\d/g;
 
 /**
  * Splits text into one or more lines of at most `width` characters, at spaces if possible. Only a line that
