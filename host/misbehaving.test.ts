@@ -39,11 +39,7 @@ const BOTH: readonly (readonly [name: string, code: string, words: string])[] = 
   ['throws', "throw new TypeError('no such entry');", 'TypeError: no such entry'],
   ['throws a text', "throw 'no such entry';", 'Error: no such entry'],
   ['leaves a rejection behind', "Promise.reject(new Error('late'));", 'Error: late'],
-  [
-    'exits',
-    'process.exit(0);',
-    'Error: process.exit was called (timer)',
-  ],
+  ['exits', 'process.exit(0);', 'Error: process.exit was called (timer)'],
   [
     'gets at process by a trick',
     "new Function('return process')().exit(0);",

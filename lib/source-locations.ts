@@ -1,5 +1,4 @@
 /** Source locations for error reports, where the stack trace does not show the user's code. */
-import type { ReportNote } from './notes.ts';
 
 type OriginOf = (line: number, column: number, isExact: boolean) => string | null;
 
@@ -53,8 +52,8 @@ export class PlacedError extends Error {
   readonly place: string;
   /** Set if the error is in what the server applied. */
   readonly misapplied?: Misapplication;
-  /** @internal A guess about the reason, which does not enter the identity of the failure. */
-  note?: ReportNote;
+  /** @internal Whether an application has failed after a short read of its snapshot. */
+  followsShortRead?: boolean;
 
   constructor(message: string, place: string) {
     super(message);

@@ -15,7 +15,6 @@ import {
   type Service as Model,
   type SourceNote,
 } from '../../contract/index.ts';
-import { AFTER_SHORT_READ } from '../../contract/short-read.ts';
 import { HostedTasks } from '../../lib/hosted-code.ts';
 import { Application, shownState, snapshotEnd, USES } from './application.ts';
 import { Disk } from './disk.ts';
@@ -361,8 +360,8 @@ export class GoroutineServer extends HostedTasks {
       this.#carryOut(machine, machine.step(kind + traced, a, b, '', data, this.#nowUs, seed));
     } catch (error) {
       if (error instanceof GoCrash && traced !== 0) error.sources = symbols.notesOfCrash(error);
-      if (error instanceof GoCrash && isAfterShortRead(error.output, this.#hasHadShortRead))
-        error.note = AFTER_SHORT_READ;
+      if (error instanceof GoCrash)
+        error.followsShortRead = isAfterShortRead(error.output, this.#hasHadShortRead);
       throw error;
     }
     const output = machine.wasi.takeOutput();

@@ -9,6 +9,7 @@ import type { StepUnderWay } from '../peer/purity-guard.ts';
 import { asShapeError, findViewError } from '../peer/shapes.ts';
 import { declarationBehind, describeThrown, isOwnFailure, thrownThrough } from '../peer/thrown.ts';
 import type { World } from '../world/world.ts';
+import { AFTER_SHORT_READ } from './short-reads.ts';
 
 export function reportThrown(
   world: World,
@@ -26,7 +27,8 @@ export function reportThrown(
     const noted = asNotedError(error);
     const seen = noted === null ? facts.error : describeThrown(`${noted.name}: ${noted.observed}`);
     const observed = { error: withoutExitAdvice(seen), during };
-    const { misapplied, note = noted?.note } = asPlacedError(error) ?? {};
+    const { misapplied, followsShortRead } = asPlacedError(error) ?? {};
+    const note = followsShortRead === true ? AFTER_SHORT_READ : noted?.note;
     const remarks = { detail: adviceIn(error), note };
     const threw = contractViolation(peer, { code: 'threw', facts: observed, ...remarks }, place);
     const whole = { ...threw, facts, ...(caller && { caller }), ...(misapplied && { misapplied }) };
