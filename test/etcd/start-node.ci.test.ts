@@ -71,7 +71,7 @@ else
         seeds,
       ).failure?.violation;
     expect(violation(false, sized({ check: 20, nightly: 1000 }))).toBeUndefined();
-    expect(violation(true, 5)).toMatchObject({ property: 'Commit Durability' });
+    expect(violation(true, 5)).toMatchObject({ property: 'Elected By Majority' });
     // A first start writes its bootstrap at once, and leaves what it has applied to the next step.
     const types = init.mock.results[0].value.effects.map(({ type }) => type);
     expect(types).toContain('appendEntries');

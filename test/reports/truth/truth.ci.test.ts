@@ -75,6 +75,6 @@ test("a program's original run is explained before it is shrunk", async () => {
 
 test('a stall names the function that handles what repeats, and lists its servers once', async () => {
   const { out } = await new Team('badHint').run('fuzz');
-  expect(out).toMatch(/Repeats .* as in #\d+, at raft\.mjs:\d+ in \w+.* In the end:/);
+  expect(out).toMatch(/Repeats .* as in (#\d+) .* \1 n\d [^#]* \w+ raft\.mjs:\d+.* In the end:/);
   expect(out).not.toContain(', last index');
 });
