@@ -223,3 +223,11 @@ export function systemErrorCode(error: unknown): string {
   if ('code' in error && typeof error.code === 'string') return error.code;
   return error instanceof Error ? error.name : 'an unknown error';
 }
+
+/**
+ * Returns the text of an error as a report prints it. The identities of stored failures contain the advice of
+ * a realm's `process.exit`, although throwing fails in the same way as exiting.
+ */
+export function withoutExitAdvice(error: string): string {
+  return error.replace('; to end this server, throw an error', '');
+}

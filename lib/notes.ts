@@ -33,11 +33,3 @@ export function asNotedError(error: unknown): NotedError | null {
     return null;
   }
 }
-
-/** The identities of stored failures contain this, although throwing fails in the same way as exiting. */
-export const EXIT_ADVICE = '; to end this server, throw an error';
-
-/** Returns the text of an error as a report prints it. */
-export function withoutExitAdvice(error: string): string {
-  return error.replace(EXIT_ADVICE, '');
-}

@@ -1,5 +1,4 @@
 /** Deterministic replacements for the globals `crypto` and `process` in a realm. */
-import { EXIT_ADVICE } from '../../lib/notes.ts';
 import { requireCallback } from './errors.ts';
 
 interface Ids {
@@ -59,7 +58,7 @@ export function createProcess(
 ): object {
   const ending = (name: string) => (): never => {
     const own = identity();
-    const error = new Error(`process.${name} was called${EXIT_ADVICE}`);
+    const error = new Error(`process.${name} was called; to end this server, throw an error`);
     own?.end(error);
     throw error;
   };

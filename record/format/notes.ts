@@ -2,7 +2,7 @@
  * Describes faults, interventions, and the reasons why a decision does not apply. Traces store some
  * of this text; see exports/trace/notes.ts before changing it.
  */
-import { withoutExitAdvice } from '../../lib/notes.ts';
+import { withoutExitAdvice } from '../../lib/errors.ts';
 import type { DiskFault } from '../../contract/disk-faults.ts';
 import type { DiskError } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';

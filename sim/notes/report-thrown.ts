@@ -1,6 +1,7 @@
 /** Turns an error during a step into a violation that names whose code has failed. */
 import { hasBehaviour } from '../../contract/behaviours.ts';
-import { asNotedError, withoutExitAdvice, type ReportNote } from '../../lib/notes.ts';
+import { withoutExitAdvice } from '../../lib/errors.ts';
+import { asNotedError, type ReportNote } from '../../lib/notes.ts';
 import { adviceIn, asPlacedError } from '../../lib/source-locations.ts';
 import { contractViolation } from '../check/contract.ts';
 import { peerName } from '../check/explain.ts';
