@@ -2,7 +2,7 @@
 // tested package's clerks, for ../../history.ts. Like record.go, it must compile with the language of
 // any edition, and calls none of the user's methods.
 //
-// A history that lacks a write would make a legal answer look wrong. Recording therefore ends for good
+// A history that lacks a write would make a legal answer look wrong. Recording therefore stops permanently
 // as soon as the data may change in a way that it does not show.
 
 package labrpc

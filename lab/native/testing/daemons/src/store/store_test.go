@@ -20,7 +20,7 @@ func start(network *labrpc.Network, cached map[string]string) *labrpc.ClientEnd 
 	return network.MakeEnd("end")
 }
 
-// readStale writes so many other keys before the wrong answer, and goes on for so many calls after it.
+// readStale makes a stale read. keys other keys are written before it, and later calls follow it.
 func readStale(keys, later int) {
 	network := labrpc.MakeNetwork()
 	ck := MakeClerk(start(network, map[string]string{}))
