@@ -16,12 +16,14 @@ const PREFIX = /^(?:npm ci && )?(?:npm run -s raft-sim --|raft-sim) /;
 /** Commands that another file runs as they are written. */
 const RUN_ELSEWHERE: readonly (readonly [command: RegExp, file: string])[] = [
   [/^npm ci && npm run check$/, '.ci/run'],
+  // Only the build of a checkout has the source lines of a built-in Raft.
+  [/^npm run -s raft-sim -- fuzz --scenario canary$/, 'tools/build/build.ci.test.ts'],
   // These wait for a debugger.
   [/ --(inspect-at|break-at-\w+|break-on)\b/, 'cli/commands/replay/inspect.ci.test.ts'],
 ];
 
-/** Campaigns that would take a minute or more get a second. */
-const TIME_LIMITED = /^fuzz(?:$| --resume$|.* --since | --scenario adaptive-\d$)/;
+/** Campaigns that would take many seconds get one. */
+const TIME_LIMITED = /^fuzz(?:$| --resume$|.* --since | --scenario adaptive-\d(?: --time \w+)?$)/;
 
 /** Commands that are meant to fail, with their exit codes. */
 const FAILING: readonly (readonly [command: RegExp, code: number])[] = [

@@ -3,6 +3,8 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
+import { expectExcerpt } from '../../test/docs/excerpt.ts';
+import { commandsIn, read } from '../../test/docs/pages.ts';
 import { MAIN } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
@@ -15,7 +17,7 @@ const builds = () =>
     .filter((name) => name !== 'inputs.txt');
 
 function run(program: string, line: string) {
-  const env = { TMPDIR: process.env['TMPDIR'] };
+  const env = { TMPDIR: process.env['TMPDIR'], XDG_STATE_HOME: join(root, '../state') };
   const options = { cwd: root, encoding: 'utf8', env } as const;
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
@@ -135,8 +137,13 @@ test('the package replays a passing seed from few files, without parsers or diag
 });
 
 describe('the cached build', () => {
-  test('names the lines of a built-in Raft', () => {
-    expect(run(CACHED, 'replay canary:2')).toEqual(ended(1, 'raft/election/voter.ts:'));
+  test("prints the README's report, with the lines of a built-in Raft", () => {
+    const line = 'fuzz --scenario canary';
+    const { shown } = commandsIn(read('README.md')).find(({ command }) => command.endsWith(line));
+    const { status, output } = run(CACHED, line);
+    fs.rmSync(join(root, 'failures'), { recursive: true });
+    expect([status, shown]).toEqual([1, expect.stringContaining('raft/election/voter.ts:')]);
+    expectExcerpt('README.md', shown, output);
   });
 
   test('gives the running instance of a source file to a peer that imports it by path', () => {
