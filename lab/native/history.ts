@@ -1,6 +1,11 @@
 /**
  * Finds the first wrong answer of a key/value service. Most of the course's tests fail without asking
  * Porcupine, so the history is that of the clerks' calls, which guest/labrpc/clerk.go records.
+ *
+ * A `Put` that returned `ErrMaybe` may take effect at any time. No answer is reported if the search is
+ * undecided. The history ends once the test sends the service an RPC, calls one of its methods or starts
+ * an empty one. Two changes of the state go unseen: a test's assignment to the service's fields, and a
+ * call of another method than a handler from a helper outside a test's file.
  */
 import { allowedAnswers } from '../../linearizability/allowed.ts';
 import { decide, LIMITS, type Verdict } from '../../linearizability/check.ts';

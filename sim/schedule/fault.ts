@@ -2,9 +2,7 @@
  * Faults as data. A timeline is a list of faults, generated from a seed or written explicitly. The
  * simulator applies each fault if it can (a node that is down cannot crash), and counts both
  * attempted and applied faults.
- *
- * Not modelled: Byzantine peers, corrupted messages, disks that lie about durability,
- * and a wiped disk at a member.
+ * docs/reference/fault-model.md lists the other faults, and what is not modelled.
  */
 import type { DiskFault } from '../../contract/disk-faults.ts';
 import type { DiskError, PeerId, Us } from '../../contract/peer.ts';
