@@ -70,6 +70,23 @@ test('a shard that knows it is replaced by the same command, which skips its fil
 test('--with still runs the check', async () => {
   const words = [...`${FUZZ} --seeds 32 --with`.split(' '), 'Monotone Match'];
   expect(await runProgramAlone(words, { cwd })).toMatchObject({ code: 1 });
+  const knowing = [...words, '--seeds', '31..34', '--known', `results/${ALARM}`];
+  expect(await runProgramAlone(knowing, { cwd })).toMatchObject({ code: 0 });
+});
+
+test('a known file that was found without the check belongs to the same campaign', async () => {
+  const without = [
+    ...FUZZ.replace('peer.js', 'truncating.js').split(' '),
+    '--without',
+    'Monotone Match',
+  ];
+  const fuzz = (words) => runProgramAlone([...without, ...words.split(' ')], { cwd });
+  await fuzz('--seeds 32 --failures known');
+  const file = readdirSync(join(cwd, 'known')).find((name) => name.endsWith('.json'));
+  edit(join(cwd, 'known', file), ['engine', 'version'], '0.14.0');
+  await fuzz('--seeds 32 --known known --shard 1/1 --results own');
+  const { known, formerKnown } = read(journalsIn('own')[0]).request;
+  expect({ known, formerKnown }).toMatchObject({ known: [{ name: file }], formerKnown: undefined });
 });
 
 test.each([
@@ -152,7 +169,7 @@ test('a passing shard of crash points is kept, and the others are missed', async
 
 test.each([
   ['has failed', { failed: 1, found: [{ point: 0, signature: '0123456789abcdef' }] }],
-  ['was cut short', { tried: 3 }],
+  ['was cut short', {}],
 ])('a search of crash points that %s is done again', async (_, done) => {
   const search = 'crash-points adaptive-5:32 --peer peer.js --limit 4 --decisions 30';
   await cli(`${search} --shard 1/1 --results points`);
