@@ -10,7 +10,7 @@ import {
   type AddedRule,
 } from '../../../contract/behaviours.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { rulesFor } from '../../../sim/check/invariants/rules.ts';
+import { allRules, rulesFor } from '../../../sim/check/invariants/rules.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { seedOf } from '../../../sim/random/choose.ts';
 import { isDefaultChoice, type RuleChoice } from '../../../sim/schedule/config.ts';
@@ -33,7 +33,9 @@ export function withBaselineRules(spec: FuzzSpec, scenario: Scenario): FuzzSpec 
     .filter((rule) => APPLIES_TO[rule](peer))
     .filter((rule) => hasRule(config, rule) && !hasBehaviour({ checksVersion }, rule))
     .map((rule) => ADDED_RULES[rule])
-    .filter((name) => config.with?.includes(name) !== true);
+    .filter((name) => config.with?.includes(name) !== true)
+    // An invariant of the user's may have the name of a newer rule, and would be disabled with it.
+    .filter((name) => !allRules(peer).some((check) => check.name === name));
   const baselineRules = {
     without: [...before.filter((name) => !now.includes(name)), ...newerRules],
     with: [
