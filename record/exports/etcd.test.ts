@@ -98,7 +98,7 @@ function withMessages(type, change) {
 
 test.each([
   ['RequestVote', 'term', undefined, 'number term'],
-  ['RequestVote', 'lastLogIndex', null, 'number lastLogIndex'],
+  ['AppendEntries', 'prevLogTerm', null, 'number prevLogTerm'],
   ['RequestVote', 'lastLogTerm', '', 'number lastLogTerm'],
   ['RequestVoteReply', 'voteGranted', 1, 'boolean voteGranted'],
   ['AppendEntries', 'entries', undefined, 'list entries'],
@@ -127,6 +127,22 @@ test('reads a field that only some messages omit as zero or false', () => {
     });
   };
   expect(printEtcdTrace(refusing(true))).toBe(printEtcdTrace(refusing(false)));
+});
+
+test.each([
+  ['the positions of an empty log', 'RequestVote', {}, ['lastLogIndex', 'lastLogTerm']],
+  [
+    'the hints of a rejection',
+    'AppendEntriesReply',
+    { success: false },
+    ['rejectedIndex', 'conflictIndex'],
+  ],
+])('no message needs %s', (_, type, change, names) => {
+  const [omitted, zero] = [undefined, 0].map((value) => {
+    const fields = Object.fromEntries(names.map((name) => [name, value]));
+    return printEtcdTrace(withMessages(type, () => ({ ...change, ...fields })));
+  });
+  expect(omitted).toBe(zero);
 });
 
 test('refuses a peer that hides a part of the state', () => {
