@@ -38,6 +38,8 @@ type simReceived struct {
 	wire  *wireType
 	bytes string
 	cost  int
+	// endsMessage is true if nothing followed it. A damaged description may end only for that reason.
+	endsMessage bool
 
 	next    []*simReceived
 	engines map[reflect.Type]map[typeId]**decEngine
@@ -63,7 +65,9 @@ func (dec *Decoder) simRecvType(id typeId) {
 		return
 	}
 	for _, known := range last.next {
-		if n := len(known.bytes); known.id == id && n <= len(unread) && string(unread[:n]) == known.bytes {
+		n := len(known.bytes)
+		fits := n == len(unread) || n < len(unread) && !known.endsMessage
+		if known.id == id && fits && string(unread[:n]) == known.bytes {
 			dec.buf.Drop(n)
 			runtime.SimCode(known.cost)
 			dec.wireType[id], dec.simReceived, dec.decoderCache = known.wire, known, known.engines
@@ -76,7 +80,7 @@ func (dec *Decoder) simRecvType(id typeId) {
 	if dec.err == nil && simDescriptions < simMaxDescriptions {
 		simDescriptions++
 		bytes := string(unread[:len(unread)-dec.buf.Len()])
-		dec.simReceived = &simReceived{id, dec.wireType[id], bytes, runtime.SimCoding() - before, nil, dec.decoderCache}
+		dec.simReceived = &simReceived{id, dec.wireType[id], bytes, runtime.SimCoding() - before, dec.buf.Len() == 0, nil, dec.decoderCache}
 		last.next = append(last.next, dec.simReceived)
 	}
 }

@@ -167,6 +167,17 @@ func TestShortcutsAgree(t *testing.T) {
 	}
 }
 
+func TestDamageSpoilsNoLaterStream(t *testing.T) {
+	intact := encode([]any{Loose{1}}).data
+	types := []reflect.Type{reflect.TypeOf(Loose{})}
+	for i := range intact {
+		damaged := bytes.Clone(intact)
+		damaged[i]--
+		agree(t, func() []any { return decode(damaged, types, false) })
+		agree(t, func() []any { return decode(intact, types, false) })
+	}
+}
+
 // The course's tests of memory collect garbage, and then read the size of the heap.
 func TestKeepsNothing(t *testing.T) {
 	heap := func() (stats runtime.MemStats) {
