@@ -10,6 +10,8 @@ const MIN_COLUMN_WIDTH = 24;
 
 /** A word such as `src/raft.ts:24`, which a terminal or an editor can open only in one piece. */
 const LOCATION = /\.\w+:\d/;
+/** A line looks no further ahead for the end of a location, so that a long text takes linear time. */
+const MAX_LOCATION = 1024;
 /** The start of an absolute location, whose folders may have spaces in their names. */
 const ABSOLUTE_LOCATION =
   /(?<=^|\s)(?:[A-Z]:)?(?:[/\\][^\s/\\:,;"]+(?: [^\s/\\:,;"]+){0,6})+[/\\][^\s/\\:]+\.\w+:\d/g;
@@ -22,7 +24,8 @@ export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let rest = text;
   while (rest.length > width) {
-    const joined = rest.replace(ABSOLUTE_LOCATION, (path) => path.replaceAll(' ', '_'));
+    const ahead = rest.slice(0, width + MAX_LOCATION);
+    const joined = ahead.replace(ABSOLUTE_LOCATION, (path) => path.replaceAll(' ', '_'));
     const space = joined.lastIndexOf(' ', width);
     const end = `${joined} `.indexOf(' ', width);
     const word = rest.slice(space + 1, end);
