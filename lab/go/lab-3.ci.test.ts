@@ -60,6 +60,19 @@ describeWithGo('lab-3', () => {
     expect(text).toMatch(/After shrinking.* panic.* This run needs a service that is late\./);
   });
 
+  test('a Snapshot that leaves the saving to a later step is no suspect', async () => {
+    const trimmed = 'append([]Entry{{Term: rf.termAt(index)}}, rf.log[index-rf.base+1:]...)';
+    const { text } = await cli('replay lab-1:2 --servers 3', [
+      [
+        'rf.compact(index, rf.termAt(index), snapshot)',
+        `rf.log, rf.base, rf.snapshot = ${trimmed}, index, snapshot`,
+      ],
+      ['rf.persist() // the vote', ''],
+    ]);
+    expect(text).toContain('n2 restarted without that vote');
+    expect(text).not.toContain('(*Raft).Snapshot');
+  });
+
   const fuzz = `fuzz --scenario lab-3 --no-shrink --runs ${sized({ check: 4, nightly: 300 })}`;
 
   test.each(Object.entries(MISTAKE_TABLES))('passes the solution %s', async (_, { file }) => {
