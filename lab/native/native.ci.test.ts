@@ -13,6 +13,7 @@ import {
   NO_EXPLANATION,
   runTest,
   testCommand,
+  withStoredSelects,
   type PrintedLine,
   type TestBuild,
 } from './index.ts';
@@ -233,8 +234,25 @@ describeWithGo("a directory's own tests", () => {
     const codec = await buildTests(CODEC);
     for (let seed = 1n; seed <= sized({ check: 8, nightly: 400 }); seed++)
       expect(await runTest(codec, 'TestShortcutsAgree', seed)).toMatchObject({ outcome: 'passed' });
+    await printsOf(codec, 'TestDamageSpoilsNoLaterStream');
     await printsOf(codec, 'TestKeepsNothing');
     await printsOf(codec, 'TestEncodesUnexportedField');
+  });
+
+  test('a select ignores the addresses of its timers, unless an older stored run needs them', async () => {
+    const [test, seed] = ['TestSelectsAfterCollection', 1n];
+    const selects = await buildTests('lab/native/testing/selects');
+    const former = await runTest({ ...selects, selectsByAddress: true }, test, seed);
+    const present = await runTest(selects, test, seed);
+    expect([former.outcome, present.outcome]).toEqual(['failed', 'passed']);
+    for (const [version, { hash }, repeated] of [
+      ['0.14.0', former, former],
+      ['0.14.0', present, present],
+      ['0.15.0', former, present],
+    ]) {
+      const stored = await withStoredSelects(selects, { version, test, seed, hash });
+      expect((await runTest(stored, test, seed)).hash).toBe(repeated.hash);
+    }
   });
 
   describe('a failure is explained', () => {

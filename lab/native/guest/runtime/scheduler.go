@@ -14,7 +14,7 @@ import _ "unsafe" // for go:linkname
 var simSettings struct {
 	seed, order, costPercent, loadFactor, lateNs, startNs      int64
 	yields, stalls, slowPoints, stallNs, restFactor, timeoutMs int64
-	stallsTests, syncNs, endsLockouts                          int64
+	stallsTests, syncNs, endsLockouts, selectsByAddress        int64
 }
 
 // The values of simSettings.order.
@@ -153,11 +153,11 @@ func simInit() {
 		print("RAFT_SIM_SCHEDULE is not set to a schedule. raft-sim replay prints the command.\n")
 		exit(2)
 	}
-	numbers = append(numbers, 0, 0, 0)
+	numbers = append(numbers, 0, 0, 0, 0)
 	for i, field := range [...]*int64{
 		&s.seed, &s.order, &s.costPercent, &s.loadFactor, &s.lateNs, &s.startNs,
 		&s.yields, &s.stalls, &s.slowPoints, &s.stallNs, &s.restFactor, &s.timeoutMs,
-		&s.stallsTests, &s.syncNs, &s.endsLockouts,
+		&s.stallsTests, &s.syncNs, &s.endsLockouts, &s.selectsByAddress,
 	} {
 		*field = numbers[i]
 	}
