@@ -240,18 +240,18 @@ describeWithGo("a directory's own tests", () => {
   });
 
   test('a select ignores the addresses of its timers, unless an older stored run needs them', async () => {
-    const [test, seed] = ['TestSelectsAfterCollection', 1n];
+    const [name, seed] = ['TestSelectsAfterCollection', 1n];
     const selects = await buildTests('lab/native/testing/selects');
-    const former = await runTest({ ...selects, selectsByAddress: true }, test, seed);
-    const present = await runTest(selects, test, seed);
+    const former = await runTest({ ...selects, selectsByAddress: true }, name, seed);
+    const present = await runTest(selects, name, seed);
     expect([former.outcome, present.outcome]).toEqual(['failed', 'passed']);
     for (const [version, { hash }, repeated] of [
       ['0.14.0', former, former],
       ['0.14.0', present, present],
       ['0.15.0', former, present],
     ]) {
-      const stored = await withStoredSelects(selects, { version, test, seed, hash });
-      expect((await runTest(stored, test, seed)).hash).toBe(repeated.hash);
+      const stored = await withStoredSelects(selects, { version, test: name, seed, hash });
+      expect((await runTest(stored, name, seed)).hash).toBe(repeated.hash);
     }
   });
 
