@@ -26,7 +26,7 @@ export function findPause(
       events.map((_, event) => ({ event, focus })),
     )
       .flatMap((source, event) =>
-        source === null ? [] : { event, node: events[event]!.node, source },
+        source?.pause === undefined ? [] : { event, node: events[event]!.node, source },
       )
       .at(-1);
   const side = sides.find(({ source }) => source?.pause !== undefined) ?? outdated();
