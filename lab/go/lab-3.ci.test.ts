@@ -5,6 +5,7 @@ import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { describeWithGo, GO_ENVIRONMENT } from './testing/go.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 import { CLASSIC_MISTAKES, MISTAKE_TABLES } from './testing/mistakes.ts';
 import { writeSolution } from './testing/solution.ts';
 import { LEGAL_VARIANTS, UNFINISHED } from './testing/variants.ts';
@@ -71,6 +72,15 @@ describeWithGo('lab-3', () => {
     ]);
     expect(text).toContain('n2 restarted without that vote');
     expect(text).not.toContain('(*Raft).Snapshot');
+  });
+
+  nightlyTest('the export of a long log warns that its trace cannot be opened', async () => {
+    const cwd = writeSolution(temporaryFolder(), CLASSIC_MISTAKES['follower-never-trims'].changes);
+    const words = 'export trace lab-3:80 --peer . -o run.jsonl'.split(' ');
+    expect(await runProgramAlone(words, { cwd, env: GO_ENVIRONMENT })).toMatchObject({
+      code: 0,
+      err: expect.stringContaining('cannot open a trace of over 64 MiB'),
+    });
   });
 
   const fuzz = `fuzz --scenario lab-3 --no-shrink --runs ${sized({ check: 4, nightly: 300 })}`;

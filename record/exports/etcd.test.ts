@@ -98,12 +98,10 @@ function withMessages(type, change) {
 
 test.each([
   ['RequestVote', 'term', undefined, 'number term'],
-  ['AppendEntries', 'prevLogTerm', null, 'number prevLogTerm'],
   ['RequestVote', 'lastLogTerm', '', 'number lastLogTerm'],
   ['RequestVoteReply', 'voteGranted', 1, 'boolean voteGranted'],
   ['AppendEntries', 'entries', undefined, 'list entries'],
   ['AppendEntries', 'prevLogIndex', [1], 'number prevLogIndex'],
-  ['AppendEntriesReply', 'success', undefined, 'boolean success'],
   ['AppendEntriesReply', 'matchIndex', undefined, 'number matchIndex'],
   ['AppendEntries', 'type', 'InstallSnapshot', 'number snapshot.index'],
 ])('refuses %s whose %s is %j', (type, field, value, what) => {
@@ -130,19 +128,18 @@ test('reads a field that only some messages omit as zero or false', () => {
 });
 
 test.each([
-  ['the positions of an empty log', 'RequestVote', {}, ['lastLogIndex', 'lastLogTerm']],
-  [
-    'the hints of a rejection',
-    'AppendEntriesReply',
-    { success: false },
-    ['rejectedIndex', 'conflictIndex'],
-  ],
-])('no message needs %s', (_, type, change, names) => {
-  const [omitted, zero] = [undefined, 0].map((value) => {
-    const fields = Object.fromEntries(names.map((name) => [name, value]));
-    return printEtcdTrace(withMessages(type, () => ({ ...change, ...fields })));
+  ['RequestVote', 'lastLogIndex', 0, {}],
+  ['AppendEntries', 'prevLogTerm', 0, {}],
+  ['RequestVoteReply', 'voteGranted', false, {}],
+  ['AppendEntriesReply', 'rejectedIndex', 0, { success: false, conflictIndex: 1 }],
+])('warns if no %s has the field %s, and writes %j', (type, field, zero, change) => {
+  const warnings = [];
+  const [omitted, given] = [undefined, zero].map((value) => {
+    const recording = withMessages(type, () => ({ ...change, [field]: value }));
+    return printEtcdTrace(recording, { warn: (text) => warnings.push(text) });
   });
-  expect(omitted).toBe(zero);
+  expect(omitted).toBe(given);
+  expect(warnings).toEqual([expect.stringContaining(`: ${type}.${field}.`)]);
 });
 
 test('refuses a peer that hides a part of the state', () => {
