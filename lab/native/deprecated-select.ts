@@ -1,22 +1,23 @@
 /**
  * Up to 0.14.0, a select ordered its channels by their addresses, which decided between timers that were
- * due together. That is nearly always the order of their creation, which is used now.
+ * due together. That is nearly always the order of their creation, which is used now. A file's version
+ * does not tell the order, because `merge` and `--resume` write the files of older runs again.
  */
-import { isBefore } from '../../project/config/versions.ts';
 import { runTest } from './run.ts';
 import type { TestBuild } from './types.ts';
 
-/** A run of the same code, as raft-sim's `version` has stored it. */
+/** A stored run of the same code. */
 interface StoredRun {
-  readonly version: string;
   readonly test: string;
   readonly seed: bigint;
   readonly hash: string;
 }
 
-/** Returns `build` with the former order, if the present one does not repeat `stored`. Throws as `runTest` does. */
+/** Returns `build` with the former order, if only that one repeats `stored`. Throws as `runTest` does. */
 export async function withStoredSelects(build: TestBuild, stored: StoredRun): Promise<TestBuild> {
-  if (!isBefore(stored.version, '0.15.0')) return build;
-  const { hash } = await runTest(build, stored.test, stored.seed);
-  return hash === stored.hash ? build : { ...build, selectsByAddress: true };
+  for (const each of [build, { ...build, selectsByAddress: true }]) {
+    const { hash } = await runTest(each, stored.test, stored.seed);
+    if (hash === stored.hash) return each;
+  }
+  return build;
 }

@@ -245,12 +245,12 @@ describeWithGo("a directory's own tests", () => {
     const former = await runTest({ ...selects, selectsByAddress: true }, name, seed);
     const present = await runTest(selects, name, seed);
     expect([former.outcome, present.outcome]).toEqual(['failed', 'passed']);
-    for (const [version, { hash }, repeated] of [
-      ['0.14.0', former, former],
-      ['0.14.0', present, present],
-      ['0.15.0', former, present],
+    for (const [{ hash }, repeated] of [
+      [former, former],
+      [present, present],
+      [{ hash: 'neither' }, present],
     ]) {
-      const stored = await withStoredSelects(selects, { version, test: name, seed, hash });
+      const stored = await withStoredSelects(selects, { test: name, seed, hash });
       expect((await runTest(stored, name, seed)).hash).toBe(repeated.hash);
     }
   });
