@@ -168,10 +168,14 @@ test('a passing shard of crash points is kept, and the others are missed', async
 });
 
 test.each([
-  ['has failed', { failed: 1, found: [{ point: 0, signature: '0123456789abcdef' }] }],
-  ['was cut short', {}],
-])('a search of crash points that %s is done again', async (_, done) => {
-  const search = 'crash-points adaptive-5:32 --peer peer.js --limit 4 --decisions 30';
+  [
+    'has failed',
+    { failed: 1, found: [{ point: 0, signature: '0123456789abcdef' }] },
+    ' --decisions 30',
+  ],
+  ['was cut short', {}, ''],
+])('a search of crash points that %s is done again', async (_, done, bound) => {
+  const search = `crash-points adaptive-5:32 --peer peer.js --limit 4${bound}`;
   await cli(`${search} --shard 1/1 --results points`);
   const [path] = journalsIn('points');
   edit(path, ['engine', 'version'], '0.14.0');
