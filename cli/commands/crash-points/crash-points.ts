@@ -148,7 +148,8 @@ function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashReq
   // Shards merge only if their requests are equal, so a file keeps the version that earlier releases stored.
   const { freedoms, defaultService, silentServers, courseTiming } = file.schedule.config;
   const oldest = freedoms !== undefined ? 11 : defaultService === undefined ? 9 : 10;
-  if (courseTiming === undefined) stored.formatVersion = silentServers === undefined ? oldest : 12;
+  stored.formatVersion =
+    courseTiming !== undefined ? 13 : silentServers !== undefined ? 12 : oldest;
   return { source: target, scenario: scenario.name, drawn: null, file: stored, ...asked };
 }
 
