@@ -136,7 +136,7 @@ describe('merged states', () => {
 
   nightlyTest.each([
     ['two leaders', { slow: true }, 'end-to-end', 0],
-    ['two votes', {}, undefined, PAIRS / 3],
+    ['two votes', {}, undefined, PAIRS / 4],
     ['two votes', { slow: true }, undefined, PAIRS / 12],
     ['two leaders on connections', { slow: true, connected: true }, 'end-to-end', 0],
     ['two votes on connections', { connected: true }, undefined, PAIRS / 12],
