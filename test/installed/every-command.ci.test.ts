@@ -86,7 +86,7 @@ const CLASS: Readonly<Record<string, Row>> = {
   explore: ['FILE --output page.html', 0, /page\.html/],
   save: ['FILE --as two-votes', 2, /a run of the lab/],
   ask: PURE['ask']!,
-  search: ['--depth 5', 2, /`save` and `restore`/],
+  search: ['--depth 5', 2, /this adapter cannot do/],
   // Crash points lie around writes, and this class makes none. Without a run nothing passes.
   'crash-points': ['1 --scenario calm --servers 3 --decisions 200', 5, /0 ways to crash/],
   coverage: ['--seeds 1..20', 6, /INCOMPLETE/],
