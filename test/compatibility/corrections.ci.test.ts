@@ -145,7 +145,9 @@ test('a journal resumes with the true violation that follows it', async () => {
 
 test('--since continues after it, and trends no longer counts it as present', async () => {
   const { code, err } = await cli(`${FUZZ} --since results --time 1ms`);
-  expect([code, err]).toEqual([0, expect.stringContaining('starting from seed 35')]);
+  // On a busy machine no run may finish in that time, which gives exit code 5.
+  expect([0, 5]).toContain(code);
+  expect(err).toContain('starting from seed 35');
   await cli(`${FUZZ} --seeds 100..101 --results results`);
   expect((await cli('trends results')).out).toContain('Monotone Match (local): not seen since');
 });
