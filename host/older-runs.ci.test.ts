@@ -1,6 +1,6 @@
 /** A usage error that only a newer behaviour causes ends new runs, and leaves stored ones as they were. */
 import { expect, test } from '@jest/globals';
-import { BEHAVIOURS } from '../contract/behaviours.ts';
+import { BEHAVIOURS } from '../contract/named-rules.ts';
 import { runSchedule } from '../sim/run.ts';
 import { adding, hostVariant } from '../test/http/programs.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';

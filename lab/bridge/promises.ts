@@ -2,7 +2,7 @@
  * Checks what one incarnation of a lab-style server promises its service and its cluster: the index that
  * `Start` returns, the effect of `Snapshot`, and its election timer. sim/check/lab-rules.ts words the findings.
  */
-import { hasRule } from '../../contract/behaviours.ts';
+import { hasRule } from '../../contract/named-rules.ts';
 import type { PeerConfig, SourceNote, Us } from '../../contract/index.ts';
 import { MAX_SILENCE_US, type LabFinding } from '../../sim/check/lab-rules.ts';
 import type { LabCommand, StartResult } from '../api/api.ts';

@@ -13,7 +13,7 @@ import { loadModule, type Export } from '../../project/config/load-peer.ts';
 import { transpile, type UserModule } from '../../project/config/transpile.ts';
 import { toFactory } from './subject.ts';
 
-export { LAB_SCENARIOS } from './scenarios.ts';
+export { labScenario } from './scenarios.ts';
 
 /** The modules from which the servers were loaded. */
 interface Source {

@@ -1,5 +1,5 @@
 /** Resolves the references of a finding to the events of a run, and describes those events. */
-import { hasRule } from '../../contract/behaviours.ts';
+import { hasRule } from '../../contract/named-rules.ts';
 import {
   NONE,
   type Effect,

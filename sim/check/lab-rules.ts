@@ -1,8 +1,8 @@
 /**
  * The rules of Effect Consistency for lab solutions. Their views show too little for an invariant, so
- * lab/bridge/ finds the violations. `without` disables each by its name in `ADDED_RULES`.
+ * lab/bridge/ finds the violations. `without` disables each by its name in `NAMED_RULES`.
  */
-import { ADDED_RULES, type AddedRule } from '../../contract/behaviours.ts';
+import { NAMED_RULES, type NamedRule } from '../../contract/named-rules.ts';
 import type { Us } from '../../contract/peer.ts';
 import { breach, type FindingOf } from './finding.ts';
 import { withNotes, type Violation } from './violation.ts';
@@ -42,7 +42,7 @@ export const LAB_BREACHES = {
 export type LabFinding = FindingOf<typeof LAB_BREACHES>;
 
 const RULES: Readonly<
-  Record<LabFinding['code'], readonly [AddedRule, statement: string, source: string]>
+  Record<LabFinding['code'], readonly [NamedRule, statement: string, source: string]>
 > = {
   'started-elsewhere': [
     'startIndex',
@@ -80,6 +80,6 @@ export function isLabRule({ kind, code }: Violation): boolean {
 export function withLabRule(violation: Violation): Violation {
   if (!isLabRule(violation)) return violation;
   const [rule, statement, source] = RULES[violation.code as LabFinding['code']];
-  const text = `To disable this rule, pass --without "${ADDED_RULES[rule]}".`;
+  const text = `To disable this rule, pass --without "${NAMED_RULES[rule]}".`;
   return withNotes({ ...violation, statement, source }, { code: 'lab-rule', text });
 }

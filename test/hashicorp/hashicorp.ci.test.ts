@@ -18,7 +18,7 @@ import { findHangingCall } from '../../record/cause/replies.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { isWronglyAllowedRead } from '../../record/cause/data-flow.ts';
 import { Recording } from '../../record/recording.ts';
-import { drawAdaptive } from '../../scenarios/adaptive/adaptive-1.ts';
+import { drawAdaptive } from '../../scenarios/adaptive/generator.ts';
 import { DEFAULT_SCENARIO, scenarioNamed } from '../../scenarios/index.ts';
 import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 import { withClients } from '../../scenarios/subject.ts';

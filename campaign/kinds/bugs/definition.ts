@@ -3,7 +3,7 @@
  * how its shards merge.
  */
 import { z } from 'zod';
-import { DEPRECATED_BUGS } from '../../../scenarios/deprecated.ts';
+import { RETIRED_BUGS } from '../../../scenarios/retired-bugs.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
@@ -63,7 +63,7 @@ type TrialsState = z.infer<typeof stateSchema>;
 export const bugsKind: CampaignKind<TrialRequest, TrialsState, TrialsOutcome, never> = {
   name: 'bugs',
   request: z.strictObject({
-    bugs: list(oneOf([...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name)), 1),
+    bugs: list(oneOf([...PLANTED_BUGS, ...RETIRED_BUGS].map(({ name }) => name)), 1),
     strategies: list(nameField, 1),
     oracles: list(oneOf(['all', 'end-to-end']), 1),
     repeat: int(1, MAX_REPEAT),

@@ -3,7 +3,7 @@
  * The trials and their seeds are a pure function of the request, so they do not depend on the
  * number of workers or on their order. Stored files call a trial a "hunt".
  */
-import { DEPRECATED_BUGS } from '../../../scenarios/deprecated.ts';
+import { RETIRED_BUGS } from '../../../scenarios/retired-bugs.ts';
 import { PLANTED_BUGS, type PlantedBug } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
@@ -170,7 +170,7 @@ export const trialJobs: JobKind<TrialConditions, TrialId, Trial> = {
 
 /** Throws Error if there is no such bug. The command line has already checked this. */
 export function registeredBug(name: string): PlantedBug {
-  const bug = [...PLANTED_BUGS, ...DEPRECATED_BUGS].find((each) => each.name === name);
+  const bug = [...PLANTED_BUGS, ...RETIRED_BUGS].find((each) => each.name === name);
   if (bug === undefined) throw new Error(`no planted bug '${name}'`);
   return bug;
 }

@@ -6,7 +6,7 @@ import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { raft } from '../../../raft/index.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { Recording } from '../../../record/recording.ts';
-import { drawAdaptive } from '../../../scenarios/adaptive/adaptive-1.ts';
+import { drawAdaptive } from '../../../scenarios/adaptive/generator.ts';
 import { commitByCounting } from '../../../scenarios/bugs/commitment.ts';
 import { rewritingInputs } from '../../../scenarios/bugs/planting.ts';
 import { isTimer, layered, setTimer, type AnyPeer } from '../../../test/metamorphic/layer.ts';

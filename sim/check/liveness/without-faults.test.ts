@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { AnyInput, Effect, OptionValues, Peer, PeerView } from '../../../contract/index.ts';
 import { createModernRaftPeer, modernRaft } from '../../../raft/index.ts';
 import { installSnapshot } from '../../../raft/messages/messages.ts';
-import { drawAdaptive } from '../../../scenarios/adaptive/adaptive-1.ts';
+import { drawAdaptive } from '../../../scenarios/adaptive/generator.ts';
 import { withClients } from '../../../scenarios/subject.ts';
 import { shrinkWithin } from '../../../search/shrink/driver.ts';
 import { promptRaft } from '../../../test/peers/prompt.ts';

@@ -1,4 +1,4 @@
-/** Planted bugs that left the catalogue, but that commands and stored files may still name. */
+/** Planted bugs that are not in the catalogue, but that stored files may name. */
 import { ELECTION_TIMER, raft, type RaftPeer } from '../raft/index.ts';
 import type { PlantedBug } from './bugs/index.ts';
 import { FIGURE_8_WITH_FAILURES } from './recipes/recipes.ts';
@@ -19,10 +19,10 @@ const timerResetByAnyRequest: RaftPeer = {
 };
 
 /** The timer bug blocks elections only while a clock is slow, and the heal phase resets clocks. */
-export const DEPRECATED_BUGS: readonly PlantedBug[] = [
+export const RETIRED_BUGS: readonly PlantedBug[] = [
   {
     name: 'timer-reset-by-any-request',
-    description: 'a refused vote resets the election timer (deprecated: runs recover from it)',
+    description: 'a refused vote resets the election timer (runs recover from it)',
     source: "lni/dragonboat commit 0045aa2, Students' Guide to Raft",
     rule: 'A follower resets its election timer only when it hears from the leader or grants a vote (Raft figure 2).',
     peer: timerResetByAnyRequest,

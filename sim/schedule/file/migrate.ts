@@ -1,0 +1,44 @@
+/** Every stored run is repeated with today's engine and checks. This drops the settings that once chose others. */
+import { allRules } from '../../check/invariants/rules.ts';
+import { withRules, type SimulationConfig } from '../config.ts';
+import { fieldOf, isRecord } from './errors.ts';
+import type { RawScheduleFile } from './schema.ts';
+
+/** The last format of schedules that could choose the engine and the checks of a release. */
+export const LAST_VERSIONED_FORMAT = 13;
+
+/** The rule that restored false alarms. */
+const RETIRED_RULE = 'Uncorrected Checks';
+
+/** Migrates the JSON of a schedule file before it is validated. */
+export function migrateSchedule(parsed: unknown): unknown {
+  const isOld = Number(fieldOf(parsed, 'formatVersion')) <= LAST_VERSIONED_FORMAT;
+  return isOld && isRecord(parsed) ? { ...parsed, config: migrateRules(parsed['config']) } : parsed;
+}
+
+/** Migrates the JSON of an older file's configuration or choice of checks. Anything invalid is left to its schema. */
+export function migrateRules(stored: unknown): unknown {
+  if (!isRecord(stored)) return stored;
+  const { checksVersion: _version, gaveUpAt: _end, ...rest } = stored;
+  const migrated: Record<string, unknown> = rest;
+  for (const list of ['with', 'without']) {
+    const names = migrated[list];
+    if (!Array.isArray(names) || !names.includes(RETIRED_RULE)) continue;
+    if (names.length === 1) delete migrated[list];
+    else migrated[list] = names.filter((name) => name !== RETIRED_RULE);
+  }
+  return migrated;
+}
+
+/** Returns a file's configuration. If the check that an older file has violated is now opt-in, this enables it. */
+export function withViolatedCheck({
+  formatVersion,
+  config,
+  expect,
+}: Pick<RawScheduleFile, 'formatVersion' | 'config' | 'expect'>): SimulationConfig {
+  if (formatVersion > LAST_VERSIONED_FORMAT) return config;
+  const violated = allRules().find(({ name }) => name === expect?.property);
+  const isOptIn =
+    violated?.bookkeeping === true && config.without?.includes(violated.name) !== true;
+  return isOptIn ? withRules(config, { with: [violated.name] }) : config;
+}
