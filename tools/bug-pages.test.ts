@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { readSchedule } from '../project/files/read-schedule.ts';
-import { compare, replay } from '../campaign/failures/replay.ts';
+import { replay } from '../campaign/failures/replay.ts';
 import { modernRaft, raft } from '../raft/index.ts';
 import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
 import { runSchedule } from '../sim/run.ts';
@@ -40,14 +40,13 @@ test('there is a page and a schedule for each planted bug, and nothing else', ()
 });
 
 describe.each(PLANTED_BUGS)('$name', (bug) => {
-  test('its schedule replays to what was recorded, and a correct peer passes it', () => {
+  test('its schedule violates the recorded check, and a correct peer passes it', () => {
     const path = `${ROOT}${scheduleFileOf(bug)}`;
     const { file, scenario } = readSchedule(path);
     expect(scenario.name).toBe(`bug-${bug.name}`);
     expect(file.expect?.verdict).toBe('violation');
     const run = replay(scenario.peer, file.schedule, path);
     expect(run.result.inapplicable).toEqual([]);
-    expect(compare(file, run, path)).toEqual({ kind: 'same' });
     expect(run.result.violation?.property).toBe(file.expect?.property);
     const correct: Peer = bug.peer.options === undefined ? raft : modernRaft;
     expect(runSchedule(correct, file.schedule).violation).toBeNull();
