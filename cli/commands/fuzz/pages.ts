@@ -7,6 +7,7 @@ import { catchUserError } from '../../../campaign/engine/errors.ts';
 import {
   failureFileName,
   isRunOfSeed,
+  savedRun,
   type FailureReport,
 } from '../../../campaign/failures/failure.ts';
 import { describeRerunError, rerun } from '../../../campaign/failures/rerun.ts';
@@ -59,15 +60,17 @@ async function writeFailure(
   report: FailureReport,
   shrinker: Shrinker,
 ): Promise<IndexEntry> {
-  const { violation, seed, regression, scenario, schedule, artefact, peers: servers } = report;
+  const { violation, seed, regression, scenario, artefact, peers: servers } = report;
+  const { schedule, result: saved } = savedRun(report);
   const { property, kind, message } = violation;
-  const { hash, events, simulatedUs } = report.result;
+  const { events, simulatedUs } = saved;
+  const { hash } = report.result;
   const fileName = (extension: string): string => failureFileName(property, hash, extension);
   const content = artefact === null ? null : readTextFile(artefact, 'a schedule file');
   const file =
     content === null ? null : writeArtefact(directory, fileName('json'), content, OPTION);
-  const byFile = file === null ? '' : fileTarget(file);
-  const target = isRunOfSeed(report) ? seedTarget(seed, scenario, schedule.config) : byFile;
+  const bySeed = isRunOfSeed(report) ? seedTarget(seed, scenario, schedule.config) : '';
+  const target = file === null ? bySeed : fileTarget(file);
   const origin = describeOrigin({ seed, regression }, scenario);
   const entry = {
     property,
