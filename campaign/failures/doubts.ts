@@ -2,6 +2,7 @@
 import type { Peer } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { warnOnce } from '../../lib/warnings.ts';
+import type { Drift } from '../../project/files/schedule-drift.ts';
 import type { RunResult } from '../../sim/run.ts';
 import { retry, type Retried, type RetryRequest } from './retry.ts';
 import type { StoredRun } from './stored.ts';
@@ -16,6 +17,11 @@ export interface Doubts extends Partial<Retried> {
 const DRIFT_ADVICE =
   'If it also passes with the bug put back, save a new failure. Otherwise, `save --force` under the same name accepts this drift.';
 
+/** Warns that the pass of the file at `path` has not come near its violation of `property`. */
+export function driftWarning(path: string, property: string, { text }: Drift): string {
+  return `${printable(`${path} may be stale: ${text}, so it may no longer test ${property}.`)} ${DRIFT_ADVICE}`;
+}
+
 /** Retries a file whose run has given `result`. There are no doubts about a run that has not passed. */
 export function doubtsAbout(
   peer: Peer,
@@ -25,16 +31,14 @@ export function doubtsAbout(
 ): Doubts {
   if (result.verdict !== 'pass') return { stale: [], warning: null };
   const retried = retry(peer, { searches: true, ...options, files: [file], passed: result });
-  const { status, reason, drift, correction } = retried;
+  const { status, reason, drift, caveat } = retried;
   if (status === 'failing' || status === 'inapplicable' || status === 'unfinished')
     return { ...retried, stale: [`the schedule no longer applies: ${reason}`], warning: null };
-  const drifted =
-    drift &&
-    `${printable(`${file.path} may be stale: ${drift.text}, so it may no longer test ${file.expect!.property}.`)} ${DRIFT_ADVICE}`;
+  const drifted = drift && driftWarning(file.path, file.expect!.property!, drift);
   return {
     ...retried,
     stale: [],
-    warning: [correction, drifted].filter(Boolean).join(' ') || null,
+    warning: [caveat, drifted].filter(Boolean).join(' ') || null,
   };
 }
 

@@ -11,10 +11,10 @@ import { unobserved } from '../../sim/peer/printing.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { ENGINE_SEMANTICS } from '../../sim/schedule/file/semantics.ts';
 import type { Observer } from '../../sim/world/observer.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { hasCodeChanged } from '../../project/config/under-test.ts';
+import { isOtherRelease } from '../../project/files/package-version.ts';
 import {
   expectationOf,
   firstDifference,
@@ -27,14 +27,12 @@ import { nondeterminismError, findDivergence } from './nondeterminism.ts';
 export type TraceSink = (number: number, lines: readonly string[]) => void;
 
 /**
- * How a run compares with its file. `unknown`: the file has no recorded outcome. `other-semantics`:
- * an older or newer engine wrote the file, so only the verdict can be compared. `changed`: the
- * outcome differs because the peer, the checks or the file has changed.
+ * How a run compares with its file. `unknown`: the file has no recorded outcome. `changed`: the
+ * run differs because the peer, the checks, the release or the file has changed.
  */
 export type Comparison =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'same' }
-  | { readonly kind: 'other-semantics'; readonly semantics: number; readonly reproduced: boolean }
   | {
       readonly kind: 'changed';
       readonly outcome: ChangedOutcome;
@@ -101,30 +99,29 @@ export function requireApplicable({ inapplicable }: RunResult, source: string): 
   });
 }
 
+/** Whether other code or another release explains a run that takes other steps than the file's. */
+export function mayDiffer(file: Pick<ScheduleFile, 'engine' | 'peer'>): boolean {
+  return isOtherRelease(file.engine.version) || hasCodeChanged(file);
+}
+
 /**
  * Compares a run with the outcome that its file recorded. Throws RaftSimError E_DIVERGED if a
- * generated schedule gives a different outcome with the same engine semantics and code. Returns the
- * difference if the code or the recorded check `hasChanged`, or if the schedule consists of decisions, which
- * stay meaningful when the code changes.
+ * generated schedule gives a different outcome with the same release and code. A schedule of decisions
+ * stays meaningful when the code changes, so its difference is always returned.
  */
-export function compare(
-  file: ScheduleFile,
-  run: RecordedRun,
-  source: string,
-  hasChanged = hasCodeChanged(file),
-): Comparison {
+export function compare(file: ScheduleFile, run: RecordedRun, source: string): Comparison {
   const { expect, engine } = file;
   if (expect === null) return { kind: 'unknown' };
   const { result } = run;
-  if (engine.semantics !== ENGINE_SEMANTICS) {
-    const property = result.violation?.property ?? null;
-    const reproduced = result.verdict === expect.verdict && property === expect.property;
-    return { kind: 'other-semantics', semantics: engine.semantics, reproduced };
-  }
   const sameHash = result.hash === expect.hash && result.events === expect.position;
+  if (isOtherRelease(engine.version)) {
+    const ended = outcomeInOtherRelease(expect, result);
+    if (sameHash && ended === 'same') return { kind: 'same' };
+    return { kind: 'changed', outcome: ended, sameSteps: sameHash };
+  }
   const recorded = JSON.stringify(inOrder(expect));
   if (JSON.stringify(inOrder(expectationOf(run))) === recorded) return { kind: 'same' };
-  if (file.schedule.decisions !== undefined || hasChanged) {
+  if (file.schedule.decisions !== undefined || hasCodeChanged(file)) {
     return { kind: 'changed', outcome: changedOutcome(expect, result), sameSteps: sameHash };
   }
   const where = sameHash
@@ -150,6 +147,16 @@ function changedOutcome(expect: Expectation, { verdict, violation }: RunResult):
   const same =
     property === expect.property && kind === expect.kind && peer === (expect.peer ?? NONE);
   return same ? 'same' : 'other';
+}
+
+/** A file lasts across releases by its verdict and its check. Another server may be the one that violates it. */
+function outcomeInOtherRelease(
+  expect: Expectation,
+  { verdict, violation }: RunResult,
+): ChangedOutcome {
+  if (expect.verdict === 'violation' && verdict === 'pass') return 'gone';
+  const isSame = expect.verdict === verdict && expect.property === (violation?.property ?? null);
+  return isSame ? 'same' : 'other';
 }
 
 /** The fields in a fixed order, whatever their order in the file. */

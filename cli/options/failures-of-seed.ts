@@ -1,10 +1,12 @@
 /** Finds what has failed under a seed's number, in the last campaigns and in properties. */
+import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import { readRecords } from '../../campaign/failures/last-campaign.ts';
+import { readRecords, type LastFailure } from '../../campaign/failures/last-campaign.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { originOf } from '../../project/config/under-test.ts';
+import { isFormerScenario } from '../../project/config/former-seeds.ts';
+import { CONFIG_FILE, originOf } from '../../project/config/under-test.ts';
+import { isOtherRelease } from '../../project/files/package-version.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
-import { CONFIG_FILE } from '../../project/files/recorded-peer.ts';
 import { peerUnderTest } from '../../scenarios/subject.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
 import { tokenOf } from '../../sim/random/seed-token.ts';
@@ -29,11 +31,11 @@ export interface SeedFailure {
 export function failuresOfSeed(seed: string): readonly SeedFailure[] {
   const ofCampaigns = readRecords(() => {}).flatMap((record) =>
     record.failures
-      .filter((failure) => failure.seed === seed)
+      .filter((failure) => failure.seed === seed && !isFormerScenario(failure.scenario))
       .map((failure) => ({
         ...failure,
         atMs: record.newest?.atMs ?? 0,
-        target: failure.target ?? `${tokenOf(failure)} --servers ${failure.servers}`,
+        target: targetOf(failure),
         options: isLoaded(record) ? null : formatWords(optionsToLoad(record)),
       })),
   );
@@ -43,8 +45,16 @@ export function failuresOfSeed(seed: string): readonly SeedFailure[] {
   return [...ofCampaigns, ...ofProperties].toSorted((a, b) => b.atMs - a.atMs);
 }
 
+/** The file comes first, because a record does not say which release has drawn its seeds. */
+function targetOf({ file, target, servers, ...run }: LastFailure): string {
+  if (file !== null && existsSync(file)) return shellQuote(fromHere(file));
+  return target ?? `${tokenOf(run)} --servers ${servers}`;
+}
+
 function readFailure(path: string, atMs: number, seed: string): readonly SeedFailure[] {
-  const { schedule, peer, expect } = readForAnyPeer(path).file;
+  const { engine, schedule, peer, expect } = readForAnyPeer(path).file;
+  // In another release, the seed has given another run.
+  if (isOtherRelease(engine.version)) return [];
   if (formatSeed(schedule.seed) !== seed || expect?.property == null) return [];
   const tested = originOf(peerUnderTest());
   const { file } = peer;

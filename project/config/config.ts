@@ -33,7 +33,7 @@ export interface Config {
   /** Overrides for the defaults of the peer's own options (`Peer.options`). */
   readonly options?: OptionValues;
   /**
-   * The scenario of campaigns and seeds, like `--scenario`. Default: `adaptive-1`, or `lab-1` for
+   * The scenario of campaigns and seeds, like `--scenario`. Default: `adaptive-5`, or `lab-3` for
    * lab-style servers. `ask` ignores it, and `search` takes only its transport.
    */
   readonly scenario?: string;

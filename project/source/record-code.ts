@@ -1,7 +1,7 @@
 /**
  * Repeats a run with value probes. Only the page and the stepper ask for this, because it is slow.
  *
- * Only the code that handles an event is recorded, and none on QuickJS. That leaves out the initialisers of
+ * Only the code that handles an event is recorded. That leaves out the initialisers of
  * fields, a state machine that is separate from the peer, and the functions `view` and `show`. If one event
  * merges several ticks, only the last is listed.
  */

@@ -6,15 +6,8 @@ import { expect, jest, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { expectSafe, recordSchedule, schedulesFrom, simulate } from '../../api/property/index.ts';
 import { serve } from '../../explorer/engine/worker.ts';
-import {
-  CALM_CONFIG,
-  keyValue,
-  modernRaft,
-  raft,
-  runSchedule,
-  scenarioNamed,
-  Simulation,
-} from '../../index.ts';
+import { keyValue, modernRaft, raft, runSchedule, scenarioNamed, Simulation } from '../../index.ts';
+import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { Recording } from '../../record/recording.ts';
 import { run as cli } from '../command-line.ts';
 import { runProgramAlone } from '../program.ts';

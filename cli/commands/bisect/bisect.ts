@@ -120,7 +120,7 @@ export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult
   const applied = `${length - inapplicable.length} of ${length} decisions apply`;
   // The user has accepted a drift for one commit, and this may be another.
   const stored = { ...file, path: 'the file', acknowledgedDrift: undefined };
-  const { stale, drift, reason, correction } = doubtsAbout(peer, stored, result, {
+  const { stale, drift, reason, caveat } = doubtsAbout(peer, stored, result, {
     seedsAfterDrift: SEEDS_AFTER_DRIFT,
   });
   const { verdict, reasons } = decide({
@@ -134,6 +134,6 @@ export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult
     because: `${property} holds${inapplicable.length === 0 ? '' : `; ${applied}`}`,
     warning: drift
       ? `${drift.text}, so this commit may have the bug, although ${SEEDS_AFTER_DRIFT} seeds do not show it`
-      : (reason ?? correction),
+      : (reason ?? caveat),
   };
 }

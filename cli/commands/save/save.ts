@@ -9,6 +9,7 @@ import {
 } from '../../../campaign/corpus/save.ts';
 import { testCommand } from '../../../campaign/corpus/test-file.ts';
 import { decide, evidenceOfRun } from '../../../campaign/verdict.ts';
+import { requireCurrentSeed } from '../../../project/config/former-seeds.ts';
 import { currentSetup, describePeer } from '../../../project/config/under-test.ts';
 import { isInstalledAt } from '../../../project/files/package-manager.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
@@ -39,6 +40,7 @@ survives more changes.
 
 If a regression warns that it may be stale, but still fails with its bug put
 back, save it under the same name with --force. That accepts the current drift.
+--force also accepts that a failure of an earlier release passes.
 
 The schedule of a planted bug must keep failing with that bug, and must pass
 with the correct peer.
@@ -92,8 +94,11 @@ export function addSaveCommand(
 
 function openFile(path: string): Pick<SaveRequest, 'file' | 'scenario'> {
   // This command has no options to describe the run of a seed, so digits are a file name.
-  if (isSeed(path) && splitToken(path) !== null)
+  const token = isSeed(path) ? splitToken(path) : null;
+  if (token !== null) {
+    requireCurrentSeed('save', path, token.scenario);
     throw usage('save', path, 'the file of a failure', `\`fuzz --seeds ${path}\` writes it.`);
+  }
   const resolved = resolveRun(isSeed(path) ? `./${path}` : path, { command: 'save' });
   const { scenario, schedule } = toRunnable(resolved);
   if (resolved.kind === 'schedule') return { scenario, file: resolved.file };
