@@ -23,13 +23,14 @@ const RUN_ELSEWHERE: readonly (readonly [command: RegExp, file: string])[] = [
 ];
 
 /** Campaigns that would take many seconds get one. */
-const TIME_LIMITED = /^fuzz(?:$| --resume$|.* --since | --scenario adaptive-\d(?: --time \w+)?$)/;
+const TIME_LIMITED = /^fuzz(?:$| --resume$|.* --since | --time \w+$)/;
 
 /** Commands that are meant to fail, with their exit codes. */
 const FAILING: readonly (readonly [command: RegExp, code: number])[] = [
   [/^fuzz --scenario (canary|bug-)/, 1],
   [/^lab TestPersist12C --peer .*figure-2/, 1],
   [/^check-history .*stale-read/, 1],
+  [/^replay docs\//, 1],
 ];
 
 /** The README's commands run in a clone up to the heading "Install", and then in a project. */

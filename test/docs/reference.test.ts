@@ -15,7 +15,7 @@ test('the tables of error codes and checks are current (npm run docs:reference)'
 
 test('every error code of the public type has a row', () => {
   const codes = (text: string) => new Set(text.match(/\bE_[A-Z_]+/g));
-  const [type] = /type ErrorCode =[^;]*/.exec(read('test/compatibility/api-report.txt'))!;
+  const [type] = /type ErrorCode =[^;]*/.exec(read('lib/errors.ts'))!;
   expect(codes(read('docs/reference/errors.md'))).toEqual(codes(type));
 });
 

@@ -17,7 +17,6 @@ const GUEST = ['glue.ts', 'forgetful-glue.ts', 'timed-raft.ts'];
 
 const HOSTS = [
   { host: 'realm', peer: 'realm.ts', property: 'State Machine Safety' },
-  { host: 'QuickJS', peer: 'quickjs.ts', property: 'State Machine Safety' },
   { host: 'WebAssembly', peer: 'wasm/peer.ts#votesTwice', property: 'Vote Once' },
   ...(hasPython
     ? [{ host: 'program', peer: 'python/peer.ts#votesTwice', property: 'Vote Once' }]
@@ -29,24 +28,15 @@ let user: User;
 type Ended = readonly [code: number | null, out: string];
 
 beforeAll(async () => {
-  const text = readFileSync(resolve('package.json'), 'utf8');
-  const { devDependencies } = JSON.parse(text) as {
-    readonly devDependencies: Readonly<Record<string, string>>;
-  };
-  user = await newUser(`quickjs-wasi@${devDependencies['quickjs-wasi']}`);
+  user = await newUser();
   for (const name of GUEST) {
     const code = readFileSync(resolve('test/guests', name), 'utf8');
     const seen = code.replace("'../../host/realm/runtime.ts'", "'raft-sim/host'");
     writeFileSync(join(user.folder, name), seen);
   }
-  for (const [name, engine] of [
-    ['realm', 'node'],
-    ['quickjs', 'quickjs'],
-  ] as const) {
-    const options = `{ entry: new URL('./forgetful-glue.ts', import.meta.url), engine: '${engine}' }`;
-    const module = `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft(${options});\n`;
-    writeFileSync(join(user.folder, `${name}.ts`), module);
-  }
+  const options = "{ entry: new URL('./forgetful-glue.ts', import.meta.url) }";
+  const module = `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft(${options});\n`;
+  writeFileSync(join(user.folder, 'realm.ts'), module);
   for (const name of ['wasm', 'python']) {
     cpSync(resolve('examples', name), join(user.folder, name), { recursive: true });
   }

@@ -68,7 +68,7 @@ import { hostRaft } from 'raft-sim/host';
 
 test('a hosted class runs', () => {
   const raft = hostRaft.sync({ entry: join(__dirname, '../class/adapter.ts') });
-  expect(run(raft, { seed: 'adaptive-3:3' }).verdict).toBe('pass');
+  expect(run(raft, { seed: 3 }).verdict).toBe('pass');
 }, 120_000);
 
 test.each(Object.keys(require('raft-sim/package.json').exports))('%s loads', (path) => {

@@ -49,7 +49,7 @@ if (startsCluster()) {
     const read = (name: string): string => readFileSync(join(user.folder, name), 'utf8');
     expect(read('jobs.txt')).toMatch(/ArrayTaskId=3 .*[^]*?Restarts=1/);
     const alone = user.succeed(
-      `npx --no raft-sim fuzz --scenario adaptive-5 --seeds ${SEEDS} --reporter console --reporter json=alone.json`,
+      `npx --no raft-sim fuzz --seeds ${SEEDS} --reporter console --reporter json=alone.json`,
     );
     expect(read('results/report.xml')).toContain(JSON.parse(read('alone.json')).hash);
     expect(withoutSpeed(read('results/report.txt'))).toBe(withoutSpeed(alone));

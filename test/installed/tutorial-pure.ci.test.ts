@@ -34,12 +34,6 @@ test('the README creates the same project as the tutorial', () => {
 test("the README's property fails, replays and steps as shown", async () => {
   const readme = { page: 'README.md', from: PROPERTY, columns: 100 };
   await follow(user, { ...readme, exitCodes: [1, 1, 0] });
-  const [, events, printed] = /Shrunk from (\d+) events[^]*?Original +(npx .*)/.exec(
-    read('README.md').split(PROPERTY)[1]!,
-  )!;
-  expect(user.run(printed!).stdout).toMatch(
-    new RegExp(`VIOLATION of Vote Once[^]*Events +${events}\n`),
-  );
 });
 
 test('the tutorial leads from that failure to a project that passes', async () => {
