@@ -66,7 +66,12 @@ describe('fuzz', () => {
     expect([verdict, BigInt(runs), failures.length]).toEqual(['violation', seed, 1]);
     expect(run(doubleVote, { seed })).toMatchObject({ violation, schedule });
     expect(runSchedule(doubleVote, shrunk!.schedule).violation).toEqual(shrunk!.violation);
-    expect(summary).toContain(shrunk!.text);
+    expect(summary.slice(summary.indexOf('\n\n') + 2).split('\n')).toEqual([
+      ...shrunk!.text.split('\n'),
+      '',
+      '  Save       recordSchedule(PATH, peer, failures[0].shrunk.schedule), from raft-sim/property',
+      `  Seed       adaptive-5:${seed}, in this release`,
+    ]);
     expect(summary).not.toMatch(/.{101}/);
     const again = fuzz(doubleVote, { seeds: [seed, seed], maxFailures: 2, shrink: false });
     expect(again).toMatchObject({ violations: 2, failures: [{ shrunk: null }] });

@@ -40,7 +40,7 @@ export function counterexampleLines<S, M extends PeerMessage>(
     const { number, node, what, necessary, inPast, state } = step;
     const asides = [lostWriteReason(step) ?? [], neededLosses(story, step)].flat();
     return {
-      event: step.event!,
+      event: step.event,
       step: `${number}${!areAllNeeded && isNecessary(necessary) ? '*' : ''}${inPast ? '' : '~'}`,
       node,
       text: what + asides.map((text) => ` (${text})`).join(''),

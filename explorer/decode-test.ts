@@ -117,7 +117,7 @@ function sourcesOf({ events, stacks, files }: TestRunData): EventSource[] | null
     const first = Math.max(1, own.line - CONTEXT);
     const lines = files[own.file]?.slice(first - 1, own.line + CONTEXT);
     const code = lines === undefined ? null : { first, lines };
-    return { ...own, action: 'handle', helpers: [], callers, code } as const;
+    return { ...own, action: 'handle', callers, code } as const;
   });
   return events.flatMap(({ stack }, event) =>
     excerpts[stack] ? { ...excerpts[stack], event } : [],

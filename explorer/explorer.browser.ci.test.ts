@@ -39,7 +39,7 @@ async function writeWithSource(
   recording: Parameters<typeof runPage>[0],
 ): Promise<void> {
   const code = { first: 10, lines: ['\tif isFresh {', '\t\tvote = candidate'] };
-  const place = { file: 'raft.go', line: 11, function: 'RequestVote', helpers: [], callers: [] };
+  const place = { file: 'raft.go', line: 11, function: 'RequestVote', callers: [] };
   const sources = [{ ...place, event: 184, action: 'votedFor', code } as const];
   const payload = zip(packRun(recording, { story: [], commands: [], sources }));
   const page = { title: name, payload, app: await loadApp(), engine: { why: '' } };
@@ -99,7 +99,7 @@ async function until(page: Page, condition: string): Promise<void> {
 async function openTab(page: Page, tab: string): Promise<void> {
   await until(
     page,
-    `window.__explorer.view.tab === '${tab}' || void (location.hash = '#at=150&tab=${tab}')`,
+    `window.__explorer.view.tab === '${tab}' || void (location.hash = '#event=149&tab=${tab}')`,
   );
 }
 
@@ -255,7 +255,7 @@ describeInBrowser('the explorer', () => {
   });
 
   nightlyTest('shows one event number in the list, status line, go-to box and link', async () => {
-    const page = await open('bug.html', '#at=60');
+    const page = await open('bug.html', '#event=59');
     const list = page.locator('[role=listbox]');
     const active = await list.getAttribute('aria-activedescendant');
     const option = page.locator(`#${active}`);
@@ -312,7 +312,7 @@ describeInBrowser('the explorer', () => {
   });
 
   nightlyTest('filters, and steps through the matches', async () => {
-    const page = await open('bug.html', '#at=0');
+    const page = await open('bug.html', '#event=start');
     await press(page, '/');
     await page.keyboard.type('type:RequestVote -kind:deliver');
     await until(page, "document.querySelector('#filter-result').textContent.includes(' of ')");
@@ -353,7 +353,7 @@ describeInBrowser('the explorer', () => {
     expect(new URL(page.url()).hash).toBe(hash.replace('99', String(at - 1)));
     const again = await open('bug.html', new URL(page.url()).hash);
     expect(await viewOf(again)).toEqual(await viewOf(page));
-    const mad = await open('bug.html', '#at=999999999&sel=n9&msg=99999999');
+    const mad = await open('bug.html', '#event=999999998&sel=n9&msg=99999999');
     expect(await viewOf(mad)).toMatchObject({
       at: await numberOf(mad, 'window.__explorer.run.length'),
       server: 0,
@@ -368,7 +368,7 @@ describeInBrowser('the explorer', () => {
       page,
       "Array.from({ length: window.__explorer.run.length }, (_, i) => i).find((i) => window.__explorer.run.event(i).outcome.some((o) => o.startsWith('becomes leader')))",
     );
-    await page.evaluate(`location.hash = '#at=${leading + 1}'`);
+    await page.evaluate(`location.hash = '#event=${leading}'`);
     await until(page, `window.__explorer.view.at === ${leading + 1}`);
     await press(page);
     const role = panel.locator('.changes tr', { has: page.locator('th', { hasText: /^role$/ }) });
@@ -392,7 +392,7 @@ describeInBrowser('the explorer', () => {
   nightlyTest(
     'a click on the diagram selects an event, and one on the strip goes there',
     async () => {
-      const page = await open('long.html', '#at=5000');
+      const page = await open('long.html', '#event=4999');
       const canvas = page.locator('.canvas canvas');
       const box = (await canvas.boundingBox())!;
       await page.mouse.click(box.x + 20, box.y + 50);
@@ -410,7 +410,7 @@ describeInBrowser('the explorer', () => {
     const page = await open('long.html');
     const length = await numberOf(page, 'window.__explorer.run.length');
     for (const at of [0, 5_000, length - 10]) {
-      await page.evaluate(`location.hash = '#at=${at}'`);
+      await page.evaluate(`location.hash = '#event=${at - 1}'`);
       await until(page, `window.__explorer.view.at === ${at}`);
       await press(page);
       expect(await page.locator('.row').count()).toBeLessThan(80);
@@ -439,7 +439,7 @@ describeInBrowser('the explorer', () => {
   );
 
   nightlyTest('zooms by keys and wheel around the focus, and to a dragged range', async () => {
-    const page = await open('long.html', '#at=5000');
+    const page = await open('long.html', '#event=4999');
     const middle = async (event: number): Promise<number> => {
       await press(page);
       const row = (await page.locator(`#event-${event}`).boundingBox())!;
@@ -490,7 +490,7 @@ describeInBrowser('the explorer', () => {
   });
 
   nightlyTest('gives the command line and the link of the position', async () => {
-    const page = await open('bug.html', '#at=42');
+    const page = await open('bug.html', '#event=41');
     await until(page, "location.hash === '#event=41'");
     await page.getByRole('button', { name: 'Copy…' }).click();
     expect(await page.textContent('#copy')).toContain('raft-sim debug 2 --at 42');
@@ -508,7 +508,7 @@ describeInBrowser('the explorer', () => {
   });
 
   nightlyTest.each(THEMES)('passes the accessibility checks in the %s theme', async (scheme) => {
-    const page = await open('bug.html', '#at=150&causes=1', scheme);
+    const page = await open('bug.html', '#event=149&causes=1', scheme);
     expect(await page.getAttribute('html', 'data-theme')).toBe(scheme);
     await page.evaluate(axe.source);
     const check = async (part: string): Promise<void> => {

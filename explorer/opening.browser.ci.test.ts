@@ -77,7 +77,10 @@ describeInBrowser('the first screen', () => {
     cpSync('cli/templates/pure', cwd, { recursive: true });
     const file = join(cwd, 'raft.ts');
     writeFileSync(file, readFileSync(file, 'utf8').replace(/send\(.*'RequestVote',.*/, ''));
-    const { out } = await runProgramAlone(['fuzz', 'peer.ts', '--seeds', 'adaptive-4:2'], { cwd });
+    const { out } = await runProgramAlone(
+      ['fuzz', 'peer.ts', '--seeds', '1..5', '--servers', '3', '--jobs', '1'],
+      { cwd },
+    );
     expect(out).toMatch(/sends nothing .*campaign/);
     await runProgramAlone(['explore', '-o', 'run.html'], { cwd });
     const page = await browser.newPage({ viewport: { width: 1440, height: 790 } });
@@ -98,7 +101,7 @@ describeInBrowser('the first screen', () => {
     remove('wal.ts', /await this\.file!\.sync\(\);/);
     remove('wal-peer.ts', /disk(?:Errors|Damage): true,/g);
     const peer = ['--peer', 'wal-peer.ts'];
-    const flags = '--scenario adaptive-2 --servers 3 --seeds 1..20 --jobs 1'.split(' ');
+    const flags = '--servers 3 --seeds 1..20 --jobs 1'.split(' ');
     await runProgramAlone(['fuzz', ...peer, ...flags], { cwd });
     const shrunk = join(cwd, 'failures/.shrunk');
     await explore(cwd, [join(shrunk, readdirSync(shrunk)[0]!), ...peer], async (page) => {

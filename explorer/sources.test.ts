@@ -81,9 +81,7 @@ test('a row quotes twelve lines on each side, if its file has the line', () => {
     { file: '…/raft.ts', line: 1, function: 'step' },
   ];
   const code = { first: 8, lines: lines.slice(7, 32) };
-  expect(sources).toEqual([
-    { ...own, event: 2, action: 'handle', helpers: [], callers: [caller], code },
-  ]);
+  expect(sources).toEqual([{ ...own, event: 2, action: 'handle', callers: [caller], code }]);
   expect(findings).toMatchObject({
     cause: 3,
     suspects: [{ event: 3 }],

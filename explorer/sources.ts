@@ -38,7 +38,7 @@ interface Evidence {
 export function evidenceOf(recording: Recording, hasCode: boolean): Evidence {
   const conflict = hasCode ? locateConflict(recording) : null;
   if (conflict === null) return { sources: hasCode ? [] : null };
-  const { suspects = [], cause, history, misstep } = conflict;
+  const { suspects, cause, history, misstep } = conflict;
   const text = new SourceText();
   const { culprit } = findFileCrashes(recording, misstep) ?? {};
   const [before, after] = openingRows(conflict);
@@ -105,7 +105,7 @@ function quote(
   const first = Math.max(1, own.line - CONTEXT_LINES);
   const lines = text.linesOf(own.file).slice(first - 1, own.line + CONTEXT_LINES);
   const code = first + lines.length > own.line ? { first, lines } : null;
-  return { ...withShortPaths({ ...own, action: 'handle', helpers: [], callers, code }), event };
+  return { ...withShortPaths({ ...own, action: 'handle', callers, code }), event };
 }
 
 function locate(recording: Recording, requests: readonly SourceRequest[]): EventSource[] {

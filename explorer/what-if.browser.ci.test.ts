@@ -148,7 +148,7 @@ describeInBrowser('what if', () => {
 
   nightlyTest('a cluster can be reconfigured', async () => {
     const target = [resolve('docs/bugs/overlapping-changes.json')];
-    await explore(target, '#at=8&sel=n1&tab=what-if');
+    await explore(target, '#event=7&sel=n1&tab=what-if');
     await page.getByText('to change the cluster').click();
     for (const part of await page.getByLabel('Membership of').all())
       await part.selectOption('outside');
@@ -160,7 +160,7 @@ describeInBrowser('what if', () => {
 
   test("the user's peer runs, the user's invariants are checked, and a call into Node is not a violation", async () => {
     writeFileSync(join(folder, 'mine.ts'), CONFIG);
-    await explore([...CALM, '--config', 'mine.ts'], '#at=60&sel=n1&tab=what-if');
+    await explore([...CALM, '--config', 'mine.ts'], '#event=59&sel=n1&tab=what-if');
     const script = engineOfPage();
     const paths = [folder, resolve('.'), relative(folder, '.')];
     expect(paths.filter((path) => script.includes(path))).toEqual([]);
@@ -190,7 +190,7 @@ describeInBrowser('what if', () => {
       'pages',
       readdirSync(join(folder, 'pages')).find((each) => each.endsWith('shrunk.html'))!,
     );
-    expect(await open(name, '#at=2&sel=n1&tab=what-if')).toBe('✓ replay verified');
+    expect(await open(name, '#event=1&sel=n1&tab=what-if')).toBe('✓ replay verified');
     await depart('Crash');
     expect([await saved()]).toEqual(
       stepped([name.replace(/html$/, 'json'), ...peer], 'g 1\ncrash n1'),
@@ -208,7 +208,7 @@ describeInBrowser('what if', () => {
          export default await hostRaft({ entry: new URL('./adapter.js', import.meta.url) });`,
       );
       const target = ['3', '--servers', '3', '--peer', 'class.ts'];
-      expect(await explore(target, '#at=30&sel=n1&tab=what-if')).toBe('✓ replay verified');
+      expect(await explore(target, '#event=29&sel=n1&tab=what-if')).toBe('✓ replay verified');
       expect(engineOfPage()).not.toContain(resolve('.'));
       await depart('Crash');
       expect([await saved()]).toEqual(stepped(target, 'g 29\ncrash n1'));

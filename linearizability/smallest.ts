@@ -6,7 +6,6 @@
 import { decide, type Part } from './check.ts';
 import { textOf, type Model, type Operation } from './model/operation.ts';
 import { isRegister, type RegisterInput } from './model/register.ts';
-import { argumentsOf } from '../lib/arguments.ts';
 
 /** The steps of one attempt, plus some for each operation. An attempt that needs more has failed. */
 const ATTEMPT_STEPS = 1_000_000;
@@ -24,7 +23,6 @@ const SETUP_STEPS = 5;
  * invocation. Throws RaftSimError E_USAGE if an argument has the wrong type.
  */
 export function smallest(model: Model, part: Part): readonly Operation[] {
-  argumentsOf('smallest').object('model', model, 'apply').object('part', part, 'operations');
   const { operations } = part;
   const newPass = (): IsIllegal => budgetedCheck(model, operations.length);
   const withoutReads = (some: readonly Operation[]): readonly Operation[] => {

@@ -8,7 +8,6 @@
  * of a peer may lay out differently.
  */
 import { NONE } from '../contract/peer.ts';
-import { argumentsOf } from '../lib/arguments.ts';
 import { isWrite } from '../sim/node/disk.ts';
 import { withNonZeroLatency, withDecisions } from '../sim/to-decisions.ts';
 import { diff, type Difference } from './diff.ts';
@@ -47,7 +46,6 @@ export interface Alignment {
  * const { rows, first } = align(session.lines[0].recording, session.recording);
  */
 export function align(a: Recording, b: Recording, areAlike = haveSameOutcome): Alignment {
-  argumentsOf('align').recording('a', a).recording('b', b);
   if ((a.schedule.decisions ?? b.schedule.decisions) === undefined) return match(a, b, areAlike);
   const [left, right] = [twinOf(a), twinOf(b)];
   const { rows, first } = match(left, right, areAlike);
@@ -102,7 +100,6 @@ export function differencesOf(
   y: number,
   most = 20,
 ): readonly Difference[] {
-  argumentsOf('differencesOf').recording('a', a).recording('b', b);
   return diff(comparableOutcome(a, x), comparableOutcome(b, y), { most }).leaves;
 }
 

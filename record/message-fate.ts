@@ -2,7 +2,6 @@
 import type { PeerId, PeerMessage } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
 import type { RunMessage } from './recorder/run-event.ts';
-import { argumentsOf } from '../lib/arguments.ts';
 
 /**
  * - `lost`: dropped at random, or with its connection.
@@ -23,7 +22,6 @@ export interface MessageFate {
 
 /** Returns the outcome of every message, indexed by message number. */
 export function fatesOf<S, M extends PeerMessage>(recording: Recording<S, M>): MessageFate[] {
-  argumentsOf('fatesOf').recording('recording', recording);
   const overtaken = overtakenIn(recording);
   const breaks = lastBreaksIn(recording);
   return recording.messages.map((message) => ({

@@ -10,26 +10,21 @@ import * as lab from '../lab/index.ts';
 import * as linearizability from '../linearizability/index.ts';
 import * as property from '../api/property/index.ts';
 import * as messages from '../raft/messages/messages.ts';
+import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import * as testing from '../api/cluster/index.ts';
 
-const { CALM_CONFIG, drawSwarm, EVERYTHING, raft, runSchedule } = root;
+const { drawSwarm, EVERYTHING, raft, runSchedule } = root;
 const SHORT = { ...CALM_CONFIG, peers: 3, durationUs: 400_000 };
 const short = (seed) => ({ scenario: 'x', seed, config: SHORT, faults: [] });
 
 describe('seeds', () => {
   const USES = {
     runSchedule: (seed) => runSchedule(raft, short(seed)).hash,
-    Simulation: (seed) => new root.Simulation({ peer: raft, ...short(seed) }).seed,
     simulate: (seed) => property.simulate(raft, short(seed)).schedule,
-    writeDown: (seed) => root.writeDown(raft, short(seed)).schedule,
     Recording: (seed) => new debug.Recording(raft, short(seed)).schedule,
     drawSwarm: (seed) => drawSwarm(seed, 3, EVERYTHING),
     drawWorld: (seed) => root.drawWorld(seed, 3),
-    drawOptions: (seed) => root.drawOptions(root.modernRaft, seed),
-    formatSeed: root.formatSeed,
-    Sequence: (seed) => new root.Sequence(seed, 'x').int(0, 1e9),
     'a scenario': (seed) => root.scenarioNamed('modern')!.draw(seed, 3),
-    'a strategy': (seed) => root.strategyNamed('links')!.draw(seed, 3),
     runLab: async (seed) => (await lab.runLab(lab.LAB_TESTS[0]!, { peer: raft, seed })).hash,
   };
 
@@ -61,9 +56,9 @@ describe('seeds', () => {
   );
 
   test('may have 64 bits', () => {
-    expect([2 ** 32 + 1, (1n << 64n) - 1n].map(root.formatSeed)).toEqual([
-      '4294967297',
-      '18446744073709551615',
+    expect([2 ** 32 + 1, (1n << 64n) - 1n].map((seed) => USES.simulate(seed).seed)).toMatchObject([
+      { high: 1, low: 1 },
+      { high: 0xffffffff, low: 0xffffffff },
     ]);
   });
 });
@@ -94,13 +89,9 @@ test('an invariant whose only hook is misspelt is rejected', () => {
 const UNCHECKED = new Set([
   // They run in every step or event.
   ...Object.keys(messages),
-  ...'commandOf committedIndex majorityOf plainMeaning voteResult votersOnly RaftLog RunEvent RunMessage'.split(
-    ' ',
-  ),
-  // They take any value, or none.
-  ...'allChecks allExports allRules allStrategies changesBetween describeCommand diff parseSeed Recorder textOf'.split(
-    ' ',
-  ),
+  ...'committedIndex majorityOf voteResult RaftLog RunEvent RunMessage'.split(' '),
+  // It takes any values.
+  'diff',
   // It throws its own TypeError.
   'expectSafe',
 ]);

@@ -36,12 +36,9 @@ beforeAll(async () => {
     copyFileSync(join('cli/templates/class', name), join(cwd, name));
   writeFileSync(RAFT, FAULTY);
   report = (
-    await runProgramAlone(
-      ['fuzz', '--scenario', 'adaptive-2', '--seeds', '1..1', '--jobs', '1', '--verbose'],
-      {
-        cwd,
-      },
-    )
+    await runProgramAlone(['fuzz', '--seeds', '1..1', '--jobs', '1', '--verbose'], {
+      cwd,
+    })
   ).out;
   run = /failures\/\.shrunk\/\S+\.json/.exec(report)![0];
 }, 120_000);
@@ -190,10 +187,10 @@ describe('a JavaScript debugger', () => {
     nightlyTest(`stops once in each kind of test, with ${name}`, async () => {
       const text = `import { hostRaft } from 'raft-sim/host';
         import { replayRegression } from 'raft-sim/regression';
-        import { expectSafe, schedulesFrom } from 'raft-sim/property';
+        import { expectSafe, schedulesFrom, simulate } from 'raft-sim/property';
         const raft = await hostRaft({ name: 'my-raft', entry: 'adapter.ts', acknowledges: 'committed' });
         test('saved', () => expect(replayRegression('${run}', raft).outcome).toBe('pass'), 60_000);
-        test('property', () => expectSafe(raft, schedulesFrom('failures/.shrunk')[0]), 60_000);`;
+        test('property', () => expectSafe(simulate(raft, schedulesFrom('failures/.shrunk')[0])), 60_000);`;
       writeFileSync(join(cwd, 'saved.test.js'), text);
       const stops = await stopsAtPrint([...args, 'saved.test.js'], evaluate);
       expect(stops).toEqual(['[1,1,[1]]', '[1,1,[1]]']);

@@ -329,7 +329,7 @@ describe('if the search without merging reaches its limit', () => {
 });
 
 describe('a pass says what it has compared', () => {
-  const SEED = 'adaptive-3:42';
+  const SEED = 'calm:1';
   const peerOf = (model) => ({ ...raft, service: { ...model, request: () => 0 } });
 
   test.each([
@@ -385,7 +385,7 @@ describe('the store of a class', () => {
       applied(index, new Map([...values].map(([key, text]) => [key, new Cell(${text})])));`,
   ];
   const runsWith = async (...edits) =>
-    runSeeds(await hostEdited(temporaryFolder(), STORE_CLASS, edits), 1, 5, 'adaptive-3');
+    runSeeds(await hostEdited(temporaryFolder(), STORE_CLASS, edits), 1, 5);
 
   ciTest('repeats a failure that 0.8.0 stored for values with a private cache', async () => {
     const cached = cells('text').map((code) =>

@@ -1,4 +1,4 @@
-/** Generates docs/reference/api.md from the package's declarations. tools/api-report.ts calls it. */
+/** Generates docs/reference/api.md from the package's declarations. tools/api-page.ts calls it. */
 import { table } from './reference.ts';
 
 /** Each task, with its guide and the one export to use. */
@@ -51,17 +51,24 @@ const RECOMMENDED: Readonly<Record<string, string>> = {
   'raft-sim/lab': 'goLab runLab runLabClass labTestNamed MakeRaft',
 };
 
+/** The entry points whose exports `raft-sim` has too. */
+const REEXPORTED = ['raft-sim/raft', 'raft-sim/sim'];
+
 const HEAD = `# Library API
 
 <!-- npm run docs:api generates this page from tools/api-reference.ts and the declarations. -->`;
 
-const CONVENTIONS = `This page has the recommended exports. The others keep working across releases, but mostly expose the simulator's internals. \`raft-sim\` also re-exports all of \`raft-sim/raft\` and \`raft-sim/sim\`.
+const CONVENTIONS = `This page declares the recommended exports of each entry point, and names the others. A release may change or remove an export, and the [changelog](../../CHANGELOG.md) then gives the upgrade step. \`raft-sim\` also re-exports all of \`raft-sim/raft\` and \`raft-sim/sim\`.
 
-A seed is an integer from 0 to 2^64-1, given as a number, a bigint or a decimal string. \`run\` and \`fuzz\` also take one with its scenario, such as \`'chaos:42'\`. An invalid argument throws [\`RaftSimError\`](errors.md), except in the helpers that a peer calls in every step.`;
+A seed is an integer from 0 to 2^64-1, given as a number, a bigint or a decimal string. \`run\` and \`fuzz\` also take one with its scenario, such as \`'chaos:42'\`. A seed gives the same run only within one release, whereas a saved file [lasts for all](formats.md#versions). An invalid argument throws [\`RaftSimError\`](errors.md), except in the helpers that a peer calls in every step.`;
 
 /** The parts of the compiler's API that are used here. API Extractor bundles its own compiler, without types. */
 export interface Program {
   getSourceFile(path: string): SyntaxNode;
+  getSourceFiles(): readonly { readonly fileName: string }[];
+  getSemanticDiagnostics(
+    file: object,
+  ): readonly { readonly messageText: string | { readonly messageText: string } }[];
   getTypeChecker(): {
     getSymbolAtLocation(node: SyntaxNode): CompilerSymbol;
     getExportsOfModule(module: CompilerSymbol): readonly CompilerSymbol[];
@@ -90,9 +97,12 @@ const ALIAS = 1 << 21;
  */
 export function printReference(program: Program, entries: ReadonlyMap<string, string>): string {
   const checker = program.getTypeChecker();
+  const exportsOf = (entry: string): readonly CompilerSymbol[] =>
+    checker.getExportsOfModule(
+      checker.getSymbolAtLocation(program.getSourceFile(entries.get(entry)!)),
+    );
   const sections = Object.entries(RECOMMENDED).flatMap(([entry, names]) => {
-    const file = program.getSourceFile(entries.get(entry)!);
-    const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(file));
+    const exported = exportsOf(entry);
     const items = names.split(' ').map((name) => {
       const symbol = exported.find((each) => each.name === name);
       if (symbol === undefined) throw new Error(`${entry} does not export ${name}`);
@@ -101,9 +111,17 @@ export function printReference(program: Program, entries: ReadonlyMap<string, st
       if (!code.includes('/**')) throw new Error(`${name} of ${entry} needs a doc comment`);
       return `### \`${name}\`\n\n\`\`\`ts\n${code}\n\`\`\``;
     });
-    return [`## \`${entry}\``, ...items];
+    const elsewhere = (entry === 'raft-sim' ? REEXPORTED : []).flatMap(exportsOf);
+    const listed = new Set([...names.split(' '), ...elsewhere.map(({ name }) => name)]);
+    const others = exported.filter(({ name }) => !listed.has(name)).map(({ name }) => name);
+    return [`## \`${entry}\``, ...printOthers(others), ...items];
   });
   return [HEAD, printTasks(), CONVENTIONS, ...sections].join('\n\n');
+}
+
+function printOthers(names: readonly string[]): string[] {
+  const list = names.toSorted().map((name) => `\`${name}\``);
+  return list.length === 0 ? [] : [`Other exports: ${list.join(', ')}.`];
 }
 
 function printTasks(): string {

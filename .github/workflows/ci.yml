@@ -20,7 +20,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - run: node tools/build/run-cached.js fuzz --scenario adaptive-5 --seeds 1..1000
+      - run: node tools/build/run-cached.js fuzz --seeds 1..1000
       - run: npm run check:static
       - run: node --import tsx test/golden/golden.ts --every 11
       - run: npx jest test/installed/set-ups

@@ -33,7 +33,6 @@ const RULES: Readonly<Record<string, readonly Code[]>> = {
   'asks the world for what there is': [
     'returned-misshapen',
     'returned-unknown-effect',
-    'used-undeclared-design',
     'sent-unknown-kind',
     'claimed-nonsense',
     'sent-to-nobody',

@@ -57,8 +57,6 @@ export interface ConformanceCase {
 interface Claim extends Omit<ConformanceCase, 'name' | 'expected' | 'why'> {
   /** Tries to set up the situation. Returns what the peer lacks for it, or null. */
   readonly probe?: () => string | null;
-  /** A deviation needs to fail only this part of `check`, because users list the cases that once had no other. */
-  readonly firstAttempt?: () => void;
 }
 
 /**
@@ -77,7 +75,7 @@ export function conformanceCases<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   { deviations = {}, lacks = [] }: ConformanceOptions = {},
 ): readonly ConformanceCase[] {
-  argumentsOf('conformanceCases')
+  argumentsOf('conformance')
     .object('peer', peer)
     .that('peer', peer, !('then' in peer), 'a peer, not a promise: await it first')
     .object('deviations', deviations)
@@ -141,13 +139,12 @@ function listClaims(peer: Peer): readonly Claim[] {
       const { name, source, needs = [] } = fact;
       const claim = { title: name, tier: 'facts', source, needs: [...SCRIPTED, ...needs] } as const;
       const check = (): void => withPatience((isPatient) => playFact(peer, fact, isPatient));
-      const firstAttempt = (): void => playFact(peer, fact, false);
       if (!hasMajorities(peer, fact)) return { ...claim, check, probe: () => NEEDS_MAJORITIES };
       if (lacksLearners(peer, fact)) return { ...claim, check, probe: () => 'needs learners' };
-      if (fact.mayMiss !== true) return { ...claim, check, firstAttempt };
+      if (fact.mayMiss !== true) return { ...claim, check };
       const attempt = (): void =>
         withPatience((isPatient) => reach(new FactCluster(peer, fact.cluster, isPatient), fact));
-      return { ...claim, check, firstAttempt, probe: () => whyUnreached(attempt) };
+      return { ...claim, check, probe: () => whyUnreached(attempt) };
     }),
     ...SCENARIOS.map((scenario): Claim => {
       const { name, source, needs = [] } = scenario;
@@ -268,9 +265,9 @@ function deviatingCase(claim: Claim, why: string): ConformanceCase {
   return { ...plain, name, expected: 'deviates', why, check };
 }
 
-function expectFailure({ title, check, firstAttempt = check }: Claim): void {
+function expectFailure({ title, check }: Claim): void {
   try {
-    firstAttempt();
+    check();
   } catch {
     return;
   }

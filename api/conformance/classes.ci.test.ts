@@ -5,7 +5,8 @@ import { hostEdited, type Edit } from '../../host/class/testing.ts';
 import { hostClass, PLAIN } from '../../test/generated-classes/choices.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
-import { checkConformance, conformanceCases } from './index.ts';
+import { checkConformance } from './index.ts';
+import { conformanceCases } from './cases.ts';
 
 const DURABLE = 'an acknowledgement leaves when the entries are durable';
 const CRASHES = 'a server may crash again and again';

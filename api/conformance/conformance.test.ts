@@ -23,7 +23,6 @@ import { timing } from '../../test/peers/timing.ts';
 import { told } from '../../test/peers/told.ts';
 import { tuned } from '../../test/peers/tuned.ts';
 import {
-  conformanceCases,
   checkConformance,
   printConformance,
   testConformance,
@@ -31,6 +30,7 @@ import {
   type ConformanceOutcome,
   type Feature,
 } from './index.ts';
+import { conformanceCases } from './cases.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 /** Every feature of a modern Raft, on a network that loses individual messages. */

@@ -6,7 +6,7 @@ import type { AnyPeer } from '../../test/metamorphic/layer.ts';
 import { withTicks } from '../../test/metamorphic/timers.ts';
 import * as designs from '../../test/peers/designs.ts';
 import { leading } from '../../test/tier.ts';
-import { conformanceCases, type ConformanceCase } from './index.ts';
+import { conformanceCases, type ConformanceCase } from './cases.ts';
 
 /** Without `sendFailed`, the facts about lost and repeated messages apply too. */
 function factsOf(peer: AnyPeer): ConformanceCase[] {

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { CATALOGUE } from '../../scenarios/bugs/index.ts';
 import { leading } from '../../test/tier.ts';
-import { conformanceCases } from './index.ts';
+import { conformanceCases } from './cases.ts';
 import { MISTAKES } from './testing.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 

@@ -5,7 +5,7 @@ import { createModernRaftPeer, createRaftPeer, modernRaft, raft } from '../../ra
 import { configured, rewriting, rewritingInputs } from '../../scenarios/bugs/planting.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
-import { conformanceCases, type ConformanceCase } from './index.ts';
+import { conformanceCases, type ConformanceCase } from './cases.ts';
 
 function caseOf(peer: object, words: string): ConformanceCase {
   return conformanceCases(peer as Peer).find(({ title }) => title.includes(words))!;

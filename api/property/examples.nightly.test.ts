@@ -78,7 +78,7 @@ describe('the examples with a buggy peer fail with a counterexample', () => {
     expect(code).toBe(1);
     for (const part of [
       /\{ seed: 1, path: "[0-9:]+", endOnFailure: true \}/,
-      /Counterexample: \[adaptive-5:\d+\b/,
+      /Counterexample: \[failures\/property-\w+\.json\b/,
       /SafetyViolation: Vote Once violated/,
       /Shrunk from \d+ events to 3 steps/,
       / election timer (?:runs out|fires): becomes\s/,

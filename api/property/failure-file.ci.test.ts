@@ -20,7 +20,7 @@ for (const [peerModule, configured] of JSON.parse(process.argv[2])) {
   process.env.CONFIGURED = configured;
   const anyRun = runs(faulty, { peerModule: peerModule ?? undefined, failures: null });
   const { errorInstance } = fc.check(fc.property(anyRun, expectSafe), { seed: 1 });
-  console.log(/ replay adaptive-3:\\d+(.*)/.exec(errorInstance.message)[1], ...(/E_[A-Z]+/.exec(errorInstance.message) ?? []));
+  console.log(/ replay adaptive-5:\\d+(.*)/.exec(errorInstance.message)[1], ...(/E_[A-Z]+/.exec(errorInstance.message) ?? []));
 }`,
 };
 
@@ -75,14 +75,14 @@ test('one child tries both commands and finds the lines, even of a module that r
     'peers.js': readFileSync('test/source-lines/project/peers.js', 'utf8'),
     'package.json': { type: 'module' },
     'peer.mjs': `import { appendFileSync } from 'node:fs';
-      import { allInvariants, registerInvariant } from 'raft-sim/sim';
-      registerInvariant({ ...allInvariants[0], name: 'Mine' });
+      import { registerWalker } from 'raft-sim/sim';
+      registerWalker('mine', () => null);
       appendFileSync('processes.txt', process.pid + ' ');
       export { wrapped as mine } from './peers.js';`,
     'test/main.mjs': testWith({ peerModule: 'peer.mjs#mine' }),
   });
   const { text } = node(cwd, 'test/main.mjs');
-  expect(text).toMatch(/ core.js:\d+ .* replay adaptive-3:\d+ --peer 'peer.mjs#mine'/);
+  expect(text).toMatch(/ core.js:\d+ .* replay adaptive-5:\d+ --peer 'peer.mjs#mine'/);
   const read = (file) => readFileSync(join(cwd, file), 'utf8');
   expect(JSON.parse(read(/ File (\S+)/.exec(text)[1])).peer.code).toMatch(/[1-9a-f]/);
   expect(new Set(read('processes.txt').trim().split(' ')).size).toBe(2);

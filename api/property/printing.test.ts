@@ -52,7 +52,7 @@ test('only the counterexample prints, and the first command opens it', () => {
     ]);
   }
   expect(found).toMatch(
-    /File +(\S+)\n +Replay .* replay \1 --peer .*\n +Original .* replay adaptive-3:/,
+    /File +(\S+)\n +Replay .* replay \1 --peer .*\n +Original .* replay adaptive-5:/,
   );
 });
 

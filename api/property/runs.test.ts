@@ -14,7 +14,7 @@ import { withInvariant } from '../with-invariant.ts';
 import { expectSafe } from './expect-safe.ts';
 import type { SafetyViolation, SimulatedRun } from './failure.ts';
 import { schedulesFrom } from './recorded.ts';
-import { runs, type RunsOptions } from './runs.ts';
+import { runOfSeed, runs, type RunsOptions } from './runs.ts';
 import { simulate } from './simulate.ts';
 import { hideWarnings } from '../../test/expected-warnings.ts';
 
@@ -41,7 +41,7 @@ describe('runs', () => {
     const sample = fc.sample(runs(correct), { seed: 1, numRuns: 5 });
     const seeds = sample.map((each) => fc.stringify(each));
     expect(new Set(seeds).size).toBe(5);
-    for (const seed of seeds) expect(seed).toMatch(/^adaptive-3:\d+$/);
+    for (const seed of seeds) expect(seed).toMatch(/^adaptive-5:\d+$/);
     expect(seeds.map((seed) => run(correct, { seed }).hash)).toEqual(sample.map((it) => it.hash));
     const { schedule: _, ...first } = run(correct, { seed: seeds[0]! });
     expect({ ...sample[0] }).toEqual(first);
@@ -49,13 +49,41 @@ describe('runs', () => {
   });
 
   test('follow the options', () => {
-    const options = { servers: 2, scenario: 'adaptive-1', without: ['Vote Once'] };
+    const options = { servers: 2, scenario: 'portfolio', without: ['Vote Once'] };
     const arbitrary = runs(modernRaft, { ...options, options: { preVote: true } });
     expect(fc.sample(arbitrary, 1)[0]!.schedule).toMatchObject({
-      scenario: 'adaptive-1',
+      scenario: 'portfolio',
       config: { peers: 2, without: ['Vote Once'], options: { preVote: true } },
     });
   });
+
+  test('have the default scenario of run and fuzz, which the lower numbers name too', () => {
+    const scenarios = [undefined, 'adaptive-1'].flatMap((scenario) => [
+      fc.sample(runs(correct, { scenario, servers: 1 }), 1)[0]!.schedule.scenario,
+      run(correct, { scenario, servers: 1, seed: 1 }).schedule.scenario,
+      run(correct, { scenario, servers: 1, seed: 'adaptive-5:1' }).schedule.scenario,
+      fuzz(votesTwice, { scenario, shrink: false }).failures[0]!.schedule.scenario,
+    ]);
+    expect(new Set(scenarios)).toEqual(new Set(['adaptive-5']));
+  });
+
+  test.each(['adaptive-3:42', 'adaptive-1@uniform:42', 'lab-2:42'])(
+    'refuse the seed %s',
+    (seed) => {
+      const uses = [
+        () => run(correct, { seed }),
+        () => fuzz(correct, { seeds: [seed] }),
+        () => fuzz(correct, { seeds: { first: seed, last: 50 } }),
+        () => runOfSeed(correct, seed),
+      ];
+      for (const use of uses)
+        expect(errorOf(use)).toMatchObject({
+          code: 'E_USAGE',
+          path: 'seed',
+          message: expect.stringContaining(`${seed} is a seed of an earlier release`),
+        });
+    },
+  );
 
   test.each(['invariants', 'invariant', 'numRuns'])('reject the option %s', (name) => {
     expect(errorOf(() => runs(correct, { [name]: [] }))).toMatchObject({
@@ -79,15 +107,16 @@ describe('a property of a faulty peer fails', () => {
   test('with the report in its counterexample, if it only returns false', () => {
     const failures = temporaryFolder();
     const result = check(votesTwice, ({ violation }) => violation === null, { failures });
-    expect(fc.defaultReportMessage(result)).toMatch(/Vote Once[^]+ replay adaptive-3:\d+/);
+    expect(fc.defaultReportMessage(result)).toMatch(/Vote Once[^]+ replay adaptive-5:\d+/);
     expect(schedulesFrom(failures)[0]!.decisions).toHaveLength(3);
+    expect(fc.stringify(result.counterexample)).toMatch(/^\[\S+property-\w+\.json\nVote Once/);
   });
 
   test.each([false, true])(
     'with one report in its message, if includeErrorInReport is %p',
     (includeErrorInReport) => {
       const result = check(votesTwice, expectSafe, {}, { includeErrorInReport });
-      expect(fc.defaultReportMessage(result).match(/ replay adaptive-3:\d+/g)).toHaveLength(1);
+      expect(fc.defaultReportMessage(result).match(/ replay adaptive-5:\d+/g)).toHaveLength(1);
     },
   );
 
@@ -137,6 +166,7 @@ describe('a violation', () => {
     expect(schedulesFrom(failures).map(({ decisions }) => decisions!.length)).toEqual([3]);
     expect(run(votesTwice, { seed: seed! }).hash).toBe(result.counterexample![0].hash);
     expect(result.numShrinks).toBe(0);
+    expect(fc.stringify(result.counterexample)).toMatch(/^\[\S+property-\w+\.json, which/);
     expect(errorIn(result).stack).toMatch(/^SafetyViolation: Vote Once[^]+\n +at /);
   });
 
@@ -158,7 +188,7 @@ describe('a violation', () => {
     const arbitrary = fc.nat(100).chain((limit) => runs(peer, { options: { limit }, failures }));
     const result = fc.check(fc.property(arbitrary, expectSafe), { seed: 1 });
     const report = `${fc.defaultReportMessage(result)}${errorIn(result).message}`;
-    expect(report).not.toMatch(/adaptive-3/);
+    expect(report).not.toMatch(/adaptive-5/);
     // fast-check draws another run when it begins to shrink the first arbitrary, and then keeps it.
     const saved = schedulesFrom(failures).map(({ config }) => config.options);
     expect([saved.length, saved]).toEqual([2, expect.arrayContaining([{ limit: 7 }])]);
@@ -193,7 +223,7 @@ describe('a violation', () => {
     const peer = withInvariant(correct, { name: 'No Answer', holds: () => undefined as never });
     const error = errorOf(() => check(peer, expectSafe));
     expect(error.code).toBe('E_INVARIANT');
-    expect(error.message).toMatch(/ replay adaptive-3:\d+/);
+    expect(error.message).toMatch(/ replay adaptive-5:\d+/);
   });
 
   ciTest('is found in a hosted class', async () => {

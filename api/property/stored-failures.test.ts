@@ -72,24 +72,41 @@ ciTest('a stored failure names its seed, with the options that repeat it', () =>
   const options = failed(votesTwice, { servers: 7 });
   const [{ seed }] = schedulesFrom(options.failures);
   expect(check(runs(votesTwice, options)).errorInstance.message).toContain(
-    `first found in seed adaptive-3:${seed.low} --servers 7`,
+    `first found in seed adaptive-5:${seed.low} --servers 7`,
   );
 });
 
-test('another version of the scenario retries the run and the seed under their own', () => {
-  const options = { ...copyOfFailure(), scenario: 'adaptive-4' };
-  const first = () => fc.sample(runs(votesTwice, options), { seed: 2, numRuns: 1 })[0];
-  expect(first()).toMatchObject({ verdict: 'violation', schedule: { scenario: 'adaptive-3' } });
+test.each([
+  ['adaptive-3', undefined, true],
+  ['adaptive-3', 'adaptive-4', true],
+  ['adaptive-3@uniform', 'adaptive-5@uniform', true],
+  ['adaptive-3@uniform', undefined, false],
+  ['adaptive-3', 'adaptive-5@uniform', false],
+])('a file of %s from 0.15.0 is retried in the scenario %s: %s', (named, scenario, isRetried) => {
+  const options = { ...copyOfFailure(), scenario };
+  const path = join(options.failures, readdirSync(options.failures)[0]);
+  const file = JSON.parse(readFileSync(path, 'utf8'));
+  const engine = { ...file.engine, version: '0.15.0' };
+  writeFileSync(path, JSON.stringify({ ...file, engine, scenario: named }));
+  const [first] = fc.sample(runs(votesTwice, options), { seed: 2, numRuns: 1 });
+  expect(first.hash === file.expect.hash).toBe(isRetried);
+  if (isRetried && scenario === undefined)
+    expect(fc.stringify(first)).toContain('first found by raft-sim 0.15.0');
+});
+
+test('a stored failure is retried by its seed if its file passes', () => {
+  const options = copyOfFailure();
   const path = join(options.failures, readdirSync(options.failures)[0]);
   const file = JSON.parse(readFileSync(path, 'utf8'));
   writeFileSync(path, JSON.stringify({ ...file, decisions: [] }));
-  expect(first().hash).toBe(runOfSeed(votesTwice, file.seed, { failures: null }).hash);
+  const [first] = fc.sample(runs(votesTwice, options), { seed: 2, numRuns: 1 });
+  expect(first.hash).toBe(runOfSeed(votesTwice, file.seed, { failures: null }).hash);
 });
 
 const pathIn = (report) => /File +(\S+)/.exec(report)[1];
 
 test.each([0, 1])('concurrent properties keep their files, if number %i reports first', (first) => {
-  const options = { failures: temporaryFolder(), scenario: 'adaptive-4' };
+  const options = { failures: temporaryFolder() };
   const errors = [1, 2].map((seed) => check(runs(votesTwice, options), { seed }).errorInstance);
   const saved = [first, 1 - first].map((at) => {
     const { message } = errors[at];
@@ -106,12 +123,12 @@ test.each([0, 1])('concurrent properties keep their files, if number %i reports 
 test('a file that the user has edited is neither rewritten nor named again', () => {
   const options = copyOfFailure();
   const path = join(options.failures, readdirSync(options.failures)[0]);
-  const text = readFileSync(path, 'utf8').replace('adaptive-3', 'chaos');
+  const text = readFileSync(path, 'utf8').replace('adaptive-5', 'chaos');
   writeFileSync(path, text);
   const other = pathIn(check(runs(votesTwice, options)).errorInstance.message);
   expect([readFileSync(path, 'utf8'), schedulesFrom(other)[0].scenario]).toEqual([
     text,
-    'adaptive-3',
+    'adaptive-5',
   ]);
 });
 
@@ -246,13 +263,10 @@ ciTest("the seed in the report of a test's own assertion gives an example that f
   expect(errorOf(() => runOfSeed(raft, seed, { scenario: 'chaos' })).code).toBe('E_USAGE');
 });
 
-/** In `adaptive-4`, this seed draws five servers, so its own run shows no exception. */
-const SEED_OF_FIVE = 2;
-
 // The scenario `calm` draws only clusters of five.
 ciTest.each([
-  ['a.shrunk.json', 'adaptive-4', true],
-  ['.shrunk/a.json', 'adaptive-4', true],
+  ['a.shrunk.json', 'adaptive-5', true],
+  ['.shrunk/a.json', 'adaptive-5', true],
   ['a.shrunk.json', 'calm', true],
   ['.shrunk/a.json', 'calm', false],
 ])(
@@ -265,13 +279,17 @@ ciTest.each([
         return raft.step(config, ...rest);
       },
     });
+    // The seed draws five servers, so its own run shows no exception.
+    let seed = 1;
+    while (run(throwing([1, 2, 3, 4, 5, 6, 7]), { scenario, seed }).schedule.config.peers !== 5)
+      seed++;
     const failures = temporaryFolder();
     mkdirSync(join(failures, '.shrunk'));
     for (const [name, servers] of [
       ['a.json', 5],
       [shrunk, 3],
     ]) {
-      const { schedule } = run(throwing([3, 5]), { scenario, servers, seed: SEED_OF_FIVE });
+      const { schedule } = run(throwing([3, 5]), { scenario, servers, seed });
       recordSchedule(join(failures, name), throwing([3, 5]), schedule);
     }
     expect(retries(throwing([3]), { failures, scenario })).toBe(fails);

@@ -103,7 +103,7 @@ function actingLine(
   );
   return (
     before ??
-    conflict?.suspects?.find((side) => side.event === event)?.source ??
+    conflict?.suspects.find((side) => side.event === event)?.source ??
     after ??
     locate(recording, [{ event }])[0] ??
     undefined

@@ -12,7 +12,6 @@ import {
   type StepperCommand,
   type Stepping,
 } from './command.ts';
-import { stepEvents } from '../../record/counterexample/settle.ts';
 import { conflictOf } from '../../record/cause/conflict.ts';
 import { printConflict } from './inspecting.ts';
 
@@ -43,14 +42,6 @@ function until(
     return isFound;
   };
   go(stepping, move, `no ${where} event matches`);
-}
-
-/** Returns the first event of the counterexample step that `goto step N` names. Earlier releases printed such numbers. */
-function findStep({ recording }: Stepping['session'], args: readonly string[]): number {
-  const events = stepEvents(recording);
-  const expected = `a step from 1 to ${events.length}`;
-  const step = parseNumber('goto', args, 1, expected);
-  return events[step - 1] ?? rejectArgument('goto', String(step), expected);
 }
 
 export const MOVING: readonly StepperCommand[] = [
@@ -108,10 +99,7 @@ export const MOVING: readonly StepperCommand[] = [
         ['end', length],
       ]);
       const expected = `an event from #0 to #${length - 1}, start or end`;
-      const target =
-        args[0] === 'step'
-          ? findStep(session, args)
-          : (named.get(args[0] ?? '') ?? parseEventNumber('goto', args, expected));
+      const target = named.get(args[0] ?? '') ?? parseEventNumber('goto', args, expected);
       if (target > length) rejectArgument('goto', String(target), expected);
       go(stepping, () => session.seek(target), '');
     },

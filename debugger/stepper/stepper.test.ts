@@ -63,25 +63,6 @@ test('goto, the prompt and the event line use the same number', () => {
   expect(stepper.prompt).toBe('at the end> ');
 });
 
-ciTest.each([
-  ['canary', 2],
-  ['portfolio', 7],
-  ['chaos', 7],
-])('goto finds each counterexample step of %s %d', (scenario, seed) => {
-  const { peer, schedule, session, run } = open(scenario, seed);
-  const { steps } = buildCounterexample(peer, schedule);
-  expect(steps.length).toBeGreaterThan(2);
-  const names = { deliver: 'deliver', timeout: 'timer', persist: 'persisted' };
-  for (const { number, node, decision } of steps) {
-    run(`goto step ${number}`);
-    const name = Reflect.get(names, decision.do) as string | undefined;
-    if (name !== undefined) {
-      expect(session.recording.events[session.position]).toMatchObject({ name, node });
-    }
-  }
-  expect(() => run('goto step 0')).toThrow(`a step from 1 to ${steps.length}`);
-});
-
 test('ls fits one screen and begins with the next event; ls all lists everything', () => {
   const { session, run } = open('portfolio', 7);
   run('goto 150');

@@ -10,7 +10,6 @@ import { findCommand, parseField, truncateLine, type StepperIo, type Stepping } 
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
 import { printLogs, printConflict } from './inspecting.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
 import { shownAt } from '../../record/shown/server.ts';
 import { show } from '../../record/shown/values.ts';
 
@@ -25,7 +24,6 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
   ended = false;
 
   constructor(session: Session<S, M>, io: StepperIo<S, M>) {
-    argumentsOf('Stepper').object('session', session, 'recording').object('io', io, 'out');
     this.session = session;
     this.io = io;
   }

@@ -186,7 +186,7 @@ export interface RunData {
   readonly scenario: string;
   /** Decimal. */
   readonly seed: string;
-  /** The seed with its scenario, as in `adaptive-4:18`. The run of a lab test has none. */
+  /** The seed with its scenario, as in `adaptive-5:18`. The run of a lab test has none. */
   readonly seedToken?: string | undefined;
   /** Whether the run is a list of decisions, such as a shrunk run, which its seed does not repeat. */
   readonly isDerived?: boolean | undefined;

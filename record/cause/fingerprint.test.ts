@@ -92,7 +92,6 @@ test('any other run has its first suspect too, if there is one', () => {
   expect(diagnosisOf({ suspect: { detail: 'field' } })).toBe('suspect field');
   expect(identify({ suspect: null })).toEqual({
     identity: 'Check: code; ',
-    released: 'Check: code; ',
   });
 });
 
@@ -116,7 +115,6 @@ test.each([
 ])('a recognised defect with isRegression %p is a %s', (isRegression, title) => {
   expect(identify({ recogniser: () => ({ defect: 'torn', rule: 'r', isRegression }) })).toEqual({
     identity: `${title}: torn`,
-    released: `${title}: r`,
     isRegression: isRegression === true,
   });
   expect(identities.defectIdentity('torn', isRegression)).toBe(`${title}: torn`);
@@ -201,17 +199,7 @@ test('a truncation tells suspects apart, unless the step is wrong anyway', () =>
   };
   expect(identify(writing(2))).toEqual({
     identity: 'Check: code; suspect truncates',
-    released: 'Check: code; acted and truncated its log',
   });
   expect(diagnosisOf(writing(3))).toBe('suspect');
   expect(diagnosisOf({ ...writing(2), rule: 'r' })).toBe('suspect r');
-});
-
-test.each([
-  ['n1 sent a reply to n2', 'sent to'],
-  ['n1 counted n2, n13 and n4 as voters, and led', 'counted as voters'],
-  ['n1 counted n2, and n3 with learner n4 twice', 'counted twice'],
-  ['n1 kept `nextIndex` as candidate in a Snapshot', 'kept `nextIndex` as in a'],
-])('0.5.0 reduced %p to %p', (text, words) => {
-  expect(identify({ suspect: { text } }).released).toBe(`Check: code; ${words}`);
 });

@@ -119,29 +119,16 @@ function identifyBug(bug: string) {
 }
 
 test.each([
-  [
-    'old-leader-obeyed',
-    'Log safety; older request',
-    'Log safety; acted on a request of an earlier term',
-  ],
-  [
-    'reply-of-any-term',
-    'Log safety; older reply',
-    'Log safety; acted on a reply of an earlier term',
-  ],
-  [
-    'snapshot-drops-suffix',
-    'Log safety; dropped-matching snapshot Raft §5.3',
-    'Log safety; dropped its entries from on on a snapshot [Raft §5.3]',
-  ],
+  ['old-leader-obeyed', 'Log safety; older request'],
+  ['reply-of-any-term', 'Log safety; older reply'],
+  ['snapshot-drops-suffix', 'Log safety; dropped-matching snapshot Raft §5.3'],
   [
     'entries-in-place-of-snapshot',
     'Log Matching: written-otherwise-before earlier earlierPrevTerm entry prevTerm server; noticed',
-    'Log Matching: written-otherwise-before earlier earlierPrevTerm entry prevTerm server; handled',
   ],
-  ['majority-of-all', 'Log safety; joint quorum', 'Log safety; counted a joint quorum'],
-])('%s has the identity %p, and had %p in 0.5.0', (bug, identity, released) => {
-  expect(identifyBug(bug)).toEqual({ identity, released });
+  ['majority-of-all', 'Log safety; joint quorum'],
+])('%s has the identity %p', (bug, identity) => {
+  expect(identifyBug(bug)).toEqual({ identity });
 });
 
 test('with only end-to-end checks, the local rule that would have failed tells bugs apart', () => {

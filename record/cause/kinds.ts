@@ -153,7 +153,7 @@ const WITHOUT_EVIDENCE: ReadonlySet<FindingKind> = new Set<FindingKind>([
   'sent-input',
 ]);
 
-/** Pages of earlier versions have no kinds, and list all their suspects. */
+/** Whether a finding of this kind gives a reason to suspect its step. */
 export function hasEvidence(kind: FindingKind | undefined): boolean {
   return kind === undefined || !WITHOUT_EVIDENCE.has(kind);
 }

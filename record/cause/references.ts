@@ -24,7 +24,7 @@ export interface Side {
   readonly node: PeerId;
   /** A main clause: `n1 was elected leader of term 2`. */
   readonly text: string;
-  /** @internal What was found. Every cause and suspect has one, except in pages of earlier versions. */
+  /** @internal What was found. Every cause and suspect has one. */
   readonly kind?: FindingKind | undefined;
   /** @internal Tells apart unrelated bugs that have this kind, such as by the name of a field. */
   readonly detail?: string | undefined;

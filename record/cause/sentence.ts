@@ -1,4 +1,4 @@
-/** Writes the sentences of a diagnosis. They are for people, and only released-identity.ts reads them. */
+/** Writes the sentences of a diagnosis. They are for people, and no code reads them. */
 import type { PeerId } from '../../contract/peer.ts';
 
 /** Returns a main clause about a server. `words` describes its step without naming it. */

@@ -35,7 +35,7 @@ export function withServiceLines(
   conflict: Conflict,
   locate: Locator,
 ): Conflict | null {
-  const calls = conflict.misstep === null ? findCalls(recording, conflict.suspects ?? []) : [];
+  const calls = conflict.misstep === null ? findCalls(recording, conflict.suspects) : [];
   if (calls.length === 0) return null;
   const { files, culprit } = findFileCrashes(recording, null) ?? {};
   if (culprit) return null;

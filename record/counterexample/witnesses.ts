@@ -61,7 +61,7 @@ export function findWitnesses(record: RunRecord): Witnesses {
 export function conflictBySteps({ recording, stepOf, steps }: RunRecord): Conflict | null {
   const conflict = steps.length === 0 ? null : conflictOf(recording);
   if (conflict === null || recording.violation?.kind === 'liveness') return null;
-  const { earlier, later, misstep, suspects = [], cause, detection, index } = conflict;
+  const { earlier, later, misstep, suspects, cause, detection, index } = conflict;
   const placed = <T extends Side>(side: T): T => ({ ...side, event: stepOf(side.event) + 1 });
   return {
     earlier: earlier && placed(earlier),

@@ -27,7 +27,6 @@ import {
   type Token,
 } from './tokens.ts';
 import { checkComparison, compareValues, OPERATORS, parseOperand, type Operand } from './values.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { Predicate, PredicateFacts, Vocabulary } from './facts.ts';
 export { EVENT_KINDS, PREDICATE_HELP } from './facts.ts';
@@ -60,7 +59,6 @@ type Test = (facts: PredicateFacts) => boolean;
  * E_USAGE with the column of the first error and what was expected there.
  */
 export function parsePredicate(text: string, vocabulary: Vocabulary, source: string): Predicate {
-  argumentsOf('parsePredicate').text('text', text).object('vocabulary', vocabulary);
   return new PredicateParser({ name: source, text }, vocabulary).predicate();
 }
 

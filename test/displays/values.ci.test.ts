@@ -2,7 +2,10 @@
 import { expect, test, afterAll } from '@jest/globals';
 import fc from 'fast-check';
 import { evaluateExpression, presentValue } from '../../cli/servers/dap/variables.ts';
-import { Recording, Session, Stepper, serverAt, textOf, diff } from '../../debugger/index.ts';
+import { Recording, Session, diff } from '../../debugger/index.ts';
+import { Stepper } from '../../debugger/stepper/stepper.ts';
+import { serverAt } from '../../record/server.ts';
+import { textOf } from '../../sim/node/values.ts';
 import { sized } from '../tier.ts';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

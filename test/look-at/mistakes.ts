@@ -1,38 +1,34 @@
 /** Mistakes that people make, planted in the example Rafts. */
 import type { Edit } from '../../host/class/testing.ts';
 
-/** A name, a seed that fails on three servers, and the edits. The first edit is the line to repair. */
-export type Mistake = readonly [name: string, seed: number, ...edits: Edit[]];
+/** A name and the edits. The first edit is the line to repair. */
+export type Mistake = readonly [name: string, ...edits: Edit[]];
 
 /** In examples/class/raft.ts. */
 export const IN_CLASS: readonly Mistake[] = [
   [
     'own vote not recorded',
-    1,
     ['    this.votedFor = id;\n', '\n'],
     ['saveVote(this.term, id)', 'saveVote(this.term, this.votedFor)'],
   ],
-  ['counts itself twice', 1, ['holders.length + 1', 'holders.length + 2']],
+  ['counts itself twice', ['holders.length + 1', 'holders.length + 2']],
   [
     'entries not awaited',
-    1,
     ['await this.options.storage.saveEntries', 'void this.options.storage.saveEntries'],
   ],
-  ['vote not loaded', 1, ['this.votedFor = votedFor;', '']],
+  ['vote not loaded', ['this.votedFor = votedFor;', '']],
   [
     'acknowledges what it refuses',
-    1,
     [
       'return { term: this.term, success: false, lastIndex: this.lastIndex };',
       'return { term: this.term, success: prevLogIndex <= this.lastIndex, lastIndex: this.lastIndex };',
     ],
   ],
-  ['heartbeats after stepping down', 1, ["if (this.role === 'leader') this.awaitLeader();", '']],
-  ['votes for any log', 1, ['request.lastLogTerm > lastTerm ||', 'request.lastLogTerm >= 0 ||']],
-  ['votes twice', 1, [' || (this.votedFor ?? from) !== from', '']],
+  ['heartbeats after stepping down', ["if (this.role === 'leader') this.awaitLeader();", '']],
+  ['votes for any log', ['request.lastLogTerm > lastTerm ||', 'request.lastLogTerm >= 0 ||']],
+  ['votes twice', [' || (this.votedFor ?? from) !== from', '']],
   [
     'vote not recorded',
-    1,
     [
       '    this.votedFor = from;\n    await this.options.storage.saveVote(this.term, from);\n',
       '\n',
@@ -40,40 +36,32 @@ export const IN_CLASS: readonly Mistake[] = [
   ],
   [
     'vote not awaited',
-    1,
     [
       'await this.options.storage.saveVote(this.term, from)',
       'void this.options.storage.saveVote(this.term, from)',
     ],
   ],
-  ['vote not saved', 1, ['await this.options.storage.saveVote(this.term, from);', '']],
-  ['candidacy not saved', 1, ['await storage.saveVote(this.term, id);', '']],
-  ['term not saved', 1, ['await this.options.storage.saveVote(term, null);', '']],
-  ['vote never cleared', 1, ['    this.votedFor = null;\n    this.leader', '\n    this.leader']],
-  ['longer log wins', 1, ['(request.lastLogTerm === lastTerm && request', '(request']],
+  ['vote not saved', ['await this.options.storage.saveVote(this.term, from);', '']],
+  ['candidacy not saved', ['await storage.saveVote(this.term, id);', '']],
+  ['term not saved', ['await this.options.storage.saveVote(term, null);', '']],
+  ['vote never cleared', ['    this.votedFor = null;\n    this.leader', '\n    this.leader']],
+  ['longer log wins', ['(request.lastLogTerm === lastTerm && request', '(request']],
   [
     'stays leader',
-    2,
     ["    this.role = 'follower';\n    this.term = term;", '\n    this.term = term;'],
   ],
   [
     'always truncates',
-    2,
     [
       'if (fresh >= 0) await this.store(entries.slice(fresh), prevLogIndex + 1 + fresh);',
       'if (prevLogIndex >= this.snapshot.index) await this.store(entries, prevLogIndex + 1);',
     ],
   ],
-  ['conflicts stay', 1, ['this.termAt(index) !== term;', 'index > this.lastIndex;']],
-  [
-    'match not reset',
-    1,
-    ['this.matchIndex.set(to, 0);', 'this.matchIndex.set(to, this.lastIndex);'],
-  ],
-  ['old snapshot installed', 43, ['snapshot.index > this.commitIndex', 'snapshot.index > 0']],
+  ['conflicts stay', ['this.termAt(index) !== term;', 'index > this.lastIndex;']],
+  ['match not reset', ['this.matchIndex.set(to, 0);', 'this.matchIndex.set(to, this.lastIndex);']],
+  ['old snapshot installed', ['snapshot.index > this.commitIndex', 'snapshot.index > 0']],
   [
     'acknowledges early',
-    1,
     ['await this.append(command);', 'await this.append(command); resolve(true);'],
   ],
 ];
@@ -82,7 +70,6 @@ export const IN_CLASS: readonly Mistake[] = [
 export const IN_STORE: readonly Mistake[] = [
   [
     'write not awaited',
-    1,
     [
       'if (!(await this.raft.propose({ key, value }))) throw new NotLeader();',
       "if (this.raft.role !== 'leader') throw new NotLeader();\n    this.raft.propose({ key, value }).catch(() => {});",
@@ -90,13 +77,11 @@ export const IN_STORE: readonly Mistake[] = [
   ],
   [
     'adapter reads locally',
-    1,
     ['return await store.get(operation.key);', "return store['values'].get(operation.key);"],
   ],
-  ['local read', 1, ['!(await this.raft.read())', "this.raft.role !== 'leader'"]],
+  ['local read', ['!(await this.raft.read())', "this.raft.role !== 'leader'"]],
   [
     'adapter does not wait',
-    1,
     [
       'return await store.set(operation.key, operation.value);',
       'return void store.set(operation.key, operation.value).catch(() => {});',
@@ -106,19 +91,17 @@ export const IN_STORE: readonly Mistake[] = [
 
 /** In test/guests/sync-raft.ts. */
 export const IN_SYNC_CLASS: readonly Mistake[] = [
-  ['own vote not recorded', 1, ['this.votedFor = id;', '']],
+  ['own vote not recorded', ['this.votedFor = id;', '']],
   [
     'vote saved too early',
-    1,
     [
       'this.votedFor = from;\n      this.persist();',
       'this.persist();\n      this.votedFor = from;',
     ],
   ],
-  ['heartbeats not stopped', 1, ['clearInterval(this.heartbeatTimer);', '']],
+  ['heartbeats not stopped', ['clearInterval(this.heartbeatTimer);', '']],
   [
     'old term committed',
-    14,
     ['if (this.termAt(index) !== this.currentTerm) break;', ''],
     ['this.append({ term: this.currentTerm, data: null });', ''],
   ],
@@ -128,47 +111,37 @@ export const IN_SYNC_CLASS: readonly Mistake[] = [
 export const IN_GO: readonly Mistake[] = [
   [
     'term reset at a start',
-    5,
     [
       'rf.commitIndex, rf.lastApplied = rf.base, rf.base',
       'rf.commitIndex, rf.lastApplied = rf.base, rf.base\n\tif len(rf.log) == 1 { rf.currentTerm = 0 }',
     ],
   ],
-  [
-    'entries not persisted',
-    8,
-    ['args.Entries[i:]...)\n\t\t\trf.persist()', 'args.Entries[i:]...)\n'],
-  ],
-  ['vote not persisted', 2, ['rf.persist() // the vote', '']],
+  ['entries not persisted', ['args.Entries[i:]...)\n\t\t\trf.persist()', 'args.Entries[i:]...)\n']],
+  ['vote not persisted', ['rf.persist() // the vote', '']],
   [
     'own vote not recorded',
-    7,
     ['rf.currentTerm+1, rf.me, candidate', 'rf.currentTerm+1, nobody, candidate'],
   ],
   [
     'commits to the end of its log',
-    7,
     ['min(args.LeaderCommit, reply.Next-1)', 'min(args.LeaderCommit, rf.lastIndex())'],
     [
       'rf.log[previous-rf.base+1:]...)',
       'rf.log[previous-rf.base+1:min(len(rf.log), previous-rf.base+2)]...)',
     ],
   ],
-  ['match from own log', 2, ['max(rf.matchIndex[server], reply.Next-1)', 'rf.lastIndex()']],
+  ['match from own log', ['max(rf.matchIndex[server], reply.Next-1)', 'rf.lastIndex()']],
   [
     'vote for a longer log',
-    24,
     ['args.LastLogTerm > lastTerm || args.LastLogTerm == lastTerm &&', 'lastTerm >= 0 &&'],
   ],
-  ['vote of an earlier term counted', 3, [' && rf.currentTerm == args.Term {', ' {']],
+  ['vote of an earlier term counted', [' && rf.currentTerm == args.Term {', ' {']],
   [
     'applies from separate goroutines',
-    1,
     ['rf.applyCh <- message', 'go func() { rf.applyCh <- message }()'],
   ],
   [
     'vote cleared by a heartbeat',
-    2,
     [
       'rf.role = follower\n\t\trf.resetTimer()',
       'rf.role, rf.votedFor = follower, nobody\n\t\trf.resetTimer()',

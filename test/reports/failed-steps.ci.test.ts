@@ -12,8 +12,7 @@ let cwd;
 /** The template's wal.ts. */
 let original;
 const run = async (words) => (await runProgramAlone(words.split(' '), { cwd })).out;
-const fuzz = (peer, seed) =>
-  run(`fuzz --peer ${peer} --scenario adaptive-5 --seeds ${seed} --jobs 1`);
+const fuzz = (peer, seed) => run(`fuzz --peer ${peer} --seeds ${seed} --jobs 1`);
 
 beforeAll(() => {
   cwd = temporaryFolder();

@@ -7,26 +7,20 @@ import { expect, test } from '@jest/globals';
 import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { expectReport, recordSeed } from './expect-report.ts';
+import { expectReport, recordSaved } from './expect-report.ts';
 import { editedRaft } from './peers.ts';
 
 test.each([
-  [
-    'ignored-rejection',
-    'onNack',
-    611175623,
-    'm.rejected !== s.progress',
-    'm.rejected === s.progress',
-  ],
-  ['commit-one-short', 'onAppend', 455000720, 'min(m.commit, match)', 'min(m.commit, match - 1)'],
-  ['no-quorum', 'quorum', 722954236, '2 * s.conf.voters', '2 / s.conf.voters'],
-  ['forgotten-log', 'start', 130516669, 's.entries = disk.entries;', ''],
-  ['no-first-timer', 'start', 2, 'reloadConf(s);\n  armElection(x);', 'reloadConf(s);\n'],
-])('a pure peer with the fault %s is shown in %s', (name, faulty, seed, old, replacement) => {
+  ['ignored-rejection', 'onNack', 'm.rejected !== s.progress', 'm.rejected === s.progress'],
+  ['commit-one-short', 'onAppend', 'min(m.commit, match)', 'min(m.commit, match - 1)'],
+  ['no-quorum', 'quorum', '2 * s.conf.voters', '2 / s.conf.voters'],
+  ['forgotten-log', 'start', 's.entries = disk.entries;', ''],
+  ['no-first-timer', 'start', 'reloadConf(s);\n  armElection(x);', 'reloadConf(s);\n'],
+])('a pure peer with the fault %s is shown in %s', (name, faulty, old, replacement) => {
   const file = join(temporaryFolder(), 'peer.mjs');
   const { source, peer } = editedRaft(old, replacement);
   writeFileSync(file, source);
-  const recording = recordSeed(peer, seed);
+  const recording = recordSaved(peer, `pure-${name}`);
   const text = expectReport(`pure-${name}`, recording, locateConflict(recording, file)!);
   expect(text).toMatch(new RegExp(`\\b${faulty}( peer.mjs)?:\\d`));
 });
@@ -36,7 +30,7 @@ test('a class that refuses a snapshot is shown where it makes the reply', async 
   const refusal =
     'if (this.commitIndex === 0) return { term: this.term, success: false, lastIndex: 0 };';
   const peer = await hostEdited(temporaryFolder(), ASYNC_CLASS, [[guard, `${guard}\n${refusal}`]]);
-  const recording = recordSeed(peer, 16);
+  const recording = recordSaved(peer, 'class-refused-snapshot');
   const conflict = locateConflict(recording)!;
   expect(expectReport('class-refused-snapshot', recording, conflict)).toContain(
     'onInstallSnapshot raft.ts',
@@ -47,7 +41,7 @@ test('a class that refuses a snapshot is shown where it makes the reply', async 
   );
   expect(conflict.lastWrite).toMatchObject({
     event: conflict.cause,
-    source: conflict.suspects![0]!.source,
+    source: conflict.suspects[0]!.source,
   });
 });
 
@@ -56,7 +50,7 @@ test('a swallowed proposal is shown at the line that returns', () => {
   const guard = "if (x.s.role !== 'leader') return";
   const { source, peer } = editedRaft(`${guard} drop(x, id);`, `${guard};`);
   writeFileSync(file, source);
-  const recording = recordSeed(peer, 2, 3, 'adaptive-4');
+  const recording = recordSaved(peer, 'pure-swallowed-proposal');
   const text = expectReport('pure-swallowed-proposal', recording, locateConflict(recording, file)!);
   expect(text).toMatch(/gives no answer as follower\s+onPropose/);
 });

@@ -15,7 +15,7 @@ import {
 import { recordingOfBug } from '../marked-bugs.ts';
 import { ELUSIVE } from '../peers/elusive.ts';
 import { leading } from '../tier.ts';
-import { expectReport, recordSeed, untrue } from './expect-report.ts';
+import { expectReport, recordSaved, untrue } from './expect-report.ts';
 import { STALLING } from './peers.ts';
 
 function expectTrueReport(name: string, recording: Recording): void {
@@ -37,38 +37,37 @@ test.each([
 
 const [skipsPreVote] = ELUSIVE.find(([{ name }]) => name === 'candidate-skips-pre-vote')!;
 
-const STALLS: readonly (readonly [name: string, record: () => Recording])[] = [
-  ['no-leader', () => recordingOfBug('dead-leader-remembered')],
-  ['leaders-change', () => recordingOfBug('removed-server-heeded')],
-  ['no-leader-silent', () => recordSeed(STALLING['no timers'], 7)],
-  ['not-read', () => recordSeed(STALLING['no reads'], 20)],
-  ['no-leader-with-deviation', () => recordingOfBug('vote-kept-in-new-term')],
-  ['not-committed', () => recordingOfBug('transfer-without-end')],
-  ['not-applied', () => recordingOfBug('hint-never-goes-back')],
-  ['still-joint', () => recordingOfBug('joint-for-ever')],
-  ['not-answered', () => recordSeed(STALLING['no reads'], 29)],
-  ['not-served', () => recordSeed(STALLING['no reads'], 16)],
-  ['not-reconfigured', () => recordSeed(STALLING['no changes'], 13)],
-  ['not-settled', () => recordSeed(STALLING['no heartbeats'], 14)],
-  ['extra-election', () => recordSeed(STALLING['no heartbeats'], 20)],
-  ['not-handed-over', () => recordSeed(STALLING['no takeover'], 1)],
-  ['not-taken-over', () => recordSeed(STALLING['no takeover'], 20)],
-  ['not-stepped-down', () => recordSeed(STALLING['no quorum check'], 21)],
-  ['livelock', () => recordSeed(retriesAtOnce, 28)],
-  ['behind-while-idle', () => recordSeed(idleSnapshots, 86)],
-  ['follower-not-read', () => recordSeed(STALLING['no follower reads'], 13)],
-  ['deposed', () => recordSeed(STALLING['yields to pre-votes'], 247)],
-  ['term-raised', () => recordSeed(skipsPreVote, 201)],
-  [
-    'not-stepped-down-while-busy',
-    () => recordSeed(STALLING['postpones its quorum check'], 197, 3, 'adaptive-4'),
-  ],
-  ['calm-not-announced', () => recordSeed(STALLING['no prompt commit'], 71)],
-  ['economy-too-many-messages', () => recordSeed(hastyHeartbeats, 7)],
+/** Each has a planted bug, or a peer whose run is in runs/. */
+const STALLS = [
+  ['no-leader', 'dead-leader-remembered'],
+  ['leaders-change', 'removed-server-heeded'],
+  ['no-leader-silent', STALLING['no timers']],
+  ['not-read', STALLING['no reads']],
+  ['no-leader-with-deviation', 'vote-kept-in-new-term'],
+  ['not-committed', 'transfer-without-end'],
+  ['not-applied', 'hint-never-goes-back'],
+  ['still-joint', 'joint-for-ever'],
+  ['not-answered', STALLING['no reads']],
+  ['not-served', STALLING['no reads']],
+  ['not-reconfigured', STALLING['no changes']],
+  ['not-settled', STALLING['no heartbeats']],
+  ['extra-election', STALLING['no heartbeats']],
+  ['not-handed-over', STALLING['no takeover']],
+  ['not-taken-over', STALLING['no takeover']],
+  ['not-stepped-down', STALLING['no quorum check']],
+  ['livelock', retriesAtOnce],
+  ['behind-while-idle', idleSnapshots],
+  ['follower-not-read', STALLING['no follower reads']],
+  ['deposed', STALLING['yields to pre-votes']],
+  ['term-raised', skipsPreVote],
+  ['not-stepped-down-while-busy', STALLING['postpones its quorum check']],
+  ['calm-not-announced', STALLING['no prompt commit']],
+  ['economy-too-many-messages', hastyHeartbeats],
 ];
 
-test.each(leading(STALLS, 4))('the stall %s', (name, record) => {
-  const recording = record();
+test.each(leading(STALLS, 4))('the stall %s', (name, faulty) => {
+  const recording =
+    typeof faulty === 'string' ? recordingOfBug(faulty) : recordSaved(faulty, `stall-${name}`);
   expect(name).toContain(recording.violation!.code);
   expectTrueReport(`stall-${name}`, recording);
 });

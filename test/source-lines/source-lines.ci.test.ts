@@ -90,6 +90,6 @@ test('a lab class has its lines', () => {
   const line = source.split('this.term++')[0]!.split('\n').length;
   // This class stores nothing. With that check disabled it is restarted, and loses its log.
   const options = ['--servers', '3', '--peer', 'lab.ts', '--without', 'Restart Truth'];
-  const report = outputOf(MAIN, 'replay', 'lab-1:2', ...options);
+  const report = outputOf(MAIN, 'replay', '2', ...options);
   expect(report).toContain(`campaign lab.ts:${line} < electionLoop`);
 });

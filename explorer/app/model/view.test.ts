@@ -49,18 +49,12 @@ describe('the link', () => {
     );
   });
 
-  test('an older link with a position opens the same event', () => {
-    expect(parseHash('#at=812&sel=n2')).toEqual(parseHash('#event=811&sel=n2'));
-    expect(parseHash('#at=812')).toEqual({ at: 812 });
-    expect(parseHash('#at=0')).toEqual(parseHash('#event=start'));
-  });
-
   test('ignores invalid fields', () => {
     expect(parseHash('#event=x&event=-1')).toEqual({});
     expect(parseHash('')).toEqual({});
-    expect(parseHash('#at=x&sel=n-1&tab=nothing&f=%E0%A4%A&what=1&&=')).toEqual({
+    expect(parseHash('#event=x&sel=n-1&tab=nothing&f=%E0%A4%A&what=1&&=')).toEqual({
       filter: '%E0%A4%A',
     });
-    expect(parseHash('#at=99999999999999999999')).toEqual({});
+    expect(parseHash('#event=99999999999999999999')).toEqual({});
   });
 });

@@ -118,11 +118,7 @@ export function printHash(view: View): string {
   return `#${parts.join('&')}`;
 }
 
-/**
- * Parses a URL fragment. Invalid fields are ignored, because users edit links.
- *
- * Links from earlier versions have `at=`, a position, instead of `event=`.
- */
+/** Parses a URL fragment. Invalid fields are ignored, because users edit links. */
 export function parseHash(hash: string): Partial<View> {
   const view: { -readonly [K in keyof View]?: View[K] } = {};
   for (const part of hash.replace(/^#/, '').split('&')) {
@@ -130,7 +126,6 @@ export function parseHash(hash: string): Partial<View> {
     const number = /^n?\d{1,9}$/.test(value) ? Number(value.replace('n', '')) : null;
     if (key === 'event' && value === START) view.at = 0;
     else if (key === 'event' && number !== null) view.at = number + 1;
-    else if (key === 'at' && number !== null) view.at = number;
     else if (key === 'sel' && number !== null) view.server = number;
     else if (key === 'msg' && number !== null) view.message = number;
     else if (key === 'f') view.filter = decoded(value);

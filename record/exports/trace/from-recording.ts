@@ -14,6 +14,7 @@ import { plainOf } from '../format/plain.ts';
 import { changesBetween, serverStateOf } from './server-state.ts';
 import {
   KEYFRAME_EVERY,
+  RELEASE,
   type Trace,
   type TraceEffect,
   type TraceEvent,
@@ -38,7 +39,11 @@ export function traceOf(recording: Recording, options: ExportOptions = {}): Trac
   const isWhole = end === length;
   return {
     header: {
-      engine: { name: 'raft-sim', version: options.version ?? '', semantics: ENGINE_SEMANTICS },
+      engine: {
+        name: 'raft-sim',
+        version: options.version ?? RELEASE,
+        semantics: ENGINE_SEMANTICS,
+      },
       peer: { name: peer.name },
       schedule: withoutPlan(schedule),
       isWalk: schedule.walk !== undefined,

@@ -5,6 +5,7 @@ import { raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { errorOf } from '../../../test/error-of.ts';
+import { packageVersion } from '../../../project/files/package-version.ts';
 import { LineDigest } from './trace.ts';
 import type { AnyRecording } from '../format/options.ts';
 import { parseTrace } from './parse.ts';
@@ -16,11 +17,10 @@ import { traceOf } from './from-recording.ts';
 import { compareTrace, scheduleOfTrace, verifyTrace } from './verify.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
-const VERSION = { version: '0.1.0' };
 const DAMAGES = sized({ check: 80, nightly: 4_000 });
 
 function textOf(recording: AnyRecording): string {
-  return printTrace(traceOf(recording, VERSION));
+  return printTrace(traceOf(recording));
 }
 
 /** The text with line `number` (from 1) changed by `edit`. */
@@ -47,7 +47,7 @@ const SMALL = recordingOf(['canary', 2, 5]);
 const TEXT = textOf(SMALL);
 
 test.each(leading(SAMPLES, 1))('%s, seed %i, %i servers: round-trips', (...sample) => {
-  const trace = traceOf(recordingOf(sample), VERSION);
+  const trace = traceOf(recordingOf(sample));
   const text = printTrace(trace);
   const read = parseTrace(text, 'run.jsonl');
   expect(read).toEqual(trace);
@@ -115,8 +115,43 @@ test('a reworded violation still verifies, but a violation of another check does
   });
 });
 
+test('only the trace of another release may word an event differently, and none may have other hashes', () => {
+  const trace = traceOf(SMALL);
+  const differenceIn = (version, change) => {
+    const header = { ...trace.header, engine: { ...trace.header.engine, version } };
+    const events = trace.events.with(5, { ...trace.events[5], ...change });
+    return compareTrace({ ...trace, header, events }, SMALL)?.event;
+  };
+  expect(trace.header.engine.version).toBe(packageVersion());
+  expect(differenceIn(packageVersion(), { what: 'other' })).toBe(5);
+  expect(differenceIn('0.15.0', { what: 'other' })).toBeUndefined();
+  expect(differenceIn('0.15.0', { hash: '0'.repeat(16) })).toBe(5);
+});
+
+describe('a trace of format 10', () => {
+  /** Returns the trace of SMALL in that format, with other fields in its header. */
+  const edited = (fields, text = TEXT) => {
+    const edit = (line) => JSON.stringify({ ...JSON.parse(line), formatVersion: 10, ...fields });
+    return parseTrace(forged(withLine(text, 1, edit)), 'x').header;
+  };
+
+  test('may list checks that were newer than its run', () => {
+    const kept = { name: 'Vote Once', why: 'left-out' };
+    const unwatched = [{ name: 'Leader Truth', why: 'newer-than-file' }, kept];
+    const header = withLine(TEXT, 1, (line) => line.replace('{', '{"unwatched":[],'));
+    expect(edited({ unwatched }, header).unwatched).toEqual([kept]);
+  });
+
+  test('keeps its violated check enabled, if that is opt-in', () => {
+    const text = TEXT.replace(/^\{"violation":"[^"]*"/m, '{"violation":"Voter Keeps Timer"');
+    expect(edited({}, text).schedule.config.with).toEqual(['Voter Keeps Timer']);
+    expect(edited({}).schedule.config.with).toBeUndefined();
+    expect(edited({ formatVersion: 11 }, text).schedule.config.with).toBeUndefined();
+  });
+});
+
 test('a window begins with a keyframe and ends at the requested event', () => {
-  const trace = traceOf(SMALL, { from: 100, to: 149, ...VERSION });
+  const trace = traceOf(SMALL, { from: 100, to: 149 });
   const read = parseTrace(printTrace(trace), 'run.jsonl');
   expect(read).toEqual(trace);
   expect(read.events.map(({ number }) => number)).toEqual(
@@ -196,7 +231,7 @@ describe('detects tampering with', () => {
 });
 
 ciTest('reading a corrupted trace either succeeds or throws a typed error', () => {
-  const window = printTrace(traceOf(SMALL, { from: 120, to: 180, ...VERSION }));
+  const window = printTrace(traceOf(SMALL, { from: 120, to: 180 }));
   const lines = window.trimEnd().split('\n');
   const outcomes = new Map<string, number>();
   fc.assert(
@@ -233,7 +268,7 @@ describe('a file that is not a trace is rejected', () => {
   const CASES: readonly (readonly [string, string, string])[] = [
     ['nothing', '', 'E_EMPTY'],
     ['a schedule file', '{"format":"raft-sim/schedule","formatVersion":2}\n', 'E_FORMAT'],
-    ['a newer one', '{"format":"raft-sim/trace","formatVersion":11}\n', 'E_FORMAT_TOO_NEW'],
+    ['a newer one', '{"format":"raft-sim/trace","formatVersion":12}\n', 'E_FORMAT_TOO_NEW'],
     ['text', 'hello\nworld\n', 'E_SYNTAX'],
     ['a cut header', '{"format":"raft-sim/trace","formatV', 'E_TRUNCATED'],
   ];

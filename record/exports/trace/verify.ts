@@ -3,10 +3,15 @@ import type { Peer, PeerMessage } from '../../../contract/peer.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 import type { GeneratedSchedule, Schedule } from '../../../sim/schedule/schedule.ts';
 import type { Seed } from '../../../sim/random/choose.ts';
-import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { Recording } from '../../recording.ts';
 import { plainOf } from '../format/plain.ts';
-import type { Trace, TraceEvent, TraceHeader, TraceViolation } from './trace.ts';
+import {
+  RELEASE,
+  type Trace,
+  type TraceEvent,
+  type TraceHeader,
+  type TraceViolation,
+} from './trace.ts';
 import { traceOf } from './from-recording.ts';
 
 /** Where a run diverges from its trace. */
@@ -34,6 +39,9 @@ export function scheduleOfTrace(
  * Runs `schedule` with `peer` and returns the first difference from `trace`, or null if the run
  * matches everything that the trace covers. `schedule` is normally `trace.header.schedule`. If
  * `trace.header.isWalk`, add the `walk` that the scenario draws for the same seed.
+ *
+ * The trace of another release is compared only by its events' times, kinds and hashes, and by the
+ * violated check. Its steps may differ although the peer has not changed.
  */
 export function verifyTrace<S, M extends PeerMessage>(
   trace: Trace,
@@ -57,22 +65,17 @@ export function compareTrace(trace: Trace, recording: Recording): TraceDifferenc
   // Convert only the events that the trace covers.
   const to = end === null ? Math.max(from, from + recorded.length - 1) : undefined;
   const again = isInside ? traceOf(recording, { from, to }) : null;
-  const isOlder = trace.header.engine.semantics < ENGINE_SEMANTICS;
+  const isOtherRelease = trace.header.engine.version !== RELEASE;
   for (const [i, event] of recorded.entries()) {
     const found = again?.events[i];
     if (found !== undefined && same(event, found)) continue;
-    if (found !== undefined && isOlder && same(stepOf(event), stepOf(found))) continue;
-    // Traces up to 0.14.0 show a server as up although its start has failed.
-    const isFailedStart =
-      event.number === recording.violationAt && recording.violation!.facts['during'] === 'init';
-    if (found !== undefined && isFailedStart && same({ ...event, changes: found.changes }, found))
-      continue;
+    if (found !== undefined && isOtherRelease && same(stepOf(event), stepOf(found))) continue;
     return { event: event.number, recorded: event.hash, found: found?.hash ?? null };
   }
   if (end === null) return null;
   const { result, length } = recording;
   const isSame =
-    (isOlder
+    (isOtherRelease
       ? violation?.property === again?.violation?.property
       : same(withoutProse(violation), withoutProse(again?.violation ?? null))) &&
     same(end, again?.end ?? null) &&
@@ -87,9 +90,9 @@ function withoutProse(violation: TraceViolation | null): object | null {
   return { at, property, kind, node };
 }
 
-/** The fields compared for an older trace, whose wording and message layout may differ. */
-function stepOf({ timeUs, name, node, message, changes, hash }: TraceEvent): object {
-  return { timeUs, name, node, message, changes, hash };
+/** The fields compared for another release, which may describe the same step and state differently. */
+function stepOf({ timeUs, name, node, message, hash }: TraceEvent): object {
+  return { timeUs, name, node, message, hash };
 }
 
 /** Deep equality that ignores the order of fields. */

@@ -2,49 +2,48 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { Project } from '../../../cli/watch/testing.ts';
-import { conflictOf, Recording } from '../../../debugger/index.ts';
-import { run } from '../../../index.ts';
+import { conflictOf } from '../../../record/cause/conflict.ts';
 import { OF_PURE_TEMPLATE } from '../../../tools/mutants/designs.ts';
 import { editedTemplate } from '../../edited-peers.ts';
 import { optionsOf } from '../../http/programs.ts';
 import { runProgramAlone } from '../../program.ts';
+import { recordSaved } from '../expect-report.ts';
 import { Team } from '../../stored-failures/team.ts';
 
 const read = (name) => readFileSync(`test/reports/truth/${name}`, 'utf8');
 
 /** Returns the report of a campaign on the project's adapter.js. */
-async function reportOf(files, options, seeds) {
+async function reportOf(files, options) {
   const project = new Project({
     ...files,
     'peer.js': `import { hostRaft } from 'raft-sim/host';
       export default await hostRaft({ entry: new URL('./adapter.js', import.meta.url), ...${JSON.stringify(options)} });`,
   });
   const { code, out } = await runProgramAlone(
-    `fuzz peer.js --jobs 1 --servers 3 --seeds adaptive-4:${seeds}`.split(' '),
+    'fuzz peer.js --jobs 1 --servers 3 --seeds 1..20'.split(' '),
     project,
   );
   expect(code).toBe(1);
   return out;
 }
 
-const ofOneFile = (bug, seed) =>
+const ofOneFile = (bug) =>
   reportOf(
     {
       'raft.js': read('one-file.js'),
       'adapter.js': `import { bootWith } from './raft.js'; export default bootWith('${bug}');`,
     },
     { files: 'kill' },
-    seed,
   );
 
 test('a history ends a step at the call in which its server was killed', async () => {
-  expect(await ofOneFile('two saves', 6)).toMatch(
+  expect(await ofOneFile('two saves')).toMatch(
     /writes next \(interrupted\).*\n +#\d+ +n\d +is killed/,
   );
 });
 
 test('shrinking to two servers adds no advice about a design', async () => {
-  const report = await ofOneFile('counts itself twice', 1);
+  const report = await ofOneFile('counts itself twice');
   expect(report).toContain('while 1 of 2 disks held it');
   expect(report).not.toContain('commitQuorum');
 });
@@ -54,7 +53,7 @@ test('a leader is not blamed for an acknowledgement that the adapter cannot read
     'zero-raft.js': read('zero-raft.js').replace('matchIndex: index }', 'matchIndex: index + 1 }'),
     'adapter.js': read('zero-adapter.js'),
   };
-  const report = await reportOf(files, { showsLog: true }, '1..20');
+  const report = await reportOf(files, { showsLog: true });
   expect(report).toContain('VIOLATION of Match Truth');
   expect(report).not.toContain('Cause');
 });
@@ -64,13 +63,12 @@ test('a commit that its check has accepted is not the cause of a later violation
     'leaderCommit, matchIndex)',
     'leaderCommit, state.log.length)',
   ]);
-  const { schedule } = run(peer, { seed: 'adaptive-4:27' });
-  expect(conflictOf(new Recording(peer, schedule)).misstep).toBeNull();
+  expect(conflictOf(recordSaved(peer, 'accepted-commit')).misstep).toBeNull();
 });
 
 test("a program's original run is explained before it is shrunk", async () => {
   const options = optionsOf({ server: [['votedFor === null && ', '']] });
-  expect(await reportOf({}, options, '1..20')).toMatch(/server\.js:\d[^]*After shrinking:/);
+  expect(await reportOf({}, options)).toMatch(/server\.js:\d[^]*After shrinking:/);
 });
 
 test('a stall names the function that handles what repeats, and lists its servers once', async () => {

@@ -45,7 +45,7 @@ interface CauseProps extends Props {
 
 /** The cause or the suspects, each with its source line, and what a liveness failure repeats. */
 export function CauseLines({ scene: { run, pins }, conflict, isWhole, go, onSource }: CauseProps) {
-  const { misstep, suspects = [], lastWrite, repeats } = conflict;
+  const { misstep, suspects, lastWrite, repeats } = conflict;
   const all = [...(lastWrite ? [lastWrite] : []), ...(misstep === null ? suspects : [misstep])];
   const sides = all.slice(0, isWhole ? undefined : 1);
   if (sides.length === 0 && repeats === undefined) return null;

@@ -48,11 +48,6 @@ export function History({ history: { subject, rows }, stall, pins, at, onRow }: 
           const where = describeStack(stack, files);
           return (
             <li key={i}>
-              {row.heading !== undefined && (
-                <p>
-                  <b>{row.heading}</b>
-                </p>
-              )}
               <button type="button" aria-current={event === at - 1} onClick={() => onRow(row)}>
                 <span class="number">
                   {event !== rows[i - 1]?.event && (

@@ -1,6 +1,6 @@
 /**
- * Builds a read-only recording from the events in a trace, without running anything. A trace with
- * other engine semantics can only be exported this way, because its schedule now gives another run.
+ * Builds a read-only recording from the events in a trace, without running anything. The schedule
+ * of another release's trace may give another run, and the trace can then only be exported this way.
  */
 import type {
   Effect,

@@ -10,12 +10,12 @@ import type { StateCopies } from './state-copies.ts';
 /** Longer byte arrays are raw memory, and only their size is shown. */
 const MAX_BYTES = 256;
 
-export function releasedCopy<S, M extends PeerMessage>(
+export function copyOfFields<S, M extends PeerMessage>(
   copies: StateCopies<S, M>,
   memento: Memento<S, M>,
 ): unknown {
   const { view } = memento;
-  const copy = copies.of(memento, 'released', (state) => deepCopy(state, new Map()));
+  const copy = copies.of(memento, 'fields', (state) => deepCopy(state, new Map()));
   const { log } = copy as { readonly log?: unknown };
   // Reuse the view's log if it is equal, so that it is not shown twice; see `isShown`.
   const isShown = log instanceof CapturedLog && CapturedLog.of(log, view.log) === view.log;
