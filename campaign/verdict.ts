@@ -4,7 +4,7 @@
  * and the conformance suite judge their own runs. A pass needs evidence: the absence of a violation
  * is not enough. This module is pure, and also runs in browsers.
  */
-import type { RaftSimError } from '../lib/errors.ts';
+import { printable, type RaftSimError } from '../lib/errors.ts';
 import { ExitCode, exitCodeFor } from '../lib/node/exit-codes.ts';
 import { plural } from '../record/format/format.ts';
 import type { CheckResult } from '../sim/check/invariants/catalogue.ts';
@@ -122,6 +122,13 @@ export function decide(evidence: Evidence, wording: Partial<Wording> = {}): Verd
   const [verdict, exitCode, reason] = all[0] ?? (['passed', ExitCode.Pass, passed] as const);
   const title = verdict === 'failed' && failed > 0 ? words.failed[0] : TITLES[verdict];
   return { verdict, exitCode, reasons: all.map((each) => each[2]), summary: `${title}: ${reason}` };
+}
+
+/** Makes a verdict on stored results name the earlier `release` that ran them, if one did. */
+export function withRelease(verdict: Verdict, release: string | undefined): Verdict {
+  if (release === undefined) return verdict;
+  const origin = `raft-sim ${printable(release)} ran this campaign, with its own checks`;
+  return { ...verdict, summary: `${verdict.summary}; ${origin}` };
 }
 
 function where({ omitsSoleVoters }: Evidence): string {

@@ -23,6 +23,7 @@ import { regressionTest, testFileName } from './test-file.ts';
 import { compare, replay } from '../failures/replay.ts';
 import { readFailure } from '../failures/stored.ts';
 import { measureDrift } from '../../project/files/schedule-drift.ts';
+import { upgradeDoubt } from '../../project/files/upgrade-doubt.ts';
 
 export interface SaveRequest {
   /** The path from which `file` was read, for error messages. */
@@ -65,7 +66,9 @@ export function saveRegression(request: SaveRequest): SavedRegression {
   // Nobody has checked the drift of a failure that is saved for the first time.
   const isAgain = force && result.verdict === 'pass' && holdsRun(paths[0]!, recorded);
   const drift = isAgain ? measureDrift(scenario.peer, recorded.schedule) : undefined;
-  const saved = drift === undefined ? recorded : { ...recorded, acknowledgedDrift: drift.digest };
+  const isDoubted = force && upgradeDoubt(recorded, result) !== null;
+  const accepted = drift?.digest ?? (isDoubted ? result.hash : undefined);
+  const saved = accepted === undefined ? recorded : { ...recorded, acknowledgedDrift: accepted };
   const { schedule } = saved;
   const test = regressionTest({
     name,
@@ -90,7 +93,7 @@ export function saveRegression(request: SaveRequest): SavedRegression {
     schedulePath: writeArtefact(directory, scheduleName, text, OPTION),
     // The user may have edited the test.
     testPath:
-      drift !== undefined && existsSync(paths[1]!)
+      isAgain && accepted !== undefined && existsSync(paths[1]!)
         ? paths[1]!
         : writeArtefact(dirname(paths[1]!), basename(testName), test, OPTION),
     scenario,
@@ -153,17 +156,21 @@ function toSavedForm(file: ScheduleFile, scenario: Scenario, source: string): Sa
   };
 }
 
-/** Generated schedules lose their meaning when the code changes. */
+/** Generated schedules lose their meaning when the code or the release changes. */
 function requireRecorded(file: ScheduleFile, run: RecordedRun, source: string): void {
+  const diverged = (found: string, expected: string): RaftSimError => {
+    const hint =
+      'A generated schedule can be saved only with the code that failed. Go back to that code, save, and then fix the bug.';
+    return new RaftSimError('E_DIVERGED', { source, found, expected, hint });
+  };
   try {
     compare(file, run, source);
   } catch (error) {
     if (!(error instanceof RaftSimError) || error.code !== 'E_DIVERGED') throw error;
-    const { found, expected } = error;
-    const hint =
-      'A generated schedule can be saved only with the code that failed. Go back to that code, save, and then fix the bug.';
-    throw new RaftSimError('E_DIVERGED', { source, found, expected, hint });
+    throw diverged(error.found, error.expected);
   }
+  if (run.result.violation === null && file.expect?.verdict === 'violation')
+    throw diverged('no violation', `a violation of ${file.expect.property}, as the file recorded`);
 }
 
 /**

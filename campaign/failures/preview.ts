@@ -39,7 +39,7 @@ export function explainPreview(
       configurations: _members,
       ...conflict
     } = locateConflict(recording)!;
-    const named = [...(conflict.history?.rows ?? []), ...(conflict.suspects ?? [])];
+    const named = [...(conflict.history?.rows ?? []), ...conflict.suspects];
     const last = Math.max(0, ...named.map(({ event }) => event));
     if (hashAt(peer, schedule, last + 1) !== recording.events[last]?.hash) continue;
     return { ...conflict, ...(conflict.stall && { stall: { awaited: null, servers: [] } }) };

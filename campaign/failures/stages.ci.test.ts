@@ -57,7 +57,7 @@ const peer = {
     return raft.step(config, state, input);
   },
 };
-export default { peer, scenario: 'adaptive-4' };`;
+export default { peer };`;
   writeFileSync(join(cwd, 'raft-sim.config.ts'), config);
   return { cwd, read, run, processes: () => new Set(read('pids').trim().split(' ')).size };
 }

@@ -1,9 +1,10 @@
 /** A result remembers what has failed again in its history, because `merge` and `--resume` may not have that history. */
 import { join } from 'node:path';
 import { printable } from '../../lib/errors.ts';
+import { isEarlierVersion } from '../../project/files/package-version.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { tokenOf } from '../../sim/random/seed-token.ts';
-import type { Regression } from '../corpus/regressions.ts';
+import { isFailedBy, type Regression } from '../corpus/regressions.ts';
 import type { RegressionOutcome } from '../corpus/round.ts';
 import { failureFileName } from '../failures/failure.ts';
 import { readFailure } from '../failures/stored.ts';
@@ -41,7 +42,10 @@ export function restoreCarried(
     const path = join(directory, failureFileName(property ?? '', hash));
     const file = readFailure(path, () => {}).at(-1);
     if (file?.path !== path) continue;
-    regressions.set(seed, asUnfixed(scenario, file, seed, path));
+    const regression = asUnfixed(scenario, file, seed, path);
+    // The file of an earlier release may pass without a repair, and its failure must still count.
+    if (isEarlierVersion(file.engine.version) && !isFailedBy(regression, scenario.peer)) continue;
+    regressions.set(seed, regression);
     others.delete(seed);
   }
   return { regressions: [...regressions.values()], others: [...others.values()] };

@@ -22,6 +22,8 @@ function trendOfDays(...days: readonly Omit<FakeResult, 'date'>[]): Trend {
   return trends[0]!;
 }
 
+/** The hash of every fake failure. */
+const HASH = '0123456789abcdef';
 const [OLD, NEW, NEWEST] = ['aaaaaaa1', 'bbbbbbb2', 'ccccccc3'];
 
 test('sums the runs and the coverage of each day', () => {
@@ -77,6 +79,18 @@ describe('a failure', () => {
   test('stays open while the newest version has it', () => {
     const { failures } = trendOfDays(met, { first: 5_001, runs: 90_000, commit: OLD });
     expect(failures).toEqual([expect.objectContaining({ took: 91_000, gone: null })]);
+  });
+
+  test.each([
+    ['another release', { version: '0.15.0' }, {}, 0],
+    ['another number of its scenario', { scenario: 'adaptive-3' }, { scenario: 'adaptive-5' }, 0],
+    ['another release, whose file passes,', { version: '0.15.0' }, { repaired: [HASH] }, 90_000],
+  ])('of %s has only comparable runs as evidence of a repair', (_, before, after, runs) => {
+    const { failures } = trendOfDays(
+      { ...met, ...before },
+      { first: 1, runs: 90_000, commit: NEW, ...after },
+    );
+    expect(failures).toMatchObject([{ gone: { runs, isMended: runs > 0 } }]);
   });
 
   test('may be absent by chance', () => {

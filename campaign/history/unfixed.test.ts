@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
-import { fileOfRun } from '../../project/files/recorded-run.ts';
+import { fileOfRun, thisEngine } from '../../project/files/recorded-run.ts';
 import { createRaftPeer, raft } from '../../raft/index.ts';
 import { identityOf } from '../../record/cause/identity.ts';
 import { decided, timeout, TWO_VOTES } from '../../record/counterexample/testing.ts';
@@ -52,7 +52,15 @@ function past(files: readonly (Schedule | null)[], changes: object = {}): PastRe
   const runs = { scenario: 'calm', peersMin: 3, peersMax: 3 };
   const totals = { runs: 100, violations: files.length };
   const path = join(folder, 'campaign.journal');
-  return { path, peer: { name: 'raft' }, runs, totals, failures, ...changes } as never;
+  return {
+    path,
+    engine: thisEngine(),
+    peer: { name: 'raft' },
+    runs,
+    totals,
+    failures,
+    ...changes,
+  } as never;
 }
 
 function unfixed(scenario: Scenario, results: PastResult[], spec: Partial<FuzzSpec> = {}) {
@@ -78,6 +86,12 @@ test.each([
 ])('if its file %s, its seed is run, but only in the same scenario', (_, file) => {
   expect(unfixed(always(FAILING), [past([file])])).toHaveLength(1);
   expect(unfixed({ ...always(FAILING), name: 'other' }, [past([file])])).toEqual([]);
+});
+
+test('a failure of an earlier release counts as repaired only if it has a file that passes', () => {
+  const results = [past([PASSING, FAILING, null], { engine: { version: '0.15.0' } })];
+  const { repaired } = findUnfixed(always(PASSING), {} as FuzzSpec, { results, unread: [] });
+  expect(repaired).toEqual(['0'.repeat(16)]);
 });
 
 test('its seed is not run if its file fails, nor if an earlier campaign had the same run', () => {

@@ -78,6 +78,15 @@ export const limits = longList(
   }),
 );
 
+/** The failures of earlier campaigns that `--since` has repeated. */
+export const carried = z.array(
+  z.strictObject({
+    seed: z.string().regex(/^[^\p{C}]{1,200}:\d{1,20}$/u),
+    property: name.nullable(),
+    hash: hex(16).optional(),
+  }),
+);
+
 /** Journals before version 6 do not have it. */
 export const reachedCode = z
   .strictObject({

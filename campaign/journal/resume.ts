@@ -2,9 +2,9 @@
  * Finds the journal of an interrupted campaign of any kind, and makes this process its owner.
  *
  * The journal of a campaign that was stopped at once, or after its search, is chosen only if there is no
- * other.
+ * other. That of an earlier release comes last, because nothing resumes or removes it.
  */
-import { readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describeSystemError, printable, RaftSimError } from '../../lib/errors.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
@@ -20,7 +20,8 @@ import {
   type Claim,
   type ProcessId,
 } from './ownership.ts';
-import { findResult, JOURNAL_ENDING, resultName } from './writer.ts';
+import { isEarlierJournal } from './stored-result.ts';
+import { JOURNAL_ENDING, resultName } from './writer.ts';
 
 const JOURNAL = 'the journal of an interrupted campaign';
 
@@ -41,7 +42,7 @@ export function findInterrupted<Q, S>(
     .toSorted()
     .map((name) => join(directory, name));
   const interrupted = paths.filter((path) => isInterrupted(path, kind));
-  const ranks = interrupted.map((path) => rankOf(path));
+  const ranks = interrupted.map((path) => (isEarlierJournal(path) ? Infinity : rankOf(path)));
   const lowest = Math.min(...ranks);
   const best = interrupted.filter((_, at) => ranks[at] === lowest);
   const idle =
@@ -88,10 +89,10 @@ export function reserveResult<Q, S, Resumable>(
   open: (path: string) => Resumable,
   onRestart: (name: string, reason: string) => void,
 ): Resumable | null {
-  const release = reserve(join(directory, resultName(kind, peer, request)));
-  const name = findResult(directory, kind, peer, request);
-  if (name === null) return null;
+  const name = resultName(kind, peer, request);
   const path = join(directory, name);
+  const release = reserve(path);
+  if (!existsSync(path)) return null;
   try {
     // Only `--resume` finishes the reports of a completed search. The user may have saved a regression since.
     const restart = reasonToRestart({ ...readIdle(path, kind), isReporting: false });

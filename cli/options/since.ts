@@ -5,9 +5,10 @@ import { readHistory } from '../../campaign/history/history.ts';
 import { findUnfixed, type Unfixed } from '../../campaign/history/unfixed.ts';
 import { formatSeeds } from '../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
-import { describeInputGap, reasonToRerun } from '../../campaign/journal/compatibility.ts';
+import { describeInputGap } from '../../campaign/journal/compatibility.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../lib/errors.ts';
+import { packageVersion } from '../../project/files/package-version.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { grouped, plural } from '../output/format.ts';
 import type { Terminal } from '../output/terminal.ts';
@@ -78,16 +79,21 @@ export function printSince(terminal: Terminal, since: Since): void {
   const { directory, firstSeed, previous, unread } = since;
   const start = `starting from seed ${grouped(firstSeed)} (${reasonFor(since)})`;
   terminal.err(printable(`raft-sim: ${directory}: ${start}`, 1_000));
-  const doubt = previous && (reasonToRerun(previous) ?? describeInputGap());
+  const doubt = previous && describeInputGap();
   if (doubt !== null) {
     terminal.err(printable(`raft-sim: the verdict covers only the new seeds: ${doubt}`, 500));
   }
   printUnread(terminal, unread);
 }
 
-function reasonFor({ previous, isOtherCode, otherScenario, unread }: Since): string {
+function reasonFor({ previous, outdated, otherScenario, unread }: Since): string {
   if (previous !== null) return 'earlier seeds were tested with the same code';
-  if (isOtherCode) return 'the code has changed';
+  if (outdated !== null) {
+    const { version } = outdated.engine;
+    return version === packageVersion()
+      ? 'the code has changed'
+      : `raft-sim ${version} ran the earlier seeds, and they may give other runs in this release`;
+  }
   if (otherScenario !== null) return `to continue its results, give --scenario ${otherScenario}`;
   return unread.length > 0 ? 'no result can be read' : 'there is no result yet';
 }

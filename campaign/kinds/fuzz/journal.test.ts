@@ -98,7 +98,6 @@ describe('a journal', () => {
   });
 
   test.each<[name: string, field: string, value: unknown, code: string, exitCode: number]>([
-    ['engine semantics', 'engine.semantics', 9, 'E_OTHER_ENGINE', 3],
     ['version', 'engine.version', '9', 'E_OTHER_ENGINE', 3],
     ['peer', 'peer.name', 'x', 'E_OTHER_ENGINE', 3],
     ['scenario', 'request.scenario', 'x', 'E_UNKNOWN_SCENARIO', 3],

@@ -1,13 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { thisEngine } from '../../../project/files/recorded-run.ts';
 import { createRaftPeer, raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { writeFiles } from '../../../test/write-files.ts';
 import { replayLastFailed } from './last-failed.ts';
 
-const saved = JSON.parse(readFileSync('scenarios/regressions/two-votes-in-a-term.json', 'utf8'));
+const saved = {
+  ...JSON.parse(readFileSync('scenarios/regressions/two-votes-in-a-term.json', 'utf8')),
+  engine: thisEngine(),
+};
 
 /** Stored runs, by what they do with a peer that votes twice. */
 const RUNS = {
@@ -141,11 +145,10 @@ test('only a known failure of the same identity settles one that still fails', a
   const [digest] = (await replay(failures, { maxFailures: 2 })).signatures;
   const knowing = (entry) =>
     replay(failures, { spec: { known: [{ name: 'old.json', ...entry }] } });
-  for (const entry of [{ signature: digest }, { identity: digest }])
-    expect(await knowing(entry)).toMatchObject({
-      told: ['known', 'settled'],
-      details: ['it fails like old.json'],
-    });
+  expect(await knowing({ signature: digest })).toMatchObject({
+    told: ['known', 'settled'],
+    details: ['it fails like old.json'],
+  });
   expect((await knowing({ signature: 'another' })).failed).toBe(1);
 });
 

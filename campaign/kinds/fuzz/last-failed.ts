@@ -4,6 +4,7 @@
  */
 import { resolve, relative } from 'node:path';
 import { RaftSimError } from '../../../lib/errors.ts';
+import { currentName } from '../../../scenarios/adaptive.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { catchUserError } from '../../engine/errors.ts';
 import { FailureLog, identityDigest } from '../../engine/failure-log.ts';
@@ -68,15 +69,17 @@ export async function replayLastFailed(
   }
   for (const [failure, { run }] of findings) {
     if (run === undefined) continue;
+    // A new run of the seed has today's number of its scenario.
+    const name = run.path === undefined ? currentName(failure.scenario) : failure.scenario;
     await log.add(
       identityDigest(run.identity ?? run.result.hash),
       () => ({
         ...reportFailure(
           scenario,
-          { ...run, source: `seed ${tokenOf(failure)}` },
+          { ...run, source: `seed ${tokenOf({ ...failure, scenario: name })}` },
           failuresDirectory,
         ),
-        scenario: failure.scenario,
+        scenario: name,
         replays: replayedFile(failure, run),
       }),
       (made) => {

@@ -11,7 +11,6 @@ import {
   type TrialRequest,
   type OracleSet,
 } from '../../../campaign/kinds/bugs/trial.ts';
-import { RETIRED_BUGS } from '../../../scenarios/retired-bugs.ts';
 import { didYouMean } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { allStrategies, strategyNamed } from '../../../search/strategies/index.ts';
@@ -204,8 +203,8 @@ function toTrialRequest(words: readonly string[], flags: BugsFlags): TrialReques
 
 /** The named bugs, without duplicates, in catalogue order. Throws RaftSimError E_USAGE. */
 function parseBugs(words: readonly string[]): readonly string[] {
-  if (words.length === 0) return PLANTED_BUGS.map(({ name }) => name);
-  const names = [...PLANTED_BUGS, ...RETIRED_BUGS].map(({ name }) => name);
+  const names = PLANTED_BUGS.map(({ name }) => name);
+  if (words.length === 0) return names;
   const wanted = words.map((word) => word.replace(/^bug-/, ''));
   words.forEach((word, i) => {
     if (names.includes(wanted[i]!)) return;

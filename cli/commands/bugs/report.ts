@@ -41,6 +41,8 @@ export interface TrialsSource {
   readonly work: string;
   /** A description of the shards without a result; null if there are none. */
   readonly missing: string | null;
+  /** See `Merged.earlierRelease`. */
+  readonly earlierRelease?: string | undefined;
 }
 
 /**
@@ -51,7 +53,7 @@ export function printBugs(
   terminal: Terminal,
   outcome: TrialsOutcome,
   tables: readonly OracleSummary[],
-  { work, missing }: TrialsSource,
+  { work, missing, earlierRelease }: TrialsSource,
 ): ExitCode {
   const { request, trials, isComplete, error, elapsedMs } = outcome;
   const out = (text: string): void => wrapping(terminal).out(text);
@@ -77,6 +79,10 @@ export function printBugs(
   );
   for (const table of tables) printSeconds(terminal, table, tables.length > 1);
   printMissing(terminal, missing);
+  if (earlierRelease !== undefined)
+    out(
+      `${label('Release')}raft-sim ${printable(earlierRelease)} ran these trials, with its own checks`,
+    );
   out(`${label('Verdict')}${verdict(terminal, outcome, missed)}`);
   if (error !== null) printCampaignError(terminal, error);
   const isShard = request.shard !== undefined;
@@ -248,7 +254,7 @@ export function reportTrials(
   const tables = summariseTrials(request, trials);
   const code = printBugs(terminal, outcome, tables, end);
   if (json !== undefined) {
-    writeArtefactTo(json, jsonOf(outcome, tables), '--json');
+    writeArtefactTo(json, jsonOf(outcome, tables, end.earlierRelease), '--json');
     terminal.out(`${label('JSON')}${printable(json)}`);
   }
   if (update && outcome.isComplete) {
@@ -261,10 +267,11 @@ export function reportTrials(
 function jsonOf(
   { request, trials, isComplete }: TrialsOutcome,
   tables: readonly OracleSummary[],
+  version = thisEngine().version,
 ): string {
   const text = JSON.stringify(
     {
-      engine: thisEngine(),
+      engine: { ...thisEngine(), version },
       request,
       unwatched: disabledInTrials(request),
       isComplete,

@@ -57,17 +57,6 @@ describe('raft-sim crash-points', () => {
     expect(code).toBe(0);
   });
 
-  test.each([
-    ['modern-chaos', ['--with', 'Uncorrected Checks'], true],
-    ['modern-chaos', [], false],
-    ['connections', ['--with', 'Uncorrected Checks'], false],
-  ])('in %s with %j, whether it warns of lost points is %s', async (scenario, rules, warns) => {
-    const line = `2 --scenario ${scenario} --servers 3 --decisions 20 --limit 1 --jobs 1`;
-    const { out } = await run('crash-points', ...line.split(' '), ...rules);
-    expect(out).toMatch(/Failures +none/);
-    expect(/Warning +results from before 0.14.0/.test(out)).toBe(warns);
-  });
-
   test('a stored result with a negative count of events merges', async () => {
     const folder = temporaryFolder();
     await run('crash-points', 'calm:1', '--limit', '1', '--decisions', '20', '--results', folder);

@@ -142,14 +142,7 @@ function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashReq
   }
   const { file, scenario } = readWithRules(target, flags);
   const bare = { ...file, expect: null, fallbackScenario: undefined, acknowledgedDrift: undefined };
-  const stored = JSON.parse(printScheduleFile(bare)) as {
-    formatVersion: number;
-  };
-  // Shards merge only if their requests are equal, so a file keeps the version that earlier releases stored.
-  const { freedoms, defaultService, silentServers, courseTiming } = file.schedule.config;
-  const oldest = freedoms !== undefined ? 11 : defaultService === undefined ? 9 : 10;
-  stored.formatVersion =
-    courseTiming !== undefined ? 13 : silentServers !== undefined ? 12 : oldest;
+  const stored: unknown = JSON.parse(printScheduleFile(bare));
   return { source: target, scenario: scenario.name, drawn: null, file: stored, ...asked };
 }
 

@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { IDENTITY_VERSION } from '../../../campaign/failures/baseline.ts';
 import { run } from '../../../test/command-line.ts';
+import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { countsForBaseline, looseMatchRow } from './baseline.ts';
+import { applyBaseline, countsForBaseline, looseMatchRow } from './baseline.ts';
 
 const folder = temporaryFolder();
 const path = join(folder, 'baseline.json');
@@ -21,10 +22,10 @@ beforeAll(async () => {
 });
 
 /** Writes the baseline with other identities and another number of runs, and returns its option. */
-function edited(identities, runs = 12) {
+function edited(identities, runs = 12, more = {}) {
   const file = join(temporaryFolder(), 'edited.json');
   const baseline = { ...report.baseline, identities };
-  writeFileSync(file, JSON.stringify({ ...report, counts: { runs }, baseline }));
+  writeFileSync(file, JSON.stringify({ ...report, counts: { runs }, baseline, ...more }));
   return ['--known', file];
 }
 
@@ -63,25 +64,56 @@ test('a known failure that has become more frequent is INCOMPLETE', async () => 
   ]);
 });
 
-ciTest('a report passes the rule Uncorrected Checks on, unless --without drops it', async () => {
-  const rule = 'Uncorrected Checks';
-  const marked = report.baseline.identities.map((each) => ({
-    ...each,
-    checks: [...each.checks, rule],
-  }));
-  const recorded = async (...args) => {
-    const file = join(temporaryFolder(), 'next.json');
-    const reporters = ['--reporter', 'console', '--reporter', `json=${file}`];
-    const { out } = await fuzz(...edited(marked), ...reporters, ...args);
-    const { identities } = JSON.parse(readFileSync(file, 'utf8')).baseline;
-    return [identities, out.match(/enable the rule Uncorrected|Uncorrected Checks \(disabled/g)];
-  };
-  expect(await recorded()).toEqual([marked, null]);
-  expect(await recorded('--without', rule, '--verbose')).toEqual([
-    report.baseline.identities,
-    null,
-  ]);
+const EARLIER = { engine: { version: '0.9.0' } };
+
+test('a baseline of an earlier release keeps its failures and rates, and asks for a new one', async () => {
+  const known = edited(report.baseline.identities, 12, EARLIER);
+  expect(await fuzz(...known)).toEqual({
+    code: 0,
+    out: expect.stringMatching(/0\.9\.0 wrote the baseline.* Record .*json=\S*edited\.json/),
+  });
+  expect((await fuzz(...edited(report.baseline.identities, 12_000, EARLIER))).code).toBe(6);
 });
+
+ciTest('a baseline of an earlier release disables no check', async () => {
+  const cwd = temporaryFolder();
+  writeFileSync(
+    join(cwd, 'peer.mjs'),
+    `import { raft } from 'raft-sim';
+    export default { ...raft, view(state) {
+      const view = raft.view(state);
+      return view.role === 'follower' && view.leader > 1 ? { ...view, leader: 1 } : view;
+    } };`,
+  );
+  const baseline = { ...report.baseline, servers: { min: 3, max: 3 } };
+  const known = edited([], 12, { ...EARLIER, scenario: 'adaptive-4', baseline });
+  const args = 'fuzz peer.mjs --scenario adaptive-4 --servers 3 --runs 8 --jobs 1 --no-shrink';
+  const { code, out } = await runProgramAlone([...args.split(' '), ...known], { cwd });
+  expect([code, out]).toEqual([1, expect.stringMatching(/baseline violated Leader Truth/)]);
+});
+
+test.each([
+  [undefined, 1, 0],
+  ['adaptive-4', 0, 1],
+])(
+  'with a baseline of the scenario %p, a rise gives %i reasons and %i warnings',
+  (scenario, ...counts) => {
+    const spec = {
+      scenario: 'adaptive-5',
+      known: [{ name: 'a.json', property: 'A', signature: 'a', runs: 1 }],
+      baseline: { runs: 1000, checks: ['A'], version: '0.15.0', scenario },
+    };
+    const outcome = {
+      spec,
+      totals: { runs: 1000, violations: 90 },
+      knownRuns: { a: 90 },
+      found: [],
+    };
+    const { risen, warnings } = applyBaseline(outcome, {});
+    const warned = warnings.filter(([, text]) => /has risen/.test(text));
+    expect([risen.length, warned.length]).toEqual(counts);
+  },
+);
 
 ciTest('a new check fails, and so do more unseen failures than the baseline predicts', async () => {
   const others = rare(12).map((each) => ({ ...each, checks: ['Other'] }));
@@ -143,7 +175,6 @@ test.each([
     {},
     expect.stringMatching(/^2 runs matched .*; record the baseline again$/),
   ],
-  [{ loose: 1 }, undefined, expect.stringMatching(/^1 run matched .*; start the campaign again$/)],
 ])('of the known runs %j, only the loose matches cause a warning', (knownRuns, baseline, text) => {
   const known = [{ signature: 'exact' }, { signature: 'loose', symptom: 'no leader' }];
   expect(looseMatchRow({ spec: { known, baseline }, knownRuns })).toEqual([

@@ -96,7 +96,7 @@ test.each([
 test('a repaired pure template disables no check, and names one that its user disables', async () => {
   const cwd = project('pure');
   replaceIn(cwd, 'raft.ts', /\/\/ (const isFree.*)\n.*/, '$1');
-  replaceIn(cwd, 'raft-sim.config.ts', /peer: raft,/, "$& without: ['Log Matching'],");
+  replaceIn(cwd, 'raft-sim.config.ts', /peer: raft/, "$&, without: ['Log Matching']");
   const out = await passOf(cwd, '--seeds 1..4');
   expect(out).toContain('Not tested Log Matching');
   expect(out).not.toContain('Liveness');
@@ -112,8 +112,8 @@ test.each([[[]], [['--verbose']]])(
     replaceIn(
       cwd,
       'raft-sim.config.ts',
-      /peer: raft,/,
-      "$& without: ['Accepted Entries', 'Vote Once'],",
+      /peer: raft/,
+      "$&, without: ['Accepted Entries', 'Vote Once']",
     );
     const args = [
       ...'fuzz --jobs 1 --strict --scenario calm --servers 3 --seeds 1..2'.split(' '),

@@ -38,7 +38,7 @@ async function codeOf(cwd: string, command: string, env = {}): Promise<CodeCover
 }
 
 describe('a class', () => {
-  const FUZZ = 'fuzz --peer peer.ts --scenario adaptive-1 --jobs 1';
+  const FUZZ = 'fuzz --peer peer.ts --jobs 1';
 
   nightlyTest(
     'with large constants passes, and the summary names the two bugs that never ran',
@@ -122,7 +122,7 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
     return cwd;
   }
   // Each half of these seeds has a size of cluster that the other lacks.
-  const FUZZ = 'fuzz --peer sized.ts --scenario adaptive-1 --seeds 9..16';
+  const FUZZ = 'fuzz --peer sized.ts --seeds 9..16';
 
   nightlyTest(
     'has the same coverage with any workers and shards, and next to that of V8',

@@ -38,19 +38,6 @@ export function loadCorpus(
   const found = directory ?? CORPUS_DIRECTORY;
   const whole = corpusIn(folders, scenario, rules, (folder) => homeOf(folder, found));
   if (before === undefined || whole.digest === before) return whole;
-  // A campaign of 0.13.0 read the module of each regression as a path from the current directory.
-  const literal = corpusIn(folders, scenario, rules);
-  if (literal.digest === before) return literal;
-  // A campaign of 0.12.0 or earlier did not look beside the configuration.
-  const local = corpusIn(
-    folders.filter((each) => each === found),
-    scenario,
-    rules,
-  );
-  if (local.digest === before) {
-    const omitted = `the regressions in ${folders.at(-1)}, which the campaign did not start with`;
-    return { ...local, skipped: [...local.skipped, printable(omitted)] };
-  }
   const expected = 'the regressions that the campaign started with';
   throw usageError(`${found} does not hold ${expected}`, {
     source: '--regressions',
@@ -63,12 +50,12 @@ function corpusIn(
   folders: readonly string[],
   scenario: Scenario,
   rules: RuleChoice,
-  homeOfFolder?: (folder: string) => string,
+  homeOfFolder: (folder: string) => string,
 ): Corpus {
   const lists = folders.map((folder) => readRegressions(folder));
   const all = lists.flat();
   const named = lists.flatMap((list, at) =>
-    regressionsFor(scenario, list, homeOfFolder?.(folders[at]!)),
+    regressionsFor(scenario, list, homeOfFolder(folders[at]!)),
   );
   // A file beside the configuration may have been saved from here, so that its path means either module.
   const doubtful = regressionsFor(scenario, all).filter((each) => !named.includes(each));

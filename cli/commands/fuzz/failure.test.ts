@@ -47,7 +47,7 @@ test('shows the shrunk counterexample, and its commands open that run', async ()
   const [name, ...others] = readdirSync(folder).filter((each) => !each.startsWith('.'));
   expect([name, others]).toEqual([expect.stringMatching(/^vote-once-[0-9a-f]{16}\.json$/), []]);
   expect(commandIn(out, 'Replay')).toEqual(['replay', join(folder, '.shrunk', name!)]);
-  expect(commandIn(out, 'Original')[1]).toBe('canary@macros:3');
+  expect(commandIn(out, 'Original')[1]).toBe(join(folder, name!));
   const replayed = await run(...commandIn(out, 'Replay'));
   expect(replayed.code).toBe(1);
   for (const report of [out, replayed.out])
@@ -92,7 +92,7 @@ test('still reports the violation if shrinking fails', async () => {
   expect(out).toMatch(/^ {2}Not shrunk \S/m);
   expect(out).toMatch(/^History/m);
   expect(out).toContain('VIOLATED: 1 run violated');
-  expect(commandIn(out, 'Replay')[1]).toBe('canary@macros:3');
+  expect(commandIn(out, 'Replay')[1]).toMatch(/vote-once-\w+\.json$/);
 });
 
 test.each([

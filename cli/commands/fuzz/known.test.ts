@@ -3,6 +3,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } fro
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
+import { edit } from '../../../test/journals.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
@@ -75,13 +76,23 @@ ciTest('a known failure that no longer fails is reported and skipped', async () 
   expect(code).toBe(1);
 });
 
-ciTest('a file of an older release covers the runs that a newer check stops earlier', async () => {
-  const old = 'scenarios/regressions/figure-8.json';
-  const args = ['--scenario', 'bug-commit-by-counting', '--seeds', '1..4', '--known', old];
-  const { out } = await run('fuzz', ...args, '--no-shrink', '--failures', join(folder, 'old'));
-  expect(out).toMatch(/[1-4] runs? failed like/);
-  expect(out).not.toContain('VIOLATION');
-});
+ciTest(
+  'a file of an earlier release stays known if only the upgrade has changed its check',
+  async () => {
+    const cwd = temporaryFolder();
+    const peer = `import { createRaftPeer } from 'raft-sim';
+    export default createRaftPeer({ mayVoteFor: () => true });`;
+    writeFileSync(join(cwd, 'peer.mjs'), peer);
+    const args =
+      'fuzz peer.mjs --scenario portfolio@macros --servers 3 --runs 4 --jobs 1 --no-shrink';
+    const campaign = (...more) => runProgramAlone([...args.split(' '), ...more], { cwd });
+    await campaign();
+    const file = join(cwd, 'failures', readdirSync(join(cwd, 'failures'))[0]!);
+    edit(file, ['expect', 'property'], 'Election Safety');
+    edit(file, ['engine', 'version'], '0.15.0');
+    expect((await campaign('--known', file)).out).toMatch(/[1-4] runs? failed like/);
+  },
+);
 
 nightlyTest('a known file that now throws at an earlier step hides no run', async () => {
   const peer = (name: string, condition: string): string[] => {

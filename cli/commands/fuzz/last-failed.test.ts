@@ -179,3 +179,14 @@ ciTest.each([
     expect(JSON.parse(out).facts.some(([label]) => label === 'Saved')).toBe(isReplayed);
   },
 );
+
+ciTest('the file of a record from an earlier release is retried', async () => {
+  const file = resolve(
+    'test/compatibility/stored/58558b5f/history/vote-once-42d62d6c38d55421.json',
+  );
+  // No scenario of this name runs the planted bug, so only the file can fail.
+  remember({ ...EARLIER, scenario: 'adaptive-3', servers: 3, file });
+  const args = 'fuzz --scenario canary --servers 3 --last-failed --runs 1 --no-shrink'.split(' ');
+  const { code, out } = await run(...args, '--failures', temporaryFolder());
+  expect([code, out]).toEqual([1, expect.stringContaining('Last failure still fails: Vote Once')]);
+});

@@ -95,7 +95,7 @@ describe('a history', () => {
     expect(err).toContain('from seed 1 (the code has changed)');
     expect(journals()).toHaveLength(2);
     for (const file of journals()) edit(file, ['engine', 'version'], '0.0.9');
-    expect((await night()).err).toContain('from seed 1 (the code has changed)');
+    expect((await night()).err).toContain('from seed 1 (raft-sim 0.0.9 ran the earlier seeds');
     expect(journals()).toHaveLength(3);
   });
 

@@ -19,7 +19,8 @@ each day, and when each distinct failure was first and last seen.
 
 The bound on the failure rate applies to the newest version of the code, and stays valid however often you check it. A failure
 is marked fixed once its absence from newer code is significant at the 5 % level. Only runs that passed count, and none of
-a version in which it may hide among known failures. Coverage leaves out a point if no run has shown what that point needs,
+a version in which it may hide among known failures. After an upgrade, runs count only once fuzz --since has seen the
+failure's file pass. Coverage leaves out a point if no run has shown what that point needs,
 such as snapshots.
 
 Unreadable files are reported and skipped. The exit code is 0 if there is any result, even one with failures.
@@ -84,18 +85,15 @@ function write(
 }
 
 export const TRENDS_FORMAT = 'raft-sim/trends';
-/** Version 2 added `hangs`. A history without any is written as version 1, which programs may demand. */
 export const TRENDS_VERSION = 2;
 
 /** Trends as JSON. Seeds are strings, because they exceed the precision of JSON numbers. */
 function trendsJson({ trends, unread }: Trends): string {
-  const hasHangs = trends.some(({ hangs }) => hangs.length > 0);
   const file = {
     format: TRENDS_FORMAT,
-    formatVersion: hasHangs ? TRENDS_VERSION : 1,
-    trends: trends.map(({ asked, hangs, ...rest }) => ({
+    formatVersion: TRENDS_VERSION,
+    trends: trends.map(({ asked, ...rest }) => ({
       ...rest,
-      ...(hasHangs && { hangs }),
       // The format has no count of excused violations.
       versions: rest.versions.map(({ excused: _excused, ...version }) => version),
       asked: { ...asked, rules: JSON.parse(asked.rules) as unknown },

@@ -1,13 +1,12 @@
-/** The stalls that 0.8.0 stored in baselines, journals and shard results. */
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** The stalls of baselines whose identities have version 1. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { identityDigest } from '../engine/failure-log.ts';
 import { compareWithBaseline, readBaseline } from './baseline.ts';
-import { findFormerStall, migrateStalls } from './deprecated-stalls.ts';
+import { findBySymptom, migrateStalls } from './stall-symptoms.ts';
 import type { KnownFailure } from './known.ts';
 
 const STORED = 'test/compatibility/stored/d3c11a21';
@@ -21,10 +20,14 @@ test.each(['not-applied', 'not-read', 'livelock'])(
   'a stored %s matches only its own symptom',
   (code) => {
     const path = `${STORED}/projects/liveness/walk-${code}.report.json`;
-    const { peer, scenario, baseline } = JSON.parse(readFileSync(path, 'utf8'));
-    const { known } = readBaseline(path, { peer: peer.name, scenario, servers: baseline.servers })!;
-    expect(findFormerStall(known, `${HEAL}: ${code}; Ack`)).toBe(known![0]);
-    expect(findFormerStall(known, `${HEAL}: no-leader; Ack`)).toBeUndefined();
+    const { peer, baseline } = JSON.parse(readFileSync(path, 'utf8'));
+    const { known } = readBaseline(path, {
+      peer: peer.name,
+      scenario: 'adaptive-5',
+      servers: baseline.servers,
+    })!;
+    expect(findBySymptom(known, `${HEAL}: ${code}; Ack`)).toBe(known![0]);
+    expect(findBySymptom(known, `${HEAL}: no-leader; Ack`)).toBeUndefined();
   },
 );
 
@@ -34,7 +37,7 @@ test('a digest with an unknown name matches its whole check, but a defect and a 
   const known = migrateStalls(old, new Map([[defect.signature, 'stuck']]));
   expect(known).toEqual([{ ...old[0], symptom: HEAL }, defect, old[2]]);
   const identities = [`${HEAL}: not-read; read`, 'Regression: stuck', 'Vote Once: twice'];
-  expect(identities.map((each) => findFormerStall(known, each))).toEqual([
+  expect(identities.map((each) => findBySymptom(known, each))).toEqual([
     known[0],
     undefined,
     undefined,
@@ -58,44 +61,19 @@ const FUZZ = 'fuzz --scenario bug-joint-for-ever --servers 3 --seeds 2..5 --max-
   ' ',
 );
 const QUICK = ['--jobs', '1', '--no-shrink', '--regressions', temporaryFolder()];
-const LOOSE = /1 run matched liveness failures of an earlier version only loosely/;
+const LOOSE = /runs? matched liveness failures of an earlier version only loosely/;
 
-function resultsWith(name: string): string {
-  const folder = temporaryFolder();
-  cpSync(`${STORED}/stalls/with-${name}`, folder, { recursive: true });
-  return folder;
-}
-
-for (const name of ['counts', 'stall']) {
-  ciTest(`shards of both versions merge if they know ${name}.json`, async () => {
-    const results = resultsWith(name);
-    const known = ['--known', `${STORED}/stalls/${name}.json`];
-    const shard = await run(...FUZZ, ...QUICK, ...known, '--shard', '2/2', '--results', results);
-    // A schedule file is replayed, and so gets an exact identity.
-    expect([shard.code, LOOSE.test(shard.out.replaceAll(/\s+/g, ' '))]).toEqual([
-      0,
-      name === 'counts',
-    ]);
-    const merged = JSON.parse((await run('merge', results, '--reporter', 'json')).out);
-    expect(merged).toMatchObject({ exitCode: 0, failures: [], counts: { violations: 2 } });
-    expect(merged.known.flatMap(({ seeds }) => seeds).toSorted()).toEqual(['3', '4']);
-    // The report has a former identity, so it must be migrated when it serves as a baseline.
-    expect(merged.baseline.identityVersion).toBeUndefined();
-  });
-}
-
-ciTest('a resumed journal still knows its stalls', async () => {
-  const folder = resultsWith('stall');
-  const { code, out } = await run(
-    'fuzz',
-    '--resume',
-    join(folder, readdirSync(folder)[0]!),
-    ...QUICK,
-  );
-  expect([code, out.replaceAll(/\s+/g, ' ')]).toEqual([0, expect.stringMatching(LOOSE)]);
+// A schedule file is replayed, and so gets an exact identity.
+ciTest.each([
+  ['counts', true],
+  ['stall', false],
+])('the stall of %s.json stays known', async (name, isLoose) => {
+  const known = ['--known', `${STORED}/stalls/${name}.json`];
+  const { code, out } = await run(...FUZZ, ...QUICK, ...known, '--failures', temporaryFolder());
+  expect([code, LOOSE.test(out.replaceAll(/\s+/g, ' '))]).toEqual([0, isLoose]);
 });
 
-test('a baseline of this version is exact', () => {
+test('a baseline with identities of version 2 is exact', () => {
   const population = {
     peer: 'modern-raft',
     scenario: 'bug-joint-for-ever',

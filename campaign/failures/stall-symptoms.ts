@@ -1,6 +1,6 @@
 /**
- * Up to 0.8.0, the identity of a stall was its symptom and the kind of its first suspect. No run has such an
- * identity any more, so the stored entries match by the symptom, which is recovered from their digests.
+ * Reads the stalls of a baseline whose identities have version 1. Each is the digest of a symptom and of the kind
+ * of its first suspect. No run has such an identity, so it matches by the symptom, which the digest reveals.
  */
 import { STALL_CHECKS } from '../../record/cause/identity.ts';
 import { FINDING_KINDS } from '../../record/cause/kinds.ts';
@@ -8,7 +8,8 @@ import type { Property } from '../../sim/check/violation.ts';
 import { identityDigest } from '../engine/failure-log.ts';
 import type { KnownFailure } from './known.ts';
 
-const FORMER_KINDS = `
+/** The kinds of suspects that only such baselines have. */
+const STORED_KINDS = `
   appended-during-transfer asks-again confirmed-without-answer discarded-pre-vote
   discouraging-pre-vote doubtful-contact dropped-with-leader early-transfer empty-heartbeat
   failed-takeover fixed-timeout forgot-member gave-up-after-failure ignored-majority
@@ -54,7 +55,7 @@ export function migrateStalls(
 }
 
 function symptomsByDigest({ name, breaches }: Property): Map<string, string> {
-  const kinds = [...FINDING_KINDS, ...FORMER_KINDS.trim().split(/\s+/)];
+  const kinds = [...FINDING_KINDS, ...STORED_KINDS.trim().split(/\s+/)];
   const diagnoses = ['', '; ', ...kinds.flatMap((kind) => ENDINGS.map((end) => `; ${kind}${end}`))];
   const symptoms = Object.keys(breaches).map((code) => `${name}: ${code}`);
   return new Map(
@@ -65,7 +66,7 @@ function symptomsByDigest({ name, breaches }: Property): Map<string, string> {
 }
 
 /** Returns the first migrated entry that matches a failure with this identity. */
-export function findFormerStall(
+export function findBySymptom(
   known: readonly KnownFailure[] | undefined,
   identity: string,
 ): KnownFailure | undefined {
