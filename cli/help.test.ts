@@ -26,16 +26,20 @@ test('the main help fits 40 lines, and leads to the other commands', async () =>
   expect((await run('shrnk')).err).toContain('shrink');
 });
 
-test('--peer is the first option of every command that has it, and --peers is hidden', async () => {
+test('--peer is the first option of every command that has it', async () => {
   const { commands } = await createProgram();
   const flags = commands.map((command) => command.helpInformation().match(/(?<=^ {2})-[\w-]+/gm)!);
   const firsts = flags.filter((each) => each.includes('--peer')).map(([first]) => first);
   expect(new Set(firsts)).toEqual(new Set(['--peer']));
-  expect(flags.flat()).not.toContain('--peers');
 });
 
-test('the list of scenarios begins with the recommended one', async () => {
-  expect((await run('list', 'scenarios')).out.split('\n')[1]).toMatch(/^ +adaptive-5 +recommended/);
+test('the list of scenarios begins with the default', async () => {
+  expect((await run('list', 'scenarios')).out.split('\n')[1]).toMatch(/^ +adaptive-5 /);
+});
+
+test.each(['fuzz', 'replay'])('the help of %s names the default of a lab too', async (name) => {
+  const { out } = await run('help', name);
+  expect(out.replaceAll(/\s+/g, ' ')).toContain('default: adaptive-5, or lab-3 for a lab solution');
 });
 
 test('commands are grouped by task, and the first four are those to start with', async () => {

@@ -2,12 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { thisEngine } from '../project/files/recorded-run.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
-import {
-  ENGINE_SEMANTICS,
-  printScheduleFile,
-  type ScheduleFile,
-} from '../sim/schedule/file/schedule-file.ts';
+import { printScheduleFile, type ScheduleFile } from '../sim/schedule/file/schedule-file.ts';
 import { run, runIn } from '../test/command-line.ts';
 import { runProgram } from './program.ts';
 import type { Terminal } from './output/terminal.ts';
@@ -22,7 +19,7 @@ beforeEach(() => {
 const seed = { high: 0, low: 3 };
 const calm = scenarioNamed('calm')!;
 const file: ScheduleFile = {
-  engine: { name: 'raft-sim', version: '0.1.0', semantics: ENGINE_SEMANTICS },
+  engine: thisEngine(),
   peer: { name: 'raft' },
   schedule: { scenario: 'calm', seed, ...calm.draw(seed, 3) },
   expect: null,

@@ -7,10 +7,10 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions, toDecisions } from '../../sim/to-decisions.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { AT_ONCE, deliver, timeout } from '../../sim/scheduler/decisions/testing.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { expectationOf, recordRun } from '../../project/files/recorded-run.ts';
+import { expectationOf, recordRun, thisEngine } from '../../project/files/recorded-run.ts';
 import { compare, replay, requireApplicable } from './replay.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
@@ -40,7 +40,7 @@ const TWO_VOTES = decided(
 function recorded(schedule: Schedule = TWO_VOTES, peer: Peer = doubleVote): ScheduleFile {
   const written = toDecisions(peer, schedule).schedule;
   return {
-    engine: { name: 'raft-sim', version: '0.1.0', semantics: ENGINE_SEMANTICS },
+    engine: thisEngine(),
     peer: { name: 'raft' },
     schedule: written,
     expect: expectationOf(recordRun(peer, written)),

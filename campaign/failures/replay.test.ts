@@ -14,7 +14,6 @@ import {
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import {
-  ENGINE_SEMANTICS,
   parseScheduleFile,
   printScheduleFile,
   type ScheduleFile,
@@ -22,7 +21,12 @@ import {
 import { errorOf } from '../../test/error-of.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
-import { expectationOf, firstDifference, recordRun } from '../../project/files/recorded-run.ts';
+import {
+  expectationOf,
+  firstDifference,
+  recordRun,
+  thisEngine,
+} from '../../project/files/recorded-run.ts';
 import { compare, replay } from './replay.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
@@ -34,7 +38,7 @@ const schedule: Schedule = { scenario: 'chaos', seed, ...chaos.draw(seed, 3) };
 
 function fileOf(changes: Partial<ScheduleFile> = {}): ScheduleFile {
   return {
-    engine: { name: 'raft-sim', version: '0.1.0', semantics: ENGINE_SEMANTICS },
+    engine: thisEngine(),
     peer: { name: 'raft' },
     schedule,
     expect: expectationOf(recordRun(raft, schedule)),
@@ -75,17 +79,20 @@ describe('a replay', () => {
     expect(error.message).toContain('expected violation of Election Safety');
   });
 
-  test('of another engine compares outcomes only', () => {
-    const engine = { name: 'raft-sim', version: '9.0.0', semantics: ENGINE_SEMANTICS + 1 };
-    const file = fileOf({ engine });
+  test('of another release compares outcomes only', () => {
+    const file = fileOf({ engine: { ...thisEngine(), version: '0.15.0' } });
     const run = recordRun(raft, schedule);
-    const other = { ...file, expect: { ...file.expect!, hash: '0'.repeat(16) } };
-    expect(compare(other, run, 'x')).toMatchObject({ kind: 'other-semantics', reproduced: true });
-    const gone = {
-      ...file,
-      expect: { ...file.expect!, verdict: 'violation' as const, property: 'Vote Once' },
-    };
-    expect(compare(gone, run, 'x')).toMatchObject({ kind: 'other-semantics', reproduced: false });
+    const comparedWith = (changes) =>
+      compare({ ...file, expect: { ...file.expect, ...changes } }, run, 'x');
+    expect(comparedWith({ checkpoints: [] })).toEqual({ kind: 'same' });
+    expect(comparedWith({ hash: '0'.repeat(16) })).toEqual({
+      kind: 'changed',
+      outcome: 'same',
+      sameSteps: false,
+    });
+    expect(comparedWith({ verdict: 'violation', property: 'Vote Once' })).toMatchObject({
+      outcome: 'gone',
+    });
   });
 
   ciTest('of a peer that is not deterministic is rejected', () => {

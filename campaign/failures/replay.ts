@@ -14,13 +14,13 @@ import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule
 import type { Observer } from '../../sim/world/observer.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { hasCodeChanged } from '../../project/config/under-test.ts';
-import { isOtherRelease } from '../../project/files/package-version.ts';
 import {
   expectationOf,
   firstDifference,
   recordRun,
   type RecordedRun,
 } from '../../project/files/recorded-run.ts';
+import { isUpgraded } from '../../project/files/upgrade-doubt.ts';
 import { nondeterminismError, findDivergence } from './nondeterminism.ts';
 
 /** Receives the lines of each executed event. */
@@ -101,7 +101,7 @@ export function requireApplicable({ inapplicable }: RunResult, source: string): 
 
 /** Whether other code or another release explains a run that takes other steps than the file's. */
 export function mayDiffer(file: Pick<ScheduleFile, 'engine' | 'peer'>): boolean {
-  return isOtherRelease(file.engine.version) || hasCodeChanged(file);
+  return isUpgraded(file) || hasCodeChanged(file);
 }
 
 /**
@@ -110,11 +110,11 @@ export function mayDiffer(file: Pick<ScheduleFile, 'engine' | 'peer'>): boolean 
  * stays meaningful when the code changes, so its difference is always returned.
  */
 export function compare(file: ScheduleFile, run: RecordedRun, source: string): Comparison {
-  const { expect, engine } = file;
+  const { expect } = file;
   if (expect === null) return { kind: 'unknown' };
   const { result } = run;
   const sameHash = result.hash === expect.hash && result.events === expect.position;
-  if (isOtherRelease(engine.version)) {
+  if (isUpgraded(file)) {
     const ended = outcomeInOtherRelease(expect, result);
     if (sameHash && ended === 'same') return { kind: 'same' };
     return { kind: 'changed', outcome: ended, sameSteps: sameHash };

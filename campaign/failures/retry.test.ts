@@ -2,10 +2,16 @@
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
+import { thisEngine } from '../../project/files/recorded-run.ts';
 import { raft } from '../../raft/index.ts';
 import { decided, deliver, timeout } from '../../record/counterexample/testing.ts';
 import { attachStatus, createStatus, readStatus } from '../watchdog/status.ts';
 import { retry } from './retry.ts';
+
+const file = {
+  ...readSchedule('scenarios/regressions/two-votes-in-a-term.json').file,
+  engine: thisEngine(),
+};
 
 test('each run that adapts a repaired failure has its own bounds in the watchdog', () => {
   const status = createStatus();
@@ -15,7 +21,6 @@ test('each run that adapts a repaired failure has its own bounds in the watchdog
     if (config.id === 1) runs.push(readStatus(status).run);
     return raft.init(config, ...rest);
   };
-  const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
   const schedule = decided([timeout(1, 'election'), deliver('RequestVote', 1, 2, 4)]);
   expect(retry({ ...raft, init }, { files: [{ ...file, schedule }] }).status).toBe('drifted');
   expect(runs.length).toBeGreaterThan(5);
@@ -25,7 +30,6 @@ test('each run that adapts a repaired failure has its own bounds in the watchdog
 test.each(['Vote Once', 'Peer Contract'])(
   'a peer may refuse the size of a shrunk run of %s, but not that of the original',
   (property) => {
-    const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
     const schedule = decided([timeout(1, 'election')]);
     const [small, large] = [3, 5].map((peers) => ({
       ...file,

@@ -56,9 +56,9 @@ test.each([
 
 test.each([
   'fuzz',
-  'fuzz --scenario lab-2',
+  'fuzz --scenario lab-3',
   'fuzz --scenario chaos --known built-in.json',
-  'replay lab-1:7',
+  'replay lab-3:7',
   'step 7',
   'shrink 7 -o built-in.json',
   'explore own.json',

@@ -5,7 +5,6 @@ import { readRecords, type LastFailure } from '../../campaign/failures/last-camp
 import { RaftSimError } from '../../lib/errors.ts';
 import { isFormerScenario } from '../../project/config/former-seeds.ts';
 import { CONFIG_FILE, originOf } from '../../project/config/under-test.ts';
-import { isOtherRelease } from '../../project/files/package-version.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
 import { peerUnderTest } from '../../scenarios/subject.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
@@ -31,7 +30,7 @@ export interface SeedFailure {
 export function failuresOfSeed(seed: string): readonly SeedFailure[] {
   const ofCampaigns = readRecords(() => {}).flatMap((record) =>
     record.failures
-      .filter((failure) => failure.seed === seed && !isFormerScenario(failure.scenario))
+      .filter((failure) => failure.seed === seed)
       .map((failure) => ({
         ...failure,
         atMs: record.newest?.atMs ?? 0,
@@ -42,7 +41,9 @@ export function failuresOfSeed(seed: string): readonly SeedFailure[] {
   const ofProperties = unlessUnreadable(() => filesIn(failuresFolder()))
     .filter(({ file }) => basename(file).startsWith('property-'))
     .flatMap(({ file, atMs }) => unlessUnreadable(() => readFailure(file, atMs, seed)));
-  return [...ofCampaigns, ...ofProperties].toSorted((a, b) => b.atMs - a.atMs);
+  return [...ofCampaigns, ...ofProperties]
+    .filter(({ scenario }) => !isFormerScenario(scenario))
+    .toSorted((a, b) => b.atMs - a.atMs);
 }
 
 /** The file comes first, because a record does not say which release has drawn its seeds. */
@@ -52,9 +53,7 @@ function targetOf({ file, target, servers, ...run }: LastFailure): string {
 }
 
 function readFailure(path: string, atMs: number, seed: string): readonly SeedFailure[] {
-  const { engine, schedule, peer, expect } = readForAnyPeer(path).file;
-  // In another release, the seed has given another run.
-  if (isOtherRelease(engine.version)) return [];
+  const { schedule, peer, expect } = readForAnyPeer(path).file;
   if (formatSeed(schedule.seed) !== seed || expect?.property == null) return [];
   const tested = originOf(peerUnderTest());
   const { file } = peer;

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
-import { fileOfRun, recordRun } from '../../project/files/recorded-run.ts';
+import { fileOfRun, recordRun, thisEngine } from '../../project/files/recorded-run.ts';
 import { drawn } from '../../record/testing.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { fileOfBug } from '../../test/marked-bugs.ts';
@@ -46,18 +46,21 @@ describe('a file that diverges although the code is unchanged', () => {
 
 test('a matching file has no notes, and named options are validated like flags', async () => {
   expect((await openNamedRun('open', { run: FILE })).notes).toEqual([]);
-  const named = { run: 2, scenario: 'canary', peers: 3, without: ['vote once'] };
+  const named = { run: 2, scenario: 'canary', servers: 3, without: ['vote once'] };
   const { resolved } = await openNamedRun('open', named);
   expect(resolved.args).toBe("canary:2 --servers 3 --without 'Vote Once'");
-  expect(() => openNamedRun('open', { run: 2, peers: 99 })).toThrow('--servers');
+  expect(() => openNamedRun('open', { run: 2, servers: 99 })).toThrow('--servers');
 });
 
 test('after a fix, the suggested campaign is not limited to the size of the shrunk run', async () => {
   // This scenario runs the correct Raft, and has up to seven servers.
   const file = JSON.parse(readFileSync('scenarios/regressions/two-votes-in-a-term.json', 'utf8'));
-  writeFileSync(inFolder('fixed.json'), JSON.stringify({ ...file, scenario: 'adaptive-4' }));
+  writeFileSync(
+    inFolder('fixed.json'),
+    JSON.stringify({ ...file, engine: thisEngine(), scenario: 'adaptive-5' }),
+  );
   const { out } = await run('replay', inFolder('fixed.json'), '--lenient');
-  expect(out).toMatch(/ fuzz --scenario adaptive-4 --servers 2\.\.7\b/);
+  expect(out).toMatch(/ fuzz --servers 2\.\.7\b/);
 });
 
 describe('a trace', () => {

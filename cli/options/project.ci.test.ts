@@ -13,7 +13,7 @@ const cwd = temporaryFolder();
 
 const config = (invariants: string) => `
   import { existsSync, writeFileSync } from 'node:fs';
-  import { defineConfig, invariant, modernRaft, scenarioNamed, strategyNamed } from 'raft-sim';
+  import { defineConfig, invariant, modernRaft, scenarioNamed } from 'raft-sim';
   const isSlow = existsSync('slow');
   const peer = {
     ...modernRaft, name: 'mine', rules: [], options: { ...modernRaft.options, knob: { default: 1 } },
@@ -26,7 +26,7 @@ const config = (invariants: string) => `
   const holds = (name) => invariant({ name, kind: 'local', statement: '', source: '', breaches: {}, onElected: () => null });
   export default defineConfig({
     peer, options: { knob: 2 }, invariants: ${invariants}.map(holds),
-    strategies: [{ ...strategyNamed('macros'), name: 'my-strategy' }],
+    strategies: [{ ...scenarioNamed('chaos@macros'), name: 'my-strategy' }],
     scenarios: [{ ...scenarioNamed('chaos'), name: 'my-scenario' }],
     without: ['Vote Once'], with: ['Next Beyond Match'], failures: 'found', regressions: 'kept',
     reporters: ['console', { onEnd: (report) => writeFileSync('report.json', JSON.stringify(report)) }],

@@ -13,16 +13,16 @@ function runWith(scenario: string, command: string): Promise<Ended> {
   return runProgramAlone(command.split(' '), { cwd });
 }
 
-test('the configuration names the scenario of seeds and campaigns', async () => {
-  expect((await runWith('adaptive-2', 'replay 3')).out).toContain('scenario adaptive-2');
-  const { out, code } = await runWith('adaptive-2', 'fuzz --seeds 3..4 --jobs 1');
-  expect([code, /Scenario [\w-]+/.exec(out)?.[0]]).toEqual([0, 'Scenario adaptive-2']);
-  expect(out).not.toContain('--scenario adaptive-2');
+test('the configuration names the scenario of seeds, and the command line overrides it', async () => {
+  expect((await runWith('calm', 'replay 3')).out).toContain('scenario calm');
+  const { out } = await runWith('calm', 'replay 3 --scenario adaptive-3');
+  expect(out).toContain('Seed adaptive-5:3: scenario adaptive-5');
 });
 
-test('the command line overrides it, and a pass of adaptive-1 mentions adaptive-5', async () => {
-  const { out } = await runWith('adaptive-2', 'fuzz --seeds 3..4 --jobs 1 --scenario adaptive-1');
-  expect(out).toMatch(/Scenario adaptive-1.*Remedy +add --scenario adaptive-5/s);
+test("a former name in the configuration runs today's scenario, under today's name", async () => {
+  const { out, code } = await runWith('adaptive-4', 'fuzz --seeds 3..4 --jobs 1');
+  expect([code, /Scenario [\w-]+/.exec(out)?.[0]]).toEqual([0, 'Scenario adaptive-5']);
+  expect(out).not.toMatch(/adaptive-4|--scenario/);
 });
 
 test('an unknown scenario is an error of the configuration', async () => {

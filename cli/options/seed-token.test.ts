@@ -56,6 +56,23 @@ describe('a seed with a scenario', () => {
     expect((await run(...words.split(' '))).code).toBe(2);
   });
 
+  test.each([
+    'replay adaptive-3:42',
+    'step adaptive-1@macros:42',
+    'shrink lab-1:7',
+    'diff 1 adaptive-4:1',
+    'crash-points adaptive-2:1',
+    'save adaptive-3:42 --as mine',
+    'fuzz --seeds adaptive-3:1..9',
+    'coverage --seeds 1,adaptive-4:2',
+    'ask elected --seeds lab-2:1',
+  ])('of a former scenario is refused in %s', async (words) => {
+    expect(await run(...words.split(' '))).toMatchObject({
+      code: 2,
+      err: expect.stringMatching(/a\s+seed\s+of\s+this\s+release/),
+    });
+  });
+
   test('must agree with the other seeds and options of a function', () => {
     expect(errorOf(() => runSeed(raft, { seed: 'chaos:4', scenario: 'calm' })).path).toBe('seed');
     expect(errorOf(() => fuzz(raft, { seeds: ['chaos:4', 'calm:5'] })).path).toBe('seed');
@@ -66,7 +83,7 @@ describe('a seed with a scenario', () => {
       .failures[0]!;
     const flags = ['--no-shrink', '--jobs', '1', '--failures', temporaryFolder()];
     const { code, out } = await run('fuzz', '--seeds', `canary:${seed}..300`, ...flags);
-    expect([code, out]).toEqual([1, expect.stringMatching(/ replay canary:\d+$/m)]);
+    expect([code, out]).toEqual([1, expect.stringMatching(/ in seed canary:\d+/)]);
   });
 });
 

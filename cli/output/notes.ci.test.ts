@@ -26,7 +26,7 @@ test.each(['fuzz --no-shrink --seeds', 'replay'])(
       'matchIndex };',
       'matchIndex, ...{ leader: leader && (leader % 3) + 1 } };',
     );
-    const { code, text } = await run(`${command} adaptive-4:1 --servers 3`);
+    const { code, text } = await run(`${command} adaptive-5:1 --servers 3`);
     expect(code).toBe(1);
     expect(text).toMatch(
       /Violation [^.]*\. Note A safe Raft may violate .*--without "Leader Truth"/,
@@ -43,7 +43,7 @@ test('a pass shows a wrong answer too', async () => {
 
 test('a read without a quorum has the note on leases', async () => {
   const run = project('examples/class', 'adapter.ts', '() => raft.read()', '() => {}');
-  expect((await run('replay adaptive-4:1 --servers 3')).text).toContain(
+  expect((await run('replay adaptive-5:1 --servers 3')).text).toContain(
     'committed a write. Note If a lease',
   );
 });

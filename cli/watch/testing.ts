@@ -16,8 +16,6 @@ export const REPAIRED = FAULTY.replace(
 
 export const FEW_SEEDS = [
   'fuzz',
-  '--scenario',
-  'adaptive-2',
   '--seeds',
   '1..4',
   '--jobs',

@@ -102,6 +102,6 @@ test('a command finds a bug that is newer than the build', async () => {
     'core/dist.js': 'export default {};',
   });
   expect(
-    await runProgramAlone(['replay', 'adaptive-3:1', '--peer', 'app/peer.ts'], { cwd }),
+    await runProgramAlone(['replay', 'calm:1', '--peer', 'app/peer.ts'], { cwd }),
   ).toMatchObject({ code: 1, out: expect.stringContaining('Vote Once') });
 });

@@ -15,7 +15,7 @@ test('the conversion of a stall runs to the horizon only once', () => {
       return input.type === 'message' ? { state, effects: [] } : raft.step(config, state, input);
     },
   });
-  const [scenario, seed] = ['adaptive-4', seedOf(4)];
+  const [scenario, seed] = ['adaptive-5', seedOf(4)];
   const walk = { scenario, seed, ...scenarioNamed(scenario)!.draw(seed, 3) };
   const recorded = recordRun(peer, walk);
   const stepsPerRun = steps;

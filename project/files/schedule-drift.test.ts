@@ -12,9 +12,11 @@ import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { readSchedule } from './read-schedule.ts';
+import { thisEngine } from './recorded-run.ts';
 import { doubtsAbout } from '../../campaign/failures/doubts.ts';
 
-const { file: saved } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+const { file: stored } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
+const saved = { ...stored, engine: thisEngine() };
 const cluster = new Cluster(raft, { servers: 2 });
 cluster.elect(1);
 cluster.heartbeat(1);

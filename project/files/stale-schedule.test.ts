@@ -13,12 +13,13 @@ import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
-import { expectSafe, schedulesFrom } from '../../api/property/index.ts';
+import { expectSafe, schedulesFrom, simulate } from '../../api/property/index.ts';
 import { crash, decided, deliver, persist, timeout } from '../../record/counterexample/testing.ts';
 import { describeReason } from '../../record/format/notes.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { readSchedule } from './read-schedule.ts';
+import { thisEngine } from './recorded-run.ts';
 import { applyDoubts, doubtsAbout } from '../../campaign/failures/doubts.ts';
 import { hideWarnings } from '../../test/expected-warnings.ts';
 
@@ -86,7 +87,7 @@ describe('with a made-up peer', () => {
     const [peer, schedule] = [following(script), { ...saved, scenario: 'unknown' }];
     const result = runSchedule(peer, schedule);
     expect(result.violation).toBeNull();
-    const file = { engine: { version: '0.6.0' }, peer: {}, schedule, expect: { property } };
+    const file = { engine: thisEngine(), peer: {}, schedule, expect: { property } };
     const checks = [{ name: property, status: 'evaluated' }];
     return whyStale(peer, file as never, { ...result, checks } as never).join();
   }
@@ -284,8 +285,10 @@ test('a check that the peer no longer allows cannot pass', () => {
 
 test('a saved example of a property cannot pass by missing its bug', () => {
   const [schedule] = schedulesFrom(fileOfBug('double-vote'));
-  expect(() => expectSafe(withRenamedMessages(doubleVote), schedule!)).toThrow('no longer applies');
-  expect(() => expectSafe(raft, schedule!)).not.toThrow();
+  expect(() => expectSafe(simulate(withRenamedMessages(doubleVote), schedule!))).toThrow(
+    'no longer applies',
+  );
+  expect(() => expectSafe(simulate(raft, schedule!))).not.toThrow();
 });
 
 ciTest('an old failure that names no module does not pass with the built-in Raft', () => {

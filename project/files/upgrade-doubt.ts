@@ -6,7 +6,7 @@
 import { printable } from '../../lib/errors.ts';
 import type { RunOutcome } from '../../sim/run.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
-import { compareCode, type CodeComparison } from '../config/under-test.ts';
+import { compareCode, originOf, type CodeComparison } from '../config/under-test.ts';
 import { isOtherRelease } from './package-version.ts';
 
 /** What a schedule file, a trace or a lab run file says about its run. */
@@ -29,17 +29,24 @@ const EXPLANATIONS: Readonly<Record<UpgradeDoubt['code'], string>> = {
   unknown: 'with code that cannot be compared, so the upgrade may have made it pass',
 };
 
+/** Whether another release of raft-sim, or of Go for a solution in Go, has recorded the file. */
+export function isUpgraded({ engine, peer }: Pick<RecordedOutcome, 'engine' | 'peer'>): boolean {
+  const { toolchain = peer.toolchain } = originOf(peer);
+  return isOtherRelease(engine.version) || (peer.toolchain ?? toolchain) !== toolchain;
+}
+
 /** Returns null unless `file` records a failure whose pass the upgrade may explain. */
 export function upgradeDoubt(
   file: RecordedOutcome,
   { verdict }: Pick<RunOutcome, 'verdict'>,
 ): UpgradeDoubt | null {
-  const { engine, expect, acknowledgedDrift } = file;
+  const { engine, peer, expect, acknowledgedDrift } = file;
   if (verdict !== 'pass' || expect?.property == null) return null;
-  if (!isOtherRelease(engine.version) || acknowledgedDrift !== undefined) return null;
+  if (!isUpgraded(file) || acknowledgedDrift !== undefined) return null;
   const code = compareCode(file);
   if (code === 'changed') return null;
-  const release = `raft-sim ${engine.version}`.trimEnd();
+  const release =
+    `raft-sim ${engine.version}`.trimEnd() + (peer.toolchain ? ` (${peer.toolchain})` : '');
   return {
     code,
     reason: printable(`it violated ${expect.property} in ${release} ${EXPLANATIONS[code]}`),

@@ -28,7 +28,7 @@ async function explain(check, edits, files = ASYNC_CLASS, options = {}) {
     ...options,
   });
   for (let seed = 1; seed <= 40; seed++) {
-    const { peer, schedule } = drawSeed(hosted, seed, 'adaptive-2');
+    const { peer, schedule } = drawSeed(hosted, seed, 'adaptive-5');
     if (runSchedule(peer, schedule).violation?.property !== check) continue;
     const recording = new Recording(peer, schedule, { strict: false });
     return { ...locateConflict(recording), recording };

@@ -169,7 +169,7 @@ describe('a class', () => {
     const peer = await mistaken(UNSTORED, ...edits);
     const run = record(peer, [...elect(1), crash(3), restart(3), ...elect(2)]);
     const { misstep, suspects } = locateConflict(run)!;
-    const { text, source } = misstep ?? suspects![0]!;
+    const { text, source } = misstep ?? suspects[0]!;
     expect(text).toBe('n3 voted for n1 in term 1, and answered without storing it');
     expect(source).toMatchObject({ function: 'receive', text: 'sets vote from 0 to 1' });
     expect(textOf(source!)).toBe('this.vote = from;');
@@ -210,7 +210,7 @@ describe('a class', () => {
 
   ciTest('is named where it throws, with its callers', async () => {
     const peer = await mistaken(["this.role = 'leader';", "throw new Error('no');"]);
-    const { source } = locateConflict(record(peer, elect(1)))!.suspects![0]!;
+    const { source } = locateConflict(record(peer, elect(1)))!.suspects[0]!;
     expect(source).toMatchObject({ function: 'count', text: 'throws' });
     expect(source!.callers[0]).toMatchObject({ function: 'receive' });
   });

@@ -27,7 +27,7 @@ export const COLUMNS: Readonly<Record<string, Call>> = {
   lab: ({ peer }) => `lab TestBasicAgree2B --peer ${peer}`,
   coverage: ({ peer, seed }) => `coverage --peer ${peer} --seeds ${seed} --jobs 1`,
   ask: ({ peer, seed }) =>
-    `ask crash --peer ${peer} --scenario adaptive-1 --seeds ${seed} --jobs 1`,
+    `ask crash --peer ${peer} --scenario adaptive-5 --seeds ${seed} --jobs 1`,
   merge: ({ peer, seed }) =>
     `fuzz --peer ${peer} --seeds ${seed} ${QUICK} --results ${peer}.results && merge ${peer}.results --peer ${peer}`,
 };

@@ -1,12 +1,12 @@
 // @isolated: it sets the globals of a page's worker.
 /** A file gives its recorded run in the library and in the commands, whichever of them wrote it. */
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { expectSafe, recordSchedule, schedulesFrom, simulate } from '../../api/property/index.ts';
 import { serve } from '../../explorer/engine/worker.ts';
-import { keyValue, modernRaft, raft, runSchedule, scenarioNamed, Simulation } from '../../index.ts';
+import { keyValue, modernRaft, raft, runSchedule, scenarioNamed } from '../../index.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { Recording } from '../../record/recording.ts';
 import { run as cli } from '../command-line.ts';
@@ -104,14 +104,8 @@ test('a failure that needs frozen states fails wherever its file is run', async 
   const peer = await template(MUTATES);
   expect(runSchedule(peer, MINE).verdict).toBe('pass');
   const schedule = structuredClone(schedulesFrom(recorded(peer, MINE))[0]);
-  const simulation = new Simulation({ peer, ...schedule });
-  simulation.run();
   const simulated = simulate(peer, schedule, { failures: null });
-  for (const { violation } of [
-    simulation,
-    simulated,
-    runSchedule(peer, schedule, { strict: undefined }),
-  ])
+  for (const { violation } of [simulated, runSchedule(peer, schedule, { strict: undefined })])
     expect(violation?.property).toBe('Peer Contract');
   expect(() => expectSafe(simulated)).toThrow('Peer Contract');
   expect(runSchedule(peer, schedule, { strict: false }).verdict).toBe('pass');
@@ -128,15 +122,6 @@ test("crash-points opens a Cluster's file of format 9", async () => {
   expect(
     await cli('crash-points', join(folder, 'old.json'), '--limit', '1', '--jobs', '1'),
   ).toMatchObject({ code: 0 });
-});
-
-test('a shard of 0.10.0 that holds a schedule file merges with a new one', async () => {
-  const folder = temporaryFolder();
-  cpSync(`${STORED}/0.11.0/crash-points-of-0.10.0`, folder, { recursive: true });
-  const flags = ['--limit', '2', '--jobs', '1', '--shard', '2/2', '--results', folder];
-  await cli('crash-points', `${STORED}/0.11.0/crash-points-of-0.10.0.json`, ...flags);
-  expect(readdirSync(folder)).toHaveLength(2);
-  expect(await cli('merge', folder)).toMatchObject({ code: 0 });
 });
 
 ciTest('the file of a search holds the configured options', async () => {

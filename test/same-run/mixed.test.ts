@@ -10,7 +10,7 @@ test.each([
   ['declares its kinds', raft],
   ['declares nothing', { name, init, step, view }],
 ])('a copy of it runs a seed if its version %s', (_, peer) => {
-  const options = { seed: 'adaptive-4:1', servers: 3 };
+  const options = { seed: 'adaptive-5:1', servers: 3 };
   expect(run({ ...mixed(peer, peer) }, options).hash).toBe(run(peer, options).hash);
 });
 

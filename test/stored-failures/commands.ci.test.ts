@@ -5,6 +5,7 @@ import { expect, test } from '@jest/globals';
 import { Team } from './team.ts';
 import { parseJournal, printJournal } from '../../campaign/journal/file.ts';
 import { fuzzKind } from '../../campaign/kinds/fuzz/definition.ts';
+import { packageVersion } from '../../project/files/package-version.ts';
 
 const ending = (code, text = '') => ({ code, out: expect.stringContaining(text) });
 const silentPass = () => ({ code: 0, out: expect.not.stringContaining('Warning') });
@@ -22,13 +23,13 @@ test('a nightly campaign remembers a hang until its seed ends, and still runs ne
   const team = new Team('spins');
   const night = (more) => team.run(`fuzz --since campaigns --patience 3s ${more}`);
   const first = await night('--seeds 1045.. --time 60s');
-  const [seed] = /adaptive-4:\d+/.exec(first.out);
+  const [seed] = /adaptive-5:\d+/.exec(first.out);
   expect(first.code).toBe(5);
   reopen(team, () => true);
   const resumed = await team.run('fuzz --resume --failures campaigns');
   expect(resumed).toMatchObject(ending(5, /^.*?did not end/.exec(first.out)[0]));
   const second = await night(
-    '--scenario adaptive-5 --time 100ms --reporter console --reporter json=r.json',
+    '--scenario chaos --time 100ms --reporter console --reporter json=r.json',
   );
   expect(JSON.parse(team.read('r.json')).problems[0]).toMatch(
     new RegExp(`^seed ${seed} of an earlier campaign`),
@@ -53,7 +54,7 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   cpSync(join(team.cwd, 'campaigns'), join(clone.cwd, 'failures'), { recursive: true });
   team.edit('oldReplyFits noop');
   const night = 'fuzz --since campaigns --time 100ms --no-shrink';
-  const unfixed = ending(1, 'adaptive-4:1091 in an earlier campaign');
+  const unfixed = ending(1, 'adaptive-5:1091 in an earlier campaign');
   expect(await team.run(night)).toMatchObject(unfixed);
   reopen(team, ({ done }) => done.failures.length === 0);
   expect(await team.run('fuzz --resume --failures campaigns --no-shrink')).toMatchObject(unfixed);
@@ -61,7 +62,7 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   expect(await team.run('merge out --no-shrink --reporter junit')).toMatchObject(unfixed);
   for (const name of readdirSync(join(team.cwd, 'out')))
     if (name.endsWith('.json')) rmSync(join(team.cwd, 'out', name));
-  const carried = ending(1, 'adaptive-4:1091 of an earlier campaign still violates');
+  const carried = ending(1, 'adaptive-5:1091 of an earlier campaign still violates');
   reopen(team, () => true, 'out');
   expect(await team.run('fuzz --resume --failures out --reporter junit')).toMatchObject(carried);
   team.edit('noop');
@@ -144,10 +145,10 @@ const VOUCHED = ending(0, 'only if --peer names the peer that failed');
 const RECORDED = { fallbackScenario: 'portfolio' };
 
 test.each([
-  ['0.10.0', {}, 'replay a/run.json --peer peer.mjs', VOUCHED],
-  ['0.12.0', RECORDED, 'replay a/run.json --peer peer.mjs', VOUCHED],
-  ['0.12.0', RECORDED, 'replay a/run.json', ending(6)],
-  ['0.11.0', {}, 'replay a/run.json --peer peer.mjs', ending(6)],
+  [packageVersion(), RECORDED, 'replay a/run.json --peer peer.mjs', VOUCHED],
+  ['0.12.0', RECORDED, 'replay a/run.json --peer peer.mjs', ending(6, 'cannot be compared')],
+  [packageVersion(), RECORDED, 'replay a/run.json', ending(6)],
+  [packageVersion(), {}, 'replay a/run.json --peer peer.mjs', ending(6)],
   [
     '0.12.0',
     {},

@@ -74,22 +74,8 @@ test('two peers in files of one name stay apart', async () => {
 
 test('a regression that was saved from another directory keeps its module', async () => {
   const team = new Team('oldReplyFits noop');
-  team.write('sub/raft-sim.config.ts', "export default { scenario: 'adaptive-4' };");
+  team.write('sub/raft-sim.config.ts', 'export default {};');
   team.write('sub/scenarios/regressions/a.json', OF_FIRST);
   const command = 'fuzz --runs 2 --no-shrink --config sub/raft-sim.config.ts --peer peer.mjs';
   expect(await team.run(command)).toMatchObject(ending(1, 'regression a'));
-});
-
-test('a result merges with the regressions that 0.13.0 has taken for its own', async () => {
-  const team = new Team('');
-  team.write('scenarios/regressions/a.json', OF_FIRST);
-  team.write('sub/peer.mjs', "import { make } from '../raft.mjs'; export default make('');");
-  // A folder that is named has its paths read as that release read all.
-  await team.run(
-    `${FEW} --peer peer.mjs --shard 1/1 --regressions ../scenarios/regressions`,
-    'sub',
-  );
-  expect(await team.run('merge results --peer peer.mjs', 'sub')).toMatchObject(
-    ending(0, ', 1 regression'),
-  );
 });

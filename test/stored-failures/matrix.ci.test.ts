@@ -31,7 +31,7 @@ async function outcomesOf(source, switches) {
   // A warning is emitted once for each path.
   const folder = temporaryFolder();
   cpSync(source, folder, { recursive: true });
-  const [given, options] = [make(switches), { scenario: 'adaptive-4', failures: folder }];
+  const [given, options] = [make(switches), { failures: folder }];
   const scenario = subjectOf('runs', given, options);
   const { peer } = scenario;
   const history = readHistory(folder);

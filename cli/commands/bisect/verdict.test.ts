@@ -17,23 +17,13 @@ function verdict(bug: string, given: Peer): string {
   return `${commit}: ${because}`;
 }
 
-/** Its bug is triggered by the first decision, and all others depend on it. */
-const AT_ONCE = 'learner-campaigns';
-
-test.each(
-  leading(
-    PLANTED_BUGS.filter(({ name }) => name !== AT_ONCE),
-    2,
-    6,
-  ),
-)('$name is bad, and the Raft without it good', ({ name, peer }) => {
-  expect(verdict(name, peer)).toMatch(/^bad/);
-  expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
-});
-
-ciTest('a fix that invalidates the whole schedule looks like another protocol', () => {
-  expect(verdict(AT_ONCE, modernRaft)).toBe('skip: only 1 of 3 decisions apply');
-});
+test.each(leading(PLANTED_BUGS, 2, 6))(
+  '$name is bad, and the Raft without it good',
+  ({ name, peer }) => {
+    expect(verdict(name, peer)).toMatch(/^bad/);
+    expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
+  },
+);
 
 ciTest('a schedule of another protocol is inconclusive', () => {
   expect(verdict('pre-vote-counted', raft)).toMatch(/^skip: .* no message "PreVote"$/);

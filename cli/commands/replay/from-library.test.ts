@@ -26,7 +26,7 @@ test.each([
 test.each([
   ['-1873645', 2, true],
   ['5', 0, true],
-  ['adaptive-3:5', 0, false],
+  ['adaptive-5:5', 0, false],
 ])("%s exits with %i, and may be fast-check's seed: %p", async (seed, exitCode, hasHint) => {
   const { code, printed } = await run('replay', seed);
   expect([code, printed.replaceAll(/\s+/g, ' ').includes(FAST_CHECK_HINT)]).toEqual([

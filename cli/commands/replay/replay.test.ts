@@ -16,7 +16,7 @@ test('a long replay shows the progress of both runs', async () => {
   expect(err).toMatch(/replaying: 1,000 events in run 1 of 2$.*1,000 events in run 2 of 2$/ms);
 });
 
-describe('raft-sim replay of a file from an engine with other semantics', () => {
+describe('raft-sim replay of a file of an earlier release', () => {
   const fixture = (name: string): string =>
     join(import.meta.dirname, '../../../test/fixtures', name);
 
@@ -25,14 +25,14 @@ describe('raft-sim replay of a file from an engine with other semantics', () => 
     expect(code).toBe(0);
     expect(printed).not.toContain('3a7e1d2cfba199d0');
     expect(printed.replaceAll(/\s+/g, ' ')).toMatch(
-      /reproduced: it recorded pass; .* semantics 1, this is 4, so the steps/,
+      /reproduced, in other steps: it recorded a pass .* steps may differ/,
     );
   });
 
   test('repeats its decisions and its violation', async () => {
     const { code, printed } = await run('replay', fixture('schedule-v2-decisions.json'));
     expect(code).toBe(1);
-    expect(printed).toContain('reproduced: it recorded Vote Once; ');
+    expect(printed).toMatch(/File +reproduced/);
   });
 });
 

@@ -10,14 +10,18 @@ import {
 } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { thisEngine, expectationOf, recordRun } from '../../../project/files/recorded-run.ts';
+import {
+  thisEngine,
+  expectationOf,
+  recordRun,
+  thisEngine,
+} from '../../../project/files/recorded-run.ts';
 import { replayRegression } from '../../../api/regression.ts';
 import { regressionTest } from '../../../campaign/corpus/test-file.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { parseSeed } from '../../../sim/random/choose.ts';
 import type { Decision } from '../../../sim/schedule/decision.ts';
 import {
-  ENGINE_SEMANTICS,
   parseScheduleFile,
   printScheduleFile,
   type ScheduleFile,
@@ -53,7 +57,7 @@ function drawn(name: string, number: number): ScheduleFile {
   const seed = parseSeed(String(number))!;
   const schedule = { scenario: name, seed, ...scenario.draw(seed, 5) };
   return {
-    engine: { name: 'raft-sim', version: '0.1.0', semantics: ENGINE_SEMANTICS },
+    engine: thisEngine(),
     peer: { name: scenario.peer.name },
     schedule,
     expect: expectationOf(recordRun(scenario.peer, schedule)),
@@ -63,8 +67,7 @@ function drawn(name: string, number: number): ScheduleFile {
 /** A file of decisions whose peer has been fixed since: the file names another scenario. */
 function fixed(path: string): ScheduleFile {
   const file = parsed(path);
-  const engine = { ...file.engine, version: '0.5.0' };
-  return { ...file, engine, schedule: { ...file.schedule, scenario: 'chaos' } };
+  return { ...file, engine: thisEngine(), schedule: { ...file.schedule, scenario: 'chaos' } };
 }
 
 function save(source: string, name: string, ...more: readonly string[]): Promise<Outcome> {
@@ -316,7 +319,7 @@ describe('replaying decisions when the code has changed', () => {
     const file = parsed(TWO_VOTES);
     const apply = Array.from({ length: count }, (): Decision => ({ do: 'apply', node: 2 }));
     const decisions = [...apply, ...file.schedule.decisions!];
-    return { ...file, schedule: { ...file.schedule, decisions } };
+    return { ...file, engine: thisEngine(), schedule: { ...file.schedule, decisions } };
   };
 
   test('stops at a decision that does not apply (exit code 4)', async () => {

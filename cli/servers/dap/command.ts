@@ -5,7 +5,7 @@ import { fillHelp } from '../../output/help.ts';
 const HELP = fillHelp(`
 An editor starts this command and talks to it on stdin and stdout. docs/debugging.md has the set-up for VS Code.
 
-In the launch configuration, run is a seed or a file, and by default the newest failure. at is the first stop: "cause"
+In the launch configuration, run is a file or a seed, and by default the newest failure. at is the first stop: "cause"
 (the default), "violation" or an event number. scenario, strategy, servers, peer, config, endToEnd, without and with are
 as on the command line. An unknown field is an error.
 

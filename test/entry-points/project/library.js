@@ -1,6 +1,6 @@
 /** Prints the outcome of each library entry point for the peer of one row, as JSON. */
 import { fuzz, run } from 'raft-sim';
-import { conformanceCases } from 'raft-sim/conformance';
+import { testConformance } from 'raft-sim/conformance';
 import { expectSafe, schedulesFrom, simulate } from 'raft-sim/property';
 import { safetyMatchers } from 'raft-sim/property/jest';
 import { replayRegression } from 'raft-sim/regression';
@@ -15,7 +15,7 @@ const calls = {
   'run()': () => run(peer, { seed }).verdict,
   'fuzz()': () => fuzz(peer, { seeds: [seed], shrink: false }).verdict,
   'simulate()': () => simulate(peer, schedule, quiet).verdict,
-  'expectSafe()': () => expectSafe(peer, schedule, quiet) ?? 'pass',
+  'expectSafe()': () => expectSafe(simulate(peer, schedule, quiet)) ?? 'pass',
   'toBeSafe()': () => {
     const { pass } = safetyMatchers.toBeSafe.call({}, simulate(peer, schedule, quiet));
     return pass ? 'pass' : 'fails';
@@ -23,12 +23,19 @@ const calls = {
   'replayRegression()': () => replayRegression(file, peer).verdict,
   'replayRegression(config)': () => replayRegression(file, { peer }).verdict,
   // This stops at the first case that fails, because explaining each takes about a second.
-  'conformanceCases()': () => (conformanceCases(peer).some(fails) ? 'fails' : 'pass'),
+  'testConformance()': () => (conformanceTests().some(fails) ? 'fails' : 'pass'),
 };
 
-function fails(each) {
+function conformanceTests() {
+  const bodies = [];
+  const register = (_title, body) => bodies.push(body);
+  testConformance(Object.assign(register, { skip() {} }), peer);
+  return bodies;
+}
+
+function fails(body) {
   try {
-    each.check();
+    body();
     return false;
   } catch {
     return true;
