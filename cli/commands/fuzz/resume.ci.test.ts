@@ -9,7 +9,6 @@ import type { FuzzState } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { cutOff, edit, halfWay } from '../../../test/journals.ts';
 import { runProgram } from '../../program.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 
 let state: FuzzState;
@@ -81,12 +80,10 @@ describe('a campaign that cannot be resumed says why', () => {
     expect(code).toBe(2);
   });
 
-  test('another engine (exit code 3)', async () => {
-    edit(journal, ['engine', 'semantics'], 99);
+  test('a later release (exit code 3)', async () => {
+    edit(journal, ['engine', 'version'], '99.0.0');
     const { code, err } = await resume(journal);
-    expect(err).toContain(
-      `${journal}: at engine.semantics: found 99, expected ${ENGINE_SEMANTICS}`,
-    );
+    expect(err).toContain(`${journal}: at engine.version: found "99.0.0"`);
     expect(code).toBe(3);
   });
 
