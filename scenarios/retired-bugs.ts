@@ -1,5 +1,6 @@
 /** Planted bugs that are not in the catalogue, but that stored files may name. */
-import { ELECTION_TIMER, raft, type RaftPeer } from '../raft/index.ts';
+import { raft, type RaftPeer } from '../raft/index.ts';
+import { ELECTION_TIMER } from '../raft/core/timers.ts';
 import type { PlantedBug } from './bugs/index.ts';
 import { FIGURE_8_WITH_FAILURES } from './recipes/recipes.ts';
 import { Sequence } from '../sim/random/choose.ts';

@@ -118,7 +118,7 @@ const TRUE = 0x74727565;
 const FALSE = 0x66616c73;
 const UNDEFINED = 0x756e646f;
 const CONFIG = 0x636f6e66;
-/** This tag is small for historical reasons. Trace hashes depend on its value. */
+/** This tag is small, but the hashes in saved files depend on its value. */
 const NOOP = 3;
 
 function mixContent(start: number, entry: LogEntry): number {

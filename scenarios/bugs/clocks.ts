@@ -3,7 +3,8 @@
  * runs lack. So each has a scenario but no page, and `raft-sim bugs` skips them.
  */
 import type { PeerConfig } from '../../contract/index.ts';
-import { createGuardedRaftPeer, guardedRaft } from '../../raft/index.ts';
+import { guardedRaft } from '../../raft/index.ts';
+import { createGuardedRaftPeer } from '../../raft/peer.ts';
 import { EARLY_SUCCESSORS, type Recipe } from '../recipes/recipes.ts';
 import { withUnevenLeases } from '../recipes/uneven-leases.ts';
 import { configured, type PlantedBug } from './planting.ts';

@@ -2,13 +2,8 @@
 import type { Peer, Effect, Input, PeerConfig, StepResult } from '../../contract/peer.ts';
 import { writeEntries } from '../../raft/core/persistence.ts';
 import { beginTurn, type Turn } from '../../raft/core/turn.ts';
-import {
-  FLUSH_TIMER,
-  standardRules,
-  type raft,
-  type RaftMessage,
-  type RaftState,
-} from '../../raft/index.ts';
+import { standardRules, type raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
+import { FLUSH_TIMER } from '../../raft/core/timers.ts';
 import type { Recipe } from '../recipes/recipes.ts';
 
 interface BugInfo {

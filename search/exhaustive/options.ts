@@ -36,7 +36,7 @@ export interface SearchOptions {
 /**
  * Returns the simplest configuration for a search. Disks and services finish immediately unless
  * `slow` is set. With `connected`, messages travel over connections. A reply may reach a server that
- * has restarted, unless the transport or the peer rules that out, as in `adaptive-5`.
+ * has restarted, unless the transport or the peer rules that out, as in the default scenario.
  */
 export function plainConfig(
   peers: number,

@@ -29,7 +29,7 @@ export const LAB_BREACHES = {
   'kept-entries': breach<{ calls: number; first: number; last: number; bytes: number }>({
     actions: ['answer'],
     words: ({ calls, first, last, bytes }) =>
-      `returned from ${calls} calls of Snapshot, for the indices ${first} to ${last}, but the state in its persister never became smaller and has ${bytes} bytes`,
+      `returned from ${calls} calls of Snapshot, for the indices ${first} to ${last}, but stored none of these snapshots, and the state in its persister has grown to ${bytes} bytes`,
   }),
   'stayed-silent': breach<{ term: number }>({
     actions: ['send', 'role'],
@@ -61,7 +61,7 @@ const RULES: Readonly<
   ],
   'kept-entries': [
     'trimmedLog',
-    'Snapshot discards the entries that it covers, on every server.',
+    'Snapshot stores the snapshot or discards the entries that it covers, on every server.',
     '6.824 lab, part D',
   ],
   'stayed-silent': [

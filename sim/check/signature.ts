@@ -1,6 +1,5 @@
 /** Failure signatures, which decide whether two violations are the same failure. */
 import type { Violation } from './violation.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
 
 /**
  * Returns a string that identifies a failure: the check, the violation's `code`, the names of its
@@ -10,7 +9,6 @@ import { argumentsOf } from '../../lib/arguments.ts';
  * @throws RaftSimError E_USAGE if `violation` is not a violation.
  */
 export function signatureOf(violation: Violation): string {
-  argumentsOf('signatureOf').object('violation', violation, 'property', 'facts');
   const { property, kind, code, facts } = violation;
   if (kind === 'liveness') return property;
   const parts = Object.keys(facts)

@@ -124,17 +124,9 @@ function drawBootstrap(seed: Seed, peers: number): Bootstrap | null {
 /**
  * Draws options for a campaign. Each draw depends on the option's name, so adding an option changes
  * no other.
- *
- * @example
- * const config = { ...CALM_CONFIG, options: drawOptions(mine, seed) };
  */
-export function drawOptions(
-  peer: { readonly options?: OptionSpecs },
-  givenSeed: SeedLike,
-): OptionValues {
-  argumentsOf('drawOptions').object('peer', peer);
+export function drawOptions(peer: { readonly options?: OptionSpecs }, seed: Seed): OptionValues {
   const { options = {} } = peer;
-  const seed = seedOf(givenSeed, 'drawOptions');
   return Object.fromEntries(
     Object.entries(options).map(([option, { default: plain, tries = [plain] }]) => [
       option,

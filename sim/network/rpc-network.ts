@@ -22,7 +22,6 @@ import type { Envelope } from '../node/envelope.ts';
 import { Network, type SendOutcome, type NetworkContext } from './network.ts';
 import type { Kinds } from './streams.ts';
 import { faultNamed, type Tally } from '../coverage/tally.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
 
 const MESSAGE_CUT = faultNamed('message-cut');
 const MESSAGE_LOST = faultNamed('message-lost');
@@ -38,8 +37,7 @@ const UNREGISTERED = 0;
 
 export interface RpcNetworkOptions<M extends PeerMessage> {
   readonly servers: number;
-  /** The kinds of message, or (deprecated) their number. */
-  readonly kinds: Kinds | number;
+  readonly kinds: Kinds;
   readonly seed: Seed;
   /** Whether a message answers a request of its receiver. */
   readonly isReply: (message: M) => boolean;
@@ -55,8 +53,7 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
   private registered: Int32Array;
 
   constructor(options: RpcNetworkOptions<M>) {
-    argumentsOf('RpcNetwork').object('options', options, 'servers', 'kinds', 'seed');
-    super(CALM_CONFIG.network, options.servers, kindsOf(options.kinds), options.seed);
+    super(CALM_CONFIG.network, options.servers, options.kinds, options.seed);
     this.options = options;
     this.registered = new Int32Array(options.servers + 1);
   }
@@ -115,9 +112,4 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
     copy.registered = this.registered.slice();
     return copy;
   }
-}
-
-function kindsOf(kinds: Kinds | number): Kinds {
-  if (typeof kinds !== 'number') return kinds;
-  return { messageKinds: Array.from({ length: kinds }, (_, i) => String(i)), declaresKinds: true };
 }

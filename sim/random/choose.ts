@@ -12,7 +12,6 @@ import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus';
 import { finalise32, hashName, mix32 } from './mix.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
 import { unboxed } from '../../lib/numbers.ts';
 
 /** A 64-bit seed as two 32-bit words. */
@@ -148,7 +147,6 @@ export class Sequence {
   private readonly generator;
 
   constructor(seed: SeedLike, name: string) {
-    argumentsOf('Sequence').text('name', name);
     // Four mixed words as state: a generator fed with a small seed would correlate neighbouring
     // seeds.
     const first = another(streamKey(seedOf(seed, 'Sequence'), name));

@@ -1,5 +1,5 @@
 /**
- * A seed token, such as `adaptive-2:42`, is a seed together with its scenario. A bare number means
+ * A seed token, such as `adaptive-5:42`, is a seed together with its scenario. A bare number means
  * another run in each scenario, so reports print tokens.
  */
 import { formatSeed, type SeedLike } from './choose.ts';

@@ -66,7 +66,8 @@ type UntimedDecision =
   | { readonly do: 'persist'; readonly node: PeerId }
   /** The disk rejects all pending writes of the node. Requires the `writeFailed` input. */
   | { readonly do: 'fail-write'; readonly node: PeerId; readonly reason: DiskError }
-  | InternalDecisions[keyof InternalDecisions]
+  /** The disk of a hosted class gets a fault, which later calls of the class meet. */
+  | { readonly do: 'fail-disk'; readonly node: PeerId; readonly fault: DiskFault }
   /** The node's service applies its pending work. */
   | { readonly do: 'apply'; readonly node: PeerId }
   /** The node's service takes a snapshot of its applied state. */
@@ -120,10 +121,4 @@ export interface Survival {
 /** Copies only the fields of a {@link Survival}, because the caller's object may have more. */
 export function survivalOf({ writes, torn, power }: Survival): Survival {
   return power === undefined ? { writes, torn } : { writes, torn, power };
-}
-
-/** The published types omit these members, because a released union must not grow. */
-interface InternalDecisions {
-  /** The disk of a hosted class gets a fault, which later calls of the class meet. @internal */
-  readonly disk: { readonly do: 'fail-disk'; readonly node: PeerId; readonly fault: DiskFault };
 }

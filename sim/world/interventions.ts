@@ -29,7 +29,8 @@ export type Intervention =
    * only at some moments (see sim/world/empty-disk.ts).
    */
   | { readonly kind: 'boot'; readonly node: PeerId; readonly empty?: true }
-  | InternalInterventions[keyof InternalInterventions]
+  /** Gives the disk of a hosted class a fault, if the class has asked for such faults. */
+  | { readonly kind: 'fail-disk'; readonly node: PeerId; readonly fault: DiskFault }
   /** Cuts a link in one direction. Cuts are counted, so each needs its own `mend`. */
   | { readonly kind: 'cut'; readonly from: PeerId; readonly to: PeerId }
   /** Undoes one cut of a link. */
@@ -74,10 +75,4 @@ export function perform(world: World, action: Intervention): ProposalOutcome | n
 /** The server at which an intervention happens, or NONE. */
 export function interventionNode(action: Intervention): PeerId {
   return 'node' in action ? action.node : NONE;
-}
-
-/** The published types omit these members, because a released union must not grow. */
-interface InternalInterventions {
-  /** Gives the disk of a hosted class a fault, if the class has asked for such faults. @internal */
-  readonly disk: { readonly kind: 'fail-disk'; readonly node: PeerId; readonly fault: DiskFault };
 }

@@ -2,7 +2,6 @@
 import { allRules } from '../../check/invariants/rules.ts';
 import { withRules, type SimulationConfig } from '../config.ts';
 import { fieldOf, isRecord } from './errors.ts';
-import type { RawScheduleFile } from './schema.ts';
 
 /** The last format of schedules that could choose the engine and the checks of a release. */
 export const LAST_VERSIONED_FORMAT = 13;
@@ -30,12 +29,14 @@ export function migrateRules(stored: unknown): unknown {
   return migrated;
 }
 
+interface StoredRun {
+  readonly formatVersion: number;
+  readonly config: SimulationConfig;
+  readonly expect: { readonly property: string | null } | null;
+}
+
 /** Returns a file's configuration. If the check that an older file has violated is now opt-in, this enables it. */
-export function withViolatedCheck({
-  formatVersion,
-  config,
-  expect,
-}: Pick<RawScheduleFile, 'formatVersion' | 'config' | 'expect'>): SimulationConfig {
+export function withViolatedCheck({ formatVersion, config, expect }: StoredRun): SimulationConfig {
   if (formatVersion > LAST_VERSIONED_FORMAT) return config;
   const violated = allRules().find(({ name }) => name === expect?.property);
   const isOptIn =
