@@ -26,14 +26,14 @@ import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 2_000 });
 
-function python(env: Readonly<Record<string, string>> = {}, protocol: 1 | 2 = 2): Peer {
+function python(env: Readonly<Record<string, string>> = {}): Peer {
   const directory = new URL('../examples/python/', import.meta.url);
   return processPeer({
     command: ['python3', 'raft.py'],
     directory,
     startsOver: true,
     env,
-    protocol,
+    protocol: 2,
   });
 }
 
@@ -87,11 +87,11 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
   });
 
-  nightlyTest('is deterministic, also as decisions, in other processes and in version 1', () => {
+  nightlyTest('is deterministic, also as decisions and in other processes', () => {
     const peer = python();
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
-    expect(runSchedule(python({}, 1), schedule, { strict: true }).hash).toBe(hash);
+    expect(runSchedule(python(), schedule, { strict: true }).hash).toBe(hash);
     expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
@@ -122,7 +122,12 @@ function drawn(strategy: string, low: number): Schedule {
 function program(answer: string, patienceS = 10): Peer {
   const code = `require('readline').createInterface({ input: process.stdin }).on('line',
     ((n) => () => { n++; ${answer} })(0))`;
-  return processPeer({ command: [process.execPath, '-e', code], name: 'program', patienceS });
+  return processPeer({
+    command: [process.execPath, '-e', code],
+    protocol: 2,
+    name: 'program',
+    patienceS,
+  });
 }
 
 describe('blames a program that', () => {
@@ -183,13 +188,25 @@ describe('blames a program that', () => {
 });
 
 test('a command that does not start is a usage error', () => {
-  const error = errorOf(() => processPeer({ command: ['no-such-program'] }));
+  const error = errorOf(() => processPeer({ command: ['no-such-program'], protocol: 2 }));
   expect(error).toMatchObject({ code: 'E_USAGE', found: expect.stringContaining('ENOENT') });
 });
 
-test('version 1 cannot be combined with declarations that need version 2', () => {
-  const error = errorOf(() => processPeer({ command: ['cat'], protocol: 1, inputs: ['read'] }));
-  expect(error).toMatchObject({ code: 'E_USAGE', expected: '2, for `inputs`' });
+test.each([{}, { protocol: 1 }, { protocol: 1, inputs: ['read'] }, { protocol: 3 }])(
+  'the options %j are refused with the conversion to version 2',
+  (options) => {
+    expect(errorOf(() => processPeer({ command: ['cat'], ...options }))).toMatchObject({
+      code: 'E_USAGE',
+      path: 'protocol',
+      message: expect.stringMatching(/needs `protocol: 2`.* To convert a program, /),
+    });
+  },
+);
+
+test('a declaration that only version 2 has stands for `protocol: 2`', () => {
+  const script = `read l; case $l in *'"protocol":2'*) echo '{}';; esac`;
+  const peer = processPeer({ command: ['sh', '-c', script], inputs: ['read'] });
+  expect(startServer(peer).effects).toEqual([]);
 });
 
 const shell = (script: string): Peer => processPeer({ command: ['sh', '-c', script], protocol: 2 });
@@ -269,7 +286,7 @@ nightlyTest('an uncaught violation of a program is printed, and ends its script'
 
 describe('a shell script', () => {
   function run(script: string) {
-    const peer = { ...processPeer({ command: ['sh', '-c', script] }), storage: 'log' as const };
+    const peer = { ...shell(script), storage: 'log' as const };
     const config = { ...CALM_CONFIG, peers: 1, durationUs: 5_000 };
     return runSchedule(peer, {
       scenario: 'program',

@@ -7,10 +7,11 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Peer, PeerMessage } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
+import { describeValue, RaftSimError } from '../lib/errors.ts';
 import { hostedCode } from '../lib/hosted-code.ts';
 import { linePeer, type LineOptions } from './lines/line-peer.ts';
 import { ProgramPool } from './lines/program-pool.ts';
-import { PROTOCOLS, type LineServer } from './lines/server.ts';
+import type { LineServer } from './lines/server.ts';
 import { releaseWhenIdle, startIdleTimer } from './process/idle.ts';
 import { Patience } from './process/patience.ts';
 import { ChildProgram } from './process/program.ts';
@@ -20,8 +21,8 @@ import {
   type OptionNames,
 } from './options/unknown-options.ts';
 
-/** The declarations that need lines which version 1 of the protocol lacks. */
-const LATER_DECLARATIONS = [
+/** Version 1 of the protocol had no lines for these declarations, so each of them implies version 2. */
+const IMPLYING_PROTOCOL = [
   'inputs',
   'options',
   'needs',
@@ -32,23 +33,10 @@ const LATER_DECLARATIONS = [
 
 export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends LineOptions<M> {
   /**
-   * The version of the line protocol that the program speaks; new programs use 2. Version 1 covers
-   * part of the peer interface and ignores unknown fields. Default: 2 if `inputs`, `options`,
-   * `needs`, `design`, `ticks` or `tracksRequests` is given, otherwise 1.
-   *
-   * To move a program to version 2, remove any fields of its own from its replies. The versions
-   * differ as follows:
-   *
-   * - In version 1, `init` has only the servers, voters, timeouts and the disk, and `view` only the
-   *   role, term, vote, leader, commit index and `state`.
-   * - In version 1, an omitted vote or leader means none, and omitting another member of `view` is
-   *   an error. In version 2, an omitted member keeps its value.
-   * - Configurations hold server numbers in version 1, and names in version 2.
-   * - Version 1 ignores an unknown field unless it stands in for `effects` or `view`. Version 2
-   *   rejects it.
-   * - Both read a panic from stderr, and version 2 also accepts the reply `panic`.
+   * The version of the line protocol that the program speaks. It is required, unless `inputs`,
+   * `options`, `needs`, `design`, `ticks` or `tracksRequests` is given.
    */
-  readonly protocol?: 1 | 2;
+  readonly protocol?: 2;
   /** The program and its arguments: `['python3', 'raft.py']`. */
   readonly command: readonly string[];
   /** The working directory. Default: the current directory. */
@@ -108,13 +96,13 @@ export function processPeer<M extends PeerMessage>(
   const check = argumentsOf('processPeer');
   check.object('options', options).list('command', options.command);
   warnOfUnknownOptions('processPeer', options, OPTION_NAMES);
-  const later = LATER_DECLARATIONS.find((member) => options[member] !== undefined);
+  checkProtocol(options);
   const {
     command,
     directory = '.',
     env,
     name = basename(command.at(-1) ?? '').replace(/\.[^.]*$/, ''),
-    protocol = later === undefined ? 1 : 2,
+    protocol: _,
     startsOver = false,
     multiplexes = false,
     patienceS = 10,
@@ -123,16 +111,12 @@ export function processPeer<M extends PeerMessage>(
   check
     .that('command', command, isCommand(command), 'a program and its arguments, as strings')
     .that('multiplexes', multiplexes, startsOver || !multiplexes, 'it only with `startsOver`')
-    .that('patienceS', patienceS, patienceS > 0, 'a positive number of seconds')
-    .that('protocol', protocol, protocol === 1 || protocol === 2, '1 or 2')
-    .that('protocol', protocol, protocol === 2 || later === undefined, `2, for \`${later}\``);
+    .that('patienceS', patienceS, patienceS > 0, 'a positive number of seconds');
   const cwd = directory instanceof URL ? fileURLToPath(directory) : directory;
   // Without a fixed hash seed, Python orders its sets differently in each process.
   const variables = { ...process.env, PYTHONHASHSEED: '0', ...env };
   const patience = new Patience(JSON.stringify([command, cwd, env]), patienceS);
-  const peer = linePeer('processPeer', { ...declarations, name }, PROTOCOLS[protocol], ({ id }) =>
-    programs.open(id),
-  );
+  const peer = linePeer('processPeer', { ...declarations, name }, ({ id }) => programs.open(id));
   const programs: ProgramPool = new ProgramPool(
     (pool) => {
       const program = new ChildProgram({ command, cwd, env: variables, patience });
@@ -145,6 +129,26 @@ export function processPeer<M extends PeerMessage>(
   startIdleTimer();
   hostedCode.set(command.join(' '), { command, directory: cwd });
   return peer;
+}
+
+/** A program for version 1 could misread the lines of version 2, and be accused of what follows. */
+function checkProtocol<M extends PeerMessage>(options: ProcessOptions<M>): void {
+  const { protocol } = options;
+  const isImplied = IMPLYING_PROTOCOL.some((member) => options[member] !== undefined);
+  if (protocol === 2 || (protocol === undefined && isImplied)) return;
+  const found = describeValue(protocol);
+  throw new RaftSimError('E_USAGE', {
+    source: 'processPeer',
+    path: 'protocol',
+    found,
+    expected: '2',
+    // The conversion is part of the message, because test runners print nothing else.
+    message:
+      `processPeer needs \`protocol: 2\`, but found ${found}. Version 1 of the line protocol, ` +
+      'which was the default, has been removed. To convert a program, remove its own fields from ' +
+      'its replies; send null for no `votedFor` or `leader` in `view`, where an omitted member keeps ' +
+      'its value; and name the servers of a configuration "n1", not 1 (docs/reference/lines.md).',
+  });
 }
 
 function isCommand(command: readonly unknown[]): boolean {

@@ -154,7 +154,7 @@ func (in *Input) decode(line JSON) (dest ID, config *Config, err error) {
 		return dest, nil, nil
 	}
 	if version := body.Field("protocol"); string(version) != "2" {
-		return dest, nil, fmt.Errorf("expected protocol 2 (pass `protocol: 2` to processPeer), found %q", version)
+		return dest, nil, fmt.Errorf("expected protocol 2, found %q", version)
 	}
 	config = &Config{Random: in.Random, Clock: in.Clock}
 	config.Bootstrap = Configuration{Voters: in.Voters, Learners: in.Learners}

@@ -131,7 +131,6 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       sharedClock: null,
       probes: null,
       // These concern only a class in a realm, or a lab solution.
-      checksVersion: null,
       without: null,
       unread: null,
       comparedIndices: null,

@@ -18,7 +18,7 @@ export const SIMULATOR = 'sim';
 
 /** Returns the `init` line, the first that a server reads. */
 export function startLine(config: PeerConfig, durable: Durable): string {
-  return envelope(config, SIMULATOR, {
+  const body = {
     type: 'init',
     protocol: 2,
     node_id: serverName(config.id),
@@ -37,13 +37,14 @@ export function startLine(config: PeerConfig, durable: Durable): string {
     diagnostics: config.diagnostics === true,
     ...(config.sources === true && { sources: true }),
     durable: encodeDurable(durable),
-  });
+  };
+  return envelope(config, SIMULATOR, JSON.stringify(body), '');
 }
 
 /** Returns the line of an input. `fields` are further fields of it, each with a leading comma. */
 export function inputLine(config: PeerConfig, input: AnyInput, fields: string): string {
   const src = input.type === 'message' ? `n${input.from}` : SIMULATOR;
-  return wrap(config, src, encodeBody(input), fields);
+  return envelope(config, src, encodeBody(input), fields);
 }
 
 function encodeBody(input: AnyInput): string {
@@ -70,11 +71,7 @@ function encodeBody(input: AnyInput): string {
 }
 
 /** Returns a line, without its newline. */
-export function envelope(config: PeerConfig, src: string, body: object): string {
-  return wrap(config, src, JSON.stringify(body), '');
-}
-
-function wrap(config: PeerConfig, src: string, json: string, fields: string): string {
+function envelope(config: PeerConfig, src: string, json: string, fields: string): string {
   const { id, chance, clock } = config;
   const time =
     clock === undefined

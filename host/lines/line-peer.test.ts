@@ -55,14 +55,14 @@ describe('the built-in Raft has the same run behind the lines', () => {
 const TIMER: AnyInput = { type: 'timer', timer: 'election' };
 
 /** Starts a server whose replies the test dictates. */
-function scripted(durable = EMPTY, options: LineOptions = {}, version: 1 | 2 = 2) {
+function scripted(durable = EMPTY, options: LineOptions = {}) {
   const lines: string[] = [];
   let next: unknown = {};
   const ask = (line: string): string => {
     lines.push(line);
     return JSON.stringify(next);
   };
-  const peer = answering(() => ask, options, version);
+  const peer = answering(() => ask, options);
   const { state } = peer.init(CONFIG, durable);
   const reply = (value: unknown, input = TIMER) => {
     next = value;
@@ -331,33 +331,6 @@ test('a reported panic has its reason and its source line', () => {
   expect(failureOf({ panic: { reason: 'no entry', stack } })).toMatchObject({
     message: 'panicked: no entry',
     place: expect.stringMatching(/^\/src\/raft.go:12, on the line .*"timer"/),
-  });
-});
-
-describe('version 1', () => {
-  test('sends the released bytes', () => {
-    const { lines, reply } = scripted({ ...EMPTY, entries: noops(1) }, {}, 1);
-    reply({}, { type: 'message', from: 2, message: { type: 'ping' } });
-    expect(lines).toEqual([
-      '{"src":"sim","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1","n2","n3"],"voters":["n1","n2"],"electionTimeoutMinUs":150,"electionTimeoutMaxUs":300,"heartbeatUs":50,"durable":{"term":0,"votedFor":null,"snapshot":null,"entries":[{"term":1,"kind":"noop"}]}},"random":7}',
-      '{"src":"n2","dest":"n1","body":{"type":"ping"},"random":7}',
-    ]);
-  });
-
-  test("ignores a program's own fields, and takes an omitted vote for none", () => {
-    const { reply, view } = scripted(EMPTY, {}, 1);
-    const shown = { role: 'follower', term: 1, commitIndex: 0, votes: [] };
-    reply({ view: { ...shown, votedFor: 'n2' }, debug: {} });
-    const write = { type: 'saveHardState', term: 1, token: 9, why: 'new term' };
-    expect(reply({ effects: [write], view: shown })).toMatchObject([{ token: 1, votedFor: 0 }]);
-    expect(view()).toMatchObject({ term: 1, votedFor: 0 });
-  });
-
-  test.each([
-    [{ efects: [] }, 'efects: found an unknown field'],
-    [{ src: 'n1', dest: 'sim', body: { type: 'init_ok' } }, 'the unknown fields src, dest, body'],
-  ])('rejects %j, whose content would be lost', (value, words) => {
-    expect(() => scripted(EMPTY, {}, 1).reply(value)).toThrow(words);
   });
 });
 

@@ -10,7 +10,7 @@ import type {
 } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { thrownAt } from '../../sim/peer/thrown.ts';
-import { LineServer, type Channel, type Duties, type Protocol } from './server.ts';
+import { LineServer, type Channel, type Duties } from './server.ts';
 
 /**
  * The members of {@link Peer} that describe a Raft, such as `inputs`, `design`, `options`, `kinds`
@@ -18,17 +18,7 @@ import { LineServer, type Channel, type Duties, type Protocol } from './server.t
  */
 export type Declarations<M extends PeerMessage = PeerMessage> = Omit<
   Peer<unknown, M>,
-  | 'name'
-  | 'init'
-  | 'step'
-  | 'view'
-  | 'states'
-  | 'save'
-  | 'restore'
-  | 'messageKinds'
-  | 'messageKind'
-  | 'claimedVote'
-  | 'claimedMatch'
+  'name' | 'init' | 'step' | 'view' | 'states' | 'save' | 'restore'
 >;
 
 /** The inputs that need no answer. */
@@ -62,7 +52,6 @@ export interface LineOptions<M extends PeerMessage = PeerMessage> extends Declar
 export function linePeer<M extends PeerMessage, C extends Channel>(
   source: string,
   options: LineOptions<M> & { readonly name: string },
-  protocol: Protocol,
   open: (config: PeerConfig) => C,
 ): Peer<LineServer<C>, M> {
   const {
@@ -104,7 +93,7 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
     states: 'mutable',
     needs: [...new Set(['chance' as const, ...needs])],
     init(config, durable) {
-      const state = new LineServer(protocol, open(config), config);
+      const state = new LineServer(open(config), config);
       return resultOf(config, state, state.start(config, durable, dutiesOf(config)));
     },
     step: (config, state, input) =>

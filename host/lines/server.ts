@@ -8,7 +8,6 @@ import {
   type PeerConfig,
 } from '../../contract/index.ts';
 import type { PeerView } from '../../contract/view.ts';
-import * as firstVersion from './first-version.ts';
 import { inputLine, startLine } from './input.ts';
 import { Mirror } from './mirror.ts';
 import { panicError, ProgramError, shapeError, truncate } from './program-error.ts';
@@ -29,23 +28,6 @@ export interface Channel {
   stop(): void;
 }
 
-export interface Protocol {
-  startLine(config: PeerConfig, durable: Durable): string;
-  inputLine(config: PeerConfig, input: AnyInput, fields: string): string;
-  /** Converts a parsed reply. Throws ShapeError. */
-  readReply(value: unknown): Reply;
-  /**
-   * Recent replies that at most set timers, by their text. They make up half of the replies of a
-   * Raft that ticks, and need not be parsed again.
-   */
-  readonly idleReplies: Map<string, Reply>;
-}
-
-export const PROTOCOLS: { readonly 1: Protocol; readonly 2: Protocol } = {
-  1: { ...firstVersion, idleReplies: new Map() },
-  2: { startLine, inputLine, readReply: reply.read, idleReplies: new Map() },
-};
-
 /** What the host does in place of the program. `LineOptions` describes the members. */
 export interface Duties {
   readonly ignores: readonly string[];
@@ -56,17 +38,21 @@ export interface Duties {
 const MAX_IDLE_LENGTH = 128;
 const MAX_IDLE_REPLIES = 256;
 
+/**
+ * Recent replies that at most set timers, by their text. They make up half of the replies of a Raft
+ * that ticks, and need not be parsed again.
+ */
+const idleReplies = new Map<string, Reply>();
+
 const NO_EFFECTS: readonly Effect[] = [];
 
 /** The members are private, so that debuggers show no state but what the program reports. */
 export class LineServer<C extends Channel = Channel> {
-  readonly #protocol: Protocol;
   readonly #channel: C;
   readonly #mirror: Mirror;
   #sources: Reply['sources'];
 
-  constructor(protocol: Protocol, channel: C, config: PeerConfig) {
-    this.#protocol = protocol;
+  constructor(channel: C, config: PeerConfig) {
     this.#channel = channel;
     this.#mirror = new Mirror(config.peers.length);
   }
@@ -103,7 +89,7 @@ export class LineServer<C extends Channel = Channel> {
   start(config: PeerConfig, durable: Durable, duties: Duties): readonly Effect[] {
     const mirror = this.#mirror;
     mirror.start(durable);
-    const effects = this.#tell(config, null, this.#protocol.startLine(config, durable), duties);
+    const effects = this.#tell(config, null, startLine(config, durable), duties);
     return duties.tracksRequests ? mirror.requests.settle(config, null, effects, NONE) : effects;
   }
 
@@ -124,7 +110,7 @@ export class LineServer<C extends Channel = Channel> {
     const { deferred } = this.#mirror;
     return (
       deferred.defer(input, config.chance!) ??
-      this.#tell(config, input, this.#protocol.inputLine(config, input, deferred.take()), duties)
+      this.#tell(config, input, inputLine(config, input, deferred.take()), duties)
     );
   }
 
@@ -135,7 +121,7 @@ export class LineServer<C extends Channel = Channel> {
     { ticks }: Duties,
   ): readonly Effect[] {
     const text = this.#channel.ask(line);
-    const known = text.length > MAX_IDLE_LENGTH ? undefined : this.#protocol.idleReplies.get(text);
+    const known = text.length > MAX_IDLE_LENGTH ? undefined : idleReplies.get(text);
     const read = known ?? this.#read(text, line);
     let { effects = NO_EFFECTS }: { effects?: readonly Effect[] | undefined } = read;
     if (ticks && (input === null || isTick(input))) {
@@ -149,7 +135,7 @@ export class LineServer<C extends Channel = Channel> {
 
   #read(text: string, line: string): Reply {
     try {
-      const read = this.#protocol.readReply(this.#parse(text, line));
+      const read = reply.read(this.#parse(text, line));
       if (read.panic !== undefined) throw panicError(read, line, this.#channel.takeOutput());
       const { effects = NO_EFFECTS, view } = read;
       this.#mirror.follow(effects);
@@ -172,7 +158,6 @@ export class LineServer<C extends Channel = Channel> {
 
   #remember(text: string, read: Reply): void {
     if (read.effects?.some(({ type }) => type !== 'setTimer') === true) return;
-    const { idleReplies } = this.#protocol;
     if (idleReplies.size === MAX_IDLE_REPLIES) idleReplies.clear();
     idleReplies.set(text, read);
   }

@@ -222,7 +222,7 @@ export function record<F extends FieldShapes>(shapes: F): Shape<RecordOf<F>> {
   };
 }
 
-export function unknownField(name: string, known: readonly string[]): ShapeError {
+function unknownField(name: string, known: readonly string[]): ShapeError {
   return new ShapeError(name, 'an unknown field', expectedName(name, known));
 }
 

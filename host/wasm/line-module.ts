@@ -3,7 +3,7 @@ import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { linePeer, type LineOptions } from '../lines/line-peer.ts';
 import type { SavedMirror } from '../lines/mirror.ts';
 import { ProgramPool, type Program as Running } from '../lines/program-pool.ts';
-import { PROTOCOLS, LineServer, type Channel } from '../lines/server.ts';
+import { LineServer, type Channel } from '../lines/server.ts';
 import { Machine, type Image } from './machine.ts';
 import type { Program } from './module/program.ts';
 import { MachinePool, type PooledServer } from './servers.ts';
@@ -23,14 +23,14 @@ export function copyingPeer<M extends PeerMessage>(
   const machines = new MachinePool(program);
   const open = (tenant: PooledServer): TenantChannel => new TenantChannel(machines, tenant);
   return {
-    ...linePeer('wasmPeer', options, PROTOCOLS[2], (config) => open(machines.add(config))),
+    ...linePeer('wasmPeer', options, (config) => open(machines.add(config))),
     save: ({ channel, mirror }): Saved => ({
       image: machines.save(channel.tenant),
       mirror: mirror.save(),
     }),
     restore(config, saved) {
       const { image, mirror } = saved as Saved;
-      const server = new LineServer(PROTOCOLS[2], open(machines.add(config, image)), config);
+      const server = new LineServer(open(machines.add(config, image)), config);
       server.mirror.restore(mirror);
       return server;
     },
@@ -46,7 +46,7 @@ export function reusingPeer<M extends PeerMessage>(
   options: Options<M>,
 ): Peer<LineServer, M> {
   const programs = new ProgramPool(() => new RunningMachine(program), true);
-  return linePeer('wasmPeer', options, PROTOCOLS[2], ({ id }) => programs.open(id));
+  return linePeer('wasmPeer', options, ({ id }) => programs.open(id));
 }
 
 class TenantChannel implements Channel {

@@ -57,7 +57,7 @@ export function createModulePeer<M extends PeerMessage>(
   const { module: _, name = source.replace(/\.wasm$/, ''), fields, startsOver, ...rest } = options;
   const declarations = { ...rest, name };
   const program = loadProgram(source, bytes);
-  // A state is opaque to users, so all three kinds share the type that was released.
+  // A state is opaque to users, so all three kinds share one type.
   if (program.speaksLines) {
     const create = startsOver === true ? reusingPeer : copyingPeer;
     return create(program, declarations) as unknown as Peer<PooledServer, M>;

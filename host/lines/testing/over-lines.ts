@@ -10,18 +10,13 @@ import type {
   PeerView,
 } from '../../../contract/index.ts';
 import { linePeer, type LineOptions } from '../line-peer.ts';
-import { PROTOCOLS } from '../server.ts';
 
 // oxlint-disable-next-line typescript/no-explicit-any -- parsed JSON
 type Json = any;
 
 /** A peer whose servers answer with the functions that `start` returns. */
-export function answering(
-  start: () => (line: string) => string,
-  options: LineOptions = {},
-  version: 1 | 2 = 2,
-): Peer {
-  return linePeer('test', { name: 'lines', ...options }, PROTOCOLS[version], () => ({
+export function answering(start: () => (line: string) => string, options: LineOptions = {}): Peer {
+  return linePeer('test', { name: 'lines', ...options }, () => ({
     ask: start(),
     takeOutput: () => '',
     stop() {},
