@@ -66,7 +66,7 @@ describeWithGo('a library that is built on goroutines', () => {
   }
 
   test('passes through crashes and failed writes, and no file of its own changes', () => {
-    for (const options of [RUNS, { ...RUNS, runs: 30, scenario: 'adaptive-1' }]) {
+    for (const options of [RUNS, { ...RUNS, runs: 30, scenario: 'adaptive-5' }]) {
       const { failures, passed } = fuzz(peer, { ...options, without: [...without, LIVENESS] });
       expect(failures.map(({ violation }) => violation.message)).toEqual([]);
       expect(passed).toBe(options.runs);

@@ -64,7 +64,7 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
   nightlyTest('correct replies pass through crashes and failed writes', () => {
     // Nobody takes over if the leader fails permanently.
     const checks = { without: [...without, 'Liveness After Heal'] };
-    for (const options of [RUNS, { ...RUNS, runs: 30, scenario: 'adaptive-1' }]) {
+    for (const options of [RUNS, { ...RUNS, runs: 30, scenario: 'adaptive-5' }]) {
       const { failures } = fuzz(peer, { ...options, ...checks });
       expect(failures.map(({ violation }) => violation.message)).toEqual([]);
     }
@@ -83,7 +83,7 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
       property: 'Acknowledged Means Committed',
       code: 'early',
     });
-    const lines = locateConflict(recording)!.suspects!.map(({ source }) => source?.line);
+    const lines = locateConflict(recording)!.suspects.map(({ source }) => source?.line);
     expect(lines).toContain(lineOf('early'));
   });
 
@@ -91,7 +91,7 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
     const recording = failureOf('forgotten');
     expect(recording.violation).toMatchObject({ property: 'Calls Return', facts: { server: 1 } });
     const { suspects, waits } = conflictOf(recording)!;
-    expect(suspects![0]!.text).toMatch(/^n1 received .* as leader, and its call never returned/);
+    expect(suspects[0]!.text).toMatch(/^n1 received .* as leader, and its call never returned/);
     expect(waits).toContainEqual(expect.stringContaining(`primary.go:${lineOf('wait')}`));
   });
 
@@ -110,17 +110,6 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
   nightlyTest.each(['lost', 'early', 'forgotten'])('without the declaration, %s passes', (bug) => {
     const { schedule } = failureOf(bug);
     expect(runSchedule(withBug(silent, bug), schedule).violation).toBeNull();
-  });
-
-  test('the declaration does not change a run that was stored before these checks', () => {
-    const { schedule } = run(peer, { seed: 1, servers: 3, without });
-    const stored = { ...schedule, config: { ...schedule.config, checksVersion: 2 } };
-    for (const bug of ['', 'early', 'forgotten']) {
-      const options = { ...stored.config.options, bug };
-      const each = { ...stored, config: { ...stored.config, options } };
-      const { hash, violation } = runSchedule(peer, each);
-      expect([hash, violation]).toEqual([runSchedule(silent, each).hash, null]);
-    }
   });
 
   test("an error is reported with the library's message", () => {

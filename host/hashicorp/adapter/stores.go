@@ -230,7 +230,7 @@ type snapshotStore struct {
 
 // lastChanged has, by ID, the index of the last entry that the application got before a snapshot. Its
 // state is compared at that index. The Meta of a sim.Snapshot carries it to the disk and to followers.
-// Creating the map at each start would draw a random number, and so change stored runs.
+// It stays empty without an application.
 var lastChanged = map[string]uint64{}
 
 type snapshot struct {
@@ -255,7 +255,7 @@ func newSnapshotStore() *snapshotStore {
 
 // withChanged returns given with its entry of lastChanged at the start of its Meta.
 func withChanged(given sim.Snapshot) *sim.Snapshot {
-	if sim.BareSnapshots {
+	if sim.HasApplication {
 		given.Meta = append(binary.AppendUvarint(nil, lastChanged[snapshotID(given.Term, given.Index)]), given.Meta...)
 	}
 	return &given
@@ -263,7 +263,7 @@ func withChanged(given sim.Snapshot) *sim.Snapshot {
 
 // readChanged records what withChanged has added, and returns the rest of the Meta.
 func readChanged(given *sim.Snapshot) []byte {
-	if !sim.BareSnapshots {
+	if !sim.HasApplication {
 		return given.Meta
 	}
 	changed, size := binary.Uvarint(given.Meta)

@@ -66,11 +66,7 @@ func OpenApplication[Machine, Raft any](start func(Machine) Raft) Application {
 // HasApplication reports whether the peer runs an application. It is set before the server starts.
 var HasApplication bool
 
-// BareSnapshots is set if the Data of a Snapshot must hold only the application's bytes. It is false
-// without an application, and in runs that 0.7.0 stored.
-var BareSnapshots bool
-
-// shortReads is false in runs that 0.14.0 stored, and without the rule Short Reads.
+// shortReads is false without the rule Short Reads.
 var shortReads bool
 
 // SnapshotReader returns data as the stream from which an application restores its state. A Read

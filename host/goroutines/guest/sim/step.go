@@ -172,7 +172,7 @@ func load(r *reader) {
 	ElectionTimeout = time.Duration(r.number()) * time.Microsecond
 	MaxEntries, Verbose, pausesPerMille = int(r.number()), r.number() != 0, uint32(r.number())
 	reportsErrors, HasApplication = r.number() != 0, r.number() != 0
-	isBootstrapping, BareSnapshots, shortReads = r.number() != 0, r.number() != 0, r.number() != 0
+	isBootstrapping, shortReads = r.number() != 0, r.number() != 0
 	kinds, options = strings.Split(string(r.bytes()), "\n"), string(r.bytes())
 	state = State{Term: r.number(), Vote: ID(r.number()), Own: r.bytes()}
 	if r.number() != 0 {
