@@ -28,7 +28,7 @@ jobs:
           path: campaigns
           key: raft-sim-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: raft-sim-
-      - run: npx --no raft-sim fuzz --scenario adaptive-5 --since campaigns --time 2h
+      - run: npx --no raft-sim fuzz --since campaigns --time 2h
       # A violation fails the job, but must still be recorded for the next night.
       - if: always()
         uses: actions/cache/save@v5

@@ -17,7 +17,7 @@ jobs:
           node-version: 24
       - run: npm ci
       # A violation fails the report job below, which merges the shards.
-      - run: npx --no raft-sim fuzz --scenario adaptive-5 --seeds from:${{ github.sha }} --time 3m --shard ${{ matrix.part }}/4 --reporter console || true
+      - run: npx --no raft-sim fuzz --seeds from:${{ github.sha }} --time 3m --shard ${{ matrix.part }}/4 --reporter console || true
       - uses: actions/upload-artifact@v7
         with:
           name: results-${{ matrix.part }}

@@ -12,7 +12,7 @@ fuzz:
   parallel: 4
   script:
     # A violation fails the report job below, which merges the shards.
-    - npx --no raft-sim fuzz --scenario adaptive-5 --seeds from:$CI_COMMIT_SHA --time 3m --shard auto || true
+    - npx --no raft-sim fuzz --seeds from:$CI_COMMIT_SHA --time 3m --shard auto || true
   artifacts:
     paths: [results]
 
@@ -34,7 +34,7 @@ nightly:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   resource_group: raft-sim-campaigns
   script:
-    - npx --no raft-sim fuzz --scenario adaptive-5 --since campaigns --time 45m
+    - npx --no raft-sim fuzz --since campaigns --time 45m
   cache:
     key: raft-sim-campaigns
     when: always

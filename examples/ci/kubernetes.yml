@@ -29,7 +29,7 @@ spec:
           command:
             - sh
             - -c
-            - npx --no raft-sim fuzz --scenario adaptive-5 --seeds 1..10000000 --shard auto/16 --jobs 2 --results /results
+            - npx --no raft-sim fuzz --seeds 1..10000000 --shard auto/16 --jobs 2 --results /results
           resources:
             requests:
               cpu: '2'

@@ -10,5 +10,5 @@ SEEDS=${SEEDS:-1..10000000}
 mkdir -p results
 # If a machine fails, its shard resumes elsewhere. The merge below reports any violation.
 seq "$PARTS" | parallel --sshlogin "$NODES" --workdir "$PWD" --retries 3 \
-  "npx --no raft-sim fuzz --scenario adaptive-5 --seeds $SEEDS --shard {}/$PARTS --jobs 1 --reporter console" > results/parts.log || true
+  "npx --no raft-sim fuzz --seeds $SEEDS --shard {}/$PARTS --jobs 1 --reporter console" > results/parts.log || true
 npx --no raft-sim merge results

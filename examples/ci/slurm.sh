@@ -11,7 +11,7 @@ mkdir -p results
 # A killed shard resumes where it stopped when Slurm restarts the same command.
 array=$(sbatch --parsable --array="1-$PARTS" --cpus-per-task="$CPUS" --requeue --open-mode=append \
   --output='results/part-%a.log' \
-  --wrap "npx --no raft-sim fuzz --scenario adaptive-5 --seeds $SEEDS --shard auto --jobs $CPUS")
+  --wrap "npx --no raft-sim fuzz --seeds $SEEDS --shard auto --jobs $CPUS")
 # The id of the job may be followed by a semicolon and the name of its cluster.
 sbatch --parsable --dependency="afterany:${array%%;*}" --output=results/report.txt \
   --wrap 'npx --no raft-sim merge results --reporter console --reporter junit=results/report.xml'

@@ -9,8 +9,5 @@ import doubleVote from '../double-vote.ts';
 const peerModule = fileURLToPath(new URL('../double-vote.ts', import.meta.url));
 
 test('is safe, whatever happens', async () => {
-  await fc.assert(
-    fc.property(runs(doubleVote, { scenario: 'adaptive-5', peerModule }), expectSafe),
-    { seed: 1 },
-  );
+  await fc.assert(fc.property(runs(doubleVote, { peerModule }), expectSafe), { seed: 1 });
 });

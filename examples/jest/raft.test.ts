@@ -8,7 +8,7 @@ import { raft } from 'raft-sim/raft';
 expect.extend(safetyMatchers);
 
 test('is safe, and recovers, whatever happens', async () => {
-  await fc.assert(fc.property(runs(raft, { scenario: 'adaptive-5' }), expectSafe), {
+  await fc.assert(fc.property(runs(raft), expectSafe), {
     numRuns: 200,
   });
 });

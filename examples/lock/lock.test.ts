@@ -7,7 +7,7 @@ import { Cluster } from 'raft-sim/testing';
 import peer from './peer.ts';
 
 void test('the model accepts every answer, and no token is granted twice', async () => {
-  const property = fc.property(runs(peer, { scenario: 'adaptive-5' }), (run) => {
+  const property = fc.property(runs(peer), (run) => {
     expectSafe(run);
     const grants = run.history.filter(({ input, output }) => input.f === 'acquire' && output);
     assert.equal(new Set(grants.map(({ output }) => output)).size, grants.length);

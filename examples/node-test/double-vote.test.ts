@@ -10,7 +10,7 @@ const peerModule = fileURLToPath(new URL('../double-vote.ts', import.meta.url));
 
 void test('is safe, whatever happens', async () => {
   await fc.assert(
-    fc.property(runs(doubleVote, { scenario: 'adaptive-5', peerModule }), expectSafe),
+    fc.property(runs(doubleVote, { peerModule }), expectSafe),
     // Otherwise the counterexample is only in the error's cause, which some reporters omit.
     { seed: 1, includeErrorInReport: true },
   );

@@ -5,7 +5,7 @@ import { expectSafe, runs } from 'raft-sim/property';
 import { raft } from 'raft-sim/raft';
 
 void test('is safe, and recovers, whatever happens', async () => {
-  await fc.assert(fc.property(runs(raft, { scenario: 'adaptive-5' }), expectSafe), {
+  await fc.assert(fc.property(runs(raft), expectSafe), {
     numRuns: 200,
     includeErrorInReport: true,
   });

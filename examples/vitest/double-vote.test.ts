@@ -14,10 +14,7 @@ const TIMEOUT_MS = 120_000;
 test(
   'is safe, whatever happens',
   async () => {
-    await fc.assert(
-      fc.property(runs(doubleVote, { scenario: 'adaptive-5', peerModule }), expectSafe),
-      { seed: 1 },
-    );
+    await fc.assert(fc.property(runs(doubleVote, { peerModule }), expectSafe), { seed: 1 });
   },
   TIMEOUT_MS,
 );

@@ -10,7 +10,7 @@ const TIMEOUT_MS = 120_000;
 test(
   'is safe, and recovers, whatever happens',
   async () => {
-    await fc.assert(fc.property(runs(raft, { scenario: 'adaptive-5' }), expectSafe), {
+    await fc.assert(fc.property(runs(raft), expectSafe), {
       numRuns: 200,
     });
   },
