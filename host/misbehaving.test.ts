@@ -1,4 +1,4 @@
-/** Guests that throw or use what a realm lacks get a clear error with its line, in both engines. */
+/** Guests that throw or use what a realm lacks get a clear error with its line. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -15,7 +15,7 @@ hideWarnings('RAFT_SIM_STORES_NOTHING');
 const folder = temporaryFolder();
 
 /** Returns the result of a run in which a guest timer executes `code`, which is on line 3. */
-async function outcome(engine: 'node' | 'quickjs', name: string, code: string): Promise<string> {
+async function outcome(name: string, code: string): Promise<string> {
   const entry = join(folder, `${name}.js`);
   const text = `export default () => {
   setTimeout(() => {
@@ -24,7 +24,7 @@ async function outcome(engine: 'node' | 'quickjs', name: string, code: string): 
   return { receive() {}, propose: () => false, show: () => ({ role: 'follower', term: 0 }) };
 };`;
   writeFileSync(entry, text);
-  const peer = await hostRaft({ entry, engine });
+  const peer = await hostRaft({ entry });
   const config = {
     ...CALM_CONFIG,
     peers: 3,
@@ -35,7 +35,7 @@ async function outcome(engine: 'node' | 'quickjs', name: string, code: string): 
   return runSchedule(peer, { scenario: 'calm', seed, config, faults: [] }).violation?.message ?? '';
 }
 
-const BOTH: readonly (readonly [name: string, code: string, words: string])[] = [
+const MISTAKES: readonly (readonly [name: string, code: string, words: string])[] = [
   ['throws', "throw new TypeError('no such entry');", 'TypeError: no such entry'],
   ['throws a text', "throw 'no such entry';", 'Error: no such entry'],
   ['leaves a rejection behind', "Promise.reject(new Error('late'));", 'Error: late'],
@@ -49,9 +49,9 @@ const BOTH: readonly (readonly [name: string, code: string, words: string])[] = 
   ['misspells a name', 'fetsh();', 'ReferenceError: fetsh is not defined'],
 ];
 
-describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
-  ciTest.each(leading(BOTH, 2, 6))('%s', async (name, code, words) => {
-    const told = await outcome(engine, name.replaceAll(' ', '-'), code);
+describe('a guest that', () => {
+  ciTest.each(leading(MISTAKES, 2, 6))('%s', async (name, code, words) => {
+    const told = await outcome(name.replaceAll(' ', '-'), code);
     expect(told).toContain(words);
     if (!name.includes('text')) expect(told).toMatch(/, at .*\.js:3:\d+$/);
   });
@@ -59,7 +59,7 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
   ciTest.each(['new WeakRef({});', "try { fetch('/'); } catch {}", 'process.memoryUsage();'])(
     'runs %s causes a usage error',
     async (code) => {
-      await expect(outcome(engine, 'lacks', code)).rejects.toMatchObject({
+      await expect(outcome('lacks', code)).rejects.toMatchObject({
         code: 'E_USAGE',
         source: expect.stringMatching(/lacks\.js:3$/),
       });
@@ -69,7 +69,7 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
   nightlyTest.each(['strictEqual({}, 1)', 'rejects(async () => 1)'])(
     'fails assert.%s',
     async (call) => {
-      const told = await outcome(engine, 'asserts', `require('node:assert').${call};`);
+      const told = await outcome('asserts', `require('node:assert').${call};`);
       expect(told).toMatch(/AssertionError: [^]*, at .*asserts\.js:3:\d+$/);
     },
   );
@@ -77,10 +77,10 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
   ciTest('reads the clock gets virtual time in UTC', async () => {
     const date = 'new Date(); const at = d.getTime() + d.getHours() + d.getTimezoneOffset()';
     const code = `const d = ${date}; if (at !== 10 || Date.now() !== 10 || process.hrtime()[1] !== 1e7) throw d;`;
-    expect(await outcome(engine, 'clock', code)).toBe('');
+    expect(await outcome('clock', code)).toBe('');
     const midnight =
       'if (new Date(2020, 1, 1).toISOString() !== "2020-02-01T00:00:00.000Z") throw 1;';
-    expect(await outcome(engine, 'midnight', midnight)).toBe('');
+    expect(await outcome('midnight', midnight)).toBe('');
   });
 
   test.each([
@@ -92,13 +92,14 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
       entry,
       `import * as all from '${name}';\nexport default () => all.${member}();\n`,
     );
-    await expect(hostRaft({ entry, engine })).rejects.toThrow(
+    await expect(hostRaft({ entry })).rejects.toThrow(
       /the class uses (?:`fs.open`.*`files: |`net.connect`.* Sockets are not simulated: ).*`stubs: /,
     );
   });
 });
 
-ciTest('QuickJS interrupts an infinite step at the same event each time', async () => {
-  const told = await outcome('quickjs', 'loops', 'for (;;);');
-  expect(told).toContain('still running after millions of operations in one step');
+ciTest('a guest that uses `store` runs its ticks before its microtasks', async () => {
+  const code =
+    'let isFirst = true; queueMicrotask(() => { isFirst = false; }); process.nextTick(() => { throw new Error(`first: ${isFirst}`); });';
+  expect(await outcome('ticks', code)).toContain('first: true');
 });

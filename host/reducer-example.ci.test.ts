@@ -15,7 +15,7 @@ async function violatedBy(
 ): Promise<string | null> {
   const peer = await hostEdited(temporaryFolder(), FILES, edits, { acknowledges: 'committed' });
   for (let seed = 1; seed <= seeds; seed++) {
-    const { verdict, violation } = run(peer, { scenario: 'adaptive-4', seed, servers });
+    const { verdict, violation } = run(peer, { seed, servers });
     if (verdict !== 'pass') return violation?.property ?? verdict;
   }
   return null;

@@ -54,9 +54,6 @@ describe.each([
       `main.js:${argument + 2}: the stub for 'wire' lacks \`abort\``,
     );
     expect(() => run({ argument })).toThrow(expect.objectContaining({ code: 'E_USAGE', message }));
-    expect(() => run({ argument, checksVersion: 6 })).toThrow(
-      expect.objectContaining({ name: 'TypeError' }),
-    );
     expect(run({ argument: USES.length + TESTS.length + argument })).toBe('TypeError');
   });
 

@@ -15,7 +15,7 @@ async function evaluate(commonJs: string, body: string): Promise<unknown> {
   writeFileSync(entry, `${imports} export default () => { ${body} }`);
   const exports = {} as { boot(): unknown };
   const define = (factory: (exports: object) => void): void => factory(exports);
-  const raftSim = { define, hasBehaviour: () => true, watchModule: () => undefined };
+  const raftSim = { define, watchModule: () => undefined };
   runInNewContext((await bundleGuest(entry, {})).guest.text, { raftSim });
   return exports.boot();
 }

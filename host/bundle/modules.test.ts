@@ -18,23 +18,19 @@ test.each([
   expect(await inRealm(expression)).toEqual(new Function(`return ${expression}`)());
 });
 
-ciTest(
-  'a run that 0.6.0 has stored keeps its order of callbacks, and an installed package',
-  async () => {
-    const run = await evaluator({
-      'sim/main.cjs': `const events = require('events'), said = [require('util').isInstalled === true];
+ciTest('callbacks come in the order of Node, and an installed `util` is not used', async () => {
+  const run = await evaluator({
+    'sim/main.cjs': `const events = require('events'), said = [require('util').isInstalled === true];
       const emitter = new events();
       events.once(emitter, 'x').then(() => said.push('once'));
       emitter.emit('x');
       Promise.resolve().then(() => said.push('promise'));
       new (require('stream').PassThrough)().on('close', () => said.push('close')).resume().end();
       exports.value = new Promise((done) => setTimeout(done, 1, said));`,
-      'node_modules/util/index.js': 'exports.isInstalled = true;',
-    });
-    expect(run({ checksVersion: 3 })).toEqual([true, 'once', 'promise']);
-    expect(run()).toEqual([false, 'close', 'promise', 'once']);
-  },
-);
+    'node_modules/util/index.js': 'exports.isInstalled = true;',
+  });
+  expect(run()).toEqual([false, 'close', 'promise', 'once']);
+});
 
 test('`perf_hooks` has the virtual clock', async () => {
   const now =
@@ -55,10 +51,12 @@ ciTest('the random values of `crypto` depend on the seed alone', async () => {
   expect(other).not.toEqual(first);
 });
 
-test('a package that only tries to load a module keeps its fallback', async () => {
-  const tries =
-    "(() => { try { return typeof require('crypto'); } catch { return 'fallback'; } })()";
-  expect(await inRealm(tries)).toBe('fallback');
+test.each([
+  ['crypto', 'object'],
+  ['net', 'fallback'],
+])('code that tries to load %s gets the %s', async (name, result) => {
+  const tries = `(() => { try { return typeof require('${name}'); } catch { return 'fallback'; } })()`;
+  expect(await inRealm(tries)).toBe(result);
 });
 
 describe('a module that a realm lacks', () => {

@@ -27,8 +27,8 @@ export class ShownConfiguration {
   }
 
   /**
-   * Returns undefined unless the member has the documented shape, because released adapters may use its
-   * name for anything. A list that it leaves out is taken from the log.
+   * Returns undefined unless the member has the documented shape, because `show` may also return fields
+   * of the class's own. A list that it leaves out is taken from the log.
    */
   parse({ configuration }: ClassShown): Configuration | undefined {
     const { logged } = this;

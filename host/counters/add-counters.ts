@@ -121,7 +121,7 @@ function withCounters(bundle: CountableBundle, frame: Frame): CountedBundle {
     const lines = mapped.get(file);
     return all.concat(findUnreferenced(shown(file), text, (line) => lines?.has(line) === true));
   }, bundled);
-  // Stored results name their code by this id, and those of 0.6.0 know no implicit arms.
+  // Stored results name their code by this id. The implicit arms follow from the other blocks.
   const outline = blocks
     .filter(({ kind }) => kind !== 'implicit')
     .map(({ kind, name, file, lines }) => [kind, name, basename(file), lines]);

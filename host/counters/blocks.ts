@@ -48,7 +48,7 @@ export class BlockFinder {
   /** The number of `await` and `yield` expressions seen in the current function. */
   private waits = 0;
   private readonly decisions = new Map<Node, CodeBlock['decision']>();
-  /** Each adds an implicit arm. These come last, so that the other blocks keep the indices of 0.6.0. */
+  /** Each adds an implicit arm. These come last, because stored results that lack them refer to the other blocks by index. */
   private readonly implicitArms: (() => void)[] = [];
 
   /** `originOf` returns null for code that gets no counters. */

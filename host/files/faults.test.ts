@@ -45,15 +45,14 @@ test('a sync covers only the writes and names from before it began', () => {
   call({ op: 'mkdir', path: '/d' });
   sync(began);
   call({ op: 'fsync', fd: 4 }, began);
-  expect(outcomes('none')).toEqual(new Set(['ab', 'ab_', 'abc']));
+  expect(outcomes('overwritten')).toEqual(new Set(['ab', 'ab_', 'abc']));
   expect(volume.unsyncedNames).toHaveLength(1);
 });
 
-test('overwritten sectors survive in any order, except in stored runs', () => {
+test('overwritten sectors survive in any order', () => {
   const { write, outcomes } = fileWith('a'.repeat(1_024));
   write('b'.repeat(1_024), 0);
   expect(outcomes('overwritten')).toEqual(new Set(['a', 'b', 'ab', 'ba']));
-  expect(outcomes('none')).not.toContain('ab');
 });
 
 test('an append has holes only if all sectors are reordered', () => {
@@ -107,7 +106,6 @@ describe('the sectors that later ones overtake', () => {
   // A pair is the position and the length of a write, and a number is a truncation.
   test.each([
     [2_048, [[1_000, 100]], 'overwritten', ['1024-1536', '512-1024']],
-    [2_048, [[1_000, 100]], 'none', []],
     [2_048, [[512, 512]], 'all', []],
     [512, [[500, 100]], 'overwritten', ['0-512', '512-600']],
     [512, [[500, 100]], 'all', ['0-512', '512-1024']],

@@ -21,9 +21,9 @@ import type { File, Volume } from './volume.ts';
 
 /**
  * Which unsynced sectors of a file reach the disk in any order. With `overwritten`, the file grows only
- * as far as its new data is complete. Stored runs may have `none`.
+ * as far as its new data is complete.
  */
-export type Reordering = 'none' | 'overwritten' | 'all';
+export type Reordering = 'overwritten' | 'all';
 
 type Range = readonly [start: number, end: number];
 
@@ -31,11 +31,7 @@ type Range = readonly [start: number, end: number];
  * Draws an outcome from a 32-bit word, without changing the volume. Any prefix of the names and of
  * each file can survive, but the outcomes that most often break storage code are the most likely.
  */
-export function drawPowerLoss(
-  volume: Volume,
-  word: number,
-  reordering: Reordering = 'none',
-): PowerLoss {
+export function drawPowerLoss(volume: Volume, word: number, reordering: Reordering): PowerLoss {
   const draw = (count: number): number => below((word = another(word)), count);
   const style = (['everything', 'data', 'tear', 'any'] as const)[draw(4)]!;
   const pending = volume.unsyncedNames.length;
@@ -66,7 +62,6 @@ function drawStale(
   reordering: Reordering,
   draw: (count: number) => number,
 ): Range[] {
-  if (reordering === 'none') return [];
   const dirty = new Set<number>();
   let { size } = durable;
   let overwrites = false;

@@ -55,7 +55,7 @@ function outcomes(...commands: string[]): string[] {
   const journal = journalOf(...commands);
   const volume = new Volume(journal);
   const found = Array.from({ length: 600 }, (_, word) =>
-    after(journal, drawPowerLoss(volume, word)),
+    after(journal, drawPowerLoss(volume, word, 'overwritten')),
   );
   return [...new Set(found)].sort();
 }
@@ -153,7 +153,9 @@ describe('a power loss', () => {
 
   test('tears an overwrite only between sectors', () => {
     const found = outcomes(`osync /a ${'o'.repeat(1100)}`, `write /a ${'N'.repeat(600)} 500`);
-    expect(found.map((text) => text.replaceAll(/[^N]/g, '').length)).toEqual([600, 524, 12, 0]);
+    // The write has 12, 512 and 76 bytes in its three sectors, and any of these may survive.
+    const kept = found.map((text) => text.replaceAll(/[^N]/g, '').length);
+    expect(kept.toSorted((a, b) => a - b)).toEqual([0, 12, 76, 88, 512, 524, 588, 600]);
   });
 
   test('makes what it keeps durable', () => {
@@ -202,14 +204,14 @@ ciTest('any outcome fits any volume, and simplifies to the one that loses nothin
     .map((commands) => journalOf(...commands));
   fc.assert(
     fc.property(journals, journals, fc.integer(), (journal, other, word) => {
-      let loss = drawPowerLoss(new Volume(other), word);
+      let loss = drawPowerLoss(new Volume(other), word, 'overwritten');
       for (let steps = 0; Object.keys(loss).length > 0; steps++) {
         expect(steps).toBeLessThan(100);
         const volume = new Volume(journal);
         volume.apply({ op: 'power', loss });
         const isUnchanged = volume.damage.length === 0;
         if (isUnchanged) expect(textOf(volume)).toBe(textOf(new Volume(journal)));
-        expect(drawPowerLoss(volume, word)).toEqual({});
+        expect(drawPowerLoss(volume, word, 'overwritten')).toEqual({});
         loss = simplerPowerLosses(loss).at(-1)!;
       }
       expect(after(journal, loss)).toBe(textOf(new Volume(journal)));

@@ -28,7 +28,7 @@ export function isBox(value: unknown): value is object {
   return false;
 }
 
-/** A Buffer arrived as its JSON up to 0.6.0, so classes of that time read these members. */
+/** A transport of JSON delivers a Buffer as these members, so a class that was written for one reads them. */
 const JSON_FORM = {
   type: { value: 'Buffer', writable: true, configurable: true },
   data: {

@@ -77,16 +77,13 @@ export class EventLoop {
   /** Passes an error to the listeners of a program's `process`, and returns whether it has any. */
   handleUncaught: ((error: unknown, isRejection: boolean) => boolean) | undefined;
   private readonly port: Port;
-  private readonly followsNode: boolean;
   private readonly timers = new Map<number, Timer>();
   private lastId = 0;
   private readonly immediates = new Map<object, () => unknown>();
   private ticks: (() => unknown)[] = [];
 
-  /** Unless `followsNode`, a tick is a microtask and a delay has no limit, as they were released. */
-  constructor(port: Port, followsNode: boolean) {
+  constructor(port: Port) {
     this.port = port;
-    this.followsNode = followsNode;
   }
 
   /** Runs guest code, and reports an exception to the host. */
@@ -123,7 +120,7 @@ export class EventLoop {
     refuseInGetter();
     requireCallback(run);
     const wanted = Math.max(1, Math.floor(Number(delay) || 0));
-    const ms = this.followsNode && wanted > MAX_DELAY_MS ? 1 : wanted;
+    const ms = wanted > MAX_DELAY_MS ? 1 : wanted;
     const id = ++this.lastId;
     const timer = { run, args, ms, kind, isCleared: false };
     this.start(id, timer);
@@ -174,7 +171,7 @@ export class EventLoop {
     for (const [handle, run] of Array.from(this.immediates)) {
       if (!this.immediates.delete(handle)) continue;
       this.attempt(run);
-      if (this.followsNode) this.drain();
+      this.drain();
     }
   }
 
@@ -190,8 +187,7 @@ export class EventLoop {
     const { tasks } = origins;
     const token = tasks?.attached();
     const run = tasks === undefined ? given : (): unknown => (tasks.resumed(token), given());
-    if (this.followsNode) this.ticks.push(run);
-    else this.queueMicrotask(run);
+    this.ticks.push(run);
   }
 
   /** Runs what follows a callback: all ticks, then all microtasks, until neither is left. */

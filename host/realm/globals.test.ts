@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { createProcess, type Identity } from './globals.ts';
 
-const simulated = (identity: Identity | null) =>
+const simulated = (identity: Identity) =>
   createProcess(
     () => 0,
     () => {},
@@ -31,10 +31,4 @@ test('a package may copy and replace the id and the platform', () => {
   const server = simulated({ pid: 7, end() {} });
   expect({ ...server }).toMatchObject({ pid: 7, platform: 'linux' });
   for (const pid of [8, 9]) expect(Object.assign(server, { pid }).pid).toBe(pid);
-});
-
-test('a stored run without process ids keeps its behaviour', () => {
-  const server = simulated(null);
-  expect([server.pid, server.platform]).toEqual([1, '']);
-  expect(() => server.kill(8, 0)).toThrow('process.kill was called');
 });

@@ -49,7 +49,7 @@ export interface Identity {
 
 /**
  * Creates the subset of Node's `process` that a simulated server can have. `soon` schedules a
- * microtask. `identity` returns null in stored runs whose processes had no ids.
+ * microtask. `identity` returns null while no server is current.
  */
 export function createProcess(
   nowMs: () => number,
@@ -82,6 +82,7 @@ export function createProcess(
     argv: ['/node', '/raft-sim'],
     execArgv: [],
     arch: 'x64',
+    platform: 'linux',
     title: 'node',
     version: '',
     versions: {},
@@ -102,11 +103,12 @@ export function createProcess(
     abort: ending('abort'),
     kill,
   };
-  const varying = { pid: () => identity()?.pid ?? 1, platform: () => (identity() ? 'linux' : '') };
-  for (const [name, get] of Object.entries(varying)) {
-    const set = (value: unknown): unknown =>
-      Object.defineProperty(process, name, { value, writable: true });
-    Object.defineProperty(process, name, { get, set, enumerable: true, configurable: true });
-  }
-  return process;
+  return Object.defineProperty(process, 'pid', {
+    get: () => identity()?.pid ?? 1,
+    set(value: unknown) {
+      Object.defineProperty(process, 'pid', { value, writable: true });
+    },
+    enumerable: true,
+    configurable: true,
+  });
 }
