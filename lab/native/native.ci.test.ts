@@ -13,7 +13,6 @@ import {
   NO_EXPLANATION,
   runTest,
   testCommand,
-  withStoredSelects,
   type PrintedLine,
   type TestBuild,
 } from './index.ts';
@@ -163,7 +162,6 @@ describeWithGo("a directory's own tests", () => {
       let seed = 1n;
       while (seed < 30n && (await runTest(build, name, seed)).outcome !== 'failed') seed++;
       expect(seed).toBeLessThan(30n);
-      expect((await runTest({ ...build, scheduler: 3 }, name, seed)).outcome).toBe('passed');
     },
   );
 
@@ -225,9 +223,8 @@ describeWithGo("a directory's own tests", () => {
     expect(await runTest(build, name, 1n)).toMatchObject({ outcome: 'not-runnable', reason });
   });
 
-  test('a sync takes time, except under the scheduler of stored runs', async () => {
+  test('a sync takes time', async () => {
     expect((await runTest(build, 'TestSyncs', 1n)).outcome).toBe('passed');
-    expect((await runTest({ ...build, scheduler: 2 }, 'TestSyncs', 1n)).outcome).toBe('failed');
   });
 
   test("gob's shortcuts have the bytes and the cost of plain gob, and keep no memory", async () => {
@@ -239,20 +236,9 @@ describeWithGo("a directory's own tests", () => {
     await printsOf(codec, 'TestEncodesUnexportedField');
   });
 
-  test('a select ignores the addresses of its timers, unless an older stored run needs them', async () => {
-    const [name, seed] = ['TestSelectsAfterCollection', 1n];
+  test('a select ignores the addresses of its timers', async () => {
     const selects = await buildTests('lab/native/testing/selects');
-    const former = await runTest({ ...selects, selectsByAddress: true }, name, seed);
-    const present = await runTest(selects, name, seed);
-    expect([former.outcome, present.outcome]).toEqual(['failed', 'passed']);
-    for (const [{ hash }, repeated] of [
-      [former, former],
-      [present, present],
-      [{ hash: 'neither' }, present],
-    ]) {
-      const stored = await withStoredSelects(selects, { test: name, seed, hash });
-      expect((await runTest(stored, name, seed)).hash).toBe(repeated.hash);
-    }
+    expect((await runTest(selects, 'TestSelectsAfterCollection', 1n)).outcome).toBe('passed');
   });
 
   describe('a failure is explained', () => {
@@ -278,8 +264,6 @@ describeWithGo("a directory's own tests", () => {
       expect(run.failure).toMatchObject({ kind: 'deadlock', site });
       expect(run.failure.details[0]).toContain(words.replace('SITE', site));
       expect(run.virtualUs).toBeLessThan(40e6);
-      const stored = await runTest({ ...echo, scheduler: 4 }, name, 1n, { timeoutMs: 60_000 });
-      expect(stored.virtualUs).toBeGreaterThanOrEqual(60e6);
     });
 
     test('by the holder of the lock, if the test only awaits a goroutine of its own', async () => {
@@ -433,15 +417,12 @@ describeWithGo("a directory's own tests", () => {
   nightlyTest('stalls find a rare bug, and do not fail correct code', async () => {
     const service = await buildTests(SERVICE);
     expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
-    // Raise SCHEDULER_VERSION if this changes, since stored failures then replay differently.
+    // A stored failure holds only its seed, so this must change only on purpose.
     // A run also depends on the release of Go, which a stored failure therefore names.
     const expected = service.toolchain.startsWith('go1.27')
       ? 'e32fce16df12923e'
       : '1aba660356107e32';
-    for (const scheduler of [2, 3, 4, 5]) {
-      const { hash } = await runTest({ ...service, scheduler }, 'TestAlwaysPasses', 1n);
-      expect(hash).toBe(expected);
-    }
+    expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe(expected);
     const sites = new Set<string>();
     for (let seed = 1n; seed <= sized({ check: 40, nightly: 2000 }); seed++) {
       expect((await runTest(service, 'TestAlwaysPasses', seed)).outcome).toBe('passed');

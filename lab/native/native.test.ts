@@ -4,12 +4,11 @@ import { policyOf } from './policy.ts';
 import { RunReader } from './records.ts';
 import type { PrintedLine, TestBuild } from './types.ts';
 
-const COURSE = { isCourse: true, scheduler: 4 };
-const OTHER = { isCourse: false, scheduler: 4 };
-const suiteOf = (...courseTests) => ({ scheduler: 4, courseTests });
+const [COURSE, OTHER] = [true, false];
+const suiteOf = (...courseTests) => ({ courseTests });
 
 const BUILD: TestBuild = {
-  ...COURSE,
+  isCourse: true,
   binary: '',
   directory: '/src/raft',
   toolchain: 'go1.26.3',
@@ -96,7 +95,7 @@ describe('the output of a run', () => {
   test('a missed limit on speed is no verdict', () => {
     const slow = record('log', '3', 'Operations completed too slowly') + record('fail', '', '3');
     expect(verdictOf(slow)).toMatchObject({ outcome: 'unfinished' });
-    const reader = new RunReader({ ...BUILD, ...OTHER }, 'TestA');
+    const reader = new RunReader({ ...BUILD, isCourse: false }, 'TestA');
     reader.read(slow);
     expect(reader.finish(null, false).outcome).toBe('failed');
   });
@@ -138,9 +137,12 @@ describe('scheduling points', () => {
   test.each([
     [
       'n.Store(n.Load() + 1)',
-      /Point\(\d+\); { _value := n.Load\(\) \+ 1; \S+LatePoint\(\d+\); n.Store\(_value\) }/,
+      /Point\(\d+\); { _value := n.Load\(\) \+ 1; \S+Point\(\d+\); n.Store\(_value\) }/,
     ],
-    ['atomic.StoreInt32(&n, atomic.LoadInt32(&n)+1)', /LatePoint.*StoreInt32\(&n, _value\) }/],
+    [
+      'atomic.StoreInt32(&n, atomic.LoadInt32(&n)+1)',
+      /_value :=.*Point.*StoreInt32\(&n, _value\) }/,
+    ],
     ['n.Store(1 << n.Load())', /; n.Store\(1 << n.Load\(\)\)/],
     ['m.Store(1, n.Load())', /; m.Store\(1, n.Load\(\)\)/],
   ])('may separate the load and the store of %s', (statement, expected) => {
@@ -154,10 +156,9 @@ describe('scheduling points', () => {
     ['raft', 'latest.go', '', COURSE],
     ['raft', 'own_test.go', '// ts.Add(1)\n', COURSE],
     ['labgob', 'labgob.go', '', OTHER],
-  ])("stall a user's %s/%s, except in a stored run", (name, file, more, setting) => {
+  ])("stall a user's %s/%s", (name, file, more, isCourse) => {
     const own = text.replace('raft', name) + more;
-    expect(instrument(own, file, setting)).toContain('Point(');
-    expect(instrument(own, file, { ...setting, scheduler: 3 })).not.toContain('Point(');
+    expect(instrument(own, file, isCourse)).toContain('Point(');
   });
 
   test('end at a method named Kill only in the course', () => {
@@ -185,7 +186,7 @@ describe('scheduling points', () => {
       'Think(',
     ]);
     for (const isCourse of [true, false]) {
-      expect(instrument(text, 'own_test.go', { ...COURSE, isCourse })).toContain('.TestPoint(');
+      expect(instrument(text, 'own_test.go', isCourse)).toContain('.Point(');
     }
   });
 });

@@ -6,7 +6,6 @@ import {
   printedFrames,
   type GoFrame,
 } from '../../lib/node/go-stacks.ts';
-import { followsCourse } from './course.ts';
 import {
   describeBlocked,
   explainHang,
@@ -122,7 +121,7 @@ export class RunReader {
     const failure = this.isPanicking ? (panic ?? this.failure) : (this.failure ?? panic);
     if (failure?.kind === 'panic' && IMITATION.test(failure.message))
       return { outcome: 'not-runnable', reason: `it needs a real socket, at ${failure.site}` };
-    if (followsCourse(this.build) && failure?.kind === 'assertion' && SPEED.test(failure.message)) {
+    if (this.build.isCourse && failure?.kind === 'assertion' && SPEED.test(failure.message)) {
       const reason = `${failure.site} measures speed, which only go test can check: ${failure.message}`;
       return { outcome: 'unfinished', reason };
     }

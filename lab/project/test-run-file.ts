@@ -10,7 +10,7 @@ import { bool, hash, int, text } from '../../sim/schedule/file/fields.ts';
 import { scheduleFileSchema } from '../../sim/schedule/file/schema.ts';
 import { TEST_RUN_FORMAT } from '../../project/files/lab-formats.ts';
 
-export const TEST_RUN_VERSION = 1;
+export const TEST_RUN_VERSION = 2;
 
 /** A Go identifier. It becomes part of file names and of commands. */
 export const testName = z.custom<string>(
@@ -22,8 +22,8 @@ export const testName = z.custom<string>(
 export const runConditions = {
   /** Such as `go1.26.3`. */
   toolchain: text(100),
-  /** The version of the seeded scheduler. */
-  scheduler: int(1, 1_000_000),
+  /** Files and journals up to 0.15.0 hold the version of their scheduler. It has no effect. */
+  scheduler: int(1, 1_000_000).optional(),
   race: bool,
 };
 

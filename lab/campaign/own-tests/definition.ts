@@ -1,4 +1,6 @@
 /** The `own-tests` campaign kind: its stored form, how runs and shards add up, and its failures. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { z } from 'zod';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { originOf } from '../../../project/config/under-test.ts';
@@ -43,8 +45,8 @@ export const OWN_TESTS = { name: 'go test' };
 export interface OwnTestsRequest extends Omit<LabSpec, 'without'> {
   /** Such as `go1.26.3`. */
   readonly toolchain: string;
-  /** The version of the seeded scheduler. */
-  readonly scheduler: number;
+  /** See {@link runConditions}. */
+  readonly scheduler?: number | undefined;
   readonly race: boolean;
   /** Null: no limit. */
   readonly timeMs: number | null;
@@ -190,9 +192,9 @@ export const ownTestsKind: CampaignKind<
     return addStates(request, sum, { ...more, found });
   },
   // A group holds its whole report, so no run is repeated.
-  async restore({ request, state }, host) {
+  async restore({ request, state, earlierRelease }, host) {
     const failures = await triageAll(state.found, host, (group) =>
-      saveFailure(request, group, group.directory ?? '.'),
+      saveFailure(request, group, group.directory ?? '.', earlierRelease),
     );
     const furtherFailures = sumOfTests(state).failed - failures.length;
     return {
@@ -263,26 +265,31 @@ export function noRunsOf(test: string): TestTotals {
   return { test, passed: 0, failed: 0, skipped: 0, unfinished: 0, skipReason: '', notRunnable: 0 };
 }
 
-/** Writes the file of a group's first run to `directory`. */
+/**
+ * Writes the file of a group's first run to `directory`. If an `earlierRelease` ran it, the file keeps that version,
+ * because its seed may give another run today.
+ */
 export function saveFailure(
-  { toolchain, scheduler, race }: OwnTestsRequest,
+  { toolchain, race }: OwnTestsRequest,
   group: FailureGroup,
   directory: string,
+  earlierRelease?: string,
 ): TestFailureReport {
   const { test, kind, site, message, hash } = group;
+  const name = `${test}-${group.seed}${race ? '-race' : ''}-${hash}.json`;
+  const path = join(directory, name);
+  if (earlierRelease !== undefined && existsSync(path)) return { ...group, file: path };
   const origin = originOf(OWN_TESTS);
   const contents = printTestRunFile({
-    engine: thisEngine(),
+    engine: { ...thisEngine(), ...(earlierRelease !== undefined && { version: earlierRelease }) },
     directory: origin.file!,
     code: origin.code!,
     toolchain,
-    scheduler,
     race,
     test,
     seed: String(group.seed),
     expect: { kind, site, message, hash },
   });
-  const name = `${test}-${group.seed}${race ? '-race' : ''}-${hash}.json`;
   try {
     return { ...group, file: writeArtefact(directory, name, contents) };
   } catch (error) {

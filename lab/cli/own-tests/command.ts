@@ -19,6 +19,7 @@ import {
   reserveResult,
   takeOver,
 } from '../../../campaign/journal/resume.ts';
+import { isEarlierJournal } from '../../../campaign/journal/stored-result.ts';
 import { JournalWriter } from '../../../campaign/journal/writer.ts';
 import { MAX_FAILURES } from '../../../campaign/kinds/fuzz/definition.ts';
 import { labRunCount, type LabRunId } from '../../campaign/runs.ts';
@@ -31,16 +32,11 @@ import {
   type TestFailureReport,
 } from '../../campaign/own-tests/definition.ts';
 import { runOwnTests } from '../../campaign/own-tests/own-tests.ts';
-import {
-  explainFailure,
-  isMeasure,
-  runTest,
-  schedulerFor,
-  type TestBuild,
-} from '../../native/index.ts';
+import { explainFailure, isMeasure, runTest, type TestBuild } from '../../native/index.ts';
 import { abridge } from '../../../lib/arrays.ts';
 import { didYouMean, printable, RaftSimError } from '../../../lib/errors.ts';
 import { checkTrace, type LabFlags } from '../options/flags.ts';
+import { reportStored } from '../../../cli/commands/fuzz/stored.ts';
 import { givenOptions, toSeedSet, usage } from '../../../cli/options/parse.ts';
 import { Reporters } from '../../../cli/options/reporters.ts';
 import { printRestart } from '../../../cli/options/shard.ts';
@@ -99,14 +95,14 @@ export async function runOwnTestsCommand(
   allowOnly(command, OPTIONS);
   const reporters = new Reporters(terminal, flags.reporter);
   const directory = results ?? flags.failures ?? 'failures';
+  const journal =
+    flags.resume === true ? findInterrupted(directory, ownTestsKind, describe) : flags.resume;
+  if (journal !== undefined && isEarlierJournal(journal))
+    return reportStored(terminal, [journal], flags);
   const prepared =
-    flags.resume === undefined
+    journal === undefined
       ? await start(terminal, command, directory, results !== null)
-      : await resume(
-          terminal,
-          command,
-          flags.resume === true ? findInterrupted(directory, ownTestsKind, describe) : flags.resume,
-        );
+      : await resume(terminal, command, journal);
   return conduct(terminal, prepared, flags.jobs, reporters);
 }
 
@@ -134,7 +130,6 @@ function requestOf(command: Command, build: TestBuild): OwnTestsRequest {
     ...toSeedSet(isOpen ? { ...seeds, last: undefined } : seeds),
     shard,
     toolchain: build.toolchain,
-    scheduler: build.scheduler,
     race,
     timeMs: time ?? null,
     maxFailures,
@@ -168,7 +163,6 @@ async function resume(terminal: Terminal, command: Command, path: string): Promi
   checkEngine(file, path);
   const build = await buildOwnTests({
     race: stored.race,
-    scheduler: schedulerFor(stored.scheduler),
   });
   const changed = changedInput(file);
   if (changed !== null) {
@@ -180,9 +174,8 @@ async function resume(terminal: Terminal, command: Command, path: string): Promi
     });
   }
   const asked = requestOf(command, build);
-  if (asked.toolchain !== stored.toolchain || asked.scheduler !== stored.scheduler) {
-    throw divergedError(path, describeTools(asked), describeTools(stored));
-  }
+  if (asked.toolchain !== stored.toolchain)
+    throw divergedError(path, asked.toolchain, stored.toolchain);
   requireSameOptions(command, asked, stored, path);
   const restart = reasonToRestart(file);
   const common = { build, directory: dirname(path), isResult: file.written !== undefined };
@@ -202,10 +195,6 @@ async function resume(terminal: Terminal, command: Command, path: string): Promi
 function open(path: string): Prepared['resumed'] {
   const { owner } = readIdle(path, ownTestsKind);
   return { name: basename(path), state: takeOver(path, ownTestsKind, owner).state };
-}
-
-function describeTools({ toolchain, scheduler }: OwnTestsRequest): string {
-  return `${toolchain} with scheduler ${scheduler}`;
 }
 
 function describe({ request, state }: Journal): string {

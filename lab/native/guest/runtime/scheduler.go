@@ -14,7 +14,7 @@ import _ "unsafe" // for go:linkname
 var simSettings struct {
 	seed, order, costPercent, loadFactor, lateNs, startNs      int64
 	yields, stalls, slowPoints, stallNs, restFactor, timeoutMs int64
-	stallsTests, syncNs, endsLockouts, selectsByAddress        int64
+	syncNs, endsLockouts                                       int64
 }
 
 // The values of simSettings.order.
@@ -148,17 +148,16 @@ func simNumbers(text string) (numbers []int64) {
 func simInit() {
 	s := &simSettings
 	numbers := simNumbers(gogetenv("RAFT_SIM_SCHEDULE"))
-	// The schedules of scheduler 2 end with timeoutMs.
-	if len(numbers) < 12 {
+	fields := [...]*int64{
+		&s.seed, &s.order, &s.costPercent, &s.loadFactor, &s.lateNs, &s.startNs,
+		&s.yields, &s.stalls, &s.slowPoints, &s.stallNs, &s.restFactor, &s.timeoutMs,
+		&s.syncNs, &s.endsLockouts,
+	}
+	if len(numbers) != len(fields) {
 		print("RAFT_SIM_SCHEDULE is not set to a schedule. raft-sim replay prints the command.\n")
 		exit(2)
 	}
-	numbers = append(numbers, 0, 0, 0, 0)
-	for i, field := range [...]*int64{
-		&s.seed, &s.order, &s.costPercent, &s.loadFactor, &s.lateNs, &s.startNs,
-		&s.yields, &s.stalls, &s.slowPoints, &s.stallNs, &s.restFactor, &s.timeoutMs,
-		&s.stallsTests, &s.syncNs, &s.endsLockouts, &s.selectsByAddress,
-	} {
+	for i, field := range fields {
 		*field = numbers[i]
 	}
 	simExplain = gogetenv("RAFT_SIM_EXPLAIN")
