@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { patchedLibrary } from '../../host/goroutines/runtime-patches.ts';
+import { digestOf } from './digest.ts';
 import { readSources, type Sources } from './sources.ts';
 import { stage } from './stage.ts';
 
@@ -31,6 +32,29 @@ const persister = (name: string, method: string): string =>
 const tests = (...names: string[]): string =>
   `package raft\n${names.map((name) => `func ${name}(t *testing.T) {}\n`).join('')}`;
 const CONFIG = 'package raft\nfunc make_config(t *testing.T) {}\n';
+
+describe("a solution's digest", () => {
+  const files = {
+    'go.mod':
+      'module lab\nrequire example.com/words v1.0.0\nreplace example.com/words => ./words\n',
+    'raft/raft.go': raft('"example.com/words"\n"lab/util"'),
+    'raft/config.go': CONFIG,
+    'util/util.go': 'package util\n',
+    'words/words.go': 'package words\n',
+  };
+
+  // Stored files hold it, so another value would make an upgrade look like a repair.
+  test('is the same in every release, in every folder and with either line ending', () => {
+    const crlf = Object.entries(files).map(([name, text]) => [name, text.replaceAll('\n', '\r\n')]);
+    expect(digestOf(read(files))).toBe('96bdd6140845491c');
+    expect(digestOf(read(Object.fromEntries(crlf)))).toBe('96bdd6140845491c');
+  });
+
+  test.each(Object.keys(files))('changes with %s', (name) => {
+    const edited = { ...files, [name]: `${files[name]}// changed\n` };
+    expect(digestOf(read(edited))).not.toBe(digestOf(read(files)));
+  });
+});
 
 describe('the edition follows from the files:', () => {
   test('2021 has a lenient service, and only the tests that it declares', () => {

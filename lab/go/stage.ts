@@ -96,12 +96,18 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
     const head = `package ${each.files[0]!.tokens[1]!.text}\n\nimport "time"\n\nvar _ time.Time\n`;
     files.set(`${folderOf(each.directory)}/${GENERATED}`, head + parts.join(''));
   }
-  const message = findApplyMsg(sources);
+  const message = findDeclaration(packages, /\btype ApplyMsg struct \{/, 'ApplyMsg');
   const paths = packages.map(({ directory }) => `${MODULE}/${folderOf(directory)}`);
   const pathOf = ({ directory }: Declaration): string => `${MODULE}/${folderOf(directory)}`;
   files.set(
     `${OURS}/main.go`,
-    mainFile(paths, pathOf(persister), pathOf(message), applyMsgOf(sources), asksToInstall(raft)),
+    mainFile(
+      paths,
+      pathOf(persister),
+      pathOf(message),
+      fieldsOfApplyMsg(message),
+      asksToInstall(raft),
+    ),
   );
   for (const [name, text] of sharedFiles('host')) files.set(`${OURS}/host/${name}`, text);
   for (const folder of ['host', 'labgob', 'labrpc']) {
@@ -112,16 +118,12 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
   return { files, origins, index: { files: traced, functions } };
 }
 
-function findApplyMsg({ packages }: Sources): Declaration {
-  return findDeclaration(packages, /\btype ApplyMsg struct \{/, 'ApplyMsg');
-}
-
 /** Returns the tokens of the fields of `ApplyMsg`. */
-export function applyMsgOf(sources: Sources): string {
-  return /\btype ApplyMsg struct \{(.*?)\n \}/s.exec(findApplyMsg(sources).file.code)?.[1] ?? '';
+function fieldsOfApplyMsg({ file }: Declaration): string {
+  return /\btype ApplyMsg struct \{(.*?)\n \}/s.exec(file.code)?.[1] ?? '';
 }
 
-export const DELIVERS_SNAPSHOTS = `if m.SnapshotValid {
+const DELIVERS_SNAPSHOTS = `if m.SnapshotValid {
 					deliver(${HOST}.Applied{IsSnapshot: true, Snapshot: m.Snapshot, Index: int(m.SnapshotIndex), Term: int(m.SnapshotTerm)})
 				} else `;
 
