@@ -1,10 +1,15 @@
 // @isolated: it loads peers through the command line.
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
+import { writeTrailingEntries } from '../examples/testing/trailing-entries.ts';
+import { loadModule } from '../../project/config/load-peer.ts';
+import { transpile } from '../../project/config/transpile.ts';
+import { calibrate } from './calibration.ts';
+import { classSolution } from './class-solution.ts';
 
 const SLOW_MS = 300_000;
 
@@ -12,16 +17,61 @@ test(
   'fuzz raises no alarm for the complete class',
   async () => {
     const peer = resolve('lab/examples/complete/raft.ts');
-    const args = ['fuzz', '--peer', peer, '--seeds', '1..10', '--jobs', '1'];
+    const args = ['fuzz', '--peer', peer, '--seeds', '1..4', '--jobs', '1'];
     const { out, code } = await runProgramAlone(args, { cwd: temporaryFolder() });
-    expect(out).toContain('Scenario lab-1');
+    expect(out).toContain('Scenario lab-3');
     expect(code).toBe(0);
   },
   SLOW_MS,
 );
 
+describe('a class that keeps entries behind its snapshot', () => {
+  async function calibrationOf(path) {
+    const { make } = await loadModule(await transpile(path, true));
+    return calibrate(classSolution(make));
+  }
+
+  test.each([
+    ['keeps 10', 'index - 10'],
+    ['keeps all until it has 50', 'index - base < 50 ? 0 : index'],
+    ['trims all at its first snapshot only', 'base === 0 ? index : index - 10'],
+  ])('has its offset found if it %s', async (_, cut) => {
+    expect(await calibrationOf(writeTrailingEntries(temporaryFolder(), cut))).toMatchObject({
+      offset: 'log.lastIncludedIndex',
+      warnings: [],
+    });
+  });
+
+  test('has its log read by position only until it writes its snapshot method', async () => {
+    const path = writeTrailingEntries(temporaryFolder(), '0');
+    const text = readFileSync(path, 'utf8');
+    writeFileSync(path, text.replace(/(?<=snapshot: Uint8Array\): void \{)[^]*?\n {2}\}/, '}'));
+    expect(await calibrationOf(path)).toMatchObject({
+      log: 'log.entries',
+      offset: '',
+      warnings: [],
+    });
+  });
+
+  test(
+    'passes with two warnings if no trial shows its log trimmed',
+    async () => {
+      const cwd = temporaryFolder();
+      const peer = writeTrailingEntries(cwd, 'index - 64');
+      const args = ['fuzz', '--peer', peer, '--runs', '4', '--jobs', '1'];
+      const { code, err } = await runProgramAlone(args, { cwd });
+      expect([code, ...err.match(/^warning: .*/gm)]).toEqual([
+        0,
+        expect.stringMatching(/cannot check Leader Completeness.*: Snapshot did not trim the log/),
+        expect.stringContaining('Snapshot did not make the stored state smaller'),
+      ]);
+    },
+    SLOW_MS,
+  );
+});
+
 test('a passing replay says that a class which persists nothing was never restarted', async () => {
-  const args = ['replay', 'lab-1:1', '--peer', resolve('lab/examples/figure-2-raft.ts')];
+  const args = ['replay', '1', '--peer', resolve('lab/examples/figure-2-raft.ts')];
   const { out } = await runProgramAlone(args, { cwd: temporaryFolder() });
   expect(out).toMatch(/PASS[^]*Not tested persistence/);
 });

@@ -75,7 +75,6 @@ describe('Start Index', () => {
     ["another command's index", 1, 4, {}, 'started-elsewhere'],
     ['index 0', 0, 4, {}, 'started-elsewhere'],
     ['an index that a later term has overwritten', 1, 5, {}, undefined],
-    ['a wrong index in a run of 0.14.0', 1, 4, { checksVersion: 9 }, undefined],
     ['a wrong index without the rule', 1, 4, { without: ['Start Index'] }, undefined],
   ])('with %s', (_, index, term, options, code) => {
     expect(codeAfter(index, term, options)).toBe(code);
@@ -126,7 +125,6 @@ describe('an AppendEntries of a server that does not lead', () => {
     ['a later entry', 5, 7, {}, {}, 'sent-later-entry'],
     ['that entry, if terms cannot be read', 5, 7, {}, { hidden: { 'entry terms': '' } }, undefined],
     ['that entry, without the rule', 5, 7, { without: ['Entry Terms'] }, {}, undefined],
-    ['both mistakes in a run of 0.14.0', 6, 7, { checksVersion: 9 }, {}, undefined],
   ])('with %s', (_, term, entryTerm, options, layout, code) => {
     expect(codeOf(term, entryTerm, options, layout)).toBe(code);
   });
@@ -146,6 +144,7 @@ describe('Trimmed Log', () => {
     last = [],
     first = [],
     isPaused = false,
+    saves = false,
     options,
     layout,
   }) {
@@ -153,7 +152,8 @@ describe('Trimmed Log', () => {
     const server = serverWith(
       (input, guest) => {
         if (input.kind === 'boot') return first;
-        if (input.kind === 'snapshot') return [{ kind: 'captured' }];
+        if (input.kind === 'snapshot')
+          return [...(saves ? [stored(30 * index, input.data)] : []), { kind: 'captured' }];
         if (input.kind !== 'request') return [];
         if (input.body === 'last') guest.nextUs = isPaused ? 0 : Infinity;
         if (input.body === 'last') return last;
@@ -173,7 +173,12 @@ describe('Trimmed Log', () => {
   }
 
   test.each([
-    ['never trims', {}, 'kept-entries'],
+    ['ignores the calls', {}, 'kept-entries'],
+    [
+      'stores each snapshot, and keeps every entry behind it',
+      { saves: true, calls: 40 },
+      undefined,
+    ],
     ['has not stored its state since the ninth call', { calls: 9 }, undefined],
     ['has just been called', { ms: 200 }, undefined],
     ['is not idle', { isPaused: true }, undefined],
@@ -181,7 +186,6 @@ describe('Trimmed Log', () => {
     ['already has a later snapshot', { first: [stored(0, new Uint8Array(9_999))] }, undefined],
     ['has not written Snapshot', { layout: { savesSnapshots: false } }, undefined],
     ['runs without the rule', { options: { without: ['Trimmed Log'] } }, undefined],
-    ['runs as in 0.14.0', { options: { checksVersion: 9 } }, undefined],
   ])('a server that %s', (_, script, code) => {
     expect(codeAfter(script)).toBe(code);
   });
@@ -189,7 +193,7 @@ describe('Trimmed Log', () => {
 
 describe('Election Timer', () => {
   const asks = (to) => ({ kind: 'call', id: to, to, method: 'RequestVote', body: {} });
-  const LAB_3 = { courseTiming: [] };
+  const COURSE_TIMING = { courseTiming: [] };
 
   test.each([
     ['one open call', { calls: [1] }, 'stayed-silent'],
@@ -199,8 +203,8 @@ describe('Election Timer', () => {
     ['a leader', { status: { term: 4, isLeader: true } }, undefined],
     ['a solution without elections', { status: { term: 0, isLeader: false } }, undefined],
     ['another scenario', { options: {} }, undefined],
-    ['the rule off', { options: { ...LAB_3, without: ['Election Timer'] } }, undefined],
-  ])('silence with %s', (_, { calls = [], ms = 5_000, status, options = LAB_3 }, code) => {
+    ['the rule off', { options: { ...COURSE_TIMING, without: ['Election Timer'] } }, undefined],
+  ])('silence with %s', (_, { calls = [], ms = 5_000, status, options = COURSE_TIMING }, code) => {
     const server = serverWith((input, guest) => {
       guest.status = status ?? guest.status;
       return input.kind === 'boot' ? calls.map(asks) : [];
@@ -210,7 +214,7 @@ describe('Election Timer', () => {
   });
 
   test('any message begins the time again', () => {
-    const server = serverWith(() => [], LAB_3);
+    const server = serverWith(() => [], COURSE_TIMING);
     server.wait(4_000);
     server.poke();
     server.wait(4_000);

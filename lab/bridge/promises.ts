@@ -36,7 +36,7 @@ export class Promises {
   private started: Started[] = [];
   /** The index of the call of `Snapshot` that has not returned, unless it is outdated. */
   private capturing: number | null = null;
-  /** The calls that have returned since the stored state last became smaller. The state was stored after `saved` of them. */
+  /** The calls that have returned since a store last showed any effect of one. The state was stored after `saved` of them. */
   private untrimmed: {
     readonly index: number;
     readonly atUs: Us;
@@ -44,6 +44,7 @@ export class Promises {
   }[] = [];
   private saved = 0;
   private storedBytes = 0;
+  private snapshotBytes = 0;
   /** When the server last led, called or heard anything, or had nobody left to call. */
   private activeUs: Us = 0;
   private isExcused = false;
@@ -80,9 +81,14 @@ export class Promises {
     if (this.capturing !== null) this.untrimmed.push({ index: this.capturing, atUs, sources });
   }
 
-  stored(bytes: number): void {
-    if (bytes < this.storedBytes) this.untrimmed = [];
-    [this.storedBytes, this.saved] = [bytes, this.untrimmed.length];
+  /**
+   * A server that stores a later snapshot, which is a longer one, has obeyed its service. It may keep any number of
+   * entries behind that snapshot, and no run is long enough to show that it keeps all.
+   */
+  stored(bytes: number, snapshotBytes: number): void {
+    if (bytes < this.storedBytes || snapshotBytes > this.snapshotBytes) this.untrimmed = [];
+    [this.storedBytes, this.snapshotBytes] = [bytes, snapshotBytes];
+    this.saved = this.untrimmed.length;
   }
 
   /** Call at the end of each step. `mayCall` is false if the server has an open call to every other one. */

@@ -1,6 +1,6 @@
 /**
- * How long the calls, the goroutines and the service of one incarnation take. A seed of a named scenario
- * keeps its run, so the values and the order of the draws must not change.
+ * How long the calls, the goroutines and the service of one incarnation take. A stored schedule holds only the seed
+ * of these draws, so a change to their values or their order changes its run.
  */
 import type { Chance, PeerConfig, Us } from '../../contract/index.ts';
 import { below, draw } from '../../sim/random/choose.ts';

@@ -29,12 +29,6 @@ async function fuzz(cwd, seeds, ...more) {
   return JSON.parse((await type(cwd, line, ...more)).out);
 }
 
-/** Rewrites a stored run as if the previous release had stored it. */
-function backdate(path) {
-  const file = JSON.parse(readFileSync(path, 'utf8'));
-  writeFileSync(path, JSON.stringify({ ...file, config: { ...file.config, checksVersion: 6 } }));
-}
-
 describeWithGo("in the folder of a student's package", () => {
   test('lab runs its tests, and reports one deadlock once, with the holder first', async () => {
     const cwd = checkout(...TESTED_MISTAKES['sends under the lock']);
@@ -161,12 +155,10 @@ describeWithGo("in the folder of a student's package", () => {
     expect(failures).toMatchObject([{ property: 'Restart Truth' }]);
   });
 
-  test("a leader must persist its vote for itself, except in an older release's run", async () => {
+  test('a leader must persist its vote for itself', async () => {
     const cwd = checkout(...MISTAKES['own vote not persisted']);
     const { failures } = await fuzz(cwd, 100);
     const message = expect.stringMatching(/^(n\d) restarted .* no vote after it had voted for \1/);
     expect(failures).toMatchObject([{ property: 'Restart Truth', message }]);
-    backdate(join(cwd, failures[0].file));
-    expect((await type(cwd, 'replay', failures[0].file)).text).toMatch(/Verdict (?!VIOLATED)/);
   });
 });

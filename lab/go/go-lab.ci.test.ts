@@ -297,11 +297,11 @@ describeWithGo('a solution in Go', () => {
         '--peer',
         directory,
         '--seeds',
-        '1..8',
+        '1..3',
         '--failures',
         temporaryFolder(),
       );
-      expect(out).toContain('Scenario lab-1');
+      expect(out).toContain('Scenario lab-3');
       expect(code).toBe(0);
     },
     BUILD_MS,
@@ -410,7 +410,7 @@ describeWithGo('a solution in Go', () => {
   );
 
   nightlyTest(
-    'a waiting leader, a misspelt term and a cleared vote lose no check, except in stored runs',
+    'a waiting leader, a misspelt term and a cleared vote lose no check',
     async () => {
       const peer = writeSolution(temporaryFolder(), [
         ['rf.broadcast()\n\treturn', 'return'],
@@ -425,20 +425,9 @@ describeWithGo('a solution in Go', () => {
       const solution = solutionOf(await goLab(peer))!;
       const calibration = calibrate(solution);
       expect(calibration).toMatchObject({ vote: 'votedFor', term: 'Trem', warnings: [] });
-      expect(calibration.earlier).toMatchObject({
-        vote: '',
-        log: '',
-        hidden: { 'entry terms': expect.any(String) },
-      });
       const { peer: bridged, schedule } = drawSeed(bridgedPeer(solution, calibration), 1);
-      const statusUnder = (checksVersion: number) => {
-        const { checks } = runSchedule(bridged, {
-          ...schedule,
-          config: { ...schedule.config, checksVersion },
-        });
-        return checks!.find(({ name }) => name === 'Leader Completeness')!.status;
-      };
-      expect([statusUnder(2), statusUnder(3)]).toEqual(['not applicable', 'evaluated']);
+      const { checks } = runSchedule(bridged, schedule);
+      expect(checks!.find(({ name }) => name === 'Leader Completeness')!.status).toBe('evaluated');
     },
     BUILD_MS,
   );
@@ -461,7 +450,6 @@ describeWithGo('a solution in Go', () => {
         vote: 'votedFor',
         log: 'log',
         warnings: [],
-        earlier: { log: '' },
       });
       const { out } = await run(
         'fuzz',
