@@ -4,7 +4,6 @@ import { LabFailure, type LabFigures, type BaseHarness } from './harness/base-ha
 import { Harness } from './harness/harness.ts';
 import { KeyValueHarness } from './key-value/harness.ts';
 import type { LabTest } from './suite/lab-test.ts';
-import { argumentsOf } from '../lib/arguments.ts';
 
 /** The result of a test. For a failed test, the statistics count up to the failure. */
 export interface LabReport extends LabFigures {
@@ -20,7 +19,6 @@ export interface LabReport extends LabFigures {
 
 /** Runs `test`. The cluster must be fresh, with as many servers as the test asks for. */
 export async function runLabTest(test: LabTest, cluster: LabCluster): Promise<LabReport> {
-  argumentsOf('runLabTest').object('test', test, 'name', 'servers').object('cluster', cluster);
   const [h, run] = prepare(test, cluster);
   h.begin();
   const failure =
@@ -60,24 +58,5 @@ async function catchFailure(run: () => Promise<void> | void): Promise<LabFailure
 
 /** Formats the line before a test: `Test (2A): initial election ...`. */
 export function formatLabHeading(test: LabTest): string {
-  argumentsOf('formatLabHeading').object('test', test, 'title');
   return `Test (${test.part}): ${test.title} ...`;
-}
-
-/**
- * Formats the line after a test: `  ... Passed --   4.0  3   32    9170    0`. The columns are
- * virtual seconds, peers, RPCs, bytes and commands. A failure adds a second line.
- */
-export function formatLabReport(report: LabReport): string {
-  argumentsOf('formatLabReport').object('report', report, 'passed');
-  const { passed, failure, seconds, peers, rpcs, bytes, commands } = report;
-  const figures = [
-    seconds.toFixed(1).padStart(4),
-    ` ${peers}`,
-    String(rpcs).padStart(4),
-    String(bytes).padStart(7),
-    String(commands).padStart(4),
-  ].join(' ');
-  const line = `  ... ${passed ? 'Passed' : 'Failed'} --  ${figures}`;
-  return failure === null ? line : `${line}\n      ${failure}`;
 }

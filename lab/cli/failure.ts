@@ -36,8 +36,25 @@ export function runCommand(
 }
 
 /** Returns the command that repeats a run and prints every event. */
-export function replayCommand(run: RunId, without?: readonly string[]): string {
+export function traceCommand(run: RunId, without?: readonly string[]): string {
   return runCommand(run, without, ' --trace');
+}
+
+/**
+ * Returns the command that shows a failure again. It names the file, which outlasts the seed. A schedule does not
+ * include the test, so a failure that only the test detected is a passing run there, and needs its seed.
+ */
+export function replayCommand({
+  test,
+  seed,
+  run,
+  artefact,
+  isSchedule,
+  without,
+}: LabFailureReport): string {
+  return artefact === null || (isSchedule && run.violation === null)
+    ? traceCommand({ test: test.name, seed }, without)
+    : commandLine(`replay ${shellQuote(artefact)}`);
 }
 
 /** Recommends the tests in the directory of a Go solution, if it has any. */
@@ -78,16 +95,14 @@ export function printLabDetails(terminal: Terminal, report: LabFailureReport): v
 
 function commandRows(report: LabFailureReport): readonly Row[] {
   const { test, seed, run, artefact, isSchedule, without } = report;
-  const bySeed = replayCommand({ test: test.name, seed }, without);
-  if (artefact === null) return [['Replay', bySeed, 'cyan']];
+  const [replay, trace] = [replayCommand(report), traceCommand({ test: test.name, seed }, without)];
+  if (artefact === null) return [['Replay', replay, 'cyan']];
   const open = (command: string, more = ''): string =>
     commandLine(`${command} ${shellQuote(artefact)}${more}`);
-  // A schedule does not include the test, so a failure that only the test detected is a passing
-  // run there and cannot be shrunk.
   const canShrink = isSchedule && run.violation !== null;
   return [
-    ['Replay', isSchedule ? bySeed : open('replay'), 'cyan'],
-    ['Trace', !isSchedule && bySeed],
+    ['Replay', replay, 'cyan'],
+    ['Trace', replay !== trace && trace],
     ['Shrink', canShrink && open('shrink')],
     ['Step', !canShrink && open('step', isSchedule ? '' : ' --at-cause')],
     ['Explore', !canShrink && open('explore')],

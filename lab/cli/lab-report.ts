@@ -83,7 +83,7 @@ function toReportedFailure(failure: LabFailureReport): ReportedFailure {
     timeUs: Math.round(report.seconds * 1_000_000),
     hash,
     file: artefact,
-    commands: { run: runCommand(id, without), replay: replayCommand(id, without) },
+    commands: { run: runCommand(id, without), replay: replayCommand(failure) },
     shrunk: null,
   };
 }

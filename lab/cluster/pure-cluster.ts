@@ -8,7 +8,6 @@ import { CommandIndexes } from './command-indexes.ts';
 import { SimulatedCluster, type ClusterOptions } from './simulated-cluster.ts';
 import { messageBytes, stateBytes } from '../network/rpc-meter.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface PureClusterOptions<S, M extends PeerMessage> extends ClusterOptions<M> {
   readonly peer: Peer<S, M>;
@@ -18,7 +17,6 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
   private readonly indexes = new CommandIndexes();
 
   constructor(options: PureClusterOptions<S, M>) {
-    argumentsOf('PureCluster').object('options', options, 'peer');
     const { peer } = options;
     const calls = { isReply: replyPredicate(peer), bytesOf: messageBytes };
     super(peer, calls, undefined, options);

@@ -3,7 +3,6 @@
  * virtual milliseconds. This file has the methods that wait for agreement; base-harness.ts has
  * those for servers, links and statistics.
  */
-import { argumentsOf } from '../../lib/arguments.ts';
 import type { LabCommand } from '../api/api.ts';
 import type { LabCluster } from '../api/cluster.ts';
 import { BaseHarness } from './base-harness.ts';
@@ -132,7 +131,6 @@ export interface HarnessOptions {
 
 export class Harness extends Agreement {
   constructor(cluster: LabCluster, options: HarnessOptions) {
-    argumentsOf('Harness').object('cluster', cluster, 'size').object('options', options);
     const { reliable, snapshots } = options;
     // Configure the network first, because servers send as soon as they start.
     cluster.setReliable(reliable);
