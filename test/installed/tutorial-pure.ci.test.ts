@@ -1,5 +1,5 @@
 /** Follows the README and the first tutorial, with the packed package in a Jest project. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
 import { commandsIn, read } from '../docs/pages.ts';
@@ -34,6 +34,9 @@ test('the README creates the same project as the tutorial', () => {
 test("the README's property fails, replays and steps as shown", async () => {
   const readme = { page: 'README.md', from: PROPERTY, columns: 100 };
   await follow(user, { ...readme, exitCodes: [1, 1, 0] });
+  expect(readdirSync(join(user.folder, 'failures'))).toContainEqual(
+    expect.stringMatching(/\.json$/),
+  );
 });
 
 test('the tutorial leads from that failure to a project that passes', async () => {
