@@ -22,7 +22,7 @@ function sample(runs: readonly string[]) {
   return runs.toSorted((a, b) => eventsOf(a) - eventsOf(b)).slice(0, 1);
 }
 
-test('every run has a hash, and no run or scenario was removed', () => {
+test('the snapshot has a hash for every run, and no other', () => {
   expect(Object.keys(golden).toSorted()).toEqual([...GOLDEN_RUNS, ...GUEST_RUNS].toSorted());
 });
 

@@ -1,14 +1,11 @@
 /**
- * Checks the golden hashes: the committed hashes of a sample of seeds and of the lab tests.
- *
- * If a hash changes, recorded runs no longer replay identically: bump ENGINE_SEMANTICS and update
- * the file. A seed of a named scenario must keep its run, so a change to how runs are generated
- * needs a new scenario name.
+ * Checks the golden hashes: a snapshot of a sample of seeds, of the lab tests and of hosted code. It makes
+ * sure that a run changes only on purpose, and is the same on every engine. After such a change, update it.
  *
  *     npm run golden                       checks hashes.json on this runtime (Node or Bun)
  *     npm run golden -- --engine quickjs   checks it on QuickJS
  *     npm run golden -- --every 6          checks every sixth run
- *     npm run golden -- --update           rewrites hashes.json
+ *     npm run golden -- --update           rewrites hashes.json and the snapshot of hosted.ci.test.ts
  *     npm run golden -- --events 3         prints the events of one run, to compare engines
  *
  * If a hash differs, the script prints the first event and fields in which the engine diverges
@@ -53,6 +50,15 @@ async function compare(engine: Engine, every: number): Promise<number> {
   return changed;
 }
 
+/** The hosted campaigns need the built program, which Jest provides. They are a snapshot of their test. */
+function updateHosted(): void {
+  const test = fileURLToPath(new URL('hosted.ci.test.ts', import.meta.url));
+  const { status } = spawnSync('npm', ['test', '--', '--updateSnapshot', test], {
+    stdio: 'inherit',
+  });
+  if (status !== 0) process.exitCode = 1;
+}
+
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
@@ -69,6 +75,7 @@ async function main(): Promise<void> {
     const hashes: Record<string, string> = {};
     for (const run of engine.runs) hashes[run] = await engine.hash(run);
     writeFileSync(FILE, `${JSON.stringify(hashes, null, 2)}\n`);
+    updateHosted();
   } else if ((await compare(engine, Number(values.every))) > 0) process.exitCode = 1;
 }
 

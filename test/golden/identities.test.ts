@@ -6,7 +6,7 @@ import { identitiesOf, readGoldenIdentities } from './identities.ts';
 
 const golden = readGoldenIdentities();
 
-test('every planted bug has an identity, and none was removed', () => {
+test('the snapshot has an identity for every planted bug, and no other', () => {
   expect(Object.keys(golden).toSorted()).toEqual(PLANTED_BUGS.map(({ name }) => name).toSorted());
   expect(Object.entries(golden).filter(([, each]) => each.stored === null)).toEqual([]);
 });
