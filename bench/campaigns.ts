@@ -10,10 +10,10 @@ const ROUNDS = 5;
 
 /** `BUILD` stands for the directory of the build. */
 const COMMANDS: readonly string[] = [
-  'fuzz --scenario portfolio --peers 5 --seeds 1..8000',
+  'fuzz --scenario portfolio --servers 5 --seeds 1..8000',
   'fuzz --scenario chaos --seeds 1..600',
   'fuzz --scenario modern --seeds 1..4000',
-  'fuzz --scenario portfolio --peers 5 --seeds 1..4000 --peer BUILD/examples/our-raft.ts',
+  'fuzz --scenario portfolio --servers 5 --seeds 1..4000 --peer BUILD/examples/our-raft.ts',
   'lab 2A 2B 2C 2D',
 ];
 
@@ -85,7 +85,7 @@ export function campaignsCost(other?: Build): void {
   }
 }
 
-const WHOLE_COMMAND = 'fuzz --scenario adaptive-2 --seeds 1..3000 --jobs 1';
+const WHOLE_COMMAND = 'fuzz --scenario adaptive-5 --seeds 1..3000 --jobs 1';
 const PAIRS = 7;
 
 /**
@@ -106,7 +106,7 @@ export function wholeCommandCost(other: Build): void {
 export function campaignMemory(): void {
   const build = buildWorkingTree();
   const measures = [80_000, 8_000].map((seeds) => (): number => {
-    return costOf(build, `fuzz --scenario portfolio --peers 5 --seeds 1..${seeds}`).peakMiB;
+    return costOf(build, `fuzz --scenario portfolio --servers 5 --seeds 1..${seeds}`).peakMiB;
   });
   const [long, short] = alternate(measures, ROUNDS);
   const peaks = `${median(long!).toFixed(0)} / ${median(short!).toFixed(0)} MiB`;

@@ -26,8 +26,7 @@ function measure(build: Build, folder: string, adapter: string, seeds: number): 
   const entry = JSON.stringify(join(ROOT, 'test/guests', adapter));
   const text = `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft({ entry: ${entry} });\n`;
   writeFileSync(peer, text);
-  // Release 0.4.0 raises a false alarm for a synchronous class on a single server.
-  const command = `fuzz --peer ${peer} --peers 2..7 --seeds 1..${seeds} --jobs 1`;
+  const command = `fuzz --peer ${peer} --scenario adaptive-5 --seeds 1..${seeds} --jobs 1`;
   return () => seeds / costOf(build, command).cpuSeconds;
 }
 

@@ -20,7 +20,7 @@ export function codeCoverageCost(other: Build, own = buildWorkingTree(), rounds 
   console.log(`| peer | seeds | CPU s with | CPU s without (${other.name}) | ratio, target 1.10 |`);
   console.log('| --- | --- | --- | --- | --- |');
   for (const [name, peer, seeds] of PEERS) {
-    const command = `fuzz --peer ${peer} --scenario adaptive-1 --seeds 1..${seeds} --jobs 1`;
+    const command = `fuzz --peer ${peer} --scenario adaptive-5 --seeds 1..${seeds} --jobs 1`;
     const costs = alternate(
       [own, other].map((build) => () => costOf(build, command)),
       rounds,

@@ -84,7 +84,7 @@ async function branchCost(browser: Browser, path: string): Promise<void> {
   const times: string[] = [];
   for (const pauseMs of PAUSES_MS) {
     const page = await browser.newPage({ viewport: { width: 1_400, height: 900 } });
-    await page.goto(`${pathToFileURL(path).href}#at=${FORK + 1}&sel=n${node}&tab=what-if`);
+    await page.goto(`${pathToFileURL(path).href}#event=${FORK}&sel=n${node}&tab=what-if`);
     await page.waitForSelector('.pending');
     const readyMs = await page.evaluate<number>('performance.now()');
     await page.waitForTimeout(pauseMs);

@@ -12,6 +12,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
+import { DEFAULT_SCENARIO } from '../scenarios/index.ts';
 import { anyClass } from '../test/generated-classes/choices.ts';
 import { anyPeer } from '../test/generated-peers/choices.ts';
 import type { Findings, Task } from './false-alarms-process.ts';
@@ -22,7 +23,7 @@ const [
   runs = '30',
   kind = 'shown',
   fixed = '{}',
-  scenario = 'adaptive-5',
+  scenario = DEFAULT_SCENARIO,
 ] = process.argv.slice(2);
 const showsLog = kind === 'shown';
 const isPure = kind === 'pure';

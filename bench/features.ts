@@ -1,7 +1,8 @@
 /** Measures optional features: each Raft extension, client checks and the conformance suite. */
 import { checkConformance } from '../api/conformance/index.ts';
 import type { OptionValues, Peer } from '../contract/index.ts';
-import { EXTENSIONS, modernRaft, raft } from '../raft/index.ts';
+import { modernRaft, raft } from '../raft/index.ts';
+import { EXTENSIONS } from '../raft/core/extensions.ts';
 import { withClients } from '../scenarios/subject.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';

@@ -26,7 +26,7 @@ async function simulatedCalls(): Promise<number> {
   const { default: example } = await import('../examples/express/peer.ts');
   let calls = 0;
   for (let seed = 2; seed <= SEEDS; seed++) {
-    const { schedule } = run(example, { scenario: 'adaptive-5', seed, servers: 3 });
+    const { schedule } = run(example, { seed, servers: 3 });
     // Only the body of a request has a `$type`, which is its method and route.
     const onSend = ({ message }: { message: object }): void =>
       void (calls += Number('$type' in (message as { body: object }).body));

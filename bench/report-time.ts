@@ -25,7 +25,7 @@ const TARGETS: readonly (readonly [names: readonly string[], limit: number])[] =
 ];
 const MAX_STEPS = 1.1;
 
-const COMMAND = 'fuzz --scenario adaptive-4 --jobs 1';
+const COMMAND = 'fuzz --scenario adaptive-5 --jobs 1';
 
 interface Figures {
   readonly cpuS: number;

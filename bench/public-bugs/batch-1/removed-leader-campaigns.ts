@@ -8,12 +8,8 @@
 import { isMember } from '../../../raft/log/configuration.ts';
 import { isInFirstPart } from '../../../raft/core/timers.ts';
 import { beginTurn } from '../../../raft/core/turn.ts';
-import {
-  ELECTION_TIMER,
-  standardRules,
-  type PeerConfig,
-  type RaftState,
-} from '../../../raft/index.ts';
+import { standardRules, type PeerConfig, type RaftState } from '../../../raft/index.ts';
+import { ELECTION_TIMER } from '../../../raft/core/timers.ts';
 import { faultyPeer, isTimer, modelPeer, stepWith, type Input } from '../model.ts';
 
 const NAME = 'removed-leader-campaigns';

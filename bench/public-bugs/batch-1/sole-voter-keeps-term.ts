@@ -7,13 +7,8 @@
  */
 import { leaveLeader } from '../../../raft/core/follow.ts';
 import { collectVote } from '../../../raft/election/candidate.ts';
-import {
-  ELECTION_TIMER,
-  modernRaft,
-  NONE,
-  type PeerConfig,
-  type RaftState,
-} from '../../../raft/index.ts';
+import { modernRaft, NONE, type PeerConfig, type RaftState } from '../../../raft/index.ts';
+import { ELECTION_TIMER } from '../../../raft/core/timers.ts';
 import {
   faultyPeer,
   inTurn,

@@ -12,13 +12,13 @@ import { startPreVote } from '../../../raft/election/pre-vote.ts';
 import { preVoteReply } from '../../../raft/messages/messages.ts';
 import {
   createModernRaftPeer,
-  ELECTION_TIMER,
   modernRaft,
   NONE,
   standardRules,
   type PeerConfig,
   type RaftState,
 } from '../../../raft/index.ts';
+import { ELECTION_TIMER } from '../../../raft/core/timers.ts';
 import {
   changed,
   inTurn,

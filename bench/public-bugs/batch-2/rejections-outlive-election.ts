@@ -7,13 +7,8 @@
  */
 import { isQuorum } from '../../../raft/core/membership.ts';
 import { beginTurn } from '../../../raft/core/turn.ts';
-import {
-  ELECTION_TIMER,
-  NONE,
-  standardRules,
-  type PeerConfig,
-  type RaftState,
-} from '../../../raft/index.ts';
+import { NONE, standardRules, type PeerConfig, type RaftState } from '../../../raft/index.ts';
+import { ELECTION_TIMER } from '../../../raft/core/timers.ts';
 import {
   changed,
   isTimer,

@@ -10,12 +10,12 @@
 import { mayStand } from '../../../raft/core/membership.ts';
 import { startElection } from '../../../raft/election/candidate.ts';
 import {
-  ELECTION_TIMER,
   standardRules,
   type ModernRaftPeer,
   type PeerConfig,
   type RaftState,
 } from '../../../raft/index.ts';
+import { ELECTION_TIMER } from '../../../raft/core/timers.ts';
 import {
   inTurn,
   isTimer,

@@ -5,7 +5,8 @@
  *
  * Faulty step: a candidate handles its election timeout without restarting the timer.
  */
-import { ELECTION_TIMER, type PeerConfig, type RaftState } from '../../../raft/index.ts';
+import type { PeerConfig, RaftState } from '../../../raft/index.ts';
+import { ELECTION_TIMER } from '../../../raft/core/timers.ts';
 import { faultyPeer, isTimer, modelPeer, standardStep, type Input, type Result } from '../model.ts';
 
 const NAME = 'second-election-has-no-timer';

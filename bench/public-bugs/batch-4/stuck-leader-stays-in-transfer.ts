@@ -9,7 +9,8 @@
  * skips its quorum check.
  */
 import { QUORUM_TIMER, startLeaderTimer, TRANSFER_TIMER } from '../../../raft/core/timers.ts';
-import { HEARTBEAT_TIMER, NONE, type PeerConfig, type RaftState } from '../../../raft/index.ts';
+import { NONE, type PeerConfig, type RaftState } from '../../../raft/index.ts';
+import { HEARTBEAT_TIMER } from '../../../raft/core/timers.ts';
 import {
   changed,
   inTurn,

@@ -6,8 +6,7 @@ import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { readJournal } from './journal.ts';
 import { Tester } from './tester.ts';
-
-const SCENARIO = 'adaptive-4';
+import { DEFAULT_SCENARIO } from '../../../scenarios/index.ts';
 
 const UNSAVED_VOTE = '6f6dad';
 const UNCONFIRMED_READ = '54eff7';
@@ -22,7 +21,7 @@ test('harmful mutants fail, a harmless one passes, and the command line repeats 
   const folder = temporaryFolder();
   const journal = join(folder, 'mutants.tsv');
   const ids = [UNSAVED_VOTE, UNCONFIRMED_READ, NO_HEARTBEATS, NO_COMPACTION];
-  tool('mutants', journal, '--scenario', SCENARIO, '--runs', '30', '--only', ids.join());
+  tool('mutants', journal, '--runs', '30', '--only', ids.join());
   const rows = [...readJournal(journal).values()];
   expect(rows.map((row) => [row.function, row.check])).toEqual([
     ['onVote', 'Effect Ordering'],
@@ -40,7 +39,7 @@ test('harmful mutants fail, a harmless one passes, and the command line repeats 
 test('legal variants pass, and a journal continues where it stopped', () => {
   const journal = join(temporaryFolder(), 'variants.tsv');
   const ids = ['timers-50x', 'ticks', 'pipelining', 'one-chunk-per-heartbeat', 'no-declarations'];
-  const args = ['variants', journal, '--scenario', SCENARIO, '--only', ids.join()];
+  const args = ['variants', journal, '--only', ids.join()];
   tool(...args, '--runs', '2', '--shard', '1/5');
   tool(...args, '--runs', '8');
   const rows = [...readJournal(journal).values()];
@@ -49,7 +48,7 @@ test('legal variants pass, and a journal continues where it stopped', () => {
 
 test('a peer that hangs is stopped', async () => {
   const tester = new Tester(500);
-  const job = { code: 'for (;;);', scenario: SCENARIO, seed: 1, skipped: 0, count: 1 };
+  const job = { code: 'for (;;);', scenario: DEFAULT_SCENARIO, seed: 1, skipped: 0, count: 1 };
   const { failure } = await tester.run(job).finally(() => tester.close());
   expect(failure).toMatchObject({ check: 'hang', kind: 'time' });
 });

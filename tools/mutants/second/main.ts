@@ -9,6 +9,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { InvalidArgumentError, Option, program, type Command } from 'commander';
 import { transformSync } from 'esbuild';
+import { DEFAULT_SCENARIO } from '../../../scenarios/index.ts';
 import { appendRow, readJournal, startJournal, type Row } from './journal.ts';
 import { readClasses, shareTable } from './shares.ts';
 import {
@@ -117,7 +118,7 @@ function measuring(name: string): Command {
   return program
     .command(`${name} <journal>`)
     .addOption(raftOption())
-    .requiredOption('--scenario <name>', 'the scenario')
+    .option('--scenario <name>', 'the scenario', DEFAULT_SCENARIO)
     .option('--runs <n>', 'the most runs of each peer', positive, 100)
     .option('--seed <n>', 'the seed of the sample and of the runs', positive, 1)
     .option('--shard <i/n>', 'do one of n shares; they may use one journal', shardOf)
