@@ -11,12 +11,7 @@ export interface Alarm {
 }
 
 /** Returns the first of `count` seeds of `scenario` from `first` on that does not pass, or null. */
-export function firstAlarm(
-  peer: Peer,
-  count: number,
-  first = 1,
-  scenario = 'adaptive-4',
-): Alarm | null {
+export function firstAlarm(peer: Peer, count: number, first = 1, scenario?: string): Alarm | null {
   for (let seed = first; seed < first + count; seed++) {
     const { violation, limit } = run(peer, { scenario, seed });
     if (violation !== null) {

@@ -2,7 +2,6 @@
 import { expect, test } from '@jest/globals';
 import type { Effect, OptionValues, Peer, PeerConfig } from '../../contract/index.ts';
 import {
-  createGuardedRaftPeer,
   createModernRaftPeer,
   guardedRaft,
   modernRaft,
@@ -10,6 +9,7 @@ import {
   type RaftMessage,
   type RaftPeer,
 } from '../../raft/index.ts';
+import { createGuardedRaftPeer } from '../../raft/peer.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { scenarioNamed } from '../index.ts';

@@ -66,22 +66,10 @@ test('a server that writes because another has broken its connection can crash i
   expect(points).toContainEqual(expect.objectContaining({ position: 9, node: 2 }));
 });
 
-test.each([
-  [[], true],
-  [['Uncorrected Checks'], false],
-])('with the rules %j, whether all decisions of a base are applicable is %s', (rules, expected) => {
+test('all decisions of a base are applicable', () => {
   const peer = { ...raft, design: ['blocking-writes'] };
-  const world = drawn(scenarioNamed('connections'), 2, 3);
-  const config = withRules(world.config, { with: rules });
-  const { schedule, isMiscounted } = crashBase(peer, { ...world, config }, 250);
+  const { schedule } = crashBase(peer, drawn(scenarioNamed('connections'), 2, 3), 250);
   const replay = simulate({ peer, ...schedule });
   replay.run();
-  expect(decisionsOf(replay).inapplicable.length === 0).toBe(expected);
-  expect(isMiscounted).toBe(!expected);
-});
-
-test('results of earlier releases keep their points and runs', () => {
-  const rules = { checks: 'end-to-end', with: ['Uncorrected Checks'] };
-  const { points, runs, findings } = search(notified(earlyAck), 2, rules);
-  expect([points.length, runs.reduce((a, b) => a + b), findings]).toEqual([50, 338, []]);
+  expect(decisionsOf(replay).inapplicable).toEqual([]);
 });

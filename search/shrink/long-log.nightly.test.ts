@@ -11,7 +11,7 @@ function shrinkOverflow(limit: number, events: number) {
     if (match !== undefined && state.log.lastIndex - match >= limit) throw new Error('overflow');
     return raft.step(config, state, input);
   };
-  const { schedule } = run(raft, { scenario: 'adaptive-2', seed: 400, servers: 3 });
+  const { schedule } = run(raft, { seed: 400, servers: 3 });
   const passes: string[] = [];
   const onProgress = ({ pass }): number => passes.push(pass);
   const peer = withClients({ ...raft, step });

@@ -1,21 +1,13 @@
 // @isolated: it registers strategies, invariants and exports.
 import { describe, expect, test } from '@jest/globals';
 import {
-  allInvariants,
-  allStrategies,
   breach,
   drawWorld,
-  endToEndInvariants,
   invariant,
-  registerInvariant,
-  registerStrategy,
   registerWalker,
   runSchedule,
   shrink,
-  signatureOf,
-  strategyNamed,
   walkOf,
-  writeDown,
   type Dice,
   type Moves,
   type Schedule,
@@ -24,6 +16,14 @@ import {
   type Walker,
   type WalkerPlan,
 } from '../../api/simulator.ts';
+import {
+  allInvariants,
+  endToEndInvariants,
+  registerInvariant,
+} from '../../sim/check/invariants/index.ts';
+import { allStrategies, registerStrategy, strategyNamed } from './index.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
 import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -134,7 +134,7 @@ describe('a custom strategy', () => {
       const { hash, violation, events, committed } = runSchedule(raft, schedule);
       expect([violation, events]).toEqual([null, expect.any(Number)]);
       commits += committed;
-      const written = writeDown(raft, schedule).schedule;
+      const written = toDecisions(raft, schedule).schedule;
       expect(written.walk).toBeUndefined();
       expect(runSchedule(raft, written)).toMatchObject({ hash, inapplicable: [] });
       hashes.add(hash);

@@ -11,7 +11,7 @@ test.each([
     'id, index: state.log.length, term: state.term',
     `id, index: state.log.length + ${index}, term: state.term + ${term}`,
   ]);
-  const { code, facts } = run(peer, { seed: 'adaptive-4:1' }).violation;
+  const { code, facts } = run(peer, { seed: 'calm:1' }).violation;
   expect(code).toBe('accepted-elsewhere');
   expect(facts.accepted).toEqual({
     index: facts.written.index + index,

@@ -42,7 +42,6 @@ test.each<[string, (cluster: FakeCluster) => void]>([
   ['a learner holds it', (cluster) => cluster.follow(2, 1, 1, write('lost'))],
   ['it was committed', (cluster) => cluster.commit(1, 1)],
   ['it is durable', (cluster) => cluster.node(1).durable.log.copyFrom(cluster.node(1).memory)],
-  ['0.8.0 stored the run', (cluster) => Object.assign(cluster, { config: { checksVersion: 5 } })],
 ])('the entry counts if %s', (_, prepare) => {
   const cluster = afterFirstEntry();
   prepare(cluster);
@@ -78,8 +77,8 @@ test.each([
   'an unstable log that has revealed term %i and rewrites its lost terms violates %s',
   (revealed, broken) => {
     const cluster = new FakeCluster(1, [logMatching]);
-    // In later runs, the rule for sole voters of any design forgets these entries too.
-    Object.assign(cluster, { config: { checksVersion: 5 } });
+    // A sole voter of any design may lose these entries, unless its log is opaque.
+    cluster.node(1).durable.isOpaque = true;
     const node = cluster.node(1);
     node.design = designOf({ design: ['unstable-log'] });
     const leadTwice = (command) => {

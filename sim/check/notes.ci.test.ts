@@ -2,14 +2,15 @@
 import { expect, test } from '@jest/globals';
 import { editedSecond, editedTemplate } from '../../test/edited-peers.ts';
 import { firstAlarm } from '../../test/first-alarm.ts';
+import { replaySaved } from '../../test/peers/saved.ts';
 
 test('a view that is right is not blamed for entries that the Raft has dropped', () => {
   const peer = editedSecond([
     'agrees ? entriesBetween(state, snapshot.index, lastIndex(state)) : []',
     '[]',
   ]);
-  const { notes, message } = firstAlarm(peer, 1, 2);
-  expect(notes).toEqual(['view-differs']);
+  const { notes, message } = replaySaved(peer, 'view loses its tail').violation;
+  expect(notes.map(({ code }) => code)).toEqual(['view-differs']);
   expect(message).toMatch(/^n\d /);
 });
 
@@ -19,7 +20,7 @@ test('a leader that keeps its role in a new term is not said to be elected', () 
     `if (state.role === 'leader') { state.term = term; state.votedFor = NONE; return saveTermAndVote(server); }
     state.role = 'follower'; state.term = term;`,
   ]);
-  expect(firstAlarm(peer, 1, 3).message).toMatch(
+  expect(replaySaved(peer, 'leader keeps its role').violation.message).toMatch(
     /^n\d became leader of term \d+, which n1 had already led.$/,
   );
 });
@@ -37,7 +38,7 @@ test.each([
   ['a voter', 'effects.push(electionTimer(config));\n  }\n  send', `${CANCEL} } send`],
   ['a losing candidate', IF_LEADER, `if (state.role === 'candidate') ${CANCEL} ${IF_LEADER}`],
 ])('the default checks find that %s has lost its timer', (_, ...edit) => {
-  expect(firstAlarm(editedTemplate(edit), 16).what).toMatch(/^Liveness After Heal/);
+  expect(firstAlarm(editedTemplate(edit), 200).what).toMatch(/^Liveness After Heal/);
 });
 
 test('a witness that never sets a timer passes', () => {

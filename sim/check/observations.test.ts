@@ -7,7 +7,6 @@ import { completePeer } from '../peer/complete-peer.ts';
 import { breach } from './finding.ts';
 import { invariant } from './invariant.ts';
 import { addCheckCounts, checkResults, NO_CHECK_COUNTS } from './invariants/catalogue.ts';
-import { voteOnce } from './invariants/election.ts';
 import { checksLostTo, useProjectInvariants } from './invariants/index.ts';
 import { allRules, rulesFor } from './invariants/rules.ts';
 import { violationOf } from './violation.ts';
@@ -55,19 +54,14 @@ test("a user's invariant does not run if the adapter hides what it observes", ()
 });
 
 test.each([
-  ['disk', { readsDisk: true }, { storage: 'blobs' }],
-  ['log', { readsLog: true }, { storage: 'hidden' }],
-  ['service', { judgesService: true }, {}],
-  ['returns', { readsReplies: 'returns' }, {}],
-  ['progress', { readsView: 'progress' }, { adapterTraits: { hidden: { progress: 'no' } } }],
-])('observing %s equals the deprecated flag %j', (observation, flag, declarations) => {
+  ['disk', { storage: 'blobs' }],
+  ['log', { storage: 'hidden' }],
+  ['service', {}],
+  ['returns', {}],
+  ['progress', { adapterTraits: { hidden: { progress: 'no' } } }],
+])('an invariant that observes %s does not run for a peer with %j', (observation, declarations) => {
   const status = statusFor({ observes: [observation] }, declarations);
   expect(status).toMatchObject({ runs: false, status: 'not applicable' });
-  expect(statusFor(flag, declarations)).toEqual(status);
-});
-
-test('built-in checks still have their deprecated flags', () => {
-  expect([voteOnce.judgesClaims, voteOnce.readsDisk]).toEqual([true, undefined]);
 });
 
 test("a user's invariant chooses its line, and whether a report says how to disable it", () => {
@@ -93,7 +87,7 @@ test.each([{ observes: ['comit index'] }, { actions: ['vote'] }, { observes: 'di
 
 /** These name checks as a user would, or read files that store the names. */
 const MAY_NAME_CHECKS =
-  /^(?:bench|examples|test|tools|scenarios|cli\/templates)\/|^raft\/peer|deprecated|compatibility/;
+  /^(?:bench|examples|test|tools|scenarios|cli\/templates)\/|^raft\/peer|retired-|compatibility/;
 
 ciTest('no product file but its own spells the name of a check', () => {
   const names = allRules().map(({ name }) => name);

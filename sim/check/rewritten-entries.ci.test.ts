@@ -2,12 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { run } from '../../api/run.ts';
-import { readKnownFailures } from '../../campaign/failures/known.ts';
-import { replay } from '../../campaign/failures/replay.ts';
-import { ASYNC_CLASS, drawSeed, hostEdited } from '../../host/class/testing.ts';
+import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
 import { hostRaft } from '../../host/host-raft.ts';
-import { fileOfRun } from '../../project/files/recorded-run.ts';
 import { untracedHistory } from '../../record/history/history.ts';
 import { Recording } from '../../record/recording.ts';
 import { editedTemplate } from '../../test/edited-peers.ts';
@@ -15,9 +11,7 @@ import { firstAlarm } from '../../test/first-alarm.ts';
 import { hostClass, PLAIN } from '../../test/generated-classes/choices.ts';
 import { repairedTemplate } from '../../test/pure-template.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { runSchedule } from '../run.ts';
-import { printScheduleFile } from '../schedule/file/schedule-file.ts';
-import { toDecisions } from '../to-decisions.ts';
+import { replaySaved, savedRun } from '../../test/peers/saved.ts';
 
 const APPEND =
   'if (firstNew >= 0) append(server, prevLogIndex + firstNew, entries.slice(firstNew));';
@@ -34,35 +28,18 @@ test('a peer that rewrites its uncommitted entries fails most seeds', () => {
   expect(found.length).toBeGreaterThan(10);
 });
 
-test('the rule can be disabled, and a run of 0.12.0 lacks it', () => {
-  const { violation, schedule } = run(rewritesTail, { seed: 'adaptive-4:1' });
-  expect(violation.facts).toEqual({ server: 2, term: 6, matchIndex: 1, after: 0 });
-  for (const change of [{ without: ['Rewritten Entries'] }, { checksVersion: 8 }]) {
-    const config = { ...schedule.config, ...change };
-    expect(runSchedule(rewritesTail, { ...schedule, config }).verdict).toBe('pass');
-  }
+const REWRITTEN = 'rewritten entry';
+
+test('the rule can be disabled', () => {
+  const { code, facts } = replaySaved(rewritesTail, REWRITTEN).violation;
+  expect([code, facts]).toMatchObject(['cut-acknowledged', { matchIndex: 1, after: 0 }]);
+  const without = ['Rewritten Entries'];
+  expect(replaySaved(rewritesTail, REWRITTEN, { without }).verdict).toBe('pass');
 });
 
 test('its history names the write', () => {
-  const { peer, schedule } = drawSeed(rewritesTail, 1, 'adaptive-4', 3);
-  const { rows } = untracedHistory(new Recording(peer, schedule));
+  const { rows } = untracedHistory(new Recording(rewritesTail, savedRun(REWRITTEN)));
   expect(rows.map(({ text }) => text)).toContain('begins to delete its stored entries after 0');
-});
-
-test('a known failure of 0.12.0, in which a crash tore the write, makes the write known too', () => {
-  const seed = 'adaptive-4:27';
-  const drawn = run(rewritesTail, { seed }).schedule;
-  const { schedule } = toDecisions(rewritesTail, {
-    ...drawn,
-    config: { ...drawn.config, checksVersion: 8 },
-  });
-  const path = join(temporaryFolder(), 'torn.json');
-  writeFileSync(
-    path,
-    printScheduleFile(fileOfRun(rewritesTail, schedule, replay(rewritesTail, schedule, path))),
-  );
-  const checks = readKnownFailures(path, rewritesTail).map(({ property }) => property);
-  expect(checks).toEqual(['Restart Truth', 'Acknowledged Kept']);
 });
 
 test('a log that stays shorter keeps the identity of its failure', () => {
@@ -101,7 +78,7 @@ test('a class may store a later term and its entries before it adopts them', asy
   );
   const peer = await hostRaft({ entry, showsLog: true });
   expect(firstAlarm(peer, 3)).toBeNull();
-  expect(run(peer, { seed: 'adaptive-4:111', servers: 5 }).verdict).toBe('pass');
+  expect(replaySaved(peer, 'later term stored first').verdict).toBe('pass');
 });
 
 test('a class may write its files before its memory', async () => {

@@ -7,16 +7,12 @@ import { ciTest } from '../../test/tiered-test.ts';
 import { editedTemplate } from '../../test/edited-peers.ts';
 import { restartTruth } from './invariants/durability.ts';
 import { entry, FakeCluster, write } from './testing.ts';
+import { replaySaved } from '../../test/peers/saved.ts';
 
 const atStart = (code) => [
   'return { state, effects: [electionTimer(config)] };',
   `const server = { config, state, effects: [electionTimer(config)] }; ${code}; return server;`,
 ];
-
-const outcome = (peer, seed, servers?) => {
-  const { verdict, violation } = run(peer, { seed: `adaptive-4:${seed}`, servers });
-  return violation?.code ?? verdict;
-};
 
 function soleVoter(start) {
   const peer = editedTemplate(atStart(start), [
@@ -31,8 +27,9 @@ function soleVoter(start) {
 test('a sole voter may commit as it starts, although its blocking write hides that', () => {
   const leads = 'campaign(server); countVote(server, 1);';
   const commits = `commit(server, disk.commitIndex ?? 0); ${leads} recordMatch(server, 1, state.log.length)`;
-  expect(outcome(soleVoter(commits), 6, 1)).toBe('pass');
-  expect(outcome(soleVoter(leads), 2, 1)).toBe('forgot-commit');
+  const name = 'sole voter restarts';
+  expect(replaySaved(soleVoter(leads), name).violation?.code).toBe('forgot-commit');
+  expect(replaySaved(soleVoter(commits), name).verdict).toBe('pass');
 });
 
 test('a leader that sends only durable entries may resume its term', () => {
@@ -41,7 +38,7 @@ test('a leader that sends only durable entries may resume its term', () => {
     `state.role = 'leader';
     effects.push({ type: 'saveBlob', token: ++state.lastWrite, key: 'won', data: state.term });`,
   ]);
-  expect(outcome({ ...peer, storage: 'log' }, 1)).toBe('pass');
+  expect(replaySaved({ ...peer, storage: 'log' }, 'leader restarts').verdict).toBe('pass');
 });
 
 test('a start may take its term from the log, if the peer has claims', () => {
@@ -55,13 +52,15 @@ test('a start may take its term from the log, if the peer has claims', () => {
       return { state: server.state, effects: server.effects.map((it) => swapped.get(it) ?? it) };`,
     ],
   );
-  expect(outcome(peer, 221)).toBe('pass');
+  expect(replaySaved(peer, 'entries stored without their term').verdict).toBe('pass');
 });
 
 test('a later term must be stored before it is sent, which only claims show', () => {
   const peer = editedTemplate(atStart('if (state.term > 0) state.term += 2'));
-  expect(outcome(peer, 3)).toBe('unsaved-term');
-  expect(outcome({ ...peer, claims: undefined }, 1)).toBe('disk-holds-other-term-or-vote');
+  expect(replaySaved(peer, 'raised term is sent').violation?.code).toBe('unsaved-term');
+  expect(
+    replaySaved({ ...peer, claims: undefined }, 'term raised at a start').violation?.code,
+  ).toBe('disk-holds-other-term-or-vote');
 });
 
 test.each([
@@ -93,7 +92,8 @@ ciTest(
   async () => {
     const edit = ['this.restore(snapshot);\n    this.awaitLeader();', '$& await this.campaign();'];
     const peer = await hostEdited(temporaryFolder(), ASYNC_CLASS, [edit], { showsLog: true });
-    expect([1, 2, 3, 4].map((seed) => outcome(peer, seed, 1))).toEqual(Array(4).fill('pass'));
+    const verdicts = [1, 2, 3, 4].map((seed) => run(peer, { seed, servers: 1 }).verdict);
+    expect(verdicts).toEqual(Array(4).fill('pass'));
   },
 );
 

@@ -335,8 +335,18 @@ describe('limits', () => {
     };
     const { limit } = runSchedule(breeding, calm({ checks: 'end-to-end' }));
     expect(limit?.message).toContain('repeated one exchange');
-    // Without the detection of livelocks, the size of the queue ends the run.
-    const result = runSchedule(breeding, calm({ checks: 'end-to-end', checksVersion: 2 }));
+    // A flood that repeats no exchange ends with the size of the queue.
+    const flooding: typeof raft = {
+      ...breeding,
+      step(config, state, input) {
+        if (input.type !== 'message') return raft.step(config, state, input);
+        const sends = config.peers.filter((to) => to !== config.id);
+        const { message } = input;
+        return { state, effects: sends.map((to) => ({ type: 'send', to, message, requires: 0 })) };
+      },
+      claims: () => null,
+    };
+    const result = runSchedule(flooding, calm({ checks: 'end-to-end' }));
     expect(result).toMatchObject({ verdict: 'limit', limit: { code: 'pending' } });
     expect(result.events).toBeLessThan(1_000_000);
   });

@@ -41,9 +41,22 @@ describe('a peer', () => {
     [{ ...raft, kinds: {} }, 'at kinds: found an object, expected what each kind'],
     [{ ...raft, kinds: ['Vote'] }, 'at kinds: found a list of 1, expected what each kind'],
     [{ ...raft, kinds: { Vote: 'vote' } }, 'at kinds.Vote: found "vote", expected null or one of'],
-    [{ ...raft, messageKinds: [] }, 'expected a list of at least one name'],
-    [{ ...raft, claimedVote: 1 }, 'at claimedVote: found 1, expected a function'],
-    [{ ...raft, claims: undefined, claimedVote: () => 0 }, 'at claimedMatch: found nothing'],
+    [
+      { ...raft, messageKinds: [] },
+      'at messageKinds: found a member that was removed, expected `kinds`',
+    ],
+    [
+      { ...raft, messageKind: () => 0 },
+      'at messageKind: found a member that was removed, expected `kind`',
+    ],
+    [
+      { ...raft, claimedVote: () => 0 },
+      'at claimedVote: found a member that was removed, expected `claims`',
+    ],
+    [
+      { ...raft, claimedMatch: () => 0 },
+      'at claimedMatch: found a member that was removed, expected `claims`',
+    ],
   ])('that is invalid is rejected at every entry point: %#', (value, message) => {
     expect(() => checkPeer(value, 'mine')).toThrow(message);
     if (value !== null) expect(() => completePeer(value as typeof raft)).toThrow(message);

@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
-import { run } from '../../api/run.ts';
 import { modernRaft } from '../../raft/index.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { runSchedule } from '../run.ts';
 import { simulate } from '../simulate.ts';
-import { toDecisions, withDecisions } from '../to-decisions.ts';
+import { withDecisions } from '../to-decisions.ts';
 import { mayEmptyDisk } from './empty-disk.ts';
+import { savedRun } from '../../test/peers/saved.ts';
 
 const peer = withClients(modernRaft);
-const { schedule } = toDecisions(peer, run(modernRaft, { seed: 793 }).schedule);
+const schedule = savedRun('emptied server joins again');
 const decisions = schedule.decisions!;
 const at = decisions.findIndex((each) => each.do === 'restart' && each.empty === true);
 const { node } = decisions[at] as { node: number };

@@ -1,4 +1,4 @@
-/** Each freedom that the manual lists has a mistake that `adaptive-5` finds. */
+/** Each freedom that the manual lists has a mistake that the default scenario finds. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { FREEDOMS } from '../../contract/freedoms.ts';
@@ -15,7 +15,6 @@ import {
   rewinding,
 } from './mistakes.ts';
 
-const scenario = 'adaptive-5';
 /** These mistakes need many runs, so their first failing seed is tried before the others. */
 const KNOWN_SEEDS = {
   'Acknowledges an entry that was replaced meanwhile': 27,
@@ -25,7 +24,7 @@ const KNOWN_SEEDS = {
   'Takes back an entry whose message failed': 49,
   'Waits for one particular token': 66,
 };
-const search = (peer, name) => searchAlarm(peer, KNOWN_SEEDS[name] ?? 1, 200, scenario);
+const search = (peer, name) => searchAlarm(peer, KNOWN_SEEDS[name] ?? 1, 200);
 const checkOf = (alarm) => alarm?.what.split(':')[0];
 
 test('each row of the table has a mistake here, or is not modelled', () => {
@@ -46,13 +45,15 @@ test.each(Object.entries(NEEDING_FREEDOMS))(
     const peer = make();
     const alarm = search(peer, name);
     expect([checkOf(alarm), alarm.notes]).toEqual([check, expect.arrayContaining([note])]);
-    expect(firstAlarm(peer, 1, alarm.seed, 'adaptive-4')).toBeNull();
+    const { schedule } = run(peer, { seed: alarm.seed });
+    const config = { ...schedule.config, freedoms: [] };
+    expect(runSchedule(peer, { ...schedule, config }).violation).toBeNull();
   },
 );
 
 test('shrinking drops the freedoms that a failure does not need', () => {
   const peer = NEEDING_FREEDOMS['Applies the rest again'][0]();
-  const { schedule } = run(peer, { scenario, seed: 8 });
+  const { schedule } = run(peer, { seed: 8 });
   expect(schedule.config.freedoms).toContain('single-writes');
   const { best } = shrink(peer, schedule, 2_000);
   expect(best.schedule.config.freedoms).toEqual(['lagging-applies']);
@@ -61,7 +62,7 @@ test('shrinking drops the freedoms that a failure does not need', () => {
 
 test('the rule about outdated snapshots can be disabled', () => {
   const { seed } = search(rewinding, 'Passes on an outdated snapshot');
-  expect(run(rewinding, { scenario, seed, without: ['Snapshot Order'] }).verdict).toBe('pass');
+  expect(run(rewinding, { seed, without: ['Snapshot Order'] }).verdict).toBe('pass');
 });
 
 test.each(Object.entries(OTHERS))('%s: it fails', (name, [make, check]) => {
@@ -74,12 +75,12 @@ test.each(Object.entries(OVERTAKEN))('%s: the class fails', async (name, [edits,
 
 test('a class whose writes wait for a timer reaches the bug in its rare snapshot', async () => {
   const peer = await flushingClass(2, ['this.log = agrees ?', 'this.log = false ?']);
-  expect(checkOf(firstAlarm(peer, 1, 80, scenario))).toBe('Effect Consistency');
+  expect(checkOf(firstAlarm(peer, 1, 80))).toBe('Effect Consistency');
 });
 
 test('a deposed leader may commit on a late reply, and compact in the same step', async () => {
   const peer = await editedClass([['!reply || this.leadership !== leadership', '!reply']]);
-  const { verdict, schedule } = run(peer, { scenario, seed: 580_623_791 });
+  const { verdict, schedule } = run(peer, { seed: 580_623_791 });
   const unclaimed = runSchedule(
     { ...peer, claims: undefined },
     toDecisions(peer, schedule).schedule,

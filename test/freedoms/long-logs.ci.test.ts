@@ -4,7 +4,7 @@ import { fuzz, run } from '../../index.ts';
 import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
 import { editedTemplate } from '../edited-peers.ts';
 
-const LONG = { scenario: 'adaptive-5', seed: 400, servers: 3 };
+const LONG = { seed: 400, servers: 3 };
 const WHOLE = { longLogCommands: 1_100, longLogCommitted: 1_100, longLogStoppedAt: 0 };
 const flushing = editedTemplate(...OF_PURE_TEMPLATE['group-commit']);
 
@@ -49,8 +49,15 @@ test.each([
     expect(run(peer, { ...LONG, servers })).toMatchObject({ verdict: 'pass', longLog: WHOLE });
 });
 
-test('a pass of an earlier scenario names the long log that has stalled', () => {
-  const { verdict, summary } = fuzz(flushing, { scenario: 'adaptive-4', seeds: [400], servers: 3 });
+test('a pass names the long log that has stalled', () => {
+  // A script waits only for brief timers, and for those that mean `flush`.
+  const slow = (it) => (it.timer === 'sync' ? { ...it, minUs: 20_000, maxUs: 20_000 } : it);
+  const step = (...args) => {
+    const { state, effects } = flushing.step(...args);
+    return { state, effects: effects.map(slow) };
+  };
+  const peer = { ...flushing, step };
+  const { verdict, summary } = fuzz(peer, { seeds: [400], servers: 3 });
   expect(verdict).toBe('pass');
   expect(summary).toMatch(
     /Not tested +long logs \(only \d of their 1100 commands were committed\)/,
@@ -74,5 +81,4 @@ test.each([
   expect([verdict, recovery]).toEqual(['pass', 'recovered']);
   expect(longLog.longLogStoppedAt).toBeGreaterThan(100);
   expect(longLog.longLogStoppedAt).toBeLessThan(300);
-  expect(run(peer, { ...LONG, scenario: 'adaptive-4' }).longLog).toEqual(WHOLE);
 });

@@ -11,7 +11,7 @@ const handles = (input: string, code: string): [string, string][] => [
   after('switch (input.type) {', `case '${input}': ${code}; break;`),
 ];
 
-/** `adaptive-4` finds none of these. Each has the check that it violates, and the code of the note which explains it. */
+/** These fail only in a run with their freedom. Each has the check that it violates, and the code of the note which explains it. */
 export const NEEDING_FREEDOMS: Record<string, readonly [() => Peer, string, string]> = {
   'Compares entries by identity': [
     () =>

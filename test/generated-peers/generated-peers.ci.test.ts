@@ -13,52 +13,49 @@ import { sized } from '../tier.ts';
 import { anyPeer, peerOf, ROWS } from './choices.ts';
 import { DESIGNS } from './designs.ts';
 import { storingBlobs } from '../peers/in-blobs.ts';
+import { replaySaved } from '../peers/saved.ts';
 
 const PEERS = sized({ check: 24, nightly: 150 });
 const SEEDS = sized({ check: 2, nightly: 30 });
 
+function alarmIn(peer, name) {
+  const { violation } = replaySaved(peer, name);
+  return violation && `${violation.property}: ${violation.code}`;
+}
+
 test.each([
-  ['a removed server is known only from the views', 'blobs', 14],
-  ['a voter that the views require is lost for good', 'blobs', 41],
-  ['a leader without a quorum steps down late', 'rare-quorum-checks pre-candidates', 4398],
+  ['a removed server is known only from the views', 'blobs'],
+  ['a voter that the views require is lost for good', 'blobs'],
+  ['a leader without a quorum steps down late', 'rare-quorum-checks pre-candidates'],
   [
     'a slow heartbeat repeats a lost append',
     'timers-50x commit-at-heartbeats save-at-each-append pre-candidates stored-commit',
-    8004,
   ],
   [
     'the server to remove becomes the leader',
     'one-chunk-per-heartbeat requested-snapshots never-removes-itself',
-    4710,
   ],
-  [
-    'no server has counted its ticks to the end yet',
-    'slow-ticks elections-10x pre-candidates',
-    6063,
-  ],
+  ['no server has counted its ticks to the end yet', 'slow-ticks elections-10x pre-candidates'],
   [
     'a queued change brings back a removed server',
     'one-entry-per-message step-back-to-start broadcast-each-commit one-write-per-entry trailing-entries vote-for-winner catches-up-first stops-when-removed leader-resumes sole-voter-starts stores-first',
-    2023,
   ],
   [
     'a leader with one-way links steps down late',
     'noop-on-demand silent-vote-refusals rare-quorum-checks unlimited-batches only-at-heartbeats step-back-to-start one-write-per-entry one-chunk-per-heartbeat reads-at-heartbeats maps-and-sets compacts-rarely pre-candidates forwarded-proposals never-removes-itself fixed-membership leader-resumes',
-    8816,
   ],
-  ['a hidden log may be the newer one', 'hidden', 62],
+  ['a hidden log may be the newer one', 'hidden'],
   [
     "a later snapshot covers a resuming leader's lost entries",
     'broadcast-each-commit reads-at-heartbeats trailing-entries leader-resumes',
-    1933,
   ],
   [
     'a leader holds a change for over 200 steps',
     'ticks timers-5x step-back-to-start pipelining commit-at-heartbeats limits-open-calls pre-candidates catches-up-first never-removes-itself sole-voter-starts',
-    575,
   ],
-])('a run passes in which %s', (_, edits, seed) => {
-  expect(firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, seed)).toBeNull();
+])('a run passes in which %s', (name, edits) => {
+  const peer = peerOf({ raft: 'second', edits: edits.split(' ') });
+  expect(replaySaved(peer, name).verdict).toBe('pass');
 });
 
 test("a group of writes may replace a vote by the term's winner before that vote is sent", () => {
@@ -107,8 +104,8 @@ test('a leader may resume its term when a message of that term arrives', () => {
     ),
   );
   for (const claims of [peer.claims, undefined])
-    for (const seed of [168, 648])
-      expect(firstAlarm({ ...peer, claims, storage: 'log' }, 1, seed)).toBeNull();
+    for (const name of ['leader resumes late 1', 'leader resumes late 2'])
+      expect(replaySaved({ ...peer, claims, storage: 'log' }, name).verdict).toBe('pass');
 });
 
 test('a peer with blobs that forgets its members is not excused by them', () => {
@@ -117,7 +114,7 @@ test('a peer with blobs that forgets its members is not excused by them', () => 
     'if (durable.term > 0) state.configuration = { voters: [], outgoing: [], learners: [] }; resetElectionTimer',
   );
   const peer = { ...second(DESIGNS['fixed-membership'], forgets, DESIGNS.blobs), storage: 'blobs' };
-  expect(firstAlarm(peer, 1, 10)?.what).toMatch(/^Liveness After Heal/);
+  expect(alarmIn(peer, 'members forgotten')).toMatch(/^Liveness After Heal/);
 });
 
 test('a request that has failed is judged again with the shown members', () => {
@@ -140,7 +137,7 @@ test('a request that has failed is judged again with the shown members', () => {
     ),
     DESIGNS.blobs,
   );
-  expect(firstAlarm({ ...peer, storage: 'blobs' }, 1, 8)?.what).toBe(
+  expect(alarmIn({ ...peer, storage: 'blobs' }, 'read after a refused change')).toBe(
     'Liveness After Heal: not-answered',
   );
 });
@@ -151,7 +148,9 @@ test('long election timeouts do not excuse reads that wait for a faulty follower
     'return state.configuration.voters.every((id) => id === config.id || progressOf(state, id).round >= round);',
   );
   const peer = second(VARIANTS['elections-10x'], DESIGNS['pre-candidates'], waits);
-  expect(firstAlarm(peer, 1, 21)?.what).toBe('Availability During Faults: not-served');
+  expect(alarmIn(peer, 'read waits for a faulty follower')).toBe(
+    'Availability During Faults: not-served',
+  );
 });
 
 test("a leader's rare quorum check does not excuse followers that campaign too late", () => {
@@ -162,15 +161,15 @@ test("a leader's rare quorum check does not excuse followers that campaign too l
     if (follows && (state.waits = (state.waits ?? 0) + 1) % 60) resetElectionTimer(server); else original(server);`,
   );
   const peer = second(VARIANTS['rare-quorum-checks'], DESIGNS['pre-candidates'], hesitates);
-  for (const seed of [88, 270])
-    expect(firstAlarm(peer, 1, seed)?.what).toBe('Availability During Faults: no-leader');
+  for (const name of ['late campaign 1', 'late campaign 2'])
+    expect(alarmIn(peer, name)).toBe('Availability During Faults: no-leader');
 });
 
 test('a correct pure peer passes', () => {
   const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
   fc.assert(
     fc.property(anyPeer, firstSeed, (choices, first) => {
-      expect(firstAlarm(peerOf(choices), SEEDS, first, 'adaptive-5')).toBeNull();
+      expect(firstAlarm(peerOf(choices), SEEDS, first)).toBeNull();
     }),
     { seed: 1, numRuns: PEERS },
   );
@@ -187,22 +186,19 @@ test('every variant and design is drawn, except those that only combine others',
   ]);
 });
 
-/** These starts are rare, so their search begins at a seed that reaches them. */
-const FIRST_SEEDS = { 'takes its term from its log': 1444, 'leads and commits at once': 81 };
+/** These starts are rare, so each has a saved run that reaches it. */
+const SAVED = ['takes its term from its log', 'leads and commits at once'];
 
-/** Runs seeds until the peer that `watch` returns calls `found`, which ends its run by throwing. */
+/** Runs the peer that `watch` returns until it calls `found`, which ends its run by throwing. */
 function occurs(name, watch) {
   let isFound = false;
   const peer = watch(() => {
     isFound = true;
     throw new Error('found');
   });
-  const first = FIRST_SEEDS[name] ?? 1;
-  for (let seed = first; seed < first + 20; seed++) {
-    run(peer, { seed: `adaptive-4:${seed}` });
-    if (isFound) return true;
-  }
-  return false;
+  if (SAVED.includes(name)) replaySaved(peer, `a start ${name}`);
+  else firstAlarm(peer, 20);
+  return isFound;
 }
 
 const DECLARATIONS = {

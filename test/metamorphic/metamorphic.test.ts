@@ -1,11 +1,11 @@
-/** The nightly tier runs 100,000 seeds: half under single wrappers, half under random pairs. Half as many again run `adaptive-2`. */
+/** The nightly tier runs 100,000 seeds: half under single wrappers, half under random pairs. Half as many again run only the default scenario. */
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { Sequence } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { leading, sized } from '../tier.ts';
-import { alarmsInAdaptive2, alarmsUnder } from './alarms.ts';
+import { alarmsByDefault, alarmsUnder } from './alarms.ts';
 import { wrapped, WRAPPERS } from './wrappers.ts';
 import { ciTest } from '../tiered-test.ts';
 
@@ -16,9 +16,9 @@ test.each(leading(NAMES, 5))('the correct Rafts raise no alarm with %s', (name) 
   expect(alarmsUnder([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
 });
 
-ciTest.each(NAMES)('the correct Rafts raise no alarm with %s in adaptive-2', (name) => {
+ciTest.each(NAMES)('the correct Rafts raise no alarm with %s in the default scenario', (name) => {
   const seeds = sized({ check: 2, nightly: 2_000 });
-  expect(alarmsInAdaptive2([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
+  expect(alarmsByDefault([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
 });
 
 const PAIRS = Array.from({ length: sized({ check: 8, nightly: 200 }) }, (_, low) => {

@@ -160,7 +160,7 @@ export function applyingConfigurations(
     const pending = hasty ? changesAfter(state, state.commitIndex) : unapplied(state);
     const { voters: present, outgoing } = asOf(turn, state.log.lastIndex).configuration;
     const isBusy = pending.length > 0 || outgoing.length > 0 || state.successor !== NONE;
-    if (state.role !== 'leader' || isBusy) {
+    if (state.role !== 'leader' || isBusy || voters.length === 0) {
       effects.push({ type: 'requestDropped', id, leader: state.leader });
       return;
     }

@@ -1,15 +1,15 @@
 /** A Raft without learners passes if it declares so, and is otherwise told to. */
 import { describe, expect, test } from '@jest/globals';
-import { conformanceCases } from '../../api/conformance/index.ts';
+import { conformanceCases } from '../../api/conformance/cases.ts';
 import { run } from '../../api/run.ts';
 import type { Configuration, Peer } from '../../contract/index.ts';
 import { modernRaft } from '../../raft/index.ts';
 import { configured } from '../../scenarios/bugs/planting.ts';
 import { NO_LEARNERS } from '../../sim/check/undeclared-design.ts';
-import { outcomeOf, runToEnd } from '../../sim/run.ts';
 import { alarmsOf } from '../metamorphic/alarms.ts';
 import { sized } from '../tier.ts';
 import { ciTest } from '../tiered-test.ts';
+import { replaySaved } from './saved.ts';
 
 const startingWith = (votersOf: (given: Configuration) => readonly number[]): typeof modernRaft =>
   configured(modernRaft, ({ bootstrap }) => ({
@@ -35,16 +35,17 @@ const hiding: typeof modernRaft = {
 
 const declared = (peer: object): Peer => ({ ...(peer as Peer), learners: false });
 
-describe.each<[string, typeof modernRaft, number]>([
-  ['omits them', omitting, 1],
-  ['lets them vote', startingWith(({ voters, learners }) => [...voters, ...learners]), 1],
-  ['ignores them in requests', ignoringRequests, 9],
-  ['omits them from a snapshot', hiding, 7],
-])('a Raft that %s', (_, peer, seed) => {
+describe.each<[string, typeof modernRaft]>([
+  ['omits them', omitting],
+  ['lets them vote', startingWith(({ voters, learners }) => [...voters, ...learners])],
+  ['ignores them in requests', ignoringRequests],
+  ['omits them from a snapshot', hiding],
+])('a Raft that %s', (what, peer) => {
   test('is told the declaration, with which the same schedule passes', () => {
-    const { violation, schedule } = run(peer, { scenario: 'adaptive-3', seed });
+    const name = `learners and a Raft that ${what}`;
+    const { violation } = replaySaved(peer, name);
     expect(violation?.message).toContain(NO_LEARNERS.text);
-    expect(outcomeOf(runToEnd(declared(peer), schedule)).violation).toBeNull();
+    expect(replaySaved(declared(peer), name).violation).toBeNull();
   });
 });
 
@@ -55,7 +56,7 @@ ciTest('the declaration leaves no alarm', () => {
 
 test('a Raft that has the wrong voters is not told so', () => {
   const peer = startingWith(() => []);
-  expect(run(peer, { seed: 'adaptive-3:1' }).violation?.message).not.toContain(NO_LEARNERS.text);
+  expect(run(peer, { seed: 1 }).violation.message).not.toContain(NO_LEARNERS.text);
 });
 
 test('the conformance cases about learners are skipped', () => {

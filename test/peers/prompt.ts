@@ -1,6 +1,8 @@
 /** A Raft that keeps the promise `fault-free-progress`. */
 import type { Peer } from '../../contract/index.ts';
-import { EXTENSIONS, HEARTBEAT_TIMER, modernRaft } from '../../raft/index.ts';
+import { modernRaft } from '../../raft/index.ts';
+import { EXTENSIONS } from '../../raft/core/extensions.ts';
+import { HEARTBEAT_TIMER } from '../../raft/core/timers.ts';
 
 /**
  * The built-in Raft leaves a new commit index, and at times a new member, to its next heartbeat, so this wrapper of `base` sends

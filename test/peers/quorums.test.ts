@@ -1,13 +1,14 @@
 /** Rafts with other quorums, or a least number of voters, pass if they declare it, and only if it is safe. */
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
-import { conformanceCases } from '../../api/conformance/index.ts';
+import { conformanceCases } from '../../api/conformance/cases.ts';
 import { createRaftPeer, modernRaft } from '../../raft/index.ts';
 import { resolveSubject } from '../../scenarios/resolve-subject.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { sized } from '../tier.ts';
 import { ciTest } from '../tiered-test.ts';
+import { replaySaved } from './saved.ts';
 
 const half = (voters) => Math.ceil(voters / 2);
 const two = (voters) => Math.min(2, half(voters));
@@ -24,7 +25,7 @@ function withQuorum(
 }
 
 function firstViolation(given, servers, seeds) {
-  const subject = resolveSubject({ source: 'test', peer: given, scenario: 'adaptive-2' });
+  const subject = resolveSubject({ source: 'test', peer: given });
   for (let low = 1; low <= seeds; low++) {
     const seed = { high: 0, low };
     const drawn = subject.draw(seed, servers);
@@ -125,7 +126,7 @@ ciTest('a Raft that keeps two voters passes if it says so, and is told to if not
 });
 
 test('a cluster that has committed a change to two voters is not told that it keeps three', () => {
-  const messageOf = (low) => {
+  const messageOf = (name) => {
     let hasShrunk = false;
     const step = (config, state, input) => {
       const { voters, outgoing } = modernRaft.view(state).configuration;
@@ -134,15 +135,11 @@ test('a cluster that has committed a change to two voters is not told that it ke
         ? { state, effects: [{ type: 'requestDropped', id: input.id, leader: 0 }] }
         : modernRaft.step(config, state, input);
     };
-    const peer = { ...modernRaft, step };
-    const subject = resolveSubject({ source: 'test', peer, scenario: 'adaptive-2' });
-    const seed = { high: 0, low };
-    const schedule = { scenario: 'test', seed, ...subject.draw(seed, 3) };
-    const { violation } = runSchedule(subject.peer, schedule);
+    const { violation } = replaySaved({ ...modernRaft, step }, name);
     expect(violation).toMatchObject({ code: 'not-reconfigured' });
     return violation.message;
   };
-  expect(messageOf(33)).not.toContain('minVoters');
+  expect(messageOf('two voters are committed')).not.toContain('minVoters');
   // In this run no such change commits.
-  expect(messageOf(26)).toContain('minVoters: 3');
+  expect(messageOf('two voters are not committed')).toContain('minVoters: 3');
 });

@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
-import { run } from '../../api/run.ts';
 import { guardedRaft } from '../../raft/index.ts';
 import { runSchedule, runToEnd } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
@@ -14,8 +13,9 @@ import { temporaryFolder } from '../temporary-folder.ts';
 import { ciTest } from '../tiered-test.ts';
 import { CLASSES } from './classes.ts';
 import { forgetsReads, second } from './peers.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { replaySaved, savedRun } from '../peers/saved.ts';
 
-const runOf = (peer, seed) => run(peer, { scenario: 'adaptive-4', seed });
 const configured = (schedule, changes) => ({
   ...schedule,
   config: { ...schedule.config, ...changes },
@@ -30,17 +30,22 @@ const CALM = {
 };
 
 describe('the horizon', () => {
-  test.each([
-    ['timers-50x', 6],
-    ['one-chunk-per-heartbeat', 41],
-    ['slow-and-undeclared', 21],
-  ])('lets the variant %s recover after its first deadline', (name, seed) => {
-    const peer = second(VARIANTS[name]);
-    const { recovery, schedule } = runOf(peer, seed);
-    expect(recovery).toBe('recovered');
-    const impatient = configured(schedule, { checksVersion: 5, gaveUpAt: { isStuck: true } });
-    expect(runSchedule(peer, impatient).recovery).toBe('stuck');
-  });
+  test.each(['timers-50x', 'one-chunk-per-heartbeat', 'slow-and-undeclared'])(
+    'lets the variant %s recover after its first deadline',
+    (name) => {
+      const peer = second(VARIANTS[name]);
+      const schedule = savedRun(`slow recovery of ${name}`);
+      const simulation = simulate({ peer, ...schedule });
+      while (!simulation.ended && simulation.nowUs <= schedule.config.durationUs)
+        simulation.runTo(simulation.position + 1);
+      expect(simulation.recovery.stage).toBe('probe');
+      simulation.run();
+      expect([simulation.violation, simulation.recovery.liveness.verdict]).toEqual([
+        null,
+        'recovered',
+      ]);
+    },
+  );
 
   ciTest.each([
     ['unchanged', 1],
@@ -63,7 +68,7 @@ describe('the horizon', () => {
 
   ciTest('does not delay the report of a livelock', async () => {
     const peer = await CLASSES['repeats a refused snapshot at once']();
-    expect(runOf(peer, 14).violation?.code).toBe('livelock');
+    expect(replaySaved(peer, 'snapshot refused for ever').violation?.code).toBe('livelock');
   });
 });
 
@@ -99,29 +104,29 @@ describe('an excuse', () => {
 
   test('covers a forgotten read', () => {
     const peer = forgetsReads();
-    expect(outcome(runToEnd(peer, runOf(peer, 4).schedule))).toEqual([null, ['open read']]);
+    expect(outcome(runToEnd(peer, savedRun('forgotten read')))).toEqual([null, ['open read']]);
   });
 
   ciTest('covers a class that needs a restart after a disk error', async () => {
     const peer = await CLASSES['refuses everything after a disk error']();
-    expect(outcome(runToEnd(peer, runOf(peer, 18).schedule))).toEqual([null, ['restart']]);
+    expect(outcome(runToEnd(peer, savedRun('disk error without a restart')))).toEqual([
+      null,
+      ['restart'],
+    ]);
   });
 
   ciTest('is counted by a passing campaign', async () => {
     const cwd = temporaryFolder();
     writeFileSync(join(cwd, 'peer.ts'), "export { modernRaft as default } from 'raft-sim';");
-    const words = 'fuzz --peer peer.ts --scenario adaptive-4 --seeds 1..40 --jobs 1';
+    const words = 'fuzz --peer peer.ts --seeds 1..40 --jobs 1';
     const { code, out } = await runProgramAlone(words.split(' '), { cwd });
     expect([code, out]).toEqual([
       0,
-      expect.stringMatching(/Excused +an unanswered read .* in 1 run\n/),
+      expect.stringMatching(/Excused +an unanswered read .* in \d+ runs?\n/),
     ]);
   });
 });
 
-test('a leader may wait out the uncertainty of its clock, except in a stored run', () => {
-  const { verdict, schedule } = run(guardedRaft, { seed: 'adaptive-3:10462' });
-  expect(verdict).toBe('pass');
-  const stored = runSchedule(guardedRaft, configured(schedule, { checksVersion: 5 }));
-  expect(stored.violation?.property).toBe('Commit Keeps Up');
+test('a leader may wait out the uncertainty of its clock', () => {
+  expect(replaySaved(guardedRaft, 'commit awaits the clock').verdict).toBe('pass');
 });

@@ -1,16 +1,16 @@
 /** Requests from the chaos phase may still be open during the recovery. */
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/cluster.ts';
-import { run } from '../../api/run.ts';
 import { modernRaft } from '../../raft/index.ts';
 import { runSchedule, runToEnd } from '../../sim/run.ts';
+import { savedRun } from '../peers/saved.ts';
 
-function withOpenRead(id, checksVersion?) {
+function withOpenRead(id) {
   const cluster = new Cluster(modernRaft);
   cluster.elect(2);
   const script = cluster.schedule();
   const times = { healAtUs: 1_000, durationUs: 10_000_000 };
-  const config = { ...script.config, recovery: 'thorough', ...times, checksVersion };
+  const config = { ...script.config, recovery: 'thorough', ...times };
   const decisions = [...script.decisions, { do: 'ask', node: 2, request: { type: 'read', id } }];
   return runSchedule(modernRaft, { ...script, seed: 61, config, decisions });
 }
@@ -18,10 +18,6 @@ function withOpenRead(id, checksVersion?) {
 test("a read that has the id of the probe's write does not complete that write", () => {
   const { events } = withOpenRead('c1.2');
   expect(withOpenRead('c1.1')).toMatchObject({ verdict: 'pass', recovery: 'recovered', events });
-});
-
-test('a stored run whose probe was lost in that way gets another', () => {
-  expect(withOpenRead('c1.1', 8)).toMatchObject({ verdict: 'pass', recovery: 'recovered' });
 });
 
 /** The built-in Raft, whose leader holds a membership change until this many of its timers have fired. */
@@ -52,11 +48,14 @@ function holdingChanges(timers) {
 }
 
 test.each([
-  ['while only a quorum is healthy', 70, 123, []],
-  ['during a transfer to a server that it demotes', 25, 19, ['late change']],
-])('a membership change may begin %s', (_, timers, seed, excuses) => {
+  ['while only a quorum is healthy', 70, []],
+  ['during a transfer to a server that it demotes', 25, ['late change']],
+])('a membership change may begin %s', (when, timers, excuses) => {
   const peer = holdingChanges(timers);
-  const { violation, recovery, schedule } = run(peer, { seed: `adaptive-3:${seed}` });
-  expect([violation, recovery]).toEqual([null, 'recovered']);
-  expect(runToEnd(peer, schedule).ledger.excuses).toEqual(excuses);
+  const { violation, recovery, ledger } = runToEnd(peer, savedRun(`change ${when}`));
+  expect([violation, recovery.liveness.verdict, ledger.excuses]).toEqual([
+    null,
+    'recovered',
+    excuses,
+  ]);
 });

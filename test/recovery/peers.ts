@@ -1,4 +1,4 @@
-/** Peers with bugs that only `adaptive-4` finds, or that an excuse hides. */
+/** Peers with bugs that need a rare part of a run, or that an excuse hides. */
 import { readFileSync } from 'node:fs';
 import { transformSync } from 'esbuild';
 import { nondeterministic } from '../../linearizability/model/nondeterministic.ts';

@@ -1,14 +1,9 @@
 /** Liveness must not demand a policy that Raft leaves to the implementation. */
 import { expect, test } from '@jest/globals';
-import { run } from '../../api/run.ts';
 import { modernRaft } from '../../raft/index.ts';
-import { runSchedule } from '../../sim/run.ts';
 import { redefine } from '../../tools/mutants/edits.ts';
 import { second } from './peers.ts';
-
-function asStoredBy090(peer, schedule) {
-  return runSchedule(peer, { ...schedule, config: { ...schedule.config, checksVersion: 6 } });
-}
+import { replaySaved, savedRun } from '../peers/saved.ts';
 
 function refusing(condition) {
   return second(
@@ -40,22 +35,18 @@ function checkingQuorumEvery(factor) {
 
 test('a leader may refuse to add a voter while another is down', () => {
   const peer = refusing('voters.length > 2 && 2 * responsive.length <= voters.length');
-  const { verdict, schedule } = run(peer, { seed: 'adaptive-4:49' });
-  expect(verdict).toBe('pass');
-  expect(asStoredBy090(peer, schedule).verdict).toBe('pass');
+  expect(replaySaved(peer, 'addition while a voter is down').verdict).toBe('pass');
 });
 
 test('it must add a voter while all are up', () => {
   const peer = refusing('voters.length > state.configuration.voters.length');
-  const { violation, schedule } = run(peer, { seed: 'adaptive-4:5' });
-  expect([violation.code, schedule.config.lostForGood]).toEqual(['not-reconfigured', undefined]);
+  const name = 'addition while all are up';
+  expect(replaySaved(peer, name).violation.code).toBe('not-reconfigured');
+  expect(savedRun(name).config.lostForGood).toBeUndefined();
 });
 
 test('a leader without a quorum has until the horizon to step down', () => {
-  const slow = checkingQuorumEvery(6);
-  const { verdict, schedule } = run(slow, { seed: 'adaptive-4:14' });
-  expect(verdict).toBe('pass');
-  expect(asStoredBy090(slow, schedule).verdict).toBe('pass');
-  const never = checkingQuorumEvery(1_000);
-  expect(run(never, { seed: 'adaptive-4:14' }).violation.code).toBe('not-stepped-down');
+  const name = 'leader without a quorum';
+  expect(replaySaved(checkingQuorumEvery(1_000), name).violation.code).toBe('not-stepped-down');
+  expect(replaySaved(checkingQuorumEvery(6), name).verdict).toBe('pass');
 });

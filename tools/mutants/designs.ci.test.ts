@@ -5,6 +5,7 @@ import { firstAlarm } from '../../test/first-alarm.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { OF_CLASS_TEMPLATE, OF_PURE_TEMPLATE, OF_SECOND } from './designs.ts';
+import { replaySaved } from '../../test/peers/saved.ts';
 
 const SEEDS = sized({ check: 10, nightly: 1_000 });
 const CLASS_SEEDS = sized({ check: 4, nightly: 200 });
@@ -21,16 +22,16 @@ const host = (name, options) =>
   });
 
 test.each(Object.entries(OF_PURE_TEMPLATE))('the pure template passes with %s', (_, edits) => {
-  expect(firstAlarm(editedTemplate(...edits), SEEDS, 1, 'adaptive-5')).toBeNull();
+  expect(firstAlarm(editedTemplate(...edits), SEEDS)).toBeNull();
 });
 
 test.each(Object.entries(OF_SECOND))('the second Raft passes with %s', (_, edits) => {
-  expect(firstAlarm(editedSecond(...edits), SEEDS, 1, 'adaptive-5')).toBeNull();
+  expect(firstAlarm(editedSecond(...edits), SEEDS)).toBeNull();
 });
 
 test.each(Object.keys(OF_CLASS_TEMPLATE))('the class template passes with %s', async (name) => {
   const peer = await host(name, name === 'snapshot-received' ? { claims } : {});
-  expect(firstAlarm(peer, CLASS_SEEDS, 1, 'adaptive-5')).toBeNull();
+  expect(firstAlarm(peer, CLASS_SEEDS)).toBeNull();
   expect(peer.adapterTraits.wrongAnswers()).toEqual([]);
 });
 
@@ -42,5 +43,6 @@ test('a reply whose meaning was inferred wrongly gets a note that names `claims`
 });
 
 test('a learner that may campaign may also win', () => {
-  expect(firstAlarm(editedSecond(...OF_SECOND['learner-campaigns']), 1, 514_528_729)).toBeNull();
+  const peer = editedSecond(...OF_SECOND['learner-campaigns']);
+  expect(replaySaved(peer, 'learner wins').verdict).toBe('pass');
 });

@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { NONE, votersOnly, type LogEntry, type Peer } from '../../../contract/index.ts';
-import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { raft } from '../../../raft/index.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { Recording } from '../../../record/recording.ts';
@@ -13,13 +12,12 @@ import { isTimer, layered, setTimer, type AnyPeer } from '../../../test/metamorp
 import { withTicks } from '../../../test/metamorphic/timers.ts';
 import { Cluster } from '../../../api/cluster/index.ts';
 import { runSchedule } from '../../run.ts';
-import { CALM_CONFIG, withRules, type RuleChoice } from '../../schedule/config.ts';
-import { parseScheduleFile, printScheduleFile } from '../../schedule/file/schedule-file.ts';
+import { CALM_CONFIG } from '../../schedule/config.ts';
+import { parseScheduleFile } from '../../schedule/file/schedule-file.ts';
 import { entry, FakeCluster, write } from '../testing.ts';
 import { commitDurability, commitOwnTerm } from './commit.ts';
 import { electedByMajority, electionRestriction } from './election.ts';
 import { oneChangeAtATime } from './membership.ts';
-import { CHECKS_VERSION } from './rules.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { violationIn } from '../../../test/violation-in.ts';
 import { designOf } from '../../node/design.ts';
@@ -259,47 +257,14 @@ describe('membership changes', () => {
   });
 });
 
-describe('a file from before these checks', () => {
+test('Commit Own Term ends figure 8 before an entry is lost', () => {
   const path = 'scenarios/regressions/figure-8.json';
-  const file = parseScheduleFile(readFileSync(path, 'utf8'), path);
-  const run = (choice: RuleChoice) =>
-    runSchedule(commitByCounting, {
-      ...file.schedule,
-      config: withRules(file.schedule.config, choice),
-    });
-
-  test('ends as it was recorded, and says which checks were off', () => {
-    const { violation, events, checks } = run({});
-    expect([violation?.property, events]).toEqual(['Leader Completeness', file.expect!.position]);
-    expect(checks!.find(({ name }) => name === 'Commit Own Term')).toMatchObject({
-      status: 'disabled',
-      reason: 'it is newer than the recorded run: use --with',
-    });
-  });
-
-  test('still fails if it shows a real bug by a change that is now allowed', () => {
-    const { file: shrunk, scenario } = readSchedule('test/fixtures/overlapping-changes-v4.json');
-    const { config } = shrunk.schedule;
-    const violated = (checksVersion?: number) =>
-      runSchedule(scenario.peer, { ...shrunk.schedule, config: { ...config, checksVersion } })
-        .violation?.property;
-    expect([violated(config.checksVersion), violated()]).toEqual([
-      'One Change at a Time',
-      undefined,
-    ]);
-  });
-
-  test('gets a newer check on request', () => {
-    expect(run({ with: ['Commit Own Term'] }).violation?.property).toBe('Commit Own Term');
-  });
-
-  test('keeps its checks when it is written again, while a new file has all', () => {
-    expect(parseScheduleFile(printScheduleFile(file), path)).toEqual(file);
-    const schedule = { ...file.schedule, config: CALM_CONFIG, decisions: undefined };
-    const text = printScheduleFile({ ...file, schedule, expect: null });
-    expect(text).toContain(`"checksVersion": ${CHECKS_VERSION}`);
-    expect(parseScheduleFile(text, path).schedule.config).toEqual(CALM_CONFIG);
-  });
+  const { schedule } = parseScheduleFile(readFileSync(path, 'utf8'), path);
+  const violated = (without: string[]) =>
+    runSchedule(commitByCounting, { ...schedule, config: { ...schedule.config, without } })
+      .violation?.property;
+  expect(violated([])).toBe('Commit Own Term');
+  expect(violated(['Commit Own Term'])).toBe('Leader Completeness');
 });
 
 test('a check that is asked for and cannot run says what it needs', () => {

@@ -173,12 +173,11 @@ test.each<[RuleChoice, string | undefined]>([
   [{}, 'Read Quorum'],
   [{ checks: 'end-to-end' }, undefined],
   [{ without: ['Read Quorum'] }, undefined],
-  [{ checksVersion: 2 }, undefined],
 ])('with the checks %j, an unconfirmed read violates %s', (choice, property) => {
   const cluster = led(withOptions(modernRaft));
   cluster.ask(1, READ);
   const schedule = cluster.schedule();
-  const config = withRules({ ...schedule.config, checksVersion: undefined }, choice);
+  const config = withRules(schedule.config, choice);
   const result = runSchedule(withOptions(unconfirmedRead), { ...schedule, config });
   expect([result.violation?.property, result.evaluations['Fresh Reads']]).toEqual([property, 1]);
 });

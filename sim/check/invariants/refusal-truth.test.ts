@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../../api/cluster/index.ts';
-import { run } from '../../../api/run.ts';
 import { second } from '../../../test/recovery/peers.ts';
 import { violationIn } from '../../../test/violation-in.ts';
 import { redefine, replace } from '../../../tools/mutants/edits.ts';
-import { runSchedule } from '../../run.ts';
+import { firstAlarm } from '../../../test/first-alarm.ts';
+import { replaySaved } from '../../../test/peers/saved.ts';
 
 const CHECK = 'Refusal Truth';
 const REFUSES_WHEN_DEPOSED = replace("outcome: 'unknown'", "outcome: 'refused'");
@@ -73,21 +73,16 @@ test.each([DROP, `${DROP}, ${REFUSAL}`])(
   },
 );
 
-test('a campaign finds the refusal, and a stored run of 0.9.0 keeps its verdict', () => {
-  const peer = second(REFUSES_WHEN_DEPOSED);
-  const { violation, schedule } = run(peer, { seed: 'adaptive-4:4' });
-  expect(violation.property).toBe(CHECK);
-  const stored = { ...schedule, config: { ...schedule.config, checksVersion: 6 } };
-  expect(runSchedule(peer, stored).verdict).toBe('pass');
+test('a campaign finds the refusal', () => {
+  expect(firstAlarm(second(REFUSES_WHEN_DEPOSED), 50)?.what).toMatch(CHECK);
 });
 
 test('a read must reflect a write that the peer has acknowledged but not applied', () => {
   const peer = second(
     replace('id, index: state.commitIndex }', 'id, index: state.commitIndex - 1 }'),
   );
-  const { violation, schedule } = run(peer, { seed: 'adaptive-4:3' });
+  const name = 'read behind an acknowledged write';
+  const { violation } = replaySaved(peer, name);
   expect(violation).toMatchObject({ property: 'Fresh Reads', facts: { index: 0, shown: 1 } });
-  const stored = { ...schedule, config: { ...schedule.config, checksVersion: 6 } };
-  expect(runSchedule(peer, stored).verdict).toBe('pass');
-  expect(run(peer, { seed: 'adaptive-4:3', without: ['Acknowledged Reads'] }).verdict).toBe('pass');
+  expect(replaySaved(peer, name, { without: ['Acknowledged Reads'] }).verdict).toBe('pass');
 });

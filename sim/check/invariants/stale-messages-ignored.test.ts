@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../../api/cluster/index.ts';
-import { run } from '../../../api/run.ts';
 import { second } from '../../../test/recovery/peers.ts';
 import { violationIn } from '../../../test/violation-in.ts';
 import { redefine, replace } from '../../../tools/mutants/edits.ts';
+import { replaySaved } from '../../../test/peers/saved.ts';
 
 const CHECK = 'Stale Messages Ignored';
 
@@ -108,7 +108,7 @@ test("a deposed leader's snapshot must not be installed", () => {
     'if (message.term < state.term) {',
     "if (message.term < state.term && message.type !== 'Install') {",
   );
-  expect(run(second(obeys), { seed: 'adaptive-4:18' }).violation).toMatchObject({
+  expect(replaySaved(second(obeys), 'snapshot of a deposed leader').violation).toMatchObject({
     property: CHECK,
     facts: { message: { type: 'Install' }, changed: 'log' },
   });

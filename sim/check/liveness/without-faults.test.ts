@@ -22,7 +22,7 @@ function* calmRuns(peer: Peer, count: number, servers = 3): Generator<Schedule> 
     const drawn = drawAdaptive(peer, seed, servers);
     if (drawn.config.recovery !== 'calm') continue;
     found++;
-    yield { scenario: 'adaptive-1', seed, ...drawn };
+    yield { scenario: 'test', seed, ...drawn };
   }
 }
 
