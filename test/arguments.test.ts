@@ -58,7 +58,7 @@ describe('seeds', () => {
   test('may have 64 bits', () => {
     expect([2 ** 32 + 1, (1n << 64n) - 1n].map((seed) => USES.simulate(seed).seed)).toMatchObject([
       { high: 1, low: 1 },
-      { high: 0xffffffff, low: 0xffffffff },
+      { high: -1, low: -1 },
     ]);
   });
 });

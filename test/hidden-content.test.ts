@@ -13,6 +13,7 @@ import { sameCommand } from '../sim/node/commands.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { ciTest } from './tiered-test.ts';
 import { fuzz } from '../api/fuzz.ts';
+import { schedulesFrom } from '../api/property/recorded.ts';
 import { runOfSeed } from '../api/property/runs.ts';
 import { runProgramAlone } from './program.ts';
 import { writeFiles } from './write-files.ts';
@@ -79,11 +80,13 @@ const modelOf = (initial, add, read) => ({
 const same = (value) => value;
 const last = (_, n) => n;
 
-/** The run of this seed reads after a write, and restores a snapshot. */
+/** This run reads after a write, and restores a snapshot. */
+const [SERVED] = schedulesFrom('test/hidden-content.json');
+
 const runService = (model, replica) => {
   const request = ({ word, reads }) => (reads || word & 1 ? 0 : 1 + (word >>> 24));
   const service = { ...model, request, replica: replicaOf({ ...model, ...replica }) };
-  return run({ ...raft, service }, { seed: 42, scenario: 'adaptive-3' });
+  return runSchedule({ ...raft, service }, SERVED);
 };
 
 function outcomeOf({ verdict, violation, partlyCompared }) {

@@ -134,6 +134,23 @@ describe('a property of a faulty peer fails', () => {
     }
   });
 
+  ciTest(
+    'without an option, if the peer labels a late snapshot with its last applied index',
+    () => {
+      const lateLabel: Peer = {
+        ...correct,
+        step(config, state, input) {
+          if (input.type !== 'snapshot') return correct.step(config, state, input);
+          const index = Math.max(input.index, correct.view(state).lastApplied);
+          return correct.step(config, state, { ...input, index });
+        },
+      };
+      expect(errorIn(check(lateLabel, expectSafe, {}, { numRuns: 100 })).property).toBe(
+        'Snapshot Truth',
+      );
+    },
+  );
+
   test('if the peer keeps state outside', () => {
     let calls = 0;
     const impure: Peer = {

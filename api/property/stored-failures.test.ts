@@ -48,7 +48,7 @@ function retries(peer, options) {
   const [first, generated] = [options, { ...options, failures: null }].map(
     (each) => fc.sample(runs(peer, each), { seed: 2, numRuns: 2 })[0],
   );
-  return first.hash !== generated.hash;
+  return first.schedule.seed.low !== generated.schedule.seed.low;
 }
 
 const filesIn = (folder) =>

@@ -1,11 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { operated } from '../../test/peers/operated.ts';
 import { uniform } from '../../search/strategies/uniform.ts';
-import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { drawn } from '../../record/testing.ts';
 import { Session } from '../session.ts';
 import { Stepper } from './stepper.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 
 /** Returns the output of the commands in a walk of a peer that handles more than proposals. */
 function printed(...commands: readonly string[]): string {

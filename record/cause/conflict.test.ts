@@ -22,8 +22,8 @@ describe('the catalogue', () => {
       const { earlier, later, misstep, suspects } = conflictOf(recordingOfBug(name))!;
       expect([earlier?.event ?? null, later.event]).toEqual([first, second]);
       expect(misstep?.event ?? mistake).toBe(mistake);
-      expect(suspects!.length).toBeLessThanOrEqual(3);
-      expect(suspects!.map(({ event }) => event)).toContain(mistake);
+      expect(suspects.length).toBeLessThanOrEqual(3);
+      expect(suspects.map(({ event }) => event)).toContain(mistake);
     },
   );
 

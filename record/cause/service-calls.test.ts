@@ -13,7 +13,7 @@ import { withServiceLines } from './service.ts';
 function named(recording, conflict = {}, unknown = []) {
   const locate = (_, requests) =>
     requests.map(({ event, call }) => (unknown.includes(event) ? null : call));
-  const found = withServiceLines(recording, { misstep: null, ...conflict }, locate);
+  const found = withServiceLines(recording, { misstep: null, suspects: [], ...conflict }, locate);
   expect(found?.cause).toBe(found?.suspects[0].event);
   return (
     found &&

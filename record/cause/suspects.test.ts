@@ -42,8 +42,8 @@ describe('a cause', () => {
       deliver('PreVoteReply', 3, 2),
     ];
     const schedule = withOptions(decided(decisions), { preVote: true });
-    // This check detects the first election itself.
-    const config = { ...schedule.config, without: ['Elected By Majority'] };
+    // A local check would detect the first election itself.
+    const config = { ...schedule.config, checks: 'end-to-end' };
     const { cause, suspects, detection } = diagnose(peer as Peer, { ...schedule, config })!;
     expect(cause).toMatchObject({ step: 5, node: 1, rule: 'Raft §5.2' });
     expect(cause!.text).toContain('with the votes of n1 only');

@@ -1,5 +1,6 @@
 /** A whole report for each kind of history and of stall, as a host without source lines gets it. */
 import { expect, test } from '@jest/globals';
+import type { Peer } from '../../contract/peer.ts';
 import { lateHeartbeats } from '../../lab/examples/testing/raft-bugs.ts';
 import { recordLabClass } from '../../lab/record.ts';
 import { labTestNamed } from '../../lab/suite/index.ts';
@@ -38,7 +39,7 @@ test.each([
 const [skipsPreVote] = ELUSIVE.find(([{ name }]) => name === 'candidate-skips-pre-vote')!;
 
 /** Each has a planted bug, or a peer whose run is in runs/. */
-const STALLS = [
+const STALLS: readonly (readonly [name: string, faulty: string | Peer])[] = [
   ['no-leader', 'dead-leader-remembered'],
   ['leaders-change', 'removed-server-heeded'],
   ['no-leader-silent', STALLING['no timers']],
