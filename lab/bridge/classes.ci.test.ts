@@ -6,10 +6,6 @@ import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 import { writeTrailingEntries } from '../examples/testing/trailing-entries.ts';
-import { loadModule } from '../../project/config/load-peer.ts';
-import { transpile } from '../../project/config/transpile.ts';
-import { calibrate } from './calibration.ts';
-import { classSolution } from './class-solution.ts';
 
 const SLOW_MS = 300_000;
 
@@ -26,45 +22,32 @@ test(
 );
 
 describe('a class that keeps entries behind its snapshot', () => {
-  async function calibrationOf(path) {
-    const { make } = await loadModule(await transpile(path, true));
-    return calibrate(classSolution(make));
+  /** Returns the exit code and the warnings. */
+  async function fuzz(peer, runs) {
+    const args = ['fuzz', '--peer', peer, '--runs', runs, '--jobs', '1'];
+    const { code, err } = await runProgramAlone(args, { cwd: temporaryFolder() });
+    return [code, ...(err.match(/^warning: .*/gm) ?? [])];
   }
-
-  test.each([
-    ['keeps 10', 'index - 10'],
-    ['keeps all until it has 50', 'index - base < 50 ? 0 : index'],
-    ['trims all at its first snapshot only', 'base === 0 ? index : index - 10'],
-  ])('has its offset found if it %s', async (_, cut) => {
-    expect(await calibrationOf(writeTrailingEntries(temporaryFolder(), cut))).toMatchObject({
-      offset: 'log.lastIncludedIndex',
-      warnings: [],
-    });
-  });
-
-  test('has its log read by position only until it writes its snapshot method', async () => {
-    const path = writeTrailingEntries(temporaryFolder(), '0');
-    const text = readFileSync(path, 'utf8');
-    writeFileSync(path, text.replace(/(?<=snapshot: Uint8Array\): void \{)[^]*?\n {2}\}/, '}'));
-    expect(await calibrationOf(path)).toMatchObject({
-      log: 'log.entries',
-      offset: '',
-      warnings: [],
-    });
-  });
 
   test(
     'passes with two warnings if no trial shows its log trimmed',
     async () => {
-      const cwd = temporaryFolder();
-      const peer = writeTrailingEntries(cwd, 'index - 64');
-      const args = ['fuzz', '--peer', peer, '--runs', '4', '--jobs', '1'];
-      const { code, err } = await runProgramAlone(args, { cwd });
-      expect([code, ...err.match(/^warning: .*/gm)]).toEqual([
+      expect(await fuzz(writeTrailingEntries(temporaryFolder(), 'index - 64'), '4')).toEqual([
         0,
         expect.stringMatching(/cannot check Leader Completeness.*: Snapshot did not trim the log/),
         expect.stringContaining('Snapshot did not make the stored state smaller'),
       ]);
+    },
+    SLOW_MS,
+  );
+
+  test(
+    'loses no check until it writes its snapshot method',
+    async () => {
+      const path = writeTrailingEntries(temporaryFolder(), '0');
+      const text = readFileSync(path, 'utf8');
+      writeFileSync(path, text.replace(/(?<=snapshot: Uint8Array\): void \{)[^]*?\n {2}\}/, '}'));
+      expect(await fuzz(path, '1')).toEqual([0]);
     },
     SLOW_MS,
   );

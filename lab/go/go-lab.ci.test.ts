@@ -34,6 +34,7 @@ import { readSources } from './sources.ts';
 import { OURS, stage } from './stage.ts';
 import { describeWithGo, GO_ENVIRONMENT, useEmptyCache } from './testing/go.ts';
 import { MISTAKES, writeSolution } from './testing/solution.ts';
+import { trailingEntries } from './testing/variants.ts';
 
 /** The first build compiles Go's library. */
 const BUILD_MS = 900_000;
@@ -288,6 +289,19 @@ describeWithGo('a solution in Go', () => {
     });
     expect(() => calibrate({ ...solution, fields: { votedFor: 'me' } })).toThrow('fields.votedFor');
   });
+
+  // In one trial, or at one snapshot, the index of the snapshot looks like the offset of these logs.
+  test.each([
+    ['until it has 50 entries', 'index * min(1, len(rf.log)/50)'],
+    ['at any snapshot but its first', 'index - 10*min(1, rf.base)'],
+  ])(
+    'the offset is found of a log that keeps entries %s',
+    async (_, cut) => {
+      const keeping = await goLab(writeSolution(temporaryFolder(), trailingEntries(cut)));
+      expect(calibrate(solutionOf(keeping)!)).toMatchObject({ offset: 'base', warnings: [] });
+    },
+    BUILD_MS,
+  );
 
   test(
     'fuzz raises no alarm',

@@ -105,12 +105,12 @@ describeWithGo('a solution in Go', () => {
     },
   );
 
-  test.each([
-    ['is read if a trial shows it trimmed', 20, ' 20 checks'],
-    ['is otherwise not read', 200, ' 18 checks'],
-  ])('with entries behind its snapshot has a log that %s', async (_, kept, checks) => {
-    const { code, text } = await cli('fuzz --runs 6 --jobs 1 --no-shrink', trailingEntries(kept));
-    expect([code, text]).toEqual([0, expect.stringContaining(checks)]);
+  test('passes with more entries behind its snapshot than a trial has', async () => {
+    const { code, text } = await cli(
+      'fuzz --runs 6 --jobs 1 --no-shrink',
+      trailingEntries('index-64'),
+    );
+    expect([code, text]).toEqual([0, expect.stringContaining(' 18 checks')]);
   });
 
   test('may declare two fields of ApplyMsg together', async () => {

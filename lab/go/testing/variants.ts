@@ -103,8 +103,8 @@ const HIDDEN_NO_OPS: readonly Change[] = [
   ['args.LastIncludedTerm, args.Data', 'args.LastIncludedTerm, args.Count, args.Data'],
 ];
 
-/** The log begins up to `count` entries before the snapshot ends, so that a slow follower needs no snapshot. */
-export const trailingEntries = (count: number): readonly Change[] => [
+/** The log begins before the snapshot ends, so that a slow follower needs no snapshot. `cut` gives its new base. */
+export const trailingEntries = (cut: string): readonly Change[] => [
   ['// log[0] stands for the snapshot, whose last index is base.', 'snapshotIndex int'],
   ['&rf.base, &rf.log}', '&rf.base, &rf.log, &rf.snapshotIndex}'],
   ['rf.base, rf.log}', 'rf.base, rf.log, rf.snapshotIndex}'],
@@ -115,7 +115,7 @@ export const trailingEntries = (count: number): readonly Change[] => [
 	defer rf.mu.Unlock()
 	if index > rf.snapshotIndex {
 		rf.snapshotIndex = index
-		base := max(rf.base, index-${count})
+		base := max(rf.base, ${cut})
 		rf.compact(base, rf.termAt(base), snapshot)
 	}`,
   ],
@@ -238,8 +238,8 @@ export const LEGAL_VARIANTS = {
   'trims-after-sleep': [
     [SNAPSHOT_BODY, 'go func() {\n\ttime.Sleep(50 * time.Millisecond)\n\t$&\n\t}()'],
   ],
-  'keeps-trailing-entries': trailingEntries(20),
-  'keeps-many-entries': trailingEntries(200),
+  'keeps-trailing-entries': trailingEntries('index-20'),
+  'keeps-many-entries': trailingEntries('index-200'),
   'one-vote-request-per-peer': ONE_VOTE_REQUEST,
   'one-pre-vote-per-peer': [...ONE_VOTE_REQUEST, ...PRE_VOTE],
   'steps-down-without-quorum': CHECK_QUORUM,
