@@ -40,7 +40,14 @@ export async function restoreLabFailure(
     if (stored !== null) {
       const file = { artefact: path, isSchedule, artefactError: null };
       const run = withFailure(finding.run, stored);
-      return { ...file, test: registeredTest(test), seed, without, run, lines: [] };
+      return {
+        ...file,
+        test: registeredTest(test),
+        seed,
+        without: subject.disabled,
+        run,
+        lines: [],
+      };
     }
   }
   const source = `${test}, seed ${seed}`;
