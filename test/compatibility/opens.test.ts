@@ -4,10 +4,10 @@ import { expect, test } from '@jest/globals';
 import { readBaseline } from '../../campaign/failures/baseline.ts';
 import { readHistory } from '../../campaign/history/history.ts';
 import { JOURNAL_VERSION, parseJournal, parseKind } from '../../campaign/journal/file.ts';
+import { readStoredResult } from '../../campaign/journal/stored-result.ts';
 import { bugsKind } from '../../campaign/kinds/bugs/definition.ts';
 import { crashPointsKind } from '../../campaign/kinds/crash-points/definition.ts';
 import { coverageKind, fuzzKind } from '../../campaign/kinds/fuzz/definition.ts';
-import { readStoredCampaign } from '../../campaign/kinds/fuzz/legacy.ts';
 import { COVERAGE_VERSION } from '../../cli/commands/coverage/report.ts';
 import { TRENDS_VERSION } from '../../cli/commands/trends/trends.ts';
 import { labKind } from '../../lab/campaign/definition.ts';
@@ -59,7 +59,7 @@ const READERS = {
   campaign({ name, head }) {
     // The first two versions have only this reader, which the commands use to print them.
     if (head.formatVersion < 3) {
-      expect(readStoredCampaign(join(STORED, name)).done.totals.runs).toBe(head.done.totals.runs);
+      expect(readStoredResult(join(STORED, name)).done.totals.runs).toBe(head.done.totals.runs);
       return;
     }
     const kind = KINDS.find((each) => each.name === parseKind(read(name), name));

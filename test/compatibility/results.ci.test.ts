@@ -84,16 +84,20 @@ const journalsIn = (folder) =>
     }));
 
 describe('finished results', () => {
+  const NO_DIGEST = 'it has passed, and the digest of a Go solution cannot be compared';
   /** These can only be printed, and never pass. */
   const PRINTED = {
     '0.9.0/stalls': 'the files of its failures are not stored',
     '01fc6386/projects/go/store-results': 'the adapter has changed',
+    '01fc6386/projects/lab/lab-1/passing': NO_DIGEST,
+    '01fc6386/projects/lab/lab-2/passing': NO_DIGEST,
+    '01fc6386/projects/lab/ported': NO_DIGEST,
     '01fc6386/projects/rejoin/results': 'its failures are false alarms',
     '01fc6386/projects/rejoin/truncating': 'its failure is a false alarm',
-    '57d5cfd6/projects/etcd/results': 'the adapter has changed',
+    '58558b5f/projects/lab/lab-3/passing': NO_DIGEST,
     '5dc65f86/projects/go/hashicorp-results': 'the adapter has changed',
     '5dc65f86/projects/undeclared/results': 'its failure is now a usage error',
-    'cd654d90/projects/clock/lab-results': 'the files of its failures are not stored',
+    'cd654d90/projects/clock/crash-results': 'the files of its failures are not stored',
     'd3c11a21/projects/liveness/walk-slow-timers': 'its failure is a false alarm',
   };
   /** This campaign began with the repository's regressions of its time, which `merge` asks for. */
