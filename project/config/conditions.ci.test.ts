@@ -1,6 +1,6 @@
 /** Every bundle of the user's code obeys `customConditions`. */
 import { readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { compilerSettings } from '../../cli/watch/project-files.ts';
 import { bundleEngine } from '../../explorer/code/bundle-engine.ts';
@@ -101,7 +101,9 @@ test('a command finds a bug that is newer than the build', async () => {
     'core/src.ts': 'export default { mayVoteFor: () => true };',
     'core/dist.js': 'export default {};',
   });
-  expect(
-    await runProgramAlone(['replay', 'calm:1', '--peer', 'app/peer.ts'], { cwd }),
-  ).toMatchObject({ code: 1, out: expect.stringContaining('Vote Once') });
+  const file = resolve('scenarios/regressions/two-votes-in-a-term.json');
+  expect(await runProgramAlone(['replay', file, '--peer', 'app/peer.ts'], { cwd })).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('Vote Once'),
+  });
 });

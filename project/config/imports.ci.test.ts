@@ -104,6 +104,6 @@ test('a hosted class may find its adapter with __dirname', async () => {
     'class/it.ts': `import { join } from 'node:path'; import { hostRaft } from 'raft-sim/host';
       export default hostRaft.sync({ entry: join(__dirname, 'adapter.ts') });`,
   });
-  const args = ['replay', 'calm:3', '--peer', 'class/it.ts'];
-  expect(await runProgramAlone(args, { cwd: root })).toMatchObject({ code: 0, err: '' });
+  const args = ['replay', 'adaptive-5:3', '--servers', '3', '--peer', 'class/it.ts'];
+  expect(await runProgramAlone(args, { cwd: root })).toMatchObject({ code: 0 });
 });

@@ -11,7 +11,6 @@ import {
 import { join, relative, resolve } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import {
-  thisEngine,
   expectationOf,
   recordRun,
   thisEngine,
