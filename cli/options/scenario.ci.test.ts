@@ -25,6 +25,11 @@ test("a former name in the configuration runs today's scenario, under today's na
   expect(out).not.toMatch(/adaptive-4|--scenario/);
 });
 
+test('ask keeps its timed runs, and says that they are not those of the project', async () => {
+  const { out } = await runWith('adaptive-4', 'ask elected --seeds 1 --servers 1 --jobs 1');
+  expect(out).toContain("chaos is not the project's scenario; --scenario adaptive-5 selects that");
+});
+
 test('an unknown scenario is an error of the configuration', async () => {
   const { code, err } = await runWith('adaptive-9', 'replay 3');
   expect([code, err]).toEqual([2, expect.stringMatching(/raft-sim.config.mjs.*adaptive-9/s)]);

@@ -21,7 +21,6 @@ import { writeFiles } from '../write-files.ts';
 const [FAILING, PASSING] = [1, 2];
 
 const USES = /\badaptive-5\b/;
-const DECLINES = /not the project's scenario; --scenario adaptive-5 selects that/;
 
 const raftSim = (cwd: string, words: string) => runProgramAlone(words.split(' '), { cwd });
 
@@ -53,10 +52,11 @@ const SHRINK = `shrink ${FAILING} --runs 20 -o shrunk.json`;
 const ROWS = {
   async search(cwd: string, template: string) {
     const { code, out, err } = await raftSim(cwd, 'search --servers 2');
-    if (template === 'pure') expect([code, out]).toEqual([1, expect.stringMatching(DECLINES)]);
+    if (template === 'pure')
+      expect([code, out]).toEqual([1, expect.stringMatching(/scenario portfolio/)]);
     else expect([code, err]).toEqual([2, expect.stringMatching(/E_USAGE.*\n +Use `fuzz`/)]);
   },
-  ask: row('ask elected --seeds 1 --servers 1 --jobs 1', 0, DECLINES),
+  ask: row('ask elected --seeds 1 --servers 1 --jobs 1', 0, /scenario chaos/),
   'export etcd-trace': exportRow('etcd-trace'),
   replay: row(`replay ${FAILING}`, 1),
   ...Object.fromEntries(allExports().map(({ name }) => [`export ${name}`, exportRow(name)])),
