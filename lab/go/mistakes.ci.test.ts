@@ -79,7 +79,8 @@ describeWithGo('a solution in Go', () => {
     const file = JSON.parse(
       readFileSync('lab/go/testing/schedules/follower-never-trims.json', 'utf8'),
     );
-    const config = { ...file.config, without: ['Trimmed Log'] };
+    const [durationUs, without] = [13_000_000, ['Trimmed Log']];
+    const config = { ...file.config, durationUs, healAtUs: durationUs, without };
     writeFileSync(join(cwd, 'long.json'), JSON.stringify({ ...file, config }));
     const words = 'export trace long.json --peer . -o run.jsonl'.split(' ');
     expect(await runProgramAlone(words, { cwd, env: GO_ENVIRONMENT })).toMatchObject({
