@@ -24,7 +24,7 @@ const isRun = process.env['RAFT_RS_TESTS'] === '1' || spawnSync('cargo', ['-V'])
   }
 
   async function fuzz(peer: string, seeds: string) {
-    const flags = '--scenario adaptive-2 --no-shrink --reporter json'.split(' ');
+    const flags = '--no-shrink --reporter json'.split(' ');
     return JSON.parse((await run(peer, 'fuzz', '--seeds', seeds, ...flags)).out);
   }
 

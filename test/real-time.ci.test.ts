@@ -28,7 +28,7 @@ export default (...args) => {
 };`,
 };
 
-const REPLAY = 'replay adaptive-4:1 --servers 3';
+const REPLAY = 'replay adaptive-5:1 --servers 3';
 
 // These tests mostly sleep, so they share their time.
 test.concurrent.each(Object.keys(PEERS))(

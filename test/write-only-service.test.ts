@@ -1,14 +1,8 @@
 /** A service whose `request` ignores `reads`, on a Raft that serves reads. */
 import { expect, test } from '@jest/globals';
 import { simulate } from '../api/property/simulate.ts';
-import {
-  CALM_CONFIG,
-  modernRaft,
-  nondeterministic,
-  replicaOf,
-  type Peer,
-  type Service,
-} from '../index.ts';
+import { modernRaft, nondeterministic, replicaOf, type Peer, type Service } from '../index.ts';
+import { CALM_CONFIG } from '../sim/schedule/config.ts';
 
 const ids = (step: number) =>
   nondeterministic<number, 'next', number>({
@@ -19,7 +13,7 @@ const ids = (step: number) =>
     replica: replicaOf({ initial: 0, apply: (last) => [last + step, last + step] }),
   });
 
-function violated(service: object, peer = modernRaft, checksVersion?: number): string | undefined {
+function violated(service: object, peer = modernRaft): string | undefined {
   const clients = { ...CALM_CONFIG.clients, readPpm: 500_000 };
   const config = {
     ...CALM_CONFIG,
@@ -27,15 +21,13 @@ function violated(service: object, peer = modernRaft, checksVersion?: number): s
     durationUs: 1e6,
     healAtUs: 1e6,
     clients,
-    checksVersion,
   };
   const schedule = { scenario: 'reads', seed: { high: 0, low: 1 }, config, faults: [] };
   return simulate({ ...peer, service } as Peer, schedule, { failures: null }).violation?.property;
 }
 
-test('the service of the manual passes, except in a run that 0.8.0 stored', () => {
+test('the service of the manual passes', () => {
   expect(violated(ids(7))).toBeUndefined();
-  expect(violated(ids(7), modernRaft, 5)).toBe('Linearizability');
 });
 
 test('its wrong answers are still found', () => {

@@ -104,7 +104,7 @@ nightlyTest(
   },
 );
 
-test('a Buffer has the members of its JSON, and is only that in a run that 0.6.0 stored', async () => {
+test('a Buffer has the members of its JSON', async () => {
   const hosted = await hostEdited(temporaryFolder(), ASYNC_CLASS, [
     ['rpc: call,', "rpc: (to, request) => call(to, { ...request, mark: Buffer.from('a') }),"],
     [
@@ -113,8 +113,5 @@ test('a Buffer has the members of its JSON, and is only that in a run that 0.6.0
     ],
   ]);
   const { peer, schedule } = drawSeed(hosted, 1, 'calm');
-  const errorIn = (checksVersion) =>
-    runSchedule(peer, { ...schedule, config: { ...schedule.config, checksVersion } }).violation
-      .facts.error;
-  expect([errorIn(3), errorIn(4)]).toEqual(['Error: false 97', 'Error: true 97']);
+  expect(runSchedule(peer, schedule).violation.facts.error).toBe('Error: true 97');
 });

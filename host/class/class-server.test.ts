@@ -20,7 +20,7 @@ const SEEDS = sized({ check: 4, ci: 15, nightly: 3_000 });
 const folder = temporaryFolder();
 
 function drawn(given: Peer, low: number): { readonly peer: Peer; readonly schedule: Schedule } {
-  const subject = resolveSubject({ source: 'test', peer: given, scenario: 'adaptive-1' });
+  const subject = resolveSubject({ source: 'test', peer: given });
   const seed = { high: 0, low };
   const schedule = { scenario: 'test', seed, ...subject.draw(seed, [3, 5, 1, 3, 2][low % 5]!) };
   return { peer: subject.peer, schedule };

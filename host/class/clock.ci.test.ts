@@ -1,7 +1,6 @@
 /** The clock of a class runs between its timers, and never makes a correct lease wrong. */
 import { expect, test } from '@jest/globals';
 import { runSchedule } from '../../sim/run.ts';
-import { withRules } from '../../sim/schedule/config.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
@@ -73,7 +72,7 @@ const NOTICES_TIME: readonly Edit[] = [
 ];
 
 const SCENARIOS = [
-  'adaptive-1',
+  'adaptive-5',
   'portfolio',
   'chaos',
   'partitions',
@@ -87,7 +86,7 @@ nightlyTest.each(leading(SCENARIOS, 0, 3))(
   async (scenario) => {
     const peer = await hostEdited(folder, ASYNC_CLASS, [...lease(100), ...DEADLINE]);
     const seeds =
-      scenario === 'adaptive-1'
+      scenario === 'adaptive-5'
         ? sized({ check: 20, nightly: 2_000 })
         : sized({ check: 2, nightly: 50 });
     const results = runSeeds(peer, 1, seeds, scenario);
@@ -113,14 +112,4 @@ test('the clock advances with each message, also after the run is reduced to dec
   const decided = toDecisions(peer, schedule).schedule;
   expect(decided.decisions).toBeDefined();
   expect(runSchedule(peer, decided).violation?.message).toContain('the clock runs');
-});
-
-test('it stands still in a run that an earlier release has stored', async () => {
-  const { peer, schedule } = drawSeed(
-    await hostEdited(folder, ASYNC_CLASS, NOTICES_TIME),
-    1,
-    'calm',
-  );
-  const config = withRules({ ...schedule.config, healAtUs: 1e6 }, { checksVersion: 2 });
-  expect(runSchedule(peer, { ...schedule, config }).verdict).toBe('pass');
 });

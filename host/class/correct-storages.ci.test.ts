@@ -21,7 +21,7 @@ test.each([
     const edits = [...MEMBERSHIP, ['EVERY = 20', 'EVERY = 6'], ['wal.ts', basename(storage)]];
     const options = { files: 'power', acknowledges: 'committed' };
     const peer = await hostEdited(temporaryFolder(), [...CLASS, storage], edits, options);
-    const results = runSeeds(peer, 1, SEEDS, 'adaptive-2');
+    const results = runSeeds(peer, 1, SEEDS);
     expect([outcomeOf(results), results.length]).toEqual([null, SEEDS]);
     for (const check of ['Recovery Truth', 'Snapshot Configuration', 'One Change at a Time'])
       expect(evaluationsOf(results, check)).toBeGreaterThan(0);
@@ -42,7 +42,7 @@ nightlyTest.each(['the template', 'GroupCommit', 'Renamed', 'Segments'])(
           options: { storage: { default: name } },
         }));
     for (let seed = 1; seed <= SEEDS; seed++)
-      expect([seed, outcomeOf(runSeeds(peer, seed, seed, 'adaptive-1', 1 + (seed % 5)))]).toEqual([
+      expect([seed, outcomeOf(runSeeds(peer, seed, seed, undefined, 1 + (seed % 5)))]).toEqual([
         seed,
         null,
       ]);

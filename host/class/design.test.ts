@@ -1,17 +1,9 @@
 /** A class declares its design to `hostRaft`, and the checks of leaders read its messages. */
 import { describe, expect, test } from '@jest/globals';
-import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
-import {
-  ASYNC_CLASS,
-  drawSeed,
-  evaluationsOf,
-  hostEdited,
-  outcomeOf,
-  runSeeds,
-} from './testing.ts';
+import { ASYNC_CLASS, evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
 
 const host = (edits, options) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits, options);
 
@@ -182,14 +174,9 @@ describe('the configuration that a class shows', () => {
     expect(evaluationsOf(results, 'Configuration Truth')).toBeGreaterThan(0);
   });
 
-  ciTest('must not stay behind the log, except in a stored run', async () => {
-    const hosted = await host(logged('this.members'));
-    const checkOf = ({ peer, schedule }, checksVersion?) =>
-      runSchedule(peer, { ...schedule, config: { ...schedule.config, checksVersion } }).violation
-        ?.property;
-    const failing = seeds
-      .map((seed) => drawSeed(hosted, seed))
-      .find((run) => checkOf(run) === 'Configuration Truth');
-    expect(checkOf(failing, 4)).not.toBe('Configuration Truth');
+  ciTest('must not stay behind the log', async () => {
+    const peer = await host(logged('this.members'));
+    const isFound = (seed) => runSeeds(peer, seed)[0].violation?.property === 'Configuration Truth';
+    expect(seeds.some(isFound)).toBe(true);
   });
 });

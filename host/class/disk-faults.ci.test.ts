@@ -5,7 +5,6 @@ import { FAILING_CALLS } from '../../contract/disk-faults.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { Recording } from '../../record/recording.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
-import { structuralDigest } from '../../sim/node/commands.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { decisionSchema } from '../../sim/schedule/file/schema.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -89,7 +88,7 @@ test.each(['walks', 'timed runs'])(
     template ??= await hostWal([], ALL);
     const missing = new Set([...FAILING_CALLS, 'EIO', 'ENOSPC', 'damage', 'kill', 'power']);
     for (let seed = 1; seed <= 200 && missing.size > 0; seed++) {
-      const { peer, schedule } = drawSeed(template, seed, 'adaptive-4');
+      const { peer, schedule } = drawSeed(template, seed);
       if ((schedule.walk === undefined) === (form === 'walks')) continue;
       const observer = {
         onEvent() {},
@@ -110,14 +109,9 @@ test.each(['walks', 'timed runs'])(
   },
 );
 
-test.each([
-  ['adaptive-3', -383_274_619],
-  ['adaptive-4', 1_182_963_692],
-])('the seeds of %s keep their runs with faults of the disk', async (scenario, golden) => {
+test('the template passes a campaign with faults of the disk', async () => {
   template ??= await hostWal([], ALL);
-  const results = runSeeds(template, 1, 12, scenario);
-  expect(outcomeOf(results)).toBeNull();
-  expect(structuralDigest(results.map(({ hash }) => hash))).toBe(golden);
+  expect(outcomeOf(runSeeds(template, 1, 12))).toBeNull();
 });
 
 test('a server that drops what follows the damage has broken a promise', async () => {

@@ -22,10 +22,11 @@ import { shrink } from '../../search/shrink/shrink.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { hostWal, MISTAKES } from '../../test/guests/files/mistakes.ts';
+import { savedRun } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
-import { drawSeed, evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
+import { evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
 
 /** Runs a script on three servers that n1 leads, and returns the violation with its schedule. */
 function scripted(peer, script) {
@@ -66,18 +67,32 @@ describe('a mistake in a write-ahead log', () => {
   test.each(
     leading(
       [
-        ['inPlace', 4, 'forgot-term', 'kill', 'rewrite', 'interrupted'],
-        ['directoryNotSynced', 3, 'forgot-term', 'power loss', 'rewrite', 'lost'],
-        ['notAwaited', 3, 'forgot-entries', 'kill', 'append', 'interrupted'],
-        ['voteNotSynced', 6, 'forgot-term', 'power loss', 'saveVote', 'lost'],
-        ['renamedUnsynced', 6, 'forgot-term', 'power loss', 'rewrite', 'lost'],
-        ['entriesNotSynced', 2, 'lost-committed', 'power loss', 'saveEntries', 'lost'],
+        ['inPlace', 'wal-in-place', 'forgot-term', 'kill', 'rewrite', 'interrupted'],
+        [
+          'directoryNotSynced',
+          'wal-directory-not-synced',
+          'forgot-term',
+          'power loss',
+          'rewrite',
+          'lost',
+        ],
+        ['notAwaited', 'wal-not-awaited', 'forgot-entries', 'kill', 'append', 'interrupted'],
+        ['voteNotSynced', 'wal-vote-not-synced', 'forgot-term', 'power loss', 'saveVote', 'lost'],
+        ['renamedUnsynced', 'wal-renamed-unsynced', 'forgot-term', 'power loss', 'rewrite', 'lost'],
+        [
+          'entriesNotSynced',
+          'wal-entries-not-synced',
+          'lost-committed',
+          'power loss',
+          'saveEntries',
+          'lost',
+        ],
       ],
       3,
       3,
     ),
-  )('%s fails at seed %i', async (name, seed, code, needs, culprit, fate) => {
-    const { peer, schedule } = drawSeed(await hostWal([MISTAKES[name]]), seed, 'adaptive-2');
+  )('%s fails in the run %s', async (name, run, code, needs, culprit, fate) => {
+    const { peer, schedule } = savedRun(await hostWal([MISTAKES[name]]), run);
     const recording = new Recording(peer, schedule);
     expect(recording.violation).toMatchObject({ property: 'Recovery Truth', code });
     const { files } = findFileCrashes(recording, null);
@@ -93,7 +108,7 @@ describe('a mistake in a write-ahead log', () => {
       const peer = await hostWal([MISTAKES[name]]);
       // A torn line before a good one looks like damage, so that log refuses to start.
       const outcome = name === 'tornTailKept' ? /^Peer Contract: threw/ : /^Recovery Truth: /;
-      expect(outcomeOf(runSeeds(peer, 1, 200, 'adaptive-2'))).toMatch(outcome);
+      expect(outcomeOf(runSeeds(peer, 1, 200))).toMatch(outcome);
     },
     200_000,
   );
@@ -231,7 +246,7 @@ describe('a storage that keeps everything in one file', () => {
     const { notes } = peer.adapterTraits;
     for (const lost of [/Effect Ordering.*`await`/, /Log Matching.*`log`/])
       expect(notes).toContainEqual(expect.stringMatching(lost));
-    const subject = resolveSubject({ source: 'test', peer, scenario: 'adaptive-2' });
+    const subject = resolveSubject({ source: 'test', peer });
     const { tally } = runSchedule(peer, scripted(peer, () => {}).schedule);
     const gaps = findGaps(subject, { ...NO_RUNS, tally });
     expect([gaps.crashes, gaps.faults]).toEqual([expect.any(String), ['crash', 'write-lost']]);
@@ -245,7 +260,6 @@ describe('a storage that keeps everything in one file', () => {
         await hostEdited(temporaryFolder(), FILES, [], options),
         1,
         sized({ check: 30, nightly: 300 }),
-        'adaptive-2',
       );
       expect(outcomeOf(results)).toBeNull();
       expect(evaluationsOf(results, 'Recovery Truth')).toBeGreaterThan(0);
@@ -254,9 +268,7 @@ describe('a storage that keeps everything in one file', () => {
 
   nightlyTest('replacing the file passes without a shown log', async () => {
     expect(
-      outcomeOf(
-        runSeeds(await host([NO_LOG]), 1, sized({ check: 30, nightly: 300 }), 'adaptive-2'),
-      ),
+      outcomeOf(runSeeds(await host([NO_LOG]), 1, sized({ check: 30, nightly: 300 }))),
     ).toBeNull();
   });
 });

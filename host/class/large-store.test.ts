@@ -8,15 +8,13 @@ import { StoreFollower } from './store-follower.ts';
 import { hostEdited } from './testing.ts';
 
 /** The compared indices of a store of `size` values that takes a snapshot at 300, and stops at 400. */
-function compared(size: number, checksVersion?: number): number[] {
+function compared(size: number): number[] {
   const indices: number[] = [];
   const emit = (effect: Effect): void => {
     if (effect.type === 'storeApplied' && effect.state !== undefined) indices.push(effect.index);
   };
   const log = { snapshotIndex: 0 };
-  const follower = new StoreFollower({ entries: log as LogView, emit }, {
-    checksVersion,
-  } as PeerConfig);
+  const follower = new StoreFollower({ entries: log as LogView, emit }, {} as PeerConfig);
   for (let index = 1; index <= 400; index++) {
     follower.applied(
       index,
@@ -32,8 +30,8 @@ test('a large store is compared up to index 256, after a snapshot and at interva
   expect(compared(128).slice(255)).toEqual([256, 301, 320, 384]);
 });
 
-test('every state is compared for a small store, and in a run that 0.8.0 stored', () => {
-  expect([compared(64).length, compared(128, 5).length]).toEqual([400, 400]);
+test('every state is compared for a small store', () => {
+  expect(compared(64)).toHaveLength(400);
 });
 
 ciTest.each([

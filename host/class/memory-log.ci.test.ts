@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { firstAlarm } from '../../test/first-alarm.ts';
+import { replaySaved } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { hostRaft } from '../host-raft.ts';
 import { ASYNC_CLASS, hostEdited } from './testing.ts';
@@ -33,9 +34,6 @@ test('a class may cut its log before it takes the snapshot, while it applies ent
     acknowledges: 'committed',
     showsLog: true,
   });
-  expect([23_732_610, 6_035_563, 494_943_026].map((seed) => firstAlarm(peer, 1, seed))).toEqual([
-    null,
-    null,
-    null,
-  ]);
+  for (const number of [1, 2, 3])
+    expect(replaySaved(peer, `cuts-while-applying-${number}`).verdict).toBe('pass');
 });

@@ -1,7 +1,6 @@
 /** A follower that acts on its memory, queues its writes, and awaits them only before it replies. */
 import { describe, expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
-import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { violationIn } from '../../test/violation-in.ts';
 import { ASYNC_CLASS, hostEdited, STORE_CLASS } from './testing.ts';
@@ -97,13 +96,4 @@ test('a store may write a snapshot while the entries after it are queued', async
   cluster.stall();
   cluster.settle();
   expect(cluster.appliedIndex(3)).toBe(21);
-});
-
-test('a run that 0.9.0 has stored passes too', async () => {
-  const peer = await hostEdited(folder, ASYNC_CLASS, QUEUED);
-  const cluster = new Cluster(peer);
-  overwrite(cluster, ASYNC_CLASS, 0);
-  const schedule = cluster.schedule();
-  const stored = { ...schedule, config: { ...schedule.config, checksVersion: 6 } };
-  expect(runSchedule(peer, stored).verdict).toBe('pass');
 });

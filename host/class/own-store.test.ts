@@ -2,12 +2,13 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { Cluster } from '../../api/cluster/index.ts';
-import { conformanceCases } from '../../api/conformance/index.ts';
+import { conformanceCases } from '../../api/conformance/cases.ts';
 import { expectSafe, schedules, simulate } from '../../api/property/index.ts';
 import { check, readHistory, register } from '../../linearizability/index.ts';
 import { printHistory } from '../../record/exports/history.ts';
 import { Recording } from '../../record/recording.ts';
 import { errorOf } from '../../test/error-of.ts';
+import { replaySaved } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
@@ -124,15 +125,17 @@ describe('a faulty store fails', () => {
       [SNAPSHOTS, NOT_RESTORED, UNREPORTED],
       'Linearizability: no-order',
     ],
-    [
-      'takes every error for a refusal',
-      [['error instanceof NotLeader', 'error']],
-      'Linearizability: refused-took-effect',
-    ],
   ];
 
   test.each(leading(FAULTS, 1))('if it %s', async (_, edits, outcome) => {
     expect(outcomeOf(runSeeds(await hostEdited(folder, STORE_CLASS, edits), 1, 10))).toBe(outcome);
+  });
+
+  ciTest('if it takes every error for a refusal', async () => {
+    const peer = await hostEdited(folder, STORE_CLASS, [['error instanceof NotLeader', 'error']]);
+    expect(outcomeOf([replaySaved(peer, 'error-taken-for-refusal')])).toBe(
+      'Linearizability: refused-took-effect',
+    );
   });
 
   nightlyTest('if its writes are committed and then fail, with their error', async () => {
@@ -159,7 +162,9 @@ describe('a faulty store fails', () => {
   ciTest('if its snapshots lack the sessions', async () => {
     const forgets: Edit = ['structuredClone(state)', 'structuredClone({ ...state, sessions: {} })'];
     const peer = await hostEdited(folder, SESSION_STORE, [BESIDE, SNAPSHOTS, forgets], SESSIONS);
-    expect(outcomeOf(runSeeds(peer, 164))).toBe('Linearizability: no-order');
+    expect(outcomeOf([replaySaved(peer, 'sessions-not-in-snapshot')])).toBe(
+      'Linearizability: no-order',
+    );
   });
 
   ciTest('if it acknowledges early and `content` decodes its values', async () => {

@@ -3,13 +3,13 @@ import { describe, expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { fuzz } from '../../api/fuzz.ts';
 import { runSchedule } from '../../sim/run.ts';
+import { savedRun } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { violationIn } from '../../test/violation-in.ts';
 import {
   ASYNC_CLASS,
   BY_INDEX,
-  drawSeed,
   EARLY,
   evaluationsOf,
   hostEdited,
@@ -172,14 +172,14 @@ test('a livelock ends the run whatever `describe` returns, and its exchange is n
   const stuck = await hostEdited(folder, ASYNC_CLASS, [
     ['if (success) await this.advanceCommit();', retry],
   ]);
-  const { peer, schedule } = drawSeed(stuck, 13);
+  const { peer, schedule } = savedRun(stuck, 'livelock');
   const { violation, events, hash } = runSchedule(peer, schedule);
   expect(violation).toMatchObject({ property: 'Liveness After Heal', code: 'livelock' });
   expect(violation!.message).toMatch(/sends "AppendEntries .*prevLogIndex 1.*success false/);
   expect(events).toBeLessThan(10_000);
   let text = '';
   for (const wording of [() => '', () => (text += 'x')]) {
-    const other = drawSeed({ ...stuck, describe: wording }, 13).peer;
+    const other = savedRun({ ...stuck, describe: wording }, 'livelock').peer;
     expect(runSchedule(other, schedule)).toMatchObject({ hash, violation: { code: 'livelock' } });
   }
 });

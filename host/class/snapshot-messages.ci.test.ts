@@ -63,10 +63,10 @@ test.each([
   const { peer, cluster, violation } = await afterCatchUp([edit]);
   expect(violation).toMatchObject({ property: 'Effect Ordering', peer: 3 });
   const schedule = cluster.schedule();
-  for (const older of [{ checksVersion: 6 }, { without: ['Snapshot Claims'] }]) {
-    const stored = { ...schedule, config: { ...schedule.config, ...older } };
-    expect(runSchedule(peer, stored).violation?.property).not.toBe('Effect Ordering');
-  }
+  const config = { ...schedule.config, without: ['Snapshot Claims'] };
+  expect(runSchedule(peer, { ...schedule, config }).violation?.property).not.toBe(
+    'Effect Ordering',
+  );
 });
 
 test.each([

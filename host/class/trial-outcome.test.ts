@@ -66,22 +66,15 @@ describe('numbers in strings', () => {
       ['raft.handle(from, request)', 'raft.handle(from, decode(request)).then(encode)'],
     );
 
-  test('are read like numbers, except in a stored run', async () => {
+  test('are read like numbers', async () => {
     const [plain, encoded] = [await host(), await encoding('')];
     expect(encoded.adapterTraits.notes).toEqual(plain.adapterTraits.notes);
     expect(encoded.adapterTraits.caveats).toEqual([]);
-    const firstMessage = (checksVersion) => {
-      const { peer, schedule } = drawSeed(encoded, 1);
-      const sent = [];
-      const claims = (message) => (sent.push(message), message.claims);
-      runSchedule(
-        { ...peer, claims },
-        { ...schedule, config: { ...schedule.config, checksVersion } },
-      );
-      return sent[0];
-    };
-    expect(firstMessage(undefined)).toMatchObject({ type: 'RequestVote', claims: { term: 1 } });
-    expect(firstMessage(6)).toMatchObject({ type: 'PreVote', claims: null });
+    const { peer, schedule } = drawSeed(encoded, 1);
+    const sent = [];
+    const claims = (message) => (sent.push(message), message.claims);
+    runSchedule({ ...peer, claims }, schedule);
+    expect(sent[0]).toMatchObject({ type: 'RequestVote', claims: { term: 1 } });
   });
 
   test('that cannot be read rename no message, and are not tested', async () => {
@@ -93,11 +86,8 @@ describe('numbers in strings', () => {
   });
 });
 
-test.each([
-  [true, 'Other'],
-  [false, 'AppendEntries'],
-])('with verifiesKinds %p, an unseen message with a list is %s', (verifiesKinds, type) => {
-  const vocabulary = Object.assign(new Vocabulary({}), { verifiesKinds });
+test('an unseen message with a list is not taken for AppendEntries', () => {
+  const vocabulary = new Vocabulary({});
   const sent = { to: 2, body: { type: 'Forward', commands: [] }, call: 0, request: null };
-  expect(vocabulary.read(sent, 1, { term: 1, vote: 0 }).type).toBe(type);
+  expect(vocabulary.read(sent, 1, { term: 1, vote: 0 }).type).toBe('Other');
 });

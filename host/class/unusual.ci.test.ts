@@ -1,23 +1,30 @@
-/** Correct classes that once raised false alarms. Each seed is one at which that happened. */
+/** Correct classes that once raised false alarms. Each saved run is one in which that happened. */
 import { expect, test } from '@jest/globals';
+import { replaySaved } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ASYNC_CLASS, evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
 
 const host = (edits, options) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits, options);
 
-async function expectPass(edits, options, first, last = first) {
-  const results = runSeeds(await host(edits, options), first, last, 'adaptive-2');
+/** `runs` is the name of a saved run, or a number of seeds. */
+async function expectPass(edits, options, runs) {
+  const peer = await host(edits, options);
+  const results = typeof runs === 'string' ? [replaySaved(peer, runs)] : runSeeds(peer, 1, runs);
   expect(outcomeOf(results)).toBeNull();
   return results;
 }
 
 test('a leader with an unstable log may commit and compact in one step', async () => {
-  const results = await expectPass([], { design: ['unstable-log'] }, 8);
+  const results = await expectPass([], { design: ['unstable-log'] }, 'commits-and-compacts');
   expect(evaluationsOf(results, 'Snapshot Truth')).toBeGreaterThan(0);
 });
 
 test('a class that shows no commit index may end a snapshot at a no-op', async () => {
-  const results = await expectPass([['leader, commitIndex, matchIndex };', 'leader };']], {}, 35);
+  const results = await expectPass(
+    [['leader, commitIndex, matchIndex };', 'leader };']],
+    {},
+    'snapshot-at-no-op',
+  );
   expect(evaluationsOf(results, 'Snapshot Truth')).toBeGreaterThan(0);
 });
 
@@ -37,7 +44,7 @@ test('a server may compact its log as it starts', async () => {
       'if (snapshot !== null) this.restore(snapshot);\nawait this.commit(this.options.known ?? 0);',
     ],
   ];
-  await expectPass(edits, {}, 1, 4);
+  await expectPass(edits, {}, 4);
 });
 
 test('a leader may commit on every fifth heartbeat', async () => {
@@ -51,7 +58,7 @@ test('a leader may commit on every fifth heartbeat', async () => {
       if (this.beats % 5 === 0) void this.locked(async () => this.role === 'leader' && this.advanceCommit());`,
     ],
   ];
-  const results = await expectPass(edits, {}, 7);
+  const results = await expectPass(edits, {}, 'commits-on-fifth-heartbeat');
   expect(results[0].committed).toBeGreaterThan(0);
 });
 
@@ -60,7 +67,7 @@ test.each([
   ['a duplicated message', 'crypto.randomUUID()', '    return this.locked(async () => {\n'],
 ])('%s gets a new value from %s', async (_, draw, place) => {
   const unique = `const id = ${draw}; this.ids ??= new Set(); console.assert(!this.ids.has(id)); this.ids.add(id);\n`;
-  await expectPass([[place, unique + place]], {}, 1, 6);
+  await expectPass([[place, unique + place]], {}, 6);
 });
 
 test("a follower may apply its committed entries while it stores a leader's snapshot", async () => {
@@ -79,7 +86,7 @@ test("a follower may apply its committed entries while it stores a leader's snap
       await stored;\n`,
     ],
   ];
-  await expectPass(edits, {}, 1, 12);
+  await expectPass(edits, {}, 12);
 });
 
 test('a class has its own heartbeat, and no next indices to check', async () => {

@@ -35,7 +35,7 @@ function onNode(major, machine, imports, expression) {
 }
 
 /** Returns what `expression` has resolved to after the first step of an HTTP program, or null. */
-async function inRealm(major, machine, expression, checksVersion?) {
+async function inRealm(major, machine, expression) {
   const folder = writeFiles(temporaryFolder(), {
     'adapter.js': 'export default ({ launch }) => launch({ address: (n) => `localhost:${n}` });',
     'main.mjs': `${USES} Promise.resolve(${expression}).then(console.log);`,
@@ -43,7 +43,7 @@ async function inRealm(major, machine, expression, checksVersion?) {
   const main = join(folder, 'main.mjs');
   const { runtime, guest } = await bundleGuest(join(folder, 'adapter.js'), {}, { main });
   writeFiles(folder, { 'scripts.js': `${runtime.text}\n${guest.text}\nraftSim` });
-  const start = { kind: 'start', id: 1, peers: [1], isTyped: true, startedMs: 0, checksVersion };
+  const start = { kind: 'start', id: 1, peers: [1], isTyped: true, startedMs: 0 };
   const step = `import fs from 'node:fs'; import vm from 'node:vm';
     const scripts = fs.readFileSync(${quoted(join(folder, 'scripts.js'))}, 'utf8');
     const inside = vm.runInNewContext(scripts, {}, { microtaskMode: 'afterEvaluate' });
@@ -85,12 +85,6 @@ test('Temporal.Now reads the virtual clock', async () => {
     timeZoneId: 'UTC',
     zonedDateTimeISO: '2023-11-14T22:13:20.0015+00:00[UTC]',
   });
-});
-
-test('a stored run keeps the built-ins of its machine', async () => {
-  const results = `[uses.parsing(), uses.locales(), Temporal.Now.timeZoneId(), new (new Date(0).constructor)(2024, 0)]`;
-  expect(await inRealm(NEWEST, BERLIN, results, 8)).toEqual(onNode(NEWEST, BERLIN, USES, results));
-  expect(await inRealm(NEWEST, BERLIN, 'Array.fromAsync([1])', 8)).toBeNull();
 });
 
 test('a class that uses each built-in has one hash in two time zones and two locales', () => {

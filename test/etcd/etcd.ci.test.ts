@@ -23,7 +23,7 @@ import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { Cluster } from '../../api/cluster/index.ts';
-import { conformanceCases } from '../../api/conformance/index.ts';
+import { conformanceCases } from '../../api/conformance/cases.ts';
 import {
   ETCD,
   etcdTest,

@@ -1,13 +1,14 @@
 /** A default check must pass every generated class, and must still find the bugs that are planted in one. */
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { drawSeed } from '../../host/class/testing.ts';
+import { drawSeed, outcomeOf } from '../../host/class/testing.ts';
 import { findDeviation } from '../../record/cause/deviations.ts';
 import { findIrregularities } from '../../record/cause/irregularities.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { changesOf } from '../../record/changes.ts';
 import { Recording } from '../../record/recording.ts';
-import { firstAlarm, searchAlarm } from '../first-alarm.ts';
+import { firstAlarm } from '../first-alarm.ts';
+import { replaySaved, savedRun } from '../guests/saved-runs.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { sized } from '../tier.ts';
 import { anyClass, hostClass, PLAIN } from './choices.ts';
@@ -20,6 +21,10 @@ const QUEUED = { ...PLAIN, order: 'write-behind', queue: 'timer', followerCommit
 
 const host = (choices, showsLog) => hostClass(temporaryFolder(), choices, showsLog);
 
+function expectPass(peer, name) {
+  expect(replaySaved(peer, name)).toMatchObject({ violation: null, limit: null });
+}
+
 test('a correct class passes, and gives no wrong answer', async () => {
   const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
   // The manual asks a class with files to take its snapshot before it cuts its log.
@@ -30,36 +35,36 @@ test('a correct class passes, and gives no wrong answer', async () => {
     fc.asyncProperty(supported, firstSeed, async (choices, first) => {
       const peer = await host(choices);
       expect(peer.adapterTraits.wrongAnswers()).toEqual([]);
-      expect(firstAlarm(peer, SEEDS, first, 'adaptive-5')).toBeNull();
+      expect(firstAlarm(peer, SEEDS, first)).toBeNull();
     }),
     { seed: 1, numRuns: CLASSES },
   );
 }, 3_600_000);
 
 test.each([
-  ['vote-unsaved', 1, 'Effect Ordering: unsaved-vote'],
-  ['overwrite-unsaved', 4, 'Log Matching: written-otherwise-before'],
-  ['early-reply', 1, 'Effect Ordering: unsaved-term'],
-  ['prev-term-unchecked', 14, 'Match Truth: match-not-held'],
-  ['minority-commits', 2, 'Commit Durability: held-by-minority'],
-  ['apply-skipped', 8, 'Apply Order: left-out'],
-  ['suffix-kept', 40, 'Log Matching: kept-behind-snapshot'],
-  ['suffix-dropped', 4, 'Liveness After Heal: not-applied'],
-])('the bug %s is found in seed %d: %s', async (bug, seed, what) => {
+  ['vote-unsaved', 'Effect Ordering: unsaved-vote'],
+  ['overwrite-unsaved', 'Log Matching: written-otherwise-before'],
+  ['early-reply', 'Effect Ordering: unsaved-term'],
+  ['prev-term-unchecked', 'Match Truth: match-not-held'],
+  ['minority-commits', 'Commit Durability: held-by-minority'],
+  ['apply-skipped', 'Apply Order: left-out'],
+  ['suffix-kept', 'Log Matching: kept-behind-snapshot'],
+  ['suffix-dropped', 'Liveness After Heal: not-applied'],
+])('the bug %s is found: %s', async (bug, what) => {
   const peer = await host({ ...QUEUED, snapshotEvery: 4, bug });
-  expect(firstAlarm(peer, 1, seed)?.what).toBe(what);
+  expect(outcomeOf([replaySaved(peer, bug)])).toBe(what);
 });
 
 test('a false alarm from an inferred log names `showsLog`, which ends it', async () => {
-  const { seed, notes, message } = searchAlarm(await host(QUEUED, false), 27, 30);
-  expect(notes).toContain('inferred-log');
+  const { notes, message } = replaySaved(await host(QUEUED, false), 'inferred-log').violation;
+  expect(notes.map(({ code }) => code)).toContain('inferred-log');
   expect(message).toContain('`showsLog: true`');
-  expect(firstAlarm(await host(QUEUED), 1, seed)).toBeNull();
+  expectPass(await host(QUEUED), 'inferred-log');
 });
 
 test('a leader may commit and compact entries whose writes are queued, and those delete nothing', async () => {
   const given = await host({ ...QUEUED, queue: 'chain', leaderSends: 'at-once', snapshotEvery: 1 });
-  const { peer, schedule } = drawSeed(given, 9, 'adaptive-4', 5);
+  const { peer, schedule } = savedRun(given, 'compacts-queued-entries');
   const recording = new Recording(peer, schedule);
   expect(recording.violation).toBeNull();
   const ofLeaders = recording.events.filter(
@@ -81,7 +86,7 @@ test("a reply to an earlier snapshot is not misread if its round equals the late
     noop: 'on-demand',
     transport: 'send',
   };
-  expect(firstAlarm(await host({ ...PLAIN, ...choices }), 1, 1441)).toBeNull();
+  expectPass(await host({ ...PLAIN, ...choices }), 'reply-to-earlier-snapshot');
 });
 
 test.each([
@@ -90,7 +95,7 @@ test.each([
 ])('no step is blamed for its log if the memory is %s the writes', async (_, choices) => {
   const given = await host(choices);
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const { peer, schedule } = drawSeed(given, seed, 'adaptive-4');
+    const { peer, schedule } = drawSeed(given, seed);
     const steps = new Steps(new Recording(peer, schedule));
     expect(steps.all.flatMap((step) => findDeviation(steps, step) ?? [])).toEqual([]);
     expect(findIrregularities(steps, steps.all).filter(({ kind }) => /entr/.test(kind))).toEqual(
@@ -102,7 +107,7 @@ test.each([
 test.each([
   [
     'cuts its log before a snapshot',
-    1411,
+    'cuts-before-snapshot',
     {
       order: 'memory-first',
       queue: 'timer',
@@ -113,7 +118,7 @@ test.each([
   ],
   [
     'compacts the change that leaves it alone',
-    2206,
+    'compacts-last-change',
     {
       order: 'disk-first',
       queue: 'batch',
@@ -122,7 +127,7 @@ test.each([
       api: 'execute',
     },
   ],
-])('a class with files passes if it %s', async (_, seed, choices) => {
+])('a class with files passes if it %s', async (_, name, choices) => {
   const common = {
     logWrite: 'truncate-then-append',
     leaderSends: 'at-once',
@@ -132,7 +137,7 @@ test.each([
     membership: 'one-at-a-time',
     disk: 'files',
   };
-  expect(firstAlarm(await host({ ...PLAIN, ...common, ...choices }), 1, seed)).toBeNull();
+  expectPass(await host({ ...PLAIN, ...common, ...choices }), name);
 });
 
 test('a membership change counts although it is compacted before its write', async () => {
@@ -146,7 +151,7 @@ test('a membership change counts although it is compacted before its write', asy
     membership: 'one-at-a-time',
     disk: 'failing-storage',
   };
-  expect(firstAlarm(await host({ ...PLAIN, ...choices }), 1, 4322)).toBeNull();
+  expectPass(await host({ ...PLAIN, ...choices }), 'change-compacted-before-write');
 });
 
 test('one flush may write stale entries, and then the snapshots that have replaced them', async () => {
@@ -169,5 +174,5 @@ test('one flush may write stale entries, and then the snapshots that have replac
     membership: 'one-at-a-time',
     disk: 'storage',
   });
-  expect(firstAlarm(peer, 1, 1304)).toBeNull();
+  expectPass(peer, 'stale-entries-then-snapshots');
 });

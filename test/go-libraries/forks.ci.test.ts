@@ -22,7 +22,7 @@ async function fuzz(cwd, flags) {
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(PACKAGE, join(cwd, 'node_modules/raft-sim'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
-  const words = `fuzz --scenario adaptive-4 --no-shrink --jobs 1 --reporter console --reporter json=report.json ${flags}`;
+  const words = `fuzz --no-shrink --jobs 1 --reporter console --reporter json=report.json ${flags}`;
   const { code, out } = await runProgramAlone(words.split(' '), { cwd, env: GO_ENVIRONMENT });
   const { failures } = JSON.parse(readFileSync(join(cwd, 'report.json'), 'utf8'));
   return { code, out, checks: failures.map(({ property }) => property) };

@@ -33,7 +33,7 @@ export default function boot(runtime: ClassRuntime<Entry>): ClassGuest {
     // The log must not grow during a transfer (dissertation §3.10).
     propose: (command) => !isTransferring.isUp && guest.propose(command),
     reconfigure(voters, learners) {
-      if (isTransferring.isUp || learners.length > 0) return false;
+      if (isTransferring.isUp || voters.length === 0 || learners.length > 0) return false;
       const added = voters.map(nameOf).filter((name) => !raft['voters'].includes(name));
       raft.changeMembers(voters.map(nameOf));
       // A server that joins again may have a new disk.

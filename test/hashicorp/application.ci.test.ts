@@ -9,6 +9,7 @@ import { hashicorpPeer, ownStore } from '../../host/index.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { linesToLookAt } from '../../record/cause/sources.ts';
 import { findDeviation } from '../../record/cause/deviations.ts';
+import { identityOf } from '../../record/cause/identity.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { Recording } from '../../record/recording.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -190,7 +191,7 @@ function writeProject() {
     ['s := New()', 'bug = sim.String("bug")\n$&'],
     [
       's.Raft = start(s)',
-      '$&\nif bug == "busy" || bug == "times" || bug == "starts" || bug == "backup" { go s.inBackground() }',
+      '$&\nif bug == "busy" || bug == "times" || bug == "backup" { go s.inBackground() }',
     ],
     ['switch op.F {', 'if bug == "glue" && op.F == "read" { return s.data[op.Key], nil }\n$&'],
   ]);
@@ -273,8 +274,7 @@ else {
     ])('a Restore for which %s violates %s, but not with whole reads', (bug, property) => {
       const { failure } = fuzz(bug, 50);
       expect([failure.violation.property, hasNote(failure.violation)]).toEqual([property, true]);
-      for (const settings of [{ without: ['Short Reads'] }, { checksVersion: 9 }])
-        expect(runWith(failure, settings).violation).toBeNull();
+      expect(runWith(failure, { without: ['Short Reads'] }).violation).toBeNull();
     });
 
     test.each(['no restore', 'merge', 'shared'])(
@@ -286,7 +286,7 @@ else {
 
     test('short reads change no run of the correct store', () => {
       for (const seed of [1, 2, 3]) {
-        const drawn = drawSeed(peerWith(''), seed, 'adaptive-2');
+        const drawn = drawSeed(peerWith(''), seed);
         expect(runWith(drawn, { without: ['Short Reads'] }).hash).toBe(runWith(drawn, {}).hash);
       }
     });
@@ -303,14 +303,13 @@ else {
       expect(violation.message).toContain('raftsim/test/application/internal/store');
     });
 
-    /** Records a run that must pass, and returns its printed lines with their events. */
-    function printedBy(bug, seed, checksVersion) {
-      const { peer, schedule } = drawSeed(peerWith(bug), seed, 'adaptive-2');
-      const run = new Recording(peer, {
-        ...schedule,
-        config: { ...schedule.config, checksVersion },
-      });
-      expect(run.violation).toBeNull();
+    /** Records a run that only a known defect may fail, and returns its printed lines. */
+    function printedBy(bug, seed) {
+      const { peer, schedule } = drawSeed(peerWith(bug), seed);
+      const run = new Recording(peer, schedule);
+      const { violation, events } = run.result;
+      if (violation !== null)
+        expect(identityOf(peer, schedule, { violation, events })).toMatch(/^Known defect/);
       return run.events.flatMap(({ effects, node, number }) =>
         effects
           .filter(({ type }) => type === 'log')
@@ -348,23 +347,10 @@ else {
       expect(all.some(({ incarnation }) => incarnation > 1)).toBe(true);
     });
 
-    test('a run that 0.7.0 stored resets the clock at each start', () => {
-      const starts = [1, 2, 3, 4]
-        .flatMap((seed) => printedBy('starts', seed, 4))
-        .filter(({ text }) => text.startsWith('start '));
-      expect(starts.some(({ incarnation }) => incarnation > 1)).toBe(true);
-      expect(new Set(starts.map(({ text }) => text.slice(0, -6)))).toEqual(
-        new Set(['start 1700000001']),
-      );
-    });
-
-    test.each([
-      [undefined, true],
-      [4, false],
-    ])('with checksVersion %s, a backup is readable: %s', (version, isReadable) => {
-      const lines = printedBy('backup', 1, version).map(({ text }) => text);
+    test('a backup is readable', () => {
+      const lines = printedBy('backup', 1).map(({ text }) => text);
       expect(new Set(lines.filter((text) => text.startsWith('backup')))).toEqual(
-        new Set([`backup ${isReadable}`]),
+        new Set(['backup true']),
       );
     });
 
@@ -376,7 +362,7 @@ else {
     ])('a campaign with %s is a %s that quotes the error', (bug, verdict, error) => {
       const peer = peerWith(bug);
       const options = { ...peer.options, trailingLogs: { default: 10_240 } };
-      const result = runCampaign({ ...peer, options }, { runs: 4, scenario: 'adaptive-2' });
+      const result = runCampaign({ ...peer, options }, { runs: 4 });
       expect(result).toMatchObject({ verdict, violations: 0 });
       expect(result.summary.replaceAll(/\s+/g, ' ')).toContain(error);
     });
@@ -385,7 +371,7 @@ else {
       const busy = peerWith('busy');
       const given = { ...busy, options: { ...busy.options, pauses: { default: 150 } } };
       const runs = [1, 2, 3, 4]
-        .map((seed) => drawSeed(given, seed, 'adaptive-2'))
+        .map((seed) => drawSeed(given, seed))
         .map(({ peer, schedule }) => new Recording(peer, schedule));
       const deviations = (isForIdentity) =>
         runs

@@ -12,7 +12,7 @@ export function firstFailure(
 ): { readonly results: readonly RunOutcome[]; readonly failure: Recording | null } {
   const results: RunOutcome[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
-    const { peer, schedule } = drawSeed(given, seed, 'adaptive-2');
+    const { peer, schedule } = drawSeed(given, seed);
     const result = runSchedule(peer, schedule);
     const { violation, events } = result;
     results.push(result);

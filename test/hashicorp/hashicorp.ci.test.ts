@@ -5,7 +5,6 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
-import { run } from '../../api/run.ts';
 import { readKnownFailures } from '../../campaign/failures/known.ts';
 import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Peer } from '../../contract/index.ts';
@@ -33,6 +32,7 @@ import {
   projectWithFork,
   writeFork,
 } from '../go-libraries/tools.ts';
+import { replaySaved } from '../guests/saved-runs.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, sized } from '../tier.ts';
 import { nightlyTest } from '../tiered-test.ts';
@@ -120,7 +120,7 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
 
   test('a slow restore that ends as a stale heartbeat arrives is not blamed on it', () => {
     const features = { barrierReads: true, monotonicLogs: false, restoreCommittedLogs: false };
-    const { violation } = run(load({ features }), { seed: 'adaptive-4:100859' });
+    const { violation } = replaySaved(load({ features }), 'slow-restore');
     expect(violation?.property).not.toBe('Stale Messages Ignored');
   });
 

@@ -17,7 +17,7 @@ import { adding, hostVariant } from './programs.ts';
 /** The first violation in the first `seeds` seeds, or null. */
 function search(peer, seeds) {
   for (let seed = 1; seed <= seeds; seed++) {
-    const { violation } = run(peer, { seed, servers: 3, scenario: 'adaptive-4' });
+    const { violation } = run(peer, { seed, servers: 3 });
     if (violation !== null) return violation;
   }
   return null;

@@ -84,7 +84,7 @@ function host(edits, main = 'server.ts') {
 
 function firstViolation(peer, seeds) {
   for (let seed = 1; seed <= seeds; seed++) {
-    const { verdict, violation } = run(peer, { scenario: 'adaptive-4', servers: 3, seed });
+    const { verdict, violation } = run(peer, { servers: 3, seed });
     if (verdict !== 'pass') return violation?.property ?? verdict;
   }
   return null;

@@ -2,7 +2,7 @@
 /** Follows docs/http.md with the built package, and opens its failure in each tool. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
 import { describeInBrowser, launchBrowser } from '../browser.ts';
@@ -18,7 +18,7 @@ const blocks = (language) =>
     page.matchAll(new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``, 'g')),
     ([, text]) => text,
   );
-const FUZZ = ['fuzz', '--scenario', 'adaptive-5', '--servers', '3', '--jobs', '1'];
+const FUZZ = ['fuzz', '--servers', '3', '--jobs', '1'];
 
 function projectWith(name, ...edits) {
   const [peer, adapter] = blocks('ts');
@@ -95,22 +95,15 @@ test('a stall names the line that does nothing', async () => {
     // Elections become rare, so that the stall has few events.
     ['ELECTION_MS * (1', 'ELECTION_MS * (term > 5 ? 20 : 1) * (1'],
   );
-  // In this seed of the earlier scenario, a server stays down. It is silent unless the option is removed.
+  // In this run, a server stays down. It is silent unless the option is removed.
   writeFiles(folder, { 'peer.ts': blocks('ts')[0].replace(', silentServers: true', '') });
-  const { out } = await raftSim(
-    folder,
-    ...FUZZ.with(2, 'adaptive-4'),
-    '--seeds',
-    '2..2',
-    '--no-shrink',
-  );
+  const saved = resolve('test/guests/runs/stall-with-a-lost-server.json');
+  const { out } = await raftSim(folder, 'replay', saved);
   expect(out).toMatch(/receives ConnectionRefused from n1/);
   expect(out).toMatch(/receives RequestVoteReply from n\d: sends nothing\s+requestVote server\.js/);
 });
 
 nightlyTest('the example passes on every size', async () => {
   const seeds = `1..${5 * Number(process.env.PERCENT ?? 100)}`;
-  expect(
-    await raftSim('examples/express', 'fuzz', '--scenario', 'adaptive-5', '--seeds', seeds),
-  ).toMatchObject({ code: 0 });
+  expect(await raftSim('examples/express', 'fuzz', '--seeds', seeds)).toMatchObject({ code: 0 });
 });

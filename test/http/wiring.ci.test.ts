@@ -256,21 +256,16 @@ test('an assignment to a constant in a pattern is named', async () => {
   await expect(hostVariant({ server })).rejects.toThrow('"fixed" because it is a constant');
 });
 
-test('an argument that Node rejects is named first, and only stored runs accept it', async () => {
+test('an argument that Node rejects is named first', async () => {
   const server = [
     ['timeout(REQUEST_MS)', "timeout('250')"],
     adding("process.on('unhandledRejection', () => {});"),
   ];
-  const { peer, schedule } = drawSeed(await hostVariant({ server }), 1);
-  expect(() => runSchedule(peer, schedule)).toThrow(
-    expect.objectContaining(
-      usageError(
-        /adapter\.ts: the program caught the error TypeError: The "delay" .*server\.js:\d+.* no server ever/,
-      ),
+  await expect(hostVariant({ server })).rejects.toMatchObject(
+    usageError(
+      /adapter\.ts: the program caught the error TypeError: The "delay" .*server\.js:\d+.* no server ever/,
     ),
   );
-  const config = { ...schedule.config, checksVersion: 7 };
-  expect(runSchedule(peer, { ...schedule, config }).verdict).toBe('pass');
 });
 
 test('the search for swallowed errors gets past a bound gap', async () => {
@@ -285,15 +280,10 @@ test('a request that only the trial run has cut is no swallowed error', async ()
   expect(adapterTraits.failedTrial.caught()).toEqual([]);
 });
 
-test('a stored run keeps its checks if such an argument ends the trial run', async () => {
+test('an uncaught error that ends the trial run ends other runs too', async () => {
   const { peer, schedule } = drawSeed(
     await hostVariant({ server: [['timeout(REQUEST_MS)', "timeout('250')"]] }),
     1,
   );
   expect(runSchedule(peer, schedule).violation.property).toBe('Peer Contract');
-  const stored = runSchedule(peer, {
-    ...schedule,
-    config: { ...schedule.config, checksVersion: 7 },
-  });
-  expect([stored.verdict, stored.evaluations['Vote Once'] > 0]).toEqual(['pass', true]);
 });

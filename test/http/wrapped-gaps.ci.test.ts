@@ -82,7 +82,7 @@ describe.each([
     realms = nodeRealms(bundle, true, { missing: missing.hook });
   });
 
-  function inRealm(code, { CALLS = '', checksVersion } = {}) {
+  function inRealm(code, { CALLS = '' } = {}) {
     const printed = [];
     const realm = realms.create({
       print: ([text]) => printed.push(JSON.parse(text)),
@@ -97,7 +97,6 @@ describe.each([
       options,
       isTyped: true,
       startedMs: 0,
-      checksVersion,
     });
     realm.ask({ kind: 'immediates' });
     missing.requireNone();
@@ -117,19 +116,15 @@ describe.each([
     expect(inRealm(code)).toEqual([JSON.parse(real)]);
   });
 
-  test.each([8, undefined])(
-    "a package's test finds no such method in version %s",
-    (checksVersion) => {
-      expect(inRealm(FEATURE_TEST, { checksVersion })).toEqual([['object', [name !== 'cases']]]);
-    },
-  );
+  test("a package's test finds no such method", () => {
+    expect(inRealm(FEATURE_TEST)).toEqual([['object', [name !== 'cases']]]);
+  });
 
   test.each(FALLBACKS)('%s takes its fallback only in a package', (code) => {
     expect(inRealm(code)).toEqual([name === 'cases' ? ['string', 'fallback'] : ['function', null]]);
   });
 
-  test('a stored run gets no `connect`', () => {
-    expect(inRealm(CONNECT, { checksVersion: 8 })).not.toContain(1);
+  test('a socket emits `connect`', () => {
     expect(inRealm(CONNECT)).toContain(1);
   });
 });
