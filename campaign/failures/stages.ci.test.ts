@@ -75,7 +75,7 @@ test('a stall takes three whole runs and one process, and has the files of --ver
 });
 
 nightlyTest.each([
-  ['full-cache', 4],
+  ['full-cache', 9],
   ['refused-snapshot', 4],
   ['no-backoff', 14],
   ['hung-caller', 4],
