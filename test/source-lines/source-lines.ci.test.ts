@@ -88,8 +88,8 @@ test('a lab class has its lines', () => {
   const source = readFileSync('lab/examples/figure-2-raft.ts', 'utf8');
   writeFileSync(join(cwd, 'lab.ts'), source.replace('../api/api.ts', 'raft-sim/lab'));
   const line = source.split('this.term++')[0]!.split('\n').length;
-  // This class stores nothing. With that check disabled it is restarted, and loses its log.
-  const options = ['--servers', '3', '--peer', 'lab.ts', '--without', 'Restart Truth'];
-  const report = outputOf(MAIN, 'replay', '2', ...options);
+  // This class stores nothing. The file disables that check, so it is restarted, and loses its log.
+  const file = join(import.meta.dirname, 'lab-failure.json');
+  const report = outputOf(MAIN, 'replay', file, '--peer', 'lab.ts');
   expect(report).toContain(`campaign lab.ts:${line} < electionLoop`);
 });

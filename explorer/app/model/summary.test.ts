@@ -17,6 +17,7 @@ const { run, lanes, hueOf, landmarks } = buildScene(
       earlier: { event: 0, node: 1, text: '' },
       later: { event: 8, node: 1, text: '' },
       misstep: null,
+      suspects: [],
       cause: 8,
       detection: 9,
       index: null,
