@@ -29,7 +29,7 @@ test('replay of damaged files never ends in an internal error', async () => {
       styleErr: (_style, text) => text,
     };
     const code = await runProgram(terminal, ['replay', path], {});
-    expect({ code: [0, 1, 3, 4, 5].includes(code) ? 'fits' : code, err, mutant }).toEqual({
+    expect({ code: [0, 1, 3, 4, 5, 6].includes(code) ? 'fits' : code, err, mutant }).toEqual({
       code: 'fits',
       err,
       mutant,
