@@ -72,11 +72,11 @@ test('a class may apply its entries on a brief timer', async () => {
   expect(checkOf(peer, 'a follower is told what is committed')).not.toThrow();
 });
 
-test('a case that needs such a timer may still be listed as a deviation', async () => {
+test('a case that needs such a timer is no deviation', async () => {
   const cases = conformanceCases(await host(), {
     deviations: { [DURABLE]: 'waits for a timeout' },
   });
   const { expected, check } = cases.find(({ title }) => title === DURABLE)!;
   expect(expected).toBe('deviates');
-  expect(check).not.toThrow();
+  expect(check).toThrow('remove it from the deviations');
 });
