@@ -7,7 +7,9 @@ import { LEASE_MS } from '../../examples/lock/lock.ts';
 import { hashicorpPeer } from '../../host/index.ts';
 import { locateConflict } from '../../project/source/locate.ts';
 import { linesToLookAt } from '../../record/cause/sources.ts';
+import { Recording } from '../../record/recording.ts';
 import { describeWithHashicorp, goProject, IS_DEBIAN } from '../go-libraries/tools.ts';
+import { savedRun } from '../guests/saved-runs.ts';
 import { sized } from '../tier.ts';
 import { firstFailure } from './first-failure.ts';
 
@@ -47,10 +49,18 @@ else {
       expect(fuzz('', sized({ check: 8, nightly: 2000 })).failure?.violation).toBeUndefined();
     });
 
+    test('any token violates Linearizability in release', () => {
+      const given = { ...built, options: { ...built.options, bug: { default: 'any token' } } };
+      const { peer, schedule } = savedRun(given, 'go-lock-any-token');
+      const failure = new Recording(peer, schedule);
+      const lines = linesToLookAt(locateConflict(failure));
+      expect(failure.violation.property).toBe('Linearizability');
+      expect(lines.map((each) => each.function)).toContain('(*Lock).release');
+    });
+
     test.each([
       ['early grant', 'Linearizability', 'acquire'],
-      ['any token', 'Linearizability', 'release'],
-      ['repeated token', 'Linearizability', 'acquire'],
+      ['repeated token', 'Replica Agreement', 'acquire'],
       ['own clock', 'Replica Agreement', 'acquire'],
       ['no counter', 'Replica Agreement', 'Snapshot'],
     ])('%s violates %s in %s', (bug, property, name) => {
