@@ -92,28 +92,18 @@ ciTest('a baseline of an earlier release disables no check', async () => {
   expect([code, out]).toEqual([1, expect.stringMatching(/baseline violated Leader Truth/)]);
 });
 
-test.each([
-  [undefined, 1, 0],
-  ['adaptive-4', 0, 1],
-])(
-  'with a baseline of the scenario %p, a rise gives %i reasons and %i warnings',
-  (scenario, ...counts) => {
-    const spec = {
-      scenario: 'adaptive-5',
-      known: [{ name: 'a.json', property: 'A', signature: 'a', runs: 1 }],
-      baseline: { runs: 1000, checks: ['A'], version: '0.15.0', scenario },
-    };
-    const outcome = {
-      spec,
-      totals: { runs: 1000, violations: 90 },
-      knownRuns: { a: 90 },
-      found: [],
-    };
-    const { risen, warnings } = applyBaseline(outcome, {});
-    const warned = warnings.filter(([, text]) => /has risen/.test(text));
-    expect([risen.length, warned.length]).toEqual(counts);
-  },
-);
+test("a rise against another release's baseline is a reason against a pass", () => {
+  const spec = {
+    scenario: 'adaptive-5',
+    known: [{ name: 'a.json', property: 'A', signature: 'a', runs: 1 }],
+    baseline: { runs: 1000, checks: ['A'], version: '0.15.0' },
+  };
+  const totals = { runs: 1000, violations: 90 };
+  const { risen } = applyBaseline({ spec, totals, knownRuns: { a: 90 }, found: [] }, {});
+  expect(risen).toEqual([
+    expect.stringMatching(/risen to 90 runs.*this release meets it more often/),
+  ]);
+});
 
 ciTest('a new check fails, and so do more unseen failures than the baseline predicts', async () => {
   const others = rare(12).map((each) => ({ ...each, checks: ['Other'] }));
