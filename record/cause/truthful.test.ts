@@ -199,7 +199,7 @@ test.each(['applyCh: expected index 2, found 3', 'panic: boom'])(
     expect(steps.all.some((step) => findDeviation(steps, step) !== null)).toBe(true);
     const { misstep, suspects, detection } = conflictOf(recording)!;
     expect(misstep).toBeNull();
-    expect(suspects![0]!.event).toBe(detection);
+    expect(suspects[0]!.event).toBe(detection);
   },
 );
 

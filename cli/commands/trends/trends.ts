@@ -85,7 +85,7 @@ function write(
 }
 
 export const TRENDS_FORMAT = 'raft-sim/trends';
-export const TRENDS_VERSION = 2;
+export const TRENDS_VERSION = 3;
 
 /** Trends as JSON. Seeds are strings, because they exceed the precision of JSON numbers. */
 function trendsJson({ trends, unread }: Trends): string {

@@ -121,6 +121,12 @@ cd ../go
 failure node node/peer.ts --scenario adaptive-5 --seeds 1..20
 failure store store-peer.ts --scenario adaptive-5 --seeds 1..20
 
+# Trends have version 2 only if a run has hung.
+cd ../hang
+sim fuzz hanging.mjs --scenario calm --servers 3 --seeds 1..1 --jobs 1 --shard 1/1 --results history
+sim trends history --json trends.json
+rm -r history
+
 cd ../go-tests
 result results lab --peer counter --own-tests --seeds 1..1
 
