@@ -42,6 +42,29 @@ describe('a class that keeps entries behind its snapshot', () => {
   );
 
   test(
+    'passes with a warning if two fields may be the start of its log',
+    async () => {
+      // No trial has a follower that is a little behind, and so none makes this leader keep an entry.
+      const cut =
+        'Math.min(index, ...(this.leadership?.matchIndex ?? []).filter((m) => m > 0 && index - m < 20))';
+      expect(await fuzz(writeTrailingEntries(temporaryFolder(), cut), '3')).toEqual([
+        0,
+        expect.stringMatching(/cannot check .*: both log.snapshotIndex and log.lastIncludedIndex/),
+      ]);
+    },
+    SLOW_MS,
+  );
+
+  test(
+    'loses no check if it trims up to its previous snapshot',
+    async () => {
+      const path = writeTrailingEntries(temporaryFolder(), 'this.log.snapshotIndex');
+      expect(await fuzz(path, '1')).toEqual([0]);
+    },
+    SLOW_MS,
+  );
+
+  test(
     'loses no check until it writes its snapshot method',
     async () => {
       const path = writeTrailingEntries(temporaryFolder(), '0');
