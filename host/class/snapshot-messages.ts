@@ -67,7 +67,7 @@ export class SnapshotMessages {
     const leaves = leavesOf(message.body);
     const match = this.acknowledgedBy(leaves, offer, term);
     if (match === 0 || (request === null && !this.namesOnly(leaves, match))) return message;
-    return { ...message, claims: { term, vote: NONE, match }, isCompared: true };
+    return { ...message, claims: { term, vote: NONE, match } };
   }
 
   /**
