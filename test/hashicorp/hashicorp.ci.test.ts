@@ -198,16 +198,18 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
     // The fork undoes the fix: a transfer ends as soon as TimeoutNow has been answered.
     const wait = '{\n\t\t\t\t\t\t// Wait for up to ElectionTimeout';
     const buggy = IS_DEBIAN ? peer : load(forkWith(wait, `if future.respond(nil); false ${wait}`));
-    const shown = (all) => all.filter(({ isNotShown }) => isNotShown !== true).length;
-    const known = (hasFixes: boolean): number =>
-      shown(
-        readKnownFailures(path, {
-          ...buggy,
-          adapterTraits: { ...buggy.adapterTraits, recogniser: defectRecogniser(hasFixes) },
-        }),
-      );
-    expect([known(false), known(true)]).toEqual([1, 0]);
-    expect(shown(readKnownFailures(path, buggy))).toBe(IS_DEBIAN ? 1 : 0);
+    const isAccepted = (given): boolean => {
+      const skipped = [];
+      readKnownFailures(path, given, { onSkipped: (message) => skipped.push(message) });
+      return skipped.length === 0;
+    };
+    const known = (hasFixes: boolean): boolean =>
+      isAccepted({
+        ...buggy,
+        adapterTraits: { ...buggy.adapterTraits, recogniser: defectRecogniser(hasFixes) },
+      });
+    expect([known(false), known(true)]).toEqual([true, false]);
+    expect(isAccepted(buggy)).toBe(IS_DEBIAN);
   });
 
   test("a fork's own bug is new, although a known one violates the same check", () => {

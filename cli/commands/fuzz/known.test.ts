@@ -76,23 +76,23 @@ ciTest('a known failure that no longer fails is reported and skipped', async () 
   expect(code).toBe(1);
 });
 
-ciTest(
-  'a file of an earlier release stays known if only the upgrade has changed its check',
-  async () => {
-    const cwd = temporaryFolder();
-    const peer = `import { createRaftPeer } from 'raft-sim';
+ciTest('a file of an earlier release stays known only if it violates the same check', async () => {
+  const cwd = temporaryFolder();
+  const peer = `import { createRaftPeer } from 'raft-sim';
     export default createRaftPeer({ mayVoteFor: () => true });`;
-    writeFileSync(join(cwd, 'peer.mjs'), peer);
-    const args =
-      'fuzz peer.mjs --scenario portfolio@macros --servers 3 --runs 4 --jobs 1 --no-shrink';
-    const campaign = (...more) => runProgramAlone([...args.split(' '), ...more], { cwd });
-    await campaign();
-    const file = join(cwd, 'failures', readdirSync(join(cwd, 'failures'))[0]!);
-    edit(file, ['expect', 'property'], 'Election Safety');
-    edit(file, ['engine', 'version'], '0.15.0');
-    expect((await campaign('--known', file)).out).toMatch(/[1-4] runs? failed like/);
-  },
-);
+  writeFileSync(join(cwd, 'peer.mjs'), peer);
+  const args =
+    'fuzz peer.mjs --scenario portfolio@macros --servers 3 --runs 4 --jobs 1 --no-shrink';
+  const campaign = (...more) => runProgramAlone([...args.split(' '), ...more], { cwd });
+  await campaign();
+  const file = join(cwd, 'failures', readdirSync(join(cwd, 'failures'))[0]!);
+  edit(file, ['expect', 'position'], 1);
+  edit(file, ['engine', 'version'], '0.15.0');
+  expect((await campaign('--known', file)).out).toMatch(/[1-4] runs? failed like/);
+  edit(file, ['expect', 'property'], 'Election Safety');
+  const { code, out } = await campaign('--known', file);
+  expect([code, out]).toEqual([1, expect.not.stringMatching(/failed like/)]);
+});
 
 nightlyTest('a known file that now throws at an earlier step hides no run', async () => {
   const peer = (name: string, condition: string): string[] => {
