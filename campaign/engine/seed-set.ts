@@ -13,14 +13,6 @@ export interface SeedSet {
   readonly skipped?: readonly Range[] | undefined;
 }
 
-/** The set of `seeds`, which must not be empty. They may have any order. */
-export function seedSetOf(seeds: readonly bigint[]): SeedSet {
-  const sorted = seeds.toSorted((a, b) => Number(a - b));
-  const gaps = sorted.slice(1).map((seed, i) => ({ first: sorted[i]! + 1n, last: seed - 1n }));
-  const skipped = gaps.filter(({ first, last }) => first <= last);
-  return { firstSeed: sorted[0]!, lastSeed: sorted.at(-1)!, skipped };
-}
-
 /** The number of the set's seeds below `seed`, which is from `firstSeed` to `lastSeed + 1`. */
 export function rankOf({ firstSeed, skipped = [] }: SeedSet, seed: bigint): bigint {
   let rank = seed - firstSeed;

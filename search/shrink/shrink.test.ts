@@ -8,7 +8,7 @@ import { withRules } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
-import { searchOf, shrink, shrinking, type ShrinkResult } from './shrink.ts';
+import { searchOf, shrink, type ShrinkResult } from './shrink.ts';
 import { searchAdaptively } from './strategies.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
@@ -115,16 +115,6 @@ describe('shrinking', () => {
     expect(best.decisions.length).toBeLessThan(first.decisions.length);
   });
 
-  test('each progress holds the shortest result so far, and the last one the final result', () => {
-    const { peer } = scenarioNamed('canary@macros')!;
-    const schedule = scheduleOf('canary@macros', '3');
-    const search = searchOf(peer, schedule, { runs: 60 })!;
-    const gained = Array.from(searchAdaptively(search, schedule.seed), () => search.length);
-    const shown = [...shrinking(peer, schedule, 60)].map(({ best }) => best);
-    expect(shown.slice(0, gained.length).map(({ decisions }) => decisions.length)).toEqual(gained);
-    expect(shown.at(-1)!.schedule).toEqual(shrink(peer, schedule, 60)!.best.schedule);
-  });
-
   test('does not shrink a passing run', () => {
     expect(shrink(raft, scheduleOf('chaos', '1'), 10)).toBeNull();
   });
@@ -146,7 +136,9 @@ describe('shrinking', () => {
       const { peer } = scenarioNamed('bug-forgotten-vote')!;
       const seen = new Set<Schedule>();
       let length = Infinity;
-      for (const { best } of shrinking(peer, scheduleOf('bug-forgotten-vote', '5'), 1_000)) {
+      const original = scheduleOf('bug-forgotten-vote', '5');
+      const search = searchOf(peer, original, { runs: 1_000 })!;
+      for (const { best } of searchAdaptively(search, original.seed)) {
         expect(best.decisions.length).toBeLessThanOrEqual(length);
         length = best.decisions.length;
         seen.add(best.schedule);
