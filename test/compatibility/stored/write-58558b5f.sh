@@ -12,7 +12,7 @@ trap 'rm -r "$work"' EXIT
 
 # Copies the sources of the release $1 that are in the given projects.
 sources() {
-  (cd "$stored/$1" && shift && find "${@/#/projects/}" -regex '.*\.\([jt]s\|go\|mod\|sum\)' -not -path '*/regressions/*' |
+  (cd "$stored/$1" && shift && find "${@/#/projects/}" -regex '.*\.\(m?[jt]s\|go\|mod\|sum\)' -not -path '*/regressions/*' |
     tar c -T -) | tar x -C "$work"
 }
 cd "$work"
@@ -20,7 +20,7 @@ sources cd654d90 go go-tests
 sources 01fc6386 pure class express lab go
 cp "$stored/idle-raft.ts" .
 shared=$(find . -type f)
-sources 58558b5f service property go
+sources 58558b5f service property go hang
 mkdir node_modules
 ln -s "$clone" node_modules/raft-sim
 ln -s "$clone"/node_modules/{express,fast-check} node_modules
