@@ -41,7 +41,7 @@ test('a nightly campaign remembers a hang until its seed ends, and still runs ne
   );
   expect(team.read('t.html')).toContain(`${seed} hung`);
   expect(JSON.parse(team.read('t.json'))).toMatchObject({
-    formatVersion: 2,
+    formatVersion: 3,
     trends: [{}, { hangs: [{ seed: seed.split(':')[1] }] }],
   });
   team.edit('');
@@ -79,16 +79,17 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   expect((await clone.run(last)).code).toBe(1);
 });
 
-test('regressions are found from a subfolder, unless the campaign has started without them', async () => {
+test('regressions are found from a subfolder, and merge refuses one that the campaign started without', async () => {
   const team = new Team('oldReplyFits noop');
   await team.run('fuzz --runs 4 --shard 1/1', 'sub');
   team.add('old-reply.json', 'scenarios/regressions');
   expect(await team.run('fuzz --runs 4 --no-shrink', 'sub')).toMatchObject(
     ending(1, 'regression old-reply'),
   );
-  expect(await team.run('merge results', 'sub')).toMatchObject(
-    ending(0, 'which the campaign did not start with'),
-  );
+  expect(await team.run('merge results', 'sub')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('the regressions that the campaign started with'),
+  });
 });
 
 test('bisect searches after a run that has drifted', async () => {

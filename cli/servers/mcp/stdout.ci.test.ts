@@ -18,7 +18,7 @@ test('what a peer writes to stdout goes to stderr, and not into the protocol', a
     if (out.includes('"id":2')) server.stdin.end();
   });
   const clientInfo = { name: 'test', version: '1' };
-  const open = { name: 'open', arguments: { run: 1, scenario: 'calm', peers: 1 } };
+  const open = { name: 'open', arguments: { run: 1, scenario: 'calm', servers: 1 } };
   for (const message of [
     {
       id: 1,
