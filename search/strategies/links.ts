@@ -209,12 +209,8 @@ const RANKS = 1 << 30;
 
 function drawThreads(dice: Dice, size: number): Thread[] {
   const threads: Thread[] = [];
-  // Id 0 is not a server, but skipping its random draws would change the walk of every seed.
-  for (let from = 0; from <= size; from++) {
-    for (let to = 0; to <= size; to++) {
-      const priority = dice.below(RANKS);
-      if (from > 0 && to > 0) threads.push({ from, to, priority });
-    }
+  for (let from = 1; from <= size; from++) {
+    for (let to = 1; to <= size; to++) threads.push({ from, to, priority: dice.below(RANKS) });
   }
   return threads;
 }
