@@ -1,4 +1,5 @@
-/** The cluster size of a run. It depends only on the seed, the scenario and the requested range. */
+/** The cluster size of a run. It depends only on the seed, the scenario, its peer and the requested range. */
+import type { Peer } from '../../contract/peer.ts';
 import { below, draw, streamKey, type Seed } from '../../sim/random/choose.ts';
 
 /** An inclusive range of cluster sizes. Each seed selects one. */
@@ -10,15 +11,17 @@ export interface PeerRange {
 /** The members of a scenario that determine its sizes. */
 interface Sized {
   readonly sizeWeights?: readonly number[] | undefined;
+  readonly peer?: Pick<Peer, 'minVoters'>;
 }
 
 const USUAL_SIZE = 5;
 
-/** The sizes that a scenario runs if the user gives none. */
-export function defaultSizes({ sizeWeights }: Sized): PeerRange {
-  return sizeWeights === undefined
-    ? { peersMin: USUAL_SIZE, peersMax: USUAL_SIZE }
-    : { peersMin: 1 + sizeWeights.findIndex((weight) => weight > 0), peersMax: sizeWeights.length };
+/** The sizes that a scenario runs if the user gives none. None has fewer servers than its peer needs voters. */
+export function defaultSizes({ sizeWeights, peer }: Sized): PeerRange {
+  const least =
+    sizeWeights === undefined ? USUAL_SIZE : 1 + sizeWeights.findIndex((weight) => weight > 0);
+  const peersMin = Math.max(least, peer?.minVoters ?? 1);
+  return { peersMin, peersMax: Math.max(peersMin, sizeWeights?.length ?? USUAL_SIZE) };
 }
 
 /** The size of the cluster that runs with this seed, by the scenario's weights or else uniformly. */

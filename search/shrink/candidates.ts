@@ -63,7 +63,7 @@ export function* smallerRuns(
     const world = { ...base.schedule, config: next.value.config ?? base.schedule.config };
     const { peers } = world.config;
     const answer =
-      peers === config.peers || sizes?.includes(peers) !== false
+      peers === config.peers || (peers >= (peer.minVoters ?? 1) && sizes?.includes(peers) !== false)
         ? settle(peer, withDecisions(world, decisions, heals), { lineage, replacesLost })
         : { accepted: null, events: 0 };
     const { accepted, events } = answer;

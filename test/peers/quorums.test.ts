@@ -2,7 +2,9 @@
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { conformanceCases } from '../../api/conformance/cases.ts';
+import { fuzz } from '../../api/fuzz.ts';
 import { createRaftPeer, modernRaft } from '../../raft/index.ts';
+import { defaultSize } from '../../scenarios/recipes/sizes.ts';
 import { resolveSubject } from '../../scenarios/resolve-subject.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -123,6 +125,24 @@ ciTest('a Raft that keeps two voters passes if it says so, and is told to if not
     (_, low) => draw({ high: 0, low }, 5).config.bootstrap?.voters.length ?? 5,
   );
   expect(Math.min(...sizes)).toBe(3);
+});
+
+test('a Raft that needs two voters gets no single server by default, neither from a seed nor from shrinking', () => {
+  const seeds = Array.from({ length: 300 }, (_, low) => ({ high: 0, low }));
+  const smallest = (peer) => {
+    const subject = resolveSubject({ source: 'test', peer });
+    return Math.min(...seeds.map((seed) => defaultSize(subject, seed)));
+  };
+  expect([smallest(modernRaft), smallest({ ...modernRaft, minVoters: 2 })]).toEqual([1, 2]);
+  const throws = {
+    ...modernRaft,
+    step() {
+      throw new Error('any step');
+    },
+  };
+  const shrunkSize = (peer) =>
+    fuzz(peer, { runs: 1, servers: 3 }).failures[0].shrunk.schedule.config.peers;
+  expect([shrunkSize(throws), shrunkSize({ ...throws, minVoters: 2 })]).toEqual([1, 2]);
 });
 
 test('a cluster that has committed a change to two voters is not told that it keeps three', () => {
