@@ -246,24 +246,29 @@ describe('a lab failure', () => {
     'is reported with the preceding events, and written as a schedule that replays',
     async () => {
       const directory = join(temporaryFolder(), 'new', 'directory');
-      const doubleVotes = await finding(doubleVote, 'TestFigure8Unreliable2C');
-      for (const [subject, found] of [
-        [mute, await finding(mute, 'TestPersist12C')],
-        [doubleVote, doubleVotes],
-      ] as const) {
-        const { lines, artefact, isSchedule, run } = await triageLabRun(subject, found, directory);
-        expect(lines.length).toBeGreaterThanOrEqual(12);
-        expect(isSchedule).toBe(true);
-        expect(artefact).toBe(join(directory, `${found.test}-1-${run.hash}.json`));
-        const file = parseScheduleFile(readFileSync(artefact!, 'utf8'), artefact!);
-        const again = runSchedule(subject.peer!, file.schedule);
-        expect(again.violation?.property).toBe(run.violation?.property);
-        expect(again.hash).toBe(file.expect!.hash);
-        expect(again.inapplicable).toEqual([]);
-      }
-      expect(doubleVotes.run.violation?.property).toBe('Vote Once');
+      const found = await finding(doubleVote, 'TestFigure8Unreliable2C');
+      const { lines, artefact, isSchedule, run } = await triageLabRun(doubleVote, found, directory);
+      expect(lines.length).toBeGreaterThanOrEqual(12);
+      expect(isSchedule).toBe(true);
+      expect(artefact).toBe(join(directory, `${found.test}-1-${run.hash}.json`));
+      const file = parseScheduleFile(readFileSync(artefact!, 'utf8'), artefact!);
+      const again = runSchedule(doubleVote.peer!, file.schedule);
+      expect([again.violation?.property, again.hash, again.inapplicable]).toEqual([
+        'Vote Once',
+        file.expect!.hash,
+        [],
+      ]);
     },
   );
+
+  test('that only the test detects is recorded with that test, so that its replay fails too', async () => {
+    const found = await finding(mute);
+    const { artefact, isSchedule, run } = await triageLabRun(mute, found, temporaryFolder());
+    expect([isSchedule, run.violation, run.report.passed]).toEqual([false, null, false]);
+    const file = parseLabRunFile(readFileSync(artefact!, 'utf8'), artefact!);
+    const again = await mute.record(file.test, file.seed);
+    expect([again.run.report.failure, again.run.hash]).toEqual([run.report.failure, run.hash]);
+  });
 
   ciTest('of lab-style servers is recorded as its test and seed', async () => {
     const directory = temporaryFolder();

@@ -40,19 +40,9 @@ export function traceCommand(run: RunId, without?: readonly string[]): string {
   return runCommand(run, without, ' --trace');
 }
 
-/**
- * Returns the command that shows a failure again. It names the file, which outlasts the seed. A schedule does not
- * include the test, so a failure that only the test detected is a passing run there, and needs its seed.
- */
-export function replayCommand({
-  test,
-  seed,
-  run,
-  artefact,
-  isSchedule,
-  without,
-}: LabFailureReport): string {
-  return artefact === null || (isSchedule && run.violation === null)
+/** Returns the command that shows a failure again. It names the file, which outlasts the seed. */
+export function replayCommand({ test, seed, artefact, without }: LabFailureReport): string {
+  return artefact === null
     ? traceCommand({ test: test.name, seed }, without)
     : commandLine(`replay ${shellQuote(artefact)}`);
 }
@@ -89,23 +79,22 @@ export function printLabDetails(terminal: Terminal, report: LabFailureReport): v
   ]);
   printDisabled(terminal, run.unwatched);
   printRows(terminal, commandRows(report));
-  if (report.isSchedule && violation !== null) printDebugCommands(terminal, shellQuote(artefact!));
+  if (report.isSchedule) printDebugCommands(terminal, shellQuote(artefact!));
   if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
 }
 
 function commandRows(report: LabFailureReport): readonly Row[] {
-  const { test, seed, run, artefact, isSchedule, without } = report;
+  const { test, seed, artefact, isSchedule, without } = report;
   const [replay, trace] = [replayCommand(report), traceCommand({ test: test.name, seed }, without)];
   if (artefact === null) return [['Replay', replay, 'cyan']];
   const open = (command: string, more = ''): string =>
     commandLine(`${command} ${shellQuote(artefact)}${more}`);
-  const canShrink = isSchedule && run.violation !== null;
   return [
     ['Replay', replay, 'cyan'],
     ['Trace', replay !== trace && trace],
-    ['Shrink', canShrink && open('shrink')],
-    ['Step', !canShrink && open('step', isSchedule ? '' : ' --at-cause')],
-    ['Explore', !canShrink && open('explore')],
+    ['Shrink', isSchedule && open('shrink')],
+    ['Step', !isSchedule && open('step', ' --at-cause')],
+    ['Explore', !isSchedule && open('explore')],
   ];
 }
 
