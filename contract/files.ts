@@ -25,7 +25,7 @@ export interface StoredFiles {
   readonly version: string;
   /** Draws the outcome of a crash from a 32-bit word. Undefined stands for a kill. */
   drawLoss(word: number): PowerLoss | undefined;
-  /** Whether a power loss is possible and could undo anything. It is as fast as {@link list}. */
+  /** Whether a power loss could undo anything. It is as fast as {@link list}. */
   isAtRisk(): boolean;
   /** The power losses that a systematic search tries. */
   typicalLosses(): readonly PowerLoss[];
@@ -91,6 +91,10 @@ export interface FileTraits {
   readonly showsVote: boolean;
   /** Set if power losses are left out without the user having asked for that. It says why. */
   readonly untested?: string | undefined;
+  /** Whether a crash may be a power loss, in a run that does not say. */
+  readonly losesPower: boolean;
+  /** Whether it may be one in a run whose `fileCrashes` are `unstated`. */
+  readonly losesPowerIfUnstated: boolean;
   /** Whether the server with this state was seen to cut its log before it took a snapshot. */
   readonly hasCutFirst?: ((state: unknown) => boolean) | undefined;
 }

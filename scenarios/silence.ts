@@ -3,7 +3,7 @@ import type { Peer } from '../contract/index.ts';
 import { Sequence, type Seed } from '../sim/random/choose.ts';
 import type { GeneratedSchedule } from '../sim/schedule/schedule.ts';
 
-/** Whatever the scenario, half of the runs of a program that asks for silent servers have them. */
+/** Whatever the scenario, half of the runs of an HTTP program have silent servers, unless it opts out. */
 export function withSilence(
   { adapterTraits }: Peer,
   seed: Seed,

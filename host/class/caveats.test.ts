@@ -22,7 +22,7 @@ test.each([
     const caveats = classCaveats(
       { unread: [], conventions: { files }, showsVote },
       {},
-      { errors: false, damage: false, restarts: true, crashes: 'kill', ...faults },
+      { errors: false, damage: false, restarts: true, crashes: 'power', ...faults },
     );
     expect(caveats.map(({ what }) => what)).toEqual(expected);
   },
@@ -31,11 +31,11 @@ test.each([
 test('with files, unread replies come before power loss, and other gaps after it', () => {
   const calibration = { unread: [], conventions: { files: {} }, showsVote: true };
   const hidden = { leader: 'show more', votes: 'pass claims' };
-  const faults = { errors: false, damage: false, restarts: true };
+  const faults = { errors: false, damage: false, restarts: true, crashes: 'kill' };
   const remedies = classCaveats(calibration, hidden, faults).map(({ remedy }) => remedy);
   expect(remedies.slice(0, 3)).toEqual([
     'pass claims',
-    "pass `files: 'power'` to hostRaft",
+    "pass `files: 'power'` to hostRaft, in place of 'kill'",
     'show more',
   ]);
 });

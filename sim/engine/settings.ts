@@ -2,6 +2,7 @@
  * A peer and a schedule determine a run. Commands and tests may give the peer a service and configured
  * options, so the schedules that they hand out must hold these settings.
  */
+import type { FileTraits } from '../../contract/files.ts';
 import type { OptionSpec, Peer, PeerMessage } from '../../contract/index.ts';
 import { completePeer, Traits, type CompletePeer } from '../peer/complete-peer.ts';
 import { DecoratedPeer } from '../peer/decorated-peer.ts';
@@ -21,7 +22,7 @@ export interface ConfiguredOption extends OptionSpec {
  * Journals digest the output of `Scenario.draw` and `parseScheduleFile`, so neither may call this.
  */
 export function withSettingsOf(
-  peer: Pick<Peer, 'service' | 'options'>,
+  peer: Pick<Peer, 'service' | 'options' | 'adapterTraits'>,
   schedule: Schedule,
 ): Schedule {
   let { config } = schedule;
@@ -31,7 +32,16 @@ export function withSettingsOf(
   }
   if (peer.service === keyValue && config.defaultService !== true)
     config = { ...config, defaultService: true };
+  const files = peer.adapterTraits?.files;
+  if (files !== undefined && (config.fileCrashes ?? 'unstated') === 'unstated')
+    config = { ...config, fileCrashes: losesPower(files, config) ? 'power' : 'kill' };
   return config === schedule.config ? schedule : { ...schedule, config };
+}
+
+/** Whether a crash that is drawn in a run with `config` may be a power loss. */
+export function losesPower(files: FileTraits, { fileCrashes }: SimulationConfig): boolean {
+  if (fileCrashes === undefined) return files.losesPower;
+  return fileCrashes === 'unstated' ? files.losesPowerIfUnstated : fileCrashes === 'power';
 }
 
 /** Completes `given`, and adds the default service if `config` asks for it and the peer has none. */

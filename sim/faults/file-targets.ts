@@ -21,7 +21,7 @@ export class FileTargets {
     this.isRepairing[id] = isRepairing && !isIdle;
     const mayInherit = incarnation > (this.spared[id] ?? 1);
     if (mayInherit && isIdle && step.effects.some(({ type }) => type === 'send')) {
-      const isAtRisk = durable.files?.isAtRisk() === true;
+      const isAtRisk = durable.losesPower === true && durable.files?.isAtRisk() === true;
       // The next incarnation is spared, or a file that is never synced would keep the server down.
       this.spared[id] = incarnation + Number(isAtRisk);
       if (isAtRisk) return EXPOSED;

@@ -63,6 +63,8 @@ export class Disk {
   readonly isOpaque: boolean;
   /** Whether the peer is a class with files. */
   readonly hasFiles: boolean;
+  /** @internal Whether a crash that is drawn or listed for those files may be a power loss. */
+  readonly losesPower: boolean;
   /** @internal Its files, once it has changed any. */
   files: StoredFiles | null = null;
   /** @internal The fault of a class's running process, or of its next one while it is down. */
@@ -74,9 +76,10 @@ export class Disk {
   /** What it had in memory when it crashed. It is set only in the step in which it recovers. */
   previous: { readonly term: number; readonly log: LogImage } | null = null;
 
-  constructor(isOpaque = false, hasFiles = false) {
+  constructor(isOpaque = false, hasFiles = false, losesPower = false) {
     this.isOpaque = isOpaque;
     this.hasFiles = hasFiles;
+    this.losesPower = losesPower;
   }
 
   /** Replaces the hard state and the log by those that `effects` write to an empty disk. */
@@ -141,7 +144,7 @@ export class Disk {
     const kills = this.kills();
     if (mode === 'keep') return kills.at(-1)!.survival;
     const { survival, files } = kills[below(word, kills.length)]!;
-    const power = files?.drawLoss(another(word));
+    const power = this.losesPower ? files?.drawLoss(another(word)) : undefined;
     return power === undefined ? survival : { ...survival, power };
   }
 
@@ -267,7 +270,7 @@ export class Disk {
 
   /** Returns an empty disk that is under the same faults and continues the same random draws. */
   replacement(): Disk {
-    const empty = new Disk(this.isOpaque, this.hasFiles);
+    const empty = new Disk(this.isOpaque, this.hasFiles, this.losesPower);
     empty.writes = this.writes;
     empty.stallUs = this.stallUs;
     empty.refuses = this.refuses;
@@ -275,7 +278,7 @@ export class Disk {
   }
 
   clone(): Disk {
-    const copy = new Disk(this.isOpaque, this.hasFiles);
+    const copy = new Disk(this.isOpaque, this.hasFiles, this.losesPower);
     copy.term = this.term;
     copy.votedFor = this.votedFor;
     copy.commitIndex = this.commitIndex;

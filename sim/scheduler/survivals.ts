@@ -48,7 +48,10 @@ function fileOutcomes(disk: Disk): CrashOutcomes {
     .kills()
     .flatMap(({ survival, files }) => [
       survival,
-      ...(files?.typicalLosses() ?? []).map((power) => ({ ...survival, power })),
+      ...(disk.losesPower && files !== null ? files.typicalLosses() : []).map((power) => ({
+        ...survival,
+        power,
+      })),
     ])
     .map((survival) => tryCrash(disk, survival));
   return { different, ways: different.length };

@@ -25,6 +25,8 @@ function configOf(formatVersion, settings, property = 'Vote Once') {
   return parseScheduleFile(JSON.stringify(file), 'a.json').schedule.config;
 }
 
+const MIGRATED = { ...CALM_CONFIG, fileCrashes: 'unstated' };
+
 const RETIRED = [
   { checksVersion: 5 },
   { gaveUpAt: { isStuck: true } },
@@ -33,7 +35,7 @@ const RETIRED = [
 ];
 
 test.each(RETIRED)('an older file loses %j, and a current one is rejected for it', (settings) => {
-  expect(configOf(LAST_VERSIONED_FORMAT, settings)).toEqual(CALM_CONFIG);
+  expect(configOf(LAST_VERSIONED_FORMAT, settings)).toEqual(MIGRATED);
   expect(errorOf(() => configOf(FORMAT_VERSION, settings))).toMatchObject({
     code: 'E_SCHEMA',
     path: expect.stringMatching(/^config/),
@@ -43,7 +45,7 @@ test.each(RETIRED)('an older file loses %j, and a current one is rejected for it
 test('an older file keeps the rest of its choice of checks', () => {
   const choice = { with: ['Next Beyond Match'], without: ['Won Term'] };
   const stored = { ...choice, with: ['Uncorrected Checks', ...choice.with], checksVersion: 9 };
-  expect(configOf(LAST_VERSIONED_FORMAT, stored)).toEqual({ ...CALM_CONFIG, ...choice });
+  expect(configOf(LAST_VERSIONED_FORMAT, stored)).toEqual({ ...MIGRATED, ...choice });
 });
 
 test('an older file is still validated', () => {

@@ -1,4 +1,7 @@
-/** Every stored run is repeated with today's engine and checks. This drops the settings that once chose others. */
+/**
+ * Every stored run is repeated with today's engine and checks, but with its own faults. This drops the
+ * settings that once chose other checks, and marks the faults that a file has left unsaid.
+ */
 import { allRules } from '../../check/invariants/rules.ts';
 import { withRules, type SimulationConfig } from '../config.ts';
 import { fieldOf, isRecord } from './errors.ts';
@@ -12,7 +15,12 @@ const RETIRED_RULE = 'Uncorrected Checks';
 /** Migrates the JSON of a schedule file before it is validated. */
 export function migrateSchedule(parsed: unknown): unknown {
   const isOld = Number(fieldOf(parsed, 'formatVersion')) <= LAST_VERSIONED_FORMAT;
-  return isOld && isRecord(parsed) ? { ...parsed, config: migrateRules(parsed['config']) } : parsed;
+  if (!isOld || !isRecord(parsed)) return parsed;
+  const config = migrateRules(parsed['config']);
+  if (!isRecord(config)) return parsed;
+  // A decision says what its crash is. Every other crash is drawn, including that of a server lost for good.
+  const drawsCrashes = parsed['decisions'] == null || config['lostForGood'] !== undefined;
+  return { ...parsed, config: drawsCrashes ? { ...config, fileCrashes: 'unstated' } : config };
 }
 
 /** Migrates the JSON of an older file's configuration or choice of checks. Anything invalid is left to its schema. */
