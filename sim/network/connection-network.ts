@@ -10,8 +10,9 @@
  * The connections of a paused server stay open, because its operating system still responds.
  *
  * Both ends learn of a break in the same instant, so neither writes to a connection that the other
- * knows is dead. Not modelled: the handshake, flow control, one-way connections, and several
- * connections between two servers.
+ * knows is dead. A server that is blocked in a write learns of it later, and until then its messages
+ * to the other end fail too. Not modelled: the handshake, flow control, one-way connections, and
+ * several connections between two servers.
  */
 import type { OptionalInput, PeerId, Us } from '../../contract/peer.ts';
 import { another, between, draw, happens, streamKey, type Seed } from '../random/choose.ts';
@@ -43,7 +44,7 @@ const MESSAGE_CUT = faultNamed('message-cut');
 const MAX_STALL_US: Us = 1_000_000;
 
 /** The tie-break that puts the notifications of a break before all other events of the instant. */
-const FIRST = -1;
+export const BREAK_TIE = -1;
 
 /** A note that a connection broke. `lost` counts the messages lost in both directions. */
 export interface Disconnected {
@@ -64,6 +65,7 @@ export interface ConnectionWorld extends NetworkContext {
     readonly id: PeerId;
     readonly up: boolean;
     readonly paused: boolean;
+    readonly blockedOn: number;
     readonly incarnation: number;
     readonly backlog: SimEvent[];
   }[];
@@ -77,6 +79,8 @@ export class ConnectionNetwork extends Network {
   private readonly world: ConnectionWorld;
   /** The number of breaks so far for each pair of servers, which keys the next draw. */
   private breaks = new Map<string, number>();
+  /** The links whose sender was blocked when a message failed, and has not been told yet. */
+  private unaware = new Set<number>();
 
   constructor(world: ConnectionWorld) {
     const { config, size, peer, seed } = world;
@@ -92,8 +96,10 @@ export class ConnectionNetwork extends Network {
   ): SendOutcome {
     const { from, to, incarnation } = envelope;
     const { up, incarnation: present } = this.world.nodes[to]!;
+    const link = from * this.stride + to;
     // A reply to a dead incarnation finds the connection closed.
-    const isOpen = incarnation === ANY_INCARNATION || (up && incarnation === present);
+    const hasReceiver = incarnation === ANY_INCARNATION || (up && incarnation === present);
+    const isOpen = hasReceiver && !this.unaware.has(link);
     if (isOpen) this.inFlight.add(envelope);
     else this.notifySendFailed(envelope);
     // An untimed scheduler must see every message that was sent, including lost ones.
@@ -105,7 +111,6 @@ export class ConnectionNetwork extends Network {
       queue.push(disconnectEvent(from, to, nowUs), 0);
       return 'lost';
     }
-    const link = from * this.stride + to;
     const event = arrivalEvent(envelope, this.arrival(tally, nowUs, link, to, another(word)));
     if (this.isHeld(link)) {
       this.clogged.push({ link, event });
@@ -129,20 +134,36 @@ export class ConnectionNetwork extends Network {
     this.release(this.world);
   }
 
-  /** Handles a message's arrival event. Returns false if the message cannot be delivered. */
+  /**
+   * Handles a message's arrival event. Returns false if the message cannot be delivered now. It stays in
+   * flight until its receiver handles it or its connection breaks.
+   */
   arrives(envelope: Envelope): boolean {
+    const { inFlight, world } = this;
+    if (inFlight.isLast(envelope)) throw new Error(`message ${envelope.number} arrived twice`);
     // The connection may have broken since the message was sent.
-    if (!this.inFlight.has(envelope)) return false;
-    const { up, paused } = this.world.nodes[envelope.to]!;
-    if (paused) return true;
+    if (!inFlight.has(envelope)) return false;
+    const { up, paused, blockedOn } = world.nodes[envelope.to]!;
+    // The message waits in the server's backlog, and arrives again from there.
+    if (paused || blockedOn !== 0) return true;
     if (!up) {
       this.scheduleTimeout(envelope.from, envelope.to);
       return false;
     }
-    // Nothing arrives after a lost message. The break will discard this one as well.
-    if (!this.inFlight.isNext(envelope)) return false;
-    this.inFlight.arrive(envelope);
+    const link = envelope.from * this.stride + envelope.to;
+    if (!inFlight.isNext(envelope)) {
+      // It waits for an earlier message, which is in a backlog or lost.
+      this.clogged.push({ link, event: arrivalEvent(envelope, world.nowUs) });
+      return false;
+    }
+    inFlight.arrive(envelope);
+    if (this.clogged.some((held) => held.link === link)) this.release(world);
     return true;
+  }
+
+  /** Notes that the sender of this message gets its `sendFailed`, and may therefore connect again. */
+  notified({ from, to }: Pick<Envelope, 'from' | 'to'>): void {
+    this.unaware.delete(from * this.stride + to);
   }
 
   /**
@@ -162,11 +183,12 @@ export class ConnectionNetwork extends Network {
     return this.break(one, other);
   }
 
-  /** Schedules the timeouts of a crashed server's connections. */
+  /** Schedules the timeouts of a crashed server's connections, and forgets what it has not been told. */
   crashed(server: PeerId): void {
-    if (!this.world.queue.timed) return;
     for (let id = 1; id < this.stride; id++) {
-      if (this.inFlight.isUsed(server, id)) this.scheduleTimeout(server, id);
+      this.notified({ from: server, to: id });
+      if (this.world.queue.timed && this.inFlight.isUsed(server, id))
+        this.scheduleTimeout(server, id);
     }
   }
 
@@ -207,15 +229,7 @@ export class ConnectionNetwork extends Network {
     if (!sender.up || sender.incarnation !== envelope.fromIncarnation) return;
     if (!peer.inputs.includes('sendFailed')) return;
     const event = nodeEvent(sender, EventKind.SendFailed, nowUs, envelope.number, envelope);
-    if (!sender.paused) {
-      queue.push(event, FIRST);
-      return;
-    }
-    // Put it before the rest of the backlog: no event may come between a break and its
-    // notification.
-    const { backlog } = sender;
-    const place = backlog.findIndex(({ kind }) => kind !== EventKind.SendFailed);
-    backlog.splice(place < 0 ? backlog.length : place, 0, event);
+    queue.push(event, BREAK_TIE);
   }
 
   /** Schedules a timeout that breaks the connection if it is still stalled by then. */
@@ -249,6 +263,7 @@ export class ConnectionNetwork extends Network {
     this.copyInto(copy);
     copy.inFlight = this.inFlight.clone();
     copy.breaks = new Map(this.breaks);
+    copy.unaware = new Set(this.unaware);
     return copy;
   }
 }

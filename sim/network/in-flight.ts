@@ -40,6 +40,11 @@ export class InFlight {
     return this.lane(message).onTheWay[0]?.number === message.number;
   }
 
+  /** Whether this very message is the last one that was delivered on its link. */
+  isLast(envelope: Envelope): boolean {
+    return this.lane(envelope).arrived === envelope;
+  }
+
   /** Marks a message as delivered. Throws Error unless it is first in its link's queue. */
   arrive(envelope: Envelope): void {
     if (!this.isNext(envelope)) throw new Error(`message ${envelope.number} overtook another`);
