@@ -324,7 +324,6 @@ export class CalmPeriod<S, M extends PeerMessage> {
       default: {
         const { kind: operation } = action;
         const server = action.node || leader;
-        // A session tolerates little reordering, so each server has its own client.
         const command = commandOf(OPERATOR_CLIENT + 1 + server, ++this.sequence);
         const request = requestOf(command);
         this.note(episode, `n${server} gets the ${operation} ${request}`);
@@ -514,10 +513,9 @@ export class CalmPeriod<S, M extends PeerMessage> {
   private findLost({ requests }: Episode): Lapse | null {
     const lost = requests.find(({ server, request, mayVanish }) => {
       const { open, reads, accepted } = this.world.nodes[server]!;
-      const unapplied = accepted.filter(({ isApplied }) => isApplied !== true);
       return (
         [...open, ...reads].some(({ id }) => id === request) ||
-        (!mayVanish && unapplied.some(({ command }) => requestOf(command) === request))
+        (!mayVanish && accepted.some(({ command }) => requestOf(command) === request))
       );
     });
     if (lost === undefined) return null;
