@@ -35,6 +35,30 @@ export function decodeSource(url: string): string {
   return /^\/[A-Za-z]:\//.test(path) ? path.slice(1).replaceAll('/', '\\') : path;
 }
 
+/**
+ * `at PLACE` or `at NAME (PLACE)`. A path may contain spaces and parentheses, so the place begins
+ * at the first root. The place of evaluated code is no file's.
+ */
+const FRAME =
+  /^ +at (?!.*\(eval at )(?:async )?(?:.*? \()??((?:file:\/\/|\/|[A-Za-z]:\\).*:[0-9]+:[0-9]+)\)?$/gm;
+
+/** The `path:line:column` of each frame that has a file. */
+export function framesOf(stack: string): string[] {
+  return Array.from(stack.matchAll(FRAME), ([, place = '']) =>
+    place.startsWith('file://') ? decodeSource(place) : place,
+  );
+}
+
+/**
+ * The library's root, with a final slash. It comes from this file's own stack frame, which also works under
+ * source maps.
+ */
+export function libraryFolder(): string | undefined {
+  return framesOf(new Error('here').stack ?? '')
+    .map((frame) => /^(.*)(?:lib[/\\]source-locations\.|dist[/\\]chunks[/\\])/.exec(frame)?.[1])
+    .find((each) => each !== undefined);
+}
+
 /** Whether an entry of a source map names a source. A bundler maps the wrapper of an empty module to none. */
 export function hasSource<T extends object>(
   entry: T,

@@ -1,6 +1,6 @@
 /** Finds the reason and the source line in what a runtime prints when a program crashes. */
 import { belowPanic, goroutinesIn, printedFrames } from '../../lib/node/go-stacks.ts';
-import { framesOf } from '../../sim/peer/thrown.ts';
+import { framesOf } from '../../lib/source-locations.ts';
 
 export interface Crash {
   /** The number of the line at which the report starts, from 0. */

@@ -3,17 +3,23 @@
  * again, for example through a getter or a revoked proxy.
  */
 
-import { decodeSource, originalLocation, PlacedError } from '../../lib/source-locations.ts';
+import {
+  framesOf,
+  libraryFolder,
+  originalLocation,
+  PlacedError,
+} from '../../lib/source-locations.ts';
 
 /** Longer messages are truncated, because a peer may put its whole state into one. */
 const MAX_CHARACTERS = 1_000;
 
 /**
  * `TypeError: x is not a function`. Name and message only, because stacks differ between engines.
+ * `rewrite` gets the text before it is truncated.
  */
-export function describeThrown(error: unknown): string {
+export function describeThrown(error: unknown, rewrite = (text: string): string => text): string {
   return safely('something that cannot be read', () => {
-    const text = isError(error) ? `${error.name}: ${error.message}` : String(error);
+    const text = rewrite(isError(error) ? `${error.name}: ${error.message}` : String(error));
     return text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}...` : text;
   });
 }
@@ -78,28 +84,9 @@ function placesIn(error: unknown): readonly string[] {
     .filter((place) => !/[/\\]node_modules[/\\]/.test(place));
 }
 
-/**
- * `at PLACE` or `at NAME (PLACE)`. A path may contain spaces and parentheses, so the place begins
- * at the first root. The place of evaluated code is no file's.
- */
-const FRAME =
-  /^ +at (?!.*\(eval at )(?:async )?(?:.*? \()??((?:file:\/\/|\/|[A-Za-z]:\\).*:[0-9]+:[0-9]+)\)?$/gm;
-
-/** The `path:line:column` of each frame that has a file. */
-export function framesOf(stack: string): string[] {
-  return Array.from(stack.matchAll(FRAME), ([, place = '']) =>
-    place.startsWith('file://') ? decodeSource(place) : place,
-  );
-}
-
-/**
- * Returns the path relative to the library's root, or null if it is outside. The root comes from
- * this file's own stack frame, which also works under source maps.
- */
+/** Returns the path relative to the library's root, or null if it is outside. */
 function pathInLibrary(place: string): string | null {
-  const root = framesOf(new Error('here').stack ?? '')
-    .map((frame) => /^(.*)(?:sim[/\\]peer[/\\]thrown\.|dist[/\\]chunks[/\\])/.exec(frame)?.[1])
-    .find((each) => each !== undefined);
+  const root = libraryFolder();
   return root !== undefined && place.startsWith(root) ? place.slice(root.length) : null;
 }
 
