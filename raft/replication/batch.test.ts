@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
+import lock from '../../examples/lock/peer.ts';
+import { replaySaved } from '../../test/peers/saved.ts';
 import { appendAccepted } from '../messages/messages.ts';
-import { elected, modernConfig, sent, type Driven } from '../testing/driven.ts';
+import { diskWith, elected, modernConfig, sent, type Driven } from '../testing/driven.ts';
 
 /** A leader with one up-to-date follower and these commands to send to it. */
 function leaderWith(
@@ -35,6 +37,17 @@ test('nothing more is sent while too many bytes are in flight', () => {
   leader.propose('cc');
   expect(sent(leader.fire('flush'))).toEqual([]);
   expect(sent(leader.receive(2, appendAccepted(1, 1)))).toHaveLength(1);
+});
+
+test("a new leader's first probe does not count its old entries as in flight", () => {
+  const disk = { ...diskWith([1]), entries: [{ term: 1, command: 'x'.repeat(99) }] };
+  const leader = elected(modernConfig(2, { maxInflightBytes: 8 }), disk);
+  leader.propose('aa');
+  expect(sent(leader.fire('flush'))).toEqual(['2 AppendEntries t2 prev 1/1 [2/2] c0']);
+});
+
+test('leadership is stable although a long log exceeds the bytes in flight', () => {
+  expect(replaySaved(lock, 'whole log in flight').verdict).toBe('pass');
 });
 
 test('without a limit, everything is sent at once', () => {

@@ -12,9 +12,10 @@ import type { RaftLog } from '../log/log.ts';
  */
 export function batchSize({ state, config, extensions }: Turn, follower: Progress): number {
   const { log } = state;
-  const { matchIndex, nextIndex } = follower;
+  const { mode, matchIndex, nextIndex } = follower;
   const { maxInflightBytes, maxBytesPerMessage } = extensions;
-  if (maxInflightBytes > 0) {
+  // The next index of a probe is a guess, and the entries below it have not been sent.
+  if (maxInflightBytes > 0 && mode === 'replicate') {
     const from = Math.max(matchIndex, log.snapshotIndex) + 1;
     if (bytesIn(log, from, nextIndex) >= maxInflightBytes) return 0;
   }
