@@ -42,3 +42,22 @@ export function configurationsFrom(node: NodeFacts, index: number): Configuratio
   }
   return found;
 }
+
+/**
+ * Lists the configuration at the committed `index`, and all later ones that a server knows. Unlike
+ * {@link configurationsFrom}, it includes those that a snapshot has replaced.
+ */
+export function configurationsSince(
+  { configurations, committedIndex }: Ledger,
+  node: NodeFacts,
+  index: number,
+): Configuration[] {
+  const known = Math.min(committedIndex, node.view.commitIndex);
+  const first = configurations.findLast((each) => each.index <= index);
+  const later = configurations.filter((each) => each.index > index && each.index <= known);
+  return [
+    first?.configuration ?? node.bootstrap,
+    ...later.map((each) => each.configuration),
+    ...configurationsFrom(node, known).slice(1),
+  ];
+}
