@@ -141,7 +141,7 @@ export interface UnreachedCode {
   readonly lines: number;
 }
 
-/** Violations that a lease on a clock outside its bounds or a joining server's emptied disk explains. They do not fail a campaign. */
+/** Violations that a lease on a clock outside its bounds explains. They do not fail a campaign. */
 export interface ExcusedViolations {
   readonly count: number;
   /** The lowest seed that has one, in decimal. */

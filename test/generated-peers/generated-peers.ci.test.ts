@@ -6,7 +6,6 @@ import { run, modernRaft } from '../../index.ts';
 import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
 import { redefine, replace } from '../../tools/mutants/edits.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
-import { fuzz } from '../../index.ts';
 import { firstAlarm } from '../first-alarm.ts';
 import { second } from '../recovery/peers.ts';
 import { sized } from '../tier.ts';
@@ -64,17 +63,6 @@ test("a group of writes may replace a vote by the term's winner before that vote
   expect(
     firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, 761, 'adaptive-5'),
   ).toBeNull();
-});
-
-test('a stall is excused if the disk of a server was emptied while it caught up to join', () => {
-  const edits =
-    'hint-without-term one-write-per-entry save-at-each-append no-kinds never-compacts trailing-entries vote-for-winner forwarded-proposals catches-up-first stored-commit blocking-writes';
-  const peer = peerOf({ raft: 'second', edits: edits.split(' ') });
-  expect(fuzz(peer, { scenario: 'adaptive-5', seeds: [12_370, 12_371] })).toMatchObject({
-    violations: 0,
-    excused: 1,
-    summary: expect.stringMatching(/Excused .* a joining server/),
-  });
 });
 
 test('a peer without claims may start in the term of its last entry', () => {
