@@ -16,9 +16,12 @@ import {
   statSync,
   accessSync,
   constants,
+  fchmodSync,
+  fchownSync,
   fstatSync,
   mkdtempSync,
   readlinkSync,
+  realpathSync,
   rmdirSync,
   writeSync,
   type Stats,
@@ -31,6 +34,8 @@ import {
   describeSystemError,
   systemErrorCode,
 } from '../../lib/errors.ts';
+
+type Content = string | Uint8Array;
 
 /** As the name of an output, this means standard output. */
 export const STDOUT = '-';
@@ -79,7 +84,7 @@ export function writeArtefact(
     requireNoLink(directory, option);
     const found = lstatSync(path, { throwIfNoEntry: false });
     if (found !== undefined && !found.isFile()) throw notAFileError(path, found.isSymbolicLink());
-    replaceFile(path, text);
+    replaceFile(path, text, found);
   });
 }
 
@@ -88,7 +93,7 @@ export function writeArtefact(
  * path. Follows links, and accepts a device, a FIFO, an open descriptor or {@link STDOUT}. Throws RaftSimError
  * E_WRITE.
  */
-export function writeArtefactTo(path: string, text: string, option: string): string {
+export function writeArtefactTo(path: string, text: Content, option: string): string {
   return withWriteErrors(path, option, () => {
     const destination = resolveDestination(path);
     if (destination.kind !== 'file') {
@@ -96,7 +101,7 @@ export function writeArtefactTo(path: string, text: string, option: string): str
       return;
     }
     makeDirectories(dirname(destination.path));
-    replaceFile(destination.path, text, destination.mode);
+    replaceFile(destination.path, text, destination.old);
   });
 }
 
@@ -147,11 +152,12 @@ function notAFileError(source: string, isLink: boolean): RaftSimError {
   });
 }
 
-function replaceFile(path: string, text: string, mode = 0o644): void {
+/** The new file gets the permissions of the `old` one, and its owner if the system allows that. */
+function replaceFile(path: string, text: Content, old: Stats | undefined): void {
   const temporary = temporaryName(path);
   discardAbandoned(path);
   try {
-    writeDurably(temporary, text, mode);
+    writeDurably(temporary, text, old);
     renameSync(temporary, path);
   } catch (error) {
     discard(temporary);
@@ -254,13 +260,24 @@ function makeDirectories(path: string): void {
   }
 }
 
-function writeDurably(path: string, text: string, mode: number): void {
-  const file = openSync(path, 'w', mode);
+function writeDurably(path: string, text: Content, old: Stats | undefined): void {
+  const file = openSync(path, 'w', old?.mode ?? 0o666);
   try {
+    if (old !== undefined) copyAccess(file, old);
     writeAll(file, text);
     fsyncSync(file);
   } finally {
     closeSync(file);
+  }
+}
+
+function copyAccess(file: number, { mode, uid, gid }: Stats): void {
+  try {
+    // Opening a file applies the umask.
+    fchmodSync(file, mode & 0o777);
+    fchownSync(file, process.getuid?.() === 0 ? uid : -1, gid);
+  } catch {
+    // Some file systems have neither, and a user can choose only among their own groups.
   }
 }
 
@@ -292,8 +309,8 @@ function discard(path: string): void {
 /** What an output path refers to after following links, as with a shell's `>`. */
 
 type Destination =
-  /** A regular file with its permissions, or a missing one, whose `mode` is undefined. */
-  | { readonly kind: 'file'; readonly path: string; readonly mode: number | undefined }
+  /** A regular file with its status, or a missing one, whose `old` is undefined. */
+  | { readonly kind: 'file'; readonly path: string; readonly old: Stats | undefined }
   /** A device, a FIFO, a socket. */
   | { readonly kind: 'stream'; readonly path: string }
   /** An open descriptor, such as /dev/stdout. Reopening it would lose its offset. */
@@ -312,11 +329,11 @@ function resolveDestination(path: string): Destination {
     const descriptor = DESCRIPTOR.exec(place)?.[1];
     if (descriptor !== undefined) return { kind: 'descriptor', descriptor: Number(descriptor) };
     const found = lstatIfExists(place);
-    if (found === undefined) return { kind: 'file', path: place, mode: undefined };
-    if (found.isFile()) return { kind: 'file', path: place, mode: found.mode & 0o777 };
+    if (found === undefined || found.isFile()) return { kind: 'file', path: place, old: found };
     if (found.isDirectory()) throw systemError('EISDIR');
     if (!found.isSymbolicLink()) return { kind: 'stream', path: place };
-    place = resolve(dirname(place), readlinkSync(place));
+    // A link's `..` starts from its real folder, which may itself be behind a link.
+    place = resolve(realpathSync(dirname(place)), readlinkSync(place));
   }
   throw systemError('ELOOP');
 }
@@ -367,13 +384,13 @@ const PAUSE_MS = 5;
 /** Writes to a stream or descriptor. Throws system errors, except that of a closed pipe. */
 function writeToStream(
   destination: Exclude<Destination, { readonly kind: 'file' }>,
-  text: string,
+  text: Content,
 ): void {
   const isOpen = destination.kind === 'descriptor';
   const file = isOpen ? destination.descriptor : openSync(destination.path, 'w');
   try {
     // A terminal would execute any escape sequences in the text.
-    writeAll(file, isatty(file) ? printableLines(text) : text);
+    writeAll(file, isatty(file) ? printableLines(Buffer.from(text).toString()) : text);
   } catch (error) {
     if (systemErrorCode(error) !== 'EPIPE') throw error;
   } finally {
@@ -382,8 +399,8 @@ function writeToStream(
 }
 
 /** Writes all of `text` to a descriptor, retrying after partial writes. Throws system errors. */
-export function writeAll(file: number, text: string): void {
-  const bytes = Buffer.from(text, 'utf8');
+export function writeAll(file: number, text: Content): void {
+  const bytes = Buffer.from(text);
   let written = 0;
   while (written < bytes.length) {
     try {

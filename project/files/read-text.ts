@@ -12,8 +12,11 @@ export function readTextFile(path: string, expected: string, maxBytes = MAX_FILE
   return decodeText(readBytes(path, expected, maxBytes), path);
 }
 
-/** Opens the file only once, so that it cannot be swapped between the checks and the read. */
-function readBytes(path: string, expected: string, maxBytes: number): Buffer {
+/**
+ * Like {@link readTextFile}, without decoding. It opens the file only once, so that it cannot be swapped between
+ * the checks and the read.
+ */
+export function readBytes(path: string, expected: string, maxBytes = MAX_FILE_SIZE): Buffer {
   const reject = (found: string): RaftSimError => unreadable(path, found, expected);
   let handle: number | undefined;
   try {

@@ -291,7 +291,9 @@ describe('an existing package.json', () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'package.json'), '\uFEFF{\r\n  "name": "x"\r\n}\r\n');
     expect((await run('init', 'pure', '--directory', folder)).code).toBe(0);
-    expect(packageOf(folder)).toMatchObject({ name: 'x', type: 'module' });
+    expect(readFileSync(join(folder, 'package.json'), 'utf8')).toMatch(
+      /^\uFEFF\{\r\n {2}"name": "x",\r\n {2}"type": "module",\r\n/,
+    );
   });
 
   test('keeps its fields, and gains the missing ones', async () => {

@@ -1,23 +1,20 @@
 /** Keeps the files of a template out of the way of an existing project's compiler. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import type * as GetTsconfig from 'get-tsconfig';
-import type * as Jsonc from 'jsonc-parser';
+import type { ParseError } from 'jsonc-parser';
+import { jsonc, readJsonBytes, textOf, withMember } from './json-file.ts';
+import type { Revision } from './write-project.ts';
 
-/** A new text for one of the project's files. */
-export interface Revision {
-  readonly path: string;
-  readonly text: string;
-}
-
-// Other commands should not pay for loading these.
+// Other commands should not pay for loading it.
 const load = (name: string): unknown => createRequire(import.meta.url)(name);
 
 /**
  * Returns the revisions that exclude `paths` from each tsconfig that would compile one of them, with
  * options for which they were not written. It looks in `directory` and above it, as far as `root`.
  * `paths` maps each file to the file or folder that excludes it. All paths are absolute.
+ * Throws as `readJsonBytes` does.
  */
 export function excludeFromCompilers(
   paths: ReadonlyMap<string, string>,
@@ -35,7 +32,7 @@ function listConfigs(directory: string): string[] {
     return names
       .toSorted()
       .map((name) => join(directory, name))
-      .filter((path) => statSync(path).isFile());
+      .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
   } catch {
     return [];
   }
@@ -44,10 +41,9 @@ function listConfigs(directory: string): string[] {
 /** Adds to the configuration's `exclude`, and keeps its comments and its layout. */
 function exclude(paths: ReadonlyMap<string, string>, path: string): Revision | null {
   const { createFilesMatcher, parseTsconfig } = load('get-tsconfig') as typeof GetTsconfig;
-  const { applyEdits, modify, parse } = load('jsonc-parser') as typeof Jsonc;
-  let text = readFileSync(path, 'utf8');
-  const errors: Jsonc.ParseError[] = [];
-  const own: unknown = parse(text.replace(/^\uFEFF/, ''), errors, { allowTrailingComma: true });
+  const original = readJsonBytes(path);
+  const errors: ParseError[] = [];
+  const own: unknown = jsonc().parse(textOf(original), errors, { allowTrailingComma: true });
   // The project's compiler cannot read such a file either.
   if (errors.length > 0 || typeof own !== 'object' || own === null) return null;
   let config: GetTsconfig.TsConfigJsonResolved;
@@ -68,18 +64,10 @@ function exclude(paths: ReadonlyMap<string, string>, path: string): Revision | n
   if (!('exclude' in own && Array.isArray(own.exclude))) {
     // A new list replaces the inherited or the default one, so it must repeat that.
     const all = [...(config.exclude ?? []), ...added];
-    return { path, text: applyEdits(text, modify(text, ['exclude'], all, optionsFor(text))) };
-  }
-  for (const each of added) text = applyEdits(text, modify(text, ['exclude', -1], each, {}));
-  return { path, text };
-}
-
-function optionsFor(text: string): Jsonc.ModificationOptions {
-  const indent = /^[ \t]+(?=")/m.exec(text)?.[0];
-  if (indent === undefined) return {};
-  return {
-    formattingOptions: { insertSpaces: indent[0] === ' ', tabSize: indent.length },
     // An insertion at the start leaves the comment after the last member where it is.
-    getInsertionIndex: () => 0,
-  };
+    return { path, original, content: withMember(original, ['exclude'], all, true) };
+  }
+  let content = original;
+  for (const each of added) content = withMember(content, ['exclude', -1], each);
+  return { path, original, content };
 }
