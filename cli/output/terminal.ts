@@ -1,6 +1,6 @@
 /**
  * The output streams of the command line, with colours, line wrapping and tolerance of a closed
- * pipe. Lines are wrapped at the width of a terminal. Files and pipes get them unchanged, unless
+ * pipe. Lines are wrapped at the width of a terminal. Files and pipes get them whole, unless
  * the caller uses {@link wrapping}.
  */
 import { styleText, stripVTControlCharacters } from 'node:util';
@@ -31,6 +31,18 @@ export interface Terminal {
 export function wrapping(terminal: Terminal, columns = COLUMNS): Terminal {
   if (Number.isFinite(terminal.columns)) return terminal;
   return { ...terminal, columns, out: (line) => terminal.out(fitLines(line, columns)) };
+}
+
+/**
+ * Returns a terminal that escapes the control characters in its lines, so that no command has to remember which
+ * text is the user's. A stream without colours gets no escape sequence at all.
+ */
+export function escaping(terminal: Terminal): Terminal {
+  return {
+    ...terminal,
+    out: (line) => terminal.out(escapeControls(line, terminal.style('red', '.') !== '.')),
+    err: (line) => terminal.err(escapeControls(line, terminal.styleErr('red', '.') !== '.')),
+  };
 }
 
 /** The first write error. */
@@ -98,7 +110,7 @@ function survivingWriter(
   });
   return (text) => {
     printed[0]!++;
-    if (!gone) stream.write(stream.isTTY ? escapeControls(text) : text);
+    if (!gone) stream.write(stream.isTTY ? escapeControls(text, true) : text);
   };
 }
 
@@ -107,12 +119,12 @@ function survivingWriter(
 const ALLOWED_CONTROLS = /(\u{1b}\[(?:1|2|22|31|32|33|36|39)m|[\n\t])/u;
 
 /**
- * Escapes all control characters except those of our own styles and layout. Exports contain
+ * Escapes all control characters except newlines, tabs and, if it `hasStyles`, our own styles. Exports contain
  * arbitrary text from peers and clients.
  */
-function escapeControls(text: string): string {
+export function escapeControls(text: string, hasStyles = false): string {
   return text
-    .split(ALLOWED_CONTROLS)
+    .split(hasStyles ? ALLOWED_CONTROLS : /([\n\t])/)
     .map((part, i) => (i % 2 === 1 ? part : printable(part)))
     .join('');
 }
