@@ -5,6 +5,7 @@
  *
  * `inferred` omits the option `showsLog`. It draws no class with files, whose log is always shown.
  * `pure` draws pure peers instead of classes. As in a campaign, each seed chooses its cluster's size.
+ * A class with a withheld verdict and no violation is counted apart, as INCOMPLETE.
  * A class may exhaust the heap, so the classes run in a child process, whose death counts as a failure.
  */
 import { fork, type ChildProcess } from 'node:child_process';
@@ -48,6 +49,7 @@ function perform(task: Task): Promise<Findings | null> {
 }
 
 let failures = 0;
+const incomplete: object[] = [];
 for (const [at, each] of drawn.entries()) {
   const choices = { ...each, ...(JSON.parse(fixed) as object) };
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-class-'));
@@ -70,10 +72,16 @@ for (const [at, each] of drawn.entries()) {
   const { alarm, wrongAnswers } = found;
   if (wrongAnswers.length > 0) console.log(JSON.stringify({ wrongAnswers, choices }));
   if (alarm === null) continue;
-  failures++;
+  if (alarm.what === 'inferred-log') incomplete.push(choices);
+  else failures++;
   console.log(JSON.stringify({ ...alarm, choices }));
 }
 child.kill();
 console.log(
   `${failures} of ${drawn.length} ${isPure ? 'pure peers' : 'classes'} fail in ${runs} seeds.`,
 );
+const unqueued = incomplete.filter((each) => 'queue' in each && each.queue === 'none');
+if (!isPure)
+  console.log(
+    `${incomplete.length} are INCOMPLETE, of which ${unqueued.length} write without a queue.`,
+  );

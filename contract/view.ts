@@ -73,6 +73,13 @@ export interface PeerView {
   readonly state?: unknown;
   /** @internal The server's own commit index, while `commitIndex` waits for a blocking write. */
   readonly hiddenCommit?: number | undefined;
+  /**
+   * Set while `log` is what a class has written, and its memory may be ahead of that. The lag is `seen` if the
+   * class has acted on something unwritten, and `guessed` once that has left a mark on the history of the run.
+   *
+   * @internal
+   */
+  readonly lag?: 'possible' | 'seen' | 'guessed' | undefined;
   /** @internal For diagnostics, the index of the snapshot that a hosted server has stored, if `log` hides that. */
   readonly storedSnapshot?: number | undefined;
   /**

@@ -3,7 +3,7 @@
  * remedy. It never changes a run, a verdict or the identity of a failure.
  */
 export interface ReportNote {
-  /** The kind of note, such as `inferred-log`. It stays the same between versions. */
+  /** The kind of note, such as `inferred-claims`. It stays the same between versions. */
   readonly code: string;
   /** One or more sentences. Their wording may change between versions. */
   readonly text: string;

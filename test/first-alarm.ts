@@ -10,17 +10,24 @@ export interface Alarm {
   readonly notes: readonly string[];
 }
 
-/** Returns the first of `count` seeds of `scenario` from `first` on that does not pass, or null. */
+/**
+ * Returns the first of `count` seeds of `scenario` from `first` on that does not pass, or null. As in a campaign,
+ * a withheld verdict counts only if no later seed fails.
+ */
 export function firstAlarm(peer: Peer, count: number, first = 1, scenario?: string): Alarm | null {
+  let withheld: Alarm | null = null;
   for (let seed = first; seed < first + count; seed++) {
     const { violation, limit } = run(peer, { scenario, seed });
     if (violation !== null) {
       const { property, code, message, notes = [] } = violation;
       return { seed, what: `${property}: ${code}`, message, notes: notes.map((note) => note.code) };
     }
-    if (limit !== null) return { seed, what: limit.code, message: limit.message, notes: [] };
+    if (limit === null) continue;
+    const alarm = { seed, what: limit.code, message: limit.message, notes: [] };
+    if (limit.code !== 'inferred-log') return alarm;
+    withheld ??= alarm;
   }
-  return null;
+  return withheld;
 }
 
 /** Tries `likely`, which is at most `count`. Only if that seed passes does this search from 1 to `count`. */

@@ -1,49 +1,80 @@
 /**
- * A class that queues its writes may overwrite entries in its memory, and commit the new ones, while its
- * storage still holds the old ones. The checks see only the stored log, so they would take the old entries
- * for committed. The messages that the class has received tell which entries it may have overwritten.
+ * The entries that leaders have sent, which tell what a class may hold in its memory unseen.
+ *
+ * A class that queues its writes may append or overwrite entries, and commit them, while its storage still
+ * holds the old log. A class that shows its log may append, commit and cut an entry within one step.
  */
 import type { LogView } from '../../contract/index.ts';
 import type { ClassMessage, Vocabulary } from './messages.ts';
 
+export interface Offer {
+  readonly term: number;
+  /** The term of the leader that has sent it. */
+  readonly leaderTerm: number;
+  /** The entry as it is in the message. The last entry of a snapshot has none. */
+  readonly entry: unknown;
+}
+
 export class OfferedEntries {
+  /** The highest index among the offers. */
+  end = 0;
+  /** Whether the server has received a snapshot whose index is unknown. */
+  private hasUnreadSnapshot = false;
   /** The term of the newest leader that has sent entries or a snapshot. */
   private leaderTerm = 0;
-  /** The terms of the entries that leaders have sent since the last {@link clear}, by index. */
-  private readonly terms = new Map<number, number>();
+  private readonly offers = new Map<number, Offer>();
   private readonly vocabulary: Vocabulary;
   private readonly log: LogView;
 
+  /** `log` is the written one. */
   constructor(vocabulary: Vocabulary, log: LogView) {
     this.vocabulary = vocabulary;
     this.log = log;
   }
 
-  /** `ownTerm` is the term of the receiver, which rejects the messages of earlier terms. */
-  received(message: ClassMessage, ownTerm: number): void {
+  /** Adds a message that the server has received or sent. It rejects those of terms before `ownTerm`. */
+  add(message: ClassMessage, ownTerm: number): void {
     const { type, claims, snapshot } = message;
+    if (type === 'InstallSnapshot' && snapshot === undefined) this.hasUnreadSnapshot = true;
     if (claims === null || (type !== 'AppendEntries' && snapshot === undefined)) return;
-    const term = claims.leads ?? claims.term ?? 0;
-    if (term < Math.max(ownTerm, this.leaderTerm)) return;
-    this.leaderTerm = term;
-    // A log that ends with an entry of this leader cannot conflict with that leader's log.
-    if (this.log.lastTerm === term) return this.clear();
-    const entries = snapshot === undefined ? this.vocabulary.entriesIn(message) : [snapshot];
-    for (const entry of entries) this.terms.set(entry.index, entry.term);
+    const leaderTerm = claims.leads ?? claims.term ?? 0;
+    if (leaderTerm < Math.max(ownTerm, this.leaderTerm)) return;
+    this.leaderTerm = leaderTerm;
+    const entries = snapshot
+      ? [{ ...snapshot, entry: undefined }]
+      : this.vocabulary.entriesIn(message);
+    for (const { index, term, entry } of entries) {
+      this.offers.set(index, { term, leaderTerm, entry });
+      this.end = Math.max(this.end, index);
+    }
   }
 
-  /** Returns the first index after `commitIndex` whose stored entry differs from the leader's, or Infinity. */
+  /** Whether a leader may have sent the entry at `index`. That is true if its messages cannot be read. */
+  mayInclude(index: number): boolean {
+    if (this.hasUnreadSnapshot || Math.max(1, index) <= this.end) return true;
+    return !this.vocabulary.readingsOf('AppendEntries').some((each) => each.index !== null);
+  }
+
+  at(index: number): Offer | undefined {
+    return this.offers.get(index);
+  }
+
+  /** Returns the first index after `commitIndex` whose stored entry may differ from the leader's, or Infinity. */
   firstConflictAfter(commitIndex: number): number {
+    // A log that ends with an entry of this leader cannot conflict with that leader's log.
+    if (this.log.lastTerm === this.leaderTerm) return Infinity;
     let first = Infinity;
-    for (const [index, term] of this.terms) {
-      if (index <= commitIndex) this.terms.delete(index);
-      else if ((this.log.entryAt(index)?.term ?? term) !== term) first = Math.min(first, index);
+    for (const [index, { term }] of this.offers) {
+      const differs = index > commitIndex && (this.log.entryAt(index)?.term ?? term) !== term;
+      if (differs) first = Math.min(first, index);
     }
     return first;
   }
 
-  /** Once no write is pending, the stored log is that of the class, and earlier messages explain nothing. */
-  clear(): void {
-    if (this.terms.size > 0) this.terms.clear();
+  /** Forgets the offers up to `index`. */
+  forget(index: number): void {
+    for (const each of this.offers.keys()) if (each <= index) this.offers.delete(each);
+    if (this.end <= index) this.end = 0;
+    if (index === Infinity) this.hasUnreadSnapshot = false;
   }
 }

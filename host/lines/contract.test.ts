@@ -149,6 +149,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       countedCommit: null,
       finding: null,
       hiddenCommit: null,
+      lag: null,
       storedSnapshot: null,
     },
   ],

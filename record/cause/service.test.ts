@@ -60,7 +60,7 @@ ciTest(
       write('z');
       cluster.heartbeat(1);
     });
-    expect(violation.notes.map(({ code }) => code)).toEqual(['inferred-log']);
+    expect(violation.notes).toBeUndefined();
     const conflict = locateConflict(new Recording(peer, cluster.schedule(), { strict: false }));
     expect(findingLines(conflict).join('\n')).toMatch(
       /^ {2}Suspect +#\d+: n2 restarted with the snapshot[^#]+raft\.ts:\d+ in start\n[^]+History of entry 4/,

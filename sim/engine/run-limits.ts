@@ -5,10 +5,13 @@ import type { LimitConfig } from '../schedule/config.ts';
 /** More pending events and messages than this indicate a storm that would exhaust memory. */
 const MAX_PENDING = 200_000;
 
-/** Why a run stopped early, other than a violation. */
+/** Why a run has no verdict. */
 export interface LimitReached {
-  /** The code is `stale` if a saved schedule, or a property's runs, did not reach what they should test. */
-  readonly code: 'events' | 'zeno' | 'pending' | 'stale';
+  /**
+   * The code is `stale` if a saved schedule, or a property's runs, did not reach what they should test. It is
+   * `inferred-log` if a check has failed on a log that was inferred from the writes of a class that queues them.
+   */
+  readonly code: 'events' | 'zeno' | 'pending' | 'stale' | 'inferred-log';
   readonly message: string;
 }
 

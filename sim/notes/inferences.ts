@@ -9,11 +9,6 @@ import { observes } from '../check/observations.ts';
 import { withNotes, type Violation } from '../check/violation.ts';
 import { isAboutLog } from './wrong-view.ts';
 
-const INFERRED_LOG: ReportNote = {
-  code: 'inferred-log',
-  text: 'The log in memory was inferred from the writes, which is wrong if the class queues them. Pass `showsLog: true` to hostRaft, and return `commitIndex`, `log` and `snapshot` from `show`.',
-};
-
 const INFERRED_COMMIT: ReportNote = {
   code: 'inferred-commit',
   text: 'The commit index was inferred from the applied commands, so it may be too low. Return `commitIndex` from `show`.',
@@ -31,7 +26,6 @@ export function withInferences(violation: Violation, traits: AdapterTraits): Vio
   return withNotes(
     violation,
     traits.infersClaims === true && restsOnClaims(violation) ? INFERRED_CLAIMS : undefined,
-    traits.log === 'written' && restsOnLog(violation) ? INFERRED_LOG : undefined,
     infersCommit && mayNeedCommit ? INFERRED_COMMIT : undefined,
   );
 }

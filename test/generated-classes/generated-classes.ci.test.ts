@@ -12,6 +12,7 @@ import { replaySaved, savedRun } from '../guests/saved-runs.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { sized } from '../tier.ts';
 import { anyClass, hostClass, PLAIN } from './choices.ts';
+import { COMPACTS_QUEUED, hostWithheld, WITHHELD_RUN } from './withheld.ts';
 
 const CLASSES = sized({ check: 8, nightly: 150 });
 const SEEDS = sized({ check: 2, nightly: 30 });
@@ -55,11 +56,17 @@ test.each([
   expect(outcomeOf([replaySaved(peer, bug)])).toBe(what);
 });
 
-test('a false alarm from an inferred log names `showsLog`, which ends it', async () => {
-  const { notes, message } = replaySaved(await host(QUEUED, false), 'inferred-log').violation;
-  expect(notes.map(({ code }) => code)).toContain('inferred-log');
-  expect(message).toContain('`showsLog: true`');
-  expectPass(await host(QUEUED), 'inferred-log');
+test('a class that hides its log may commit entries whose writes wait for a timer', async () => {
+  expectPass(await host(QUEUED, false), 'inferred-log');
+});
+
+test('a violation that rests on a guessed log gives no verdict, and `showsLog` decides it', async () => {
+  expect(replaySaved(await hostWithheld(temporaryFolder()), WITHHELD_RUN)).toMatchObject({
+    verdict: 'limit',
+    violation: null,
+    limit: { code: 'inferred-log', message: expect.stringContaining('`showsLog: true`') },
+  });
+  expectPass(await host(COMPACTS_QUEUED), WITHHELD_RUN);
 });
 
 test('a leader may commit and compact entries whose writes are queued, and those delete nothing', async () => {

@@ -25,7 +25,7 @@ export function captureView(
   state?: unknown,
 ): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
-  const { preCandidate, tickLease, finding, storedSnapshot } = view;
+  const { preCandidate, tickLease, finding, storedSnapshot, lag } = view;
   const log = CapturedLog.of(view.log, last === null ? null : last.log, last?.commitIndex);
   const progress = captureProgress(view.progress, last === null ? null : last.progress);
   const configuration = captureConfiguration(view.configuration, last?.configuration);
@@ -44,6 +44,7 @@ export function captureView(
     last.tickLease === tickLease &&
     last.finding === finding &&
     last.storedSnapshot === storedSnapshot &&
+    last.lag === lag &&
     last.state === state;
   if (isLast) return last;
   // Literals, because V8 is many times slower to extend an object that was made by spreading.
@@ -51,7 +52,8 @@ export function captureView(
     preCandidate !== undefined ||
     tickLease !== undefined ||
     state !== undefined ||
-    finding !== undefined
+    finding !== undefined ||
+    lag !== undefined
   ) {
     return {
       role,
@@ -68,6 +70,7 @@ export function captureView(
       state,
       finding,
       storedSnapshot,
+      lag,
     };
   }
   return configuration === undefined
